@@ -24,8 +24,8 @@
 
 enum {
     POLL_RECORDS = ORDER_MOST,
-    POLL_MS = 250,
-    TOGETHER_MS = 200,
+    POLL_MS = 600,
+    TOGETHER_MS = 500,
     TOPICS_MS = 10000,
     BLOBS_MS = 2000,
     INDEX_MS = 10000,

@@ -6,9 +6,11 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "codec/envelope.h"
+#include "codec/field.h"
 #include "codec/message.h"
 
 #include "proto/config.pb-c.h"
+#include "proto/results.pb-c.h"
 
 #include <string.h>
 
@@ -99,22 +101,29 @@ static void learn(struct events *e, struct cs_bytes payload)
 
 bool events_take(struct events *e, const struct cs_record *r, struct cs_event *out)
 {
-    struct cs_raw_envelope raw;
+    struct cs_bytes envelope = r->value;
     const bool results = strcmp(r->topic, "cs.results") == 0;
     const bool states = strcmp(r->topic, "cs.events") == 0;
     const bool config = strcmp(r->topic, "cs.config") == 0;
     if (!results && !states && !config)
         return false;
     cs_arena_reset(e->arena);
-    if (cs_envelope_parse(r->value, 0, e->arena, &raw, NULL) != CS_OK)
-        return false;
+    struct cs_payload raw = cs_envelope_peek(envelope, e->arena);
+    const Cs__Results__SigningCompleted *carrier =
+        cs_payload_as(&raw, &cs__results__signing_completed__descriptor, e->arena);
+    if (carrier != NULL) {
+        envelope = cs_field_bytes(&carrier->made);
+        raw = cs_envelope_peek(envelope, e->arena);
+        if (strcmp(raw.type, "cs.results.SignatureMade") != 0)
+            return false;
+    }
     if (config && strcmp(raw.type, "cs.config.RegistryPublished") == 0)
-        learn(e, raw.payload);
+        learn(e, raw.bytes);
     const bool wanted = (states && strcmp(raw.type, "cs.events.RequestStateChanged") == 0) ||
                         (results && (strcmp(raw.type, "cs.results.SigningStarted") == 0 ||
                                      strcmp(raw.type, "cs.results.SignatureMade") == 0 ||
                                      strcmp(raw.type, "cs.results.KeyMaking") == 0 ||
                                      strcmp(raw.type, "cs.results.KeyMade") == 0));
     return wanted &&
-           cs_open(e->opener, r->value, r->topic, r->partition, e->arena, out, NULL) == CS_OK;
+           cs_open(e->opener, envelope, r->topic, r->partition, e->arena, out, NULL) == CS_OK;
 }

@@ -11,6 +11,6 @@ enum { LEAF_BLOBS = 64 };
  * Records that cannot be read name none. */
 size_t leaf_blobs(const struct cs_record *r, struct cs_arena *a, char out[LEAF_BLOBS][STATE_BLOB]);
 
-/* Keeps the evidence that a job carries itself: that of a hash request. */
+/* Keeps the evidence that a job of schema 5 carries: nothing else has it. */
 enum cs_rc leaf_keep_evidence(struct store *to, const struct cs_record *r, struct cs_arena *a,
                               struct cs_err *err) CS_MUST_CHECK;

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "codec/envelope.h"
+#include "codec/uses.h"
 #include "tlog/places.h"
 
 #include <errno.h>
@@ -105,6 +106,18 @@ static void note_configuration(struct places *p, const struct cs_record *r)
         cs_places_note(&p->marks, cs_bytes_str(raw.type));
 }
 
+/* Uses of several requests stand under the key of the first. The others are noted as long as that
+ * leaves room for every record's own key. */
+static void note_uses(struct places *p, const struct cs_record *r)
+{
+    enum { ROOM = CS_PLACES_MARKS - CS_TLOG_TILE - CS_PLACES_NAMES };
+    struct cs_use use;
+    cs_arena_reset(p->arena);
+    const struct ProtobufCMessage *m = cs_uses_in(r->value, p->arena);
+    for (struct cs_uses at = {0}; m != NULL && p->marks.n < ROOM && cs_uses_next(m, &at, &use);)
+        cs_places_note(&p->marks, cs_bytes_str(use.request_id));
+}
+
 enum cs_rc places_note(struct places *p, const struct cs_record *r, uint64_t leaf,
                        struct cs_err *err)
 {
@@ -116,6 +129,8 @@ enum cs_rc places_note(struct places *p, const struct cs_record *r, uint64_t lea
         cs_places_note(&p->marks, r->key);
     if (strcmp(r->topic, "cs.config") == 0)
         note_configuration(p, r);
+    if (strcmp(r->topic, "cs.results") == 0)
+        note_uses(p, r);
     if (leaf % CS_TLOG_TILE != CS_TLOG_TILE - 1)
         return CS_OK;
     CS_TRY(cs_places_add(&p->fresh, p->bundles, &p->marks, err));

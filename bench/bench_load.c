@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
 #include <time.h>
 
 enum { MAX_IN_FLIGHT = 1024, MAX_BODY = 2048, MAX_SAMPLES = 1 << 20, TOKEN = 512 };
@@ -23,6 +24,7 @@ struct slot {
 
 struct load {
     CURLM *multi;
+    int epoll;
     struct curl_slist *headers;
     const char *url;
     const char *template; /* of a body */
@@ -79,6 +81,7 @@ static bool set_up(struct load *l, size_t n)
         curl_easy_setopt(s->curl, CURLOPT_WRITEFUNCTION, discard);
         curl_easy_setopt(s->curl, CURLOPT_PRIVATE, (void *)s);
         curl_easy_setopt(s->curl, CURLOPT_NOSIGNAL, 1L);
+        curl_easy_setopt(s->curl, CURLOPT_PROXY, "");
     }
     return true;
 }
@@ -97,6 +100,35 @@ static void count(struct load *l, const struct slot *s, CURLcode code)
     }
 }
 
+/* The load shares its processors with what it measures: it looks at no connection that has nothing
+ * to say. */
+static int watch(CURL *curl, curl_socket_t fd, int what, void *load, void *of_socket)
+{
+    const struct load *l = load;
+    struct epoll_event e = {.events = ((what & CURL_POLL_IN) != 0 ? EPOLLIN : 0U) |
+                                      ((what & CURL_POLL_OUT) != 0 ? EPOLLOUT : 0U),
+                            .data.fd = fd};
+    (void)curl;
+    (void)of_socket;
+    if (what == CURL_POLL_REMOVE)
+        epoll_ctl(l->epoll, EPOLL_CTL_DEL, fd, NULL);
+    else if (epoll_ctl(l->epoll, EPOLL_CTL_ADD, fd, &e) != 0)
+        epoll_ctl(l->epoll, EPOLL_CTL_MOD, fd, &e);
+    return 0;
+}
+
+static void step(struct load *l, int *running)
+{
+    static struct epoll_event ready[MAX_IN_FLIGHT];
+    long ms = 0;
+    curl_multi_timeout(l->multi, &ms);
+    const int n = epoll_wait(l->epoll, ready, MAX_IN_FLIGHT, ms < 0 ? 1000 : (int)ms);
+    for (int i = 0; i < n; i++)
+        curl_multi_socket_action(l->multi, ready[i].data.fd, 0, running);
+    if (n <= 0)
+        curl_multi_socket_action(l->multi, CURL_SOCKET_TIMEOUT, 0, running);
+}
+
 /* Until 'end' each that is answered makes room for the next one. */
 static void run(struct load *l, double end)
 {
@@ -104,7 +136,7 @@ static void run(struct load *l, double end)
     while (running > 0) {
         int left = 0;
         const CURLMsg *m;
-        curl_multi_perform(l->multi, &running);
+        step(l, &running);
         while ((m = curl_multi_info_read(l->multi, &left)) != NULL) {
             struct slot *s = NULL;
             CURL *curl = m->easy_handle;
@@ -117,8 +149,6 @@ static void run(struct load *l, double end)
                 running++;
             }
         }
-        if (running > 0)
-            curl_multi_poll(l->multi, NULL, 0, 1000, NULL);
     }
 }
 
@@ -168,6 +198,9 @@ int main(int argc, char **argv)
         !authorize(&l, argv[2]) || !set_up(&l, n))
         return 1;
     curl_multi_setopt(l.multi, CURLMOPT_MAXCONNECTS, (long)n);
+    l.epoll = epoll_create1(EPOLL_CLOEXEC);
+    curl_multi_setopt(l.multi, CURLMOPT_SOCKETFUNCTION, watch);
+    curl_multi_setopt(l.multi, CURLMOPT_SOCKETDATA, (void *)&l);
     const double began = now_s();
     for (size_t i = 0; i < n; i++)
         begin(&l, &l.slots[i]);

@@ -61,6 +61,25 @@ enum cs_rc audit_blob(struct cs_log_source *source, struct cs_bytes sha256, stru
     return CS_OK;
 }
 
+/* What the announcement carries of it, and the blob that it names. */
+static enum cs_rc read_bundle(struct cs_log_source *source, const struct cs_use *use,
+                              struct cs_buf *out, struct cs_err *err)
+{
+    CS_AUTO_BUF shared = CS_BUF_INIT(BLOB_MAX);
+    uint8_t digest[CS_SHA256_SIZE];
+    if (use->evidence.len == 0)
+        return audit_blob(source, use->blob_sha256, out, err);
+    CS_TRY(audit_blob(source, use->blob_sha256, &shared, err));
+    CS_TRY(cs_buf_add(out, use->evidence.ptr, use->evidence.len, err));
+    CS_TRY(cs_buf_add(out, shared.ptr, shared.len, err));
+    cs_sha256(out->ptr, out->len, digest);
+    if (CS_GUARD("audit-carried-digest") &&
+        !cs_bytes_eq(cs_bytes(digest, sizeof(digest)), use->evidence_sha256))
+        return cs_err_code(err, CS_DENIED, "evidence.changed",
+                           "the announcement carries other evidence than it names");
+    return CS_OK;
+}
+
 static const char *const evidence_types[] = {
     "cs.commands.RequestSubmitted",   "cs.commands.DecisionSubmitted",
     "cs.results.InspectionCompleted", "cs.notices.InvitationCreated",
@@ -315,7 +334,7 @@ static enum cs_rc weigh(const struct audit_chain *c, const struct audit_hand *ha
 {
     struct basis b = *of;
     CS_AUTO_BUF bundle = CS_BUF_INIT(BLOB_MAX);
-    CS_TRY(audit_blob(hand->source, b.first.evidence_sha256, &bundle, err));
+    CS_TRY(read_bundle(hand->source, &b.first, &bundle, err));
     b.bundle = cs_buf_view(&bundle);
     return CS_GUARD("audit-chain") ? verify_chain(c, hand, &b, w, keep, err) : CS_OK;
 }

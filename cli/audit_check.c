@@ -98,6 +98,7 @@ static enum cs_rc judge_leaf(struct checking *c, const struct cs_proof_leaf *l, 
 {
     ProtobufCMessage *m = NULL;
     struct cs_event e;
+    struct cs_event carried;
     struct cs_err why = {0};
     struct audit_place where = {.has_leaf = true, .leaf = l->index};
     cs_arena_reset(c->a);
@@ -115,10 +116,14 @@ static enum cs_rc judge_leaf(struct checking *c, const struct cs_proof_leaf *l, 
     where.partition = entry->partition;
     where.offset = entry->offset;
     where.at_ms = entry->timestamp_ms;
-    if (cs_open(audit_trust_newest(&c->o.trust)->opener,
-                cs_bytes(entry->value.data, entry->value.len), entry->topic, entry->partition, c->a,
-                &e, &why) == CS_OK)
+    struct cs_opener *opener = audit_trust_newest(&c->o.trust)->opener;
+    if (cs_open(opener, cs_bytes(entry->value.data, entry->value.len), entry->topic,
+                entry->partition, c->a, &e, &why) == CS_OK &&
+        cs_open_carried(opener, &e, c->a, &carried, &why) == CS_OK) {
+        if (carried.type != NULL)
+            CS_TRY(judge_event(c, &where, &carried, err));
         return judge_event(c, &where, &e, err);
+    }
     audit_finding(c->report, AUDIT_UNAUTHORIZED, &where, why.code,
                   "a record that nobody may believe: %s", why.msg);
     return CS_OK;

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
+#include "codec/uses.h"
 #include "tlog/edge.h"
 
 #include "proto/audit.pb-c.h"
@@ -80,7 +81,8 @@ static bool wanted(const Cs__Audit__LogEntry *e, const char *key, struct cs_aren
         return strcmp(e->topic, key) == 0;
     if (strcmp(key, registries) == 0)
         return is_registry(e, a);
-    return cs_bytes_eq(cs_bytes(e->key.data, e->key.len), cs_bytes_str(key));
+    return cs_bytes_eq(cs_bytes(e->key.data, e->key.len), cs_bytes_str(key)) ||
+           cs_uses_name(cs_bytes(e->value.data, e->value.len), key, a);
 }
 
 /* What every reader of these leaves wants to know; false when it is none of them. */

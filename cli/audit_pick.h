@@ -15,8 +15,8 @@ enum cs_rc audit_pick_open(const struct audit_question *q, struct audit_opened *
 void audit_pick_close(struct audit_pick *p);
 void audit_pick_freep(struct audit_pick **p);
 
-/* Tells the leaves whose record has that key, oldest first; of the topic "cs.config" its name gives
- * all. The same answers, and what fn says. */
+/* Tells the leaves whose record has that key or tells of its uses, oldest first; of the topic
+ * "cs.config" its name gives all. The same answers, and what fn says. */
 enum cs_rc audit_pick(struct audit_pick *p, const char *key, void *self,
                       enum cs_rc (*fn)(void *self, const struct audit_leaf *l, struct cs_err *err),
                       struct cs_err *err) CS_MUST_CHECK;

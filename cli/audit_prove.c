@@ -144,30 +144,16 @@ static enum cs_rc add_manifest(struct proving *v, const struct cs_raw_envelope *
                     &blob, err);
 }
 
-static bool is_of_uses(const struct cs_raw_envelope *raw)
+/* One record may tell of several requests, under the key of one of them. */
+static enum cs_rc of_uses(struct proving *v, const struct audit_leaf *l, struct cs_err *err)
 {
-    return strcmp(raw->type, "cs.results.SigningStarted") == 0 ||
-           strcmp(raw->type, "cs.results.SignatureMade") == 0;
-}
-
-/* One announcement may tell of several requests, under the key of one of them. */
-static enum cs_rc of_uses(struct proving *v, const struct audit_leaf *l,
-                          const struct cs_raw_envelope *raw, struct cs_err *err)
-{
-    const ProtobufCMessageDescriptor *d = strcmp(raw->type, "cs.results.SignatureMade") == 0
-                                              ? &cs__results__signature_made__descriptor
-                                              : &cs__results__signing_started__descriptor;
-    ProtobufCMessage *m = NULL;
-    struct cs_use use;
-    struct cs_uses at = {0};
-    CS_TRY(cs_message_unpack(d, raw->payload, l->arena, &m, err));
-    do {
-        if (!cs_uses_next(m, &at, &use))
-            return CS_OK;
-    } while (strcmp(use.request_id, v->request) != 0);
+    struct cs_use use = {0};
+    const ProtobufCMessage *m = cs_uses_in(cs_field_bytes(&l->entry->value), l->arena);
+    if (m == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    cs_uses_of(m, v->request, &use);
     CS_TRY(keep(v, l, err));
-    return use.evidence_sha256.len == 0 ? CS_OK
-                                        : add_evidence(v, use.evidence_sha256, l->arena, err);
+    return use.blob_sha256.len == 0 ? CS_OK : add_evidence(v, use.blob_sha256, l->arena, err);
 }
 
 /* The first reading: what is about the request. */
@@ -177,8 +163,8 @@ static enum cs_rc of_request(void *self, const struct audit_leaf *l, struct cs_e
     struct cs_raw_envelope raw;
     if (!raw_of(l, &raw))
         return CS_OK;
-    if (is_of_uses(&raw))
-        return of_uses(v, l, &raw, err);
+    if (cs_uses_name(cs_field_bytes(&l->entry->value), v->request, l->arena))
+        return of_uses(v, l, err);
     if (!cs_bytes_eq(cs_field_bytes(&l->entry->key), cs_bytes_str(v->request)))
         return CS_OK;
     CS_TRY(keep(v, l, err));

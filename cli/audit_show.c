@@ -11,6 +11,7 @@
 #include "base/str.h"
 #include "base/uuid.h"
 #include "codec/field.h"
+#include "codec/uses.h"
 
 #include "proto/audit.pb-c.h"
 #include "proto/common.pb-c.h"
@@ -52,7 +53,8 @@ static enum cs_rc keep(void *self, const struct audit_leaf *l, struct cs_err *er
 {
     struct showing *s = self;
     if (l->entry == NULL || strcmp(l->entry->topic, "cs.quarantine") == 0 ||
-        !cs_bytes_eq(cs_field_bytes(&l->entry->key), cs_bytes_str(s->request)))
+        (!cs_bytes_eq(cs_field_bytes(&l->entry->key), cs_bytes_str(s->request)) &&
+         !cs_uses_name(cs_field_bytes(&l->entry->value), s->request, l->arena)))
         return CS_OK;
     s->configured = s->configured || strcmp(l->entry->topic, "cs.config") == 0;
     return s->configured ? CS_OK : audit_keep(&s->kept, l, err);
@@ -116,20 +118,32 @@ static enum cs_rc add_line(struct showing *s, const struct audit_kept_leaf *l,
     return line->text != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
+static enum cs_rc tell_event(struct showing *s, const struct audit_kept_leaf *l,
+                             const struct cs_event *e, struct cs_err *err)
+{
+    CS_AUTO_BUF text = CS_BUF_INIT(LINE);
+    CS_TRY(audit_numbers_note(&s->numbers, e, err));
+    CS_TRY(audit_tell(&s->names, e, s->request, s->kept.a, &text, err));
+    return add_line(s, l, e, cs_buf_cstr(&text), err);
+}
+
 static enum cs_rc tell(struct showing *s, const struct audit_kept_leaf *l, struct cs_err *err)
 {
     struct cs_event e;
+    struct cs_event carried;
     struct cs_err why = {0};
     CS_AUTO_BUF text = CS_BUF_INIT(LINE);
     if (cs_open(s->newest->opener, cs_field_bytes(&l->entry->value), l->entry->topic,
-                l->entry->partition, s->kept.a, &e, &why) != CS_OK) {
+                l->entry->partition, s->kept.a, &e, &why) != CS_OK ||
+        cs_open_carried(s->newest->opener, &e, s->kept.a, &carried, &why) != CS_OK) {
         s->doubtful++;
         CS_TRY(cs_buf_addf(&text, err, "NOT TO BE BELIEVED: %s", why.msg));
         return add_line(s, l, NULL, cs_buf_cstr(&text), err);
     }
-    CS_TRY(audit_numbers_note(&s->numbers, &e, err));
-    CS_TRY(audit_tell(&s->names, &e, s->kept.a, &text, err));
-    return add_line(s, l, &e, cs_buf_cstr(&text), err);
+    if (carried.type == NULL)
+        return tell_event(s, l, &e, err);
+    CS_TRY(tell_event(s, l, &carried, err));
+    return strcmp(e.header->aggregate_id, s->request) == 0 ? tell_event(s, l, &e, err) : CS_OK;
 }
 
 static int by_time(const void *a, const void *b)
@@ -148,7 +162,7 @@ static enum cs_rc tell_all(struct showing *s, struct audit_opened *o, struct cs_
         return cs_err_code(err, CS_NOT_FOUND, "audit.no_registry",
                            "no registry that this root key signed was found");
     CS_TRY(learn_all(s, err));
-    s->lines = cs_calloc(s->kept.n + 1, sizeof(*s->lines));
+    s->lines = cs_calloc(2 * s->kept.n + 1, sizeof(*s->lines));
     if (s->lines == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < s->kept.n; i++)

@@ -28,6 +28,7 @@ struct name {
 struct told {
     const struct audit_names *names;
     const struct cs_event *e;
+    const char *request_id;
     struct cs_arena *a;
     struct cs_buf *out;
 };
@@ -290,8 +291,8 @@ static enum cs_rc inspecting(const struct told *t, struct cs_err *err)
 /* The first of them; how many there are. */
 static size_t uses_of(const struct told *t, struct cs_use *first)
 {
-    struct cs_uses at = {0};
-    return cs_uses_next(t->e->message, &at, first) ? cs_uses_count(t->e->message) : 0;
+    *first = (struct cs_use){.boot = ""};
+    return cs_uses_of(t->e->message, t->request_id, first);
 }
 
 static enum cs_rc started(const struct told *t, struct cs_err *err)
@@ -418,11 +419,11 @@ static const struct {
                {"cs.events.RequestAuthorized", authorized},
                {"cs.events.RequestStateChanged", changed}};
 
-enum cs_rc audit_tell(const struct audit_names *n, const struct cs_event *e, struct cs_arena *a,
-                      struct cs_buf *out, struct cs_err *err)
+enum cs_rc audit_tell(const struct audit_names *n, const struct cs_event *e, const char *request_id,
+                      struct cs_arena *a, struct cs_buf *out, struct cs_err *err)
 {
     CS_AUTO_BUF told = CS_BUF_INIT(out->max);
-    const struct told t = {.names = n, .e = e, .a = a, .out = &told};
+    const struct told t = {.names = n, .e = e, .request_id = request_id, .a = a, .out = &told};
     enum cs_rc (*tell)(const struct told *, struct cs_err *) = NULL;
     for (size_t i = 0; i < sizeof(tellers) / sizeof(tellers[0]); i++) {
         if (strcmp(tellers[i].type, e->type->name) == 0)

@@ -20,9 +20,9 @@ enum cs_rc audit_names_learn(struct audit_names *n, const struct cs_event *e, st
 /* The slug, or the id itself. Borrowed. */
 const char *audit_name(const struct audit_names *n, const char *id);
 
-/* Appends what the event says. Control characters of foreign text are replaced. */
-enum cs_rc audit_tell(const struct audit_names *n, const struct cs_event *e, struct cs_arena *a,
-                      struct cs_buf *out, struct cs_err *err) CS_MUST_CHECK;
+/* Appends what the event says of that request. Control characters of foreign text are replaced. */
+enum cs_rc audit_tell(const struct audit_names *n, const struct cs_event *e, const char *request_id,
+                      struct cs_arena *a, struct cs_buf *out, struct cs_err *err) CS_MUST_CHECK;
 
 /* Foreign text on stdout: nothing in it reaches the terminal as a command. */
 void audit_print(const char *text);

@@ -37,6 +37,7 @@ struct judge {
 /* An event that opened, or why it did not; and what its use of a key rests on. */
 struct opened {
     struct cs_event e;
+    struct cs_event carried; /* without a type: none */
     const struct cs_err *why;
     const struct audit_weighed *use;
 };
@@ -52,12 +53,22 @@ static const void *open_leaf(void *self, const struct audit_hand *hand, const st
     if (o == NULL)
         return NULL;
     if (cs_open(j->newest->opener, cs_bytes(entry->value.data, entry->value.len), entry->topic,
-                entry->partition, l->arena, &o->e, &why) == CS_OK) {
+                entry->partition, l->arena, &o->e, &why) == CS_OK &&
+        cs_open_carried(j->newest->opener, &o->e, l->arena, &o->carried, &why) == CS_OK) {
         o->use = audit_chain_weigh(&j->chain, hand, &o->e, l->arena);
         return o;
     }
     o->why = cs_arena_memdup(l->arena, &why, sizeof(why));
     return o->why == NULL ? NULL : o;
+}
+
+static enum cs_rc judge_event(struct judge *j, const struct audit_place *where,
+                              const struct cs_event *e, struct cs_err *err)
+{
+    CS_TRY(audit_order_boot(&j->order, where, e, err));
+    CS_TRY(audit_uses_event(&j->uses, where, e, err));
+    audit_backdate_event(&j->backdate, where, e);
+    return CS_OK;
 }
 
 static enum cs_rc judge_leaf(void *self, const struct audit_leaf *l, struct cs_err *err)
@@ -81,9 +92,9 @@ static enum cs_rc judge_leaf(void *self, const struct audit_leaf *l, struct cs_e
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (o->why != NULL)
         return audit_refused_add(&j->refused, l, o->why, err);
-    CS_TRY(audit_order_boot(&j->order, &l->place, &o->e, err));
-    CS_TRY(audit_uses_event(&j->uses, &l->place, &o->e, err));
-    audit_backdate_event(&j->backdate, &l->place, &o->e);
+    if (o->carried.type != NULL)
+        CS_TRY(judge_event(j, &l->place, &o->carried, err));
+    CS_TRY(judge_event(j, &l->place, &o->e, err));
     return audit_chain_take(&j->chain, &l->place, &o->e, o->use, err);
 }
 

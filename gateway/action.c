@@ -110,10 +110,10 @@ static void decide(struct call *c, const struct found_request *f, struct code *k
     verdict_decide(c, c->route.request, &m);
 }
 
-static void send_command(struct call *c, ProtobufCMessage *m, Cs__Common__Header *h)
+static void send_command(struct call *c, ProtobufCMessage *m)
 {
     struct cs_err err = {0};
-    err.rc = request_command(c->g, c->route.request, m, h, &err);
+    err.rc = request_command(c->g, c->route.request, m, &err);
     if (err.rc == CS_OK)
         answer_json(c, 200, json_object());
     else
@@ -141,6 +141,9 @@ static const char *late(const struct call *c, struct cs_db *db, const struct fou
     if (request_final(f->r->state))
         return cs_arena_printf(c->a, "it is %s: too late to cancel it",
                                request_status(f->r->state));
+    if (f->r->answering)
+        return "a signer has it, and its submitter gets the signature as soon as there is one: "
+               "only a freeze stops that";
     return key_is_used(c, db, f) ? "its key was used already: it is signed in a moment" : NULL;
 }
 
@@ -157,7 +160,7 @@ static void cancel(struct call *c, const char *too_late, Cs__Common__SealedText 
     m.request_id = c->route.request;
     m.principal = &c->who.id;
     m.reason = reason;
-    send_command(c, &m.base, &h);
+    send_command(c, &m.base);
 }
 
 static void resend(struct call *c)
@@ -168,7 +171,7 @@ static void resend(struct call *c)
     m.organization_id = c->route.organization;
     m.request_id = c->route.request;
     m.principal = &c->who.id;
-    send_command(c, &m.base, &h);
+    send_command(c, &m.base);
 }
 
 static enum action action_of(const struct call *c)

@@ -58,6 +58,15 @@ static const char *what_now(struct call *c, const Cs__Config__Certificate *m)
     return text == NULL ? "Submit it again later" : text;
 }
 
+static enum cs_rc check_again(struct gateway *g, const Cs__Config__Certificate *m,
+                              struct cs_err *err)
+{
+    pthread_mutex_lock(&g->chains_lock);
+    const enum cs_rc rc = cs_certificate_check(m, cs_now_ms(), &g->chains, err);
+    pthread_mutex_unlock(&g->chains_lock);
+    return rc;
+}
+
 bool certificate_signs(struct call *c, const Cs__Config__SigningPolicy *p, bool hash,
                        const char *field)
 {
@@ -69,8 +78,7 @@ bool certificate_signs(struct call *c, const Cs__Config__SigningPolicy *p, bool 
                  c->a, &e, NULL) != CS_OK)
         return true; /* the scheduler says that it is gone */
     const Cs__Config__Certificate *m = (const Cs__Config__Certificate *)e.message;
-    if (cs_certificate_check(m, cs_now_ms(), NULL, &err) != CS_OK &&
-        (!hash || cs_certificate_ended(&err))) {
+    if (check_again(c->g, m, &err) != CS_OK && (!hash || cs_certificate_ended(&err))) {
         if (cs_certificate_standing(m, NULL) != CS_OK) {
             answer_problem(c, 400, err.code, field,
                            "nothing new is signed with certificate '%s': %s. %s", m->slug, err.msg,

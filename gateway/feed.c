@@ -1,9 +1,11 @@
-/* What the gateway reads: the whole of cs.config, then it and cs.events as they come.
+/* What the gateway reads: the whole of cs.config, then it, cs.events and cs.results as they come.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/str.h"
+#include "codec/envelope.h"
+#include "direct.h"
 #include "gateway.h"
 #include "links/links.h"
 #include "news.h"
@@ -63,16 +65,21 @@ static enum cs_rc place_events(struct feed *f, int partition, struct cs_bus_posi
 
 static enum cs_rc open_consumer(struct feed *f, struct cs_err *err)
 {
-    struct cs_bus_position p[MAX_PARTITIONS + 1] = {
+    struct cs_bus_position p[2 * MAX_PARTITIONS + 1] = {
         {.topic = "cs.config", .start = CS_BUS_BEGINNING}};
     const struct cs_bus_producer *bus = cs_kafka_producer_port(f->g->producer);
     const struct cs_kafka_options k = cs_link_kafka(f->g->options, "countersign-gateway");
     int events = 0;
     int64_t low = 0;
     CS_TRY(bus->partitions(bus->self, "cs.events", &events, err));
-    for (int i = 0; i < events && i < MAX_PARTITIONS; i++)
-        CS_TRY(place_events(f, i, &p[i + 1], err));
-    CS_TRY(cs_kafka_consumer_assign(&k, p, (size_t)events + 1, &f->consumer, err));
+    size_t n = 1;
+    for (int i = 0; i < events && i < MAX_PARTITIONS; i++) {
+        CS_TRY(place_events(f, i, &p[n++], err));
+        p[n++] =
+            (struct cs_bus_position){.topic = "cs.results", .partition = i, .start = CS_BUS_END};
+    }
+    CS_TRY(cs_kafka_consumer_assign(&k, p, n, &f->consumer, err));
+    atomic_store(&f->g->partitions, events);
     const struct cs_bus_consumer *c = cs_kafka_consumer_port(f->consumer);
     return c->watermarks(c->self, "cs.config", 0, &low, &f->config_end, err);
 }
@@ -162,21 +169,22 @@ static void take(struct feed *f, const struct cs_record *r)
     struct cs_err err = {0};
     struct cs_event e;
     const bool config = strcmp(r->topic, "cs.config") == 0;
-    const bool padding = cs_is_padding(r->key, r->value);
+    const bool passed = cs_is_padding(r->key, r->value) ||
+                        (!config && strcmp(cs_envelope_peek(r->value, f->arena).type,
+                                           "cs.events.RequestAuthorized") == 0);
     const enum cs_rc rc =
-        padding ? CS_OK : cs_open(f->opener, r->value, r->topic, r->partition, f->arena, &e, &err);
+        passed ? CS_OK : cs_open(f->opener, r->value, r->topic, r->partition, f->arena, &e, &err);
     if (rc != CS_OK && !is_past(f, r)) /* keys of that time may count no more */
         cs_log_error("feed.ignored", CS_KS("topic", r->topic), CS_KI("offset", r->offset),
                      CS_KS("code", err.code), CS_KERR(&err));
-    if (rc == CS_OK && config && !padding)
+    if (rc == CS_OK && config && !passed)
         take_config(f, &e);
-    else if (rc == CS_OK && !padding)
+    else if (rc == CS_OK && !passed)
         take_event(f, &e);
     if (!config)
-        keep_news(f, r, rc == CS_OK && !padding ? &e : NULL);
+        keep_news(f, r, rc == CS_OK && !passed ? &e : NULL);
     if (config && r->offset + 1 >= f->config_end)
         take_over(f);
-    cs_arena_reset(f->arena);
 }
 
 /* With what is missing of the configuration meanwhile. */
@@ -231,8 +239,13 @@ static void follow(struct feed *f)
         size_t n = 0;
         if (c->poll(c->self, records, RECORDS, POLL_MS, &n, &err) != CS_OK)
             cs_log_warn("feed.poll", CS_KERR(&err));
-        for (size_t i = 0; i < n; i++)
-            take(f, &records[i]);
+        for (size_t i = 0; i < n; i++) {
+            if (strcmp(records[i].topic, "cs.results") == 0)
+                direct_take(f->g->waiters, f->opener, &records[i], f->arena);
+            else
+                take(f, &records[i]);
+            cs_arena_reset(f->arena);
+        }
         ping(f);
         publish_registry(f);
         judge_again(f);

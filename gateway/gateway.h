@@ -11,6 +11,7 @@
 #include "codec/field.h"
 #include "config_view.h"
 #include "core/route.h"
+#include "crypto/chain.h"
 #include "dbpool.h"
 #include "publish/publish.h"
 #include "service/service.h"
@@ -44,6 +45,9 @@ struct gateway {
     struct dbpool *db;
     struct remember *remember; /* of the daemon */
     struct cs_redis *redis;
+    struct waves *waves;
+    pthread_mutex_t chains_lock;
+    struct cs_chain_memory chains;      /* certificates that were good */
     const struct cs_cache *cache;       /* NULL: there is none */
     const struct cs_sessions *sessions; /* NULL: there are none */
     struct vault *vault;                /* NULL: nobody signs in here */
@@ -74,6 +78,7 @@ struct gateway {
     struct http_service service;
     pthread_t feed_thread;
     bool feeding;
+    atomic_int partitions; /* that requests are spread over; 0: not known yet */
     atomic_bool stop;
     atomic_bool same_kafka; /* as the database knows */
     atomic_bool grown;      /* the database has the indexes of the lists (pages.h) */

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "core/hashes.h"
 #include "hash_payload.h"
+#include "waves.h"
 
 #include "proto/events.pb-c.h"
 
@@ -120,6 +121,7 @@ static bool sign(struct call *c, struct submission *s, json_t *payload, struct c
         answer_signature(c, payload, out);
     waiter_free(c->g->waiters, out->waiter);
     out->waiter = NULL;
+    waves_leave(CS_STEAL(out->shore));
     return accepted && !s->fast;
 }
 

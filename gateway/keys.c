@@ -24,7 +24,7 @@ void keys_end(struct call *c)
     m.header = &h;
     m.pool = c->route.pool;
     m.principal = &c->who.id;
-    err.rc = request_command(c->g, c->route.pool, &m.base, &h, &err);
+    err.rc = request_command(c->g, c->route.pool, &m.base, &err);
     if (err.rc == CS_OK)
         answer_json(c, 202, json_pack("{s:s,s:b}", "pool", c->route.pool, "recorded", 1));
     else

@@ -10,7 +10,7 @@
 #include <pthread.h>
 #include <string.h>
 
-enum { MINUTE_MS = 60000, PLACES = 4096, PROBES = 16 };
+enum { MINUTE_MS = 60000, PLACES = 4096, PROBES = 16, STEPS = 1000 };
 
 struct place {
     char token[CS_UUID_TEXT];
@@ -84,6 +84,15 @@ static int64_t count_here(struct limiter *l, const char *token, int64_t minute)
     return n;
 }
 
+static void use_up(struct limiter *l, const char *token, int64_t minute)
+{
+    pthread_mutex_lock(&l->lock);
+    struct place *p = place_of(l, token);
+    if (p->minute == minute)
+        p->n = l->limit;
+    pthread_mutex_unlock(&l->lock);
+}
+
 /* 0 when nobody can say. */
 static int64_t count_everywhere(struct limiter *l, const char *token, int64_t minute)
 {
@@ -102,7 +111,12 @@ bool limiter_allows(struct limiter *l, const char *id, int64_t *wait_s)
     if (l->limit == 0)
         return true;
     const int64_t here = count_here(l, id, minute);
-    const int64_t everywhere = here > l->limit ? 0 : count_everywhere(l, id, minute);
+    /* A high limit is shared out in thousandths: the cache is asked with the first call of each. */
+    const int64_t step = l->limit < STEPS ? 1 : l->limit / STEPS;
+    const bool asks = here <= l->limit && (here - 1) % step == 0;
+    const bool over = asks && (count_everywhere(l, id, minute) - 1) * step >= l->limit;
+    if (over && step > 1)
+        use_up(l, id, minute);
     *wait_s = (MINUTE_MS - now % MINUTE_MS) / 1000 + 1;
-    return here <= l->limit && everywhere <= l->limit;
+    return here <= l->limit && !over;
 }

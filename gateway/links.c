@@ -87,7 +87,7 @@ enum cs_rc link_send(struct call *c, const struct link_order *o, int64_t *expire
     m.by = c->known ? &c->who.id : NULL;
     m.expires_at_ms = *expires_at_ms;
     call_release_db(c);
-    return request_command(c->g, o->user->id, &m.base, &h, err);
+    return request_command(c->g, o->user->id, &m.base, err);
 }
 
 enum cs_rc link_withdraw(struct call *c, const char *user_id, struct cs_err *err)

@@ -24,6 +24,8 @@ static bool signed_file_is_there(struct call *c, const Cs__Store__RequestRecord 
 static uint64_t certificate_revision(struct call *c, const Cs__Store__RequestRecord *r)
 {
     ProtobufCMessage *m = NULL;
+    if (r->certificate_revision != 0)
+        return r->certificate_revision;
     if (cs_envelope_stored(cs_field_bytes(&r->certificate_envelope),
                            &cs__config__config_changed__descriptor, c->a, &m, NULL) != CS_OK)
         return 0;

@@ -22,6 +22,9 @@ static const struct cs_option own[] = {
      "Most connections at the same time."},
     {"limits.requests_per_minute", CS_OPTION_INTEGER, "60000", 0, 10000000, 0,
      "Calls that one API token may make in a minute, on all gateways together; 0: any number."},
+    {"hashes.gather", CS_OPTION_DURATION, "50ms", 0, 1000, 0,
+     "The longest that a hash request waits for others to travel with, while a dozen or more of "
+     "its signing policy are under way; 0: none waits, and each costs more."},
     {"limits.refusals_per_minute", CS_OPTION_INTEGER, "10", 1, 10000, 0,
      "How many refused decisions of one link or one API token are recorded in a minute; further "
      "ones are refused just the same, without a record."},

@@ -235,7 +235,7 @@ static void ask(struct call *c)
     err.rc = read_one(c, id, &rows, &err); /* whether the database has room for it */
     call_release_db(c);
     if (err.rc == CS_NOT_FOUND)
-        err.rc = request_command(c->g, id, &m.base, &h, &err);
+        err.rc = request_command(c->g, id, &m.base, &err);
     if (err.rc == CS_OK)
         answer_json(c, 202, answer_of(c, &m, cs_now_ms()));
     else

@@ -31,6 +31,12 @@ int64_t quota_kept_ms(const struct call *c)
                : (int64_t)o->retention_days * DAY_MS;
 }
 
+bool quota_counts(const struct call *c)
+{
+    const Cs__Config__Organization *o = organization(c);
+    return o != NULL && o->requests_per_day > 0;
+}
+
 enum cs_rc quota_today(const struct call *c, struct cs_db *db, struct cs_err *err)
 {
     struct cs_rows rows;

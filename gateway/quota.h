@@ -10,3 +10,5 @@ int64_t quota_kept_ms(const struct call *c);
 /* One more request now: CS_DENIED "organization.requests" when a day has had its number; the detail
  * retry_s says when there is room again. Without a database (NULL) nobody counts. */
 enum cs_rc quota_today(const struct call *c, struct cs_db *db, struct cs_err *err) CS_MUST_CHECK;
+/* Whether the organisation has such a limit at all. */
+bool quota_counts(const struct call *c);

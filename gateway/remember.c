@@ -39,18 +39,20 @@ struct remember {
 /* What one transaction takes. */
 struct some {
     struct row *rows; /* those that it begins with */
+    const struct repeat *list[SOME];
     size_t n;
     char sent[SOME][CS_UUID_TEXT];
     size_t n_sent;
 };
 
-static enum cs_rc write_new(struct cs_db *db, const struct some *s, struct cs_err *err)
+enum cs_rc remember_all(struct cs_db *db, const struct repeat *const *list, size_t count,
+                        struct cs_err *err)
 {
     enum { COLUMNS = 4 };
     struct cs_value v[SOME * COLUMNS];
     size_t n = 0;
-    for (const struct row *row = s->rows; n < s->n; row = row->next, n++) {
-        const struct repeat *r = row->r;
+    for (; n < count; n++) {
+        const struct repeat *r = list[n];
         v[n * COLUMNS] = CS_VT(r->request_id);
         v[n * COLUMNS + 1] = CS_VT(r->organization);
         v[n * COLUMNS + 2] = CS_VB(cs_bytes(r->fingerprint, CS_SHA256_SIZE));
@@ -79,7 +81,7 @@ static enum cs_rc write_some(struct remember *m, const struct some *s, struct cs
     CS_TRY(dbpool_take(m->db, &db, err));
     enum cs_rc rc = cs_db_begin(db, err);
     if (rc == CS_OK)
-        rc = write_new(db, s, err);
+        rc = remember_all(db, s->list, s->n, err);
     if (rc == CS_OK)
         rc = write_sent(db, s, err);
     if (rc == CS_OK)
@@ -93,15 +95,17 @@ static enum cs_rc write_some(struct remember *m, const struct some *s, struct cs
 /* Under the lock. What was sent waits a moment for somebody who submits: false at the end. */
 static bool take(struct remember *m, struct some *out)
 {
-    const int64_t until = cs_monotonic_ms() + PATIENCE_MS;
     while (m->rows == NULL && m->n_sent == 0 && !m->ending)
         pthread_cond_wait(&m->wanted, &m->lock);
+    const int64_t until = cs_monotonic_ms() + PATIENCE_MS;
     while (m->rows == NULL && m->n_sent < SOME / 2 && !m->ending &&
            cs_cond_wait(&m->wanted, &m->lock, until))
         continue;
     out->rows = m->rows;
-    for (out->n = 0; m->rows != NULL && out->n < SOME; out->n++)
+    for (out->n = 0; m->rows != NULL && out->n < SOME; out->n++) {
+        out->list[out->n] = m->rows->r;
         m->rows = m->rows->next;
+    }
     if (m->rows == NULL)
         m->last = &m->rows;
     memcpy(out->sent, m->sent, m->n_sent * sizeof(m->sent[0]));

@@ -7,6 +7,7 @@
 #include "base/hex.h"
 #include "base/str.h"
 #include "crypto/hash.h"
+#include "model/ids.h"
 #include "requests.h"
 
 #include <string.h>
@@ -24,6 +25,18 @@ void repeat_begin(struct repeat *r)
                                      cs_bytes_str(r->idempotency_key)};
     cs_hmac(cs_bytes_str("countersign"), "countersign/request-id/v1", parts, 3, mac);
     cs_uuid_from_bytes(mac, r->request_id);
+}
+
+void repeat_begin_beside(struct repeat *r, const char *like, int partitions)
+{
+    const int64_t now_ms = cs_now_ms();
+    uint8_t random[CS_SHA256_SIZE];
+    cs_random(random, sizeof(random));
+    do {
+        cs_sha256(random, sizeof(random), random);
+        cs_uuid_of_time(now_ms, random, r->request_id);
+    } while (like != NULL && partitions > 0 &&
+             cs_partition_of(r->request_id, partitions) != cs_partition_of(like, partitions));
 }
 
 /* --- the database -------------------------------------------------------------------------------
@@ -65,13 +78,14 @@ static enum cs_rc find_in_database(struct gateway *g, struct cs_db *db, struct r
                            "WHERE request_id=?",
                            by_id, 1, a, &rows, err));
     else
-        CS_TRY(cs_db_query(
-            db,
-            "SELECT s.request_id, s.acknowledged, s.fingerprint FROM submissions s LEFT JOIN "
-            "requests q ON q.request_id=s.request_id WHERE s.organization_id=? AND "
-            "s.fingerprint=? AND s.created_at_ms>=? AND (q.state IS NULL OR q.state<8) "
-            "ORDER BY s.created_at_ms LIMIT 1",
-            by_print, 3, a, &rows, err));
+        CS_TRY(
+            cs_db_query(db,
+                        "SELECT s.request_id, s.acknowledged OR q.state IS NOT NULL, s.fingerprint "
+                        "FROM submissions s LEFT JOIN "
+                        "requests q ON q.request_id=s.request_id WHERE s.organization_id=? AND "
+                        "s.fingerprint=? AND s.created_at_ms>=? AND (q.state IS NULL OR q.state<8) "
+                        "ORDER BY s.created_at_ms LIMIT 1",
+                        by_print, 3, a, &rows, err));
     if (rows.rows == 0)
         return r->idempotency_key != NULL ? find_in_records(db, r, a, out, err) : CS_OK;
     *out = judge(r, cs_cell(&rows, 0, 2));
@@ -185,6 +199,65 @@ enum cs_rc repeat_find(struct gateway *g, struct cs_db *db, struct repeat *r, st
     if (*out == KNOWN_DONE && submission_is_lost(g, db, r->request_id, a))
         *out = KNOWN_UNSENT;
     return *out == KNOWN_NOT ? find_in_cache(g, db, r, a, out, err) : CS_OK;
+}
+
+/* --- several at once ---------------------------------------------------------------------------
+ */
+
+static enum cs_rc sift_by_database(struct cs_db *db, const struct repeat **list, size_t *n,
+                                   struct cs_arena *a, struct cs_err *err)
+{
+    static const struct cs_db_list sql =
+        CS_DB_IN("SELECT DISTINCT fingerprint FROM submissions FORCE INDEX (by_fingerprint) WHERE "
+                 "organization_id=? AND fingerprint IN");
+    struct cs_value v[1 + CS_DB_LIST] = {CS_VT(list[0]->organization)};
+    struct cs_rows rows;
+    size_t left = 0;
+    for (size_t i = 0; i < *n; i++)
+        v[1 + i] = CS_VB(cs_bytes(list[i]->fingerprint, CS_SHA256_SIZE));
+    CS_TRY(cs_db_query_in(db, &sql, (struct cs_db_values){v, 1, 1 + *n}, a, &rows, err));
+    for (size_t i = 0; i < *n; i++) {
+        bool known = false;
+        for (size_t k = 0; k < rows.rows; k++)
+            known = known || cs_bytes_eq(cs_cell(&rows, k, 0), v[1 + i].bytes);
+        for (size_t k = 0; k < i; k++)
+            known = known || cs_bytes_eq(v[1 + k].bytes, v[1 + i].bytes);
+        if (!known)
+            list[left++] = list[i];
+    }
+    *n = left;
+    return CS_OK;
+}
+
+static enum cs_rc sift_by_cache(struct gateway *g, const struct repeat **list, size_t *n,
+                                struct cs_err *err)
+{
+    struct entry entries[CS_DB_LIST];
+    struct cs_cache_claim claims[CS_DB_LIST];
+    const int64_t window = cs_option_number(g->options, "idempotency.window");
+    size_t left = 0;
+    for (size_t i = 0; i < *n; i++) {
+        CS_TRY(entry_of(list[i], &entries[i], err));
+        claims[i] =
+            (struct cs_cache_claim){.key = entries[i].key, .value = cs_bytes_str(entries[i].value)};
+    }
+    cs_ignore(g->cache->claim_all(g->cache->self, claims, *n, window, NULL), "it knows nothing");
+    for (size_t i = 0; i < *n; i++) {
+        if (!claims[i].taken)
+            list[left++] = list[i];
+    }
+    *n = left;
+    return CS_OK;
+}
+
+enum cs_rc repeat_sift(struct gateway *g, struct cs_db *db, const struct repeat **list, size_t *n,
+                       struct cs_arena *a, struct cs_err *err)
+{
+    if (!CS_GUARD("gateway-idempotency"))
+        return CS_OK;
+    CS_TRY(sift_by_database(db, list, n, a, err));
+    return g->cache != NULL && CS_GUARD("gateway-repeat-cache") ? sift_by_cache(g, list, n, err)
+                                                                : CS_OK;
 }
 
 /* --- before the file is there ------------------------------------------------------------------

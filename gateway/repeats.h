@@ -26,6 +26,13 @@ struct repeat {
 
 /* The id that the request has if it is new: made from the key, or random. */
 void repeat_begin(struct repeat *r);
+/* Another random id, of the same partition as 'like' (NULL: any) and beginning with the time (UUID
+ * version 7): rows that are written together lie together in every index. */
+void repeat_begin_beside(struct repeat *r, const char *like, int partitions);
+/* Of up to CS_DB_LIST submissions of one organisation without a key: leaves those in the list that
+ * nobody has heard of, in their order, noted in the cache as by repeat_find. */
+enum cs_rc repeat_sift(struct gateway *g, struct cs_db *db, const struct repeat **list, size_t *n,
+                       struct cs_arena *a, struct cs_err *err) CS_MUST_CHECK;
 /* Looks in the database (NULL: it is away) and in the cache; sets the id of the first one. Without
  * both, everything is new. CS_RETRY when the database goes away. */
 enum cs_rc repeat_find(struct gateway *g, struct cs_db *db, struct repeat *r, struct cs_arena *a,

@@ -13,7 +13,7 @@
 
 #include <string.h>
 
-enum { KNOW_MS = 3000, FIRST_PAUSE_MS = 25 };
+enum { KNOW_MS = 3000, FIRST_PAUSE_MS = 25, FOLLOWS_MS = 1000, ANSWERED_MS = 65000 };
 
 static const struct {
     const char *status;
@@ -176,6 +176,20 @@ static enum cs_rc wait_for(struct call *c, struct waiter *me, struct found_reque
     return rc;
 }
 
+/* Its submitter may have the signature already (direct.h), and is not to read that there is none.
+ */
+static enum cs_rc await_end(struct call *c, struct waiter *me, struct found_request *out,
+                            struct cs_err *err)
+{
+    CS_TRY(read_record(c, out, err)); /* the end may have come before the waiter was there */
+    if (!out->r->answering)
+        return CS_OK;
+    call_release_db(c);
+    waiter_wait(c->g->waiters, me, FOLLOWS_MS);
+    CS_TRY(call_take_db(c, err));
+    return read_record(c, out, err);
+}
+
 /* CS_NOT_FOUND only once nobody can still know it: until then it may be on its way. 'applied': with
  * the scheduler's record. */
 static enum cs_rc find(struct call *c, bool applied, struct found_request *out, struct cs_err *err)
@@ -183,10 +197,14 @@ static enum cs_rc find(struct call *c, bool applied, struct found_request *out, 
     enum cs_rc rc = read_record(c, out, err);
     if (rc == CS_NOT_FOUND && !applied)
         rc = read_pending(c, out, err);
-    if (rc != CS_NOT_FOUND)
+    const bool answering = rc == CS_OK && out->r != NULL && out->r->answering &&
+                           cs_now_ms() - out->r->submitted_at_ms < ANSWERED_MS;
+    if (rc != CS_NOT_FOUND && !answering)
         return rc;
     struct waiter *me = waiter_new(c->g->waiters, c->route.request);
-    rc = me == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : wait_for(c, me, out, err);
+    rc = me == NULL  ? cs_err_set(err, CS_NOMEM, "no memory")
+         : answering ? await_end(c, me, out, err)
+                     : wait_for(c, me, out, err);
     waiter_free(c->g->waiters, me);
     return rc;
 }

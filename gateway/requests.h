@@ -49,7 +49,7 @@ const char *request_page(struct call *c, const char *organization, const char *r
 /* Publishes a command about a request (or about what else 'request_id' names); CS_RETRY in doubt.
  * Header fields but the event id are filled; event_id has room for CS_UUID_TEXT. */
 enum cs_rc request_command(struct gateway *g, const char *request_id, ProtobufCMessage *m,
-                           Cs__Common__Header *h, struct cs_err *err) CS_MUST_CHECK;
+                           struct cs_err *err) CS_MUST_CHECK;
 
 /* Where cs.commands ends now, in the partition of a request; and whether the scheduler has applied
  * everything before that: only then is it certain that a request it does not have will not come. */
@@ -110,6 +110,7 @@ struct submitted {
     char request_id[CS_UUID_TEXT];
     const Cs__Config__SigningPolicy *policy;
     struct waiter *waiter; /* asked for with 'wait'; the caller frees it */
+    struct shore *shore;   /* of a hash that came in a wave; the caller leaves it */
     bool again;            /* it was found, not made */
     int64_t wait_s;        /* how long the caller is willing to (waitSeconds) */
 };
@@ -129,3 +130,8 @@ bool submission_accept(struct call *c, struct submission *s, bool wait, struct s
 /* Waits for the end of a fast request: its RequestStateChanged; NULL (and answered 503 or 400) when
  * it failed or took too long. */
 const Cs__Events__RequestStateChanged *submission_result(struct call *c, struct submitted *s);
+
+/* request_command in two steps, for several at once: on CS_OK *out has to be ended. */
+enum cs_rc request_command_begin(struct gateway *g, const char *request_id, ProtobufCMessage *m,
+                                 struct cs_publishing **out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc request_command_end(struct cs_publishing *under_way, struct cs_err *err) CS_MUST_CHECK;

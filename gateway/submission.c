@@ -16,6 +16,7 @@
 #include "core/sizes.h"
 #include "crypto/hash.h"
 #include "crypto/sealed.h"
+#include "direct.h"
 #include "freeze.h"
 #include "identify.h"
 #include "metrics.h"
@@ -23,6 +24,8 @@
 #include "quota.h"
 #include "remember.h"
 #include "requests.h"
+#include "together.h"
+#include "waves.h"
 
 #include "proto/events.pb-c.h"
 
@@ -329,9 +332,10 @@ static enum cs_rc store(struct call *c, struct submission *s, const struct descr
                : cs_blob_put(c->g->blobs, d->settings.blob, s->settings, NULL, err);
 }
 
-enum cs_rc request_command(struct gateway *g, const char *request_id, ProtobufCMessage *m,
-                           Cs__Common__Header *h, struct cs_err *err)
+enum cs_rc request_command_begin(struct gateway *g, const char *request_id, ProtobufCMessage *m,
+                                 struct cs_publishing **out, struct cs_err *err)
 {
+    Cs__Common__Header *h = cs_message_header(m);
     char event_id[CS_UUID_TEXT];
     if (strcmp(m->descriptor->name, "cs.commands.RequestSubmitted") == 0)
         cs_event_id_derive(request_id, m->descriptor->name, 0, event_id);
@@ -342,11 +346,23 @@ enum cs_rc request_command(struct gateway *g, const char *request_id, ProtobufCM
     h->aggregate_id = cs_field_text(request_id);
     const struct cs_publication e = {.topic = "cs.commands", .key = request_id, .message = m};
     CS_FAILPOINT("gateway.command.before_publish");
-    if (!CS_GUARD("gateway-answers-after-ack"))
-        return cs_publish(g->publisher, &e, NULL, NULL, err);
-    const enum cs_rc rc = cs_publish_wait(g->publisher, &e, ACK_MS, err);
+    return cs_publish_begin(g->publisher, &e, out, err);
+}
+
+enum cs_rc request_command_end(struct cs_publishing *under_way, struct cs_err *err)
+{
+    const bool waits = CS_GUARD("gateway-answers-after-ack");
+    const enum cs_rc rc = cs_publish_end(under_way, waits ? ACK_MS : 0, err);
     CS_FAILPOINT("gateway.command.acknowledged");
-    return rc;
+    return waits ? rc : CS_OK;
+}
+
+enum cs_rc request_command(struct gateway *g, const char *request_id, ProtobufCMessage *m,
+                           struct cs_err *err)
+{
+    struct cs_publishing *under_way = NULL;
+    CS_TRY(request_command_begin(g, request_id, m, &under_way, err));
+    return request_command_end(under_way, err);
 }
 
 /* A visible duplicate beats a loss: what the database cannot say is not waited for. */
@@ -356,18 +372,23 @@ static void without_database(struct call *c, struct cs_db **db, const struct cs_
     dbpool_release(c->g->db, db);
 }
 
+static enum cs_rc sent_or_too_long(enum cs_rc rc, struct cs_err *err)
+{
+    if (rc == CS_LIMIT) /* core/sizes.c knows to a few bytes what a publisher adds */
+        return cs_err_code(err, CS_INVALID, "fields.too_long",
+                           "the texts of this submission are a few bytes longer than one event "
+                           "takes: shorten them");
+    return rc;
+}
+
 static enum cs_rc publish_and_mark(struct call *c, struct submission *s, struct described *d,
                                    const struct repeat *id, bool remembered, struct cs_err *err)
 {
     const char *folder = NULL;
     CS_TRY(mark(c, s, id->request_id, &folder, err));
     CS_TRY(store(c, s, d, err));
-    const enum cs_rc rc = request_command(c->g, id->request_id, &d->m.base, &d->header, err);
-    if (rc == CS_LIMIT) /* core/sizes.c knows to a few bytes what a publisher adds */
-        return cs_err_code(err, CS_INVALID, "fields.too_long",
-                           "the texts of this submission are a few bytes longer than one event "
-                           "takes: shorten them");
-    CS_TRY(rc);
+    const enum cs_rc rc = request_command(c->g, id->request_id, &d->m.base, err);
+    CS_TRY(sent_or_too_long(rc, err));
     if (folder != NULL)
         cs_folder_unmark(c->g->blobs, folder);
     if (remembered)
@@ -448,6 +469,8 @@ static enum cs_rc accept(struct call *c, struct cs_db **db, struct submission *s
     if (wait) {
         out->waiter = waiter_new(c->g->waiters, out->request_id);
         waiter_be_patient(out->waiter);
+        if (s->hash != NULL && *known == KNOWN_NOT)
+            direct_expect(c->g->waiters, out->waiter, out->policy, s->cancellation_timeout_s);
     }
     out->again = *known == KNOWN_DONE || *known == KNOWN_UNSENT;
     if (*known == KNOWN_OTHER || *known == KNOWN_DONE)
@@ -470,6 +493,42 @@ static enum cs_rc accept(struct call *c, struct cs_db **db, struct submission *s
     if (remembered)
         CS_TRY(dbpool_take(c->g->db, db, err));
     return awaited_put(c, *db, &d.m, err);
+}
+
+/* The usual hash request: its submitter waits, and it needs nothing looked up for itself. */
+static bool may_ride(struct call *c, const struct submission *s, const struct submitted *out)
+{
+    struct cs_err frozen = {0};
+    return s->hash != NULL && s->fast && s->settings_name == NULL &&
+           (s->description == NULL || s->description[0] == '\0') &&
+           http_header(c->http, "Idempotency-Key") == NULL && !quota_counts(c) &&
+           freeze_admits(c, out->policy, &frozen) == CS_OK;
+}
+
+/* False: it has to be accepted by itself. Else err->rc says whether it was. */
+static bool accept_together(struct call *c, struct submission *s, const struct resolved *r,
+                            struct submitted *out, struct cs_err *err)
+{
+    struct prints prints;
+    struct described d;
+    struct repeat id = {.organization = c->route.organization,
+                        .user_id = c->who.user->id,
+                        .fingerprint = prints.mine};
+    struct rider me = {.c = c, .repeat = &id, .m = &d.m, .out = out};
+    if (!may_ride(c, s, out) || (out->shore = waves_enter(c->g->waves, r->policy.id)) == NULL)
+        return false;
+    make_prints(c, s, r, &prints);
+    if (describe(c, s, r, id.request_id, &d, err) != CS_OK)
+        return false;
+    d.m.fingerprint = cs_field_data(cs_bytes(prints.mine, CS_SHA256_SIZE));
+    waves_ride(out->shore, &me, together_send);
+    if (!me.taken)
+        return false;
+    memcpy(out->request_id, id.request_id, CS_UUID_TEXT);
+    memcpy(c->span.about, id.request_id, CS_UUID_TEXT);
+    *err = me.err;
+    err->rc = sent_or_too_long(me.err.rc, err);
+    return true;
 }
 
 /* Whoever wants a signature in the answer may say how long it is waited for. */
@@ -502,17 +561,18 @@ bool submission_accept(struct call *c, struct submission *s, bool wait, struct s
     if ((wait && !read_wait(c, out)) || !submission_resolve(c, s, &r) || !fits(c, s, &r))
         return false;
     out->policy = (const Cs__Config__SigningPolicy *)r.policy.message;
-    if (dbpool_take(c->g->db, &db, &err) != CS_OK)
-        without_database(c, &db, &err);
-    enum cs_rc rc = accept(c, &db, s, &r, out, &known, wait, &err);
-    dbpool_give(c->g->db, db);
-    if (rc != CS_OK) {
+    if (!accept_together(c, s, &r, out, &err)) {
+        if (dbpool_take(c->g->db, &db, &err) != CS_OK)
+            without_database(c, &db, &err);
+        err.rc = accept(c, &db, s, &r, out, &known, wait, &err);
+        dbpool_give(c->g->db, db);
+    }
+    if (err.rc != CS_OK) {
         if (strcmp(err.code, "blob.missing") == 0) { /* of the original request */
             answer_problem(c, 410, "artifact.purged", NULL,
                            "the artifact was removed after its retention time");
             return false;
         }
-        err.rc = rc;
         if (strcmp(err.code, "organization.requests") == 0)
             answer_full_day(c, &err);
         else if (strcmp(err.code, "signing.frozen") == 0)

@@ -181,7 +181,7 @@ static enum cs_rc send_on(struct call *c, struct coming *u, struct cs_err *err)
     u->m->artifact->size = u->size;
     CS_TRY(cs_folder_mark(c->g->blobs, folder, err));
     CS_TRY(cs_blob_commit(c->g->blobs, &u->draft, u->m->artifact->blob, NULL, err));
-    CS_TRY(request_command(c->g, c->route.request, &u->m->base, &h, err));
+    CS_TRY(request_command(c->g, c->route.request, &u->m->base, err));
     cs_folder_unmark(c->g->blobs, folder);
     remember_sent(c->g->remember, c->route.request);
     if (call_take_db(c, NULL) == CS_OK)

@@ -92,7 +92,7 @@ bool verdict_record(struct call *c, const struct refused *r)
     m.invitation_id = cs_field_text(r->invitation_id == NULL ? "" : r->invitation_id);
     m.decision = r->decision;
     m.refusal_code = cs_field_text(r->code);
-    err.rc = request_command(c->g, r->request_id, &m.base, &h, &err);
+    err.rc = request_command(c->g, r->request_id, &m.base, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     return err.rc == CS_OK;
@@ -141,7 +141,7 @@ void verdict_decide(struct call *c, const char *request_id, Cs__Commands__Decisi
     h.event_id = event_id;
     m->header = &h;
     struct waiter *me = waiter_new(c->g->waiters, event_id);
-    err.rc = request_command(c->g, request_id, &m->base, &h, &err);
+    err.rc = request_command(c->g, request_id, &m->base, &err);
     if (err.rc == CS_OK)
         wait_for(c, me);
     else

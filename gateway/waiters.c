@@ -19,6 +19,8 @@ struct waiter {
     pthread_cond_t woken;
     unsigned news; /* since the last wait */
     bool patient;
+    const char *pool; /* whose answer it expects; NULL: none */
+    int64_t expects_until_ms;
     void *payload; /* owned */
     size_t len;
     void *shown; /* what the owner was given */
@@ -145,20 +147,57 @@ struct cs_bytes waiter_last(const struct waiter *me)
     return cs_bytes(me->shown, me->shown_len);
 }
 
+static void wake(struct waiter *me, struct cs_bytes payload)
+{
+    void *copy = cs_memdup(payload.ptr, payload.len);
+    if (copy != NULL) {
+        cs_free(me->payload);
+        me->payload = copy;
+        me->len = payload.len;
+    }
+    me->news++;
+    pthread_cond_signal(&me->woken);
+}
+
 void waiters_wake(struct waiters *w, const char *key, struct cs_bytes payload)
 {
     pthread_mutex_lock(&w->lock);
     for (struct waiter *me = w->buckets[bucket_of(key)]; me != NULL; me = me->next) {
-        if (strcmp(me->key, key) != 0)
+        if (strcmp(me->key, key) == 0)
+            wake(me, payload);
+    }
+    pthread_mutex_unlock(&w->lock);
+}
+
+void waiter_expect(struct waiters *w, struct waiter *me, const char *pool, int64_t until_ms)
+{
+    pthread_mutex_lock(&w->lock);
+    me->pool = pool;
+    me->expects_until_ms = until_ms;
+    pthread_mutex_unlock(&w->lock);
+}
+
+bool waiters_expect(struct waiters *w, const char *key)
+{
+    pthread_mutex_lock(&w->lock);
+    const struct waiter *me = w->buckets[bucket_of(key)];
+    while (me != NULL && (me->pool == NULL || strcmp(me->key, key) != 0))
+        me = me->next;
+    pthread_mutex_unlock(&w->lock);
+    return me != NULL;
+}
+
+void waiters_answer(struct waiters *w, const char *key, const char *pool, struct cs_bytes payload)
+{
+    pthread_mutex_lock(&w->lock);
+    for (struct waiter *me = w->buckets[bucket_of(key)]; me != NULL; me = me->next) {
+        if (me->pool == NULL || strcmp(me->key, key) != 0)
             continue;
-        void *copy = cs_memdup(payload.ptr, payload.len);
-        if (copy != NULL) {
-            cs_free(me->payload);
-            me->payload = copy;
-            me->len = payload.len;
-        }
-        me->news++;
-        pthread_cond_signal(&me->woken);
+        if (pool != NULL && cs_monotonic_ms() < me->expects_until_ms &&
+            (strcmp(pool, me->pool) == 0 || !CS_GUARD("gateway-answer-pool")))
+            wake(me, payload);
+        if (CS_GUARD("gateway-first-answer"))
+            me->pool = NULL;
     }
     pthread_mutex_unlock(&w->lock);
 }

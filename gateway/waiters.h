@@ -28,3 +28,12 @@ struct cs_bytes waiter_last(const struct waiter *me);
 
 /* From the feed: wakes everybody with this key. The payload is copied. */
 void waiters_wake(struct waiters *w, const char *key, struct cs_bytes payload);
+
+/* A signer of that pool may answer it directly, until a moment of cs_monotonic_ms. 'pool' is
+ * borrowed for the waiter's life. */
+void waiter_expect(struct waiters *w, struct waiter *me, const char *pool, int64_t until_ms);
+/* Whether anybody with this key expects that. */
+bool waiters_expect(struct waiters *w, const char *key);
+/* A signer's answer: wakes who expects one of that pool (NULL: nobody), as waiters_wake does.
+ * Nobody with this key expects another one afterwards. */
+void waiters_answer(struct waiters *w, const char *key, const char *pool, struct cs_bytes payload);

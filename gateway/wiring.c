@@ -26,6 +26,7 @@
 #include "ticker.h"
 #include "uses.h"
 #include "vault.h"
+#include "waves.h"
 #include "words.h"
 
 #include <errno.h>
@@ -98,8 +99,10 @@ enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_
     g->waiters = waiters_new();
     g->news = news_new();
     g->uses = uses_new();
+    pthread_mutex_init(&g->chains_lock, NULL);
+    g->waves = waves_new((int)cs_option_number(o, "hashes.gather"));
     if (g->remember == NULL || g->view == NULL || g->waiters == NULL || g->news == NULL ||
-        g->uses == NULL)
+        g->uses == NULL || g->waves == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     return open_publisher(g, err);
 }
@@ -112,6 +115,7 @@ void wiring_close(struct gateway *g)
     waiters_free(g->waiters);
     news_free(g->news);
     uses_free(g->uses);
+    waves_free(g->waves);
     view_free(g->view);
     remember_free(g->remember);
     dbpool_free(g->db);

@@ -274,6 +274,18 @@ static enum cs_rc link_to_mail(struct notifier *n, struct cs_db *db, const struc
         m->user_id, err);
 }
 
+bool events_pass_by(struct cs_bytes envelope, struct cs_arena *a)
+{
+    const struct cs_payload p = cs_envelope_peek(envelope, a);
+    const Cs__Events__RequestStateChanged *m =
+        cs_payload_as(&p, &cs__events__request_state_changed__descriptor, a);
+    if (m == NULL)
+        return strcmp(p.type, "cs.events.RequestAuthorized") == 0;
+    return m->state == CS__EVENTS__STATE__STATE_INSPECTING ||
+           m->state == CS__EVENTS__STATE__STATE_QUEUED ||
+           m->state == CS__EVENTS__STATE__STATE_SIGNING;
+}
+
 enum cs_rc events_apply(struct notifier *n, struct cs_db *db, const struct cs_event *e,
                         struct cs_arena *a, struct cs_err *err)
 {

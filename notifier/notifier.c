@@ -24,9 +24,9 @@
 #include <time.h>
 
 enum {
-    TOGETHER_MS = 50, /* mails may wait that long */
-    RECORDS = 100,
-    POLL_MS = 200,
+    TOGETHER_MS = 200, /* mails may wait that long */
+    RECORDS = 1000,
+    POLL_MS = 250,
     AGAIN_MS = 1000,
     ARENA = 32 << 20,
     ACK_MS = 10000,
@@ -121,9 +121,9 @@ static enum cs_rc apply(struct reading *r, const struct cs_record *rec, struct c
 {
     struct cs_event e;
     struct cs_err why = {0};
-    if (cs_is_padding(rec->key, rec->value))
-        return CS_OK;
     cs_arena_reset(r->a);
+    if (cs_is_padding(rec->key, rec->value) || events_pass_by(rec->value, r->a))
+        return CS_OK;
     if (r->db == NULL)
         CS_TRY(notifier_open_db(r->n, &r->db, err));
     enum cs_rc rc = cs_open(r->opener, rec->value, rec->topic, rec->partition, r->a, &e, &why);

@@ -85,3 +85,7 @@ void *sender_run(void *arg);
 void *hooks_run(void *arg);
 /* reports.c: thread that tells what became of them. */
 void *reports_run(void *arg);
+
+/* events.c: whether an envelope says that it holds what nobody is told of. If that is a lie, nobody
+ * would have been told either: so it needs no verifying. */
+bool events_pass_by(struct cs_bytes envelope, struct cs_arena *a);

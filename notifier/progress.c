@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-enum { TELL_MS = 200, MARK_MS = 60000, AGAIN_MS = 1000, ARENA = 64 << 10 };
+enum { TELL_MS = 1000, MARK_MS = 60000, AGAIN_MS = 1000, ARENA = 64 << 10 };
 
 static enum cs_rc open_own(struct notifier *n, struct cs_err *err)
 {

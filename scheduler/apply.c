@@ -9,15 +9,17 @@
 #include "base/str.h"
 #include "base/trace.h"
 #include "certificates.h"
+#include "codec/uses.h"
 #include "forget.h"
 #include "keys.h"
 #include "metrics.h"
+#include "relay.h"
 #include "restore.h"
 #include "waits.h"
 
 #include <string.h>
 
-enum { SWEEP_MS = 60000 };
+enum { SWEEP_MS = 60000, LONGEST_REST_MS = 5000 };
 
 struct poison {
     bool is[SCHED_RECORDS];
@@ -103,6 +105,7 @@ static bool is_last(const struct cs_record *records, size_t n, size_t i)
 
 static enum cs_rc finish(struct batch *b, struct cs_err *err)
 {
+    CS_TRY(dispatch_begun(b, err));
     CS_TRY(dispatch_new(b, err));
     CS_TRY(store_save_requests(b, err));
     CS_FAILPOINT("scheduler.batch.requests_saved");
@@ -111,6 +114,7 @@ static enum cs_rc finish(struct batch *b, struct cs_err *err)
         CS_TRY(store_save_requests(b, err));
     }
     CS_TRY(store_keys_used(b, err));
+    CS_TRY(relay_forget(b->s, err));
     return store_save_outbox(b, err);
 }
 
@@ -212,6 +216,7 @@ static void count_poison(const struct poison *poison, size_t n)
 static void undo(struct batch *b)
 {
     cs_db_rollback(b->s->db);
+    relay_ended(b->s, false);
     b->s->backlog = true;
 }
 
@@ -227,6 +232,7 @@ enum cs_rc apply_commit(struct batch *b, enum cs_rc rc, struct cs_err *err)
     }
     for (size_t i = 0; i < b->s->n_sequences; i++)
         b->s->sequences[i].kept = b->s->sequences[i].next;
+    relay_ended(b->s, true);
     count_ended(b);
     for (size_t i = 0; i < b->n_spans; i++)
         cs_span_end(&b->spans[i], NULL);
@@ -268,6 +274,33 @@ static bool is_tried_again(struct batch *b, struct taking *t, struct faults *fau
     return true;
 }
 
+/* What keyd says for the log alone: that signatures were made, or that hashes are about to get
+ * theirs. */
+static bool changes_nothing(struct sched *s, const struct cs_record *r)
+{
+    struct cs_event e;
+    struct cs_use use;
+    if (!is_mine(s, r) || strcmp(r->topic, "cs.results") != 0 ||
+        cs_open(s->opener, r->value, r->topic, r->partition, s->arena, &e, NULL) != CS_OK)
+        return false;
+    if (strcmp(e.type->name, "cs.results.SigningStarted") != 0)
+        return strcmp(e.type->name, "cs.results.SignatureMade") == 0;
+    return cs_uses_next(e.message, &(struct cs_uses){0}, &use) && use.evidence.len > 0;
+}
+
+bool apply_pass_by(struct sched *s, const struct cs_record *records, size_t n)
+{
+    cs_arena_reset(s->arena);
+    for (size_t i = n; i-- > 0;) {
+        if (!changes_nothing(s, &records[i]))
+            return false;
+    }
+    for (size_t i = 0; i < n; i++)
+        s->owned[records[i].partition].passed = records[i].offset + 1;
+    s->rest_until_ms = 0;
+    return true;
+}
+
 enum cs_rc apply_records(struct sched *s, const struct cs_record *records, size_t n,
                          struct cs_err *err)
 {
@@ -277,6 +310,7 @@ enum cs_rc apply_records(struct sched *s, const struct cs_record *records, size_
     t.records = records;
     t.n = n;
     t.one_by_one = false;
+    s->rest_until_ms = 0;
     faults.n = 0;
     for (size_t tries = 0; tries <= n + 1 + 2 * (size_t)BATCH_FAULTS; tries++) {
         struct batch b;
@@ -337,6 +371,8 @@ static enum cs_rc partition_timers(struct batch *b, int partition, struct revoke
     struct cs_rows rows;
     struct revoked waiting;
     bool ready = false;
+    if (b->s->owned[partition].passed > 0)
+        CS_TRY(store_offset(b, "cs.results", partition, b->s->owned[partition].passed, err));
     CS_TRY(due_requests(b, partition, &rows, err));
     CS_TRY(revoked_waiting(b, revoked, partition, &waiting, err));
     if (rows.rows + waiting.n == 0)
@@ -394,9 +430,46 @@ enum cs_rc apply_timers(struct sched *s, struct cs_err *err)
         rc = try_timers(s, corrected, &faults, &b, err);
     }
     rc = apply_commit(&b, rc, err);
+    for (int p = 0; rc == CS_OK && p < SCHED_PARTITIONS; p++)
+        s->owned[p].passed = 0;
     if (rc != CS_OK && corrected)
         atomic_store(&s->corrected, true);
     return rc;
+}
+
+/* While every open request waits for people, only a record, a change of the configuration or a
+ * deadline brings work. Now and then it is looked for all the same. */
+static enum cs_rc plan_rest(struct batch *b, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value v[] = {
+        CS_VI(CS__EVENTS__STATE__STATE_INSPECTING), CS_VI(CS__EVENTS__STATE__STATE_QUEUED),
+        CS_VI(CS__EVENTS__STATE__STATE_SIGNING), CS_VI(CS__EVENTS__STATE__STATE_AWAITING_APPROVAL),
+        CS_VI(b->now_ms + LONGEST_REST_MS)};
+    if (b->s->backlog || b->s->freeing || b->s->revoked_wait || !b->s->has_keys)
+        return CS_OK;
+    CS_TRY(cs_db_query(b->s->db,
+                       "SELECT EXISTS(SELECT 1 FROM requests WHERE state IN (?,?,?)) OR "
+                       "EXISTS(SELECT 1 FROM pool_keys WHERE next_at_ms IS NOT NULL) OR "
+                       "EXISTS(SELECT 1 FROM requests r LEFT JOIN config_revisions c ON "
+                       "c.entity_id=r.policy_id AND c.is_head "
+                       "WHERE r.state=? AND (r.timer_at_ms<=? OR c.revision>r.policy_revision))",
+                       v, 5, b->a, &rows, err));
+    if (cs_cell_int(&rows, 0, 0) == 0)
+        b->s->rest_until_ms = b->now_ms + LONGEST_REST_MS;
+    return CS_OK;
+}
+
+enum cs_rc apply_when_due(struct sched *s, struct cs_err *err)
+{
+    struct batch b;
+    batch_begin(&b, s);
+    if (b.now_ms < s->rest_until_ms && !atomic_load(&s->corrected))
+        return clock_agrees(&b, err);
+    s->rest_until_ms = 0;
+    CS_TRY(apply_timers(s, err));
+    batch_begin(&b, s);
+    return plan_rest(&b, err);
 }
 
 /* --- what goes ----------------------------------------------------------------------------------

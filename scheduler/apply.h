@@ -18,3 +18,9 @@ enum cs_rc apply_timers(struct sched *s, struct cs_err *err) CS_MUST_CHECK;
 /* Some of what nobody needs any more (DESIGN.md, "What goes"): now and again, and soon after there
  * was more than one step takes. Nothing else waits for it. */
 enum cs_rc apply_sweep(struct sched *s, struct cs_err *err) CS_MUST_CHECK;
+
+/* apply_timers, unless it is known that nothing is due: then only the clocks are compared. */
+enum cs_rc apply_when_due(struct sched *s, struct cs_err *err) CS_MUST_CHECK;
+/* Whether none of them changes anything. They are worth no transaction then: their offsets go with
+ * the next result, or with the timers. */
+bool apply_pass_by(struct sched *s, const struct cs_record *records, size_t n);

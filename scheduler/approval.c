@@ -6,6 +6,7 @@
 #include "codec/sizes.h"
 #include "config/certificate.h"
 #include "crypto/hash.h"
+#include "evidence.h"
 #include "evidence/evidence.h"
 #include "restore.h"
 #include "waits.h"
@@ -40,6 +41,7 @@ static enum cs_rc adopt_policy(struct batch *b, struct request *q,
     r->policy_envelope = cs_field_data(at->envelope);
     r->policy_revision = at->revision;
     r->certificate_envelope = cs_field_data(c.envelope);
+    r->certificate_revision = r->is_hash ? c.revision : 0;
     r->certificate_id = (*policy)->certificate_id;
     r->quorum = (*policy)->quorum;
     r->pool = (*policy)->pool;
@@ -484,9 +486,8 @@ enum cs_rc approval_authorize(struct batch *b, struct request *q, struct cs_err 
     Cs__Events__RequestAuthorized m = CS__EVENTS__REQUEST_AUTHORIZED__INIT;
     Cs__Store__RequestRecord *r = q->r;
     ProtobufCMessage *body = NULL;
-    const Cs__Evidence__EvidenceBundle *bundle = NULL;
+    Cs__Evidence__EvidenceBundle *bundle = NULL;
     uint8_t grounds[CS_SHA256_SIZE];
-    struct cs_bytes envelope;
     char **approvers = cs_arena_alloc(b->a, (r->n_votes + 1) * sizeof(*approvers));
     char **decisions = cs_arena_alloc(b->a, (r->n_votes + 1) * sizeof(*decisions));
     if (approvers == NULL || decisions == NULL)
@@ -510,12 +511,14 @@ enum cs_rc approval_authorize(struct batch *b, struct request *q, struct cs_err 
     m.decision_event_ids = decisions;
     m.n_decision_event_ids = r->n_votes;
     m.signing_time_ms = r->signing_time_ms;
-    CS_TRY(dispatch_bundle(b, q, &bundle, err));
+    CS_TRY(evidence_bundle(b, q, &bundle, err));
     CS_TRY(cs_evidence_grounds(bundle, b->a, grounds, err));
     m.grounds_sha256 = cs_field_data(cs_bytes(grounds, sizeof(grounds)));
-    CS_TRY(batch_emit(b, q, "cs.events", &m.base, &h, &envelope, err));
-    r->authorization_envelope = cs_field_data(envelope);
+    CS_TRY(dispatch_at_once(b, q, err));
+    m.dispatched = q->begun;
+    m.job_partition = q->begun ? r->job_place - 1 : 0;
+    CS_TRY(batch_emit(b, q, "cs.events", &m.base, &h, &r->authorization_envelope, err));
     for (size_t i = 0; i < r->n_invitations; i++)
         CS_TRY(approval_close(b, q, r->invitations[i], "voided", "decided", err));
-    return batch_transition(b, q, EV_AUTHORIZE, err);
+    return q->begun ? CS_OK : batch_transition(b, q, EV_AUTHORIZE, err);
 }

@@ -272,7 +272,8 @@ static void append(struct batch *b, struct emission *e)
 }
 
 enum cs_rc batch_emit_about(struct batch *b, const struct about *about, ProtobufCMessage *m,
-                            Cs__Common__Header *h, struct cs_bytes *envelope, struct cs_err *err)
+                            Cs__Common__Header *h, ProtobufCBinaryData *envelope,
+                            struct cs_err *err)
 {
     int partitions = 0;
     struct emission *e = cs_arena_alloc(b->a, sizeof(*e));
@@ -280,7 +281,8 @@ enum cs_rc batch_emit_about(struct batch *b, const struct about *about, Protobuf
         return nomem(err);
     CS_TRY(b->s->bus->partitions(b->s->bus->self, about->topic, &partitions, err));
     e->topic = cs_arena_strdup(b->a, about->topic);
-    e->partition = cs_partition_of(about->id, partitions);
+    e->partition = about->place > 0 ? (int)(about->place - 1) % partitions
+                                    : cs_partition_of(about->id, partitions);
     e->owner = about->owner;
     e->key = about->id;
     e->type = m->descriptor->name;
@@ -295,19 +297,14 @@ enum cs_rc batch_emit_about(struct batch *b, const struct about *about, Protobuf
                            e->type, e->payload.len, CS_MESSAGE_MAX);
     if (b->restoring)
         leave_out(b, e, h);
-    if (envelope != NULL && e->recorded) {
-        *envelope = e->envelope;
-    } else if (envelope != NULL) {
-        const struct cs_payload p = {.type = e->type, .bytes = e->payload};
-        CS_TRY(cs_envelope_seal(b->s->batch_key, &p, 1, b->a, &e->envelope, err));
-        *envelope = e->envelope;
-    }
+    e->kept = envelope;
+    b->unsealed = b->unsealed || envelope != NULL;
     append(b, e);
     return CS_OK;
 }
 
 enum cs_rc batch_emit(struct batch *b, struct request *q, const char *topic, ProtobufCMessage *m,
-                      Cs__Common__Header *h, struct cs_bytes *envelope, struct cs_err *err)
+                      Cs__Common__Header *h, ProtobufCBinaryData *envelope, struct cs_err *err)
 {
     const struct about about = {.topic = topic,
                                 .id = q->r->request_id,
@@ -375,6 +372,9 @@ enum cs_rc batch_transition(struct batch *b, struct request *q, enum machine_eve
                            machine_name(before));
     r->state = next;
     r->version++;
+    r->answering = false;
+    if (r->is_hash && next != CS__EVENTS__STATE__STATE_SIGNING)
+        spread_answered(&b->s->spread, r->request_id);
     q->dirty = true;
     if (machine_final(next))
         CS_TRY(waits_left(b, q, err));

@@ -12,6 +12,8 @@
 #include "proto/evidence.pb-c.h"
 
 struct recorded;
+struct places;
+struct shared;
 
 /* A request as this batch sees it. Lives in the batch's arena. */
 struct request {
@@ -19,7 +21,7 @@ struct request {
     Cs__Store__RequestRecord *r;
     const Cs__Commands__RequestSubmitted *submitted;
     struct cs_bytes submitted_payload;
-    struct cs_bytes evidence; /* that its job carries; empty: it is a blob */
+    bool begun; /* SIGNING since it was authorized, and its job is still to be made */
     int partition;
     uint64_t loaded_version; /* 0: not in the database yet */
     bool dirty;
@@ -59,8 +61,9 @@ struct emission {
     const char *type;
     const char *cause;
     struct cs_bytes payload;
-    struct cs_bytes envelope; /* sealed already, or raw (quarantine) */
-    bool recorded;            /* Kafka has it already: not sent (restore.c) */
+    struct cs_bytes envelope;  /* sealed already, or raw (quarantine) */
+    ProtobufCBinaryData *kept; /* gets the envelope when it is sealed; may be NULL */
+    bool recorded;             /* Kafka has it already: not sent (restore.c) */
 };
 
 enum { BATCH_SPANS = 64, BATCH_FAULTS = 64, BATCH_BUCKETS = 256 };
@@ -83,7 +86,10 @@ struct batch {
     struct request *requests;
     struct known *known[BATCH_BUCKETS]; /* by id */
     struct configured *configured;
-    struct used *used; /* not written yet */
+    struct places *places; /* dispatch.c */
+    struct shared *shared; /* evidence.c */
+    bool unsealed;         /* a record waits for an envelope */
+    struct used *used;     /* not written yet */
     struct emission *emissions;
     struct emission **last;
     size_t n_emissions;
@@ -115,9 +121,9 @@ typedef enum cs_rc batch_stepper(struct batch *b, struct request *q, struct cs_e
 enum cs_rc batch_step(struct batch *b, const char *request_id, batch_stepper *step,
                       struct cs_err *err) CS_MUST_CHECK;
 
-/* Fills the header and queues the event. 'envelope' (may be NULL) asks to seal it at once. */
+/* Fills the header and queues the event. *envelope (may be NULL) is set by store_seal. */
 enum cs_rc batch_emit(struct batch *b, struct request *q, const char *topic, ProtobufCMessage *m,
-                      Cs__Common__Header *h, struct cs_bytes *envelope,
+                      Cs__Common__Header *h, ProtobufCBinaryData *envelope,
                       struct cs_err *err) CS_MUST_CHECK;
 /* Where an event goes, and what it is about when it is no request: a pool, say. 'id', its key,
  * lives as long as the batch; 'owner' is the partition of cs.commands that asked for it. */
@@ -127,9 +133,10 @@ struct about {
     uint64_t version;
     const char *traceparent;
     int owner;
+    unsigned place; /* 1 + its partition; 0: that of the id */
 };
 enum cs_rc batch_emit_about(struct batch *b, const struct about *about, ProtobufCMessage *m,
-                            Cs__Common__Header *h, struct cs_bytes *envelope,
+                            Cs__Common__Header *h, ProtobufCBinaryData *envelope,
                             struct cs_err *err) CS_MUST_CHECK;
 /* An unsealed record for operators. */
 enum cs_rc batch_emit_raw(struct batch *b, int owner, const char *topic, const char *key,
@@ -190,7 +197,8 @@ enum cs_rc approval_close(struct batch *b, struct request *q, Cs__Store__Invitat
  * are written, when nobody else waits; then those that the database has. */
 enum cs_rc dispatch_new(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc dispatch_run(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
-/* The evidence as it stands, in the batch's arena; the authorization is in it once there is one. */
-enum cs_rc dispatch_bundle(struct batch *b, const struct request *q,
-                           const struct Cs__Evidence__EvidenceBundle **out,
-                           struct cs_err *err) CS_MUST_CHECK;
+/* A hash that its submitter waits for has no time in the queue that anybody would hear of: when it
+ * is authorized, and there is a place for it, it is SIGNING (q->begun says so). dispatch_begun
+ * makes the jobs, once the authorizations of the batch have their one signature. */
+enum cs_rc dispatch_at_once(struct batch *b, struct request *q, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc dispatch_begun(struct batch *b, struct cs_err *err) CS_MUST_CHECK;

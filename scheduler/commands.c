@@ -93,7 +93,7 @@ static enum cs_rc key_is_used(struct batch *b, const struct request *q, bool *ou
     if (q->r->state != CS__EVENTS__STATE__STATE_SIGNING || !CS_GUARD("scheduler-cancel-used"))
         return CS_OK;
     *out = true;
-    if (!waits_ready(b))
+    if (!waits_ready(b) || (q->r->answering && CS_GUARD("scheduler-cancel-answering")))
         return CS_OK; /* nobody knows: as if it was */
     CS_TRY(store_keys_used(b, err));
     CS_TRY(cs_db_query(b->s->db,

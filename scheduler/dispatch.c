@@ -1,13 +1,13 @@
-/* Sends waiting requests to the signers: evidence bundle as a blob, job as an event.
+/* Sends waiting requests to the signers, as the meter allows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/failpoint.h"
 #include "base/guard.h"
-#include "base/hex.h"
 #include "base/uuid.h"
 #include "codec/message.h"
+#include "codec/uses.h"
 #include "core/meter.h"
 #include "core/trouble.h"
-#include "crypto/hash.h"
+#include "evidence.h"
 #include "evidence/evidence.h"
 #include "restore.h"
 #include "waits.h"
@@ -18,83 +18,22 @@
 
 /* Of one batch; MAX_LOADS has room for those that are out and those that wait. */
 enum { MAX_LOADS = 4096, MAX_WAITING = 500 };
-/* The first versions whose signers know artifacts with several items, and jobs that carry their
- * evidence; as much of it as fits beside the rest. */
-enum { SEVERAL_ITEMS = 2, CARRIED = 5, MAX_CARRIED = 40 * 1024 };
+enum { SEVERAL_ITEMS = 2 /* the first version whose signers know such artifacts */ };
 
-/* The manifest is a blob of its own. */
-enum cs_rc dispatch_bundle(struct batch *b, const struct request *q,
-                           const Cs__Evidence__EvidenceBundle **out, struct cs_err *err)
+/* NULL without memory. */
+static const char *topic_of(struct batch *b, const Cs__Store__RequestRecord *r)
 {
-    const Cs__Store__RequestRecord *r = q->r;
-    Cs__Evidence__EvidenceBundle *e = cs_arena_alloc(b->a, sizeof(*e));
-    ProtobufCBinaryData *invitations =
-        cs_arena_alloc(b->a, (r->n_votes + 1) * sizeof(*invitations));
-    ProtobufCBinaryData *decisions = cs_arena_alloc(b->a, (r->n_votes + 1) * sizeof(*decisions));
-    if (e == NULL || invitations == NULL || decisions == NULL)
-        return cs_err_set(err, CS_NOMEM, "no memory");
-    cs__evidence__evidence_bundle__init(e);
-    e->invitations = invitations;
-    e->decisions = decisions;
-    for (size_t i = 0; i < r->n_votes; i++) {
-        decisions[e->n_decisions++] = r->votes[i]->envelope;
-        for (size_t k = 0; k < r->n_invitations; k++) {
-            if (r->votes[i]->invitation_id[0] != '\0' &&
-                strcmp(r->invitations[k]->invitation_id, r->votes[i]->invitation_id) == 0)
-                invitations[e->n_invitations++] = r->invitations[k]->envelope;
-        }
-    }
-    e->request = r->request_envelope;
-    e->inspection = r->inspection_envelope;
-    e->authorization = r->authorization_envelope;
-    e->policy = r->policy_envelope;
-    e->certificate = r->certificate_envelope;
-    *out = e;
-    return CS_OK;
+    return cs_arena_printf(b->a, "cs.jobs.%s.%s", r->pool, r->lane);
 }
 
-static enum cs_rc store_bundle(struct batch *b, const uint8_t sha256[CS_SHA256_SIZE],
-                               struct cs_bytes bytes, struct cs_err *err)
-{
-    char hex[2 * CS_SHA256_SIZE + 1];
-    struct cs_err why = {0};
-    cs_hex_encode(sha256, CS_SHA256_SIZE, hex);
-    const char *name = cs_arena_printf(b->a, "evidence/%s", hex);
-    if (name == NULL)
-        return cs_err_set(err, CS_NOMEM, "no memory");
-    const enum cs_rc rc = cs_blob_put(b->s->blobs, name, bytes, NULL, &why);
-    if (rc == CS_OK)
-        return CS_OK;
-    return cs_err_code(err, rc, why.code[0] != '\0' ? why.code : "blob.store", /* for readiness */
-                       "the artifact store: %s", why.msg);
-}
-
-/* The bundle proves everything that keyd asks about. */
-static enum cs_rc write_bundle(struct batch *b, struct request *q, struct cs_err *err)
-{
-    const Cs__Evidence__EvidenceBundle *e = NULL;
-    struct cs_bytes bytes;
-    uint8_t *sha256 = cs_arena_alloc(b->a, CS_SHA256_SIZE);
-    if (sha256 == NULL)
-        return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(dispatch_bundle(b, q, &e, err));
-    CS_TRY(cs_message_pack(&e->base, b->a, &bytes, err));
-    cs_sha256(bytes.ptr, bytes.len, sha256);
-    if (q->r->is_hash && bytes.len <= MAX_CARRIED)
-        q->evidence = bytes;
-    else
-        CS_TRY(store_bundle(b, sha256, bytes, err));
-    q->r->evidence_sha256 = cs_field_data(cs_bytes(sha256, CS_SHA256_SIZE));
-    return CS_OK;
-}
-
-static enum cs_rc send_job(struct batch *b, struct request *q, struct cs_err *err)
+static enum cs_rc send_job(struct batch *b, struct request *q, const struct carried *evidence,
+                           struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Jobs__SigningJob m = CS__JOBS__SIGNING_JOB__INIT;
     Cs__Store__RequestRecord *r = q->r;
     char *job_id = cs_arena_alloc(b->a, CS_UUID_TEXT);
-    const char *topic = cs_arena_printf(b->a, "cs.jobs.%s.%s", r->pool, r->lane);
+    const char *topic = topic_of(b, r);
     if (job_id == NULL || topic == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_evidence_job_id(r->request_id, r->round, job_id);
@@ -113,12 +52,19 @@ static enum cs_rc send_job(struct batch *b, struct request *q, struct cs_err *er
     m.deadline_ms = r->deadline_ms;
     m.attempt = r->attempt;
     m.returnable = waits_ready(b);
-    m.evidence = cs_field_data(q->evidence);
+    m.evidence = cs_field_data(evidence->own);
+    m.shared_evidence_sha256 = cs_field_data(evidence->shared_sha256);
     if (r->manifest_rules > 0) /* an older signer holds it */
         h.min_reader_version = SEVERAL_ITEMS;
-    if (q->evidence.len > 0)
-        h.min_reader_version = CARRIED;
-    return batch_emit(b, q, topic, &m.base, &h, NULL, err);
+    if (evidence->own.len > 0)
+        h.min_reader_version = CS_CARRIED_VERSION;
+    const struct about about = {.topic = topic,
+                                .id = r->request_id,
+                                .version = r->version,
+                                .traceparent = q->submitted->header->traceparent,
+                                .owner = q->partition,
+                                .place = r->returns == 0 ? r->job_place : 0};
+    return batch_emit_about(b, &about, &m.base, &h, NULL, err);
 }
 
 uint64_t dispatch_number(const Cs__Store__RequestRecord *r)
@@ -126,9 +72,15 @@ uint64_t dispatch_number(const Cs__Store__RequestRecord *r)
     return r->round + ((uint64_t)r->returns << 32);
 }
 
+static bool is_waited_for(const struct request *q)
+{
+    return q->r->is_hash && q->submitted->fast;
+}
+
 enum cs_rc dispatch_one(struct batch *b, struct request *q, struct cs_err *err)
 {
     bool stands = false;
+    struct carried evidence;
     char *cause = cs_arena_alloc(b->a, CS_UUID_TEXT);
     if (cause == NULL || q->r->state != CS__EVENTS__STATE__STATE_QUEUED)
         return cs_err_set(err, CS_CONFLICT, "request %s is not queued", q->r->request_id);
@@ -138,21 +90,101 @@ enum cs_rc dispatch_one(struct batch *b, struct request *q, struct cs_err *err)
     if (!stands)
         return CS_OK;
     CS_FAILPOINT("scheduler.evidence.before_stored");
-    CS_TRY(write_bundle(b, q, err));
+    CS_TRY(evidence_store(b, q, &evidence, err));
     CS_FAILPOINT("scheduler.evidence.stored");
     CS_TRY(batch_transition(b, q, EV_DISPATCH, err));
-    return send_job(b, q, err);
+    q->r->answering = is_waited_for(q) && q->r->returns == 0;
+    return send_job(b, q, &evidence, err);
 }
 
 enum cs_rc dispatch_repeat(struct batch *b, struct request *q, struct cs_err *err)
 {
+    struct carried evidence;
     char *cause = cs_arena_alloc(b->a, CS_UUID_TEXT);
     if (cause == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_event_id_derive(q->r->request_id, "dispatch", dispatch_number(q->r), cause);
     b->cause = cause;
-    CS_TRY(write_bundle(b, q, err)); /* the artifact store may be a restored one, too */
-    return send_job(b, q, err);
+    CS_TRY(evidence_store(b, q, &evidence, err)); /* the store may be a restored one, too */
+    return send_job(b, q, &evidence, err);
+}
+
+/* For hashes of one project in one pool. */
+struct places {
+    struct places *next;
+    const Cs__Store__RequestRecord *like;
+    int64_t free;
+    const char *topic;
+    int partitions;
+};
+
+/* None while others wait for one. */
+static enum cs_rc count_places(struct batch *b, struct places *p, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const unsigned all = meter_places(b->s->meter, p->like->lane);
+    const struct cs_value v[] = {CS_VI(CS__EVENTS__STATE__STATE_QUEUED),
+                                 CS_VI(CS__EVENTS__STATE__STATE_SIGNING), CS_VT(p->like->pool),
+                                 CS_VT(p->like->lane), CS_VT(p->like->project_id)};
+    CS_TRY(
+        cs_db_query(b->s->db,
+                    "SELECT COUNT(*), MIN(state) FROM requests FORCE INDEX (by_queue) WHERE state "
+                    "IN (?,?) AND pool=? AND lane=? AND project_id=? AND queued_at_ms IS NOT NULL",
+                    v, 5, b->a, &rows, err));
+    if (cs_cell_int(&rows, 0, 1) != CS__EVENTS__STATE__STATE_QUEUED)
+        p->free = all - cs_cell_int(&rows, 0, 0);
+    return CS_OK;
+}
+
+static enum cs_rc take_place(struct batch *b, Cs__Store__RequestRecord *r, struct cs_err *err)
+{
+    struct places *p = b->places;
+    while (p != NULL &&
+           (strcmp(p->like->project_id, r->project_id) != 0 || strcmp(p->like->pool, r->pool) != 0))
+        p = p->next;
+    if (p == NULL) {
+        if ((p = cs_arena_alloc(b->a, sizeof(*p))) == NULL)
+            return cs_err_set(err, CS_NOMEM, "no memory");
+        *p = (struct places){.next = b->places, .like = r, .topic = topic_of(b, r)};
+        b->places = p;
+        if (p->topic != NULL &&
+            b->s->bus->partitions(b->s->bus->self, p->topic, &p->partitions, err) == CS_OK)
+            CS_TRY(count_places(b, p, err));
+    }
+    if (p->free-- > 0)
+        r->job_place = 1 + (unsigned)spread_send(&b->s->spread, r->request_id, p->topic,
+                                                 p->partitions, b->now_ms);
+    return CS_OK;
+}
+
+enum cs_rc dispatch_at_once(struct batch *b, struct request *q, struct cs_err *err)
+{
+    Cs__Store__RequestRecord *r = q->r;
+    if (b->restoring)
+        r->job_place = restore_job_place(b, r->request_id);
+    else if (is_waited_for(q) && evidence_is_ready(b, q))
+        CS_TRY(take_place(b, r, err));
+    q->begun = r->job_place > 0;
+    if (!q->begun)
+        return CS_OK;
+    r->state = machine_next(machine_next(r->state, EV_AUTHORIZE), EV_DISPATCH);
+    r->version++;
+    r->answering = true;
+    return CS_OK;
+}
+
+enum cs_rc dispatch_begun(struct batch *b, struct cs_err *err)
+{
+    for (const struct emission *e = b->emissions; e != NULL; e = e->next) {
+        struct request *q = NULL;
+        if (e->kept != NULL) /* an authorization: they stand in the order in which requests came */
+            CS_TRY(batch_request(b, e->key, &q, err));
+        if (q == NULL || !q->begun)
+            continue;
+        q->begun = false;
+        CS_TRY(batch_step(b, e->key, dispatch_repeat, err));
+    }
+    return CS_OK;
 }
 
 /* What may go, before the meter has chosen. */
@@ -301,7 +333,7 @@ enum cs_rc dispatch_new(struct batch *b, struct cs_err *err)
     if (b->s->backlog || !b->dispatch_due)
         return CS_OK;
     CS_TRY(choice_new(b, &c, err));
-    if (!load_new(b, &c))
+    if (!load_new(b, &c) || (c.n > 0 && b->places != NULL)) /* places that are not written yet */
         return CS_OK;
     b->dispatch_due = false;
     if (c.n == 0)

@@ -5,6 +5,7 @@
 #include "base/guard.h"
 #include "base/log.h"
 #include "lease.h"
+#include "relay.h"
 
 #include <string.h>
 #include <time.h>
@@ -45,11 +46,12 @@ static enum cs_rc claim(struct sched *s, int partition, struct cs_err *err)
                        v, 2, a, &rows, err));
     if (rows.rows != 1)
         return cs_err_set(err, CS_RETRY, "partition %d was claimed by another at once", partition);
-    s->owned[partition] = (struct owned){true, (uint64_t)cs_cell_int(&rows, 0, 0)};
+    s->owned[partition] = (struct owned){.mine = true, .epoch = (uint64_t)cs_cell_int(&rows, 0, 0)};
     if (partition == 0)
         leases_own(s->leases, s->owned[0].epoch);
     s->relay_due = true;
     s->backlog = true;
+    s->rest_until_ms = 0;
     cs_log_info("partition.owned", CS_KI("partition", partition),
                 CS_KI("epoch", s->owned[partition].epoch));
     return CS_OK;
@@ -98,6 +100,7 @@ static enum cs_rc take_and_catch_up(struct sched *s, struct cs_bus_position *p, 
 void owners_assigned(void *ctx, struct cs_bus_position *p, size_t n)
 {
     struct sched *s = ctx;
+    relay_stop(s);
     for (size_t i = 0; i < n; i++) {
         struct cs_err err = {0};
         if (p[i].partition >= SCHED_PARTITIONS)
@@ -114,6 +117,7 @@ void owners_assigned(void *ctx, struct cs_bus_position *p, size_t n)
 void owners_revoked(void *ctx, const struct cs_bus_position *p, size_t n, bool lost)
 {
     struct sched *s = ctx;
+    relay_stop(s);
     for (size_t i = 0; i < n; i++) {
         if (strcmp(p[i].topic, "cs.commands") != 0 || p[i].partition >= SCHED_PARTITIONS)
             continue;

@@ -285,6 +285,18 @@ const Cs__Events__RequestStateChanged *restore_published(const struct batch *b,
     return newest;
 }
 
+unsigned restore_job_place(const struct batch *b, const char *request_id)
+{
+    for (const struct recorded *e = b->recorded; e != NULL; e = e->next) {
+        const Cs__Events__RequestAuthorized *m =
+            (const Cs__Events__RequestAuthorized *)e->event.message;
+        if (strcmp(e->event.type->name, "cs.events.RequestAuthorized") == 0 &&
+            strcmp(m->request_id, request_id) == 0)
+            return m->dispatched ? 1 + m->job_partition : 0;
+    }
+    return 0;
+}
+
 static struct cs_bytes body_of(const struct cs_event *e)
 {
     if (strcmp(e->type->name, "cs.events.InvitationsRequested") == 0)
@@ -443,6 +455,7 @@ static enum cs_rc finish_group(struct restore *r, struct batch *b, bool done, st
 {
     if (!done)
         return CS_OK;
+    CS_TRY(dispatch_begun(b, err));
     for (const struct recorded *e = r->group; e != NULL; e = e->next) {
         const Cs__Events__RequestStateChanged *m =
             (const Cs__Events__RequestStateChanged *)e->event.message;

@@ -13,6 +13,9 @@ struct recorded {
  * nothing is applied again. */
 const struct Cs__Events__RequestStateChanged *restore_published(const struct batch *b,
                                                                 const char *request_id);
+/* 1 + the partition that its authorization among those events names for its job; 0: it was queued.
+ */
+unsigned restore_job_place(const struct batch *b, const char *request_id);
 /* The revision of this policy that those events bind to; 0: they name none. */
 uint64_t restore_policy_revision(struct batch *b, const char *policy_id);
 

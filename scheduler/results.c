@@ -123,9 +123,9 @@ static enum cs_rc key_used(struct batch *b, const struct cs_event *e, struct cs_
     if (!waits_ready(b))
         return CS_OK;
     for (struct cs_uses at = {0}; cs_uses_next(e->message, &at, &use); job = use.job) {
-        struct used *u = use.job == job ? NULL : cs_arena_alloc(b->a, sizeof(*u));
-        if (use.job == job)
+        if (use.job == job || use.evidence.len > 0) /* a hash is over a moment later */
             continue;
+        struct used *u = cs_arena_alloc(b->a, sizeof(*u));
         if (u == NULL)
             return cs_err_set(err, CS_NOMEM, "no memory");
         *u = (struct used){.next = b->used, .request_id = use.request_id};

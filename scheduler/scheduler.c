@@ -15,6 +15,7 @@
 #include "links/links.h"
 #include "metrics.h"
 #include "registry/registry.h"
+#include "relay.h"
 
 #include <errno.h>
 #include <string.h>
@@ -23,6 +24,7 @@
 enum {
     ARENA = 256 << 20,
     POLL_MS = 200,
+    RELAYING_MS = 50,
     TICK_MS = 1000,
     FIRST_WAIT_MS = 100,
     LONGEST_WAIT_MS = 5000
@@ -91,16 +93,17 @@ static void apply(struct sched *s, const struct cs_record *records, size_t n)
             return;
         }
         say_trouble(s, &err);
+        relay_stop(s);
         pause_ms(wait);
         wait = wait * 2 < LONGEST_WAIT_MS ? wait * 2 : LONGEST_WAIT_MS;
         cs_ignore(cs_db_ping(s->db, NULL), "the next try tells");
     }
 }
 
-static void relay(struct sched *s)
+static void relay(struct sched *s, enum cs_rc (*how)(struct sched *, struct cs_err *))
 {
     struct cs_err err = {0};
-    const enum cs_rc rc = relay_run(s, &err);
+    const enum cs_rc rc = how(s, &err);
     cs_app_check(s->app, "relay", rc == CS_OK, rc == CS_OK ? "" : err.msg);
     if (rc == CS_OK)
         return;
@@ -123,10 +126,13 @@ static void tick(struct sched *s)
     if (now < s->next_tick_ms)
         return;
     s->next_tick_ms = now + TICK_MS;
-    if (s->relay_due)
-        relay(s);
-    const enum cs_rc rc = apply_timers(s, &err);
+    if (relay_is_busy(s))
+        relay(s, relay_run);
+    const bool sent = !s->relay_due;
+    const enum cs_rc rc = apply_when_due(s, &err);
     if (rc == CS_OK) {
+        if (sent && s->relay_due)
+            relay(s, relay_run);
         sweep(s);
         if (s->freeing)
             s->next_tick_ms = now;
@@ -232,19 +238,24 @@ static void *run(void *arg)
     while (!atomic_load(&s->stop)) {
         struct cs_err err = {0};
         size_t n = 0;
-        const enum cs_rc rc = c->poll(c->self, records, SCHED_RECORDS, POLL_MS, &n, &err);
+        const enum cs_rc rc = c->poll(c->self, records, SCHED_RECORDS,
+                                      s->relay != NULL ? RELAYING_MS : POLL_MS, &n, &err);
         cs_app_check(s->app, "kafka", rc == CS_OK, rc == CS_OK ? "" : err.msg);
         renew_trust(s);
         if (rc == CS_FATAL) {
             cs_app_fail(s->app, &err);
             break;
         }
-        if (n > 0)
+        if (n > 0 && !apply_pass_by(s, records, n))
             apply(s, records, n);
-        if (s->relay_due && n > 0)
-            relay(s);
+        if (n > 0 && s->relay_due)
+            relay(s, relay_send);
+        else if (n == 0 && s->relay != NULL)
+            relay(s, relay_run); /* no batch came to take them out */
         tick(s);
         gauges_look(s);
+        if (!cs_db_connected(s->db))
+            relay_stop(s);
     }
     return NULL;
 }
@@ -282,8 +293,8 @@ void scheduler_drain(void *state)
         pthread_join(s->thread, NULL);
     s->running = false;
     leases_own(s->leases, 0);
-    if (s->relay_due)
-        relay(s);
+    if (relay_is_busy(s))
+        relay(s, relay_run);
 }
 
 void scheduler_stop(void *state)
@@ -295,6 +306,7 @@ void scheduler_stop(void *state)
     atomic_store(&s->stop, true);
     if (s->running)
         pthread_join(s->thread, NULL);
+    relay_stop(s);
     leases_stop(s->leases);
     s->leases = NULL; /* closing the consumer tells of revoked partitions once more */
     cs_kafka_consumer_close(s->consumer);

@@ -5,6 +5,7 @@
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
 #include "base/uuid.h"
+#include "core/spread.h"
 #include "crypto/chain.h"
 #include "crypto/hash.h"
 #include "crypto/sign.h"
@@ -21,6 +22,7 @@ enum { SCHED_PARTITIONS = 64, SCHED_LANES = 512, SCHED_RECORDS = 500, PLACES = 1
 struct owned {
     bool mine;
     uint64_t epoch;
+    int64_t passed; /* cs.results was read up to here, which the database may not say; 0: it does */
 };
 
 /* Numbers of this boot per topic and partition; 'next' moves with a batch, 'kept' with its commit.
@@ -33,6 +35,7 @@ struct sequence {
 };
 
 struct leases;
+struct relay;
 
 /* When this host's clock was last seen to agree with the database's (clock.c). */
 struct clock_check {
@@ -68,12 +71,15 @@ struct sched {
     struct owned owned[SCHED_PARTITIONS];
     uint64_t current[SCHED_PARTITIONS]; /* the epoch in which all that was there was applied */
     struct leases *leases;
+    struct relay *relay; /* what is on its way; NULL before the first row */
+    struct spread spread;
     struct sequence sequences[SCHED_LANES];
     size_t n_sequences;
     struct clock_check clock;
     struct cs_chain_memory chains; /* certificates that were good */
     struct cs_arena *arena;        /* of the batch in hand */
     int64_t next_tick_ms;          /* monotonic */
+    int64_t rest_until_ms;         /* nothing is due before; 0: nobody knows */
     int64_t next_sweep_ms;         /* monotonic */
     int64_t revoked_look_ms;       /* monotonic: looked again for what was revoked (revoked.c) */
     bool backlog;                  /* requests wait in QUEUED */
@@ -84,6 +90,7 @@ struct sched {
     bool configured;               /* the database has what cs.config has (behind.c) */
     bool has_waits;                /* the database has what waits.c needs */
     int64_t waits_look_ms;         /* monotonic: looked for again then */
+    bool lacks_words;              /* the database is older than 007_uploads.sql */
     bool has_keys;                 /* the database has what keys.c needs */
     int64_t keys_look_ms;          /* monotonic: looked for again then */
     int64_t keys_deadline_ms;      /* keys.deadline */
@@ -119,8 +126,5 @@ void owners_revoked(void *ctx, const struct cs_bus_position *p, size_t n, bool l
 /* restore.c: the partition's requests as cs.events says they are, when the database is behind (a
  * restored backup). Nothing that Kafka has is sent again. CS_RETRY: again. */
 enum cs_rc restore_run(struct sched *s, int partition, struct cs_err *err) CS_MUST_CHECK;
-
-/* relay.c: sends the outbox rows of owned partitions in order and removes what was acknowledged. */
-enum cs_rc relay_run(struct sched *s, struct cs_err *err) CS_MUST_CHECK;
 
 extern const struct cs_option *const scheduler_options[];

@@ -67,29 +67,15 @@ enum cs_rc store_seen_all(struct batch *b, const struct store_event *events, siz
     return CS_OK;
 }
 
-/* Places for ids; those that are too many repeat the last one. */
-#define PLACES_8 "?,?,?,?,?,?,?,?"
-#define PLACES_64                                                                                  \
-    PLACES_8 "," PLACES_8 "," PLACES_8 "," PLACES_8 "," PLACES_8 "," PLACES_8 "," PLACES_8         \
-             "," PLACES_8
-#define REQUESTS "SELECT record, version, partition_no FROM requests WHERE request_id "
-
 enum cs_rc store_requests(struct batch *b, const char *const *ids, size_t n, struct cs_rows *out,
                           struct cs_err *err)
 {
-    static const struct {
-        size_t places;
-        const char *sql;
-    } sizes[] = {{1, REQUESTS "=?"},
-                 {8, REQUESTS "IN (" PLACES_8 ")"},
-                 {STORE_REQUESTS, REQUESTS "IN (" PLACES_64 ")"}};
+    static const struct cs_db_list sql =
+        CS_DB_IN("SELECT record, version, partition_no FROM requests WHERE request_id IN");
     struct cs_value v[STORE_REQUESTS];
-    size_t k = 0;
-    while (sizes[k].places < n)
-        k++;
-    for (size_t i = 0; i < sizes[k].places; i++)
-        v[i] = CS_VT(ids[i < n ? i : n - 1]);
-    return cs_db_query(b->s->db, sizes[k].sql, v, sizes[k].places, b->a, out, err);
+    for (size_t i = 0; i < n; i++)
+        v[i] = CS_VT(ids[i]);
+    return cs_db_query_in(b->s->db, &sql, (struct cs_db_values){v, 0, n}, b->a, out, err);
 }
 
 /* It never goes back: timers wait until everything before them is applied, and whoever was stopped
@@ -229,6 +215,26 @@ struct changes {
     struct values ends;
 };
 
+#define INSERT_REQUEST(columns, values)                                                            \
+    "INSERT INTO requests(request_id, partition_no, organization_id, project_id, policy_id, "      \
+    "submitter_id, artifact_sha256, state, version, lane, pool, submitted_at_ms, queued_at_ms, "   \
+    "policy_revision, timer_at_ms, finished_at_ms, record" columns ") "                            \
+    "VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?" values ")"
+
+/* A hash has no name whose words a gateway would have to come back for. */
+static enum cs_rc write_new(struct sched *s, const struct cs_table *rows, struct cs_err *err)
+{
+    if (!s->lacks_words) {
+        const enum cs_rc rc = cs_db_exec_rows(
+            s->db, INSERT_REQUEST(", worded", ",artifact_sha256 IS NULL"), rows, NULL, err);
+        if (rc != CS_INVALID)
+            return rc;
+    }
+    CS_TRY(cs_db_exec_rows(s->db, INSERT_REQUEST("", ""), rows, NULL, err));
+    s->lacks_words = true;
+    return CS_OK;
+}
+
 static enum cs_rc write_changes(struct batch *b, const struct changes *c, struct cs_err *err)
 {
     struct cs_db *db = b->s->db;
@@ -241,13 +247,7 @@ static enum cs_rc write_changes(struct batch *b, const struct changes *c, struct
             : "UPDATE requests SET state=?, version=?, lane=?, pool=?, queued_at_ms=?, "
               "policy_revision=?, timer_at_ms=?, finished_at_ms=?, record=? "
               "WHERE request_id=? AND ? IS NOT NULL";
-    CS_TRY(cs_db_exec_rows(
-        db,
-        "INSERT INTO requests(request_id, partition_no, organization_id, project_id, policy_id, "
-        "submitter_id, artifact_sha256, state, version, lane, pool, submitted_at_ms, queued_at_ms, "
-        "policy_revision, timer_at_ms, finished_at_ms, record) "
-        "VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)",
-        &c->inserts.t, NULL, err));
+    CS_TRY(write_new(b->s, &c->inserts.t, err));
     CS_TRY(cs_db_exec_rows(db, sql, &c->updates.t, &affected, err));
     if (affected != c->updates.t.rows)
         return cs_err_set(err, CS_CONFLICT,
@@ -279,7 +279,10 @@ static enum cs_rc note_change(struct batch *b, struct changes *c, struct request
     struct cs_bytes record;
     if (machine_final(q->r->state))
         drop_evidence(q->r);
-    CS_TRY(cs_message_pack(&q->r->base, b->a, &record, err));
+    Cs__Store__RequestRecord stored = *q->r;
+    if (stored.certificate_revision != 0)
+        stored.certificate_envelope = (ProtobufCBinaryData){0};
+    CS_TRY(cs_message_pack(&stored.base, b->a, &record, err));
     if (q->loaded_version == 0)
         insert_request(&c->inserts, q, record);
     else
@@ -297,6 +300,7 @@ enum cs_rc store_save_requests(struct batch *b, struct cs_err *err)
         n += q->dirty;
     if (n == 0)
         return CS_OK;
+    CS_TRY(store_seal(b, err));
     CS_TRY(values_for(b, n, INSERTED, &c.inserts, err));
     CS_TRY(values_for(b, n, UPDATED, &c.updates, err));
     CS_TRY(values_for(b, n, ENDED, &c.ends, err));
@@ -316,7 +320,7 @@ enum cs_rc store_save_requests(struct batch *b, struct cs_err *err)
     return CS_OK;
 }
 
-/* Everything that was not sealed alone is sealed together: one signature for the batch. */
+/* Everything that is not sealed yet is sealed together: one signature for the batch. */
 static enum cs_rc seal_all(struct batch *b, struct cs_err *err)
 {
     struct cs_payload *p = cs_arena_alloc(b->a, (b->n_emissions + 1) * sizeof(*p));
@@ -336,6 +340,19 @@ static enum cs_rc seal_all(struct batch *b, struct cs_err *err)
     for (struct emission *e = b->emissions; e != NULL; e = e->next) {
         if (e->envelope.ptr == NULL)
             e->envelope = sealed[i++];
+    }
+    return CS_OK;
+}
+
+enum cs_rc store_seal(struct batch *b, struct cs_err *err)
+{
+    if (!b->unsealed)
+        return CS_OK;
+    b->unsealed = false;
+    CS_TRY(seal_all(b, err));
+    for (const struct emission *e = b->emissions; e != NULL; e = e->next) {
+        if (e->kept != NULL)
+            *e->kept = cs_field_data(e->envelope);
     }
     return CS_OK;
 }

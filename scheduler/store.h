@@ -9,9 +9,11 @@
 struct batch;
 
 /* Requests that are read at once. */
-enum { STORE_REQUESTS = 64 };
+enum { STORE_REQUESTS = CS_DB_LIST };
 /* Writes what b->used says. */
 enum cs_rc store_keys_used(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
+/* Records get the envelopes that they wait for: one signature for all events so far. */
+enum cs_rc store_seal(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
 /* Writes changed requests and the outbox. */
 enum cs_rc store_save_requests(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc store_save_outbox(struct batch *b, struct cs_err *err) CS_MUST_CHECK;

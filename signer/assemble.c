@@ -93,6 +93,7 @@ static enum cs_rc write_level(struct signing *s, unsigned level, int room_fd, st
     CS_TRY(place_all(s, level, &room, &q, err));
     CS_AUTO_FD reading = for_reading(&q, room_fd);
     const struct child_question question = {.path = s->h->w->parser_path,
+                                            .nursery = &s->h->parsers,
                                             .verb = "assemble",
                                             .in = s->current >= 0 ? s->current : s->artifact,
                                             .out = s->draft.fd,
@@ -183,6 +184,7 @@ static enum cs_rc verify_here(const struct signing *s, struct cs_err *err)
                            cs_authorized_links(s->authorized), s->h->arena, &items, err));
     CS_TRY(second_question(s->authorized, &items, made, s->h->arena, &q, err));
     const struct child_question question = {.path = s->h->w->digest_path,
+                                            .nursery = &s->h->digests,
                                             .verb = "verify",
                                             .in = s->draft.fd,
                                             .out = s->artifact,

@@ -5,12 +5,30 @@
 #include "base/mem.h"
 #include "base/part.h"
 #include "codec/message.h"
-#include "sandbox/sandbox.h"
+#include "sandbox/nursery.h"
 
 #include <fcntl.h>
+#include <openssl/decoder.h>
+#include <openssl/evp.h>
 #include <sys/stat.h>
 
 enum { MAX_QUESTION = 24 << 20 };
+
+/* What OpenSSL sets up when it first hashes, reads a key and verifies. No configuration file: a
+ * confined child could read none. */
+static void prepare(void)
+{
+    OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_ADD_ALL_DIGESTS, NULL);
+    EVP_MD_free(EVP_MD_fetch(NULL, "SHA256", NULL));
+    EVP_KEYMGMT_free(EVP_KEYMGMT_fetch(NULL, "RSA", NULL));
+    EVP_SIGNATURE_free(EVP_SIGNATURE_fetch(NULL, "RSA", NULL));
+    OSSL_DECODER_free(OSSL_DECODER_fetch(NULL, "RSA", NULL));
+}
+
+const char *child_verb(const char *argument)
+{
+    return cs_nursery_main(argument, prepare);
+}
 
 static uint64_t input_size(void)
 {

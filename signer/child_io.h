@@ -28,6 +28,9 @@ enum {
     CHILD_UNPACK_SECONDS = 32 /* more, with room */
 };
 
+/* First thing in main(): what this process is to do. Of a nursery only the children come back. */
+const char *child_verb(const char *argument);
+
 /* What may be unpacked at most; 0: there is no room. */
 uint64_t child_room(void);
 

@@ -76,7 +76,7 @@ static enum cs_rc take(const Cs__Evidence__Manifest *m, const struct second_item
     return CS_OK;
 }
 
-enum cs_rc contents_add(const char *digest_path, int artifact, int room,
+enum cs_rc contents_add(const struct contents_reader *by, int artifact, int room,
                         const Cs__Evidence__Manifest *m, struct cs_arena *a, struct cs_err *err)
 {
     Cs__Signer__DigestRequest q = CS__SIGNER__DIGEST_REQUEST__INIT;
@@ -88,7 +88,8 @@ enum cs_rc contents_add(const char *digest_path, int artifact, int room,
     CS_TRY(want_digests(m, &items, a, &q, err));
     q.items = items.items;
     q.n_items = items.n;
-    const struct child_question question = {.path = digest_path,
+    const struct child_question question = {.path = by->path,
+                                            .nursery = by->nursery,
                                             .verb = "digest",
                                             .in = artifact,
                                             .out = -1,

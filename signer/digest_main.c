@@ -10,6 +10,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { ARENA_MAX = 64 << 20 };
 
@@ -164,12 +165,11 @@ int main(int argc, char **argv)
 {
     struct cs_err err = {0};
     struct cs_arena *a = cs_arena_new(ARENA_MAX);
-    if (a == NULL || argc != 2 ||
-        (strcmp(argv[1], "digest") != 0 && strcmp(argv[1], "verify") != 0))
+    const char *verb = argc == 2 ? child_verb(argv[1]) : "";
+    if (a == NULL || (strcmp(verb, "digest") != 0 && strcmp(verb, "verify") != 0))
         return 2;
-    const enum cs_rc rc = run(argv[1], a, &err);
+    const enum cs_rc rc = run(verb, a, &err);
     if (rc != CS_OK)
-        fprintf(stderr, "countersign-digest %s: %s\n", argv[1], err.msg);
-    cs_arena_free(a);
-    return rc == CS_OK ? 0 : 1;
+        fprintf(stderr, "countersign-digest %s: %s\n", verb, err.msg);
+    _exit(rc == CS_OK ? 0 : 1); /* libraries that tidy up would take longer than the job */
 }

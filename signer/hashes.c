@@ -6,154 +6,190 @@
 #include "base/failpoint.h"
 #include "base/log.h"
 #include "base/str.h"
-#include "canceled.h"
 #include "codec/field.h"
 #include "codec/message.h"
+#include "codec/uses.h"
 #include "lease.h"
 #include "model/ids.h"
 #include "sign.h"
 
 #include <string.h>
 
-enum { MOMENT_US = 100000 };
+enum { MOMENT_US = 250000 };
 
+/* A hash request in good order. */
 struct one {
-    struct job *j;
+    struct job *j; /* NULL: it is done */
     struct cs_event e;
+    const Cs__Jobs__SigningJob *job;
     struct result_of of;
+    int partition; /* of cs.results */
+    bool listed;
     struct cs_span span;
     struct cs_publishing *under_way;
-    bool done;
 };
 
+/* Those of one revision of one policy, whose events go to one partition. */
 struct list {
     struct hand *h;
-    struct one of[HASHES_TOGETHER];
+    struct one *of[HASHES_TOGETHER];
     struct keyd_job jobs[HASHES_TOGETHER];
     size_t n;
-    struct cs_bytes signatures[HASHES_TOGETHER]; /* in the hand's arena */
 };
 
-/* A hash request in good order, whose events go where those of the others go. */
-static enum cs_rc take(struct list *l, struct job *j, int partitions, struct cs_err *err)
+static bool open_one(struct hand *h, struct job *j, int partitions, struct one *o)
 {
-    struct hand *h = l->h;
-    struct one *o = &l->of[l->n];
-    struct cs_bytes bundle;
+    struct cs_err err = {0};
     *o = (struct one){.j = j};
-    CS_TRY(
-        cs_open(h->opener, j->value, j->track->topic, j->track->partition, h->arena, &o->e, err));
+    if (j->attempts > 0 ||
+        cs_open(h->opener, j->value, j->track->topic, j->track->partition, h->arena, &o->e, &err) !=
+            CS_OK ||
+        strcmp(o->e.type->name, "cs.jobs.SigningJob") != 0)
+        return false;
     const Cs__Jobs__SigningJob *job = (const Cs__Jobs__SigningJob *)o->e.message;
-    if (strcmp(o->e.type->name, "cs.jobs.SigningJob") != 0 || job->artifact != NULL ||
-        strcmp(job->pool, h->w->pool) != 0 || !cs_uuid_valid(job->job_id) ||
-        lease_feed_now_ms(h->w) >= job->deadline_ms || canceled_has(h->w->canceled, job->job_id) ||
-        (l->n > 0 && cs_partition_of(job->request_id, partitions) !=
-                         cs_partition_of(l->jobs[0].request_id, partitions)))
-        return CS_CONFLICT;
-    CS_TRY(sign_evidence(h, job, &bundle, err));
+    o->job = job;
+    o->partition = cs_partition_of(job->request_id, partitions);
     o->of = (struct result_of){.job = &o->e,
                                .request_id = job->request_id,
                                .job_id = job->job_id,
                                .attempt = job->attempt};
-    l->jobs[l->n++] = (struct keyd_job){.bundle = bundle,
-                                        .request_id = job->request_id,
-                                        .job_id = job->job_id,
-                                        .item_id = CS_HASH_ITEM,
-                                        .artifact = -1};
-    return CS_OK;
+    return job->artifact == NULL && sign_carried(job) > 0 && strcmp(job->pool, h->w->pool) == 0 &&
+           cs_uuid_valid(job->job_id) && lease_feed_now_ms(h->w) < job->deadline_ms &&
+           !jobs_was_canceled(h->w, job->job_id);
 }
 
-static enum cs_rc keep(void *ctx, const struct keyd_made *made, struct cs_err *err)
+/* A job that came twice is not in one list twice. */
+static bool belongs(const struct list *l, const struct one *o)
 {
-    struct list *l = ctx;
-    if (made->n != l->n)
-        return cs_err_set(err, CS_FATAL, "%zu signatures for %zu hashes", made->n, l->n);
+    size_t carried = o->job->evidence.len;
     for (size_t i = 0; i < l->n; i++) {
-        const struct cs_bytes from = made->signatures[i];
-        l->signatures[i] = cs_bytes(cs_arena_memdup(l->h->arena, from.ptr, from.len), from.len);
-        if (l->signatures[i].ptr == NULL)
-            return cs_err_set(err, CS_NOMEM, "no memory");
+        carried += l->of[i]->job->evidence.len;
+        if (strcmp(l->of[i]->job->job_id, o->job->job_id) == 0)
+            return false;
     }
-    return CS_OK;
+    return l->n == 0 || (carried <= CS_CARRIED_MAX && o->partition == l->of[0]->partition &&
+                         cs_bytes_eq(cs_field_bytes(&o->job->shared_evidence_sha256),
+                                     cs_field_bytes(&l->of[0]->job->shared_evidence_sha256)));
 }
 
-static enum cs_rc begin_answer(struct list *l, size_t i, struct cs_err *err)
+/* The first one that was in no list yet, and those that go with it. False: there is none. */
+static bool next_list(struct list *l, struct one *all, size_t n)
+{
+    l->n = 0;
+    for (struct one *o = all; o < all + n; o++) {
+        if (o->listed || !belongs(l, o))
+            continue;
+        o->listed = true;
+        if (!jobs_was_answered(l->h->w, &o->e))
+            l->of[l->n++] = o;
+    }
+    return l->n > 0;
+}
+
+/* The first answer carries what keyd said of all. */
+static enum cs_rc begin_answer(const struct list *l, size_t i, const struct keyd_made *made,
+                               struct cs_publishing **out, struct cs_err *err)
 {
     Cs__Common__Header header = CS__COMMON__HEADER__INIT;
     Cs__Results__SigningCompleted m = CS__RESULTS__SIGNING_COMPLETED__INIT;
-    struct one *o = &l->of[i];
+    const struct one *o = l->of[i];
     m.header = &header;
-    m.request_id = cs_field_text(o->of.request_id);
-    m.job_id = cs_field_text(o->of.job_id);
-    m.signature = cs_field_data(l->signatures[i]);
-    return result_begin(l->h->w, &o->of, &m.base, 0, &o->under_way, err);
+    m.request_id = o->job->request_id;
+    m.job_id = o->job->job_id;
+    m.signature = cs_field_data(made->signatures[i]);
+    if (i == 0) {
+        m.made = cs_field_data(made->envelope);
+        header.min_reader_version = CS_CARRIED_VERSION;
+    }
+    return result_begin(l->h->w, &o->of, &m.base, 0, out, err);
 }
 
-static void answer(struct list *l)
+static enum cs_rc begin_answers(void *ctx, const struct keyd_made *made,
+                                struct cs_publishing **first, struct cs_err *err)
 {
-    struct cs_err err = {0};
-    for (size_t i = 0; i < l->n; i++)
-        cs_ignore(begin_answer(l, i, &err), "it is done again by itself");
-    for (size_t i = 0; i < l->n; i++) {
-        struct one *o = &l->of[i];
-        o->done =
-            o->under_way != NULL && cs_publish_end(o->under_way, RESULT_ACK_MS, &err) == CS_OK;
-    }
-    CS_FAILPOINT("signer.result.acknowledged");
-}
-
-static void begin_spans(struct list *l)
-{
-    for (size_t i = 0; i < l->n; i++) {
-        struct one *o = &l->of[i];
-        o->span = cs_span_begin(CS_SPAN_CONSUMER, "signing", o->e.header->traceparent);
-        cs_ignore(cs_strf(o->span.about, sizeof(o->span.about), NULL, "%s", o->of.request_id),
-                  "it fits");
-    }
+    const struct list *l = ctx;
+    if (made->n != l->n)
+        return cs_err_set(err, CS_FATAL, "%zu signatures for %zu hashes", made->n, l->n);
+    cs_publisher_hold(l->h->w->publisher);
+    const enum cs_rc rc = begin_answer(l, 0, made, first, err);
+    for (size_t i = 1; rc == CS_OK && i < l->n; i++)
+        cs_ignore(begin_answer(l, i, made, &l->of[i]->under_way, err),
+                  "it is done again by itself");
+    cs_publisher_release(l->h->w->publisher);
+    return rc;
 }
 
 static enum cs_rc sign(struct list *l, struct cs_err *err)
 {
-    if (l->n == 0)
-        return CS_OK;
+    struct cs_bytes shared = {0};
+    for (size_t i = 0; i < l->n; i++) {
+        const Cs__Jobs__SigningJob *job = l->of[i]->job;
+        l->jobs[i] = (struct keyd_job){.carried = job->evidence.len,
+                                       .request_id = job->request_id,
+                                       .job_id = job->job_id,
+                                       .item_id = CS_HASH_ITEM,
+                                       .artifact = -1};
+        CS_TRY(sign_evidence(l->h, job, &shared, &l->jobs[i].bundle, err));
+    }
     lease_feed_wait(l->h->w);
     CS_FAILPOINT("signer.job.begun");
-    begin_spans(l);
-    CS_TRY(keyd_client_sign_several(l->h->w->keyd, l->jobs, l->n, keep, l, err));
-    answer(l);
-    return CS_OK;
+    return keyd_client_sign_several(l->h->w->keyd, l->jobs, l->n, begin_answers, l, err);
+}
+
+static void run_list(struct list *l)
+{
+    struct cs_err err = {0};
+    const int64_t began = cs_monotonic_us();
+    for (size_t i = 0; i < l->n; i++) {
+        struct one *o = l->of[i];
+        o->span = cs_span_begin(CS_SPAN_CONSUMER, "signing", o->e.header->traceparent);
+        cs_str_cut(o->span.about, sizeof(o->span.about), o->of.request_id);
+    }
+    const enum cs_rc rc = sign(l, &err);
+    if (rc != CS_OK)
+        cs_log_info("hashes.one_by_one", CS_KI("jobs", l->n), CS_KERR(&err));
+    for (size_t i = 0; i < l->n; i++) {
+        struct one *o = l->of[i];
+        const bool done = i == 0 ? rc == CS_OK
+                                 : o->under_way != NULL &&
+                                       cs_publish_end(o->under_way, RESULT_ACK_MS, &err) == CS_OK;
+        cs_span_end(&o->span, done ? NULL : err.code);
+        if (!done)
+            continue;
+        CS_FAILPOINT("signer.result.acknowledged");
+        jobs_done(l->h, CS_STEAL(o->j), &o->e, &o->of, began);
+    }
 }
 
 size_t hashes_room(const struct worker *w)
 {
     const int64_t pace = keyd_client_pace_us(w->keyd);
-    const int64_t n = pace > 0 ? MOMENT_US / pace : HASHES_TOGETHER;
+    const int64_t n = pace > 0 ? MOMENT_US / (pace * (int64_t)keyd_client_count(w->keyd)) : 1;
     return n < 1 ? 1 : n < HASHES_TOGETHER ? (size_t)n : HASHES_TOGETHER;
 }
 
 size_t hashes_run(struct hand *h, struct job **jobs, size_t n)
 {
+    struct one all[HASHES_TOGETHER];
     struct list l = {.h = h};
     struct cs_err err = {0};
     const struct cs_bus_producer *bus = cs_kafka_producer_port(h->w->producer);
-    const int64_t began = cs_monotonic_us();
     int partitions = 0;
+    size_t opened = 0;
     size_t left = 0;
     if (bus->partitions(bus->self, "cs.results", &partitions, &err) != CS_OK)
         return n;
     for (size_t i = 0; i < n; i++) {
-        if (take(&l, jobs[i], partitions, &err) != CS_OK)
+        if (open_one(h, jobs[i], partitions, &all[opened]))
+            opened++;
+        else
             jobs[left++] = jobs[i];
     }
-    if (sign(&l, &err) != CS_OK)
-        cs_log_info("hashes.one_by_one", CS_KI("jobs", l.n), CS_KERR(&err));
-    for (size_t i = 0; i < l.n; i++) {
-        struct one *o = &l.of[i];
-        cs_span_end(&o->span, o->done ? NULL : err.code);
-        if (o->done)
-            jobs_done(h, o->j, &o->e, &o->of, began);
-        else
-            jobs[left++] = o->j;
+    while (next_list(&l, all, opened))
+        run_list(&l);
+    for (size_t i = 0; i < opened; i++) {
+        if (all[i].j != NULL)
+            jobs[left++] = all[i].j;
     }
     cs_arena_reset(h->arena);
     return left;

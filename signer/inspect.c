@@ -29,6 +29,7 @@ static enum cs_rc ask_parser(struct hand *h, const Cs__Jobs__InspectionJob *job,
     CS_AUTO_FD roots = -1;
     CS_TRY(roots_now(h->w->roots, &roots, err));
     const struct child_question q = {.path = h->w->parser_path,
+                                     .nursery = &h->parsers,
                                      .verb = "inspect",
                                      .in = fd,
                                      .out = roots,
@@ -95,7 +96,8 @@ static enum cs_rc look_into(struct hand *h, const Cs__Jobs__InspectionJob *job, 
     CS_TRY(read_manifest(h, job, out->bytes, &out->m, err));
     if (out->m->rules == 0)
         return CS_OK;
-    CS_TRY(contents_add(h->w->digest_path, fd, room, out->m, h->arena, err));
+    const struct contents_reader by = {h->w->digest_path, &h->digests};
+    CS_TRY(contents_add(&by, fd, room, out->m, h->arena, err));
     return cs_message_pack(&out->m->base, h->arena, &out->bytes, err);
 }
 

@@ -6,9 +6,10 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "base/trace.h"
-#include "canceled.h"
+#include "codec/message.h"
 #include "lease.h"
 #include "metrics.h"
+#include "recent.h"
 #include "results.h"
 
 #include "proto/jobs.pb-c.h"
@@ -235,10 +236,35 @@ static void leave(struct hand *h, struct job *j, const struct result_of *of)
     queue_finish(h->w->queue, j);
 }
 
+bool jobs_was_canceled(const struct worker *w, const char *job_id)
+{
+    return CS_GUARD("signer-canceled") && recent_has(w->canceled, job_id);
+}
+
+/* The same for each copy of a hash request's job, and another one after it was given back, or
+ * authorized anew. False: it is no such job. */
+static bool name_job(const struct cs_event *e, char out[CS_UUID_TEXT])
+{
+    const Cs__Jobs__SigningJob *job = (const Cs__Jobs__SigningJob *)e->message;
+    if (e->message->descriptor != &cs__jobs__signing_job__descriptor || job->artifact != NULL)
+        return false;
+    cs_event_id_derive(e->header->event_id, job->job_id, (uint64_t)job->signing_time_ms, out);
+    return true;
+}
+
+bool jobs_was_answered(const struct worker *w, const struct cs_event *e)
+{
+    char name[CS_UUID_TEXT];
+    return CS_GUARD("signer-answered") && name_job(e, name) && recent_has(w->answered, name);
+}
+
 void jobs_done(const struct hand *h, struct job *j, const struct cs_event *e,
                const struct result_of *of, int64_t started_us)
 {
     const struct kind *k = kind_of(e);
+    char name[CS_UUID_TEXT];
+    if (name_job(e, name))
+        recent_add(h->w->answered, name);
     cs_log_info("job.done", CS_KS("request", of->request_id), CS_KS("type", e->type->name),
                 CS_KI("ms", (cs_monotonic_us() - started_us) / 1000));
     cs_metric_add(&signer_metrics[SIGNER_JOBS], CS_LABEL("done"), 1);
@@ -253,13 +279,18 @@ static void run_job(struct hand *h, struct job *j, const struct cs_event *e, con
     struct result_of of;
     const int64_t deadline = describe(e, &of);
     const int64_t started = cs_monotonic_us();
+    if (jobs_was_answered(h->w, e)) {
+        cs_log_info("job.again", CS_KS("request", of.request_id), CS_KS("job", of.job_id));
+        queue_finish(h->w->queue, j);
+        return;
+    }
     if (deadline > 0 && lease_feed_now_ms(h->w) >= deadline) {
         too_late(h, j, &of);
         return;
     }
     if (k->run == sign_run)
         lease_feed_wait(h->w);
-    if (canceled_has(h->w->canceled, of.job_id)) {
+    if (jobs_was_canceled(h->w, of.job_id)) {
         leave(h, j, &of);
         return;
     }

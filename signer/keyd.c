@@ -11,6 +11,7 @@
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/message.h"
+#include "codec/uses.h"
 #include "crypto/hash.h"
 
 #include "proto/evidence.pb-c.h"
@@ -78,6 +79,7 @@ void keyd_done(struct keyd *k)
     for (size_t i = 0; i < KEYD_PENDING; i++)
         forget(&k->pending[i]);
     keyd_seen_forget(&k->seen);
+    cs_nursery_end(&k->digests);
     cs_opener_free(k->opener);
     cs_trust_free(k->trust);
     cs_signing_key_free(k->service_key);
@@ -154,6 +156,12 @@ static enum cs_rc remember(struct keyd_part *p, const Cs__Signer__KeydRequest *q
                            struct cs_err *err)
 {
     cs_sha256(q->bundle.data, q->bundle.len, p->evidence_sha256);
+    if (q->carried > q->bundle.len)
+        return cs_err_code(err, CS_INVALID, "keyd.carried",
+                           "more is carried than the evidence has");
+    p->carried = cs_bytes(q->bundle.data, q->carried);
+    if (q->carried > 0)
+        cs_sha256(q->bundle.data + q->carried, q->bundle.len - q->carried, p->shared_sha256);
     if (!cs_uuid_valid(q->job_id))
         return cs_err_code(err, CS_INVALID, "keyd.job", "the job id is not a UUID");
     CS_TRY(cs_strf(p->job_id, sizeof(p->job_id), err, "%s", q->job_id));
@@ -229,6 +237,19 @@ static enum cs_rc begin_part(struct keyd *k, const Cs__Signer__KeydRequest *whol
     return keyd_use_new(k, &authorized, p->item_id, &files, &p->use, err);
 }
 
+/* Before numbers are taken: an announcement that no record holds would leave a hole in them. */
+static enum cs_rc check_carried(const struct keyd_pending *p, struct cs_err *err)
+{
+    size_t all = 0;
+    for (size_t i = 0; i < p->n; i++)
+        all += p->parts[i].carried.len;
+    if (all > CS_CARRIED_MAX)
+        return cs_err_code(err, CS_LIMIT, "keyd.carried",
+                           "%zu bytes of evidence in one announcement: at most %d", all,
+                           CS_CARRIED_MAX);
+    return CS_OK;
+}
+
 static enum cs_rc begin_parts(struct keyd *k, const Cs__Signer__KeydRequest *q, const int fds[2],
                               struct keyd_pending *p, struct cs_err *err)
 {
@@ -243,6 +264,7 @@ static enum cs_rc begin_parts(struct keyd *k, const Cs__Signer__KeydRequest *q, 
         const size_t i = p->n++;
         CS_TRY(begin_part(k, q, q->n_several > 0 ? q->several[i] : q, fds, &p->parts[i], err));
     }
+    CS_TRY(check_carried(p, err));
     return q->n_several > 0 ? may_sign_all(k, q, p, err) : CS_OK;
 }
 

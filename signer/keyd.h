@@ -10,6 +10,7 @@
 #include "keyd_limit.h"
 #include "model/signers.h"
 #include "port/keys.h"
+#include "sandbox/nursery.h"
 
 #include "proto/signer_internal.pb-c.h"
 
@@ -44,6 +45,8 @@ struct keyd_part {
     char item_id[32];    /* the first of its items */
     uint64_t use_number; /* of the first */
     uint8_t evidence_sha256[32];
+    struct cs_bytes carried;   /* of the evidence, borrowed until it is announced; may be empty */
+    uint8_t shared_sha256[32]; /* of the rest */
 };
 
 /* Uses that were announced, until they are made or given up: some items of one artifact, or several
@@ -103,6 +106,7 @@ struct keyd {
     struct keyd_making makings[KEYD_MAKINGS];
     struct cs_chain_memory chains; /* certificates that were good */
     struct keyd_seen seen;
+    struct cs_nursery digests;
     struct keyd_lease lease;
     struct keyd_limits limits;
     bool pin_refused;

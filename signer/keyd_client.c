@@ -29,6 +29,8 @@ enum {
     ACK_MS = 15000,
     KEYD_LINKS = 16,
     SEEN_KEYS = 64,
+    FILE_LOAD = 64, /* in hashes: nobody knows how long a file takes */
+    HASHES_MS = 5000,
     MAKING_MS = 180000, /* a small token looks for primes for a while */
     READ_MIB_PER_SECOND = 4
 };
@@ -60,9 +62,12 @@ struct link {
     pthread_mutex_t lock; /* guards what is below; one question at a time */
     struct cs_child child;
     int sock;
-    uint64_t boot; /* counts this keyd's starts: what belongs to an ended one is over */
-    bool proven;   /* this keyd has had its token: the PIN is right */
-    unsigned uses; /* in hand; guarded by the client's lock */
+    uint64_t boot;      /* counts this keyd's starts: what belongs to an ended one is over */
+    bool proven;        /* this keyd has had its token: the PIN is right */
+    uint64_t announced; /* announcements that were sent, of all boots */
+    /* Guarded by the client's lock: */
+    uint64_t settled; /* the first so many of them arrived, or their boot is over */
+    unsigned load;    /* of what is in hand */
 };
 
 /* One use of a key, on its thread's stack. */
@@ -74,20 +79,26 @@ struct use {
     size_t n_jobs;
     struct cs_arena *a;
     int partition;
-    uint64_t boot; /* of the keyd that announced it */
+    uint64_t boot;  /* of the keyd that announced it */
+    uint64_t place; /* of its announcement among the link's */
     const Cs__Signer__KeydAnswer *started;
+    keyd_keeper *keep; /* one of these two */
+    keyd_carrier *carry;
+    void *ctx;
     int64_t longer_ms; /* that the token may take */
     int64_t token_us;  /* that it took */
 };
 
 struct keyd_client {
     struct keyd_client_options o;
-    pthread_mutex_t lock; /* guards in_hand, seen, and how many uses each link has */
+    pthread_mutex_t lock; /* guards in_hand, seen, and what each link has in hand */
     struct use *in_hand;
+    pthread_cond_t settled;      /* an announcement */
     uint8_t seen[SEEN_KEYS][32]; /* label and public half of keys that the token has */
     size_t n_seen;
-    atomic_llong pace_us; /* of one signature, lately */
-    pthread_mutex_t pin;  /* one keyd at a time tries the PIN; taken before a link's lock */
+    int64_t hashes_until_ms; /* monotonic: so long the last link is left to hash requests */
+    atomic_llong pace_us;    /* of one signature, lately */
+    pthread_mutex_t pin;     /* one keyd at a time tries the PIN; taken before a link's lock */
     struct link links[KEYD_LINKS];
     size_t n_links;
 };
@@ -139,6 +150,7 @@ enum cs_rc keyd_client_open(const struct keyd_client_options *o, struct keyd_cli
     c->n_links = o->processes == 0 ? 1 : o->processes < KEYD_LINKS ? o->processes : KEYD_LINKS;
     pthread_mutex_init(&c->lock, NULL);
     pthread_mutex_init(&c->pin, NULL);
+    pthread_cond_init(&c->settled, NULL);
     for (size_t i = 0; i < c->n_links; i++) {
         c->links[i].sock = -1;
         pthread_mutex_init(&c->links[i].turn, NULL);
@@ -165,6 +177,7 @@ void keyd_client_close(struct keyd_client *c)
     }
     pthread_mutex_destroy(&c->lock);
     pthread_mutex_destroy(&c->pin);
+    pthread_cond_destroy(&c->settled);
     cs_free(c);
 }
 
@@ -192,8 +205,34 @@ static bool overlap(const struct use *a, const struct use *b)
     return false;
 }
 
-/* By the link with the least in hand: a long file holds up nobody else where there are several. A
- * job that came twice at once would be two uses. */
+static bool is_of_hashes(const struct use *u)
+{
+    return u->job->artifact < 0;
+}
+
+static unsigned load_of(const struct use *u)
+{
+    return is_of_hashes(u) ? (unsigned)u->n_jobs : FILE_LOAD;
+}
+
+/* The one with the least in hand: a long file holds up nobody else where there are several. While
+ * hash requests come, files leave one of them alone. */
+static struct link *choose_link(struct keyd_client *c, const struct use *u)
+{
+    const int64_t now = cs_monotonic_ms();
+    const bool hashes = is_of_hashes(u);
+    const size_t n = c->n_links - (!hashes && now < c->hashes_until_ms ? 1 : 0);
+    struct link *least = &c->links[hashes ? n - 1 : 0];
+    for (size_t i = 0; i < n; i++) {
+        if (c->links[i].load < least->load)
+            least = &c->links[i];
+    }
+    if (hashes)
+        c->hashes_until_ms = now + HASHES_MS;
+    return least;
+}
+
+/* A job that came twice at once would be two uses. */
 static enum cs_rc take_in_hand(struct keyd_client *c, struct use *u, struct cs_err *err)
 {
     enum cs_rc rc = CS_OK;
@@ -203,12 +242,8 @@ static enum cs_rc take_in_hand(struct keyd_client *c, struct use *u, struct cs_e
             rc = cs_err_code(err, CS_RETRY, "keyd.in_hand", "this job is in hand already");
     }
     if (rc == CS_OK) {
-        u->l = &c->links[0];
-        for (size_t i = 1; i < c->n_links; i++) {
-            if (c->links[i].uses < u->l->uses)
-                u->l = &c->links[i];
-        }
-        u->l->uses++;
+        u->l = choose_link(c, u);
+        u->l->load += load_of(u);
         u->next = c->in_hand;
         c->in_hand = u;
     }
@@ -223,7 +258,7 @@ static void put_down(struct keyd_client *c, struct use *u)
     while (*at != u)
         at = &(*at)->next;
     *at = u->next;
-    u->l->uses--;
+    u->l->load -= load_of(u);
     pthread_mutex_unlock(&c->lock);
 }
 
@@ -319,6 +354,22 @@ static enum cs_rc arrives(const struct use *u, struct cs_publishing *under_way, 
                        "Kafka did not acknowledge the use of the key");
 }
 
+/* The same for an announcement, and for all before it: they may go to other partitions, and a key
+ * is used only when Kafka has every lower number of its boot. One that is lost has ended the boot.
+ */
+static enum cs_rc arrives_in_turn(const struct use *u, struct cs_publishing *under_way,
+                                  struct cs_err *err)
+{
+    const enum cs_rc rc = arrives(u, under_way, err);
+    pthread_mutex_lock(&u->c->lock);
+    while (CS_GUARD("keyd-client-in-turn") && u->l->settled != u->place)
+        pthread_cond_wait(&u->c->settled, &u->c->lock);
+    u->l->settled++;
+    pthread_cond_broadcast(&u->c->settled);
+    pthread_mutex_unlock(&u->c->lock);
+    return rc;
+}
+
 static Cs__Signer__KeydRequest question(const struct use *u, Cs__Signer__KeydRequest__Kind kind)
 {
     Cs__Signer__KeydRequest q = CS__SIGNER__KEYD_REQUEST__INIT;
@@ -361,6 +412,7 @@ static enum cs_rc add_evidence(const struct use *u, Cs__Signer__KeydRequest *q, 
 {
     const struct keyd_job *job = u->job;
     q->bundle = cs_field_data(job->bundle);
+    q->carried = (uint32_t)job->carried;
     q->manifest = cs_field_data(job->manifest);
     q->made = cs_arena_alloc(u->a, (job->n_made + 1) * sizeof(*q->made));
     if (q->made == NULL)
@@ -380,6 +432,7 @@ static enum cs_rc add_several(const struct use *u, Cs__Signer__KeydRequest *q, s
     for (size_t i = 0; i < u->n_jobs; i++) {
         cs__signer__keyd_request__init(&all[i]);
         all[i].bundle = cs_field_data(u->job[i].bundle);
+        all[i].carried = (uint32_t)u->job[i].carried;
         all[i].request_id = cs_field_text(u->job[i].request_id);
         all[i].job_id = cs_field_text(u->job[i].job_id);
         all[i].item_id = cs_field_text(u->job[i].item_id);
@@ -408,11 +461,13 @@ static enum cs_rc announce(struct use *u, struct cs_err *err)
     CS_FAILPOINT("signer.started.before_publish");
     if (rc == CS_OK && CS_GUARD("signing-started-wait"))
         rc = say(u, "cs.results.SigningStarted", &started->started, &under_way, err);
+    if (under_way != NULL)
+        u->place = u->l->announced++;
     pthread_mutex_unlock(&u->l->lock);
     if (first)
         pthread_mutex_unlock(&u->c->pin);
     if (under_way != NULL)
-        rc = arrives(u, under_way, err);
+        rc = arrives_in_turn(u, under_way, err);
     if (rc == CS_OK)
         CS_FAILPOINT("signer.started.acknowledged");
     return rc;
@@ -429,6 +484,43 @@ static enum cs_rc sign(struct use *u, const Cs__Signer__KeydRequest *q,
     return rc;
 }
 
+static const struct cs_bytes *list_of(const ProtobufCBinaryData *from, size_t n, struct cs_arena *a)
+{
+    struct cs_bytes *list = cs_arena_alloc(a, (n + 1) * sizeof(*list));
+    for (size_t i = 0; list != NULL && i < n; i++)
+        list[i] = cs_field_bytes(&from[i]);
+    return list;
+}
+
+static enum cs_rc made_of(const struct use *u, const Cs__Signer__KeydAnswer *answer,
+                          struct keyd_made *out, struct cs_err *err)
+{
+    *out = (struct keyd_made){.signatures = list_of(answer->signatures, answer->n_signatures, u->a),
+                              .digests = list_of(u->started->digests, u->started->n_digests, u->a),
+                              .n = answer->n_signatures,
+                              .envelope = cs_field_bytes(&answer->made)};
+    if (out->signatures == NULL || out->digests == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    if (out->n == 0 || out->n != u->started->n_digests)
+        return cs_err_set(err, CS_FATAL, "keyd made other signatures than it announced");
+    return CS_OK;
+}
+
+/* Under the link's lock, like all that keyd says: by itself, or in the event that carries it. */
+static enum cs_rc say_made(const struct use *u, const Cs__Signer__KeydAnswer *answer,
+                           struct cs_publishing **out, struct cs_err *err)
+{
+    struct keyd_made made;
+    if (u->carry == NULL)
+        return say(u, "cs.results.SignatureMade", &answer->made, out, err);
+    enum cs_rc rc = made_of(u, answer, &made, err);
+    if (rc == CS_OK)
+        rc = u->carry(u->ctx, &made, out, err);
+    if (rc != CS_OK)
+        end_keyd(u->l); /* the number is taken */
+    return rc;
+}
+
 /* The wait for the announcement may have been longer than a lease: the newest one comes with it. */
 static enum cs_rc make_some(struct use *u, const Cs__Signer__KeydAnswer **made,
                             struct cs_publishing **under_way, struct cs_err *err)
@@ -441,7 +533,7 @@ static enum cs_rc make_some(struct use *u, const Cs__Signer__KeydAnswer **made,
     else
         rc = sign(u, &q, made, err);
     if (rc == CS_OK && !(*made)->more)
-        rc = say(u, "cs.results.SignatureMade", &(*made)->made, under_way, err);
+        rc = say_made(u, *made, under_way, err);
     pthread_mutex_unlock(&u->l->lock);
     return rc;
 }
@@ -463,31 +555,19 @@ int64_t keyd_client_pace_us(struct keyd_client *c)
     return atomic_load(&c->pace_us);
 }
 
-static const struct cs_bytes *list_of(const ProtobufCBinaryData *from, size_t n, struct cs_arena *a)
+static enum cs_rc keep_made(const struct use *u, const Cs__Signer__KeydAnswer *answer,
+                            struct cs_err *err)
 {
-    struct cs_bytes *list = cs_arena_alloc(a, (n + 1) * sizeof(*list));
-    for (size_t i = 0; list != NULL && i < n; i++)
-        list[i] = cs_field_bytes(&from[i]);
-    return list;
-}
-
-static enum cs_rc keep_made(const struct use *u, const Cs__Signer__KeydAnswer *made,
-                            keyd_keeper *keep, void *ctx, struct cs_err *err)
-{
-    const struct keyd_made m = {.signatures = list_of(made->signatures, made->n_signatures, u->a),
-                                .digests =
-                                    list_of(u->started->digests, u->started->n_digests, u->a),
-                                .n = made->n_signatures,
-                                .envelope = cs_field_bytes(&made->made)};
-    if (m.signatures == NULL || m.digests == NULL)
-        return cs_err_set(err, CS_NOMEM, "no memory");
-    if (m.n == 0 || m.n != u->started->n_digests)
-        return cs_err_set(err, CS_FATAL, "keyd made other signatures than it announced");
-    return keep(ctx, &m, err);
+    struct keyd_made made;
+    CS_TRY(made_of(u, answer, &made, err));
+    CS_FAILPOINT("signer.signature.before_kept");
+    const enum cs_rc rc = u->keep(u->ctx, &made, err);
+    CS_FAILPOINT("signer.signature.kept");
+    return rc;
 }
 
 /* What keyd said of the signature travels while the signature is made durable. */
-static enum cs_rc use_key(struct use *u, keyd_keeper *keep, void *ctx, struct cs_err *err)
+static enum cs_rc use_key(struct use *u, struct cs_err *err)
 {
     const Cs__Signer__KeydAnswer *made = NULL;
     struct cs_publishing *under_way = NULL;
@@ -498,31 +578,36 @@ static enum cs_rc use_key(struct use *u, keyd_keeper *keep, void *ctx, struct cs
     CS_TRY(announce(u, err));
     cs_metric_since(&keyd_client_metrics[KEYD_ANNOUNCE], CS_NO_LABEL, began);
     CS_TRY(make(u, &made, &under_way, err));
-    CS_FAILPOINT("signer.signature.before_kept");
-    const enum cs_rc kept = keep_made(u, made, keep, ctx, err);
-    CS_FAILPOINT("signer.signature.kept");
+    const enum cs_rc kept = u->keep != NULL ? keep_made(u, made, err) : CS_OK;
     const enum cs_rc said = arrives(u, under_way, kept == CS_OK ? err : NULL);
     CS_FAILPOINT("signer.made.acknowledged");
     return kept != CS_OK ? kept : said;
 }
 
-enum cs_rc keyd_client_sign_several(struct keyd_client *c, const struct keyd_job *jobs, size_t n,
-                                    keyd_keeper *keep, void *ctx, struct cs_err *err)
+static enum cs_rc use_in_hand(struct use u, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    struct use u = {.c = c, .job = jobs, .n_jobs = n, .a = a};
-    CS_TRY(take_in_hand(c, &u, err));
-    const enum cs_rc rc = use_key(&u, keep, ctx, err);
-    put_down(c, &u);
+    u.a = a;
+    CS_TRY(take_in_hand(u.c, &u, err));
+    const enum cs_rc rc = use_key(&u, err);
+    put_down(u.c, &u);
     return rc;
+}
+
+enum cs_rc keyd_client_sign_several(struct keyd_client *c, const struct keyd_job *jobs, size_t n,
+                                    keyd_carrier *carry, void *ctx, struct cs_err *err)
+{
+    return use_in_hand((struct use){.c = c, .job = jobs, .n_jobs = n, .carry = carry, .ctx = ctx},
+                       err);
 }
 
 enum cs_rc keyd_client_sign(struct keyd_client *c, const struct keyd_job *job, keyd_keeper *keep,
                             void *ctx, struct cs_err *err)
 {
-    return keyd_client_sign_several(c, job, 1, keep, ctx, err);
+    return use_in_hand((struct use){.c = c, .job = job, .n_jobs = 1, .keep = keep, .ctx = ctx},
+                       err);
 }
 
 enum cs_rc keyd_client_check(struct keyd_client *c, const struct keyd_job *job, struct cs_err *err)
@@ -674,10 +759,12 @@ static enum cs_rc make_step(struct use *u, const struct keyd_wanted *w,
     if (rc == CS_OK)
         rc = say(u, making ? "cs.results.KeyMaking" : "cs.results.KeyMade",
                  making ? &answer->started : &answer->made, &under_way, err);
+    if (rc == CS_OK)
+        u->place = u->l->announced++;
     pthread_mutex_unlock(&u->l->lock);
     if (first)
         pthread_mutex_unlock(&u->c->pin);
-    return rc == CS_OK ? arrives(u, under_way, err) : rc;
+    return rc == CS_OK ? arrives_in_turn(u, under_way, err) : rc;
 }
 
 static enum cs_rc make_key(struct use *u, const struct keyd_wanted *w, struct cs_err *err)

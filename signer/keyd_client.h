@@ -39,6 +39,7 @@ size_t keyd_client_count(const struct keyd_client *c);
 
 struct keyd_job {
     struct cs_bytes bundle;
+    size_t carried; /* its first bytes, which came with the job and are in no blob */
     struct cs_bytes manifest;
     const char *request_id;
     const char *job_id;
@@ -75,12 +76,17 @@ enum cs_rc keyd_client_sign(struct keyd_client *c, const struct keyd_job *job, k
 /* What one signature took lately, in microseconds; 0: nobody knows yet. */
 int64_t keyd_client_pace_us(struct keyd_client *c);
 
+/* Called with the signatures and keyd's word for them, while that keyd can say nothing else: begins
+ * to publish the event that carries the word, and waits for nothing. The client ends *out. */
+typedef enum cs_rc keyd_carrier(void *ctx, const struct keyd_made *made, struct cs_publishing **out,
+                                struct cs_err *err);
+
 /* Hash requests whose events share a partition of cs.results, in one announcement and with one
  * answer: made->signatures are those of the jobs, in their order. All of them or none; what was
  * wrong with one says nothing of the others, so each is then asked for by itself. */
-enum { KEYD_CLIENT_SEVERAL = 32 };
 enum cs_rc keyd_client_sign_several(struct keyd_client *c, const struct keyd_job *jobs, size_t n,
-                                    keyd_keeper *keep, void *ctx, struct cs_err *err) CS_MUST_CHECK;
+                                    keyd_carrier *carry, void *ctx,
+                                    struct cs_err *err) CS_MUST_CHECK;
 
 /* Whether the finished artifact ('current') is the submitted one with what keyd made, and nothing
  * else; no key is used. CS_DENIED with the code of what is wrong. */

@@ -55,6 +55,7 @@ static enum cs_rc ask(const struct looking *l, const char *verb, const Cs__Signe
     if (l->items.n > 1)
         CS_TRY(keyd_file(l->k, &room, err));
     const struct child_question question = {.path = l->k->o.digest_path,
+                                            .nursery = &l->k->digests,
                                             .verb = verb,
                                             .in = l->current,
                                             .out = l->submitted,

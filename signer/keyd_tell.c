@@ -1,6 +1,7 @@
 /* What keyd says of its uses, before and after: the events, and what the worker makes of them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
+#include "codec/uses.h"
 #include "crypto/hash.h"
 #include "keyd.h"
 
@@ -41,7 +42,7 @@ static enum cs_rc seal(struct keyd *k, const struct keyd_pending *p, ProtobufCMe
 static bool told_alone(const struct keyd_pending *p)
 {
     const Cs__Evidence__Manifest *m = cs_authorized_manifest(keyd_use_authorized(p->parts[0].use));
-    return p->n == 1 && (m == NULL || m->rules == 0);
+    return p->n == 1 && p->parts[0].carried.len == 0 && (m == NULL || m->rules == 0);
 }
 
 /* In the arena. */
@@ -119,6 +120,10 @@ static Cs__Results__JobUses *job_uses(const struct keyd_part *p, struct cs_arena
     job->job_id = cs_field_text(p->job_id);
     job->authorization_sha256 = cs_field_data(cs_authorized_body_sha256(authorized));
     job->evidence_sha256 = cs_field_data(cs_bytes(p->evidence_sha256, sizeof(p->evidence_sha256)));
+    job->evidence = cs_field_data(p->carried);
+    if (p->carried.len > 0)
+        job->shared_evidence_sha256 =
+            cs_field_data(cs_bytes(p->shared_sha256, sizeof(p->shared_sha256)));
     job->key_spki_sha256 = cs_field_data(cs_bytes(keyd_use_key(p->use)->spki_sha256, 32));
     job->first_use_number = p->use_number;
     return job;
@@ -133,11 +138,13 @@ static enum cs_rc announce(struct keyd *k, const struct keyd_pending *p, struct 
     if (told_alone(p))
         return announce_alone(k, p, a, answer, err);
     m.jobs = jobs;
+    h.min_reader_version = SEVERAL;
     for (size_t i = 0; i < p->n; i++) {
         if ((jobs[m.n_jobs++] = job_uses(&p->parts[i], a)) == NULL)
             return nomem(err);
+        if (p->parts[i].carried.len > 0)
+            h.min_reader_version = CS_CARRIED_VERSION;
     }
-    h.min_reader_version = SEVERAL;
     m.header = &h;
     m.keyd_boot_id = k->boot_id;
     return seal(k, p, &m.base, a, &answer->started, err);

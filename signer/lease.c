@@ -7,10 +7,10 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/wait.h"
-#include "canceled.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
 #include "links/links.h"
+#include "recent.h"
 
 #include "proto/leases.pb-c.h"
 
@@ -113,7 +113,7 @@ static void take(struct lease_feed *f, const struct cs_record *r)
         cs_log_error("lease.ignored", CS_KI("offset", r->offset), CS_KS("code", err.code),
                      CS_KERR(&err));
     else if (strcmp(e.type->name, "cs.leases.JobCanceled") == 0)
-        canceled_add(f->w->canceled, ((const Cs__Leases__JobCanceled *)e.message)->job_id);
+        recent_add(f->w->canceled, ((const Cs__Leases__JobCanceled *)e.message)->job_id);
     else if (strcmp(e.type->name, "cs.leases.KeysResume") == 0)
         resume(f, (const Cs__Leases__KeysResume *)e.message);
     else if (is_of_now(f, e.header))

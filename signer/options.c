@@ -7,7 +7,8 @@ static const struct cs_option own[] = {
     {"lanes", CS_OPTION_TEXT, "fast,normal,bulk", 0, 0, 0,
      "Lanes it serves, in order of preference; an empty list leaves inspections only."},
     {"inspections", CS_OPTION_BOOLEAN, "true", 0, 0, 0, "Whether it inspects artifacts too."},
-    {"concurrency", CS_OPTION_INTEGER, "4", 1, 64, 0, "Jobs in hand at the same time."},
+    {"concurrency", CS_OPTION_INTEGER, "4", 1, 64, 0,
+     "Files in hand at the same time. Hash requests do not count: they have threads of their own."},
     {"signer.trusted_roots", CS_OPTION_PATH, NULL, 0, 0, 0,
      "Whose existing signatures are trusted: a file or a folder of root certificates (PEM or DER), "
      "read again when it changes. The system's without it."},

@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 enum { ARENA_MAX = 64 << 20 };
 
@@ -126,11 +127,11 @@ int main(int argc, char **argv)
     struct cs_arena *a = cs_arena_new(ARENA_MAX);
     if (a == NULL || argc != 2)
         return 2;
-    const enum cs_rc rc = strcmp(argv[1], "inspect") == 0    ? inspect(a, &err)
-                          : strcmp(argv[1], "assemble") == 0 ? assemble(a, &err)
-                                                             : CS_INVALID;
+    const char *verb = child_verb(argv[1]);
+    const enum cs_rc rc = strcmp(verb, "inspect") == 0    ? inspect(a, &err)
+                          : strcmp(verb, "assemble") == 0 ? assemble(a, &err)
+                                                          : CS_INVALID;
     if (rc != CS_OK)
-        fprintf(stderr, "countersign-parser %s: %s\n", argv[1], err.msg);
-    cs_arena_free(a);
-    return rc == CS_OK ? 0 : 1;
+        fprintf(stderr, "countersign-parser %s: %s\n", verb, err.msg);
+    _exit(rc == CS_OK ? 0 : 1); /* libraries that tidy up would take longer than the job */
 }

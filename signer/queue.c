@@ -11,18 +11,21 @@
 #include <pthread.h>
 #include <string.h>
 
-enum { MAX_TOPICS = 8, IDLE_MS = 1000 };
+enum { MAX_TOPICS = 8, NO_LANE, IDLE_MS = 1000 };
 
 struct queue {
     pthread_mutex_t lock; /* guards everything below */
     pthread_cond_t work;
+    pthread_cond_t lists; /* work in the lane that is apart */
     pthread_cond_t ended;
     const char *topics[MAX_TOPICS];
     size_t n_topics;
+    unsigned apart; /* its lane; NO_LANE: none is */
     struct track *tracks;
     size_t held;
     size_t running;
     unsigned turn;
+    unsigned takes;
     bool stopped;
 };
 
@@ -35,8 +38,10 @@ struct queue *queue_new(const char *const *topics, size_t n)
     }
     memcpy(q->topics, topics, n * sizeof(*topics));
     q->n_topics = n;
+    q->apart = NO_LANE;
     pthread_mutex_init(&q->lock, NULL);
     cs_cond_init(&q->work);
+    cs_cond_init(&q->lists);
     cs_cond_init(&q->ended);
     return q;
 }
@@ -71,6 +76,7 @@ void queue_free(struct queue *q)
         track_free(t);
     }
     pthread_cond_destroy(&q->work);
+    pthread_cond_destroy(&q->lists);
     pthread_cond_destroy(&q->ended);
     pthread_mutex_destroy(&q->lock);
     cs_free(q);
@@ -117,7 +123,8 @@ static enum cs_rc add_locked(struct queue *q, struct job *j, const struct cs_rec
     t->last = &j->next;
     t->next_offset = r->offset + 1;
     q->held++;
-    pthread_cond_signal(&q->work);
+    if (t->lane != q->apart)
+        pthread_cond_signal(&q->work);
     return CS_OK;
 }
 
@@ -166,7 +173,7 @@ static struct job *first_of_lane(const struct queue *q, unsigned lane, int64_t n
     struct job *first = NULL;
     for (const struct track *t = q->tracks; t != NULL; t = t->next) {
         if (t->lane != lane || t->lost || t->closing ||
-            (first != NULL && q->turn - t->taken <= q->turn - first->track->taken))
+            (first != NULL && q->takes - t->taken <= q->takes - first->track->taken))
             continue;
         struct job *j = first_of_track(t, now);
         if (j != NULL)
@@ -175,14 +182,15 @@ static struct job *first_of_lane(const struct queue *q, unsigned lane, int64_t n
     return first;
 }
 
-/* Preferred lanes first, but every fourth turn begins one lane further down: a full fast lane never
+/* Preferred lanes first, but every fourth turn begins one lane further down: a full lane never
  * starves the others. */
 static struct job *choose(struct queue *q, int64_t now)
 {
     const unsigned n = (unsigned)q->n_topics;
     const unsigned start = ++q->turn % 4 == 0 ? q->turn / 4 % n : 0;
     for (unsigned i = 0; i < n; i++) {
-        struct job *j = first_of_lane(q, (start + i) % n, now);
+        const unsigned lane = (start + i) % n;
+        struct job *j = lane == q->apart ? NULL : first_of_lane(q, lane, now);
         if (j != NULL)
             return j;
     }
@@ -194,23 +202,18 @@ static void wait_ms(struct queue *q, pthread_cond_t *cond, int64_t ms)
     cs_cond_wait(cond, &q->lock, cs_monotonic_ms() + ms);
 }
 
-static int64_t until_next(const struct queue *q, int64_t now)
+static int64_t until_next(const struct queue *q, bool apart, int64_t now)
 {
     int64_t least = IDLE_MS;
     for (const struct track *t = q->tracks; t != NULL; t = t->next) {
+        if ((t->lane == q->apart) != apart)
+            continue;
         for (const struct job *j = t->first; j != NULL; j = j->next) {
             if (j->state == JOB_WAITING && j->not_before_ms - now < least)
                 least = j->not_before_ms - now;
         }
     }
     return least > 0 ? least : 1;
-}
-
-static bool ends_with(const char *text, const char *end)
-{
-    const size_t n = strlen(text);
-    const size_t k = strlen(end);
-    return n >= k && strcmp(text + n - k, end) == 0;
 }
 
 static struct job *next_queued(struct job *j)
@@ -221,32 +224,66 @@ static struct job *next_queued(struct job *j)
     return j;
 }
 
-size_t queue_take_some(struct queue *q, const char *lane, struct job **out, size_t max)
+/* Under the lock; NULL once the queue was stopped. */
+static struct job *await(struct queue *q, bool apart)
 {
     struct job *j = NULL;
-    size_t n = 0;
-    pthread_mutex_lock(&q->lock);
     while (!q->stopped && j == NULL) {
         const int64_t now = cs_monotonic_ms();
-        j = choose(q, now);
+        j = apart ? first_of_lane(q, q->apart, now) : choose(q, now);
         if (j == NULL)
-            wait_ms(q, &q->work, until_next(q, now));
+            wait_ms(q, apart ? &q->lists : &q->work, until_next(q, apart, now));
     }
-    const bool more = j != NULL && j->state == JOB_QUEUED && ends_with(j->track->topic, lane);
-    for (; j != NULL && n < max; j = more ? next_queued(j) : NULL) {
-        j->track->taken = q->turn;
-        j->state = JOB_RUNNING;
-        q->running++;
-        out[n++] = j;
-    }
-    pthread_mutex_unlock(&q->lock);
-    return n;
+    return j;
+}
+
+static void run(struct queue *q, struct job *j)
+{
+    j->track->taken = ++q->takes;
+    j->state = JOB_RUNNING;
+    q->running++;
 }
 
 struct job *queue_take(struct queue *q)
 {
-    struct job *j = NULL;
-    return queue_take_some(q, "", &j, 1) == 1 ? j : NULL;
+    pthread_mutex_lock(&q->lock);
+    struct job *j = await(q, false);
+    if (j != NULL)
+        run(q, j);
+    pthread_mutex_unlock(&q->lock);
+    return j;
+}
+
+void queue_set_apart(struct queue *q, const char *topic)
+{
+    for (unsigned i = 0; i < q->n_topics && q->apart == NO_LANE; i++) {
+        if (strcmp(q->topics[i], topic) == 0)
+            q->apart = i;
+    }
+}
+
+void queue_offer(struct queue *q)
+{
+    pthread_mutex_lock(&q->lock);
+    const bool some = first_of_lane(q, q->apart, cs_monotonic_ms()) != NULL;
+    pthread_mutex_unlock(&q->lock);
+    if (some)
+        pthread_cond_signal(&q->lists);
+}
+
+size_t queue_take_some(struct queue *q, struct job **out, size_t max)
+{
+    size_t n = 0;
+    pthread_mutex_lock(&q->lock);
+    struct job *j = await(q, true);
+    const bool more = j != NULL && j->state == JOB_QUEUED;
+    for (; j != NULL && n < max; j = more ? next_queued(j) : NULL) {
+        run(q, j);
+        out[n++] = j;
+    }
+    pthread_mutex_unlock(&q->lock);
+    queue_offer(q); /* what is left */
+    return n;
 }
 
 static void forget_track(struct queue *q, struct track *gone)
@@ -294,8 +331,8 @@ bool queue_wait(struct queue *q, struct job *j, int64_t delay_ms, const char *re
         j->waits_since_ms = cs_monotonic_ms();
     j->not_before_ms = cs_monotonic_ms() + delay_ms;
     j->state = JOB_WAITING;
+    pthread_cond_signal(j->track->lane == q->apart ? &q->lists : &q->work);
     leave_running(q, j);
-    pthread_cond_signal(&q->work);
     pthread_mutex_unlock(&q->lock);
     return changed;
 }
@@ -310,6 +347,7 @@ void queue_wake(struct queue *q, const char *reason)
         }
     }
     pthread_cond_broadcast(&q->work);
+    pthread_cond_broadcast(&q->lists);
     pthread_mutex_unlock(&q->lock);
 }
 
@@ -318,6 +356,7 @@ void queue_stop(struct queue *q)
     pthread_mutex_lock(&q->lock);
     q->stopped = true;
     pthread_cond_broadcast(&q->work);
+    pthread_cond_broadcast(&q->lists);
     pthread_mutex_unlock(&q->lock);
 }
 

@@ -46,10 +46,13 @@ enum cs_rc queue_add(struct queue *q, const struct cs_record *r, struct cs_err *
 size_t queue_held(struct queue *q);
 /* Blocks until a job may run; NULL once the queue was stopped. */
 struct job *queue_take(struct queue *q);
-/* The same with those that wait behind it in its partition and were never tried, as many as 'max':
- * out[] and their number, 0 once the queue was stopped. Of topics that end otherwise than with
- * 'lane' one at a time. */
-size_t queue_take_some(struct queue *q, const char *lane, struct job **out, size_t max);
+/* Before any job is added: those of that topic are for queue_take_some, and for nobody else. */
+void queue_set_apart(struct queue *q, const char *topic);
+/* As queue_take, with those that wait behind it in its partition and were never tried, as many as
+ * 'max': out[] and their number, 0 once the queue was stopped. */
+size_t queue_take_some(struct queue *q, struct job **out, size_t max);
+/* All that came together were added: whoever waits in queue_take_some is woken now. */
+void queue_offer(struct queue *q);
 void queue_finish(struct queue *q, struct job *j);
 /* Puts it back for 'delay_ms'. 'reason' is copied; false when it is the same as before. */
 bool queue_wait(struct queue *q, struct job *j, int64_t delay_ms, const char *reason);

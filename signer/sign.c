@@ -47,11 +47,29 @@ static enum cs_rc get_named(struct hand *h, const char *folder, const ProtobufCB
     return CS_OK;
 }
 
-enum cs_rc sign_evidence(struct hand *h, const Cs__Jobs__SigningJob *job, struct cs_bytes *out,
-                         struct cs_err *err)
+size_t sign_carried(const Cs__Jobs__SigningJob *job)
 {
-    *out = cs_field_bytes(&job->evidence);
-    return out->len > 0 ? CS_OK : get_named(h, "evidence", &job->evidence_sha256, out, err);
+    return job->shared_evidence_sha256.len > 0 ? job->evidence.len : 0;
+}
+
+enum cs_rc sign_evidence(struct hand *h, const Cs__Jobs__SigningJob *job, struct cs_bytes *shared,
+                         struct cs_bytes *out, struct cs_err *err)
+{
+    const struct cs_bytes own = cs_field_bytes(&job->evidence);
+    if (own.len == 0)
+        return get_named(h, "evidence", &job->evidence_sha256, out, err);
+    if (sign_carried(job) == 0) {
+        *out = own;
+        return CS_OK;
+    }
+    if (shared->ptr == NULL)
+        CS_TRY(get_named(h, "evidence", &job->shared_evidence_sha256, shared, err));
+    uint8_t *all = cs_arena_alloc(h->arena, own.len + shared->len);
+    if (all == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    memcpy(mempcpy(all, own.ptr, own.len), shared->ptr, shared->len);
+    *out = cs_bytes(all, own.len + shared->len);
+    return CS_OK;
 }
 
 /* The bundle may carry the manifest, or name it in the inspection's event. */
@@ -116,7 +134,7 @@ static enum cs_rc load(struct signing *s, struct cs_err *err)
     uint64_t size = 0;
     cs_live_look_now(s->h->w->live);
     CS_AUTO(cs_trust) trust = cs_live_trust(s->h->w->live);
-    CS_TRY(sign_evidence(s->h, job, &s->bundle, err));
+    CS_TRY(sign_evidence(s->h, job, &(struct cs_bytes){0}, &s->bundle, err));
     CS_TRY(get_manifest(s, err));
     const int64_t told_ms = lease_feed_now_ms(s->h->w);
     const struct cs_evidence_question q = {.bundle = s->bundle,

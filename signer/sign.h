@@ -37,9 +37,12 @@ struct signing {
     bool drafted;
 };
 
-/* What the job rests on, in the hand's arena. CS_DENIED "evidence.missing", "evidence.changed". */
-enum cs_rc sign_evidence(struct hand *h, const Cs__Jobs__SigningJob *job, struct cs_bytes *out,
-                         struct cs_err *err) CS_MUST_CHECK;
+/* How many bytes of the job's bundle its announcement has to carry. */
+size_t sign_carried(const Cs__Jobs__SigningJob *job);
+/* The job's bundle, in the hand's arena. *shared is the part that jobs of hash requests name by one
+ * digest: read for the first of them, while it is empty. CS_DENIED "evidence...". */
+enum cs_rc sign_evidence(struct hand *h, const Cs__Jobs__SigningJob *job, struct cs_bytes *shared,
+                         struct cs_bytes *out, struct cs_err *err) CS_MUST_CHECK;
 
 /* made.c: signs and timestamps the items of a level, or finds what was made of them before. */
 enum cs_rc made_level(struct signing *s, unsigned level, struct cs_err *err) CS_MUST_CHECK;

@@ -186,6 +186,7 @@ static enum cs_rc reuse(struct signing *s, const struct together *t, struct cs_e
 static enum cs_rc use_key(struct signing *s, const struct together *t, struct cs_err *err)
 {
     const struct keyd_job job = {.bundle = s->bundle,
+                                 .carried = sign_carried(s->job),
                                  .manifest = s->manifest,
                                  .request_id = s->job->request_id,
                                  .job_id = s->job->job_id,

@@ -7,23 +7,23 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/str.h"
-#include "canceled.h"
 #include "children.h"
 #include "lease.h"
 #include "links/links.h"
 #include "metrics.h"
 #include "missing.h"
+#include "recent.h"
 #include "roots.h"
 
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>
 
-#define HASHES_LANE ".fast" /* where the scheduler sends hash requests */
-enum { POLL_RECORDS = 64, POLL_MS = 100, REVOKE_MS = 10000, KEYD_FLAGS = 40 };
+#define HASHES_LANE "fast" /* where the scheduler sends hash requests */
+enum { POLL_RECORDS = 256, POLL_MS = 100, REVOKE_MS = 10000, KEYD_FLAGS = 40 };
 /* What was done since the last commit is done again after a crash; each costs Kafka as much as
  * hundreds of records. */
-enum { COMMIT_MS = 50 };
+enum { COMMIT_MS = 500 };
 
 static enum cs_rc commit_offset(void *ctx, const char *topic, int partition, int64_t next)
 {
@@ -54,6 +54,7 @@ static void take_records(struct worker *w, const struct cs_record *records, size
         while (queue_add(w->queue, &records[i], &err) != CS_OK && !atomic_load(&w->stop))
             usleep(100000); /* no memory: what is in hand frees some */
     }
+    queue_offer(w->queue);
 }
 
 static void *consume(void *arg)
@@ -76,7 +77,7 @@ static void *consume(void *arg)
         }
         take_records(w, records, n);
         cs_metric_set(&signer_metrics[SIGNER_HELD], CS_NO_LABEL, (int64_t)queue_held(w->queue));
-        if (n > 0 && cs_monotonic_ms() - committed_ms < COMMIT_MS)
+        if ((n > 0 || queue_held(w->queue) > 0) && cs_monotonic_ms() - committed_ms < COMMIT_MS)
             continue;
         queue_commit(w->queue, commit_offset, w);
         committed_ms = cs_monotonic_ms();
@@ -87,6 +88,8 @@ static void *consume(void *arg)
 static void hand_done(struct hand *h)
 {
     cs_opener_free(h->opener);
+    cs_nursery_end(&h->parsers);
+    cs_nursery_end(&h->digests);
     cs_arena_free(h->arena);
 }
 
@@ -123,31 +126,54 @@ static enum cs_rc hand_init(struct hand *h, struct worker *w, struct cs_err *err
     return CS_OK;
 }
 
-static void some_jobs(struct hand *h, struct job **jobs, size_t n)
+/* False once the queue was stopped. */
+static bool one_job(struct hand *h)
 {
-    struct cs_metric *running = &signer_metrics[SIGNER_RUNNING];
-    cs_metric_add(running, CS_NO_LABEL, (int64_t)n);
-    const size_t left = n > 1 ? hashes_run(h, jobs, n) : n;
-    for (size_t i = 0; i < left; i++)
-        jobs_run(h, jobs[i]);
-    cs_metric_add(running, CS_NO_LABEL, -(int64_t)n);
+    struct job *j = queue_take(h->w->queue);
+    if (j == NULL)
+        return false;
+    cs_metric_add(&signer_metrics[SIGNER_RUNNING], CS_NO_LABEL, 1);
+    jobs_run(h, j);
+    cs_metric_add(&signer_metrics[SIGNER_RUNNING], CS_NO_LABEL, -1);
+    return true;
 }
 
-static void *work(void *arg)
+static bool some_hashes(struct hand *h)
 {
-    struct worker *w = arg;
+    struct job *jobs[HASHES_TOGETHER];
+    const size_t n = queue_take_some(h->w->queue, jobs, hashes_room(h->w));
+    if (n == 0)
+        return false;
+    cs_metric_add(&signer_metrics[SIGNER_RUNNING], CS_NO_LABEL, (int64_t)n);
+    const size_t left = hashes_run(h, jobs, n);
+    for (size_t i = 0; i < left; i++)
+        jobs_run(h, jobs[i]);
+    cs_metric_add(&signer_metrics[SIGNER_RUNNING], CS_NO_LABEL, -(int64_t)n);
+    return true;
+}
+
+static void *work(struct worker *w, bool (*next)(struct hand *h))
+{
     struct hand h;
     struct cs_err err = {0};
-    struct job *jobs[HASHES_TOGETHER];
-    size_t n = 0;
     if (hand_init(&h, w, &err) != CS_OK) {
         cs_app_fail(w->app, &err);
     } else {
-        while ((n = queue_take_some(w->queue, HASHES_LANE, jobs, hashes_room(w))) > 0)
-            some_jobs(&h, jobs, n);
+        while (next(&h))
+            continue;
     }
     hand_done(&h);
     return NULL;
+}
+
+static void *work_on_files(void *worker)
+{
+    return work(worker, one_job);
+}
+
+static void *work_on_hashes(void *worker)
+{
+    return work(worker, some_hashes);
 }
 
 static enum cs_rc add_topic(struct worker *w, struct cs_err *err, const char *kind,
@@ -165,6 +191,7 @@ static enum cs_rc add_topic(struct worker *w, struct cs_err *err, const char *ki
 /* Preference: the first lane, then inspections, then the other lanes. */
 static enum cs_rc choose_topics(struct worker *w, struct cs_err *err)
 {
+    char hashes[sizeof(w->topics[0])];
     const char *lanes = cs_option_text(w->options, "lanes");
     bool inspections = cs_option_number(w->options, "inspections") != 0;
     for (const char *p = lanes; *p != '\0';) {
@@ -181,8 +208,13 @@ static enum cs_rc choose_topics(struct worker *w, struct cs_err *err)
     if (w->n_topics == 0)
         return cs_err_set(err, CS_INVALID, "lanes and inspections: nothing to do");
     w->queue = queue_new(w->topic_list, w->n_topics);
-    w->canceled = canceled_new();
-    return w->queue != NULL && w->canceled != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+    w->canceled = recent_new();
+    w->answered = recent_new();
+    if (w->queue == NULL || w->canceled == NULL || w->answered == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    CS_TRY(cs_strf(hashes, sizeof(hashes), err, "cs.jobs.%s.%s", w->pool, HASHES_LANE));
+    queue_set_apart(w->queue, hashes);
+    return CS_OK;
 }
 
 static enum cs_rc open_trust(struct worker *w, struct cs_err *err)
@@ -245,7 +277,7 @@ static enum cs_rc check_backend(const struct cs_options *o, const char **pin_fil
 
 static bool is_canceled(void *worker, const char *job_id)
 {
-    return canceled_has(((struct worker *)worker)->canceled, job_id);
+    return jobs_was_canceled(worker, job_id);
 }
 
 /* Flags only: keyd gets no environment, and none of them is a secret. */
@@ -290,11 +322,14 @@ static enum cs_rc open_keyd(struct worker *w, struct cs_err *err)
     return keyd_client_open(&k, &w->keyd, err);
 }
 
+/* Hashes have threads of their own, so that none waits for a file to end; two for each keyd, which
+ * signs one list while the other one's announcement is on its way. */
 static enum cs_rc start_threads(struct worker *w, struct cs_err *err)
 {
-    const size_t n = (size_t)cs_option_number(w->options, "concurrency");
-    while (w->n_threads < n) {
-        if (pthread_create(&w->threads[w->n_threads], NULL, work, w) != 0)
+    const size_t files = (size_t)cs_option_number(w->options, "concurrency");
+    while (w->n_threads < files + 2 * keyd_client_count(w->keyd)) {
+        if (pthread_create(&w->threads[w->n_threads], NULL,
+                           w->n_threads < files ? work_on_files : work_on_hashes, w) != 0)
             return cs_err_set(err, CS_FATAL, "no thread: %s", strerror(errno));
         w->n_threads++;
     }
@@ -366,6 +401,7 @@ void worker_stop(void *state)
     roots_close(w->roots);
     cs_live_close(w->live);
     queue_free(w->queue);
-    canceled_free(w->canceled);
+    recent_free(w->canceled);
+    recent_free(w->answered);
     cs_free(w);
 }

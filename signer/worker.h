@@ -8,6 +8,7 @@
 #include "keyd_client.h"
 #include "publish/publish.h"
 #include "queue.h"
+#include "sandbox/nursery.h"
 #include "service/service.h"
 #include "topics/watch.h"
 #include "trust/opener.h"
@@ -15,9 +16,9 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
-enum { WORKER_TOPICS = 4, WORKER_THREADS = 64, WORKER_HELD = 1024, WORKER_JOB_ARENA = 512 << 20 };
+enum { WORKER_TOPICS = 4, WORKER_THREADS = 128, WORKER_HELD = 1024, WORKER_JOB_ARENA = 512 << 20 };
 
-struct canceled;
+struct recent;
 struct lease_feed;
 struct missing;
 struct roots;
@@ -38,7 +39,8 @@ struct worker {
     struct missing *missing;
     struct roots *roots;
     struct queue *queue;
-    struct canceled *canceled;
+    struct recent *canceled; /* jobs, as cs.leases said */
+    struct recent *answered; /* jobs of hash requests */
     char topics[WORKER_TOPICS][128];
     const char *topic_list[WORKER_TOPICS];
     size_t n_topics;
@@ -58,6 +60,8 @@ struct hand {
     struct cs_opener *opener;
     struct cs_arena *arena; /* reset after each job */
     struct cs_span span;    /* of the job in hand */
+    struct cs_nursery parsers;
+    struct cs_nursery digests;
 };
 
 enum cs_rc worker_start(struct cs_app *app, void **state, struct cs_err *err) CS_MUST_CHECK;
@@ -72,6 +76,11 @@ enum cs_rc worker_open_artifact(const struct worker *w, const char *blob, int *f
 /* jobs.c: does one job, and says to the queue what became of it. */
 void jobs_run(struct hand *h, struct job *j);
 
+bool jobs_was_canceled(const struct worker *w, const char *job_id);
+/* Whether this job was answered here lately: a scheduler that died or was restored sends some
+ * twice, and a hash request leaves no signature behind that its second copy would find. */
+bool jobs_was_answered(const struct worker *w, const struct cs_event *e);
+
 /* What a job that is done leaves in log and metrics; the queue forgets it. */
 struct result_of;
 void jobs_done(const struct hand *h, struct job *j, const struct cs_event *e,
@@ -79,7 +88,7 @@ void jobs_done(const struct hand *h, struct job *j, const struct cs_event *e,
 
 /* hashes.c: signs hash requests that wait together, and says to the queue that they are done. How
  * many were not, for whatever reason: those stand first then, and jobs_run finds out about each. */
-enum { HASHES_TOGETHER = 32 };
+enum { HASHES_TOGETHER = 22 /* whose evidence one announcement has room for, as a rule */ };
 /* As many as the token signs within a moment: a slow one keeps nobody waiting for a whole list, and
  * several key daemons have some each. */
 size_t hashes_room(const struct worker *w);

@@ -7,7 +7,7 @@ roles:
   - name: gateway
     principal: User:gateway
     write: [cs.commands, cs.config, cs.quarantine]
-    read: [cs.config, cs.events, cs.notices]
+    read: [cs.config, cs.events, cs.notices, cs.results] # cs.results: signatures of hashes, for who waits; a step later without it
   - name: scheduler
     principal: User:scheduler
     write: [cs.inspections.POOL, cs.jobs.POOL.fast, cs.jobs.POOL.normal, cs.jobs.POOL.bulk, cs.events, cs.leases, cs.quarantine]

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/uuid.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <uuid/uuid.h>
 
@@ -9,6 +10,17 @@ void cs_uuid_random(char out[CS_UUID_TEXT])
 {
     uuid_t u;
     uuid_generate_random(u);
+    uuid_unparse_lower(u, out);
+}
+
+void cs_uuid_of_time(int64_t unix_ms, const uint8_t random[16], char out[CS_UUID_TEXT])
+{
+    uuid_t u;
+    memcpy(u, random, sizeof(u));
+    for (int i = 0; i < 6; i++)
+        u[i] = (unsigned char)(unix_ms >> (40 - 8 * i));
+    u[6] = (unsigned char)((u[6] & 0x0f) | 0x70);
+    u[8] = (unsigned char)((u[8] & 0x3f) | 0x80);
     uuid_unparse_lower(u, out);
 }
 
@@ -23,9 +35,12 @@ void cs_uuid_from_bytes(const uint8_t bytes[16], char out[CS_UUID_TEXT])
 
 bool cs_uuid_valid(const char *text)
 {
-    uuid_t u;
-    return text != NULL && strnlen(text, CS_UUID_TEXT) == CS_UUID_TEXT - 1 &&
-           uuid_parse(text, u) == 0;
+    static const char form[CS_UUID_TEXT] = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+    size_t i = 0;
+    while (text != NULL && i < CS_UUID_TEXT &&
+           (form[i] == 'x' ? isxdigit((unsigned char)text[i]) != 0 : text[i] == form[i]))
+        i++;
+    return i == CS_UUID_TEXT;
 }
 
 enum cs_rc cs_uuid_parse(const char *text, char out[CS_UUID_TEXT], struct cs_err *err)

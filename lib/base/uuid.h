@@ -16,3 +16,5 @@ void cs_uuid_from_bytes(const uint8_t bytes[16], char out[CS_UUID_TEXT]);
 enum cs_rc cs_uuid_parse(const char *text, char out[CS_UUID_TEXT],
                          struct cs_err *err) CS_MUST_CHECK;
 bool cs_uuid_valid(const char *text);
+/* Version 7 of RFC 9562: in the order of their times. */
+void cs_uuid_of_time(int64_t unix_ms, const uint8_t random[16], char out[CS_UUID_TEXT]);

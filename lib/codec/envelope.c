@@ -41,7 +41,7 @@ static struct signed_root to_be_signed(const struct cs_hash *root)
 
 struct batch {
     const struct cs_signing_key *key;
-    struct cs_hash *leaves;
+    struct cs_hash *tree;
     size_t n;
     uint8_t sig[CS_ED25519_SIGNATURE];
 };
@@ -55,7 +55,7 @@ static enum cs_rc seal_one(const struct batch *b, const struct cs_payload *paylo
     Cs__Envelope__Signature *sigs[] = {&sig};
     Cs__Envelope__Envelope env = CS__ENVELOPE__ENVELOPE__INIT;
 
-    const size_t n_proof = cs_merkle_prove(b->leaves, b->n, i, proof);
+    const size_t n_proof = cs_merkle_prove(b->tree, b->n, i, proof);
     for (size_t k = 0; k < n_proof; k++)
         proof_data[k] = cs_field_data(cs_bytes(proof[k].b, sizeof(proof[k].b)));
     sig.key_id = cs_field_text(cs_signing_key_id(b->key));
@@ -81,12 +81,13 @@ enum cs_rc cs_envelope_seal(const struct cs_signing_key *key, const struct cs_pa
 {
     if (n == 0 || n > CS_MERKLE_MAX_LEAVES)
         return cs_err_set(err, CS_INVALID, "a batch of %zu payloads", n);
-    struct batch b = {.key = key, .n = n, .leaves = cs_arena_alloc(a, n * sizeof(struct cs_hash))};
-    if (b.leaves == NULL)
+    struct batch b = {.key = key, .n = n};
+    b.tree = cs_arena_alloc(a, (2 * n + CS_MERKLE_MAX_PROOF) * sizeof(*b.tree));
+    if (b.tree == NULL)
         return cs_err_set(err, CS_NOMEM, "no room for a batch of %zu", n);
     for (size_t i = 0; i < n; i++)
-        b.leaves[i] = leaf_of(payloads[i].type, payloads[i].bytes);
-    const struct cs_hash root = cs_merkle_root(b.leaves, n);
+        b.tree[i] = leaf_of(payloads[i].type, payloads[i].bytes);
+    const struct cs_hash root = cs_merkle_build(b.tree, n);
     const struct signed_root tbs = to_be_signed(&root);
     cs_sign(key, tbs.text, sizeof(tbs.text), b.sig);
     for (size_t i = 0; i < n; i++)
@@ -138,12 +139,28 @@ enum cs_rc cs_envelope_parse(struct cs_bytes envelope, size_t which, struct cs_a
     return CS_OK;
 }
 
-const Cs__Common__Header *cs_envelope_header(struct cs_bytes envelope, struct cs_arena *a)
+struct cs_payload cs_envelope_peek(struct cs_bytes envelope, struct cs_arena *a)
 {
     ProtobufCMessage *m = NULL;
     if (cs_message_unpack(&cs__envelope__envelope__descriptor, envelope, a, &m, NULL) != CS_OK)
-        return NULL;
-    const struct cs_bytes payload = cs_field_bytes(&((const Cs__Envelope__Envelope *)m)->payload);
+        return (struct cs_payload){.type = ""};
+    const Cs__Envelope__Envelope *e = (const Cs__Envelope__Envelope *)m;
+    return (struct cs_payload){.type = e->payload_type, .bytes = cs_field_bytes(&e->payload)};
+}
+
+const void *cs_payload_as(const struct cs_payload *p, const ProtobufCMessageDescriptor *d,
+                          struct cs_arena *a)
+{
+    ProtobufCMessage *m = NULL;
+    return strcmp(p->type, d->name) == 0 && cs_message_unpack(d, p->bytes, a, &m, NULL) == CS_OK
+               ? m
+               : NULL;
+}
+
+const Cs__Common__Header *cs_envelope_header(struct cs_bytes envelope, struct cs_arena *a)
+{
+    ProtobufCMessage *m = NULL;
+    const struct cs_bytes payload = cs_envelope_peek(envelope, a).bytes;
     return cs_message_unpack(&cs__common__any_event__descriptor, payload, a, &m, NULL) == CS_OK
                ? ((const Cs__Common__AnyEvent *)m)->header
                : NULL;

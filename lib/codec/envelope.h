@@ -36,6 +36,13 @@ struct cs_raw_envelope {
 enum cs_rc cs_envelope_parse(struct cs_bytes envelope, size_t which, struct cs_arena *a,
                              struct cs_raw_envelope *out, struct cs_err *err) CS_MUST_CHECK;
 
+/* What an envelope says it holds, with nothing hashed or verified: good for passing it by, and for
+ * nothing that has to be true. The type is "" when it is no envelope. */
+struct cs_payload cs_envelope_peek(struct cs_bytes envelope, struct cs_arena *a);
+/* Its message, in the arena; NULL when it is no 'd'. */
+const void *cs_payload_as(const struct cs_payload *p, const struct ProtobufCMessageDescriptor *d,
+                          struct cs_arena *a);
+
 /* The header of the event in an envelope that nobody verified: a time, or an id to know a repeat
  * by. NULL: there is none. */
 const struct Cs__Common__Header *cs_envelope_header(struct cs_bytes envelope, struct cs_arena *a);

@@ -47,27 +47,24 @@ struct cs_hash cs_merkle_root(const struct cs_hash *leaves,
     return cs_merkle_node(&left, &right);
 }
 
-size_t cs_merkle_prove(const struct cs_hash *leaves, size_t n, size_t index,
+/* A node without a neighbour goes up as it is: that makes the tree of RFC 6962. */
+struct cs_hash cs_merkle_build(struct cs_hash *tree, size_t n)
+{
+    for (; n > 1; tree += n, n = (n + 1) / 2) {
+        for (size_t i = 0; i < n; i += 2)
+            tree[n + i / 2] = i + 1 < n ? cs_merkle_node(&tree[i], &tree[i + 1]) : tree[i];
+    }
+    return tree[0];
+}
+
+size_t cs_merkle_prove(const struct cs_hash *tree, size_t n, size_t index,
                        struct cs_hash proof[CS_MERKLE_MAX_PROOF])
 {
-    struct cs_hash down[CS_MERKLE_MAX_PROOF];
     size_t len = 0;
-    /* Walk from the root to the leaf, noting the other side each time; the proof is that reversed.
-     */
-    while (n > 1 && len < CS_MERKLE_MAX_PROOF) {
-        const size_t k = split(n);
-        if (index < k) {
-            down[len++] = cs_merkle_root(leaves + k, n - k);
-            n = k;
-        } else {
-            down[len++] = cs_merkle_root(leaves, k);
-            leaves += k;
-            index -= k;
-            n -= k;
-        }
+    for (; n > 1 && len < CS_MERKLE_MAX_PROOF; tree += n, n = (n + 1) / 2, index /= 2) {
+        if ((index ^ 1) < n)
+            proof[len++] = tree[index ^ 1];
     }
-    for (size_t i = 0; i < len; i++)
-        proof[i] = down[len - 1 - i];
     return len;
 }
 

@@ -16,8 +16,12 @@ struct cs_hash cs_merkle_leaf(const struct cs_bytes *parts, size_t n);
 struct cs_hash cs_merkle_node(const struct cs_hash *left, const struct cs_hash *right);
 /* Root of n >= 1 leaf hashes. */
 struct cs_hash cs_merkle_root(const struct cs_hash *leaves, size_t n);
-/* Inclusion proof of leaf 'index'; returns its length (<= CS_MERKLE_MAX_PROOF). */
-size_t cs_merkle_prove(const struct cs_hash *leaves, size_t n, size_t index,
+/* 'tree' begins with n >= 1 leaf hashes and has room for 2n + CS_MERKLE_MAX_PROOF: the levels above
+ * them are written behind them. Returns the root. */
+struct cs_hash cs_merkle_build(struct cs_hash *tree, size_t n);
+/* Inclusion proof of leaf 'index' of a tree that was built; returns its length (<=
+ * CS_MERKLE_MAX_PROOF). */
+size_t cs_merkle_prove(const struct cs_hash *tree, size_t n, size_t index,
                        struct cs_hash proof[CS_MERKLE_MAX_PROOF]);
 /* Recomputes the root from a leaf hash and its proof; CS_INVALID when index, size and proof length
  * do not fit each other. */

@@ -2,9 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/uses.h"
 
+#include "codec/envelope.h"
 #include "codec/field.h"
 
 #include "proto/results.pb-c.h"
+#include <string.h>
 
 static bool started(const Cs__Results__SigningStarted *m, const struct cs_uses *at,
                     struct cs_use *out)
@@ -17,7 +19,7 @@ static bool started(const Cs__Results__SigningStarted *m, const struct cs_uses *
         out->key_spki_sha256 = cs_field_bytes(&m->key_spki_sha256);
         out->number = m->use_number;
         out->authorization_sha256 = cs_field_bytes(&m->authorization_sha256);
-        out->evidence_sha256 = cs_field_bytes(&m->evidence_sha256);
+        out->blob_sha256 = out->evidence_sha256 = cs_field_bytes(&m->evidence_sha256);
         out->to_be_signed_sha256 = cs_field_bytes(&m->to_be_signed_sha256);
         return at->job == 0 && at->item == 0;
     }
@@ -30,6 +32,9 @@ static bool started(const Cs__Results__SigningStarted *m, const struct cs_uses *
     out->number = j->first_use_number + at->item;
     out->authorization_sha256 = cs_field_bytes(&j->authorization_sha256);
     out->evidence_sha256 = cs_field_bytes(&j->evidence_sha256);
+    out->evidence = cs_field_bytes(&j->evidence);
+    out->blob_sha256 =
+        cs_field_bytes(j->evidence.len > 0 ? &j->shared_evidence_sha256 : &j->evidence_sha256);
     if (at->item >= j->n_items)
         return false;
     const Cs__Results__ItemUse *i = j->items[at->item];
@@ -135,4 +140,36 @@ size_t cs_uses_count(const struct ProtobufCMessage *m)
     for (struct cs_uses at = {0}; cs_uses_next(m, &at, &use);)
         n++;
     return n;
+}
+
+size_t cs_uses_of(const struct ProtobufCMessage *m, const char *request_id, struct cs_use *first)
+{
+    struct cs_use use;
+    size_t n = 0;
+    for (struct cs_uses at = {0}; cs_uses_next(m, &at, &use);) {
+        if (strcmp(use.request_id, request_id) == 0 && n++ == 0)
+            *first = use;
+    }
+    return n;
+}
+
+const struct ProtobufCMessage *cs_uses_in(struct cs_bytes envelope, struct cs_arena *a)
+{
+    struct cs_payload p = cs_envelope_peek(envelope, a);
+    const ProtobufCMessage *m = cs_payload_as(&p, &cs__results__signing_started__descriptor, a);
+    const Cs__Results__SigningCompleted *carrier =
+        cs_payload_as(&p, &cs__results__signing_completed__descriptor, a);
+    if (carrier != NULL)
+        p = cs_envelope_peek(cs_field_bytes(&carrier->made), a);
+    return m != NULL ? m : cs_payload_as(&p, &cs__results__signature_made__descriptor, a);
+}
+
+bool cs_uses_name(struct cs_bytes envelope, const char *request_id, struct cs_arena *a)
+{
+    struct cs_use use;
+    if (envelope.len == 0 ||
+        memmem(envelope.ptr, envelope.len, request_id, strlen(request_id)) == NULL)
+        return false;
+    const ProtobufCMessage *m = cs_uses_in(envelope, a);
+    return m != NULL && cs_uses_of(m, request_id, &use) > 0;
 }

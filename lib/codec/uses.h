@@ -2,9 +2,14 @@
  * it, or many, of one request or of several; and those of KeyMaking and KeyMade, which count in the
  * same numbers. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "base/arena.h"
 #include "base/buf.h"
 
 struct ProtobufCMessage;
+
+/* Evidence and SignatureMade that other events carry: the version whose readers know it, and how
+ * many bytes of evidence one event has room for. */
+enum { CS_CARRIED_VERSION = 6, CS_CARRIED_MAX = 50 * 1024 };
 
 /* Borrowed from the message. What the event does not say is empty. */
 struct cs_use {
@@ -18,6 +23,8 @@ struct cs_use {
     /* SigningStarted */
     struct cs_bytes authorization_sha256;
     struct cs_bytes evidence_sha256;
+    struct cs_bytes evidence;    /* its first part, when that is in no blob */
+    struct cs_bytes blob_sha256; /* of the blob that has the evidence, or the rest of it */
     struct cs_bytes to_be_signed_sha256;
     struct cs_bytes content_sha256; /* these three since there are several */
     struct cs_bytes file_sha256;
@@ -35,5 +42,13 @@ struct cs_uses {
 bool cs_uses_next(const struct ProtobufCMessage *m, struct cs_uses *at, struct cs_use *out);
 /* How many it tells of. */
 size_t cs_uses_count(const struct ProtobufCMessage *m);
+/* How many of them are of that request, and the first of those. */
+size_t cs_uses_of(const struct ProtobufCMessage *m, const char *request_id, struct cs_use *first);
 /* Whether it says of them that they are about to be; else they were. */
 bool cs_uses_announces(const struct ProtobufCMessage *m);
+
+/* The SigningStarted or SignatureMade that an envelope holds, or that its SigningCompleted carries,
+ * in the arena and not verified. NULL: there is none. */
+const struct ProtobufCMessage *cs_uses_in(struct cs_bytes envelope, struct cs_arena *a);
+/* Whether that tells of the request. It may stand under the key of another one. */
+bool cs_uses_name(struct cs_bytes envelope, const char *request_id, struct cs_arena *a);

@@ -86,6 +86,7 @@ struct cs_publisher {
     struct entry **tail;
     size_t queued;
     size_t on_way; /* taken from the queue, and not acknowledged */
+    unsigned held; /* by so many who have more to say */
     bool stop;
     bool broken; /* a record failed: what was sent behind it has to be given up */
     struct lane lanes[MAX_LANES];
@@ -226,7 +227,7 @@ static void gather(struct cs_publisher *p)
     while (p->head == NULL && !p->stop && !p->broken)
         pthread_cond_wait(&p->wake, &p->lock);
     const int64_t until = cs_monotonic_ms() + GATHER_MS;
-    while (p->on_way > 0 && p->queued < MAX_BATCH && !p->stop && !p->broken &&
+    while ((p->on_way > 0 || p->held > 0) && p->queued < MAX_BATCH && !p->stop && !p->broken &&
            cs_cond_wait(&p->wake, &p->lock, until))
         continue;
 }
@@ -336,6 +337,21 @@ const char *cs_publisher_start_id(const struct cs_publisher *p)
     return p->start_id;
 }
 
+void cs_publisher_hold(struct cs_publisher *p)
+{
+    pthread_mutex_lock(&p->lock);
+    p->held++;
+    pthread_mutex_unlock(&p->lock);
+}
+
+void cs_publisher_release(struct cs_publisher *p)
+{
+    pthread_mutex_lock(&p->lock);
+    p->held--;
+    pthread_mutex_unlock(&p->lock);
+    pthread_cond_signal(&p->wake);
+}
+
 static struct lane *lane_of(struct cs_publisher *p, const char *topic, int partition)
 {
     for (size_t i = 0; i < p->n_lanes; i++) {
@@ -394,8 +410,8 @@ static enum cs_rc enqueue(struct cs_publisher *p, struct entry *e, ProtobufCMess
     cs_metric_add(&cs_publish_metrics[PUBLISH_WAITING], CS_NO_LABEL, 1);
     *p->tail = e;
     p->tail = &e->next;
-    p->queued++;
-    pthread_cond_signal(&p->wake);
+    if (++p->queued == 1 || p->queued == MAX_BATCH) /* nothing else ends a wait */
+        pthread_cond_signal(&p->wake);
     return CS_OK;
 }
 

@@ -59,3 +59,8 @@ enum cs_rc cs_publish_end(struct cs_publishing *w, int timeout_ms,
 /* Both steps at once. */
 enum cs_rc cs_publish_wait(struct cs_publisher *p, const struct cs_publication *pub, int timeout_ms,
                            struct cs_err *err) CS_MUST_CHECK;
+
+/* What is published between these two leaves together, under one signature, unless that takes more
+ * than a few milliseconds. */
+void cs_publisher_hold(struct cs_publisher *p);
+void cs_publisher_release(struct cs_publisher *p);

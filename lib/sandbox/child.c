@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/guard.h"
+#include "internal.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,16 +18,9 @@
 
 enum { MAX_FDS = 8, FIRST_SPARE = 32 };
 
-/* Between fork and exec: only async-signal-safe calls. */
-static void become(const char *path, const char *const argv[], const int *fds, size_t n,
-                   pid_t parent)
+void sandbox_be_child(const int *fds, size_t n, pid_t parent)
 {
     int spare[MAX_FDS];
-    sigset_t none;
-    union {
-        const char *const *in;
-        char *const *out; /* execve's prototype predates const */
-    } args = {.in = argv};
     for (size_t i = 0; i < n; i++)
         spare[i] = fcntl(fds[i], F_DUPFD, FIRST_SPARE);
     for (size_t i = 0; i < n; i++) {
@@ -35,12 +29,24 @@ static void become(const char *path, const char *const argv[], const int *fds, s
     }
     if (close_range((unsigned)n, ~0U, 0) != 0)
         _exit(126);
-    sigemptyset(&none);
-    sigprocmask(SIG_SETMASK, &none, NULL);
-    signal(SIGPIPE, SIG_DFL);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent)
         _exit(126);
+}
+
+/* Between fork and exec: only async-signal-safe calls. */
+static void become(const char *path, const char *const argv[], const int *fds, size_t n,
+                   pid_t parent)
+{
+    sigset_t none;
+    union {
+        const char *const *in;
+        char *const *out; /* execve's prototype predates const */
+    } args = {.in = argv};
+    sandbox_be_child(fds, n, parent);
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, NULL);
+    signal(SIGPIPE, SIG_DFL);
     execve(path, args.out, cs_guard_environment());
     _exit(127);
 }

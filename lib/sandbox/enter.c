@@ -3,6 +3,7 @@
 #include "sandbox/sandbox.h"
 
 #include "base/guard.h"
+#include "internal.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -63,6 +64,13 @@ static enum cs_rc set_limits(const struct cs_sandbox_limits *l, struct cs_err *e
     return CS_OK;
 }
 
+void sandbox_leave_network(void)
+{
+    static bool left;
+    if (!left && geteuid() == 0 && CS_GUARD("sandbox-user"))
+        left = unshare(CLONE_NEWNET) == 0;
+}
+
 /* Best effort as an ordinary user; as root both must work. */
 static enum cs_rc drop_root(struct cs_err *err)
 {
@@ -70,7 +78,8 @@ static enum cs_rc drop_root(struct cs_err *err)
         return CS_OK;
     /* No network, no IPC with others: their own empty namespaces. Containers may forbid it; seccomp
      * forbids sockets all the same. */
-    if (unshare(CLONE_NEWNET | CLONE_NEWIPC) != 0)
+    sandbox_leave_network();
+    if (unshare(CLONE_NEWIPC) != 0)
         errno = 0;
     if (setgroups(0, NULL) != 0 || setresgid(NOBODY, NOBODY, NOBODY) != 0 ||
         setresuid(NOBODY, NOBODY, NOBODY) != 0)

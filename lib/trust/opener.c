@@ -5,10 +5,12 @@
 #include "base/guard.h"
 #include "base/mem.h"
 #include "codec/envelope.h"
+#include "codec/field.h"
 #include "codec/message.h"
 #include "trust/seen.h"
 
 #include "proto/common.pb-c.h"
+#include "proto/results.pb-c.h"
 
 #include <string.h>
 
@@ -215,5 +217,22 @@ enum cs_rc cs_open(struct cs_opener *o, struct cs_bytes envelope, const char *to
         return cs_err_set(err, CS_NOMEM, "no memory");
     ev.key_id = raw.key_id;
     *out = ev;
+    return CS_OK;
+}
+
+enum cs_rc cs_open_carried(struct cs_opener *o, const struct cs_event *e, struct cs_arena *a,
+                           struct cs_event *out, struct cs_err *err)
+{
+    const Cs__Results__SigningCompleted *m = (const Cs__Results__SigningCompleted *)e->message;
+    struct cs_event made = {.type = NULL};
+    if (e->message->descriptor == &cs__results__signing_completed__descriptor && m->made.len > 0) {
+        CS_TRY(cs_open(o, cs_field_bytes(&m->made), e->header->topic, e->header->partition, a,
+                       &made, err));
+        if (CS_GUARD("envelope-carried") &&
+            made.message->descriptor != &cs__results__signature_made__descriptor)
+            return cs_err_code(err, CS_INVALID, "envelope.other_type", "it carries a %s",
+                               made.type->name);
+    }
+    *out = made;
     return CS_OK;
 }

@@ -43,3 +43,8 @@ void cs_opener_freep(struct cs_opener **o);
  * CS_UNSUPPORTED: "envelope.too_new": hold and alarm, never skip. */
 enum cs_rc cs_open(struct cs_opener *o, struct cs_bytes envelope, const char *topic, int partition,
                    struct cs_arena *a, struct cs_event *out, struct cs_err *err) CS_MUST_CHECK;
+
+/* keyd's SignatureMade that a SigningCompleted carries, opened as if it stood in its place; without
+ * a type when 'e' carries nothing. The errors of cs_open, and CS_INVALID "envelope.other_type". */
+enum cs_rc cs_open_carried(struct cs_opener *o, const struct cs_event *e, struct cs_arena *a,
+                           struct cs_event *out, struct cs_err *err) CS_MUST_CHECK;

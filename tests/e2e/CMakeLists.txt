@@ -71,6 +71,7 @@ cs_scenarios(e2e run.py
   tells_the_queue
   tails_events_as_json
   writes_what_is_configured)
+cs_scenarios(e2e hashes.py signs_a_crowd_of_hashes finds_repeats_in_a_crowd)
 cs_scenarios(e2e names.py keeps_a_name_whole)
 cs_scenarios(e2e installers.py signs_installers_and_scripts refuses_what_is_damaged signs_programs_in_a_cabinet signs_a_bundle_from_the_inside_out signs_what_is_in_an_installer)
 cs_scenarios(e2e trusted.py trusts_known_issuers_only)
@@ -187,6 +188,7 @@ cs_scenarios(e2e-outages run.py
   starts_a_second_signer
   quickstart_forgets_another_installation
   measures_itself)
+cs_scenarios(e2e-outages hashes.py signs_a_hash_once_whose_job_came_twice)
 cs_scenarios(e2e-outages deep.py makes_the_same_file_after_a_death)
 cs_scenarios(e2e-outages deep.py LONG makes_the_same_file_wherever_it_dies)
 cs_scenarios(e2e-outages places.py a_canceled_job_is_left readiness_names_the_artifact_store a_freeze_refuses_and_holds

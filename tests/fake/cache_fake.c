@@ -74,6 +74,19 @@ static enum cs_rc fake_claim(void *self, const char *key, struct cs_bytes value,
     return CS_EXISTS;
 }
 
+static enum cs_rc fake_claim_all(void *self, struct cs_cache_claim *claims, size_t n,
+                                 int64_t ttl_ms, struct cs_err *err)
+{
+    for (size_t i = 0; i < n; i++) {
+        CS_AUTO_BUF there = CS_BUF_INIT(CS_CACHE_VALUE);
+        const enum cs_rc rc = fake_claim(self, claims[i].key, claims[i].value, ttl_ms, &there, err);
+        claims[i].taken = rc == CS_EXISTS;
+        if (!claims[i].taken)
+            CS_TRY(rc);
+    }
+    return CS_OK;
+}
+
 static enum cs_rc fake_count(void *self, const char *key, int64_t window_ms, int64_t *n,
                              struct cs_err *err)
 {
@@ -91,6 +104,10 @@ static enum cs_rc fake_count(void *self, const char *key, int64_t window_ms, int
 void cache_fake_init(struct cache_fake *f)
 {
     memset(f, 0, sizeof(*f));
-    f->port = (struct cs_cache){
-        .self = f, .get = fake_get, .set = fake_set, .claim = fake_claim, .count = fake_count};
+    f->port = (struct cs_cache){.self = f,
+                                .get = fake_get,
+                                .set = fake_set,
+                                .claim = fake_claim,
+                                .claim_all = fake_claim_all,
+                                .count = fake_count};
 }

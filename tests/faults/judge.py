@@ -141,6 +141,9 @@ class Judge:
                 m = wire.decode(kind, envelope["payload"])
                 self.configured.add(m["header"]["event_id"])
                 self.revisions.add((m.get("entity_id"), m.get("revision")))
+            if kind == "cs.results.SigningCompleted" and (made := wire.decode(kind, envelope["payload"])["made"]):
+                envelope = wire.decode("cs.envelope.Envelope", made)
+                kind = envelope["payload_type"]
             if kind in READ and raw["topic"] == ".".join(kind.split(".")[:2]):
                 self.take(Record(raw, kind, wire.decode(kind, envelope["payload"])))
         except (ValueError, IndexError, TypeError):

@@ -44,6 +44,8 @@ enum cs_rc kafka_conf(const struct cs_kafka_options *o, rd_kafka_conf_t **out, s
     if (rc == CS_OK)
         rc = kafka_set(conf, "socket.keepalive.enable", "true", err);
     if (rc == CS_OK)
+        rc = kafka_set(conf, "socket.nagle.disable", "true", err);
+    if (rc == CS_OK)
         rc = kafka_set_int(conf, "reconnect.backoff.max.ms", 1000, err);
     if (rc != CS_OK) {
         rd_kafka_conf_destroy(conf);

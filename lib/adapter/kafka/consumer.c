@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 enum { HELD_MAX = 4096, QUERY_TIMEOUT_MS = 5000, LONGEST_JOIN_MS = 30000, LAG_MS = 1000 };
-enum { LOST_EVERY_MS = 1000, LEAVE_MS = 3000, TOGETHER_BYTES = 1 << 20 };
+enum { LOST_EVERY_MS = 1000, LEAVE_MS = 3000, TOGETHER_BYTES = 2 << 20 };
 
 struct cs_metric cs_kafka_metrics[] = {
     [KAFKA_LAG] = {"cs_consumer_lag",

@@ -577,6 +577,23 @@ enum cs_rc cs_db_query(struct cs_db *db, const char *sql, const struct cs_value 
     return rc;
 }
 
+/* Places that are too many repeat the last value: a few prepared statements serve every length. */
+enum cs_rc cs_db_query_in(struct cs_db *db, const struct cs_db_list *q, struct cs_db_values v,
+                          struct cs_arena *a, struct cs_rows *out, struct cs_err *err)
+{
+    enum { FIXED = 4 };
+    struct cs_value all[FIXED + CS_DB_LIST];
+    size_t k = 0;
+    if (v.fixed > FIXED || v.n <= v.fixed || v.n - v.fixed > CS_DB_LIST)
+        return cs_err_set(err, CS_FATAL, "database: %zu values for: %s", v.n, q->sql[0]);
+    while (v.fixed + (1U << k) < v.n)
+        k++;
+    const size_t places = v.fixed + (1U << k);
+    for (size_t i = 0; i < places; i++)
+        all[i] = v.values[i < v.n ? i : v.n - 1];
+    return cs_db_query(db, q->sql[k], all, places, a, out, err);
+}
+
 void cs_db_forget(struct cs_db *db, const char *sql)
 {
     for (size_t i = 0; i < db->n_statements; i++) {

@@ -106,3 +106,28 @@ enum cs_rc cs_db_run_file(struct cs_db *db, const char *path, struct cs_err *err
  * statement may take answer_s. Reports how many files were new. */
 enum cs_rc cs_db_migrate(struct cs_db *db, const char *directory, int *applied,
                          struct cs_err *err) CS_MUST_CHECK;
+
+/* A query that ends with "IN", for 1 to CS_DB_LIST values:
+ *     static const struct cs_db_list sql = CS_DB_IN("SELECT a FROM t WHERE b=? AND c IN");
+ * The first 'fixed' values (4 at most) are for the places before the list. */
+enum { CS_DB_LIST = 64 };
+struct cs_db_list {
+    const char *sql[7]; /* with 1, 2, 4 ... places */
+};
+#define CS_DB_8 "?,?,?,?,?,?,?,?"
+#define CS_DB_32 CS_DB_8 "," CS_DB_8 "," CS_DB_8 "," CS_DB_8
+#define CS_DB_IN(q)                                                                                \
+    {                                                                                              \
+        {                                                                                          \
+            q "(?)", q "(?,?)", q "(?,?,?,?)", q "(" CS_DB_8 ")", q "(" CS_DB_8 "," CS_DB_8 ")",   \
+                q "(" CS_DB_32 ")", q "(" CS_DB_32 "," CS_DB_32 ")"                                \
+        }                                                                                          \
+    }
+struct cs_db_values {
+    const struct cs_value *values;
+    size_t fixed;
+    size_t n; /* all of them */
+};
+enum cs_rc cs_db_query_in(struct cs_db *db, const struct cs_db_list *q, struct cs_db_values v,
+                          struct cs_arena *a, struct cs_rows *out,
+                          struct cs_err *err) CS_MUST_CHECK;

@@ -104,17 +104,9 @@ static enum cs_rc connect_redis(struct cs_redis *r, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc ask(struct cs_redis *r, const struct cs_bytes *args, size_t n, redisReply **out,
-                      struct cs_err *err)
+/* Unless it says CS_OK the reply is gone, and the connection. */
+static enum cs_rc judge(struct cs_redis *r, redisReply *reply, struct cs_err *err)
 {
-    const char *argv[REDIS_ARGUMENTS];
-    size_t len[REDIS_ARGUMENTS];
-    CS_TRY(connect_redis(r, err));
-    for (size_t i = 0; i < n && i < REDIS_ARGUMENTS; i++) {
-        argv[i] = (const char *)args[i].ptr;
-        len[i] = args[i].len;
-    }
-    redisReply *reply = redisCommandArgv(r->c, (int)n, argv, len);
     if (reply == NULL)
         return gone(r, r->c->errstr, err);
     if (reply->type == REDIS_REPLY_ERROR) {
@@ -126,6 +118,21 @@ static enum cs_rc ask(struct cs_redis *r, const struct cs_bytes *args, size_t n,
         cs_log_info("cache.back", CS_KS("prefix", r->prefix));
     r->away = false;
     r->pause_ms = 0;
+    return CS_OK;
+}
+
+static enum cs_rc ask(struct cs_redis *r, const struct cs_bytes *args, size_t n, redisReply **out,
+                      struct cs_err *err)
+{
+    const char *argv[REDIS_ARGUMENTS];
+    size_t len[REDIS_ARGUMENTS];
+    CS_TRY(connect_redis(r, err));
+    for (size_t i = 0; i < n && i < REDIS_ARGUMENTS; i++) {
+        argv[i] = (const char *)args[i].ptr;
+        len[i] = args[i].len;
+    }
+    redisReply *reply = redisCommandArgv(r->c, (int)n, argv, len);
+    CS_TRY(judge(r, reply, err));
     *out = reply;
     return CS_OK;
 }
@@ -235,6 +242,46 @@ static enum cs_rc redis_claim(void *self, const char *key, struct cs_bytes value
     return rc == CS_OK ? CS_EXISTS : rc == CS_NOT_FOUND ? CS_OK : rc;
 }
 
+/* All commands are written before the first answer is read. */
+static enum cs_rc claim_all_locked(struct cs_redis *r, struct cs_cache_claim *claims, size_t n,
+                                   int64_t ttl_ms, struct cs_err *err)
+{
+    CS_TRY(connect_redis(r, err));
+    for (size_t i = 0; i < n; i++) {
+        char full[REDIS_KEY];
+        const struct cs_bytes v = claims[i].value;
+        if (redis_key(r, "", claims[i].key, full, err) != CS_OK ||
+            redisAppendCommand(r->c, "SET %s %b PX %lld NX", full, v.ptr, v.len,
+                               (long long)ttl_ms) != REDIS_OK)
+            return gone(r, "no memory", err);
+    }
+    for (size_t i = 0; i < n; i++) {
+        void *reply = NULL;
+        redisGetReply(r->c, &reply);
+        CS_TRY(judge(r, reply, err));
+        claims[i].taken = ((const redisReply *)reply)->type == REDIS_REPLY_NIL;
+        freeReplyObject(reply);
+    }
+    return CS_OK;
+}
+
+static enum cs_rc redis_claim_all(void *self, struct cs_cache_claim *claims, size_t n,
+                                  int64_t ttl_ms, struct cs_err *err)
+{
+    struct cs_redis *r = self;
+    char full[REDIS_KEY];
+    for (size_t i = 0; i < n; i++) {
+        CS_TRY(check_value(claims[i].value, ttl_ms, err));
+        CS_TRY(redis_key(r, "", claims[i].key, full, err));
+    }
+    pthread_mutex_lock(&r->lock);
+    const int64_t began = cs_monotonic_us();
+    const enum cs_rc rc = claim_all_locked(r, claims, n, ttl_ms, err);
+    cs_metric_since(&cs_redis_metrics[0], CS_LABEL(rc == CS_OK ? "ok" : "away"), began);
+    pthread_mutex_unlock(&r->lock);
+    return rc;
+}
+
 static enum cs_rc redis_count(void *self, const char *key, int64_t window_ms, int64_t *n,
                               struct cs_err *err)
 {
@@ -272,8 +319,12 @@ struct cs_redis *cs_redis_new(const struct cs_redis_options *o)
     r->host = copy_of(o->host);
     r->password = copy_of(o->password);
     r->prefix = copy_of(o->prefix);
-    r->port = (struct cs_cache){
-        .self = r, .get = redis_get, .set = redis_set, .claim = redis_claim, .count = redis_count};
+    r->port = (struct cs_cache){.self = r,
+                                .get = redis_get,
+                                .set = redis_set,
+                                .claim = redis_claim,
+                                .claim_all = redis_claim_all,
+                                .count = redis_count};
     redis_sessions_init(r, &r->sessions);
     pthread_mutex_init(&r->lock, NULL);
     if (r->socket == NULL || r->host == NULL || r->password == NULL || r->prefix == NULL)

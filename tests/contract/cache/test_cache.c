@@ -112,6 +112,18 @@ static void the_first_claim_wins(const struct cs_cache *c)
     assert_value(c, "claim", "me");
 }
 
+static void claims_in_a_list_follow_one_another(const struct cs_cache *c)
+{
+    struct cs_err err = {0};
+    struct cs_cache_claim claims[] = {{.key = "new", .value = cs_bytes_str("first")},
+                                      {.key = "claim", .value = cs_bytes_str("you")},
+                                      {.key = "new", .value = cs_bytes_str("second")}};
+    assert_ok(c->claim_all(c->self, claims, 3, LONG_MS, &err), &err);
+    assert_true(!claims[0].taken && claims[1].taken && claims[2].taken);
+    assert_value(c, "new", "first");
+    assert_value(c, "claim", "me");
+}
+
 struct waiting {
     const struct cs_cache *c;
     const char *key;
@@ -175,6 +187,7 @@ static void suite(const struct cs_cache *c)
 {
     keeps_what_it_was_given(c);
     the_first_claim_wins(c);
+    claims_in_a_list_follow_one_another(c);
     what_has_ended_is_gone(c);
     counts_within_a_window(c);
     refuses_what_is_too_long(c);

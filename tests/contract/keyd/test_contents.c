@@ -43,8 +43,8 @@ static int end(void **state)
 static enum cs_rc add(const struct read *r, struct cs_err *err)
 {
     CS_AUTO_FD room = made_file(cs_bytes(NULL, 0));
-    return contents_add(CS_BINARY_DIR "/bin/countersign-digest", r->artifact, room, r->m, r->a,
-                        err);
+    const struct contents_reader by = {.path = CS_BINARY_DIR "/bin/countersign-digest"};
+    return contents_add(&by, r->artifact, room, r->m, r->a, err);
 }
 
 static void content_digests_are_of_what_is_signed_and_around_it(void **state)

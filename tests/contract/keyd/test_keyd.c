@@ -8,10 +8,13 @@
 #include "base/hex.h"
 #include "base/str.h"
 #include "base/uuid.h"
+#include "codec/field.h"
 #include "codec/message.h"
+#include "codec/uses.h"
 #include "crypto/hash.h"
 #include "crypto/x509.h"
 #include "harness/harness.h"
+#include "model/ids.h"
 
 #include "proto/envelope.pb-c.h"
 #include "proto/results.pb-c.h"
@@ -621,8 +624,65 @@ static void uses_a_key_once_for_a_job_that_came_twice(void **state)
     assert_int_equal(t.w->bus.n, 2);
 }
 
+/* A Kafka that takes its time over the first record. */
+static struct {
+    struct cs_bus_producer bus;
+    atomic_uint sends;
+    cs_bus_done *done;
+    void *ctx;
+} slow;
+
+static enum cs_rc send_slowly(void *self, const struct cs_record *r, cs_bus_done *done, void *ctx,
+                              struct cs_err *err)
+{
+    enum cs_rc rc = CS_OK;
+    if (atomic_load(&slow.sends) == 0) {
+        slow.done = done;
+        slow.ctx = ctx;
+    } else {
+        rc = slow.bus.send(self, r, done, ctx, err);
+    }
+    atomic_fetch_add(&slow.sends, 1);
+    return rc;
+}
+
+static bool were_sent(void *n)
+{
+    return atomic_load(&slow.sends) >= *(const unsigned *)n;
+}
+
+/* Use 2 is acknowledged, on another partition, while use 1 is not; then that one is lost. */
+static void uses_no_key_behind_a_number_that_kafka_lacks(void **state)
+{
+    struct one_use uses[2];
+    struct together t = {.w = *state, .wanted = 1};
+    char other[CS_UUID_TEXT];
+    do
+        cs_uuid_random(other);
+    while (cs_partition_of(other, 4) == cs_partition_of(REQUEST, 4));
+    prepare_use(&t, &uses[0], REQUEST);
+    prepare_use(&t, &uses[1], other);
+    slow.bus = t.w->bus.port;
+    t.w->bus.port.send = send_slowly;
+    world_start_keyd(t.w);
+    for (unsigned n = 1; n <= 2; n++) {
+        assert_int_equal(pthread_create(&uses[n - 1].thread, NULL, sign_one, &uses[n - 1]), 0);
+        assert_true(harness_wait(were_sent, &n, PATIENCE_MS));
+    }
+    const bool used = harness_wait(one_made, &t, 500);
+    slow.done(slow.ctx, CS_RETRY, -1, "lost");
+    for (size_t i = 0; i < 2; i++)
+        pthread_join(uses[i].thread, NULL);
+    assert_false(used);
+    assert_rc(CS_RETRY, uses[0].rc);
+    assert_rc(CS_RETRY, uses[1].rc);
+    assert_int_equal(atomic_load(&t.made), 0);
+}
+
 /* --- lists --------------------------------------------------------------------------------------
  */
+
+enum { CARRIED = 100 };
 
 struct hashes {
     struct world *w;
@@ -644,6 +704,7 @@ static void prepare_hashes(struct hashes *h, struct world *w, bool a_file)
         cs_event_id_derive(h->requests[i], "SigningJob", 1, h->ids[i]);
         world_tell(w, &(struct story_request){.id = h->requests[i], .hash = hash});
         h->jobs[i] = (struct keyd_job){.bundle = w->bundle,
+                                       .carried = CARRIED,
                                        .request_id = h->requests[i],
                                        .job_id = h->ids[i],
                                        .item_id = "0",
@@ -664,10 +725,12 @@ static void assert_signed(const struct world *w, const uint8_t hash[CS_SHA256_SI
 }
 
 /* Each signature is over its own request's hash. */
-static enum cs_rc keep_all(void *ctx, const struct keyd_made *made, struct cs_err *err)
+static enum cs_rc carry(void *ctx, const struct keyd_made *made, struct cs_publishing **out,
+                        struct cs_err *err)
 {
     struct hashes *h = ctx;
-    (void)err;
+    Cs__Common__Header header = CS__COMMON__HEADER__INIT;
+    Cs__Results__SigningCompleted m = CS__RESULTS__SIGNING_COMPLETED__INIT;
     assert_int_equal(made->n, TOGETHER);
     for (size_t i = 0; i < made->n; i++) {
         uint8_t hash[CS_SHA256_SIZE];
@@ -675,7 +738,11 @@ static enum cs_rc keep_all(void *ctx, const struct keyd_made *made, struct cs_er
         assert_signed(h->w, hash, made->signatures[i]);
     }
     h->kept = made->n;
-    return CS_OK;
+    m.header = &header;
+    m.made = cs_field_data(made->envelope);
+    const struct cs_publication e = {
+        .topic = "cs.results", .key = h->requests[0], .message = &m.base};
+    return cs_publish_begin(h->w->publisher, &e, out, err);
 }
 
 static void announces_and_signs_hashes_together(void **state)
@@ -684,13 +751,26 @@ static void announces_and_signs_hashes_together(void **state)
     struct cs_err err = {0};
     const char *type = NULL;
     prepare_hashes(&h, *state, false);
-    assert_ok(keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, keep_all, &h, &err), &err);
+    assert_ok(keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, carry, &h, &err), &err);
     assert_int_equal(h.kept, TOGETHER);
     assert_int_equal(h.w->bus.n, 2);
-    assert_int_equal(header_at(h.w, 0, &type)->min_reader_version, 2);
+    assert_int_equal(header_at(h.w, 0, &type)->min_reader_version, CS_CARRIED_VERSION);
     assert_string_equal(type, "cs.results.SigningStarted");
-    header_at(h.w, 1, &type);
-    assert_string_equal(type, "cs.results.SignatureMade");
+    assert_true(is_a(&h.w->bus.records[1], "cs.results.SigningCompleted"));
+    for (size_t i = 0; i < TOGETHER; i++) {
+        const struct cs_bytes bundle = h.jobs[i].bundle;
+        uint8_t rest[CS_SHA256_SIZE];
+        struct cs_use use;
+        cs_sha256(bundle.ptr + CARRIED, bundle.len - CARRIED, rest);
+        assert_int_equal(
+            cs_uses_of(cs_uses_in(h.w->bus.records[0].value, h.w->s->a), h.requests[i], &use), 1);
+        assert_true(cs_bytes_eq(use.evidence, cs_bytes(bundle.ptr, CARRIED)));
+        assert_true(cs_bytes_eq(use.blob_sha256, cs_bytes(rest, sizeof(rest))));
+        assert_true(cs_uses_name(h.w->bus.records[1].value, h.requests[i], h.w->s->a));
+    }
+    h.jobs[0].carried = h.jobs[0].bundle.len + 1;
+    assert_rc(CS_INVALID, keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, carry, &h, &err));
+    assert_string_equal(err.code, "keyd.carried");
 }
 
 /* What is wrong with one of them is found out when it is asked for by itself. */
@@ -699,12 +779,12 @@ static void signs_all_of_a_list_or_none(void **state)
     struct hashes h;
     struct cs_err err = {0};
     prepare_hashes(&h, *state, true);
-    assert_rc(CS_DENIED, keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, keep_all, &h, &err));
+    assert_rc(CS_DENIED, keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, carry, &h, &err));
     h.jobs[TOGETHER - 1] = h.jobs[0];
     assert_rc(CS_OK, keyd_client_sign(h.w->keyd, &h.jobs[0], keep, h.w, &err));
     assert_int_equal(h.w->bus.n, 2);
     h.w->canceled = true;
-    assert_rc(CS_DENIED, keyd_client_sign_several(h.w->keyd, h.jobs, 2, keep_all, &h, &err));
+    assert_rc(CS_DENIED, keyd_client_sign_several(h.w->keyd, h.jobs, 2, carry, &h, &err));
     assert_string_equal(err.code, "job.canceled");
     assert_int_equal(h.kept, 0);
     assert_int_equal(h.w->bus.n, 2);
@@ -758,6 +838,7 @@ int main(void)
         PROMISE(signs_on_a_new_installation),
         PROMISE(makes_others_while_one_is_kept),
         PROMISE(uses_a_key_once_for_a_job_that_came_twice),
+        PROMISE(uses_no_key_behind_a_number_that_kafka_lacks),
         PROMISE(begins_a_new_boot_after_a_lost_number),
         PROMISE(announces_and_signs_hashes_together),
         PROMISE(signs_all_of_a_list_or_none),

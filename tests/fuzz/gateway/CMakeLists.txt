@@ -7,7 +7,7 @@ target_include_directories(fuzz_route PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_fuzzer(fuzz_headers SOURCES fuzz_headers.c DEPS cs_gateway_core
   CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus-headers)
 target_include_directories(fuzz_headers PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
-cs_fuzzer(fuzz_payload SOURCES fuzz_payload.c ${CMAKE_SOURCE_DIR}/gateway/hash.c
+cs_fuzzer(fuzz_payload SOURCES fuzz_payload.c ${CMAKE_SOURCE_DIR}/gateway/hash.c ${CMAKE_SOURCE_DIR}/gateway/waves.c
   DEPS cs_gateway_core cs_base cs_codec cs_crypto cs_proto PACKAGES PkgConfig::JANSSON
   CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus-payload)
 target_include_directories(fuzz_payload PRIVATE ${CMAKE_SOURCE_DIR}/gateway)

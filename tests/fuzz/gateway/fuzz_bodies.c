@@ -412,11 +412,10 @@ const char *cs_option_text(const struct cs_options *o, const char *name)
     return "default, hsm,,third";
 }
 enum cs_rc request_command(struct gateway *g, const char *request_id, ProtobufCMessage *m,
-                           Cs__Common__Header *h, struct cs_err *err)
+                           struct cs_err *err)
 {
     (void)g;
     (void)m;
-    (void)h;
     (void)err;
     assert(strcmp(request_id, "default") == 0 || strcmp(request_id, "hsm") == 0 ||
            strcmp(request_id, "third") == 0);

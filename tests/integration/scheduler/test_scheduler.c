@@ -6,6 +6,7 @@
 
 #include "apply.h"
 #include "base/clock.h"
+#include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "base/uuid.h"
@@ -15,6 +16,7 @@
 #include "crypto/hash.h"
 #include "lease_issue.h"
 #include "model/ids.h"
+#include "relay.h"
 #include "restore.h"
 #include "settle.h"
 #include "topics/make.h"
@@ -62,6 +64,7 @@ struct world {
     char policy[CS_UUID_TEXT];
     char request[CS_UUID_TEXT];
     uint32_t timeout_s; /* of submissions: CancellationTimeoutInSeconds */
+    bool fast;          /* the submitter waits for the signature */
     const char *file_name;
     const char *parameter; /* may be NULL */
     int64_t revoked_ms;    /* of the certificate */
@@ -300,6 +303,7 @@ static void submit(struct world *w, bool hash)
         m.configuration_revision = 1;
     }
     m.cancellation_timeout_s = w->timeout_s;
+    m.fast = w->fast;
     parameter.key = cs_field_text("version");
     parameter.value = cs_field_text(w->parameter);
     m.parameters = parameters;
@@ -1831,12 +1835,13 @@ static void a_finished_request_keeps_no_evidence(void **state)
     assert_int_equal(record(w)->authorization_envelope.len, 0);
 }
 
-/* Its job carries the evidence: there is no bundle to look into, and no file is written. */
+/* Its job carries the evidence, but for what all requests of its policy have in common. */
 static void a_hash_request_writes_no_file(void **state)
 {
     struct world *w = *state;
     char name[100];
     char hex[2 * CS_SHA256_SIZE + 1];
+    uint8_t whole[CS_SHA256_SIZE];
     CS_AUTO_BUF b = CS_BUF_INIT(1 << 20);
     struct cs_err err = {0};
     set_policy(w, 0, 3600);
@@ -1844,12 +1849,54 @@ static void a_hash_request_writes_no_file(void **state)
     apply_last(w, &w->a);
     const Cs__Jobs__SigningJob *job =
         (const Cs__Jobs__SigningJob *)newest_in_outbox(w, "cs.jobs.default.fast").message;
-    cs_sha256_hex(job->evidence.data, job->evidence.len, hex);
-    assert_int_equal(job->header->min_reader_version, 5);
+    assert_int_equal(job->header->min_reader_version, 6);
+    cs_hex_encode(job->evidence_sha256.data, CS_SHA256_SIZE, hex);
     assert_ok(cs_strf(name, sizeof(name), &err, "evidence/%s", hex), &err);
     assert_rc(CS_NOT_FOUND, cs_blob_get(w->blobs, name, &b, &err));
+    cs_hex_encode(job->shared_evidence_sha256.data, CS_SHA256_SIZE, hex);
+    assert_ok(cs_strf(name, sizeof(name), &err, "evidence/%s", hex), &err);
+    assert_ok(cs_blob_get(w->blobs, name, &b, &err), &err);
+    cs_sha256_parts((const struct cs_bytes[]){cs_field_bytes(&job->evidence), cs_buf_view(&b)}, 2,
+                    whole);
+    assert_memory_equal(whole, job->evidence_sha256.data, CS_SHA256_SIZE);
     finish(w);
     assert_true(record(w)->authorization_envelope.len > 0);
+}
+
+/* A gateway may have handed the signature over already. */
+static void a_hash_that_is_waited_for_goes_at_once_and_is_not_canceled(void **state)
+{
+    struct world *w = *state;
+    w->fast = true;
+    set_policy(w, 0, 3600);
+    submit_another(w);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
+    assert_int_equal(events(w), 2); /* its authorization and its job */
+    canceled(w);
+    apply_last(w, &w->a);
+    finish(w);
+}
+
+static void hashes_that_are_waited_for_take_no_more_places_than_others(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    enum { ROOM = 8, N = ROOM + 3 };
+    const struct cs_value v[] = {CS_VI(CS__EVENTS__STATE__STATE_CANCELED)};
+    assert_ok(
+        cs_db_exec(w->a.db, "UPDATE requests SET state=? WHERE state IN (5,6)", v, 1, NULL, &err),
+        &err);
+    w->fast = true;
+    w->a.meter = 1;
+    set_policy(w, 0, 3600);
+    for (unsigned i = 0; i < N; i++) {
+        cs_uuid_random(w->request);
+        submit(w, true);
+    }
+    assert_ok(apply_records(&w->a, last(w) - (N - 1), N, &err), &err);
+    assert_int_equal(count(w, "SELECT COUNT(*) FROM requests WHERE state=6 AND ? IS NOT NULL"),
+                     ROOM);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_QUEUED);
 }
 
 int main(int argc, char **argv)
@@ -1907,6 +1954,8 @@ int main(int argc, char **argv)
         PROMISE(invitations_are_forgotten_long_after_their_end),
         PROMISE(a_finished_request_keeps_no_evidence),
         PROMISE(a_hash_request_writes_no_file),
+        PROMISE(a_hash_that_is_waited_for_goes_at_once_and_is_not_canceled),
+        PROMISE(hashes_that_are_waited_for_take_no_more_places_than_others),
     };
     if (argc != 5)
         return 64;

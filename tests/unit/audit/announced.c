@@ -69,6 +69,11 @@ static Cs__Results__ItemUse *use_of(struct story *s, const struct part *p, size_
     Cs__Results__ItemUse *u = room(s, sizeof(*u));
     cs__results__item_use__init(u);
     u->item_id = cs_field_text(it->item_id);
+    if (p->job->r->hash) {
+        const ProtobufCBinaryData asked = hash(s, cs_bytes_str(p->job->r->id), "");
+        u->to_be_signed_sha256 = hash(s, cs_field_bytes(&asked), "");
+        return u;
+    }
     u->content_sha256 = cs_field_data(it->content_sha256);
     u->file_sha256 =
         it->level == 0 ? cs_field_data(it->file_sha256) : hash(s, it->file_sha256, "signed");
@@ -91,7 +96,13 @@ static Cs__Results__JobUses *uses_of(struct story *s, const struct part *p)
     j->request_id = cs_field_text(p->job->r->id);
     j->job_id = cs_field_text(p->job->job_id);
     j->authorization_sha256 = cs_field_data(cs_authorized_body_sha256(p->authorized));
-    j->evidence_sha256 = hash(s, p->job->bundle, "");
+    j->evidence_sha256 = hash(s, p->job->bundle, p->job->r->other_evidence ? "other" : "");
+    if (p->job->carried > 0) {
+        const struct cs_bytes all = p->job->bundle;
+        const size_t own = p->job->carried;
+        j->evidence = cs_field_data(cs_bytes(all.ptr, own));
+        j->shared_evidence_sha256 = hash(s, cs_bytes(all.ptr + own, all.len - own), "");
+    }
     j->key_spki_sha256 = cs_field_data(cs_bytes(s->spki_sha256, sizeof(s->spki_sha256)));
     j->first_use_number = p->number;
     j->items = room(s, p->n * sizeof(*j->items));
@@ -119,7 +130,7 @@ static Cs__Results__JobSignatures *signatures_of(struct story *s, const struct p
     return j;
 }
 
-static void tell(struct story *s, const struct part *parts, size_t n)
+static struct cs_bytes tell(struct story *s, const struct part *parts, size_t n)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Results__SigningStarted started = CS__RESULTS__SIGNING_STARTED__INIT;
@@ -138,8 +149,12 @@ static void tell(struct story *s, const struct part *parts, size_t n)
         uses[started.n_jobs++] = uses_of(s, &parts[i]);
         signatures[made.n_jobs++] = signatures_of(s, &parts[i]);
     }
-    story_emit(s, STORY_KEYD, "cs.results", &started.base, &h, r->id);
+    const struct cs_bytes first = story_emit(s, STORY_KEYD, "cs.results", &started.base, &h, r->id);
+    if (r->hash)
+        return r->other_cargo ? first
+                              : story_cargo(s, STORY_KEYD, "cs.results", &made.base, &h, r->id);
     story_emit(s, STORY_KEYD, "cs.results", &made.base, &h, r->id);
+    return (struct cs_bytes){0};
 }
 
 /* --- all of them --------------------------------------------------------------------------------
@@ -162,8 +177,9 @@ static bool choose(struct story *s, struct part *parts, size_t n, unsigned level
     return all > 0;
 }
 
-void announced_uses(struct story *s, const struct announced_job *jobs, size_t n)
+struct cs_bytes announced_uses(struct story *s, const struct announced_job *jobs, size_t n)
 {
+    struct cs_bytes cargo = {0};
     struct part parts[JOBS];
     unsigned levels = 0;
     assert_true(n <= JOBS);
@@ -179,8 +195,9 @@ void announced_uses(struct story *s, const struct announced_job *jobs, size_t n)
         for (size_t i = 0; i < n; i++)
             parts[i].next = 0;
         while (choose(s, parts, n, level))
-            tell(s, parts, n);
+            cargo = tell(s, parts, n);
     }
     for (size_t i = 0; i < n; i++)
         cs_authorized_free(parts[i].authorized);
+    return cargo;
 }

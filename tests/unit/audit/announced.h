@@ -13,9 +13,11 @@ struct announced_job {
     const struct story_request *r;
     const char *job_id;
     struct cs_bytes bundle;
+    size_t carried; /* of it, by the announcement of a hash */
     struct cs_bytes manifest;
 };
 
 /* Announces and makes the signatures of up to four jobs together, level by level. Their evidence
- * has to hold: what is signed is made of it, as keyd does it. */
-void announced_uses(struct story *s, const struct announced_job *jobs, size_t n);
+ * has to hold: what is signed is made of it, as keyd does it. Returns what a SigningCompleted has
+ * to carry; empty for archives. */
+struct cs_bytes announced_uses(struct story *s, const struct announced_job *jobs, size_t n);

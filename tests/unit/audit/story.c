@@ -141,6 +141,17 @@ struct cs_bytes story_emit(struct story *s, enum story_role role, const char *to
     return emit(s, role, topic, m, h, key, true);
 }
 
+struct cs_bytes story_cargo(struct story *s, enum story_role role, const char *topic,
+                            ProtobufCMessage *m, Cs__Common__Header *h, const char *key)
+{
+    const struct cs_bytes envelope = emit(s, role, topic, m, h, key, true);
+    const char *where = cs_arena_printf(s->a, "offset %s %d", topic, h->partition);
+    for (size_t i = 0; i < s->n_counters; i++)
+        s->counters[i].n -= strcmp(s->counters[i].key, where) == 0;
+    s->n--;
+    return envelope;
+}
+
 struct cs_bytes story_lease(struct story *s, enum story_role role, Cs__Leases__Lease *m,
                             int64_t now_ms)
 {
@@ -492,7 +503,10 @@ struct telling {
     char *decision_ids[8];
     struct cs_bytes authorization;
     struct cs_bytes bundle;
-    ProtobufCBinaryData evidence;
+    bool listed;    /* a hash whose job and announcement carry the first bytes of its bundle: */
+    size_t carried; /* so many */
+    ProtobufCBinaryData evidence; /* the blob with the rest */
+    struct cs_bytes made;         /* that its SigningCompleted carries */
     char job_id[CS_UUID_TEXT];
     uint64_t version; /* of the request, as the scheduler counts */
     char *completed;  /* id of the event */
@@ -688,7 +702,9 @@ static void bundle(struct story *s, struct telling *t)
     ground(s, t, &b);
     b.authorization = cs_field_data(t->authorization);
     t->bundle = pack(s, &b.base);
-    t->evidence = blob(s, t->bundle);
+    b.policy = b.certificate = (ProtobufCBinaryData){0};
+    t->carried = t->listed ? pack(s, &b.base).len : 0;
+    t->evidence = blob(s, cs_bytes(t->bundle.ptr + t->carried, t->bundle.len - t->carried));
 }
 
 static void dispatch(struct story *s, struct telling *t)
@@ -700,7 +716,11 @@ static void dispatch(struct story *s, struct telling *t)
     m.job_id = t->job_id;
     m.organization_id = cs_field_text(ORGANIZATION);
     m.request_id = cs_field_text(t->r->id);
-    m.evidence_sha256 = t->evidence;
+    m.evidence_sha256 = sha(s, t->bundle);
+    if (t->listed) {
+        m.evidence = cs_field_data(cs_bytes(t->bundle.ptr, t->carried));
+        m.shared_evidence_sha256 = t->evidence;
+    }
     m.authorization_sha256 = t->body_sha256;
     m.pool = cs_field_text("default");
     m.lane = cs_field_text("normal");
@@ -745,6 +765,7 @@ static void complete(struct story *s, struct telling *t)
     m.request_id = cs_field_text(t->r->id);
     m.job_id = cs_field_text(t->job_id);
     m.signed_artifact = &a;
+    m.made = cs_field_data(t->made);
     emit(s, STORY_SIGNER, "cs.results", &m.base, &h, t->r->id, true);
     t->completed = h.event_id;
 }
@@ -812,14 +833,16 @@ void story_sign_together(struct story *s, const struct story_request *r, size_t 
     assert_true(n <= TOGETHER);
     for (size_t i = 0; i < n; i++) {
         t[i].r = &r[i];
+        t[i].listed = r[i].hash;
         ask(s, &t[i]);
         jobs[i] = (struct announced_job){.r = &r[i],
                                          .job_id = t[i].job_id,
                                          .bundle = t[i].bundle,
+                                         .carried = t[i].carried,
                                          .manifest = t[i].manifest_bytes};
     }
     if (!r->forget_use)
-        announced_uses(s, jobs, n);
+        t[0].made = announced_uses(s, jobs, n);
     for (size_t i = 0; i < n; i++)
         end(s, &t[i]);
 }

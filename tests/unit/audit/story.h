@@ -106,6 +106,8 @@ struct story_request {
     bool use_twice;             /* the token is used a second time for the same number */
     bool second_final;          /* DENIED after COMPLETED */
     bool hash;                  /* a bare hash is signed: nothing is inspected */
+    bool other_evidence;        /* its list announces other evidence than it carries */
+    bool other_cargo;           /* its SigningCompleted carries the list's announcement again */
     uint64_t skip_uses;         /* numbers of uses that are skipped before this one */
     enum story_role authorizer; /* who signs the authorization; default scheduler */
     /* An archive (inspected.h); what it says of the artifact and of the request is filled in. NULL:
@@ -138,8 +140,8 @@ void story_rotate_unpublished(struct story *s, enum story_role role, bool revoke
 void story_publish_false_registry(struct story *s);
 /* From submission to COMPLETED, 20 records or so. */
 void story_sign(struct story *s, const struct story_request *r);
-/* Several archives at once: each of keyd's events tells of uses for all of them. Their ids begin
- * with the same digit: they share a partition. */
+/* Several archives, or a list of hashes, at once: each of keyd's events tells of uses for all of
+ * them. Their ids begin with the same digit: they share a partition. */
 void story_sign_together(struct story *s, const struct story_request *r, size_t n);
 /* The same key signs its certificate request ('uses' 1) and a certificate for itself (2). */
 void story_certify_key(struct story *s, const char *id, uint32_t uses);
@@ -164,6 +166,10 @@ void story_declare_missing(struct story *s, const char *name, enum story_role ro
 /* Any other record, its header filled and signed by that role; the envelope. 'm' points to 'h'. */
 struct cs_bytes story_emit(struct story *s, enum story_role role, const char *topic,
                            ProtobufCMessage *m, Cs__Common__Header *h, const char *key);
+
+/* The same for an event that another one carries: it has its number, and is no record. */
+struct cs_bytes story_cargo(struct story *s, enum story_role role, const char *topic,
+                            ProtobufCMessage *m, Cs__Common__Header *h, const char *key);
 
 /* A lease by that role's key, issued at 'now_ms' for two seconds unless it says so itself; not a
  * record. */

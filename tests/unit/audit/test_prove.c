@@ -276,6 +276,24 @@ static void a_request_that_was_signed_with_another_is_proved_alone(void **state)
     }
 }
 
+static void each_hash_of_a_list_is_proved_alone(void **state)
+{
+    static const struct story_request r[] = {
+        {.id = "1a000000-0000-8000-8000-000000000001", .hash = true},
+        {.id = request, .hash = true}};
+    (void)state;
+    for (size_t i = 0; i < 2; i++) {
+        CS_AUTO(story) s = story_new(0);
+        struct proved p;
+        s->hashes = true;
+        story_new_policy(s, 0);
+        story_sign_together(s, r, 2);
+        prove(&p, s, r[i].id, CS_OK);
+        assert_found(&p, p.file, AUDIT_PASS, NULL);
+        done(&p);
+    }
+}
+
 static void files_that_are_no_proofs(void **state)
 {
     static const char *const texts[] = {
@@ -308,6 +326,7 @@ int main(void)
         cmocka_unit_test(another_root_does_not_believe_it),
         cmocka_unit_test(a_request_without_its_votes_is_unauthorized),
         cmocka_unit_test(a_request_that_was_signed_with_another_is_proved_alone),
+        cmocka_unit_test(each_hash_of_a_list_is_proved_alone),
         cmocka_unit_test(files_that_are_no_proofs),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

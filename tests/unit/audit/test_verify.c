@@ -528,6 +528,39 @@ static void uses_of_two_requests_in_one_event_pass(void **state)
     end(&v);
 }
 
+/* Announced with their evidence; keyd's word for the signatures stands in the first one's result.
+ */
+static void lists_of_hashes_are_judged_by_what_they_carry(void **state)
+{
+    static const struct {
+        struct story_request first;
+        int status;
+        const char *code;
+    } rows[] = {{{.hash = true}, AUDIT_PASS, "[]"},
+                {{.hash = true, .other_evidence = true}, AUDIT_UNAUTHORIZED, "evidence.changed"},
+                {{.hash = true, .other_cargo = true}, AUDIT_UNAUTHORIZED, "envelope.other_type"}};
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct story_request r[] = {rows[i].first, {.id = approved.id, .hash = true}};
+        CS_AUTO(story) s = story_new(0);
+        struct said v;
+        r[0].id = "1a000000-0000-8000-8000-000000000009";
+        s->hashes = true;
+        story_new_policy(s, 0);
+        story_sign_together(s, r, 2);
+        story_wait(s, 120000);
+        story_sign(s, &plain);
+        begin(&v);
+        story_write(s, v.directory, 5);
+        verify(&v, NULL, NULL);
+        assert_said(&v, rows[i].status, NULL);
+        char *findings = json_dumps(json_object_get(v.document, "findings"), 0);
+        assert_non_null(strstr(findings, rows[i].code));
+        free(findings);
+        end(&v);
+    }
+}
+
 /* Of inspected_suite(3), where the programs are 2, 3 and 4, and 7 is a signature beside a file. */
 static void flip_in(ProtobufCBinaryData *field, const char *item, const Cs__Results__ItemUse *u)
 {
@@ -978,6 +1011,7 @@ int main(void)
         cmocka_unit_test(stories_that_fail),
         cmocka_unit_test(the_uses_of_an_archive_pass),
         cmocka_unit_test(uses_of_two_requests_in_one_event_pass),
+        cmocka_unit_test(lists_of_hashes_are_judged_by_what_they_carry),
         cmocka_unit_test(a_use_of_something_else_is_noticed),
         cmocka_unit_test(a_hole_in_the_numbers_of_an_archive_is_noticed),
         cmocka_unit_test(a_superseded_policy_is_noticed),

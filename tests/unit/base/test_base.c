@@ -163,6 +163,12 @@ static void uuids_have_one_spelling(void **state)
                                0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
     cs_uuid_from_bytes(bytes, out);
     assert_string_equal(out, "ffffffff-ffff-8fff-bfff-ffffffffffff");
+    cs_uuid_of_time(1645557742000, bytes, out); /* the time of RFC 9562, A.6 */
+    assert_string_equal(out, "017f22e2-79b0-7fff-bfff-ffffffffffff");
+    assert_true(cs_uuid_valid(out));
+    assert_false(cs_uuid_valid("017f22e2-79b0-7fff-bfff-fffffffffff"));
+    assert_false(cs_uuid_valid("017f22e2-79b0-7fff-bfff-fffffffffffff"));
+    assert_false(cs_uuid_valid("017f22e2-79b0-7fff-bfff-fffffffffffg"));
 }
 
 static void times_round_trip(void **state)

@@ -6,6 +6,8 @@ foreach(t test_queue test_roots)
   target_include_directories(${t} PRIVATE ${CMAKE_SOURCE_DIR}/signer)
 endforeach()
 
+cs_test(test_nursery SOURCES test_nursery.c DEPS cs_children cs_sandbox cs_codec cs_harness cs_base)
+
 # An archive for the tests of what becomes of archives: here, and of keyd.
 cs_library(signer_suite SOURCES suite.c DEPS audit_story digest_made cs_digest PACKAGES PkgConfig::CMOCKA)
 target_include_directories(signer_suite PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)

@@ -57,26 +57,26 @@ static void some_are_taken_together(void **state)
     (void)state;
     struct queue *q = queue_new(fast, 2);
     struct job *j[8];
+    queue_set_apart(q, "jobs.fast");
     for (int64_t o = 0; o < 5; o++) {
         add(q, "jobs.fast", 0, o);
         add(q, "jobs.fast", 1, 10 + o);
     }
     add(q, "jobs.normal", 0, 20);
     add(q, "jobs.normal", 0, 21);
-    assert_int_equal(queue_take_some(q, ".fast", j, 3), 3);
+    assert_int_equal(queue_take_some(q, j, 3), 3);
     const int first = j[0]->track->partition;
     assert_int_equal(j[2]->track->partition, first);
     assert_int_equal(j[2]->offset, j[0]->offset + 2);
     assert_true(queue_wait(q, j[0], 0, "alone from now on"));
-    assert_int_equal(queue_take_some(q, ".fast", j, 8), 5);
+    assert_int_equal(queue_take_some(q, j, 8), 5);
     assert_int_equal(j[0]->track->partition, 1 - first);
-    assert_int_equal(queue_take_some(q, ".fast", j, 8), 1); /* the one that was put back */
+    assert_int_equal(queue_take_some(q, j, 8), 1); /* the one that was put back */
     assert_int_equal(j[0]->attempts, 1);
-    assert_int_equal(queue_take_some(q, ".fast", j, 8), 1); /* a file */
-    assert_int_equal(j[0]->offset, 20);
-    assert_int_equal(queue_take_some(q, ".fast", j, 8), 2);
+    take(q, "jobs.normal", 20); /* though hashes wait, in a lane that is preferred */
+    assert_int_equal(queue_take_some(q, j, 8), 2);
     queue_stop(q);
-    assert_int_equal(queue_take_some(q, ".fast", j, 8), 0);
+    assert_int_equal(queue_take_some(q, j, 8), 0);
     queue_free(q);
 }
 

@@ -1,0 +1,146 @@
+/* An argument and descriptors in, a process id back; see nursery.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sandbox/nursery.h"
+
+#include "base/file.h"
+#include "internal.h"
+
+#include <errno.h>
+#include <sched.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+enum { ARGUMENT = 32, ANSWER_S = 20 };
+static const char as_nursery[] = "nursery";
+
+/* One message that asks for a child. */
+struct order {
+    char argument[ARGUMENT];
+    _Alignas(struct cmsghdr) char rights[CMSG_SPACE(CS_NURSERY_FDS * sizeof(int))];
+    struct iovec text;
+    struct msghdr m;
+};
+
+static void order_init(struct order *o, size_t n_fds)
+{
+    memset(o, 0, sizeof(*o));
+    o->text = (struct iovec){.iov_base = o->argument, .iov_len = ARGUMENT - 1};
+    o->m = (struct msghdr){.msg_iov = &o->text,
+                           .msg_iovlen = 1,
+                           .msg_control = o->rights,
+                           .msg_controllen = CMSG_SPACE(n_fds * sizeof(int))};
+}
+
+/* --- the parent --------------------------------------------------------------------------------
+ */
+
+void cs_nursery_end(struct cs_nursery *n)
+{
+    if (n->process.pid > 0)
+        close(n->sock);
+    cs_child_kill(&n->process);
+    n->born = 0;
+}
+
+static bool begin(struct cs_nursery *n, const char *path)
+{
+    const char *const argv[] = {path, as_nursery, NULL};
+    const struct timeval patience = {.tv_sec = ANSWER_S};
+    int pair[2];
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) != 0)
+        return false;
+    const int fds[] = {pair[1], STDERR_FILENO, STDERR_FILENO};
+    const bool runs =
+        setsockopt(pair[0], SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) == 0 &&
+        cs_child_spawn(path, argv, fds, 3, &n->process, NULL) == CS_OK;
+    close(pair[1]);
+    n->sock = pair[0];
+    if (!runs)
+        cs_close_fd(&n->sock);
+    return runs;
+}
+
+static bool order(const struct cs_nursery *n, const char *argument, const int *fds, size_t n_fds,
+                  pid_t *out)
+{
+    struct order o;
+    ssize_t got = 0;
+    if (n_fds > CS_NURSERY_FDS || strlen(argument) >= ARGUMENT)
+        return false;
+    order_init(&o, n_fds);
+    memcpy(o.argument, argument, strlen(argument));
+    struct cmsghdr *c = o.m.msg_control;
+    *c = (struct cmsghdr){.cmsg_len = CMSG_LEN(n_fds * sizeof(int)),
+                          .cmsg_level = SOL_SOCKET,
+                          .cmsg_type = SCM_RIGHTS};
+    memcpy(CMSG_DATA(c), fds, n_fds * sizeof(int));
+    if (sendmsg(n->sock, &o.m, MSG_NOSIGNAL) < 0)
+        return false;
+    do
+        got = recv(n->sock, out, sizeof(*out), 0);
+    while (got < 0 && errno == EINTR);
+    return got == sizeof(*out) && *out > 0;
+}
+
+enum cs_rc cs_nursery_spawn(struct cs_nursery *n, const char *const argv[], const int *fds,
+                            size_t n_fds, struct cs_child *out, struct cs_err *err)
+{
+    pid_t pid = 0;
+    if (n->born == CS_NURSERY_CHILDREN)
+        cs_nursery_end(n);
+    if ((n->process.pid > 0 || begin(n, argv[0])) && order(n, argv[1], fds, n_fds, &pid)) {
+        n->born++;
+        out->pid = pid;
+        return CS_OK;
+    }
+    cs_nursery_end(n);
+    return cs_child_spawn(argv[0], argv, fds, n_fds, out, err);
+}
+
+/* --- the nursery -------------------------------------------------------------------------------
+ */
+
+/* How many descriptors came. Ends the process when the parent has gone. */
+static size_t await_order(struct order *o, int fds[CS_NURSERY_FDS])
+{
+    order_init(o, CS_NURSERY_FDS);
+    if (recvmsg(STDIN_FILENO, &o->m, 0) <= 0)
+        _exit(0);
+    struct cmsghdr *c = CMSG_FIRSTHDR(&o->m);
+    if (c == NULL || c->cmsg_type != SCM_RIGHTS || (o->m.msg_flags & MSG_CTRUNC) != 0 ||
+        c->cmsg_len > CMSG_LEN(CS_NURSERY_FDS * sizeof(int)))
+        _exit(1);
+    memcpy(fds, CMSG_DATA(c), c->cmsg_len - CMSG_LEN(0));
+    return (c->cmsg_len - CMSG_LEN(0)) / sizeof(int);
+}
+
+/* The child itself says that it is there: so there is none that its parent has not heard of. */
+const char *cs_nursery_main(const char *argument, void (*prepare)(void))
+{
+    static struct order o;
+    const pid_t parent = getppid();
+    if (strcmp(argument, as_nursery) != 0)
+        return argument;
+    if (prctl(PR_SET_DUMPABLE, 0) != 0)
+        _exit(1);
+    sandbox_leave_network();
+    prepare();
+    for (;;) {
+        int fds[CS_NURSERY_FDS];
+        size_t n = await_order(&o, fds);
+        const long born = syscall(SYS_clone, CLONE_PARENT | SIGCHLD, 0L, 0L, 0L, 0L);
+        const pid_t me = getpid();
+        if (born < 0 || (born == 0 && send(STDIN_FILENO, &me, sizeof(me), MSG_NOSIGNAL) < 0))
+            _exit(1);
+        if (born == 0) {
+            sandbox_be_child(fds, n, parent);
+            return o.argument;
+        }
+        while (n > 0)
+            close(fds[--n]);
+    }
+}

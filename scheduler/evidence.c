@@ -1,0 +1,158 @@
+/* Bundles as blobs, and in two parts for hash requests; see evidence.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "evidence.h"
+
+#include "base/file.h"
+#include "base/hex.h"
+#include "codec/message.h"
+#include "codec/uses.h"
+
+#include <string.h>
+
+enum { AUTHORIZATION_ROOM = 8 * 1024 };
+
+/* Policy and certificate, stored. They are the last fields of a bundle: behind the bytes of the
+ * others they make the bytes of the whole. */
+struct shared {
+    struct shared *next;
+    Cs__Evidence__EvidenceBundle part;
+    struct cs_bytes bytes;
+    uint8_t sha256[CS_SHA256_SIZE];
+};
+
+/* The manifest is a blob of its own. */
+enum cs_rc evidence_bundle(struct batch *b, const struct request *q,
+                           Cs__Evidence__EvidenceBundle **out, struct cs_err *err)
+{
+    const Cs__Store__RequestRecord *r = q->r;
+    Cs__Evidence__EvidenceBundle *e = cs_arena_alloc(b->a, sizeof(*e));
+    ProtobufCBinaryData *invitations =
+        cs_arena_alloc(b->a, (r->n_votes + 1) * sizeof(*invitations));
+    ProtobufCBinaryData *decisions = cs_arena_alloc(b->a, (r->n_votes + 1) * sizeof(*decisions));
+    if (e == NULL || invitations == NULL || decisions == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    cs__evidence__evidence_bundle__init(e);
+    e->invitations = invitations;
+    e->decisions = decisions;
+    for (size_t i = 0; i < r->n_votes; i++) {
+        decisions[e->n_decisions++] = r->votes[i]->envelope;
+        for (size_t k = 0; k < r->n_invitations; k++) {
+            if (r->votes[i]->invitation_id[0] != '\0' &&
+                strcmp(r->invitations[k]->invitation_id, r->votes[i]->invitation_id) == 0)
+                invitations[e->n_invitations++] = r->invitations[k]->envelope;
+        }
+    }
+    e->request = r->request_envelope;
+    e->inspection = r->inspection_envelope;
+    e->authorization = r->authorization_envelope;
+    e->policy = r->policy_envelope;
+    e->certificate = r->certificate_envelope;
+    *out = e;
+    return CS_OK;
+}
+
+static enum cs_rc store_bundle(struct batch *b, const uint8_t sha256[CS_SHA256_SIZE],
+                               struct cs_bytes bytes, struct cs_err *err)
+{
+    char hex[2 * CS_SHA256_SIZE + 1];
+    struct cs_err why = {0};
+    CS_AUTO_FD there = -1;
+    uint64_t size = 0;
+    cs_hex_encode(sha256, CS_SHA256_SIZE, hex);
+    const char *name = cs_arena_printf(b->a, "evidence/%s", hex);
+    if (name == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    if (cs_blob_open(b->s->blobs, name, &there, &size, NULL) == CS_OK && size == bytes.len)
+        return CS_OK;
+    const enum cs_rc rc = cs_blob_put(b->s->blobs, name, bytes, NULL, &why);
+    if (rc == CS_OK)
+        return CS_OK;
+    return cs_err_code(err, rc, why.code[0] != '\0' ? why.code : "blob.store", /* for readiness */
+                       "the artifact store: %s", why.msg);
+}
+
+static bool is_carried(const struct request *q)
+{
+    return q->r->is_hash && q->r->request_envelope.len + AUTHORIZATION_ROOM <= CS_CARRIED_MAX;
+}
+
+static bool same(const ProtobufCBinaryData *a, const ProtobufCBinaryData *b)
+{
+    return cs_bytes_eq(cs_field_bytes(a), cs_field_bytes(b));
+}
+
+/* Looked for in the store once a batch: it may be a restored one. */
+static enum cs_rc share(struct batch *b, const Cs__Store__RequestRecord *r,
+                        const struct shared **out, struct cs_err *err)
+{
+    struct shared *s = b->shared;
+    while (s != NULL && !(same(&s->part.policy, &r->policy_envelope) &&
+                          same(&s->part.certificate, &r->certificate_envelope)))
+        s = s->next;
+    if (s == NULL) {
+        if ((s = cs_arena_alloc(b->a, sizeof(*s))) == NULL)
+            return cs_err_set(err, CS_NOMEM, "no memory");
+        cs__evidence__evidence_bundle__init(&s->part);
+        s->part.policy = r->policy_envelope;
+        s->part.certificate = r->certificate_envelope;
+        CS_TRY(cs_message_pack(&s->part.base, b->a, &s->bytes, err));
+        cs_sha256(s->bytes.ptr, s->bytes.len, s->sha256);
+        CS_TRY(store_bundle(b, s->sha256, s->bytes, err));
+        s->next = b->shared;
+        b->shared = s;
+    }
+    *out = s;
+    return CS_OK;
+}
+
+bool evidence_is_ready(struct batch *b, const struct request *q)
+{
+    const struct shared *s = NULL;
+    struct cs_err err = {0};
+    return is_carried(q) && share(b, q->r, &s, &err) == CS_OK;
+}
+
+/* keyd finds out if the row holds another one: the authorization is over exactly this envelope. */
+static enum cs_rc recall_certificate(struct batch *b, Cs__Store__RequestRecord *r,
+                                     struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value v[] = {CS_VT(r->certificate_id), CS_VI(r->certificate_revision)};
+    if (r->certificate_envelope.len > 0 || r->certificate_revision == 0)
+        return CS_OK;
+    CS_TRY(cs_db_query(b->s->db,
+                       "SELECT envelope FROM config_revisions WHERE entity_id=? AND revision=?", v,
+                       2, b->a, &rows, err));
+    if (rows.rows != 1)
+        return cs_err_code(err, CS_NOT_FOUND, "configuration.missing",
+                           "the certificate that it was authorized with is gone: submit it again");
+    r->certificate_envelope = cs_field_data(cs_cell(&rows, 0, 0));
+    return CS_OK;
+}
+
+enum cs_rc evidence_store(struct batch *b, struct request *q, struct carried *out,
+                          struct cs_err *err)
+{
+    Cs__Evidence__EvidenceBundle *e = NULL;
+    const struct shared *s = NULL;
+    struct cs_bytes parts[2] = {{0}};
+    uint8_t *sha256 = cs_arena_alloc(b->a, CS_SHA256_SIZE);
+    if (sha256 == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    CS_TRY(store_seal(b, err));
+    CS_TRY(recall_certificate(b, q->r, err));
+    CS_TRY(evidence_bundle(b, q, &e, err));
+    if (is_carried(q)) {
+        CS_TRY(share(b, q->r, &s, err));
+        e->policy = e->certificate = (ProtobufCBinaryData){0};
+        parts[1] = s->bytes;
+    }
+    CS_TRY(cs_message_pack(&e->base, b->a, &parts[0], err));
+    cs_sha256_parts(parts, 2, sha256);
+    if (s == NULL)
+        CS_TRY(store_bundle(b, sha256, parts[0], err));
+    *out = s == NULL ? (struct carried){.own = {0}}
+                     : (struct carried){parts[0], cs_bytes(s->sha256, sizeof(s->sha256))};
+    q->r->evidence_sha256 = cs_field_data(cs_bytes(sha256, CS_SHA256_SIZE));
+    return CS_OK;
+}

@@ -1,0 +1,58 @@
+/* A ring of ids; see recent.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "recent.h"
+
+#include "base/mem.h"
+#include "base/uuid.h"
+#include "model/ids.h"
+
+#include <pthread.h>
+#include <string.h>
+
+enum { REMEMBERED = 4096 };
+
+struct recent {
+    pthread_mutex_t lock;
+    size_t added;
+    unsigned marks[REMEMBERED]; /* of the ids: quicker to go through */
+    char ids[REMEMBERED][CS_UUID_TEXT];
+};
+
+struct recent *recent_new(void)
+{
+    struct recent *r = cs_calloc(1, sizeof(*r));
+    if (r != NULL)
+        pthread_mutex_init(&r->lock, NULL);
+    return r;
+}
+
+void recent_free(struct recent *r)
+{
+    if (r == NULL)
+        return;
+    pthread_mutex_destroy(&r->lock);
+    cs_free(r);
+}
+
+void recent_add(struct recent *r, const char *id)
+{
+    if (!cs_uuid_valid(id))
+        return;
+    pthread_mutex_lock(&r->lock);
+    const size_t at = r->added++ % REMEMBERED;
+    r->marks[at] = cs_murmur2(id, strlen(id));
+    memcpy(r->ids[at], id, CS_UUID_TEXT);
+    pthread_mutex_unlock(&r->lock);
+}
+
+bool recent_has(struct recent *r, const char *id)
+{
+    const unsigned mark = cs_murmur2(id, strlen(id));
+    size_t i = 0;
+    pthread_mutex_lock(&r->lock);
+    const size_t n = r->added < REMEMBERED ? r->added : REMEMBERED;
+    while (i < n && (r->marks[i] != mark || strcmp(r->ids[i], id) != 0))
+        i++;
+    pthread_mutex_unlock(&r->lock);
+    return i < n;
+}

@@ -1,0 +1,86 @@
+"""Hash requests that come together are signed together, and each is still a request of its own.
+SPDX-License-Identifier: Apache-2.0"""
+
+import base64
+import hashlib
+import json
+import os
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+
+from run import verify_hash
+from world import API, TMP, check, cli, events, gone, http, pid, run_scenario, start, status_of, stop, told, wait_until
+
+CROWD = 96
+
+
+def sign(content):
+    payload = {"ProjectSlug": "hello", "SigningPolicySlug": "test-signing-p256", "SignatureAlgorithm": "Ecdsa", "EcdsaSignatureFormat": "Asn1",
+               "Base64EncodedHash": base64.b64encode(hashlib.sha256(content).digest()).decode()}
+    status, _, body = http("POST", f"{API}/SigningRequests/SignHash", payload)
+    check(status == 200, f"{status} {body!r}")
+    return json.loads(body)
+
+
+def sign_and_look(content):
+    answer = sign(content)
+    state = status_of(answer["signingRequestId"])["status"]
+    check(state == "Completed", f"who has the signature reads {state}")
+    return answer
+
+
+def announcements(requests):
+    """Which of these requests each SigningStarted names."""
+    said = [[job["request_id"] for job in e["event"].get("jobs", []) if job["request_id"] in requests] for e in events("cs.results") if e["type"].endswith("SigningStarted")]
+    return [names for names in said if names]
+
+
+def signs_a_crowd_of_hashes():
+    contents = [uuid.uuid4().bytes for _ in range(CROWD)]
+    with ThreadPoolExecutor(CROWD) as pool:
+        answers = list(pool.map(sign_and_look, contents))
+    for content, answer in zip(contents, answers, strict=True):
+        verify_hash("test-p256", content, base64.b64decode(answer["signature"]))
+    requests = [a["signingRequestId"] for a in answers]
+    lists = announcements(set(requests))
+    check(sorted(r for names in lists for r in names) == sorted(set(requests)) and len(set(requests)) == CROWD, f"not one use of the key for each: {lists}")
+    longest = max(lists, key=len)
+    check(len(longest) > 1, "each was announced alone")
+    behind = longest[-1]  # what keyd says of it stands under another request's key
+    check(told(behind, "the key is about to be used") == 1, cli("audit", "show", behind).stdout)
+    wait_until("its proof", 60, lambda: cli("audit", "prove", behind, "-o", f"{TMP}/proof.json", code=None).returncode == 0)
+    cli("audit", "check", f"{TMP}/proof.json")
+
+
+def finds_repeats_in_a_crowd():
+    contents = [uuid.uuid4().bytes for _ in range(CROWD // 3)]
+    with ThreadPoolExecutor(CROWD) as pool:
+        answers = list(pool.map(sign, [c for c in contents for _ in range(3)]))
+    for i in range(0, CROWD, 3):
+        same = {(a["signingRequestId"], a["signature"]) for a in answers[i:i + 3]}
+        check(len(same) == 1, f"the same call, three times at once: {same}")
+
+
+def signs_a_hash_once_whose_job_came_twice():
+    """The scheduler dies when Kafka has the job and the outbox still has it, too."""
+    sign(uuid.uuid4().bytes)
+    stop("scheduler")
+    os.environ["CS_CRASH"] = "scheduler.outbox.acknowledged:1"
+    try:
+        start("scheduler")
+        del os.environ["CS_CRASH"]
+        dying = pid("scheduler")
+        request = sign(uuid.uuid4().bytes)["signingRequestId"]
+        wait_until("the scheduler's death", 30, lambda: gone(dying))
+    finally:
+        os.environ.pop("CS_CRASH", None)
+        start("scheduler")
+    wait_until("the job's second copy", 60, lambda: sum(e["event"].get("request_id") == request for e in events("cs.jobs.default.fast")) == 2)
+    told(request, "COMPLETED")
+    stop("signer")  # it finishes what it has
+    start("signer")
+    check(announcements({request}) == [[request]], f"uses of the key: {announcements({request})}")
+
+
+if __name__ == "__main__":
+    run_scenario(globals())

@@ -1,0 +1,44 @@
+/* Gateways share a token's calls of a minute, also where they count them in steps.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "fake/cache_fake.h"
+#include "harness/harness.h"
+
+#include "base/clock.h"
+#include "limiter.h"
+
+#include <cmocka.h>
+
+#define TOKEN "99999999-9999-8999-8999-999999999999"
+
+/* Of twice the limit, asked of two gateways in turns. -1: a new minute began meanwhile. */
+static int64_t allowed(int64_t limit)
+{
+    static struct cache_fake cache;
+    const int64_t minute = cs_now_ms() / 60000;
+    int64_t n = 0;
+    int64_t wait_s = 0;
+    cache_fake_init(&cache);
+    struct limiter *both[] = {limiter_new(&cache.port, "calls", limit),
+                              limiter_new(&cache.port, "calls", limit)};
+    for (int64_t i = 0; i < 2 * limit; i++)
+        n += limiter_allows(both[i % 2], TOKEN, &wait_s);
+    limiter_free(both[0]);
+    limiter_free(both[1]);
+    return cs_now_ms() / 60000 == minute ? n : -1;
+}
+
+static void two_gateways_allow_what_one_does(void **state)
+{
+    static const int64_t limits[] = {1, 10, 999, 60000};
+    (void)state;
+    for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
+        const int64_t n = allowed(limits[i]);
+        assert_int_equal(n < 0 ? allowed(limits[i]) : n, limits[i]);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(two_gateways_allow_what_one_does)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

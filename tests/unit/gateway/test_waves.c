@@ -1,0 +1,121 @@
+/* Hash requests gather while many are under way, and at no other time.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "harness/harness.h"
+
+#include "base/clock.h"
+#include "waves.h"
+
+#include <cmocka.h>
+#include <pthread.h>
+
+enum { LONG_MS = 60000, MANY = 3 * WAVE_FEW, CROWD = 200 };
+
+struct rider {
+    struct shore *shore;
+    pthread_t thread;
+    unsigned sent;
+    size_t with; /* how many its wave had */
+};
+
+static void send_all(void *const *riders, size_t n)
+{
+    for (size_t i = 0; i < n; i++) {
+        struct rider *r = riders[i];
+        r->sent++;
+        r->with = n;
+    }
+}
+
+static void *ride(void *rider)
+{
+    waves_ride(((struct rider *)rider)->shore, rider, send_all);
+    return NULL;
+}
+
+static void enter(struct waves *w, const char *policy, struct rider *all, size_t n)
+{
+    for (size_t i = 0; i < n; i++)
+        all[i] = (struct rider){.shore = waves_enter(w, policy)};
+}
+
+static void leave(struct rider *all, size_t n)
+{
+    for (size_t i = 0; i < n; i++)
+        waves_leave(all[i].shore);
+}
+
+static void ride_at_once(struct rider *all, size_t n)
+{
+    for (size_t i = 0; i < n; i++)
+        assert_int_equal(pthread_create(&all[i].thread, NULL, ride, &all[i]), 0);
+    for (size_t i = 0; i < n; i++)
+        pthread_join(all[i].thread, NULL);
+}
+
+static void nobody_waits_for_the_crowd_of_another_policy(void **state)
+{
+    struct rider few[WAVE_FEW];
+    struct rider others[MANY];
+    struct waves *w = waves_new(LONG_MS);
+    const int64_t began = cs_monotonic_ms();
+    (void)state;
+    enter(w, "busy", others, MANY);
+    enter(w, "quiet", few, WAVE_FEW);
+    for (size_t i = 0; i < WAVE_FEW; i++) {
+        ride(&few[i]);
+        assert_int_equal(few[i].with, 1);
+    }
+    assert_true(cs_monotonic_ms() - began < LONG_MS);
+    leave(few, WAVE_FEW);
+    leave(others, MANY);
+    waves_free(w);
+}
+
+static void a_third_of_many_go_together(void **state)
+{
+    struct rider all[MANY];
+    struct waves *w = waves_new(LONG_MS);
+    (void)state;
+    enter(w, "busy", all, MANY);
+    ride_at_once(all, MANY / 3);
+    for (size_t i = 0; i < MANY / 3; i++)
+        assert_int_equal(all[i].with, MANY / 3);
+    leave(all, MANY);
+    waves_free(w);
+}
+
+static void nobody_waits_for_ever(void **state)
+{
+    struct rider all[MANY];
+    struct waves *w = waves_new(20);
+    (void)state;
+    enter(w, "busy", all, MANY);
+    ride(&all[0]);
+    assert_int_equal(all[0].with, 1);
+    leave(all, MANY);
+    waves_free(w);
+}
+
+static void each_of_a_crowd_is_sent_once(void **state)
+{
+    struct rider all[CROWD];
+    struct waves *w = waves_new(20);
+    (void)state;
+    enter(w, "busy", all, CROWD);
+    ride_at_once(all, CROWD);
+    for (size_t i = 0; i < CROWD; i++) {
+        assert_int_equal(all[i].sent, 1);
+        assert_in_range(all[i].with, 1, WAVE_MOST);
+    }
+    leave(all, CROWD);
+    waves_free(w);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(nobody_waits_for_the_crowd_of_another_policy),
+        cmocka_unit_test(a_third_of_many_go_together), cmocka_unit_test(nobody_waits_for_ever),
+        cmocka_unit_test(each_of_a_crowd_is_sent_once)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
