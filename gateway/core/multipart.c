@@ -146,13 +146,26 @@ static enum cs_rc deliver(struct multipart *m, const void *p, size_t n, struct c
     return n == 0 ? CS_OK : m->sink.data(m->sink.ctx, cs_bytes(p, n), err);
 }
 
+/* How many bytes stand before the boundary, or before its beginning at their end. Packed files have
+ * a CR in every 256 bytes: each run costs the sink a write. */
+static size_t before_boundary(const struct multipart *m, const uint8_t *p, size_t n)
+{
+    const uint8_t *end = p + n;
+    for (const uint8_t *cr = memchr(p, '\r', n); cr != NULL;
+         cr = memchr(cr + 1, '\r', (size_t)(end - cr - 1))) {
+        const size_t left = (size_t)(end - cr);
+        if (memcmp(cr, m->boundary, left < m->boundary_len ? left : m->boundary_len) == 0)
+            return (size_t)(cr - p);
+    }
+    return n;
+}
+
 /* Data up to the next possible boundary; returns how many bytes were taken. */
 static enum cs_rc data_run(struct multipart *m, const uint8_t *p, size_t n, size_t *taken,
                            struct cs_err *err)
 {
     if (m->matched == 0) {
-        const uint8_t *cr = memchr(p, '\r', n);
-        const size_t run = cr == NULL ? n : (size_t)(cr - p);
+        const size_t run = before_boundary(m, p, n);
         *taken = run;
         if (run > 0)
             return deliver(m, p, run, err);

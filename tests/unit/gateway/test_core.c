@@ -109,6 +109,7 @@ static void ranges_are_read_or_ignored(void **state)
 struct collected {
     char out[4096];
     size_t n;
+    size_t runs; /* of data */
 };
 
 static void say(struct collected *c, const void *p, size_t n)
@@ -131,6 +132,7 @@ static enum cs_rc part_begin(void *ctx, const struct multipart_part *p, struct c
 static enum cs_rc part_data(void *ctx, struct cs_bytes piece, struct cs_err *err)
 {
     (void)err;
+    ((struct collected *)ctx)->runs++;
     say(ctx, piece.ptr, piece.len);
     return CS_OK;
 }
@@ -147,7 +149,7 @@ static enum cs_rc parse(const char *type, const char *body, size_t len, size_t s
     struct multipart m;
     struct cs_err err = {0};
     const struct multipart_sink sink = {c, part_begin, part_data, part_end};
-    c->n = 0;
+    c->n = c->runs = 0;
     c->out[0] = '\0';
     CS_TRY(multipart_init(&m, type, &sink, &err));
     for (size_t at = 0; at < len; at += step)
@@ -188,6 +190,17 @@ static void bodies_are_read_whatever_the_pieces(void **state)
             assert_string_equal(c.out, rows[i].want);
         }
     }
+}
+
+static void line_ends_cut_no_file_into_pieces(void **state)
+{
+    static const char body[] = "--xy\r\nContent-Disposition: form-data; name=A\r\n\r\n"
+                               "a\r\rb\r\nc\r\n--xz\r\r\n--xy--";
+    struct collected c;
+    (void)state;
+    assert_rc(CS_OK, parse("multipart/form-data; boundary=xy", body, strlen(body), 1000, &c));
+    assert_string_equal(c.out, "A=:a\r\rb\r\nc\r\n--xz\r;");
+    assert_int_equal(c.runs, 1);
 }
 
 static void broken_bodies_are_refused(void **state)
@@ -505,6 +518,7 @@ int main(void)
                                        cmocka_unit_test(a_release_is_compared_with_the_one_before),
                                        cmocka_unit_test(ranges_are_read_or_ignored),
                                        cmocka_unit_test(bodies_are_read_whatever_the_pieces),
+                                       cmocka_unit_test(line_ends_cut_no_file_into_pieces),
                                        cmocka_unit_test(broken_bodies_are_refused),
                                        cmocka_unit_test(query_values_are_numbers_or_nothing),
                                        cmocka_unit_test(the_former_cursor_is_a_time_or_a_cursor),
