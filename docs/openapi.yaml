@@ -3093,7 +3093,7 @@ components:
       type: object
       required: [position, etaSeconds]
       properties:
-        position: {type: integer, minimum: 1}
+        position: {type: integer, minimum: 1, description: "How many requests of its pool and lane are signed until it is, itself included. Projects take turns."}
         etaSeconds: {type: [integer, "null"], minimum: 0, description: "The project's own pace in that lane during the last hour; null when fewer than three requests ended in it."}
       additionalProperties: false
 

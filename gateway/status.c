@@ -4,7 +4,6 @@
 #include "answer.h"
 #include "base/clock.h"
 #include "core/authorize.h"
-#include "core/pace.h"
 #include "core/query.h"
 #include "crypto/hash.h"
 #include "freeze.h"
@@ -12,6 +11,7 @@
 #include "items.h"
 #include "manifest.h"
 #include "names.h"
+#include "queue.h"
 #include "quota.h"
 #include "requests.h"
 #include "retention.h"
@@ -164,52 +164,6 @@ static void put_undelivered(struct call *c, json_t *j, const Cs__Store__RequestR
     json_object_set_new(j, "waiting",
                         json_pack("{s:s,s:s,s:o}", "code", "mail.refused", "message",
                                   message == NULL ? all : message, "since", waits_since(r)));
-}
-
-/* Requests of the same project go in turn: how long those before took is what this one waits. */
-static void put_eta(struct call *c, struct cs_db *db, json_t *queue,
-                    const Cs__Store__RequestRecord *r)
-{
-    struct cs_rows rows;
-    struct pace_sample samples[PACE_SAMPLES];
-    int64_t seconds = 0;
-    const struct cs_value v[] = {CS_VT(r->pool), CS_VT(r->lane), CS_VT(r->project_id),
-                                 CS_VI(r->queued_at_ms)};
-    json_object_set_new(queue, "etaSeconds", json_null());
-    if (cs_db_query(db,
-                    "SELECT COUNT(*) FROM requests WHERE state IN (5,6) AND pool=? AND lane=? AND "
-                    "project_id=? AND queued_at_ms<?",
-                    v, 4, c->a, &rows, NULL) != CS_OK)
-        return;
-    const int64_t before = cs_cell_int(&rows, 0, 0);
-    if (cs_db_query(db,
-                    "SELECT queued_at_ms, finished_at_ms FROM requests WHERE state=7 AND pool=? "
-                    "AND lane=? AND project_id=? ORDER BY queued_at_ms DESC LIMIT 20",
-                    v, 3, c->a, &rows, NULL) != CS_OK)
-        return;
-    for (size_t i = 0; i < rows.rows && i < PACE_SAMPLES; i++)
-        samples[i] = (struct pace_sample){cs_cell_int(&rows, i, 0), cs_cell_int(&rows, i, 1)};
-    if (pace_eta(samples, rows.rows < PACE_SAMPLES ? rows.rows : PACE_SAMPLES, before + 1,
-                 cs_now_ms(), &seconds))
-        json_object_set_new(queue, "etaSeconds", json_integer(seconds));
-}
-
-static void put_queue(struct call *c, struct cs_db *db, json_t *j,
-                      const Cs__Store__RequestRecord *r)
-{
-    struct cs_rows rows;
-    const struct cs_value v[] = {CS_VI(CS__EVENTS__STATE__STATE_QUEUED),
-                                 CS_VI(CS__EVENTS__STATE__STATE_SIGNING), CS_VT(r->pool),
-                                 CS_VT(r->lane), CS_VI(r->queued_at_ms)};
-    if (r->state != CS__EVENTS__STATE__STATE_QUEUED || r->waiting_code[0] != '\0' ||
-        cs_db_query(db,
-                    "SELECT COUNT(*) FROM requests WHERE state IN (?,?) AND pool=? AND lane=? AND "
-                    "queued_at_ms<?",
-                    v, 5, c->a, &rows, NULL) != CS_OK)
-        return;
-    json_t *queue = json_pack("{s:I}", "position", (json_int_t)cs_cell_int(&rows, 0, 0) + 1);
-    put_eta(c, db, queue, r);
-    json_object_set_new(j, "queue", queue);
 }
 
 static json_t *short_status(struct call *c, const struct found_request *f)
@@ -380,7 +334,9 @@ static json_t *full_status(struct call *c, struct cs_db *db, const struct found_
     put_story(c, j, f);
     put_absences(c, j);
     put_signers(c, j, r);
-    put_queue(c, db, j, r);
+    json_t *queue = queue_of(c, db, r);
+    if (queue != NULL)
+        json_object_set_new(j, "queue", queue);
     put_freeze(c, j, f);
     return j;
 }

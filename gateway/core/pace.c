@@ -4,7 +4,12 @@
 
 #include <stdlib.h>
 
-enum { LATELY_MS = 3600 * 1000, ENOUGH = 3 };
+enum { LATELY_MS = 3600 * 1000, ENOUGH = 3, FEWEST = 20 };
+
+int64_t pace_samples_for(int64_t place)
+{
+    return place < FEWEST ? FEWEST : place < PACE_SAMPLES ? place : PACE_SAMPLES;
+}
 
 static int later_first(const void *a, const void *b)
 {

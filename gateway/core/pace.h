@@ -5,7 +5,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { PACE_SAMPLES = 20 };
+enum { PACE_SAMPLES = 1000 };
+
+/* How many samples a forecast for that place wants: it looks about as far back as ahead, so that a
+ * quick queue is not judged by its last moment. */
+int64_t pace_samples_for(int64_t place);
 
 /* A request that was signed. */
 struct pace_sample {

@@ -129,6 +129,13 @@ def tells_the_queue():
         check(etas[0] <= etas[1], f"who is later waits less: {etas}")
         r = crowd[2][0]
         check(f"position in the queue: 3\n  about {etas[1]} s" in cli("status", r).stdout, "the command line")
+        # Ten of another project came before: projects take turns. No scheduler owns their partition.
+        other = uuid.uuid4()
+        sql("INSERT INTO requests(request_id, partition_no, organization_id, project_id, policy_id, submitter_id, state, version, lane, pool, submitted_at_ms, queued_at_ms, policy_revision, record) "
+            f"SELECT UUID(), 60, '{other}', '{other}', '{other}', '{other}', 5, 1, 'normal', 'default', seq, seq, 1, '' FROM seq_1_to_10")
+        queue = status_of(r)["queue"]
+        sql(f"DELETE FROM requests WHERE project_id='{other}'")
+        check(queue["position"] == 6, f"the third of its project, beside ten of another one: {queue}")
         for what in ("", "/Status"):  # asked with a state that is over, the answer does not wait
             status, _, body = http("GET", f"{API}/SigningRequests/{r}{what}?waitSeconds=25&known=WaitingForApproval", timeout=15)
             check(status == 200 and json.loads(body)["workflowStatus"] == "QueuedForProcessing", f"{body!r}")
