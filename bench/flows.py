@@ -18,6 +18,7 @@ from pathlib import Path
 
 import archives
 import idle
+from installed import quickstart
 from made import small_dll
 
 RELEASE, IN_FLIGHT = 300, 32
@@ -32,16 +33,16 @@ def form(fields: dict[str, str], name: str) -> tuple[str, bytes, bytes]:
     return f"multipart/form-data; boundary={edge}", head.encode(), f"\r\n--{edge}--\r\n".encode()
 
 
-def sign_file(env: dict[str, str], name: str, content: bytes) -> bytes:
-    """A fast request: the answer is the signed file."""
+def submit(env: dict[str, str], fields: dict[str, str], name: str, content: bytes) -> bytes:
+    """The answer; to a fast request that is the signed file."""
     where = urllib.parse.urlparse(env["COUNTERSIGN_URL"])
     connection = http.client.HTTPConnection(where.netloc, timeout=120)
-    kind, head, tail = form({"ProjectSlug": "hello", "SigningPolicySlug": "test-signing", "IsFastSigningRequest": "true"}, name)
+    kind, head, tail = form(fields, name)
     while True:
         connection.request("POST", f"/Api/v1/{env['COUNTERSIGN_ORGANIZATION_ID']}/SigningRequests", head + content + tail, {"Authorization": f"Bearer {env['COUNTERSIGN_TOKEN']}", "Content-Type": kind})
         answer = connection.getresponse()
         text = answer.read()
-        if answer.status == 200:
+        if answer.status in (200, 201):
             return text
         if answer.status not in (429, 503):
             raise RuntimeError(f"{name}: {answer.status} {text[:300]!r}")
@@ -54,7 +55,7 @@ def release(env: dict[str, str]) -> float:
     files = [(f"{i}.dll", small_dll(f"{mark} {i}")) for i in range(RELEASE)]
     began = time.monotonic()
     with ThreadPoolExecutor(IN_FLIGHT) as pool:
-        signed = list(pool.map(lambda f: sign_file(env, *f), files))
+        signed = list(pool.map(lambda f: submit(env, {"ProjectSlug": "hello", "SigningPolicySlug": "test-signing", "IsFastSigningRequest": "true"}, *f), files))
     took = time.monotonic() - began
     if any(len(s) <= len(f[1]) for s, f in zip(signed, files, strict=True)):
         raise RuntimeError("a file came back without a signature")
@@ -85,10 +86,8 @@ def synced(run: str, seconds: float, work: Callable[[], int]) -> float:
 
 
 @contextmanager
-def slow_token(root: str, run: str, shim: str, ms: int) -> Iterator[Callable[[str], None]]:
+def slow_token(run: str, shim: str, ms: int) -> Iterator[Callable[[str], None]]:
     """The signer's token takes so much longer for each signature. Gives what starts and stops signers that have it, too."""
-    def quickstart(*words: str, env: dict[str, str] | None = None) -> None:
-        subprocess.run([f"{root}/quickstart", *words], check=True, capture_output=True, env=dict(os.environ, **(env or {})))
     fault = Path(run, "shim.fault")
     fault.write_text(f"slow:{ms}")
     quickstart("stop", "signer")
@@ -97,6 +96,7 @@ def slow_token(root: str, run: str, shim: str, ms: int) -> Iterator[Callable[[st
         yield lambda verb: quickstart(verb, "signer-2", env={"COUNTERSIGN_SHIM": shim})
     finally:
         fault.unlink()
+        quickstart("stop", "signer-2")
         quickstart("stop", "signer")
         quickstart("start", "signer")
 
