@@ -118,6 +118,7 @@ static void lead(struct shore *s, void *rider, wave_sender *send)
     struct wave mine = {.riders = {rider}, .n = 1};
     const int64_t until = cs_monotonic_ms() + w->gather_ms;
     cs_cond_init(&mine.ready);
+    /* cppcheck-suppress autoVariables ; the wave is closed before this returns */
     s->gathering = &mine;
     while (s->gathering == &mine && !is_ready(s) && cs_cond_wait(&mine.ready, &w->lock, until))
         continue;

@@ -228,6 +228,16 @@ static bool wait_for_parts(struct sched *s)
     return false;
 }
 
+static void take(struct sched *s, const struct cs_record *records, size_t n)
+{
+    if (n > 0 && !apply_pass_by(s, records, n))
+        apply(s, records, n);
+    if (n > 0 && s->relay_due)
+        relay(s, relay_send);
+    else if (n == 0 && s->relay != NULL)
+        relay(s, relay_run); /* no batch came to take them out */
+}
+
 static void *run(void *arg)
 {
     struct sched *s = arg;
@@ -246,12 +256,7 @@ static void *run(void *arg)
             cs_app_fail(s->app, &err);
             break;
         }
-        if (n > 0 && !apply_pass_by(s, records, n))
-            apply(s, records, n);
-        if (n > 0 && s->relay_due)
-            relay(s, relay_send);
-        else if (n == 0 && s->relay != NULL)
-            relay(s, relay_run); /* no batch came to take them out */
+        take(s, records, n);
         tick(s);
         gauges_look(s);
         if (!cs_db_connected(s->db))

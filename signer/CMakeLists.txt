@@ -11,7 +11,7 @@ cs_library(cs_children
   PACKAGES Threads::Threads PkgConfig::CRYPTO)
 target_include_directories(cs_children PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 cs_program(countersign-signer
-  SOURCES main.c options.c metrics.c worker.c queue.c jobs.c inspect.c contents.c key.c sign.c made.c together.c hashes.c assemble.c second.c results.c lease.c recent.c missing.c
+  SOURCES main.c options.c metrics.c worker.c queue.c jobs.c inspect.c contents.c key.c sign.c made.c together.c hashes.c assemble.c second.c results.c lease.c recall.c recent.c missing.c
   DEPS cs_keyd_client cs_children cs_base cs_codec cs_trust cs_evidence cs_publish cs_service cs_links cs_topics cs_kafka cs_fsblob cs_tsa
        cs_sandbox cs_signature cs_model cs_crypto
   PACKAGES Threads::Threads PkgConfig::CRYPTO)

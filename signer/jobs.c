@@ -9,6 +9,7 @@
 #include "codec/message.h"
 #include "lease.h"
 #include "metrics.h"
+#include "recall.h"
 #include "recent.h"
 #include "results.h"
 
@@ -255,7 +256,9 @@ static bool name_job(const struct cs_event *e, char out[CS_UUID_TEXT])
 bool jobs_was_answered(const struct worker *w, const struct cs_event *e)
 {
     char name[CS_UUID_TEXT];
-    return CS_GUARD("signer-answered") && name_job(e, name) && recent_has(w->answered, name);
+    return name_job(e, name) &&
+           ((CS_GUARD("signer-answered") && recent_has(w->answered, name)) ||
+            recall_has(w->recall, e->header, ((const Cs__Jobs__SigningJob *)e->message)->job_id));
 }
 
 void jobs_done(const struct hand *h, struct job *j, const struct cs_event *e,

@@ -9,20 +9,23 @@
 #include <pthread.h>
 #include <string.h>
 
-enum { REMEMBERED = 4096 };
-
 struct recent {
     pthread_mutex_t lock;
+    size_t room;
     size_t added;
-    unsigned marks[REMEMBERED]; /* of the ids: quicker to go through */
-    char ids[REMEMBERED][CS_UUID_TEXT];
+    char (*ids)[CS_UUID_TEXT];
+    unsigned marks[]; /* of the ids: quicker to go through */
 };
 
-struct recent *recent_new(void)
+struct recent *recent_new(size_t room)
 {
-    struct recent *r = cs_calloc(1, sizeof(*r));
-    if (r != NULL)
-        pthread_mutex_init(&r->lock, NULL);
+    struct recent *r = cs_calloc(1, sizeof(*r) + room * sizeof(r->marks[0]));
+    if (r == NULL || (r->ids = cs_calloc(room, sizeof(*r->ids))) == NULL) {
+        cs_free(r);
+        return NULL;
+    }
+    pthread_mutex_init(&r->lock, NULL);
+    r->room = room;
     return r;
 }
 
@@ -31,6 +34,7 @@ void recent_free(struct recent *r)
     if (r == NULL)
         return;
     pthread_mutex_destroy(&r->lock);
+    cs_free(r->ids);
     cs_free(r);
 }
 
@@ -39,7 +43,7 @@ void recent_add(struct recent *r, const char *id)
     if (!cs_uuid_valid(id))
         return;
     pthread_mutex_lock(&r->lock);
-    const size_t at = r->added++ % REMEMBERED;
+    const size_t at = r->added++ % r->room;
     r->marks[at] = cs_murmur2(id, strlen(id));
     memcpy(r->ids[at], id, CS_UUID_TEXT);
     pthread_mutex_unlock(&r->lock);
@@ -50,7 +54,7 @@ bool recent_has(struct recent *r, const char *id)
     const unsigned mark = cs_murmur2(id, strlen(id));
     size_t i = 0;
     pthread_mutex_lock(&r->lock);
-    const size_t n = r->added < REMEMBERED ? r->added : REMEMBERED;
+    const size_t n = r->added < r->room ? r->added : r->room;
     while (i < n && (r->marks[i] != mark || strcmp(r->ids[i], id) != 0))
         i++;
     pthread_mutex_unlock(&r->lock);

@@ -1,12 +1,13 @@
-/* The newest few thousand ids of some kind: jobs that were canceled, records that were answered.
+/* The newest ids of some kind: jobs that were canceled, or answered.
  * Thread-safe. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
+#include <stddef.h>
 
 struct recent;
 
-/* NULL without memory. */
-struct recent *recent_new(void);
+/* For the newest 'room' of them. NULL without memory. */
+struct recent *recent_new(size_t room);
 void recent_free(struct recent *r);
 /* What is no UUID is never among them. */
 void recent_add(struct recent *r, const char *id);

@@ -12,6 +12,7 @@
 #include "links/links.h"
 #include "metrics.h"
 #include "missing.h"
+#include "recall.h"
 #include "recent.h"
 #include "roots.h"
 
@@ -21,7 +22,8 @@
 
 #define HASHES_LANE "fast" /* where the scheduler sends hash requests */
 enum { POLL_RECORDS = 256, POLL_MS = 100, REVOKE_MS = 10000, KEYD_FLAGS = 40 };
-/* What was done since the last commit is done again after a crash; each costs Kafka as much as
+enum { RECENT_JOBS = 4096 };
+/* What was done since the last commit comes again after a crash; each costs Kafka as much as
  * hundreds of records. */
 enum { COMMIT_MS = 500 };
 
@@ -39,6 +41,12 @@ static enum cs_rc commit_offset(void *ctx, const char *topic, int partition, int
     return rc;
 }
 
+static void assigned(void *ctx, struct cs_bus_position *p, size_t n)
+{
+    (void)p, (void)n;
+    recall_assigned(((struct worker *)ctx)->recall);
+}
+
 static void revoked(void *ctx, const struct cs_bus_position *p, size_t n, bool lost)
 {
     struct worker *w = ctx;
@@ -51,6 +59,8 @@ static void take_records(struct worker *w, const struct cs_record *records, size
 {
     struct cs_err err = {0};
     for (size_t i = 0; i < n; i++) {
+        if (strcmp(records[i].topic, w->hashes_topic) == 0)
+            recall_before(w->recall, &records[i]);
         while (queue_add(w->queue, &records[i], &err) != CS_OK && !atomic_load(&w->stop))
             usleep(100000); /* no memory: what is in hand frees some */
     }
@@ -191,7 +201,6 @@ static enum cs_rc add_topic(struct worker *w, struct cs_err *err, const char *ki
 /* Preference: the first lane, then inspections, then the other lanes. */
 static enum cs_rc choose_topics(struct worker *w, struct cs_err *err)
 {
-    char hashes[sizeof(w->topics[0])];
     const char *lanes = cs_option_text(w->options, "lanes");
     bool inspections = cs_option_number(w->options, "inspections") != 0;
     for (const char *p = lanes; *p != '\0';) {
@@ -208,12 +217,14 @@ static enum cs_rc choose_topics(struct worker *w, struct cs_err *err)
     if (w->n_topics == 0)
         return cs_err_set(err, CS_INVALID, "lanes and inspections: nothing to do");
     w->queue = queue_new(w->topic_list, w->n_topics);
-    w->canceled = recent_new();
-    w->answered = recent_new();
-    if (w->queue == NULL || w->canceled == NULL || w->answered == NULL)
+    w->canceled = recent_new(RECENT_JOBS);
+    w->answered = recent_new(RECENT_JOBS);
+    w->recall = recall_new(w);
+    if (w->queue == NULL || w->canceled == NULL || w->answered == NULL || w->recall == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_strf(hashes, sizeof(hashes), err, "cs.jobs.%s.%s", w->pool, HASHES_LANE));
-    queue_set_apart(w->queue, hashes);
+    CS_TRY(cs_strf(w->hashes_topic, sizeof(w->hashes_topic), err, "cs.jobs.%s.%s", w->pool,
+                   HASHES_LANE));
+    queue_set_apart(w->queue, w->hashes_topic);
     return CS_OK;
 }
 
@@ -241,7 +252,7 @@ static enum cs_rc open_bus(struct worker *w, struct cs_err *err)
     CS_TRY(cs_strf(group, sizeof(group), err, "signer-%s", w->pool));
     struct cs_kafka_options k = cs_link_kafka(o, "countersign-signer");
     k.group = group;
-    const struct cs_bus_rebalance rb = {.ctx = w, .revoked = revoked};
+    const struct cs_bus_rebalance rb = {.ctx = w, .assigned = assigned, .revoked = revoked};
     CS_TRY(cs_kafka_producer_open(&k, &w->producer, err));
     const struct cs_publisher_options p = {.bus = cs_kafka_producer_port(w->producer),
                                            .live = w->live,
@@ -403,5 +414,6 @@ void worker_stop(void *state)
     queue_free(w->queue);
     recent_free(w->canceled);
     recent_free(w->answered);
+    recall_free(w->recall);
     cs_free(w);
 }

@@ -18,6 +18,7 @@
 
 enum { WORKER_TOPICS = 4, WORKER_THREADS = 128, WORKER_HELD = 1024, WORKER_JOB_ARENA = 512 << 20 };
 
+struct recall;
 struct recent;
 struct lease_feed;
 struct missing;
@@ -41,6 +42,8 @@ struct worker {
     struct queue *queue;
     struct recent *canceled; /* jobs, as cs.leases said */
     struct recent *answered; /* jobs of hash requests */
+    struct recall *recall;
+    char hashes_topic[128];
     char topics[WORKER_TOPICS][128];
     const char *topic_list[WORKER_TOPICS];
     size_t n_topics;
@@ -77,8 +80,9 @@ enum cs_rc worker_open_artifact(const struct worker *w, const char *blob, int *f
 void jobs_run(struct hand *h, struct job *j);
 
 bool jobs_was_canceled(const struct worker *w, const char *job_id);
-/* Whether this job was answered here lately: a scheduler that died or was restored sends some
- * twice, and a hash request leaves no signature behind that its second copy would find. */
+/* Whether this job of a hash request was answered, here lately or by whoever had its partition
+ * (recall.h): a scheduler that died or was restored sends some twice, and no blob keeps its
+ * signature. */
 bool jobs_was_answered(const struct worker *w, const struct cs_event *e);
 
 /* What a job that is done leaves in log and metrics; the queue forgets it. */

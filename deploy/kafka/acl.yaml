@@ -16,7 +16,7 @@ roles:
   - name: signer
     principal: User:signer-POOL
     write: [cs.results, cs.quarantine]
-    read: [cs.inspections.POOL, cs.jobs.POOL.fast, cs.jobs.POOL.normal, cs.jobs.POOL.bulk, cs.leases, cs.config]
+    read: [cs.inspections.POOL, cs.jobs.POOL.fast, cs.jobs.POOL.normal, cs.jobs.POOL.bulk, cs.leases, cs.config, cs.results] # cs.results: hashes that a dead signer answered; signed again without it
     groups: [signer-POOL]
   - name: notifier
     principal: User:notifier

@@ -12,6 +12,7 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 enum { ARGUMENT = 32, ANSWER_S = 20 };
@@ -64,6 +65,13 @@ static bool begin(struct cs_nursery *n, const char *path)
     return runs;
 }
 
+/* It is not when the program is a script around the real one. */
+static bool is_our_child(pid_t pid)
+{
+    siginfo_t info;
+    return pid > 0 && waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0;
+}
+
 static bool order(const struct cs_nursery *n, const char *argument, const int *fds, size_t n_fds,
                   pid_t *out)
 {
@@ -83,7 +91,7 @@ static bool order(const struct cs_nursery *n, const char *argument, const int *f
     do
         got = recv(n->sock, out, sizeof(*out), 0);
     while (got < 0 && errno == EINTR);
-    return got == sizeof(*out) && *out > 0;
+    return got == sizeof(*out) && is_our_child(*out);
 }
 
 enum cs_rc cs_nursery_spawn(struct cs_nursery *n, const char *const argv[], const int *fds,

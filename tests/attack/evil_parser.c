@@ -717,11 +717,12 @@ int main(int argc, char **argv)
     Cs__Signer__InspectAnswer answer = CS__SIGNER__INSPECT_ANSWER__INIT;
     Cs__Common__Failure failure = CS__COMMON__FAILURE__INIT;
     struct cs_arena *a = cs_arena_new(ARENA);
-    if (argc != 2 || a == NULL || pread(CHILD_IN, text, sizeof(text) - 1, 0) < 0)
+    const char *verb = argc == 2 ? child_verb(argv[1]) : NULL;
+    if (verb == NULL || a == NULL || pread(CHILD_IN, text, sizeof(text) - 1, 0) < 0)
         return 2;
     if (sscanf(text, "EVIL %63s %399s", name, arg) < 1)
-        be_the_real_one(argv);
-    const bool writes = strcmp(argv[1], "assemble") == 0;
+        be_the_real_one((char *[]){argv[0], strdup(verb), NULL});
+    const bool writes = strcmp(verb, "assemble") == 0;
     if (child_begin(writes ? &cs__signer__assemble_request__descriptor
                            : &cs__jobs__inspection_job__descriptor,
                     a, &q, &err) != CS_OK) {

@@ -106,12 +106,16 @@ static void ask(const char *path, struct child_question q)
 int main(int argc, char **argv)
 {
     struct rusage use;
+    struct cs_nursery nursery = {0};
     if (argc < 5)
         return 64;
     cs_log_init("parser_host", CS_LOG_INFO);
     for (int i = 4; i < argc; i++)
-        ask(argv[i],
-            (struct child_question){.path = argv[1], .verb = argv[2], .timeout_ms = atoi(argv[3])});
+        ask(argv[i], (struct child_question){.path = argv[1],
+                                             .nursery = &nursery,
+                                             .verb = argv[2],
+                                             .timeout_ms = atoi(argv[3])});
+    cs_nursery_end(&nursery);
     getrusage(RUSAGE_CHILDREN, &use);
     printf("largest\t%ld\n", use.ru_maxrss);
     return 0;

@@ -9,7 +9,7 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 from run import verify_hash
-from world import API, TMP, check, cli, events, gone, http, pid, run_scenario, start, status_of, stop, told, wait_until
+from world import API, TMP, check, cli, events, gone, http, pid, run_scenario, start, status_of, stop, told, wait_until, whereabouts
 
 CROWD = 96
 
@@ -33,6 +33,11 @@ def announcements(requests):
     """Which of these requests each SigningStarted names."""
     said = [[job["request_id"] for job in e["event"].get("jobs", []) if job["request_id"] in requests] for e in events("cs.results") if e["type"].endswith("SigningStarted")]
     return [names for names in said if names]
+
+
+def came_again(request):
+    """A signer has left the job, or has done it again."""
+    return any("job.again" in line for line in whereabouts(request).splitlines()) or len(announcements({request})) > 1
 
 
 def signs_a_crowd_of_hashes():
@@ -75,10 +80,24 @@ def signs_a_hash_once_whose_job_came_twice():
     finally:
         os.environ.pop("CS_CRASH", None)
         start("scheduler")
-    wait_until("the job's second copy", 60, lambda: sum(e["event"].get("request_id") == request for e in events("cs.jobs.default.fast")) == 2)
-    told(request, "COMPLETED")
-    stop("signer")  # it finishes what it has
-    start("signer")
+    wait_until("the job's second copy", 60, lambda: came_again(request))
+    check(announcements({request}) == [[request]], f"uses of the key: {announcements({request})}")
+
+
+def signs_no_hash_again_that_a_dead_signer_answered():
+    """It dies when Kafka has the signature, and does not know yet that the job is done."""
+    stop("signer")
+    os.environ["CS_CRASH"] = "signer.result.acknowledged:1"
+    try:
+        start("signer")
+        del os.environ["CS_CRASH"]
+        dying = pid("signer")
+        request = sign(uuid.uuid4().bytes)["signingRequestId"]
+        wait_until("the signer's death", 30, lambda: gone(dying))
+    finally:
+        os.environ.pop("CS_CRASH", None)
+        start("signer")
+    wait_until("the job comes again", 60, lambda: came_again(request))
     check(announcements({request}) == [[request]], f"uses of the key: {announcements({request})}")
 
 

@@ -67,7 +67,9 @@ def submits_before_its_file():
     # The connection breaks under way: what came stays, and any gateway goes on.
     with socket.create_connection(("127.0.0.1", int(URL.rsplit(":", 1)[1]))) as s:
         s.sendall(f"POST /Api/v1/{ORG}/SigningRequests/{request}/UploadUnsignedArtifact HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {ENV['COUNTERSIGN_TOKEN']}\r\n"
-                  f"Content-Length: {len(content)}\r\n\r\n".encode() + content[:1_000_000])
+                  f"Content-Length: {len(content)}\r\nExpect: 100-continue\r\n\r\n".encode())
+        check(s.recv(100).startswith(b"HTTP/1.1 100"), "the upload is not taken")  # else the question below may come first, and have its turn
+        s.sendall(content[:1_000_000])
     here = wait_until("a part of the file is there", 20, lambda: (lambda got: got["received"] if got.get("received") else None)(json.loads(http("GET", link)[2])))
     check(0 < here <= 1_000_000, f"{here} bytes")
     status, headers, body = http("POST", link, content[here + 5:], {"Content-Range": f"bytes {here + 5}-{len(content) - 1}/{len(content)}"})

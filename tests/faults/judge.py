@@ -403,6 +403,8 @@ class Judge:
                 return
         if c["answer"] == 200 and q.finals() and q.finals()[0].m["state"] != S["COMPLETED"]:  # fast and hash requests: with the result
             self.bad("double_answer", id_, f"{told}: {q.finals()[0]} says {STATES[q.finals()[0].m['state']]}")
+        elif c.get("signature") and q.finals() and hashlib.sha256(q.finals()[0].m["signature"]).hexdigest() != c["signature"]:
+            self.bad("double_answer", id_, f"{told}: it got another signature than {q.finals()[0]} has")
         artifact = q.submitted[0].m["artifact"] if q.submitted else None
         if c["op"] == "submit" and artifact and c["sha256"] and artifact["sha256"].hex() != c["sha256"]:
             self.bad("double_answer", id_, f"{told}: {c['sha256'][:16]}... was sent, {q.submitted[0]} says {artifact['sha256'].hex()[:16]}...")

@@ -130,11 +130,17 @@ def build(client):
         client.download(request)
 
 
-def hashes(client):
+def hashes(client, keyed=True):
     digest = hashlib.sha256(uuid.uuid4().bytes).digest()
     payload = {"SignatureAlgorithm": "RsaPkcs1", "RsaHashAlgorithm": "2.16.840.1.101.3.4.2.1", "Base64EncodedHash": base64.b64encode(digest).decode(), "ProjectSlug": "hello", "SigningPolicySlug": "test-signing"}
-    key = uuid.uuid4().hex
-    client.until((200,), lambda: client.call("hash", "POST", f"{API}/SigningRequests/SignHash", payload, {"Idempotency-Key": key}, policy="test-signing", key=key, sha256=digest.hex()))
+    key = uuid.uuid4().hex if keyed else ""
+    read = lambda b: (lambda j: {"request": j["signingRequestId"], "signature": hashlib.sha256(base64.b64decode(j["signature"])).hexdigest()})(json.loads(b))
+    client.until((200,), lambda: client.call("hash", "POST", f"{API}/SigningRequests/SignHash", payload, {"Idempotency-Key": key} if key else {}, read=read, policy="test-signing", key=key, sha256=digest.hex()))
+
+
+def wave(client):
+    """Without an Idempotency-Key hashes are taken in together."""
+    hashes(client, keyed=False)
 
 
 def release(client):
@@ -176,7 +182,7 @@ def configure(client):
     client.load.stop.wait(2)
 
 
-KINDS = {"build": build, "intake": intake, "hash": hashes, "release": release, "approved": approved, "configure": configure}
+KINDS = {"build": build, "intake": intake, "hash": hashes, "wave": wave, "release": release, "approved": approved, "configure": configure}
 
 
 class Load:

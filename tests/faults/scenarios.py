@@ -81,7 +81,7 @@ def crash_matrix(context):
     points = {daemon: [p for p in of if context.wants(p)] for daemon, of in failpoints().items()}
     for daemon in [d for d in DAEMONS if points[d]]:
         forget_mails()  # the mail server gets slow with thousands of them
-        with context.load(build=8, hash=4, release=2) as load:
+        with context.load(build=8, hash=2, wave=2, release=2) as load:
             for point in points[daemon]:
                 for i in range(context.runs):
                     nth = context.random.randint(1, 3)

@@ -702,6 +702,11 @@ def double_answer_of_a_signature(w):
     w.to(w.submit(hash_=True, answer=200), "FAILED")
 
 
+def double_answer_of_another_signature(w):
+    w.complete(w.submit(hash_=True, answer=200))
+    w.history_[-1]["signature"] = sha("another").hex()
+
+
 def unapplied_but_answered(w):
     w.configure(event=False, row=False)
 
