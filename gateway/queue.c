@@ -54,6 +54,6 @@ json_t *queue_of(struct call *c, struct cs_db *db, const Cs__Store__RequestRecor
         if (strcmp(cs_cell_text(&rows, i, 0), r->project_id) != 0)
             others += all < place ? all : place;
     }
-    return json_pack("{s:I,s:o}", "position", (json_int_t)(place + others), "etaSeconds",
+    return json_pack("{s:I,s:o}", "position", (json_int_t)place + others, "etaSeconds",
                      eta_of(c, db, r, place));
 }
