@@ -86,24 +86,26 @@ def synced(run: str, seconds: float, work: Callable[[], int]) -> float:
 
 
 @contextmanager
-def slow_token(run: str, shim: str, ms: int) -> Iterator[Callable[[str], None]]:
-    """The signer's token takes so much longer for each signature. Gives what starts and stops signers that have it, too."""
+def slow_token(run: str, shim: str, ms: int) -> Iterator[Callable[[str, int], None]]:
+    """Tokens take so much longer for each signature. Gives what starts a signer that has one, anew, with so many key daemons; 0 stops it."""
+    def signer(name: str, processes: int) -> None:
+        quickstart("stop", name)
+        if processes > 0:
+            quickstart("start", name, env={"COUNTERSIGN_SHIM": shim, "COUNTERSIGN_KEYD_PROCESSES": str(processes)})
     fault = Path(run, "shim.fault")
     fault.write_text(f"slow:{ms}")
-    quickstart("stop", "signer")
-    quickstart("start", "signer", env={"COUNTERSIGN_SHIM": shim})
     try:
-        yield lambda verb: quickstart(verb, "signer-2", env={"COUNTERSIGN_SHIM": shim})
+        yield signer
     finally:
         fault.unlink()
-        quickstart("stop", "signer-2")
-        quickstart("stop", "signer")
+        signer("signer-2", 0)
+        signer("signer", 0)
         quickstart("start", "signer")
 
 
 @contextmanager
 def receiver(folder: str) -> Iterator[tuple[int, list[str]]]:
-    """Takes what comes, hashes it and writes it to the same disk; durable before it answers."""
+    """Takes what comes, hashes it and writes it to a new file on the same disk; durable before it answers."""
     listening = socket.create_server(("127.0.0.1", 0))
     seen: list[str] = []
 
@@ -115,7 +117,7 @@ def receiver(folder: str) -> Iterator[tuple[int, list[str]]]:
                 return
             left = int.from_bytes(connection.recv(8, socket.MSG_WAITALL), "big")
             digest, room = hashlib.sha256(), memoryview(bytearray(1 << 20))
-            with open(f"{folder}/received", "wb") as f:
+            with open(f"{folder}/{len(seen)}", "wb") as f:
                 while left > 0:
                     n = connection.recv_into(room[:min(left, len(room))])
                     digest.update(room[:n])

@@ -1,6 +1,6 @@
 # The rules (core) know nothing of Kafka or MariaDB; the rest applies them.
 cs_library(cs_scheduler_core
-  SOURCES core/machine.c core/policy.c core/meter.c core/spread.c core/trouble.c standing.c
+  SOURCES core/machine.c core/policy.c core/meter.c core/spread.c core/trouble.c hold.c standing.c
   DEPS cs_base cs_codec cs_trust cs_evidence cs_crypto cs_model cs_proto)
 cs_library(cs_scheduler
   SOURCES metrics.c gauges.c owners.c relay.c apply.c batch.c store.c succession.c commands.c decisions.c results.c notices.c

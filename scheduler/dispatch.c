@@ -18,6 +18,8 @@
 
 /* Of one batch; MAX_LOADS has room for those that are out and those that wait. */
 enum { MAX_LOADS = 4096, MAX_WAITING = 500 };
+/* More files of one project than a signer works on at once; for how long that count holds. */
+enum { CROWD = 6, CROWDED_MS = 500 };
 enum { SEVERAL_ITEMS = 2 /* the first version whose signers know such artifacts */ };
 
 /* NULL without memory. */
@@ -204,10 +206,13 @@ static enum cs_rc load_loads(struct batch *b, struct choice *c, struct cs_err *e
                        "SELECT project_id, lane, pool, COUNT(*) FROM requests WHERE state=? "
                        "GROUP BY project_id, lane, pool LIMIT 2048",
                        v, 1, b->a, &rows, err));
-    for (size_t i = 0; i < rows.rows && c->n_loads < MAX_LOADS; i++)
+    for (size_t i = 0; i < rows.rows && c->n_loads < MAX_LOADS; i++) {
         c->loads[c->n_loads++] =
             (struct meter_load){cs_cell_text(&rows, i, 0), cs_cell_text(&rows, i, 1),
                                 cs_cell_text(&rows, i, 2), (unsigned)cs_cell_int(&rows, i, 3)};
+        if (cs_cell_int(&rows, i, 3) >= CROWD && strcmp(cs_cell_text(&rows, i, 1), "fast") != 0)
+            b->s->crowded_until_ms = b->now_ms + CROWDED_MS;
+    }
     return CS_OK;
 }
 

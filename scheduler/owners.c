@@ -118,6 +118,7 @@ void owners_revoked(void *ctx, const struct cs_bus_position *p, size_t n, bool l
 {
     struct sched *s = ctx;
     relay_stop(s);
+    s->hold.n = 0; /* whoever gets their partitions reads them again */
     for (size_t i = 0; i < n; i++) {
         if (strcmp(p[i].topic, "cs.commands") != 0 || p[i].partition >= SCHED_PARTITIONS)
             continue;

@@ -228,13 +228,40 @@ static bool wait_for_parts(struct sched *s)
     return false;
 }
 
-static void take(struct sched *s, const struct cs_record *records, size_t n)
+/* Nobody waits for it: the submitter of a hash has it from the gateway, and signers with a crowd of
+ * files have others to go on with. */
+static bool is_patient(const struct sched *s, const struct cs_record *r)
 {
+    return cs_now_ms() < s->crowded_until_ms || spread_has(&s->spread, r->key);
+}
+
+/* What is applied now, in records[]: with results, all that were held before them. */
+static size_t gather(struct sched *s, struct cs_record *records, size_t n)
+{
+    const int64_t now = cs_monotonic_ms();
+    const bool due = hold_left_ms(&s->hold, now, 1) == 0;
+    size_t results = 0;
+    size_t patient = 0;
+    for (size_t i = 0; i < n; i++) {
+        const bool result = strcmp(records[i].topic, "cs.results") == 0;
+        results += result;
+        patient += result && is_patient(s, &records[i]);
+    }
+    if (!due && results == 0)
+        return n;
+    if (!due && patient == n && hold_add(&s->hold, records, n, now))
+        return 0;
+    return hold_release(&s->hold, records, n);
+}
+
+static void take(struct sched *s, struct cs_record *records, size_t polled)
+{
+    const size_t n = gather(s, records, polled);
     if (n > 0 && !apply_pass_by(s, records, n))
         apply(s, records, n);
     if (n > 0 && s->relay_due)
         relay(s, relay_send);
-    else if (n == 0 && s->relay != NULL)
+    else if (n == 0 && s->hold.n == 0 && s->relay != NULL)
         relay(s, relay_run); /* no batch came to take them out */
 }
 
@@ -248,8 +275,9 @@ static void *run(void *arg)
     while (!atomic_load(&s->stop)) {
         struct cs_err err = {0};
         size_t n = 0;
-        const enum cs_rc rc = c->poll(c->self, records, SCHED_RECORDS,
-                                      s->relay != NULL ? RELAYING_MS : POLL_MS, &n, &err);
+        const int ms =
+            hold_left_ms(&s->hold, cs_monotonic_ms(), s->relay != NULL ? RELAYING_MS : POLL_MS);
+        const enum cs_rc rc = c->poll(c->self, records, SCHED_RECORDS - HOLD_RECORDS, ms, &n, &err);
         cs_app_check(s->app, "kafka", rc == CS_OK, rc == CS_OK ? "" : err.msg);
         renew_trust(s);
         if (rc == CS_FATAL) {
@@ -276,6 +304,8 @@ enum cs_rc scheduler_start(struct cs_app *app, void **state, struct cs_err *err)
     s->instance = cs_option_text(s->options, "service.instance");
     s->meter = (unsigned)cs_option_number(s->options, "meter.per_project_and_lane");
     s->keys_deadline_ms = cs_option_number(s->options, "keys.deadline");
+    if ((s->hold.a = cs_arena_new(HOLD_ARENA)) == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
     cs_uuid_random(s->boot_id);
     cs_app_check(app, "kafka", false, "not connected yet");
     CS_TRY(cs_topics_watch_start(app, &s->topics, err));
@@ -323,5 +353,6 @@ void scheduler_stop(void *state)
     cs_live_close(s->live);
     cs_blobs_close(s->blobs);
     cs_arena_free(s->arena);
+    cs_arena_free(s->hold.a);
     cs_free(s);
 }

@@ -9,6 +9,7 @@
 #include "crypto/chain.h"
 #include "crypto/hash.h"
 #include "crypto/sign.h"
+#include "hold.h"
 #include "service/service.h"
 #include "topics/watch.h"
 #include "trust/opener.h"
@@ -73,6 +74,8 @@ struct sched {
     struct leases *leases;
     struct relay *relay; /* what is on its way; NULL before the first row */
     struct spread spread;
+    struct hold hold;
+    int64_t crowded_until_ms; /* signers have more files than they work on, by the last count */
     struct sequence sequences[SCHED_LANES];
     size_t n_sequences;
     struct clock_check clock;

@@ -64,11 +64,13 @@ static enum cs_rc set_limits(const struct cs_sandbox_limits *l, struct cs_err *e
     return CS_OK;
 }
 
-void sandbox_leave_network(void)
+/* No network, no IPC with others: empty namespaces. Containers may forbid it; seccomp forbids the
+ * calls all the same. */
+void sandbox_leave_namespaces(void)
 {
     static bool left;
     if (!left && geteuid() == 0 && CS_GUARD("sandbox-user"))
-        left = unshare(CLONE_NEWNET) == 0;
+        left = unshare(CLONE_NEWNET | CLONE_NEWIPC) == 0;
 }
 
 /* Best effort as an ordinary user; as root both must work. */
@@ -76,11 +78,7 @@ static enum cs_rc drop_root(struct cs_err *err)
 {
     if (geteuid() != 0)
         return CS_OK;
-    /* No network, no IPC with others: their own empty namespaces. Containers may forbid it; seccomp
-     * forbids sockets all the same. */
-    sandbox_leave_network();
-    if (unshare(CLONE_NEWIPC) != 0)
-        errno = 0;
+    sandbox_leave_namespaces();
     if (setgroups(0, NULL) != 0 || setresgid(NOBODY, NOBODY, NOBODY) != 0 ||
         setresuid(NOBODY, NOBODY, NOBODY) != 0)
         return fatal(err, "dropping root");

@@ -6,5 +6,5 @@
 /* In a new process: fds[i] becomes i, all others are closed, and it ends with its parent; or it
  * ends now. Async-signal-safe. */
 void sandbox_be_child(const int *fds, size_t n, pid_t parent);
-/* As root: an empty network of its own, unless it has one from its nursery. */
-void sandbox_leave_network(void);
+/* As root: an empty network and no IPC with others, unless it has that from its nursery. */
+void sandbox_leave_namespaces(void);

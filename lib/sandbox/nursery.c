@@ -12,7 +12,6 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 enum { ARGUMENT = 32, ANSWER_S = 20 };
@@ -65,13 +64,6 @@ static bool begin(struct cs_nursery *n, const char *path)
     return runs;
 }
 
-/* It is not when the program is a script around the real one. */
-static bool is_our_child(pid_t pid)
-{
-    siginfo_t info;
-    return pid > 0 && waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0;
-}
-
 static bool order(const struct cs_nursery *n, const char *argument, const int *fds, size_t n_fds,
                   pid_t *out)
 {
@@ -91,7 +83,7 @@ static bool order(const struct cs_nursery *n, const char *argument, const int *f
     do
         got = recv(n->sock, out, sizeof(*out), 0);
     while (got < 0 && errno == EINTR);
-    return got == sizeof(*out) && is_our_child(*out);
+    return got == sizeof(*out) && *out > 0;
 }
 
 enum cs_rc cs_nursery_spawn(struct cs_nursery *n, const char *const argv[], const int *fds,
@@ -126,6 +118,15 @@ static size_t await_order(struct order *o, int fds[CS_NURSERY_FDS])
     return (c->cmsg_len - CMSG_LEN(0)) / sizeof(int);
 }
 
+/* It does not when a script stands between them: children would be the script's. */
+static bool orders(pid_t parent)
+{
+    struct ucred peer = {0};
+    socklen_t size = sizeof(peer);
+    return getsockopt(STDIN_FILENO, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 &&
+           peer.pid == parent;
+}
+
 /* The child itself says that it is there: so there is none that its parent has not heard of. */
 const char *cs_nursery_main(const char *argument, void (*prepare)(void))
 {
@@ -133,9 +134,9 @@ const char *cs_nursery_main(const char *argument, void (*prepare)(void))
     const pid_t parent = getppid();
     if (strcmp(argument, as_nursery) != 0)
         return argument;
-    if (prctl(PR_SET_DUMPABLE, 0) != 0)
+    if (!orders(parent) || prctl(PR_SET_DUMPABLE, 0) != 0)
         _exit(1);
-    sandbox_leave_network();
+    sandbox_leave_namespaces();
     prepare();
     for (;;) {
         int fds[CS_NURSERY_FDS];

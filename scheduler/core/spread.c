@@ -22,6 +22,15 @@ void spread_answered(struct spread *s, const char *request_id)
     }
 }
 
+bool spread_has(const struct spread *s, struct cs_bytes request_id)
+{
+    const unsigned request = cs_murmur2(request_id.ptr, request_id.len);
+    size_t i = 0;
+    while (i < s->n && s->out[i].request != request)
+        i++;
+    return i < s->n;
+}
+
 /* Their answers may have gone to another scheduler. */
 static void forget_old(struct spread *s, int64_t now_ms)
 {

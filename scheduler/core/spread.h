@@ -2,8 +2,7 @@
  * not answered, so that a slow or dead signer gets less and a quick one more. What is known of them
  * is a hint: lost or wrong, it costs speed alone. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include <stddef.h>
-#include <stdint.h>
+#include "base/buf.h"
 
 enum { SPREAD_JOBS = 1024, SPREAD_PARTITIONS = 256, SPREAD_RUN = 22, SPREAD_MEMORY_MS = 60000 };
 
@@ -24,3 +23,5 @@ int spread_send(struct spread *s, const char *request_id, const char *topic, int
                 int64_t now_ms);
 /* Its job is out no more. */
 void spread_answered(struct spread *s, const char *request_id);
+/* Whether it is, by the key of a record. */
+bool spread_has(const struct spread *s, struct cs_bytes request_id);

@@ -4,3 +4,5 @@ cs_test(test_scheduler_standing SOURCES test_standing.c DEPS cs_scheduler_core a
 target_include_directories(test_scheduler_standing PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
 cs_test(test_scheduler_spread SOURCES test_spread.c DEPS cs_scheduler_core cs_harness cs_base)
 target_include_directories(test_scheduler_spread PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
+cs_test(test_scheduler_hold SOURCES test_hold.c DEPS cs_scheduler_core cs_harness cs_base)
+target_include_directories(test_scheduler_hold PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)

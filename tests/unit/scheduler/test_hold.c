@@ -1,0 +1,61 @@
+/* Results wait for others: a moment, a few of them, and in their order.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "harness/harness.h"
+
+#include "hold.h"
+
+#include <cmocka.h>
+
+static void they_come_out_as_they_came_and_before_newer_ones(void **state)
+{
+    CS_AUTO(cs_arena) a = cs_arena_new(HOLD_ARENA);
+    struct hold h = {.a = a};
+    char lent[] = "a";
+    struct cs_record polled[HOLD_RECORDS + 1];
+    (void)state;
+    for (int64_t i = 0; i <= HOLD_RECORDS; i++, lent[0]++) {
+        polled[0] = (struct cs_record){.topic = "t", .offset = i, .value = cs_bytes(lent, 1)};
+        assert_int_equal(hold_add(&h, polled, 1, 0), i < HOLD_RECORDS);
+    }
+    assert_int_equal(hold_release(&h, polled, 1), HOLD_RECORDS + 1);
+    for (int i = 0; i < HOLD_RECORDS; i++) {
+        assert_int_equal(polled[i].offset, i);
+        assert_int_equal(polled[i].value.ptr[0], 'a' + i);
+    }
+    assert_int_equal(polled[HOLD_RECORDS].offset, HOLD_RECORDS);
+    assert_int_equal(hold_release(&h, polled, 0), 0);
+}
+
+static void the_first_one_says_how_long(void **state)
+{
+    CS_AUTO(cs_arena) a = cs_arena_new(HOLD_ARENA);
+    struct hold h = {.a = a};
+    const struct cs_record r = {.topic = "t"};
+    (void)state;
+    assert_int_equal(hold_left_ms(&h, 1000, 200), 200);
+    assert_true(hold_add(&h, &r, 1, 1000) && hold_add(&h, &r, 1, 1010));
+    assert_int_equal(hold_left_ms(&h, 1010, 200), HOLD_MS - 10);
+    assert_int_equal(hold_left_ms(&h, 1010, 5), 5);
+    assert_int_equal(hold_left_ms(&h, 5000, 200), 0);
+}
+
+static void what_is_too_large_is_not_held(void **state)
+{
+    static const uint8_t large[HOLD_ARENA];
+    CS_AUTO(cs_arena) a = cs_arena_new(HOLD_ARENA);
+    struct hold h = {.a = a};
+    const struct cs_record r[] = {{.topic = "t"},
+                                  {.topic = "t", .value = cs_bytes(large, sizeof(large))}};
+    (void)state;
+    assert_false(hold_add(&h, r, 2, 0));
+    assert_int_equal(h.n, 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(they_come_out_as_they_came_and_before_newer_ones),
+        cmocka_unit_test(the_first_one_says_how_long),
+        cmocka_unit_test(what_is_too_large_is_not_held)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
