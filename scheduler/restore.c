@@ -8,6 +8,7 @@
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/str.h"
 #include "base/uuid.h"
 #include "cluster/cluster.h"
 #include "codec/message.h"
@@ -516,15 +517,17 @@ static enum cs_rc take_event(struct restore *r, size_t topic, const struct cs_re
                              struct cs_err *err)
 {
     struct cs_event e;
+    char event_id[CS_UUID_TEXT]; /* end_group reads other records in the scratch arena */
     (void)topic;
     cs_arena_reset(r->scratch);
     if (cs_open(r->s->opener, record->value, "cs.events", r->partition, r->scratch, &e, NULL) !=
         CS_OK)
         return CS_OK; /* not the word of a scheduler */
+    cs_str_cut(event_id, sizeof(event_id), e.header->event_id);
     if (r->group != NULL &&
         strcmp(r->group->event.header->cause_event_id, e.header->cause_event_id) != 0)
         CS_TRY(end_group(r, false, err));
-    if (settle_seen(&r->settling, e.header->event_id))
+    if (settle_seen(&r->settling, event_id))
         return CS_OK; /* the database has it, and so its cause */
     struct recorded *mine = cs_arena_alloc(r->group_arena, sizeof(*mine));
     const void *copy = cs_arena_memdup(r->group_arena, record->value.ptr, record->value.len);

@@ -78,6 +78,7 @@ class Installation:
             words = [name if kind in NUMBERS else f"HEX({name})" for name, kind in list_]
             text += f"; SELECT '{table}', {', '.join(words)} FROM {table}"
         completed, before = [], None
+        revisions = {(id_, int(n)): bytes.fromhex(envelope) for id_, n, envelope in self.rows("SELECT entity_id, revision, HEX(envelope) FROM config_revisions")}
         with open(out, "w") as f:
             f.write(json.dumps({"dumped_ms": dumped_ms, "taken_ms": now_ms(), "binary": {t: [n for n, k in c if k in BINARY] for t, c in columns.items()}})[:-1])
             for table, *values in self.rows(text):
@@ -86,7 +87,7 @@ class Installation:
                 f.write(json.dumps(row))
                 before = table
                 if table == "requests" and row["state"] == COMPLETED:
-                    completed.append(Completed(row))
+                    completed.append(Completed(row, revisions))
             f.write("]}\n" if before else "}\n")
         return completed
 
@@ -257,7 +258,7 @@ class Verified:
 class Completed:
     """What is needed of a completed request's record to judge what came of it."""
 
-    def __init__(self, row):
+    def __init__(self, row, revisions):
         record = wire.decode("cs.store.RequestRecord", base64.b64decode(row["record"]))
         submitted = wire.decode("cs.commands.RequestSubmitted", wire.decode("cs.envelope.Envelope", record["request_envelope"])["payload"])
         self.id, self.hash, self.signature = row["request_id"], submitted["hash"], record["signature"]
@@ -265,7 +266,8 @@ class Completed:
         self.submitted_blob = submitted["artifact"]["blob"] if submitted["artifact"] else ""
         self.leaf = b""
         if self.hash:
-            changed = wire.decode("cs.config.ConfigChanged", wire.decode("cs.envelope.Envelope", record["certificate_envelope"])["payload"])
+            certificate = record["certificate_envelope"] or revisions[record["certificate_id"], record["certificate_revision"]]
+            changed = wire.decode("cs.config.ConfigChanged", wire.decode("cs.envelope.Envelope", certificate)["payload"])
             self.leaf = wire.decode("cs.config.Certificate", changed["body"])["chain"][0]
 
 

@@ -9,7 +9,7 @@ import threading
 import time
 from pathlib import Path
 
-from installation import DAEMONS, ENV, RUN, STACK, await_ready, end, signal_to, start
+from installation import DAEMONS, ENV, RUN, STACK, await_ready, dead, end, signal_to, start
 from scenarios import Failed, canary, carried, die
 from world import API, TMP, events, runbook, sql, wait_until
 
@@ -56,6 +56,7 @@ def kill(load, crowd, name):
     began = time.monotonic()
     crowd.works()
     again = die(name)
+    wait_until(f"the death of {name}", 20, lambda: name not in DAEMONS or dead(name))
     restarted = time.monotonic()
     again()
     took = canary(restarted)
