@@ -5,11 +5,15 @@ import base64
 import hashlib
 import json
 import os
+import sys
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 from run import verify_hash
-from world import API, TMP, check, cli, events, gone, http, pid, run_scenario, start, status_of, stop, told, wait_until, whereabouts
+from world import API, ROOT, TMP, check, cli, events, gone, http, pid, run_scenario, start, status_of, stop, told, wait_until, whereabouts
+
+sys.path.insert(0, f"{ROOT}/tests/attack")
+from attacker import put_record, records
 
 CROWD = 96
 
@@ -67,19 +71,10 @@ def finds_repeats_in_a_crowd():
 
 
 def signs_a_hash_once_whose_job_came_twice():
-    """The scheduler dies when Kafka has the job and the outbox still has it, too."""
-    sign(uuid.uuid4().bytes)
-    stop("scheduler")
-    os.environ["CS_CRASH"] = "scheduler.outbox.acknowledged:1"
-    try:
-        start("scheduler")
-        del os.environ["CS_CRASH"]
-        dying = pid("scheduler")
-        request = sign(uuid.uuid4().bytes)["signingRequestId"]
-        wait_until("the scheduler's death", 30, lambda: gone(dying))
-    finally:
-        os.environ.pop("CS_CRASH", None)
-        start("scheduler")
+    """As it does from a scheduler that dies when Kafka has the job and the outbox still has it, too."""
+    request = sign(uuid.uuid4().bytes)["signingRequestId"]
+    topic, partition, _, _, job = next(r for r in records("cs.jobs.default.fast") if r[3] == request.encode())
+    put_record(topic, request, job, partition)
     wait_until("the job's second copy", 60, lambda: came_again(request))
     check(announcements({request}) == [[request]], f"uses of the key: {announcements({request})}")
 

@@ -12,6 +12,7 @@ type Listener = (news: News | null) => void;
 
 const RETRY_MS = 5_000;
 const GRACE_MS = 3_000;
+const INVITED_MS = 1_000;
 let listeners: Listener[] = [];
 let organization = '';
 let stream: EventSource | null = null;
@@ -31,7 +32,10 @@ const tell = (news: News | null) => listeners.forEach((listener) => listener(new
 
 function heard(event: MessageEvent<string>): void {
   last = event.lastEventId;
-  tell(event.type === 'request' ? (JSON.parse(event.data) as News) : null);
+  const news = event.type === 'request' ? (JSON.parse(event.data) as News) : null;
+  tell(news);
+  // Approvers are invited a moment later, and no event says so.
+  if (news?.status === 'WaitingForApproval') window.setTimeout(() => tell(news), INVITED_MS);
 }
 
 function found(): void {
