@@ -11,7 +11,7 @@
 #include <pthread.h>
 #include <string.h>
 
-enum { MAX_TOPICS = 8, NO_LANE, IDLE_MS = 1000 };
+enum { MAX_TOPICS = 8, NO_LANE, IDLE_MS = 1000, HASHES_MS = 500 };
 
 struct queue {
     pthread_mutex_t lock; /* guards everything below */
@@ -24,6 +24,10 @@ struct queue {
     struct track *tracks;
     size_t held;
     size_t running;
+    size_t files;            /* of those: in other lanes than the one that is apart */
+    size_t few;              /* files that leave a processor free */
+    int64_t file_began_ms;   /* the last one; monotonic, like: */
+    int64_t hashes_until_ms; /* more of them are expected */
     unsigned turn;
     unsigned takes;
     bool stopped;
@@ -224,12 +228,25 @@ static struct job *next_queued(struct job *j)
     return j;
 }
 
+/* How long the next file waits. Small ones then go one after the other, and hashes find a
+ * processor; one that is large or waits for somebody holds up no other. */
+static int64_t gives_way_ms(const struct queue *q, int64_t now)
+{
+    const bool crowded = now < q->hashes_until_ms && q->files >= q->few;
+    return crowded ? q->file_began_ms + QUEUE_GIVES_WAY_MS - now : 0;
+}
+
 /* Under the lock; NULL once the queue was stopped. */
 static struct job *await(struct queue *q, bool apart)
 {
     struct job *j = NULL;
     while (!q->stopped && j == NULL) {
         const int64_t now = cs_monotonic_ms();
+        const int64_t pause_ms = apart ? 0 : gives_way_ms(q, now);
+        if (pause_ms > 0) {
+            wait_ms(q, &q->work, pause_ms);
+            continue;
+        }
         j = apart ? first_of_lane(q, q->apart, now) : choose(q, now);
         if (j == NULL)
             wait_ms(q, apart ? &q->lists : &q->work, until_next(q, apart, now));
@@ -242,6 +259,12 @@ static void run(struct queue *q, struct job *j)
     j->track->taken = ++q->takes;
     j->state = JOB_RUNNING;
     q->running++;
+    if (j->track->lane == q->apart) {
+        q->hashes_until_ms = cs_monotonic_ms() + HASHES_MS;
+    } else {
+        q->files++;
+        q->file_began_ms = cs_monotonic_ms();
+    }
 }
 
 struct job *queue_take(struct queue *q)
@@ -254,8 +277,9 @@ struct job *queue_take(struct queue *q)
     return j;
 }
 
-void queue_set_apart(struct queue *q, const char *topic)
+void queue_set_apart(struct queue *q, const char *topic, size_t few)
 {
+    q->few = few;
     for (unsigned i = 0; i < q->n_topics && q->apart == NO_LANE; i++) {
         if (strcmp(q->topics[i], topic) == 0)
             q->apart = i;
@@ -307,6 +331,7 @@ static bool has_running(const struct track *t)
 static void leave_running(struct queue *q, struct job *j)
 {
     q->running--;
+    q->files -= j->track->lane != q->apart;
     if (j->track->lost && !has_running(j->track))
         forget_track(q, j->track);
     pthread_cond_broadcast(&q->ended);

@@ -46,8 +46,11 @@ enum cs_rc queue_add(struct queue *q, const struct cs_record *r, struct cs_err *
 size_t queue_held(struct queue *q);
 /* Blocks until a job may run; NULL once the queue was stopped. */
 struct job *queue_take(struct queue *q);
-/* Before any job is added: those of that topic are for queue_take_some, and for nobody else. */
-void queue_set_apart(struct queue *q, const char *topic);
+/* Before any job is added: those of that topic are for queue_take_some, and for nobody else.
+ * While they come, and 'few' others run, the next other one begins QUEUE_GIVES_WAY_MS after the
+ * last at the soonest. */
+enum { QUEUE_GIVES_WAY_MS = 100 };
+void queue_set_apart(struct queue *q, const char *topic, size_t few);
 /* As queue_take, with those that wait behind it in its partition and were never tried, as many as
  * 'max': out[] and their number, 0 once the queue was stopped. */
 size_t queue_take_some(struct queue *q, struct job **out, size_t max);

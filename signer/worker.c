@@ -224,7 +224,8 @@ static enum cs_rc choose_topics(struct worker *w, struct cs_err *err)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(cs_strf(w->hashes_topic, sizeof(w->hashes_topic), err, "cs.jobs.%s.%s", w->pool,
                    HASHES_LANE));
-    queue_set_apart(w->queue, w->hashes_topic);
+    const long processors = sysconf(_SC_NPROCESSORS_ONLN);
+    queue_set_apart(w->queue, w->hashes_topic, processors > 1 ? (size_t)processors - 1 : 1);
     return CS_OK;
 }
 

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
+#include "base/clock.h"
 #include "queue.h"
 
 #include <cmocka.h>
@@ -50,6 +51,23 @@ static struct job *take(struct queue *q, const char *topic, int64_t offset)
     return j;
 }
 
+static void files_give_way_to_hashes_for_a_moment(void **state)
+{
+    struct queue *q = queue_new(topics, 3);
+    struct job *hash = NULL;
+    (void)state;
+    queue_set_apart(q, "fast", 1);
+    add(q, "fast", 0, 0);
+    add(q, "normal", 0, 0);
+    add(q, "normal", 0, 1);
+    const int64_t began = cs_monotonic_ms();
+    take(q, "normal", 0);
+    assert_int_equal(queue_take_some(q, &hash, 1), 1);
+    take(q, "normal", 1); /* though the first one never ends */
+    assert_true(cs_monotonic_ms() - began >= QUEUE_GIVES_WAY_MS);
+    queue_free(q);
+}
+
 /* Those that were never tried, of one partition; the partitions have their turns. */
 static void some_are_taken_together(void **state)
 {
@@ -57,7 +75,7 @@ static void some_are_taken_together(void **state)
     (void)state;
     struct queue *q = queue_new(fast, 2);
     struct job *j[8];
-    queue_set_apart(q, "jobs.fast");
+    queue_set_apart(q, "jobs.fast", 4);
     for (int64_t o = 0; o < 5; o++) {
         add(q, "jobs.fast", 0, o);
         add(q, "jobs.fast", 1, 10 + o);
@@ -397,6 +415,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(some_are_taken_together),
         cmocka_unit_test(only_the_finished_prefix_is_committed),
+        cmocka_unit_test(files_give_way_to_hashes_for_a_moment),
         cmocka_unit_test(a_failed_commit_is_tried_again),
         cmocka_unit_test(jobs_go_on_while_kafka_thinks),
         cmocka_unit_test(partitions_are_committed_for_themselves),
