@@ -7,6 +7,7 @@
 #include "cli.h"
 #include "codec/json.h"
 #include "codec/message.h"
+#include "codec/uses.h"
 #include "kafka.h"
 #include "report.h"
 #include "trust/opener.h"
@@ -128,10 +129,27 @@ static void print_refused(const struct cs_record *r, const struct cs_err *why, b
     printf("REFUSED %s: %s\n", why->code, why->msg);
 }
 
-static bool is_of(const struct cs_record *r, const char *request)
+/* Uses of several requests stand under the key of one. */
+static bool is_of(const struct cs_record *r, const char *request, struct cs_arena *a)
 {
-    return request == NULL ||
-           (r->key.len == strlen(request) && memcmp(r->key.ptr, request, r->key.len) == 0);
+    return request == NULL || cs_bytes_eq(r->key, cs_bytes_str(request)) ||
+           cs_uses_name(r->value, request, a);
+}
+
+/* What it carries comes first, with the same place. */
+static void print_record(struct tail *t, const struct cs_record *r, bool json)
+{
+    struct cs_event e;
+    struct cs_event carried;
+    struct cs_err why = {0};
+    if (cs_open(t->opener, r->value, r->topic, r->partition, t->a, &e, &why) != CS_OK ||
+        cs_open_carried(t->opener, &e, t->a, &carried, &why) != CS_OK) {
+        print_refused(r, &why, json);
+        return;
+    }
+    if (carried.type != NULL)
+        print_event(r, &carried, json);
+    print_event(r, &e, json);
 }
 
 static enum cs_rc follow(struct tail *t, const struct cli_args *args, struct cs_err *err)
@@ -147,16 +165,11 @@ static enum cs_rc follow(struct tail *t, const struct cli_args *args, struct cs_
         CS_TRY(c->poll(c->self, records, RECORDS, POLL_MS, &n, err));
         idle = n == 0 ? idle + 1 : 0;
         for (size_t i = 0; i < n && left != 0; i++) {
-            struct cs_event e;
-            struct cs_err why = {0};
             cs_arena_reset(t->a);
-            if (!is_of(&records[i], request) || cs_is_padding(records[i].key, records[i].value))
+            if (!is_of(&records[i], request, t->a) ||
+                cs_is_padding(records[i].key, records[i].value))
                 continue;
-            if (cs_open(t->opener, records[i].value, records[i].topic, records[i].partition, t->a,
-                        &e, &why) == CS_OK)
-                print_event(&records[i], &e, cli_switch(args, "json"));
-            else
-                print_refused(&records[i], &why, cli_switch(args, "json"));
+            print_record(t, &records[i], cli_switch(args, "json"));
             left -= left > 0 ? 1 : 0;
         }
         fflush(stdout);

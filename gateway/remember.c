@@ -187,7 +187,7 @@ enum cs_rc remember_submission(struct remember *m, const struct repeat *r, struc
     pthread_mutex_lock(&m->lock);
     queue(m, &row);
     pthread_mutex_unlock(&m->lock);
-    if (row.err.rc != CS_OK)
+    if (row.err.rc != CS_OK && err != NULL)
         *err = row.err;
     return row.err.rc;
 }

@@ -16,6 +16,6 @@ enum cs_rc remember_submission(struct remember *m, const struct repeat *r,
 /* The same for up to 256 that are together already, in one statement on the caller's connection. */
 enum cs_rc remember_all(struct cs_db *db, const struct repeat *const *list, size_t count,
                         struct cs_err *err) CS_MUST_CHECK;
-/* After Kafka has it: noted in a moment, with others. Until then a repeat sends the event again,
- * and the scheduler drops it. */
+/* After Kafka has it: noted in a moment, or before the next remember_submission returns. Until then
+ * a repeat sends the event again, and the scheduler drops it. */
 void remember_sent(struct remember *m, const char *request_id);

@@ -393,6 +393,8 @@ static enum cs_rc publish_and_mark(struct call *c, struct submission *s, struct 
         cs_folder_unmark(c->g->blobs, folder);
     if (remembered)
         remember_sent(c->g->remember, id->request_id);
+    if (remembered && id->idempotency_key != NULL) /* SigningRequests/Repeat may ask at once */
+        cs_ignore(remember_submission(c->g->remember, id, NULL), "sending it again finds it");
     CS_FAILPOINT("gateway.repeat.marked_sent");
     return CS_OK;
 }
