@@ -12,8 +12,8 @@ MARK = re.compile(r"<!-- (\S+) (\S+) ?(.*?) -->")
 MACHINE = re.compile(r"^(<!-- machine -->).*$", re.M)
 
 
-def figure(value: float, unit: str) -> str:
-    digits = f"{value:,.0f}" if abs(value) >= 100 else f"{value:.3g}"
+def figure(value: float, unit: str, places: int = 3) -> str:
+    digits = f"{value:,.0f}" if abs(value) >= 100 else f"{value:.{places}g}"
     return digits + (unit if unit in ("", "x") else f" {unit}")
 
 
@@ -22,7 +22,8 @@ def cells_of(result: dict[str, Any], name: str, unit: str) -> list[str]:
     if name in result.get("rows", {}):
         return [figure(value, unit) for value in result["rows"][name]]
     goal = result["goals"][name]
-    measured = figure(goal["ratio"], unit) + ("" if goal["pass"] else " **missed**")
+    close = figure(goal["ratio"], unit) == figure(goal["goal"], unit)
+    measured = figure(goal["ratio"], unit, 4 if close else 3) + ("" if goal["pass"] else " **missed**")
     if unit == "x" and name == next(iter(result["goals"])):
         low, high = result["spread"]
         measured += f" ({figure(result['ours'], '')} against {figure(result['yardstick'], result['unit'])}; rounds {figure(low, '')} to {figure(high, '')})"
