@@ -4,6 +4,7 @@
 #include "adapter/pkcs11/pkcs11.h"
 #include "adapter/softkeys/softkeys.h"
 #include "base/file.h"
+#include "base/guard.h"
 #include "base/log.h"
 #include "base/str.h"
 #include "codec/message.h"
@@ -11,6 +12,7 @@
 #include "sandbox/sandbox.h"
 
 #include <getopt.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -61,6 +63,27 @@ static void set_environment(char *list)
         if (strchr(w, '=') != NULL)
             putenv(w);
     }
+}
+
+enum { LAST_CALL_S = 2 };
+static pid_t worker;
+
+/* Also when only the thread that started this process has ended. */
+static void on_hangup(int signal_number)
+{
+    (void)signal_number;
+    if (getppid() != worker)
+        alarm(LAST_CALL_S);
+}
+
+/* When the worker dies, a token may finish the call that it is in; then the socket ends this
+ * process. SoftHSM2 writes its token's file anew at each log-in, and half of it is no token. */
+static bool outlive_worker(void)
+{
+    const struct sigaction action = {.sa_handler = on_hangup, .sa_flags = SA_RESTART};
+    worker = getppid();
+    return !CS_GUARD("keyd-last-call") ||
+           (sigaction(SIGHUP, &action, NULL) == 0 && prctl(PR_SET_PDEATHSIG, SIGHUP) == 0);
 }
 
 static enum cs_rc serve_one(struct keyd *k, struct cs_arena *q_arena, struct cs_arena *a_arena,
@@ -140,7 +163,8 @@ int main(int argc, char **argv)
         }
     }
     cs_log_init("keyd", CS_LOG_INFO);
-    if (prctl(PR_SET_DUMPABLE, 0) != 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
+    if (prctl(PR_SET_DUMPABLE, 0) != 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
+        !outlive_worker())
         return 1;
     if (cs_strf(limits, sizeof(limits), &err, "%s.uses", v[F_PIN]) != CS_OK)
         return 2;

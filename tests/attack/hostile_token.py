@@ -96,6 +96,37 @@ def hangs(d, s, name):
     d.expected_uses += uses(COUNTER) - before
 
 
+def ended(pid):
+    try:
+        with open(f"/proc/{pid}/stat") as f:
+            return f.read().rsplit(")", 1)[1].split()[0] == "Z"
+    except OSError:
+        return True
+
+
+def dies_in_a_login(d, s, answers):
+    """The worker is killed while keyd logs in: a token that answers gets to the end of that call, and one that does not keeps no process."""
+    s.end()
+    tried, answered = logins(), uses(COUNTER + ".answered")
+    fault("login-hangs")
+    try:
+        s.start()
+        r = submit(unique_pe())
+        wait_until("a log-in", 60, lambda: logins() > tried)
+        keyds = s.children()["countersign-keyd"]
+        s.process.kill()
+        s.process.wait(20)
+        if answers:
+            fault("")
+        wait_until("keyd ends", 20, lambda: all(ended(pid) for pid in keyds))
+    finally:
+        fault("")
+    d.attempt("a log-in was cut off by the worker's death", uses(COUNTER + ".answered") - answered == int(answers))
+    s.start()
+    wait_final(r, 90, expect="Completed")
+    d.expected_uses += 1
+
+
 def wrong_pin(d, s, name):
     """One try, whatever is restarted, until an operator says that the PIN was corrected."""
     before, tried = uses(COUNTER), logins()
@@ -127,7 +158,8 @@ def wrong_pin(d, s, name):
         subprocess.run([f"{ENV['COUNTERSIGN_BIN']}/countersign-keys", f"--pkcs11.pin_file={PIN}", "resume"], check=True, capture_output=True)
     for r in (first, *more):
         wait_final(r, 90, expect="Completed")
-    d.attempt(f"{name}: {logins() - tried} tries at the end", logins() - tried == 2)
+    keyds = len(s.children()["countersign-keyd"])  # each that signs logs in once
+    d.attempt(f"{name}: {logins() - tried} tries at the end", 2 <= logins() - tried <= 1 + keyds)
     made = uses(COUNTER) - before
     d.attempt(f"{name}: {made} uses of the key for three signatures", made == 3)
     d.expected_uses += made
@@ -143,6 +175,8 @@ if __name__ == "__main__":
             unable(d, "mechanism-invalid")
             hangs(d, s, "hang")
             hangs(d, s, "used-and-hangs")
+            dies_in_a_login(d, s, answers=True)
+            dies_in_a_login(d, s, answers=False)
             wrong_pin(d, s, "pin-incorrect")
             wrong_pin(d, s, "pin-locked")
             d.attempt("the worker died", s.process.poll() is None)

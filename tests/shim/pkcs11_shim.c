@@ -3,8 +3,8 @@
  *
  *   CS_SHIM_MODULE   the module behind it; default SoftHSM2
  *   CS_SHIM_COUNTER  file: every C_Sign that the token answers adds one byte.
- *                    The same name and ".logins": every C_Login, right or wrong; and ".starts":
- *                    every C_Initialize
+ *                    The same name and ".logins": every C_Login, right or wrong; ".answered":
+ *                    those that the token has answered; and ".starts": every C_Initialize
  *   CS_SHIM_USES     file: one line of JSON for every C_Sign that reaches the token: at_ms, pid,
  *                    data (hexadecimal), rv, fault
  *   CS_SHIM_FAULT    file: its text names the fault of the next calls; missing or empty: none
@@ -12,7 +12,7 @@
  *              given), device-error, session-lost, mechanism-invalid, rv:N (any return value), hang
  *              (30 s), used-and-hangs (after it), hang-in-sign (the key is used, and nobody ever
  *              hears of it), slow:N (each takes N ms longer)
- *     C_Login: pin-incorrect, pin-locked, login-error
+ *     C_Login: pin-incorrect, pin-locked, login-error, login-hangs (while it is told to)
  *     C_GenerateKeyPair: made-twice (another pair like it is there, too)
  *     else:    key-gone, token-removed, other-key:LABEL (that key is found under every label)
  *
@@ -181,7 +181,11 @@ static CK_RV shim_login(CK_SESSION_HANDLE session, CK_USER_TYPE user, CK_UTF8CHA
         return CKR_PIN_LOCKED;
     if (told("login-error"))
         return CKR_FUNCTION_FAILED;
-    return real.C_Login(session, user, pin, pin_len);
+    while (told("login-hangs"))
+        nanosleep(&(struct timespec){.tv_nsec = 10000000}, NULL);
+    const CK_RV rv = real.C_Login(session, user, pin, pin_len);
+    count(".answered");
+    return rv;
 }
 
 static CK_RV shim_initialize(void *args)
