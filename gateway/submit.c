@@ -146,7 +146,7 @@ static enum cs_rc part_data(void *ctx, struct cs_bytes piece, struct cs_err *err
                            "the artifact is larger than the %llu bytes that are accepted",
                            (unsigned long long)u->limit);
     cs_sha256_stream_add(u->hash, piece.ptr, piece.len);
-    return cs_fd_write_all(u->draft.fd, piece.ptr, piece.len, err);
+    return cs_blob_add(&u->draft, piece, u->s.size, err);
 }
 
 static enum cs_rc add_pair(struct upload *u, const char *key, const char *value,

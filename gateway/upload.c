@@ -50,7 +50,7 @@ static void coming_body(struct call *c, struct cs_bytes piece)
                        u->size > u->limit ? "what is accepted" : "it was said to be");
         return;
     }
-    u->err.rc = cs_fd_write_all(u->draft.fd, piece.ptr, piece.len, &u->err);
+    u->err.rc = cs_blob_add(&u->draft, piece, u->size, &u->err);
 }
 
 /* "bytes=0-99": what is there. */

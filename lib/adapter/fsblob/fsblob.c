@@ -18,7 +18,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { TRIES = 5, RESERVED_TIMES = 30 };
+enum { TRIES = 5, RESERVED_TIMES = 30, STRETCH_BYTES = 8 << 20 };
 static const char reserved[] = "reserved-"; /* drafts that wait for something with their room */
 
 struct cs_blobs {
@@ -93,6 +93,17 @@ static enum cs_rc begin_draft(struct cs_blobs *b, const char *prefix, struct cs_
 enum cs_rc cs_blob_begin(struct cs_blobs *b, struct cs_blob_draft *out, struct cs_err *err)
 {
     return begin_draft(b, "", out, err);
+}
+
+enum cs_rc cs_blob_add(struct cs_blob_draft *d, struct cs_bytes piece, uint64_t size,
+                       struct cs_err *err)
+{
+    const uint64_t from = (size - piece.len) / STRETCH_BYTES * STRETCH_BYTES;
+    const uint64_t to = size / STRETCH_BYTES * STRETCH_BYTES;
+    CS_TRY(cs_fd_write_all(d->fd, piece.ptr, piece.len, err));
+    if (from < to) /* what goes wrong there, the commit's fsync says */
+        sync_file_range(d->fd, (off_t)from, (off_t)(to - from), SYNC_FILE_RANGE_WRITE);
+    return CS_OK;
 }
 
 void cs_blob_abort(struct cs_blob_draft *d)

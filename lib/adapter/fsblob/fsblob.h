@@ -18,6 +18,10 @@ struct cs_blob_draft {
 };
 enum cs_rc cs_blob_begin(struct cs_blobs *b, struct cs_blob_draft *out,
                          struct cs_err *err) CS_MUST_CHECK;
+/* Appends; 'size' is what the draft has then. What is complete of a large one sets out for the disk
+ * meanwhile, so that the commit has little left to wait for. */
+enum cs_rc cs_blob_add(struct cs_blob_draft *d, struct cs_bytes piece, uint64_t size,
+                       struct cs_err *err) CS_MUST_CHECK;
 void cs_blob_abort(struct cs_blob_draft *d);
 /* fsync, link under its name, fsync of the directory. 'existed' (may be NULL) tells that the name
  * was taken: the first one stays and the draft is dropped. */
