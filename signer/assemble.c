@@ -19,6 +19,7 @@
 #include "proto/signer_internal.pb-c.h"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 enum {
@@ -70,15 +71,21 @@ static enum cs_rc place_all(const struct signing *s, unsigned level, struct cs_s
     return CS_OK;
 }
 
-/* The artifact's own signature goes in without unpacking anything: then the room is only read, and
- * the child can write no more than a new file of about the artifact's size. */
-static int for_reading(const Cs__Signer__AssembleRequest *q, int room)
+/* The artifact's own signature goes in without unpacking anything: then the room is a little
+ * memory that is only read, and the child can write no more than a new file of about the
+ * artifact's size. */
+static bool is_own_signature(const struct signing *s, unsigned level)
+{
+    for (size_t i = 0; i < s->n; i++) {
+        if (s->items[i].level == level && s->items[i].at != 0)
+            return false;
+    }
+    return true;
+}
+
+static int for_reading(int room)
 {
     char path[64];
-    for (size_t i = 0; i < q->n_signatures; i++) {
-        if (q->signatures[i]->item != 0)
-            return -1;
-    }
     return cs_strf(path, sizeof(path), NULL, "/proc/self/fd/%d", room) == CS_OK
                ? open(path, O_RDONLY | O_CLOEXEC)
                : -1;
@@ -91,7 +98,7 @@ static enum cs_rc write_level(struct signing *s, unsigned level, int room_fd, st
     struct ProtobufCMessage *m = NULL;
     q.manifest = cs_field_data(s->manifest);
     CS_TRY(place_all(s, level, &room, &q, err));
-    CS_AUTO_FD reading = for_reading(&q, room_fd);
+    CS_AUTO_FD reading = is_own_signature(s, level) ? for_reading(room_fd) : -1;
     const struct child_question question = {.path = s->h->w->parser_path,
                                             .nursery = &s->h->parsers,
                                             .verb = "assemble",
@@ -111,6 +118,9 @@ static enum cs_rc draft_level(struct signing *s, unsigned level, struct cs_err *
     struct cs_blob_draft room = {.fd = -1};
     CS_TRY(cs_blob_begin(s->h->w->blobs, &s->draft, err));
     s->drafted = true;
+    CS_AUTO_FD memory = is_own_signature(s, level) ? memfd_create("signature", MFD_CLOEXEC) : -1;
+    if (memory >= 0)
+        return write_level(s, level, memory, err);
     CS_TRY(cs_blob_begin(s->h->w->blobs, &room, err));
     const enum cs_rc rc = write_level(s, level, room.fd, err);
     cs_blob_abort(&room);

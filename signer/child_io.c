@@ -8,8 +8,8 @@
 #include "sandbox/nursery.h"
 
 #include <fcntl.h>
-#include <openssl/decoder.h>
 #include <openssl/evp.h>
+#include <openssl/x509.h>
 #include <sys/stat.h>
 
 enum { MAX_QUESTION = 24 << 20 };
@@ -18,11 +18,16 @@ enum { MAX_QUESTION = 24 << 20 };
  * confined child could read none. */
 static void prepare(void)
 {
+    /* SubjectPublicKeyInfo of RSA: the modulus is 15, the exponent 3. */
+    static const uint8_t any_key[] = {0x30, 0x1a, 0x30, 0x0d, 0x06, 0x09, 0x2a, 0x86, 0x48, 0x86,
+                                      0xf7, 0x0d, 0x01, 0x01, 0x01, 0x05, 0x00, 0x03, 0x09, 0x00,
+                                      0x30, 0x06, 0x02, 0x01, 0x0f, 0x02, 0x01, 0x03};
+    const uint8_t *at = any_key;
     OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_ADD_ALL_DIGESTS, NULL);
     EVP_MD_free(EVP_MD_fetch(NULL, "SHA256", NULL));
     EVP_KEYMGMT_free(EVP_KEYMGMT_fetch(NULL, "RSA", NULL));
     EVP_SIGNATURE_free(EVP_SIGNATURE_fetch(NULL, "RSA", NULL));
-    OSSL_DECODER_free(OSSL_DECODER_fetch(NULL, "RSA", NULL));
+    EVP_PKEY_free(d2i_PUBKEY(NULL, &at, sizeof(any_key)));
 }
 
 const char *child_verb(const char *argument)

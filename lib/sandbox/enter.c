@@ -8,7 +8,9 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
+#include <linux/filter.h>
 #include <linux/landlock.h>
+#include <linux/seccomp.h>
 #include <sched.h>
 #include <seccomp.h>
 #include <string.h>
@@ -17,7 +19,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-enum { NOBODY = 65534 };
+enum { NOBODY = 65534, FILTER_STEPS = 256 };
 
 /* A sanitizer needs address space that it never uses, and looks for leaks with calls that a
  * confined process may not make. Only builds for tests have one. */
@@ -112,7 +114,26 @@ static void forbid_paths(void)
     close(fd);
 }
 
-static enum cs_rc filter_calls(struct cs_err *err)
+static struct sock_filter steps[FILTER_STEPS];
+static struct sock_fprog filter; /* without steps: not compiled yet */
+
+/* A pipe holds all of it. Returns 0, or -errno. */
+static int export_filter(scmp_filter_ctx ctx)
+{
+    int pair[2];
+    if (pipe2(pair, O_CLOEXEC | O_NONBLOCK) != 0)
+        return -errno;
+    const int rc = seccomp_export_bpf(ctx, pair[1]);
+    const ssize_t n = rc == 0 ? read(pair[0], steps, sizeof(steps)) : 0;
+    close(pair[0]);
+    close(pair[1]);
+    if (n <= 0 || (size_t)n == sizeof(steps))
+        return rc != 0 ? rc : -EMSGSIZE;
+    filter = (struct sock_fprog){(unsigned short)((size_t)n / sizeof(steps[0])), steps};
+    return 0;
+}
+
+int sandbox_compile_filter(void)
 {
     static const int allowed[] = {
         SCMP_SYS(read),           SCMP_SYS(pread64),      SCMP_SYS(write),
@@ -126,7 +147,8 @@ static enum cs_rc filter_calls(struct cs_err *err)
         SCMP_SYS(rt_sigprocmask), SCMP_SYS(getpid),       SCMP_SYS(gettid),
         SCMP_SYS(sched_yield)};
     scmp_filter_ctx ctx = seccomp_init(SCMP_ACT_KILL_PROCESS);
-    int rc = ctx == NULL ? -ENOMEM : 0;
+    /* As a tree: the kernel runs it once for every call that there is, when it is loaded. */
+    int rc = ctx == NULL ? -ENOMEM : seccomp_attr_set(ctx, SCMP_FLTATR_CTL_OPTIMIZE, 2);
     for (size_t i = 0; rc == 0 && i < sizeof(allowed) / sizeof(allowed[0]); i++)
         rc = seccomp_rule_add(ctx, SCMP_ACT_ALLOW, allowed[i], 0);
     /* Memory may be mapped and protected, never as code. */
@@ -143,12 +165,17 @@ static enum cs_rc filter_calls(struct cs_err *err)
     if (rc == 0)
         rc = seccomp_rule_add(ctx, SCMP_ACT_ERRNO(EPERM), SCMP_SYS(sysinfo), 0);
     if (rc == 0)
-        rc = seccomp_load(ctx);
+        rc = export_filter(ctx);
     seccomp_release(ctx);
-    if (rc == 0)
-        return CS_OK;
-    errno = -rc;
-    return fatal(err, "seccomp");
+    return rc;
+}
+
+static enum cs_rc filter_calls(struct cs_err *err)
+{
+    errno = filter.len > 0 ? 0 : -sandbox_compile_filter();
+    if (errno != 0 || prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) != 0)
+        return fatal(err, "seccomp");
+    return CS_OK;
 }
 
 enum cs_rc cs_sandbox_enter(const struct cs_sandbox_limits *limits, struct cs_err *err)

@@ -134,7 +134,7 @@ const char *cs_nursery_main(const char *argument, void (*prepare)(void))
     const pid_t parent = getppid();
     if (strcmp(argument, as_nursery) != 0)
         return argument;
-    if (!orders(parent) || prctl(PR_SET_DUMPABLE, 0) != 0)
+    if (!orders(parent) || prctl(PR_SET_DUMPABLE, 0) != 0 || sandbox_compile_filter() != 0)
         _exit(1);
     sandbox_leave_namespaces();
     prepare();
