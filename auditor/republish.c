@@ -131,10 +131,14 @@ enum cs_rc republish_step(struct republish *r, bool *changed, struct cs_err *err
     if (next == st->size)
         return CS_OK;
     atomic_store(&r->failed_at, UINT64_MAX);
-    for (int i = 0; i < BATCH_BUNDLES && next < st->size && rc == CS_OK; i++)
+    /* One after the other: librdkafka spins while records wait behind those that are under way. */
+    for (int i = 0; i < BATCH_BUNDLES && next < st->size && rc == CS_OK; i++) {
         rc = send_bundle(r, st, &next, err);
-    CS_FAILPOINT("auditor.leaves.sent");
-    CS_TRY(r->bus->flush(r->bus->self, WAIT_MS, err));
+        CS_FAILPOINT("auditor.leaves.sent");
+        CS_TRY(r->bus->flush(r->bus->self, WAIT_MS, err));
+        if (atomic_load(&r->failed_at) != UINT64_MAX)
+            break;
+    }
     CS_FAILPOINT("auditor.leaves.acknowledged");
     const uint64_t failed = atomic_load(&r->failed_at);
     next = failed < next ? failed : next;

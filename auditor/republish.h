@@ -4,6 +4,9 @@
 #include "port/bus.h"
 #include "store.h"
 
+/* How long its producer may keep leaves back: those of a bundle are flushed together. */
+enum { REPUBLISH_LINGER_MS = 20 };
+
 struct republish;
 
 /* Both borrowed. */

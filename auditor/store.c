@@ -101,14 +101,14 @@ enum cs_rc store_add(struct store *s, struct cs_bytes entry, struct cs_err *err)
     return cs_tlog_edge_append(&s->edge, &leaf, &sink, err);
 }
 
-/* The tiles that are not full, for exactly this size. */
+/* The tiles that are not full, for exactly this size; the last commit wrote those of its own. */
 static enum cs_rc put_partials(struct store *s, struct cs_err *err)
 {
     for (unsigned level = 0; level < CS_TLOG_LEVELS; level++) {
         struct cs_tlog_tile t = {.level = level,
                                  .index = s->edge.size >> (8 * level) >> 8,
                                  .width = cs_tlog_edge_width(&s->edge, level)};
-        if (t.width == 0)
+        if (t.width == 0 || s->edge.size >> (8 * level) == s->state.size >> (8 * level))
             continue;
         CS_TRY(put_tile(s, &t, cs_bytes(s->edge.tiles[level], t.width * 32U), err));
         t.entries = true;

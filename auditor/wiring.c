@@ -75,7 +75,9 @@ static enum cs_rc open_log(struct auditor *a, const struct cs_options *o, struct
 static enum cs_rc open_bus(struct auditor *a, const struct cs_options *o, struct cs_err *err)
 {
     a->kafka = cs_link_kafka(o, "countersign-auditor");
-    CS_TRY(cs_kafka_producer_open(&a->kafka, &a->producer, err));
+    struct cs_kafka_options k = a->kafka;
+    k.linger_ms = REPUBLISH_LINGER_MS;
+    CS_TRY(cs_kafka_producer_open(&k, &a->producer, err));
     a->reconcile =
         (struct reconcile){.app = a->app,
                            .index = a->index,

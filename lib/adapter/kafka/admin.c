@@ -20,7 +20,7 @@ enum cs_rc kafka_admin_client(const struct cs_kafka_options *o, rd_kafka_t **out
     if ((t = cs_calloc(1, sizeof(*t))) != NULL) {
         kafka_trouble_init(t);
         rd_kafka_conf_set_opaque(conf, t);
-        *out = rd_kafka_new(RD_KAFKA_PRODUCER, conf, why, sizeof(why));
+        *out = kafka_new(RD_KAFKA_PRODUCER, conf, why, sizeof(why));
         if (*out != NULL)
             return CS_OK;
         kafka_trouble_done(t);

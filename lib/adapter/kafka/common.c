@@ -5,6 +5,9 @@
 #include "base/log.h"
 
 #include <stdio.h>
+#include <sys/prctl.h>
+
+enum { TIMER_SLACK_NS = 2000000 };
 
 static void to_log(const rd_kafka_t *rk, int level, const char *fac, const char *buf)
 {
@@ -53,6 +56,17 @@ enum cs_rc kafka_conf(const struct cs_kafka_options *o, rd_kafka_conf_t **out, s
     }
     *out = conf;
     return CS_OK;
+}
+
+/* librdkafka sleeps whole milliseconds and spins for the rest, before each of its timers. Its
+ * threads inherit a slack that lets them sleep past that; what comes from sockets and queues wakes
+ * them at once. */
+rd_kafka_t *kafka_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, char *why, size_t size)
+{
+    prctl(PR_SET_TIMERSLACK, (unsigned long)TIMER_SLACK_NS);
+    rd_kafka_t *rk = rd_kafka_new(type, conf, why, size);
+    prctl(PR_SET_TIMERSLACK, 0UL); /* as it was */
+    return rk;
 }
 
 /* A partition that the client did not see when it last looked is one of them. */

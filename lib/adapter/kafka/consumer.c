@@ -50,6 +50,7 @@ struct cs_kafka_consumer {
     struct cs_bus_rebalance rb;
     int64_t lag_told_ms; /* monotonic */
     bool fenced;
+    bool commit_failed;                 /* one that nobody waited for, and nobody has asked since */
     bool denied;                        /* and nothing came since */
     rd_kafka_message_t *held[HELD_MAX]; /* what the last poll lent out */
     size_t n_held;
@@ -437,6 +438,37 @@ static enum cs_rc commit_next(void *self, const char *topic, int partition, int6
     return CS_OK;
 }
 
+static void commit_answered(rd_kafka_t *rk, rd_kafka_resp_err_t e,
+                            rd_kafka_topic_partition_list_t *list, void *opaque)
+{
+    struct cs_kafka_consumer *c = opaque;
+    (void)rk;
+    for (int i = 0; e == RD_KAFKA_RESP_ERR_NO_ERROR && i < list->cnt; i++)
+        e = list->elems[i].err;
+    if (e == RD_KAFKA_RESP_ERR_NO_ERROR)
+        return;
+    cs_log_warn("commit.failed", CS_KS("msg", rd_kafka_err2str(e)));
+    c->commit_failed = true;
+}
+
+void cs_kafka_consumer_commit_later(struct cs_kafka_consumer *c, const char *topic, int partition,
+                                    int64_t next)
+{
+    rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
+    rd_kafka_topic_partition_list_add(list, topic, partition)->offset = next;
+    const rd_kafka_resp_err_t e = rd_kafka_commit_queue(c->rk, list, c->queue, commit_answered, c);
+    if (e != RD_KAFKA_RESP_ERR_NO_ERROR)
+        commit_answered(c->rk, e, list, c);
+    rd_kafka_topic_partition_list_destroy(list);
+}
+
+bool cs_kafka_consumer_commit_failed(struct cs_kafka_consumer *c)
+{
+    const bool failed = c->commit_failed;
+    c->commit_failed = false;
+    return failed;
+}
+
 static enum cs_rc query_watermarks(void *self, const char *topic, int partition, int64_t *low,
                                    int64_t *high, struct cs_err *err)
 {
@@ -510,7 +542,7 @@ static enum cs_rc make_client(const struct cs_kafka_consumer *c, rd_kafka_t **ou
 {
     char why[256];
     rd_kafka_conf_t *conf = rd_kafka_conf_dup(c->again);
-    *out = rd_kafka_new(RD_KAFKA_CONSUMER, conf, why, sizeof(why));
+    *out = kafka_new(RD_KAFKA_CONSUMER, conf, why, sizeof(why));
     if (*out != NULL)
         return CS_OK;
     rd_kafka_conf_destroy(conf);

@@ -57,7 +57,7 @@ static enum cs_rc check_group(const struct cs_kafka_options *o, const char *grou
     kafka_trouble_init(&t);
     rd_kafka_conf_set_opaque(conf, &t);
     enum cs_rc rc = kafka_set(conf, "group.id", group, err);
-    rd_kafka_t *rk = rc == CS_OK ? rd_kafka_new(RD_KAFKA_CONSUMER, conf, why, sizeof(why)) : NULL;
+    rd_kafka_t *rk = rc == CS_OK ? kafka_new(RD_KAFKA_CONSUMER, conf, why, sizeof(why)) : NULL;
     if (rk == NULL) {
         rd_kafka_conf_destroy(conf);
         kafka_trouble_done(&t);

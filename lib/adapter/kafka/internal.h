@@ -82,6 +82,8 @@ enum cs_rc kafka_files_init(struct kafka_files *f, const struct cs_tls *t,
 /* True once for each change, at most one look a second. */
 bool kafka_files_changed(struct kafka_files *f);
 
+/* As rd_kafka_new. */
+rd_kafka_t *kafka_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, char *why, size_t size);
 /* A configuration with what producers and consumers have in common. CS_INVALID names the setting.
  */
 enum cs_rc kafka_conf(const struct cs_kafka_options *o, rd_kafka_conf_t **out,

@@ -20,6 +20,7 @@ struct cs_kafka_options {
     const char *bootstrap; /* "host:port,host:port" */
     const char *client_id;
     int message_timeout_ms; /* producers: after this a record is in doubt; default 8000 */
+    int linger_ms;          /* producers: how long a record waits for others, or for a flush */
     int session_timeout_ms; /* consumers; default 45000 */
     int together_ms; /* consumers: how long a record may wait for others to be read with; each read
                       * costs a broker as much as hundreds of records. 0: it does not wait */
@@ -106,6 +107,11 @@ enum cs_rc cs_kafka_consumer_assign(const struct cs_kafka_options *o,
 void cs_kafka_consumer_close(struct cs_kafka_consumer *c);
 void cs_kafka_consumer_freep(struct cs_kafka_consumer **c);
 const struct cs_bus_consumer *cs_kafka_consumer_port(struct cs_kafka_consumer *c);
+/* As the port's commit, without waiting some milliseconds for the answer: a later poll takes it.
+ * commit_failed tells once that one of them was refused. The polling thread. */
+void cs_kafka_consumer_commit_later(struct cs_kafka_consumer *c, const char *topic, int partition,
+                                    int64_t next);
+bool cs_kafka_consumer_commit_failed(struct cs_kafka_consumer *c);
 /* Where the group goes on in a partition; -1: it has committed nothing there. The polling thread,
  * or any before the first poll. */
 enum cs_rc cs_kafka_consumer_committed(struct cs_kafka_consumer *c, const char *topic,

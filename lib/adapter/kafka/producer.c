@@ -18,6 +18,8 @@ enum {
     RENEW_FLUSH_MS = 2000,
     MESSAGE_TIMEOUT_MS = 8000,
     RIGHTS_MS = 2000,
+    BUSY_MS = 200, /* between two looks at records that are late */
+    IDLE_MS = 1000,
     CURES = 3 /* new clients, one after the other, until one record is acknowledged */
 };
 
@@ -111,7 +113,7 @@ static enum cs_rc make_client(const struct cs_kafka_producer *p, rd_kafka_t **ou
 {
     char why[256];
     rd_kafka_conf_t *conf = rd_kafka_conf_dup(p->again);
-    *out = rd_kafka_new(RD_KAFKA_PRODUCER, conf, why, sizeof(why));
+    *out = kafka_new(RD_KAFKA_PRODUCER, conf, why, sizeof(why));
     if (*out != NULL)
         return CS_OK;
     rd_kafka_conf_destroy(conf);
@@ -252,12 +254,29 @@ static void abandon_all(void *self)
     let_go(p);
 }
 
+static int look_again_ms(struct cs_kafka_producer *p)
+{
+    pthread_mutex_lock(&p->lock);
+    const bool busy = p->oldest != NULL;
+    pthread_mutex_unlock(&p->lock);
+    return busy || p->timeout_ms < IDLE_MS ? BUSY_MS : IDLE_MS;
+}
+
+static void wake_server(struct cs_kafka_producer *p)
+{
+    hold(p);
+    rd_kafka_queue_t *q = rd_kafka_queue_get_main(p->rk);
+    rd_kafka_queue_yield(q);
+    rd_kafka_queue_destroy(q);
+    let_go(p);
+}
+
 static void *serve(void *arg)
 {
     struct cs_kafka_producer *p = arg;
     bool due = false;
     while (!atomic_load(&p->stop)) {
-        rd_kafka_poll(p->rk, 200); /* only this thread changes rk */
+        rd_kafka_poll(p->rk, look_again_ms(p)); /* only this thread changes rk */
         if (atomic_load(&p->dead))
             continue;
         if (died(p)) {
@@ -394,7 +413,7 @@ static enum cs_rc producer_conf(const struct cs_kafka_options *o, rd_kafka_conf_
     if (rc == CS_OK)
         rc = kafka_set(conf, "acks", "all", err);
     if (rc == CS_OK)
-        rc = kafka_set(conf, "linger.ms", "0", err);
+        rc = kafka_set_int(conf, "linger.ms", o->linger_ms, err);
     if (rc == CS_OK)
         rc = kafka_set_int(conf, "message.timeout.ms",
                            CS_GUARD("kafka-give-up-together") ? 0 : o->message_timeout_ms, err);
@@ -442,8 +461,10 @@ void cs_kafka_producer_close(struct cs_kafka_producer *p)
     if (p->rk != NULL)
         cs_ignore(flush_all(p, 10000, NULL), "what is left is told below");
     atomic_store(&p->stop, true);
-    if (p->thread_started)
+    if (p->thread_started) {
+        wake_server(p);
         pthread_join(p->thread, NULL);
+    }
     if (p->rk != NULL) {
         rd_kafka_purge(p->rk, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
         rd_kafka_poll(p->rk, 0); /* the purged ones hear about it */

@@ -161,7 +161,7 @@ void cs_kafka_pulse_refused(struct cs_kafka_pulse *p, int timeout_ms)
     if (!kafka_refused_topic(topic, sizeof(topic)) || probe_conf(p->o, &t, &conf, &err) != CS_OK)
         return;
     kafka_trouble_init(&t);
-    rd_kafka_t *rk = rd_kafka_new(RD_KAFKA_PRODUCER, conf, why, sizeof(why));
+    rd_kafka_t *rk = kafka_new(RD_KAFKA_PRODUCER, conf, why, sizeof(why));
     if (rk == NULL) {
         rd_kafka_conf_destroy(conf);
     } else {

@@ -98,7 +98,7 @@ static enum cs_rc group_client(const struct cs_kafka_options *o, const char *gro
     CS_TRY(kafka_conf(o, &conf, err));
     rd_kafka_conf_set_opaque(conf, t);
     const enum cs_rc rc = kafka_set(conf, "group.id", group, err);
-    *out = rc == CS_OK ? rd_kafka_new(RD_KAFKA_CONSUMER, conf, why, sizeof(why)) : NULL;
+    *out = rc == CS_OK ? kafka_new(RD_KAFKA_CONSUMER, conf, why, sizeof(why)) : NULL;
     if (*out != NULL)
         return CS_OK;
     rd_kafka_conf_destroy(conf);
