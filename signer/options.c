@@ -9,6 +9,10 @@ static const struct cs_option own[] = {
     {"inspections", CS_OPTION_BOOLEAN, "true", 0, 0, 0, "Whether it inspects artifacts too."},
     {"concurrency", CS_OPTION_INTEGER, "4", 1, 64, 0,
      "Files in hand at the same time. Hash requests do not count: they have threads of their own."},
+    {"files.give_way", CS_OPTION_DURATION, "100ms", 0, 1000, 0,
+     "While hash requests come, files leave one processor to them, and two when they come without "
+     "a "
+     "pause; but a file is begun this often. 0: files do not give way."},
     {"signer.trusted_roots", CS_OPTION_PATH, NULL, 0, 0, 0,
      "Whose existing signatures are trusted: a file or a folder of root certificates (PEM or DER), "
      "read again when it changes. The system's without it."},

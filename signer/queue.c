@@ -11,7 +11,7 @@
 #include <pthread.h>
 #include <string.h>
 
-enum { MAX_TOPICS = 8, NO_LANE, IDLE_MS = 1000, HASHES_MS = 500 };
+enum { MAX_TOPICS = 8, NO_LANE, IDLE_MS = 1000, HASHES_MS = 500, PAUSE_MS = 50 };
 
 struct queue {
     pthread_mutex_t lock; /* guards everything below */
@@ -24,10 +24,12 @@ struct queue {
     struct track *tracks;
     size_t held;
     size_t running;
-    size_t files;            /* of those: in other lanes than the one that is apart */
-    size_t few;              /* files that leave a processor free */
-    int64_t file_began_ms;   /* the last one; monotonic, like: */
-    int64_t hashes_until_ms; /* more of them are expected */
+    size_t files;          /* of those: in other lanes than the one that is apart */
+    size_t few;            /* files that leave a processor free */
+    int64_t file_began_ms; /* the last one; monotonic, like: */
+    int64_t hash_began_ms;
+    int64_t stream_until_ms; /* hashes come without a pause */
+    int64_t way_ms;
     unsigned turn;
     unsigned takes;
     bool stopped;
@@ -232,8 +234,9 @@ static struct job *next_queued(struct job *j)
  * processor; one that is large or waits for somebody holds up no other. */
 static int64_t gives_way_ms(const struct queue *q, int64_t now)
 {
-    const bool crowded = now < q->hashes_until_ms && q->files >= q->few;
-    return crowded ? q->file_began_ms + QUEUE_GIVES_WAY_MS - now : 0;
+    const size_t taken = q->files + (now < q->stream_until_ms ? 1 : 0);
+    const bool crowded = now < q->hash_began_ms + HASHES_MS && taken >= q->few;
+    return crowded ? q->file_began_ms + q->way_ms - now : 0;
 }
 
 /* Under the lock; NULL once the queue was stopped. */
@@ -256,14 +259,17 @@ static struct job *await(struct queue *q, bool apart)
 
 static void run(struct queue *q, struct job *j)
 {
+    const int64_t now = cs_monotonic_ms();
     j->track->taken = ++q->takes;
     j->state = JOB_RUNNING;
     q->running++;
     if (j->track->lane == q->apart) {
-        q->hashes_until_ms = cs_monotonic_ms() + HASHES_MS;
+        if (now < q->hash_began_ms + PAUSE_MS)
+            q->stream_until_ms = now + PAUSE_MS;
+        q->hash_began_ms = now;
     } else {
         q->files++;
-        q->file_began_ms = cs_monotonic_ms();
+        q->file_began_ms = now;
     }
 }
 
@@ -277,9 +283,10 @@ struct job *queue_take(struct queue *q)
     return j;
 }
 
-void queue_set_apart(struct queue *q, const char *topic, size_t few)
+void queue_set_apart(struct queue *q, const char *topic, size_t few, int64_t way_ms)
 {
     q->few = few;
+    q->way_ms = way_ms;
     for (unsigned i = 0; i < q->n_topics && q->apart == NO_LANE; i++) {
         if (strcmp(q->topics[i], topic) == 0)
             q->apart = i;
@@ -419,7 +426,7 @@ static void commit_track(struct track *t, queue_committer *commit, void *ctx)
         t->committed = next;
 }
 
-/* Kafka answers after some milliseconds: jobs begin and end meanwhile. Only the polling thread,
+/* 'commit' may wait for Kafka: jobs begin and end meanwhile. Only the polling thread,
  * which is this one, adds and takes away tracks that are not lost. */
 void queue_commit(struct queue *q, queue_committer *commit, void *ctx)
 {
@@ -434,6 +441,14 @@ void queue_commit(struct queue *q, queue_committer *commit, void *ctx)
         if (rc == CS_OK)
             t->committed = next;
     }
+    pthread_mutex_unlock(&q->lock);
+}
+
+void queue_doubt_commits(struct queue *q)
+{
+    pthread_mutex_lock(&q->lock);
+    for (struct track *t = q->tracks; t != NULL; t = t->next)
+        t->committed = -1;
     pthread_mutex_unlock(&q->lock);
 }
 

@@ -47,10 +47,9 @@ size_t queue_held(struct queue *q);
 /* Blocks until a job may run; NULL once the queue was stopped. */
 struct job *queue_take(struct queue *q);
 /* Before any job is added: those of that topic are for queue_take_some, and for nobody else.
- * While they come, and 'few' others run, the next other one begins QUEUE_GIVES_WAY_MS after the
- * last at the soonest. */
-enum { QUEUE_GIVES_WAY_MS = 100 };
-void queue_set_apart(struct queue *q, const char *topic, size_t few);
+ * While they come, and 'few' others run (one less while they come without a pause), the next other
+ * one begins 'way_ms' after the last at the soonest. */
+void queue_set_apart(struct queue *q, const char *topic, size_t few, int64_t way_ms);
 /* As queue_take, with those that wait behind it in its partition and were never tried, as many as
  * 'max': out[] and their number, 0 once the queue was stopped. */
 size_t queue_take_some(struct queue *q, struct job **out, size_t max);
@@ -67,6 +66,8 @@ void queue_stop(struct queue *q);
 typedef enum cs_rc queue_committer(void *ctx, const char *topic, int partition, int64_t next);
 /* Calls 'commit' for each partition whose finished prefix has grown. From the polling thread. */
 void queue_commit(struct queue *q, queue_committer *commit, void *ctx);
+/* What 'commit' took may not have arrived: each partition is committed again, grown or not. */
+void queue_doubt_commits(struct queue *q);
 /* The partition goes: nothing new of it is started, what runs is waited for up to timeout_ms, what
  * is finished is committed (unless 'commit' is NULL), the rest is forgotten: its next owner does
  * it. */

@@ -41,6 +41,22 @@ static enum cs_rc commit_offset(void *ctx, const char *topic, int partition, int
     return rc;
 }
 
+/* Kafka takes some milliseconds for each partition, and the next job would wait that long. */
+static enum cs_rc commit_later(void *ctx, const char *topic, int partition, int64_t next)
+{
+    const struct worker *w = ctx;
+    CS_FAILPOINT("signer.offset.before_commit");
+    cs_kafka_consumer_commit_later(w->consumer, topic, partition, next);
+    CS_FAILPOINT("signer.offset.committed");
+    return CS_OK;
+}
+
+static void note_failed_commits(const struct worker *w)
+{
+    if (w->consumer != NULL && cs_kafka_consumer_commit_failed(w->consumer))
+        queue_doubt_commits(w->queue);
+}
+
 static void assigned(void *ctx, struct cs_bus_position *p, size_t n)
 {
     (void)p, (void)n;
@@ -86,10 +102,11 @@ static void *consume(void *arg)
             break;
         }
         take_records(w, records, n);
+        note_failed_commits(w);
         cs_metric_set(&signer_metrics[SIGNER_HELD], CS_NO_LABEL, (int64_t)queue_held(w->queue));
         if ((n > 0 || queue_held(w->queue) > 0) && cs_monotonic_ms() - committed_ms < COMMIT_MS)
             continue;
-        queue_commit(w->queue, commit_offset, w);
+        queue_commit(w->queue, commit_later, w);
         committed_ms = cs_monotonic_ms();
     }
     return NULL;
@@ -225,7 +242,8 @@ static enum cs_rc choose_topics(struct worker *w, struct cs_err *err)
     CS_TRY(cs_strf(w->hashes_topic, sizeof(w->hashes_topic), err, "cs.jobs.%s.%s", w->pool,
                    HASHES_LANE));
     const long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    queue_set_apart(w->queue, w->hashes_topic, processors > 1 ? (size_t)processors - 1 : 1);
+    queue_set_apart(w->queue, w->hashes_topic, processors > 1 ? (size_t)processors - 1 : 1,
+                    cs_option_number(w->options, "files.give_way"));
     return CS_OK;
 }
 
@@ -390,6 +408,7 @@ void worker_drain(void *state)
     struct worker *w = state;
     queue_stop(w->queue);
     end_threads(w);
+    note_failed_commits(w);
     queue_commit(w->queue, commit_offset, w);
 }
 

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+enum { WAY_MS = 100 };
 static const char *const topics[] = {"fast", "normal", "bulk"};
 
 /* What was committed, in order. */
@@ -56,7 +57,7 @@ static void files_give_way_to_hashes_for_a_moment(void **state)
     struct queue *q = queue_new(topics, 3);
     struct job *hash = NULL;
     (void)state;
-    queue_set_apart(q, "fast", 1);
+    queue_set_apart(q, "fast", 1, WAY_MS);
     add(q, "fast", 0, 0);
     add(q, "normal", 0, 0);
     add(q, "normal", 0, 1);
@@ -64,7 +65,41 @@ static void files_give_way_to_hashes_for_a_moment(void **state)
     take(q, "normal", 0);
     assert_int_equal(queue_take_some(q, &hash, 1), 1);
     take(q, "normal", 1); /* though the first one never ends */
-    assert_true(cs_monotonic_ms() - began >= QUEUE_GIVES_WAY_MS);
+    assert_true(cs_monotonic_ms() - began >= WAY_MS);
+    queue_free(q);
+}
+
+static void files_pause_while_hashes_do_not(void **state)
+{
+    struct queue *q = queue_new(topics, 3);
+    struct job *hashes[2];
+    (void)state;
+    queue_set_apart(q, "fast", 1, 20);
+    for (int64_t o = 0; o < 2; o++) {
+        add(q, "fast", 0, o);
+        add(q, "normal", 0, o);
+    }
+    const int64_t began = cs_monotonic_ms();
+    queue_finish(q, take(q, "normal", 0));
+    assert_int_equal(queue_take_some(q, hashes, 2), 2);
+    take(q, "normal", 1); /* though no file runs */
+    assert_true(cs_monotonic_ms() - began >= 20);
+    queue_free(q);
+}
+
+static void a_commit_in_doubt_is_made_again(void **state)
+{
+    struct queue *q = queue_new(topics, 3);
+    struct commits c = {0};
+    (void)state;
+    add(q, "normal", 0, 7);
+    queue_finish(q, take(q, "normal", 7));
+    queue_commit(q, commit, &c);
+    queue_doubt_commits(q);
+    queue_commit(q, commit, &c);
+    queue_commit(q, commit, &c);
+    assert_int_equal(c.n, 2);
+    assert_int_equal(c.rows[1].next, 8);
     queue_free(q);
 }
 
@@ -75,7 +110,7 @@ static void some_are_taken_together(void **state)
     (void)state;
     struct queue *q = queue_new(fast, 2);
     struct job *j[8];
-    queue_set_apart(q, "jobs.fast", 4);
+    queue_set_apart(q, "jobs.fast", 4, WAY_MS);
     for (int64_t o = 0; o < 5; o++) {
         add(q, "jobs.fast", 0, o);
         add(q, "jobs.fast", 1, 10 + o);
@@ -416,6 +451,8 @@ int main(void)
         cmocka_unit_test(some_are_taken_together),
         cmocka_unit_test(only_the_finished_prefix_is_committed),
         cmocka_unit_test(files_give_way_to_hashes_for_a_moment),
+        cmocka_unit_test(files_pause_while_hashes_do_not),
+        cmocka_unit_test(a_commit_in_doubt_is_made_again),
         cmocka_unit_test(a_failed_commit_is_tried_again),
         cmocka_unit_test(jobs_go_on_while_kafka_thinks),
         cmocka_unit_test(partitions_are_committed_for_themselves),
