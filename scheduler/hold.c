@@ -37,6 +37,24 @@ int hold_left_ms(const struct hold *h, int64_t now_ms, int most_ms)
     return h->due_ms > now_ms ? (int)(h->due_ms - now_ms) : 0;
 }
 
+bool hold_is_late(const struct hold *h, int64_t now_ms)
+{
+    return h->n > 0 && now_ms >= h->due_ms + HOLD_MS;
+}
+
+size_t hold_put_last(struct cs_record *records, size_t n, const char *topic)
+{
+    size_t others = 0;
+    for (size_t i = 0; i < n; i++) {
+        const struct cs_record r = records[i];
+        if (strcmp(r.topic, topic) == 0)
+            continue;
+        memmove(records + others + 1, records + others, (i - others) * sizeof(*records));
+        records[others++] = r;
+    }
+    return others;
+}
+
 size_t hold_release(struct hold *h, struct cs_record *records, size_t n)
 {
     const size_t held = h->n;

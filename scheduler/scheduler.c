@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/uuid.h"
 #include "cluster/cluster.h"
+#include "codec/envelope.h"
 #include "core/trouble.h"
 #include "gauges.h"
 #include "lease.h"
@@ -235,7 +236,18 @@ static bool is_patient(const struct sched *s, const struct cs_record *r)
     return cs_now_ms() < s->crowded_until_ms || spread_has(&s->spread, r->key);
 }
 
-/* What is applied now, in records[]: with results, all that were held before them. */
+/* When it came, whenever it is applied. */
+static void hear(struct sched *s, const struct cs_record *r)
+{
+    if (!spread_has(&s->spread, r->key))
+        return;
+    cs_arena_reset(s->arena);
+    if (strcmp(cs_envelope_peek(r->value, s->arena).type, "cs.results.SigningCompleted") == 0)
+        spread_heard(&s->spread, r->key, cs_now_ms());
+}
+
+/* What is applied now, in records[]: with results, all that were held before them. Commands go
+ * ahead of results that nobody waits for, by themselves. */
 static size_t gather(struct sched *s, struct cs_record *records, size_t n)
 {
     const int64_t now = cs_monotonic_ms();
@@ -244,13 +256,17 @@ static size_t gather(struct sched *s, struct cs_record *records, size_t n)
     size_t patient = 0;
     for (size_t i = 0; i < n; i++) {
         const bool result = strcmp(records[i].topic, "cs.results") == 0;
+        if (result)
+            hear(s, &records[i]);
         results += result;
         patient += result && is_patient(s, &records[i]);
     }
-    if (!due && results == 0)
-        return n;
-    if (!due && patient == n && hold_add(&s->hold, records, n, now))
-        return 0;
+    const bool may_wait = results < n ? !hold_is_late(&s->hold, now) : !due;
+    if (may_wait && patient == results && s->hold.n + results <= HOLD_RECORDS) {
+        const size_t others = hold_put_last(records, n, "cs.results");
+        if (results == 0 || hold_add(&s->hold, records + others, results, now))
+            return others;
+    }
     return hold_release(&s->hold, records, n);
 }
 

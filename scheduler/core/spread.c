@@ -22,13 +22,49 @@ void spread_answered(struct spread *s, const char *request_id)
     }
 }
 
-bool spread_has(const struct spread *s, struct cs_bytes request_id)
+/* s->n when it is not out. */
+static size_t place_of(const struct spread *s, struct cs_bytes request_id)
 {
     const unsigned request = cs_murmur2(request_id.ptr, request_id.len);
     size_t i = 0;
     while (i < s->n && s->out[i].request != request)
         i++;
-    return i < s->n;
+    return i;
+}
+
+bool spread_has(const struct spread *s, struct cs_bytes request_id)
+{
+    return place_of(s, request_id) < s->n;
+}
+
+static bool is_recent(int64_t at_ms, int64_t now_ms)
+{
+    return now_ms - at_ms < SPREAD_LATELY_MS;
+}
+
+/* The oldest one makes room. */
+static void note_pace(struct spread *s, const struct spread_job *job, int64_t now_ms)
+{
+    struct spread_pace *to = s->paces;
+    int64_t took_ms = now_ms - job->at_ms;
+    for (struct spread_pace *p = s->paces; p < s->paces + SPREAD_PACES; p++) {
+        if (p->topic == job->topic && p->partition == job->partition) {
+            took_ms = is_recent(p->at_ms, now_ms) ? (took_ms + p->took_ms) / 2 : took_ms;
+            to = p;
+            break;
+        }
+        to = p->at_ms < to->at_ms ? p : to;
+    }
+    *to = (struct spread_pace){job->topic, job->partition, took_ms, now_ms};
+}
+
+void spread_heard(struct spread *s, struct cs_bytes request_id, int64_t now_ms)
+{
+    const size_t i = place_of(s, request_id);
+    if (i == s->n || s->out[i].heard)
+        return;
+    s->out[i].heard = true;
+    note_pace(s, &s->out[i], now_ms);
 }
 
 /* Their answers may have gone to another scheduler. */
@@ -40,26 +76,64 @@ static void forget_old(struct spread *s, int64_t now_ms)
     }
 }
 
+/* The partitions of one topic. */
+struct outlook {
+    unsigned load[SPREAD_PARTITIONS];
+    int64_t takes_ms[SPREAD_PARTITIONS]; /* what answers took, or what is out has taken so far */
+    bool answers[SPREAD_PARTITIONS];
+};
+
+static void look(const struct spread *s, const struct spread_job *job, struct outlook *o)
+{
+    for (const struct spread_pace *p = s->paces; p < s->paces + SPREAD_PACES; p++) {
+        if (p->topic == job->topic && is_recent(p->at_ms, job->at_ms)) {
+            o->takes_ms[p->partition] = p->took_ms;
+            o->answers[p->partition] = true;
+        }
+    }
+    for (const struct spread_job *j = s->out; j < s->out + s->n; j++) {
+        const int64_t age_ms = job->at_ms - j->at_ms;
+        if (j->topic != job->topic || j->heard)
+            continue;
+        o->load[j->partition]++;
+        if (is_recent(j->at_ms, job->at_ms) && age_ms > o->takes_ms[j->partition])
+            o->takes_ms[j->partition] = age_ms;
+    }
+}
+
+/* While nobody answers, nobody is slow. */
+static int64_t slow_above_ms(const struct outlook *o, unsigned n)
+{
+    int64_t limit_ms = INT64_MAX;
+    for (unsigned p = 0; p < n; p++) {
+        const int64_t ms = SPREAD_TIMES * o->takes_ms[p] + SPREAD_MARGIN_MS;
+        if (o->answers[p] && ms < limit_ms)
+            limit_ms = ms;
+    }
+    return limit_ms;
+}
+
 /* Among equals the request's id chooses, as it does for every other record. */
 static int emptiest(const struct spread *s, const struct spread_job *job, int partitions)
 {
-    unsigned load[SPREAD_PARTITIONS] = {0};
+    struct outlook o = {0};
     const unsigned n = partitions < SPREAD_PARTITIONS ? (unsigned)partitions : SPREAD_PARTITIONS;
     const unsigned first = (job->request >> 16) % n; /* ids of one moment share their low bits */
-    unsigned best = first;
-    for (size_t i = 0; i < s->n; i++)
-        load[s->out[i].partition] += s->out[i].topic == job->topic;
-    for (unsigned i = 1; i < n; i++) {
-        if (load[(first + i) % n] < load[best])
-            best = (first + i) % n;
+    unsigned best = n;
+    look(s, job, &o);
+    const int64_t limit_ms = slow_above_ms(&o, n);
+    for (unsigned i = 0; i < n; i++) {
+        const unsigned p = (first + i) % n;
+        if (o.takes_ms[p] <= limit_ms && (best == n || o.load[p] < o.load[best]))
+            best = p;
     }
-    return (int)best;
+    return (int)(best < n ? best : first);
 }
 
 int spread_send(struct spread *s, const char *request_id, const char *topic, int partitions,
                 int64_t now_ms)
 {
-    struct spread_job job = {mark_of(request_id), mark_of(topic), s->last.partition, now_ms};
+    struct spread_job job = {mark_of(request_id), mark_of(topic), s->last.partition, now_ms, false};
     spread_answered(s, request_id); /* a batch that is done again */
     if (job.topic != s->last.topic || now_ms != s->last.at_ms || s->run == SPREAD_RUN) {
         forget_old(s, now_ms);

@@ -37,6 +37,21 @@ static void the_first_one_says_how_long(void **state)
     assert_int_equal(hold_left_ms(&h, 1010, 200), HOLD_MS - 10);
     assert_int_equal(hold_left_ms(&h, 1010, 5), 5);
     assert_int_equal(hold_left_ms(&h, 5000, 200), 0);
+    assert_false(hold_is_late(&h, 1000 + HOLD_MS));
+    assert_true(hold_is_late(&h, 1000 + 2 * HOLD_MS));
+}
+
+static void others_go_ahead_and_each_kind_keeps_its_order(void **state)
+{
+    struct cs_record r[] = {{.topic = "t", .offset = 2},
+                            {.topic = "a", .offset = 0},
+                            {.topic = "t", .offset = 3},
+                            {.topic = "t", .offset = 4},
+                            {.topic = "b", .offset = 1}};
+    (void)state;
+    assert_int_equal(hold_put_last(r, 5, "t"), 2);
+    for (int i = 0; i < 5; i++)
+        assert_int_equal(r[i].offset, i);
 }
 
 static void what_is_too_large_is_not_held(void **state)
@@ -56,6 +71,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(they_come_out_as_they_came_and_before_newer_ones),
         cmocka_unit_test(the_first_one_says_how_long),
+        cmocka_unit_test(others_go_ahead_and_each_kind_keeps_its_order),
         cmocka_unit_test(what_is_too_large_is_not_held)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

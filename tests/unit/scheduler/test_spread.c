@@ -42,6 +42,37 @@ static void a_signer_that_answers_nothing_gets_one_until_that_is_forgotten(void 
     }
 }
 
+/* One job after the other, for a while; partitions 0 and 1 answer in 10 ms. Returns how many the
+ * others got. */
+static unsigned others_get(struct spread *s, int64_t others_ms, int64_t from_ms, int64_t to_ms)
+{
+    unsigned got = 0;
+    for (int64_t now_ms = from_ms; now_ms < to_ms;) {
+        const char *id = request((unsigned)now_ms);
+        const bool other = spread_send(s, id, "fast", PARTITIONS, now_ms) >= 2;
+        now_ms += other ? others_ms : 10;
+        spread_heard(s, cs_bytes_str(id), now_ms);
+        spread_answered(s, id);
+        got += other;
+    }
+    return got;
+}
+
+static void a_slow_signer_is_passed_over_and_tried_again(void **state)
+{
+    static struct spread s;
+    (void)state;
+    assert_in_range(others_get(&s, 60, 1, SPREAD_LATELY_MS), 2, 8);
+    assert_true(others_get(&s, 10, 2 * SPREAD_LATELY_MS, 3 * SPREAD_LATELY_MS) > 150);
+}
+
+static void one_that_is_a_little_slower_gets_its_share(void **state)
+{
+    static struct spread s;
+    (void)state;
+    assert_true(others_get(&s, 30, 1, SPREAD_LATELY_MS) > 90);
+}
+
 static void more_jobs_than_it_remembers_find_a_partition(void **state)
 {
     static struct spread s;
@@ -56,6 +87,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(jobs_of_one_moment_stay_together),
         cmocka_unit_test(a_signer_that_answers_nothing_gets_one_until_that_is_forgotten),
+        cmocka_unit_test(a_slow_signer_is_passed_over_and_tried_again),
+        cmocka_unit_test(one_that_is_a_little_slower_gets_its_share),
         cmocka_unit_test(more_jobs_than_it_remembers_find_a_partition)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
