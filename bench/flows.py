@@ -17,6 +17,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import archives
+import costs
 import idle
 from installed import quickstart
 from made import small_dll
@@ -71,18 +72,19 @@ def releases(env: dict[str, str], run: str, authority: str, rounds: int, say: Ca
     return pairs
 
 
-def synced(run: str, seconds: float, work: Callable[[], int]) -> float:
-    """fsyncs of everything that the installation runs, for each of what 'work' does, which takes some seconds longer."""
-    with tempfile.TemporaryDirectory() as d:
-        pids = sorted(idle.pids_of(run, "pids/*", "stack/pids/*"))
-        tracing = [subprocess.Popen(["strace", "-f", "-c", "-e", "trace=fsync,fdatasync", "-p", str(pid), "-o", f"{d}/{pid}"], stderr=subprocess.DEVNULL) for pid in pids]
-        time.sleep(seconds)
-        done = work()
-        for p in tracing:
-            p.terminate()
-            p.wait()
-        counts = [int(m.group(1)) for pid in pids if Path(f"{d}/{pid}").exists() for m in re.finditer(r"^\s*[\d.]+\s+[\d.]+\s+\d+\s+(\d+)\s.*f(?:data)?sync$", Path(f"{d}/{pid}").read_text(), re.M)]
-    return sum(counts) / done
+def synced(run: str, work: Callable[[], int]) -> float:
+    """fsyncs of everything that the installation runs, for each of what 'work' does. The kernel counts them: strace would slow the load, and make more of them."""
+    pids = ",".join(str(pid) for pid in idle.pids_of(run, "pids/*", "stack/pids/*"))
+    events = "syscalls:sys_enter_fsync,syscalls:sys_enter_fdatasync"
+    with subprocess.Popen(["perf", "stat", "-x,", "-e", events, "-p", pids, "--", "sh", "-c", "echo; cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as p:
+        counting = p.stdout is not None and p.stdout.readline() != ""
+        done = work() if counting else 0
+        time.sleep(costs.SETTLE_S)
+        told = p.communicate("")[1]
+    counts = re.findall(r"^(\d+),,syscalls:", told, re.M)
+    if not counts:
+        raise RuntimeError(f"perf counts no system calls here: {told[-300:]}")
+    return sum(map(int, counts)) / done
 
 
 @contextmanager
