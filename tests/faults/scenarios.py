@@ -77,8 +77,13 @@ def die(name):
     return lambda: start_server(name)
 
 
+def reached():
+    """The load has no archives: deaths between their levels are e2e_makes_the_same_file_wherever_it_dies'."""
+    return {daemon: [p for p in of if not p.startswith("signer.level.")] for daemon, of in failpoints().items()}
+
+
 def crash_matrix(context):
-    points = {daemon: [p for p in of if context.wants(p)] for daemon, of in failpoints().items()}
+    points = {daemon: [p for p in of if context.wants(p)] for daemon, of in reached().items()}
     for daemon in [d for d in DAEMONS if points[d]]:
         forget_mails()  # the mail server gets slow with thousands of them
         with context.load(build=8, hash=2, wave=2, release=2) as load:
@@ -93,7 +98,7 @@ def double_fault(context):
     with context.load(build=3, hash=1, release=2) as load:
         for _ in range(context.runs):
             daemon = context.random.choice(DAEMONS)
-            point, nth = context.random.choice(failpoints()[daemon]), context.random.randint(1, 3)
+            point, nth = context.random.choice(reached()[daemon]), context.random.randint(1, 3)
             also = context.random.choice([d for d in DAEMONS if d != daemon] + ["kafka", "mariadb"])
             context.run(f"{point}:{nth} and SIGKILL {also}", lambda: crash(load, daemon, point, nth, also))
     context.judge("all")
