@@ -5,6 +5,8 @@
 #include "adapter/logsource/tiles.h"
 #include "audit_chain.h"
 #include "audit_open.h"
+#include "base/clock.h"
+#include "base/guard.h"
 #include "base/mem.h"
 #include "codec/envelope.h"
 #include "codec/field.h"
@@ -23,7 +25,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ARENA = 512 << 20, BLOB_MAX = 64 << 20, DIGESTS = 1024 };
+enum { ARENA = 512 << 20, BLOB_MAX = 64 << 20, DIGESTS = 1024, RESULT_MS = 60000 };
 
 struct proving {
     struct audit_opened *o;
@@ -38,6 +40,8 @@ struct proving {
     uint8_t digests[DIGESTS][CS_SHA256_SIZE];
     size_t n_digests;
     bool finished;
+    bool has_result;
+    int64_t result_until_ms; /* so long it is waited for; 0: nothing was signed */
 };
 
 static enum cs_rc keep(struct proving *v, const struct audit_leaf *l, struct cs_err *err)
@@ -58,14 +62,26 @@ static bool raw_of(const struct audit_leaf *l, struct cs_raw_envelope *out)
                              NULL) == CS_OK;
 }
 
-static bool is_final(const struct cs_raw_envelope *raw, struct cs_arena *a)
+static void note_end(struct proving *v, const struct cs_raw_envelope *raw,
+                     const struct audit_leaf *l)
 {
     ProtobufCMessage *m = NULL;
-    return strcmp(raw->type, "cs.events.RequestStateChanged") == 0 &&
-           cs_message_unpack(&cs__events__request_state_changed__descriptor, raw->payload, a, &m,
-                             NULL) == CS_OK &&
-           ((const Cs__Events__RequestStateChanged *)m)->state >=
-               CS__EVENTS__STATE__STATE_COMPLETED;
+    v->has_result = v->has_result || strcmp(raw->type, "cs.results.SigningCompleted") == 0;
+    if (strcmp(raw->type, "cs.events.RequestStateChanged") != 0 ||
+        cs_message_unpack(&cs__events__request_state_changed__descriptor, raw->payload, l->arena,
+                          &m, NULL) != CS_OK)
+        return;
+    const Cs__Events__State state = ((const Cs__Events__RequestStateChanged *)m)->state;
+    v->finished = v->finished || state >= CS__EVENTS__STATE__STATE_COMPLETED;
+    if (state == CS__EVENTS__STATE__STATE_COMPLETED)
+        v->result_until_ms = l->entry->timestamp_ms + RESULT_MS;
+}
+
+/* The signer's result is of another topic, and may be logged after the state that it led to. One
+ * that was lost with Kafka never is: the rest can be proved all the same. */
+static bool result_is_to_come(const struct proving *v)
+{
+    return CS_GUARD("proof-result") && !v->has_result && cs_now_ms() < v->result_until_ms;
 }
 
 static enum cs_rc add_blob(struct proving *v, struct cs_bytes sha256, struct cs_bytes *out,
@@ -168,7 +184,7 @@ static enum cs_rc of_request(void *self, const struct audit_leaf *l, struct cs_e
     if (!cs_bytes_eq(cs_field_bytes(&l->entry->key), cs_bytes_str(v->request)))
         return CS_OK;
     CS_TRY(keep(v, l, err));
-    v->finished = v->finished || is_final(&raw, l->arena);
+    note_end(v, &raw, l);
     if (strcmp(raw.type, "cs.results.InspectionCompleted") == 0)
         return add_manifest(v, &raw, l->arena, err);
     return CS_OK;
@@ -241,7 +257,7 @@ static enum cs_rc collect(struct proving *v, struct cs_err *err)
     struct audit_walk w = {
         .source = v->o->source, .head = v->o->checkpoint.head, .self = v, .leaf = of_request};
     CS_TRY(audit_walk(&w, err));
-    if (!v->finished)
+    if (!v->finished || result_is_to_come(v))
         return cs_err_code(err, CS_NOT_FOUND, "audit.request_missing",
                            "the log has %s of request %s",
                            v->p.n_leaves == 0 ? "nothing" : "not the end yet", v->request);

@@ -4,6 +4,7 @@
 #include "inspected.h"
 #include "story.h"
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/str.h"
@@ -256,6 +257,21 @@ static void a_request_without_its_votes_is_unauthorized(void **state)
     done(&p);
 }
 
+static void a_result_that_is_not_logged_yet_is_waited_for_a_while(void **state)
+{
+    (void)state;
+    for (int64_t hours_ago = 0; hours_ago < 2; hours_ago++) {
+        CS_AUTO(story) s = story_new(1);
+        struct proved p;
+        story_sign(s, &approved);
+        story_remove(s, story_find(s, "cs.results.SigningCompleted", 0));
+        for (size_t i = 0; i < s->n; i++)
+            s->records[i].timestamp_ms = cs_now_ms() - hours_ago * 3600 * 1000;
+        prove(&p, s, request, hours_ago == 0 ? CS_NOT_FOUND : CS_OK);
+        done(&p);
+    }
+}
+
 /* keyd may tell of both in one event, under the key of the first one. */
 static void a_request_that_was_signed_with_another_is_proved_alone(void **state)
 {
@@ -326,6 +342,7 @@ int main(void)
         cmocka_unit_test(another_root_does_not_believe_it),
         cmocka_unit_test(a_request_without_its_votes_is_unauthorized),
         cmocka_unit_test(a_request_that_was_signed_with_another_is_proved_alone),
+        cmocka_unit_test(a_result_that_is_not_logged_yet_is_waited_for_a_while),
         cmocka_unit_test(each_hash_of_a_list_is_proved_alone),
         cmocka_unit_test(files_that_are_no_proofs),
     };
