@@ -2,11 +2,12 @@
 """A token that lies, breaks, hangs or is another one: nothing bad leaves, jobs wait and say why, a refused PIN is tried once, and when the fault is over
 every request is signed. The faults are the shim's (tests/shim/pkcs11_shim.c).
 SPDX-License-Identifier: Apache-2.0"""
-import datetime, os, re, signal, subprocess, sys
+import datetime, json, os, re, signal, subprocess, sys
 from drill import Drill, uses
 from signer import *
 
 COUNTER, FAULT, PIN = f"{RUN}/shim.uses", f"{RUN}/shim.fault", f"{RUN}/stack/token.pin"
+USES = f"{RUN}/faults/uses.jsonl"
 ONCE, OFTEN = True, False
 # fault, code that the user sees, whether the token must not have been used while it lasted, whether keyd must be new to notice
 FAULTS = [("wrong-signature", "keys.bad_signature", OFTEN), ("empty-signature", "keys.bad_signature", OFTEN), ("long-signature", "keys.bad_signature", OFTEN),
@@ -96,14 +97,6 @@ def hangs(d, s, name):
     d.expected_uses += uses(COUNTER) - before
 
 
-def ended(pid):
-    try:
-        with open(f"/proc/{pid}/stat") as f:
-            return f.read().rsplit(")", 1)[1].split()[0] == "Z"
-    except OSError:
-        return True
-
-
 def dies_in_a_login(d, s, answers):
     """The worker is killed while keyd logs in: a token that answers gets to the end of that call, and one that does not keeps no process."""
     s.end()
@@ -118,7 +111,7 @@ def dies_in_a_login(d, s, answers):
         s.process.wait(20)
         if answers:
             fault("")
-        wait_until("keyd ends", 20, lambda: all(ended(pid) for pid in keyds))
+        wait_until("keyd ends", 20, lambda: all(gone(pid) for pid in keyds))
     finally:
         fault("")
     d.attempt("a log-in was cut off by the worker's death", uses(COUNTER + ".answered") - answered == int(answers))
@@ -158,8 +151,9 @@ def wrong_pin(d, s, name):
         subprocess.run([f"{ENV['COUNTERSIGN_BIN']}/countersign-keys", f"--pkcs11.pin_file={PIN}", "resume"], check=True, capture_output=True)
     for r in (first, *more):
         wait_final(r, 90, expect="Completed")
-    keyds = len(s.children()["countersign-keyd"])  # each that signs logs in once
-    d.attempt(f"{name}: {logins() - tried} tries at the end", 2 <= logins() - tried <= 1 + keyds)
+    with open(USES) as f:
+        keyds = len({json.loads(line)["pid"] for line in f.readlines()[-3:]})  # each that signed has logged in once
+    d.attempt(f"{name}: {logins() - tried} tries at the end, {keyds} key daemons signed", logins() - tried == 1 + keyds)
     made = uses(COUNTER) - before
     d.attempt(f"{name}: {made} uses of the key for three signatures", made == 3)
     d.expected_uses += made
@@ -168,6 +162,7 @@ def wrong_pin(d, s, name):
 if __name__ == "__main__":
     d = Drill("hostile_token", COUNTER)
     known = findings()
+    os.makedirs(os.path.dirname(USES), exist_ok=True)
     try:
         with Signer("token", keyd__timeout="3s") as s:
             for row in FAULTS:

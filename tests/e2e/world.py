@@ -279,10 +279,11 @@ def pid(name):
 
 
 def gone(process):
+    """With its last thread: until then it holds its ports."""
     try:
         with open(f"/proc/{process}/stat") as f:
-            return f.read().rsplit(")", 1)[1].split()[0] == "Z"
-    except FileNotFoundError:
+            return f.read().rsplit(")", 1)[1].split()[0] == "Z" and len(os.listdir(f"/proc/{process}/task")) == 1
+    except (FileNotFoundError, ProcessLookupError):
         return True
 
 
