@@ -86,6 +86,7 @@ struct submission {
     size_t n_parameters;
     Cs__Common__KeyValue *origin[64];
     size_t n_origin;
+    const char *verified_by;   /* who vouches for all of the origin; NULL: the sender stated it */
     bool awaited;              /* the artifact comes later: its name and digest are known */
     const char *original;      /* the request that this one repeats; its artifact is */
     const char *original_blob; /* this one */

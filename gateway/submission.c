@@ -255,6 +255,7 @@ static enum cs_rc describe(struct call *c, struct submission *s, const struct re
     m->n_parameters = s->n_parameters;
     m->origin = s->origin;
     m->n_origin = s->n_origin;
+    m->origin_verified_by = cs_field_text(s->verified_by);
     m->fast = s->fast;
     m->original_request_id = cs_field_text(s->original);
     m->cancellation_timeout_s = s->cancellation_timeout_s;
