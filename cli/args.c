@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MAX_ARGS = 256 };
+enum { MAX_ARGS = 256, MAX_SUGGESTED = 16 };
 
 struct given {
     const struct cli_flag *flag;
@@ -23,10 +23,17 @@ struct cli_args {
     size_t n_given;
     const char *words[MAX_ARGS];
     size_t n_words;
+    struct {
+        const struct cli_flag *flag;
+        char *value;
+    } suggested[MAX_SUGGESTED];
+    size_t n_suggested;
 };
 
 void cli_args_free(struct cli_args *a)
 {
+    for (size_t i = 0; a != NULL && i < a->n_suggested; i++)
+        cs_free(a->suggested[i].value);
     cs_free(a);
 }
 
@@ -100,6 +107,21 @@ const char *cli_nth(const struct cli_args *a, const char *name, size_t i)
     return NULL;
 }
 
+const struct cli_flag *cli_flag(const struct cli_args *a, const char *name)
+{
+    return find(a->flags, name, strlen(name));
+}
+
+enum cs_rc cli_suggest(struct cli_args *a, const char *name, const char *value, struct cs_err *err)
+{
+    char *copy = a->n_suggested < MAX_SUGGESTED ? cs_strdup(value) : NULL;
+    if (copy == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    a->suggested[a->n_suggested].flag = cli_flag(a, name);
+    a->suggested[a->n_suggested++].value = copy;
+    return CS_OK;
+}
+
 const char *cli_value(const struct cli_args *a, const char *name)
 {
     const char *last = NULL;
@@ -109,7 +131,13 @@ const char *cli_value(const struct cli_args *a, const char *name)
     if (last != NULL || f == NULL)
         return last;
     const char *from_environment = f->environment == NULL ? NULL : getenv(f->environment);
-    return from_environment != NULL && *from_environment != '\0' ? from_environment : f->fallback;
+    if (from_environment != NULL && *from_environment != '\0')
+        return from_environment;
+    for (size_t i = 0; i < a->n_suggested; i++) {
+        if (a->suggested[i].flag == f)
+            return a->suggested[i].value;
+    }
+    return f->fallback;
 }
 
 bool cli_switch(const struct cli_args *a, const char *name)

@@ -29,7 +29,14 @@ enum cs_rc cli_args_parse(const struct cli_flag *flags, int argc, char **argv,
 void cli_args_free(struct cli_args *a);
 void cli_args_freep(struct cli_args **a);
 
-/* NULL when neither given nor in the environment, and without fallback. Borrowed. */
+/* The row of this name in the command's table; NULL: it has none. */
+const struct cli_flag *cli_flag(const struct cli_args *a, const char *name);
+/* A profile's value for a flag of the table, copied: it counts where the flag is neither given nor
+ * in the environment. CS_NOMEM. */
+enum cs_rc cli_suggest(struct cli_args *a, const char *name, const char *value,
+                       struct cs_err *err) CS_MUST_CHECK;
+
+/* As given, else from the environment, the profile or the fallback; else NULL. Borrowed. */
 const char *cli_value(const struct cli_args *a, const char *name);
 bool cli_switch(const struct cli_args *a, const char *name);
 /* CS_INVALID, usage, for a value (in the environment) that is neither yes nor no. */

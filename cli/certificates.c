@@ -11,6 +11,7 @@
 #include "crypto/request.h"
 #include "http.h"
 #include "report.h"
+#include "tables/admin.h"
 #include "trust/opener.h"
 
 #include "proto/results.pb-c.h"
@@ -177,24 +178,9 @@ static enum cs_rc csr(const struct cli_args *args, struct cs_err *err)
     return write_request(args, (const Cs__Results__KeyMade *)e.message, err);
 }
 
-static int run_csr(const struct cli_args *args)
+int certificates_run_csr(const struct cli_args *args)
 {
     struct cs_err err = {0};
     err.rc = csr(args, &err);
     return err.rc == CS_OK ? CLI_DONE : cli_fail(args, &err);
 }
-
-static const struct cli_flag csr_flags[] = {
-    CLI_GATEWAY_FLAGS,
-    {"trust", CLI_VALUE, "COUNTERSIGN_TRUST", NULL, "The trust root file (root.pub)."},
-    {"registry", CLI_VALUE, NULL, NULL, "The registry; registry.bin beside root.pub without it."},
-    {"out", CLI_VALUE, NULL, NULL,
-     "File for the certificate request (PEM); standard output without it."},
-    CLI_FLAGS_END};
-
-const struct cli_command cli_certificates[] = {
-    {"certificates csr",
-     "Writes the certificate request of a key that was made in a pool's token, after checking that "
-     "the pool's key daemon signed it.",
-     "KEY-ID|LABEL", csr_flags, run_csr},
-    {NULL, NULL, NULL, NULL, NULL}};

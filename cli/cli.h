@@ -3,6 +3,10 @@
 #pragma once
 #include "args.h"
 
+/* That of the top CMakeLists.txt, and the day that the man pages bear. */
+#define CLI_VERSION "0.1.0"
+#define CLI_VERSION_DATE "2026-12-26"
+
 /* Documented in docs/cli.md; scripts rely on them. The audit commands have their own (0 to 4). */
 enum cli_exit {
     CLI_DONE = 0,
@@ -20,7 +24,7 @@ struct cli_command {
     const char *words; /* "FILE": one word is expected; "FILE SIGNED": two; "": none; "[...]": run()
                         * counts itself; CLI_ANY_WORDS: none, but more do no harm */
     const struct cli_flag *flags;
-    int (*run)(const struct cli_args *args);
+    int (*run)(const struct cli_args *args); /* NULL: countersign-admin has it (tables/admin.h) */
 };
 
 /* Ended by a NULL name. */
@@ -37,6 +41,8 @@ extern const struct cli_command cli_audit[];
 extern const struct cli_command cli_freeze[];
 extern const struct cli_command cli_top[];
 extern const struct cli_command cli_login[];
+extern const struct cli_command cli_profiles[];
+extern const struct cli_command cli_completion[];
 extern const struct cli_command cli_people[];
 extern const struct cli_command cli_compare[];
 extern const struct cli_command cli_convert_script[];

@@ -7,6 +7,7 @@
 #include "base/str.h"
 #include "cli.h"
 #include "report.h"
+#include "tables/admin.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -256,7 +257,7 @@ static enum cs_rc compare(struct report *r, const char *const *paths, bool *same
     return CS_OK;
 }
 
-static int run(const struct cli_args *args)
+int compare_run(const struct cli_args *args)
 {
     const char *const *paths = NULL;
     struct cs_err err = {0};
@@ -272,19 +273,3 @@ static int run(const struct cli_args *args)
         return cli_fail(args, &err);
     return same ? CLI_DONE : DIFFERENT;
 }
-
-static const struct cli_flag flags[] = {
-    {"certificate", CLI_LIST, NULL, NULL,
-     "PEM or DER file with the certificate of whoever signed: raw and OpenPGP signatures do not "
-     "name theirs."},
-    {"json", CLI_SWITCH, NULL, NULL, "Answer in JSON."},
-    CLI_FLAGS_END,
-};
-
-const struct cli_command cli_compare[] = {
-    {"compare",
-     "Shows what signing changed in a file: exit status 0 when only signatures are new, 1 when "
-     "anything else differs.",
-     "FILE SIGNED", flags, run},
-    {NULL, NULL, NULL, NULL, NULL},
-};

@@ -1,6 +1,6 @@
-/* What there is, in the words of organization.yaml; see config_words.h.
+/* config diff and export: what there is, in the words of organization.yaml.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "config_words.h"
+#include "tables/admin.h"
 
 #include "base/file.h"
 #include "base/mem.h"

@@ -13,6 +13,7 @@
 #include "plan/suggest.h"
 #include "report.h"
 #include "roots.h"
+#include "tables/admin.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -175,7 +176,7 @@ static enum cs_rc check(const struct cli_args *args, struct artifact *f, struct 
     return CS_OK;
 }
 
-static int run_check(const struct cli_args *args)
+int configuration_run_check(const struct cli_args *args)
 {
     struct cs_err err = {0};
     CS_CLEANUP(artifact_close) struct artifact f = {.part = {.fd = -1}};
@@ -204,30 +205,9 @@ static enum cs_rc suggest(const struct cli_args *args, struct artifact *f, struc
     return CS_OK;
 }
 
-static int run_suggest(const struct cli_args *args)
+int configuration_run_suggest(const struct cli_args *args)
 {
     struct cs_err err = {0};
     CS_CLEANUP(artifact_close) struct artifact f = {.part = {.fd = -1}};
     return suggest(args, &f, &err) == CS_OK ? CLI_DONE : cli_fail(args, &err);
 }
-
-/* --- the table -------------------------------------------------------------------------------- */
-
-static const struct cli_flag check_flags[] = {
-    {"configuration", CLI_VALUE, NULL, NULL, "The artifact configuration: an XML file."},
-    {"param", CLI_LIST, NULL, NULL, "NAME=VALUE, as a request would give it."},
-    {"trusted-roots", CLI_VALUE, NULL, NULL,
-     "Certificates (PEM) that signatures may lead to, where the configuration verifies them."},
-    {"all", CLI_SWITCH, NULL, NULL, "A line for each file; folders are folded otherwise."},
-    {"json", CLI_SWITCH, NULL, NULL, "Answer in JSON."},
-    CLI_FLAGS_END};
-static const struct cli_flag suggest_flags[] = {CLI_FLAGS_END};
-
-const struct cli_command cli_configuration[] = {
-    {"configuration check",
-     "Says what an artifact configuration does with each file of an artifact; asks no server.",
-     "FILE", check_flags, run_check},
-    {"configuration suggest",
-     "Writes a first artifact configuration for a program or a ZIP archive; asks no server.",
-     "FILE", suggest_flags, run_suggest},
-    {NULL, NULL, NULL, NULL, NULL}};

@@ -5,6 +5,7 @@
 #include "format/format.h"
 #include "report.h"
 #include "script_text.h"
+#include "tables/admin.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -85,7 +86,7 @@ static void say(const struct conversion *c)
             d->signatures > 0 ? ", no signature" : "");
 }
 
-static int run(const struct cli_args *args)
+int convert_script_run(const struct cli_args *args)
 {
     struct cs_err err = {0};
     struct conversion c = {.args = args, .in = cli_word(args)};
@@ -97,22 +98,3 @@ static int run(const struct cli_args *args)
     say(&c);
     return CLI_DONE;
 }
-
-static const struct cli_flag flags[] = {
-    {"out", CLI_VALUE, NULL, NULL, "The file to be written."},
-    {"from", CLI_VALUE, NULL, NULL,
-     "The code page in which the script was saved, such as `1252`; only needed if nothing in the "
-     "script says so."},
-    {"overwrite", CLI_SWITCH, NULL, NULL, "`--out` may be the script itself."},
-    {"json", CLI_SWITCH, NULL, NULL, "Answer in JSON."},
-    CLI_FLAGS_END,
-};
-
-const struct cli_command cli_convert_script[] = {
-    {"convert-script",
-     "Saves a script of PowerShell or Windows Script Host so that it can be signed: with byte "
-     "order "
-     "mark and line ends of Windows, without the signature that it has.",
-     "FILE", flags, run},
-    {NULL, NULL, NULL, NULL, NULL},
-};

@@ -10,6 +10,7 @@
 #include "codec/uses.h"
 #include "kafka.h"
 #include "report.h"
+#include "tables/admin.h"
 #include "trust/opener.h"
 
 #include "proto/audit.pb-c.h"
@@ -205,7 +206,7 @@ static int run_with(const struct cli_args *args,
     return err.rc == CS_OK ? CLI_DONE : cli_fail(args, &err);
 }
 
-static int run_tail(const struct cli_args *args)
+int events_run_tail(const struct cli_args *args)
 {
     return run_with(args, tail_events);
 }
@@ -263,7 +264,7 @@ static enum cs_rc list(struct tail *t, const struct cli_args *args, struct cs_er
     return read_all(t, args, print_one, &as_json, err);
 }
 
-static int run_list(const struct cli_args *args)
+int events_run_list(const struct cli_args *args)
 {
     return run_with(args, list);
 }
@@ -383,41 +384,12 @@ static enum cs_rc retry(struct tail *t, const struct cli_args *args, struct cs_e
     return with_place(t, args, true, err);
 }
 
-static int run_show(const struct cli_args *args)
+int events_run_show(const struct cli_args *args)
 {
     return run_with(args, show);
 }
 
-static int run_retry(const struct cli_args *args)
+int events_run_retry(const struct cli_args *args)
 {
     return run_with(args, retry);
 }
-
-#define JSON_FLAG                                                                                  \
-    {                                                                                              \
-        "json", CLI_SWITCH, NULL, NULL, "One JSON object a line."                                  \
-    }
-
-static const struct cli_flag tail_flags[] = {
-    CLI_KAFKA_FLAGS,
-    {"trust", CLI_VALUE, "COUNTERSIGN_TRUST", NULL, "The trust root file (root.pub)."},
-    {"registry", CLI_VALUE, NULL, NULL, "The registry; registry.bin beside root.pub without it."},
-    {"topic", CLI_LIST, NULL, NULL, "Topics; cs.events without it."},
-    {"from-beginning", CLI_SWITCH, NULL, NULL, "From the first record that Kafka still has."},
-    {"until-end", CLI_SWITCH, NULL, NULL, "Stop when nothing more comes."},
-    {"count", CLI_VALUE, NULL, NULL, "Stop after that many."},
-    {"request", CLI_VALUE, NULL, NULL, "Only this signing request."},
-    JSON_FLAG,
-    CLI_FLAGS_END};
-static const struct cli_flag quarantine_flags[] = {CLI_KAFKA_FLAGS, JSON_FLAG, CLI_FLAGS_END};
-
-const struct cli_command cli_events[] = {
-    {"events tail", "Follows events as they happen, verifying each one.", CLI_ANY_WORDS, tail_flags,
-     run_tail},
-    {"quarantine list", "Lists records that a service refused, with the reason.", CLI_ANY_WORDS,
-     quarantine_flags, run_list},
-    {"quarantine show", "Shows one refused record.", "TOPIC/PARTITION@OFFSET", quarantine_flags,
-     run_show},
-    {"quarantine retry", "Sends a refused record again, once its cause is gone.",
-     "TOPIC/PARTITION@OFFSET", quarantine_flags, run_retry},
-    {NULL, NULL, NULL, NULL, NULL}};

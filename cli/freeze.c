@@ -12,6 +12,7 @@
 #include "http.h"
 #include "report.h"
 #include "signer.h"
+#include "tables/admin.h"
 
 #include "proto/config.pb-c.h"
 
@@ -79,7 +80,7 @@ static enum cs_rc freeze(const struct cli_args *args, struct cs_err *err)
     return CS_OK;
 }
 
-static int run_freeze(const struct cli_args *args)
+int freeze_run(const struct cli_args *args)
 {
     struct cs_err err = {0};
     return finish(args, freeze(args, &err), &err);
@@ -112,7 +113,7 @@ static enum cs_rc list(const struct cli_args *args, struct cs_err *err)
     return CS_OK;
 }
 
-static int run_list(const struct cli_args *args)
+int freeze_run_list(const struct cli_args *args)
 {
     struct cs_err err = {0};
     return finish(args, list(args, &err), &err);
@@ -293,7 +294,7 @@ static enum cs_rc thaw(const struct cli_args *args, struct cs_err *err)
     return export != NULL ? export_thaw(args, export, thaw, f, err) : send_thaw(args, h, thaw, err);
 }
 
-static int run_thaw(const struct cli_args *args)
+int freeze_run_thaw(const struct cli_args *args)
 {
     struct cs_err err = {0};
     return finish(args, thaw(args, &err), &err);
@@ -312,7 +313,7 @@ static enum cs_rc sign_file(const struct cli_args *args, struct cs_err *err)
     return write_file(cli_word(args), j, err);
 }
 
-static int run_sign(const struct cli_args *args)
+int freeze_run_sign(const struct cli_args *args)
 {
     struct cs_err err = {0};
     return finish(args, sign_file(args, &err), &err);
@@ -327,45 +328,8 @@ static enum cs_rc submit_file(const struct cli_args *args, struct cs_err *err)
     return send_thaw(args, h, j, err);
 }
 
-static int run_submit(const struct cli_args *args)
+int freeze_run_submit(const struct cli_args *args)
 {
     struct cs_err err = {0};
     return finish(args, submit_file(args, &err), &err);
 }
-
-#define KEY_FLAG                                                                                   \
-    {                                                                                              \
-        "key", CLI_LIST, NULL, NULL,                                                               \
-            "Key of an administrator who signs the thaw (a file, or "                              \
-            "pkcs11:token=LABEL;object=LABEL); two for a protected key."                           \
-    }
-
-static const struct cli_flag freeze_flags[] = {
-    CLI_GATEWAY_FLAGS,
-    {"reason", CLI_VALUE, NULL, NULL,
-     "Why: everybody whose request waits reads it. Nothing personal: it stays in the log."},
-    CLI_FLAGS_END};
-static const struct cli_flag list_flags[] = {CLI_GATEWAY_FLAGS, CLI_FLAGS_END};
-static const struct cli_flag thaw_flags[] = {
-    CLI_GATEWAY_FLAGS,
-    {"reason", CLI_VALUE, NULL, "", "Why it may go on."},
-    KEY_FLAG,
-    {"export", CLI_VALUE, NULL, NULL, "Write the thaw to this file instead of sending it."},
-    CLI_FLAGS_END};
-static const struct cli_flag sign_flags[] = {KEY_FLAG, CLI_FLAGS_END};
-
-const struct cli_command cli_freeze[] = {
-    {"freeze",
-     "Stops signing: key CERTIFICATE, policy PROJECT/POLICY, project PROJECT, organization, or "
-     "token USER/NAME. In force when it returns; requests wait.",
-     "KIND [TARGET]", freeze_flags, run_freeze},
-    {"freezes", "What is or was frozen.", "", list_flags, run_list},
-    {"thaw",
-     "Takes a freeze back. A protected key takes two administrators' own keys: --key for each, or "
-     "--export and 'thaw sign'.",
-     "KIND [TARGET]", thaw_flags, run_thaw},
-    {"thaw sign", "Adds an administrator's signature to an exported thaw.", "FILE", sign_flags,
-     run_sign},
-    {"thaw submit", "Sends an exported thaw that has its signatures.", "FILE", list_flags,
-     run_submit},
-    {NULL, NULL, NULL, NULL, NULL}};

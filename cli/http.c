@@ -87,7 +87,7 @@ static enum cs_rc find_caller(const struct cli_args *a, enum who who, struct cli
     const char *organization = cli_value(a, "organization-id");
     enum cs_rc rc = who == TOKEN_OR_SESSION ? find_token(a, h->token, err) : CS_NOT_FOUND;
     if (rc == CS_NOT_FOUND && who != ANYBODY)
-        rc = cli_session_load(h->url, &h->session, err);
+        rc = cli_session_load(a, h->url, &h->session, err);
     if (rc == CS_NOT_FOUND && who != ANYBODY)
         return cli_wrong(err,
                          "there is no API token, and nobody is signed in at %.200s: set "
@@ -136,6 +136,11 @@ enum cs_rc cli_http_open_anybody(const struct cli_args *a, struct cli_http **out
                                  struct cs_err *err)
 {
     return open_as(a, ANYBODY, out, err);
+}
+
+enum cs_rc cli_http_use_token(struct cli_http *h, const char *token, struct cs_err *err)
+{
+    return cs_strf(h->token, sizeof(h->token), err, "%s", token);
 }
 
 enum cs_rc cli_http_escape(const char *text, struct cs_buf *out, struct cs_err *err)

@@ -16,6 +16,9 @@
          "API token. Everybody on this machine can see what is in an option: better in the "       \
          "environment or a file."},                                                                \
         {"token-file", CLI_VALUE, "COUNTERSIGN_TOKEN_FILE", NULL, "File with the API token."},     \
+        {"profile", CLI_VALUE, "COUNTERSIGN_PROFILE", NULL,                                        \
+         "What countersign login kept under this name fills in the rest; without it, the profile " \
+         "'default'."},                                                                            \
         {"tls-ca-file", CLI_VALUE, "COUNTERSIGN_TLS_CA_FILE", NULL,                                \
          "PEM file of the authorities that the gateway's certificate may come from."},             \
         {"tls-crl-file", CLI_VALUE, "COUNTERSIGN_TLS_CRL_FILE", NULL,                              \
@@ -42,6 +45,9 @@ enum cs_rc cli_http_open_session(const struct cli_args *a, struct cli_http **out
 /* As nobody: to sign in. */
 enum cs_rc cli_http_open_anybody(const struct cli_args *a, struct cli_http **out,
                                  struct cs_err *err) CS_MUST_CHECK;
+/* From now on calls go with this token, which is copied: to try one out. CS_LIMIT. */
+enum cs_rc cli_http_use_token(struct cli_http *h, const char *token,
+                              struct cs_err *err) CS_MUST_CHECK;
 /* Appends text as a part of a query. */
 enum cs_rc cli_http_escape(const char *text, struct cs_buf *out, struct cs_err *err) CS_MUST_CHECK;
 /* The cookie that the last answer set, as name=value; "" for none. */

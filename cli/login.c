@@ -4,6 +4,7 @@
 #include "browser.h"
 #include "cli.h"
 #include "http.h"
+#include "profile.h"
 #include "prompt.h"
 #include "report.h"
 #include "session.h"
@@ -12,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { LINE = 1024 };
+enum { LINE = 1024, TOKEN_LINE = 4096 };
 
 /* --- who is it? ---------------------------------------------------------------------------------
  */
@@ -84,28 +85,22 @@ static enum cs_rc sign_in(struct cli_http *h, const char *address, const char *p
     return cli_http_json(h, &q, me, err);
 }
 
-static enum cs_rc keep(struct cli_http *h, const char *url, const json_t *me, struct cs_err *err)
+static enum cs_rc keep(const struct cli_args *a, struct cli_http *h, const json_t *me,
+                       struct cs_err *err)
 {
     struct cli_session s;
     CS_TRY(cs_strf(s.cookie, sizeof(s.cookie), err, "%s", cli_http_cookie(h)));
     CS_TRY(cs_strf(s.proof, sizeof(s.proof), err, "%s", cli_member(me, "csrfToken")));
     CS_TRY(cs_strf(s.organization, sizeof(s.organization), err, "%s",
                    cli_member(me, "organizationId")));
-    return cli_session_save(url, &s, err);
+    return cli_session_save(a, cli_value(a, "url"), &s, err);
 }
 
-static enum cs_rc login(const struct cli_args *a, json_t **me, struct cs_err *err)
+static enum cs_rc with_password(const struct cli_args *a, struct cli_http *h, json_t **me,
+                                struct cs_err *err)
 {
-    CS_AUTO(cli_http) h = NULL;
     char address[LINE];
     char password[LINE];
-    const char *url = NULL;
-    CS_TRY(cli_need(a, "url", &url, err));
-    CS_TRY(cli_http_open_anybody(a, &h, err));
-    if (cli_value(a, "provider") != NULL) {
-        CS_TRY(browser_sign_in(h, url, cli_value(a, "provider"), me, err));
-        return keep(h, url, *me, err);
-    }
     if (cli_value(a, "address") != NULL)
         CS_TRY(cs_strf(address, sizeof(address), err, "%s", cli_value(a, "address")));
     else
@@ -113,8 +108,59 @@ static enum cs_rc login(const struct cli_args *a, json_t **me, struct cs_err *er
     CS_TRY(cli_prompt("Password", true, password, sizeof(password), err));
     const enum cs_rc rc = sign_in(h, address, password, me, err);
     explicit_bzero(password, sizeof(password));
-    CS_TRY(rc);
-    return keep(h, url, *me, err);
+    return rc;
+}
+
+/* Without the blanks around it, and the byte order mark that Windows writes into pipes. */
+static enum cs_rc read_token(char line[TOKEN_LINE], const char **out, struct cs_err *err)
+{
+    CS_TRY(cli_prompt("API token", true, line, TOKEN_LINE, err));
+    char *token = line + (cs_str_starts(line, "\xef\xbb\xbf") ? 3 : 0);
+    token += strspn(token, " \t");
+    size_t n = 0;
+    while (token[n] > ' ' && token[n] <= '~')
+        n++;
+    if (n == 0 || token[n + strspn(token + n, " \t")] != '\0')
+        return cli_wrong(err, "standard input is no API token: one word of ASCII is expected, "
+                              "without 'Bearer', and not in UTF-16");
+    token[n] = '\0';
+    *out = token;
+    return CS_OK;
+}
+
+/* It is kept once the gateway has said whose it is. */
+static enum cs_rc with_token(const struct cli_args *a, struct cli_http *h, json_t **me,
+                             struct cs_err *err)
+{
+    char line[TOKEN_LINE];
+    const char *token = NULL;
+    const struct cli_request q = {.method = "GET", .path = "//Me", .out_fd = -1};
+    enum cs_rc rc = read_token(line, &token, err);
+    if (rc == CS_OK)
+        rc = cli_http_use_token(h, token, err);
+    if (rc == CS_OK)
+        rc = cli_http_json(h, &q, me, err);
+    if (rc == CS_OK)
+        rc = profile_keep(a, cli_member(*me, "organizationId"), token, err);
+    explicit_bzero(line, sizeof(line));
+    return rc;
+}
+
+static enum cs_rc login(const struct cli_args *a, json_t **me, struct cs_err *err)
+{
+    CS_AUTO(cli_http) h = NULL;
+    const char *provider = cli_value(a, "provider");
+    const char *url = NULL;
+    if (provider != NULL && cli_switch(a, "with-token"))
+        return cli_wrong(err, "say --provider or --with-token, not both");
+    CS_TRY(cli_need(a, "url", &url, err));
+    CS_TRY(cli_http_open_anybody(a, &h, err));
+    if (cli_switch(a, "with-token"))
+        return with_token(a, h, me, err);
+    CS_TRY(provider != NULL ? browser_sign_in(h, url, provider, me, err)
+                            : with_password(a, h, me, err));
+    CS_TRY(profile_keep(a, cli_member(*me, "organizationId"), NULL, err));
+    return keep(a, h, *me, err);
 }
 
 static int run_login(const struct cli_args *a)
@@ -147,7 +193,12 @@ static enum cs_rc logout(const struct cli_args *a, struct cs_err *err)
     const char *url = NULL;
     const struct cli_request who = {.method = "GET", .path = "//Me", .out_fd = -1};
     const struct cli_request end = {.method = "DELETE", .path = path, .out_fd = -1};
+    struct cli_session session;
+    bool had_token = false;
     CS_TRY(cli_need(a, "url", &url, err));
+    CS_TRY(profile_forget_token(a, &had_token, err));
+    if (had_token && cli_session_load(a, url, &session, NULL) == CS_NOT_FOUND)
+        return CS_OK;
     CS_TRY(cli_http_open_session(a, &h, err));
     enum cs_rc rc = cli_http_json(h, &who, &me, err);
     const char *id = cli_member(json_object_get(me, "session"), "sessionId");
@@ -157,7 +208,7 @@ static enum cs_rc logout(const struct cli_args *a, struct cs_err *err)
         rc = cli_http_json(h, &end, &answer, err);
     if (rc != CS_OK && strcmp(err->code, "session.ended") != 0)
         return rc;
-    return cli_session_forget(url, err);
+    return cli_session_forget(a, url, err);
 }
 
 static int run_logout(const struct cli_args *a)
@@ -190,12 +241,10 @@ static enum cs_rc add_authenticator(const struct cli_args *a, json_t **out, stru
     CS_AUTO(json_t) begun = NULL;
     CS_AUTO(json_t) body = json_object();
     char code[LINE];
-    const char *url = NULL;
     const struct cli_request begin = {
         .method = "POST", .path = "//Me/SecondFactor", .json = body, .out_fd = -1};
     const struct cli_request confirm = {
         .method = "PUT", .path = "//Me/SecondFactor", .json = body, .out_fd = -1};
-    CS_TRY(cli_need(a, "url", &url, err));
     CS_TRY(cli_http_open_session(a, &h, err));
     CS_TRY(cli_http_json(h, &begin, &begun, err));
     fprintf(stderr, "Give your authenticator this secret: %s\n(or open %s)\n",
@@ -203,7 +252,7 @@ static enum cs_rc add_authenticator(const struct cli_args *a, json_t **out, stru
     CS_TRY(cli_prompt("Its code now", false, code, sizeof(code), err));
     json_object_set_new(body, "code", json_string(code));
     CS_TRY(cli_http_json(h, &confirm, out, err));
-    return keep(h, url, json_object_get(*out, "me"), err);
+    return keep(a, h, json_object_get(*out, "me"), err);
 }
 
 static int run_authenticator_add(const struct cli_args *a)
@@ -248,6 +297,11 @@ static const struct cli_flag login_flags[] = {
     {"address", CLI_VALUE, "COUNTERSIGN_ADDRESS", NULL, "Your mail address."},
     {"provider", CLI_VALUE, NULL, NULL,
      "Sign in with this identity provider, in a browser on this machine."},
+    {"with-token", CLI_SWITCH, NULL, NULL,
+     "Read an API token from standard input and keep it in the profile: for a build agent."},
+    {"project", CLI_VALUE, "COUNTERSIGN_PROJECT", NULL, "The project that the profile submits to."},
+    {"policy", CLI_VALUE, "COUNTERSIGN_POLICY", NULL,
+     "The signing policy that the profile submits under."},
     CLI_FLAGS_END};
 static const struct cli_flag logout_flags[] = {
     CLI_GATEWAY_FLAGS,
@@ -258,9 +312,10 @@ static const struct cli_flag plain_flags[] = {CLI_GATEWAY_FLAGS, CLI_FLAGS_END};
 const struct cli_command cli_login[] = {
     {"login",
      "Signs you in on this machine: asks for password and code, or reads them as lines of standard "
-     "input.",
+     "input. Keeps the gateway and these options as a profile.",
      "", login_flags, run_login},
-    {"logout", "Signs you out.", "", logout_flags, run_logout},
+    {"logout", "Signs you out, and forgets the profile's token without revoking it.", "",
+     logout_flags, run_logout},
     {"whoami", "Says who you are for the gateway.", "", plain_flags, run_whoami},
     {"authenticator add", "Sets an authenticator up, for codes beside your password.", "",
      plain_flags, run_authenticator_add},

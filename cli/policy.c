@@ -13,6 +13,7 @@
 #include "policy_show.h"
 #include "report.h"
 #include "signer.h"
+#include "tables/admin.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -261,7 +262,7 @@ static void print_draft(const json_t *d)
     putchar('\n');
 }
 
-static int run_drafts(const struct cli_args *args)
+int policy_run_drafts(const struct cli_args *args)
 {
     CS_AUTO(cli_http) h = NULL;
     CS_AUTO(json_t) answer = NULL;
@@ -317,7 +318,7 @@ static enum cs_rc sign(struct signing *s, const char *path, struct cs_err *err)
     return CS_OK;
 }
 
-static int run_sign(const struct cli_args *args)
+int policy_run_sign(const struct cli_args *args)
 {
     CS_AUTO(cs_arena) arena = cs_arena_new(ARENA);
     CS_AUTO(json_t) names = json_object();
@@ -352,42 +353,9 @@ static enum cs_rc show_key(const struct cli_args *args, struct cs_err *err)
     return CS_OK;
 }
 
-static int run_key(const struct cli_args *args)
+int policy_run_key(const struct cli_args *args)
 {
     struct cs_err err = {0};
     err.rc = show_key(args, &err);
     return err.rc == CS_OK ? CLI_DONE : cli_fail(args, &err);
 }
-
-#define KEY_FLAG                                                                                   \
-    {                                                                                              \
-        "key", CLI_VALUE, "COUNTERSIGN_ADMIN_KEY", NULL,                                           \
-            "Your own key: a file (passphrase from COUNTERSIGN_KEY_PASSPHRASE, "                   \
-            "COUNTERSIGN_KEY_PASSPHRASE_FILE or the terminal), or "                                \
-            "pkcs11:token=LABEL;object=LABEL."                                                     \
-    }
-static const struct cli_flag sign_flags[] = {
-    CLI_GATEWAY_FLAGS,
-    KEY_FLAG,
-    {"draft", CLI_VALUE, NULL, NULL,
-     "Instead of a file: what somebody prepared in the browser, by its id. With the last signature "
-     "that was missing it is in force."},
-    {"same-as", CLI_VALUE, NULL, NULL,
-     "Your own organization.yaml: nothing is signed that it would make otherwise."},
-    {"yes", CLI_SWITCH, NULL, NULL, "Do not ask before signing."},
-    {"offline", CLI_SWITCH, NULL, NULL, "Do not ask the gateway what is in force now."},
-    CLI_FLAGS_END};
-static const struct cli_flag drafts_flags[] = {CLI_GATEWAY_FLAGS, CLI_FLAGS_END};
-static const struct cli_flag key_flags[] = {KEY_FLAG, CLI_FLAGS_END};
-
-const struct cli_command cli_policy[] = {
-    {"policy sign",
-     "Shows what a file of changes would do to signing policies, then signs their revisions.",
-     "[CHANGES.json]", sign_flags, run_sign},
-    {"policy drafts", "Lists what was prepared, and is not in force until administrators sign it.",
-     "", drafts_flags, run_drafts},
-    {"policy key",
-     "Prints the public half of your key, for countersign trust add; makes the key if it is not "
-     "there.",
-     "", key_flags, run_key},
-    {NULL, NULL, NULL, NULL, NULL}};

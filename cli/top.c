@@ -5,6 +5,7 @@
 #include "cli.h"
 #include "report.h"
 #include "scrape.h"
+#include "tables/admin.h"
 
 #include <curl/curl.h>
 #include <math.h>
@@ -470,7 +471,7 @@ static void live(struct top *t)
     close(fds[0].fd);
 }
 
-static int top(const struct cli_args *a)
+int top_run(const struct cli_args *a)
 {
     static struct top t;
     struct cs_err err = {0};
@@ -491,16 +492,3 @@ static int top(const struct cli_args *a)
     curl_global_cleanup();
     return status;
 }
-
-static const struct cli_flag top_flags[] = {
-    {"target", CLI_LIST, "COUNTERSIGN_METRICS", NULL,
-     "host:port of a daemon's health.listen; in the environment all of them, separated by spaces."},
-    {"interval", CLI_VALUE, NULL, "2", "Seconds between two looks."},
-    {"once", CLI_SWITCH, NULL, NULL, "Print it once, over one interval."},
-    {"json", CLI_SWITCH, NULL, NULL, "Print it once, as JSON."},
-    CLI_FLAGS_END};
-
-const struct cli_command cli_top[] = {
-    {"top", "Show how the installation is doing: rates, waiting requests, lag, daemons.", "",
-     top_flags, top},
-    {NULL, NULL, NULL, NULL, NULL}};

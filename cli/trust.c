@@ -145,7 +145,7 @@ int trust_run(const struct cli_args *args,
     return CLI_DONE;
 }
 
-static int run_init(const struct cli_args *args)
+int trust_run_init(const struct cli_args *args)
 {
     return trust_run(args, init);
 }
@@ -293,7 +293,7 @@ static enum cs_rc set_floor(const struct cli_args *args, struct trust_store *s, 
     return CS_OK;
 }
 
-static int run_floor(const struct cli_args *args)
+int trust_run_floor(const struct cli_args *args)
 {
     return trust_run(args, set_floor);
 }
@@ -363,59 +363,7 @@ static enum cs_rc show(const struct cli_args *args, struct trust_store *s, struc
     return CS_OK;
 }
 
-static int run_show(const struct cli_args *args)
+int trust_run_show(const struct cli_args *args)
 {
     return trust_run(args, show);
 }
-
-static const struct cli_flag init_flags[] = {
-    TRUST_DIRECTORY_FLAG,
-    TRUST_JSON_FLAG,
-    TRUST_ROOT_FLAG,
-    {"plain-root-key", CLI_SWITCH, NULL, NULL, "For trials: the root key file gets no passphrase."},
-    {"environment", CLI_VALUE, NULL, NULL, "Name of the installation; no event crosses it."},
-    {"pool", CLI_VALUE, NULL, "default", "The first signer pool."},
-    CLI_FLAGS_END};
-static const struct cli_flag floor_flags[] = {
-    TRUST_DIRECTORY_FLAG,
-    TRUST_JSON_FLAG,
-    TRUST_ROOT_FLAG,
-    {"pool", CLI_VALUE, NULL, NULL, "Floor of every key of this pool that has none of its own."},
-    {"certificate", CLI_VALUE, NULL, NULL, "PEM file: floor of this certificate's key."},
-    {"organization", CLI_VALUE, NULL, NULL,
-     "Slug of the only organisation that may use the key. Not needed where there is one."},
-    {"organization-id", CLI_VALUE, "COUNTERSIGN_ORGANIZATION_ID", NULL, "The same, by its id."},
-    {"quorum", CLI_VALUE, NULL, "1", "Least number of approvals."},
-    {"assurance", CLI_VALUE, NULL, "email-token",
-     "Least assurance: none, session, email-token, session+email-token, passkey."},
-    {"hashes", CLI_VALUE, NULL, "refuse", "allow or refuse: signing of bare hashes."},
-    {"administrator-signatures", CLI_VALUE, NULL, "1",
-     "How many administrators' keys must have signed a policy revision."},
-    {"uses-per-hour", CLI_VALUE, NULL, "0",
-     "How often an hour keyd uses the key at most, whatever it is asked; 0: no limit."},
-    {"key", CLI_LIST, NULL, NULL,
-     "An administrator's own key: a file, or pkcs11:... Lowering a floor that asks for two takes "
-     "both."},
-    CLI_FLAGS_END};
-static const struct cli_flag show_flags[] = {TRUST_DIRECTORY_FLAG, TRUST_JSON_FLAG, CLI_FLAGS_END};
-
-const struct cli_command cli_trust[] = {
-    {"trust init", "Makes a root key, the services' keys and the registry that names them.",
-     CLI_ANY_WORDS, init_flags, run_init},
-    {"trust add",
-     "Adds a service's key, or an administrator's, who may then sign policy revisions.", "",
-     trust_add_flags, trust_run_add},
-    {"trust administrator add", "The same as trust add --administrator NAME.", CLI_ANY_WORDS,
-     trust_administrator_flags, trust_run_administrator_add},
-    {"trust administrator remove",
-     "Lets an administrator's keys count no longer, from now or from a stated time on.",
-     "KEY-ID|NAME", trust_revoke_flags, trust_run_administrator_remove},
-    {"trust revoke", "Lets a key count no longer, from now or from a stated time on.", "KEY-ID",
-     trust_revoke_flags, trust_run_revoke},
-    {"trust rotate",
-     "Gives a service a new key; both count for a while, and it changes over by itself.", "ROLE",
-     trust_rotate_flags, trust_run_rotate},
-    {"trust floor", "Sets the least that a key, or every key of a pool, asks for.", CLI_ANY_WORDS,
-     floor_flags, run_floor},
-    {"trust show", "Shows who is trusted with what.", CLI_ANY_WORDS, show_flags, run_show},
-    {NULL, NULL, NULL, NULL, NULL}};

@@ -3,28 +3,10 @@
 #pragma once
 #include "base/uuid.h"
 #include "cli.h"
+#include "tables/admin.h"
 #include "trust_store.h"
 
 enum { TRUST_PATH = 600 };
-
-#define TRUST_DIRECTORY_FLAG                                                                       \
-    {                                                                                              \
-        "directory", CLI_VALUE, "COUNTERSIGN_TRUST_DIRECTORY", NULL,                               \
-            "The trust directory: root.pub, registry.bin, services/ (and root.key, if it is "      \
-            "kept there)."                                                                         \
-    }
-#define TRUST_ROOT_FLAG                                                                            \
-    {                                                                                              \
-        "root-key", CLI_VALUE, "COUNTERSIGN_ROOT_KEY", NULL,                                       \
-            "The root's private key: a file (passphrase from COUNTERSIGN_ROOT_PASSPHRASE, "        \
-            "COUNTERSIGN_ROOT_PASSPHRASE_FILE or the terminal), or "                               \
-            "pkcs11:token=LABEL;object=LABEL. Without it: root.key in the directory."              \
-    }
-
-#define TRUST_JSON_FLAG                                                                            \
-    {                                                                                              \
-        "json", CLI_SWITCH, NULL, NULL, "Answer with the registry as it is afterwards, in JSON."   \
-    }
 
 /* Runs one command with a store; says what went wrong, or with --json what the registry is now. */
 int trust_run(const struct cli_args *args,
@@ -43,21 +25,12 @@ enum cs_rc trust_write_log_key(const struct trust_store *s, const uint8_t *publi
                                struct cs_err *err) CS_MUST_CHECK;
 
 /* trust_keys.c */
-int trust_run_add(const struct cli_args *args);
-int trust_run_administrator_add(const struct cli_args *args);
-int trust_run_revoke(const struct cli_args *args);
 /* --from, or now; and what a command says that made a key count no longer. */
 enum cs_rc trust_revoked_from(const struct cli_args *args, int64_t *out,
                               struct cs_err *err) CS_MUST_CHECK;
 void trust_tell_revoked(const struct cli_args *args, const struct trust_store *s, const char *what,
                         int64_t at_ms);
-int trust_run_rotate(const struct cli_args *args);
 /* trust_people.c */
-int trust_run_administrator_remove(const struct cli_args *args);
 bool trust_is_administrator(const struct trust_store *s, const char *key_id);
 /* Says on stderr which floors nobody could meet any more. */
 void trust_warn_people(const struct trust_store *s);
-extern const struct cli_flag trust_add_flags[];
-extern const struct cli_flag trust_administrator_flags[];
-extern const struct cli_flag trust_revoke_flags[];
-extern const struct cli_flag trust_rotate_flags[];

@@ -11,6 +11,9 @@ else()
   list(APPEND CS_WARNINGS -Wcomma -Wunreachable-code-aggressive -Wmissing-variable-declarations
        -Wassign-enum)
 endif()
+if(CS_CLI_ONLY) # with whatever compiler a build agent has
+  list(REMOVE_ITEM CS_WARNINGS -Werror)
+endif()
 
 set(CS_HARDENING -O2 -g -fstack-protector-strong -fstack-clash-protection -fcf-protection -fPIE)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")

@@ -1,8 +1,10 @@
 # How targets are declared. A library names its sources and what it may use; nothing is globbed.
 #   cs_library(NAME SOURCES a.c b.c [DEPS cs_base ...] [PACKAGES PkgConfig::X ...])
-#   cs_program(NAME SOURCES main.c ... [DEPS ...] [PACKAGES ...])
+#   cs_program(NAME SOURCES main.c ... [DEPS ...] [PACKAGES ...] [COMPONENT cli])   component server unless said
 #   cs_test(NAME SOURCES test_x.c [DEPS ...] [LABELS unit] [ARGS ...] [TIMEOUT s])
 #   cs_fuzzer(NAME SOURCES fuzz_x.c [DEPS ...] CORPUS dir)   replays the corpus in every normal run
+set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME server)
+
 function(cs_common target)
   target_compile_options(${target} PRIVATE ${CS_WARNINGS} ${CS_HARDENING} ${CS_SANITIZERS})
   target_compile_definitions(${target} PRIVATE _GNU_SOURCE)
@@ -21,13 +23,16 @@ function(cs_library name)
 endfunction()
 
 function(cs_program name)
-  cmake_parse_arguments(A "" "" "SOURCES;DEPS;PACKAGES" ${ARGN})
+  cmake_parse_arguments(A "" "COMPONENT" "SOURCES;DEPS;PACKAGES" ${ARGN})
   add_executable(${name} ${A_SOURCES})
   cs_common(${name})
   target_include_directories(${name} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
   target_link_options(${name} PRIVATE ${CS_LINK_HARDENING})
   target_link_libraries(${name} PRIVATE ${A_DEPS} ${A_PACKAGES})
-  install(TARGETS ${name} RUNTIME DESTINATION bin)
+  if(NOT A_COMPONENT)
+    set(A_COMPONENT ${CMAKE_INSTALL_DEFAULT_COMPONENT_NAME})
+  endif()
+  install(TARGETS ${name} RUNTIME DESTINATION bin COMPONENT ${A_COMPONENT})
 endfunction()
 
 function(cs_test name)

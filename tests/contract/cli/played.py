@@ -65,6 +65,7 @@ class Gateway:
 def environment(url, **more):
     env = {k: v for k, v in os.environ.items() if not k.startswith("COUNTERSIGN_")}
     env.update(COUNTERSIGN_URL=url, COUNTERSIGN_ORGANIZATION_ID=ORG, COUNTERSIGN_TOKEN="cst_secret", COUNTERSIGN_PROJECT="hello", COUNTERSIGN_POLICY="test")
+    env["COUNTERSIGN_SESSION_FILE"] = f"{TMP.name}/state/session.json"  # not the profiles of who runs the tests
     env.update(more)
     return {k: v for k, v in env.items() if v is not None}
 

@@ -1,0 +1,198 @@
+/* countersign completion, and what its scripts ask; see completion.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "completion.h"
+
+#include "base/str.h"
+#include "commands.h"
+#include "report.h"
+#include "state.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* Bash cuts words at '=' and ':'; pieces that no blank parts are joined again. */
+static const char bash[] =
+    "# Completion of countersign for bash.\n"
+    "_countersign() {\n"
+    "  local line=${COMP_LINE:0:COMP_POINT} word i words=()\n"
+    "  for ((i = 0; i <= COMP_CWORD; i++)); do\n"
+    "    [[ $i -gt 0 && $line != [[:space:]]* ]] || words+=('')\n"
+    "    line=${line#\"${line%%[![:space:]]*}\"}\n"
+    "    word=${line:0:${#COMP_WORDS[i]}}\n"
+    "    words[${#words[@]} - 1]+=$word\n"
+    "    line=${line:${#word}}\n"
+    "  done\n"
+    "  COMPREPLY=()\n"
+    "  while IFS=$'\\t' read -r word _; do\n"
+    "    if [[ $word == :files ]]; then compopt -o default; else COMPREPLY+=(\"${word#*=}\"); fi\n"
+    "  done < <(\"${1/#\\~/$HOME}\" --complete \"${words[@]:1}\" 2> /dev/null)\n"
+    "}\n"
+    "complete -F _countersign countersign\n";
+
+static const char zsh[] = "#compdef countersign\n"
+                          "_countersign() {\n"
+                          "  local -a found\n"
+                          "  local program=${(Q)words[1]}\n"
+                          "  found=(${(f)\"$(${program/#\\~/$HOME} --complete "
+                          "\"${(@Q)words[2,CURRENT-1]}\" \"$PREFIX\" 2> /dev/null)\"})\n"
+                          "  if [[ $found[1] == :files ]]; then\n"
+                          "    compset -P 1 '--*='\n"
+                          "    _files\n"
+                          "  else\n"
+                          "    found=(${found/$'\\t'/:})\n"
+                          "    _describe countersign found\n"
+                          "  fi\n"
+                          "}\n"
+                          "if [[ $funcstack[1] == _countersign ]]; then _countersign \"$@\"; else "
+                          "compdef _countersign countersign; fi\n";
+
+static const char fish[] =
+    "# Completion of countersign for fish.\n"
+    "function __countersign_ask\n"
+    "    set -l words (commandline -opc)\n"
+    "    set -l typed (commandline -ct)\n"
+    "    set -l program (string replace -r '^~' $HOME -- $words[1])\n"
+    "    set -e words[1]\n"
+    "    $program --complete $words \"$typed\" 2> /dev/null\n"
+    "end\n"
+    "complete -c countersign -f -a '(__countersign_ask | string match -v :files)'\n"
+    "complete -c countersign -F -n '__countersign_ask | string match -q :files'\n";
+
+static const struct {
+    const char *name;
+    const char *script;
+} shells[] = {{"bash", bash}, {"zsh", zsh}, {"fish", fish}};
+enum { SHELLS = sizeof(shells) / sizeof(shells[0]) };
+
+/* With the first sentence of what it means. */
+static size_t offer(const char *typed, const char *before, const char *word, const char *meaning)
+{
+    char all[256];
+    const char *stop = strstr(meaning, ". ");
+    if (cs_strf(all, sizeof(all), NULL, "%s%s", before, word) != CS_OK ||
+        !cs_str_starts(all, typed))
+        return 0;
+    printf("%s\t%.*s\n", all, (int)(stop != NULL ? (size_t)(stop - meaning) + 1 : strlen(meaning)),
+           meaning);
+    return 1;
+}
+
+/* What is left of a name behind these words; NULL when it begins otherwise, or has no more. */
+static const char *rest_of(const char *name, int argc, char **argv)
+{
+    for (int i = 0; i < argc; i++) {
+        const size_t n = strlen(argv[i]);
+        if (strncmp(name, argv[i], n) != 0 || name[n] != ' ')
+            return NULL;
+        name += n + 1;
+    }
+    return name;
+}
+
+/* The next word of every command that begins with these; the table has like ones side by side. */
+static size_t offer_commands(int argc, char **argv, const char *typed)
+{
+    const struct cli_command *c = NULL;
+    char last[64] = "";
+    size_t offered = 0;
+    for (size_t i = 0; (c = commands_at(i)) != NULL; i++) {
+        const char *rest = rest_of(c->name, argc, argv);
+        const size_t n = rest == NULL ? 0 : strcspn(rest, " ");
+        if (n == 0 || (strlen(last) == n && strncmp(last, rest, n) == 0))
+            continue;
+        snprintf(last, sizeof(last), "%.*s", (int)n, rest);
+        offered += offer(typed, "", last, rest[n] == '\0' ? c->summary : "Its commands.");
+    }
+    return offered;
+}
+
+static void offer_profiles(const char *typed, const char *before)
+{
+    CS_CLEANUP(state_done) struct state state = STATE_INIT;
+    const char *name = NULL;
+    const json_t *profile = NULL;
+    if (state_read(&state, NULL) != CS_OK)
+        return;
+    json_t *profiles = json_object_get(state.all, "profiles");
+    json_object_foreach(profiles, name, profile)
+        offer(typed, before, name, cli_member(profile, "url"));
+}
+
+/* The option that 'word' names, if its value is the next word. */
+static const struct cli_flag *wants_value(const struct cli_command *c, const char *word)
+{
+    if (strcmp(word, "-o") == 0)
+        word = "--output";
+    for (const struct cli_flag *f = c->flags; cs_str_starts(word, "--") && f->name != NULL; f++) {
+        if (strcmp(word + 2, f->name) == 0 && (f->kind == CLI_VALUE || f->kind == CLI_LIST))
+            return f;
+    }
+    return NULL;
+}
+
+static void offer_options(const struct cli_command *c, const char *typed)
+{
+    if (cs_str_starts(typed, "--profile=")) {
+        offer_profiles(typed, "--profile=");
+    } else if (strchr(typed, '=') != NULL) {
+        puts(":files");
+    } else {
+        for (const struct cli_flag *f = c->flags; f->name != NULL; f++)
+            offer(typed, "--", f->name, f->prose);
+        offer(typed, "--", "help", "What this command does.");
+    }
+}
+
+static void offer_words(const struct cli_command *c, const char *typed)
+{
+    if (strcmp(c->words, "PROFILE") == 0)
+        offer_profiles(typed, "");
+    for (size_t i = 0; strcmp(c->words, "SHELL") == 0 && i < SHELLS; i++)
+        offer(typed, "", shells[i].name, "The script for this shell.");
+    if (strstr(c->words, "FILE") != NULL || strstr(c->words, ".json") != NULL)
+        puts(":files");
+}
+
+void completion_answer(int argc, char **argv)
+{
+    const char *typed = argv[--argc];
+    int words = 0;
+    const struct cli_command *c = commands_find(argc, argv, &words);
+    if (argc == 0 && typed[0] == '-') {
+        offer(typed, "--", "help", "Lists the commands.");
+        offer(typed, "--", "version", "Says which version this is.");
+    }
+    if (offer_commands(argc, argv, typed) > 0 || c == NULL)
+        return;
+    const struct cli_flag *f = wants_value(c, argv[argc - 1]);
+    if (f != NULL && strcmp(f->name, "profile") == 0)
+        offer_profiles(typed, "");
+    else if (f != NULL)
+        puts(":files");
+    else if (typed[0] == '-')
+        offer_options(c, typed);
+    else
+        offer_words(c, typed);
+}
+
+static int run(const struct cli_args *a)
+{
+    struct cs_err err = {0};
+    for (size_t i = 0; i < SHELLS; i++) {
+        if (cs_str_eq_nocase(cs_path_name(cli_word(a)), shells[i].name)) {
+            fputs(shells[i].script, stdout);
+            return CLI_DONE;
+        }
+    }
+    err.rc =
+        cli_wrong(&err, "there is completion for bash, zsh and fish, not for '%.80s'", cli_word(a));
+    return cli_fail(a, &err);
+}
+
+static const struct cli_flag flags[] = {CLI_FLAGS_END};
+
+const struct cli_command cli_completion[] = {
+    {"completion",
+     "Prints the script with which bash, zsh or fish completes commands, options and profiles.",
+     "SHELL", flags, run},
+    {NULL, NULL, NULL, NULL, NULL}};
