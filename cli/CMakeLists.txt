@@ -1,11 +1,11 @@
 # countersign is small: it needs the gateway's API and nothing of the servers. It hands the other commands to countersign-admin.
 cs_library(cli_report SOURCES args.c report.c DEPS cs_base PACKAGES PkgConfig::JANSSON)
-cs_library(cli_build SOURCES build_key.c DEPS cs_base cs_crypto)
+cs_library(cli_build SOURCES build_key.c origin.c teamcity.c DEPS cs_base cs_crypto)
 # What both programs have.
 cs_library(cli_client
   SOURCES commands.c completion.c handover.c help.c manual.c
           login.c browser.c profile.c prompt.c session.c state.c people.c keys.c
-          http.c requests.c submission.c download.c waiting.c receipt.c progress.c
+          http.c base_url.c identity.c usable.c requests.c submission.c download.c waiting.c receipt.c progress.c
   DEPS cli_build cli_report cs_base cs_crypto cs_curl
   PACKAGES PkgConfig::CURL PkgConfig::JANSSON)
 set(tables audit certificates compare config configuration convert_script events freeze policy resign top trust)

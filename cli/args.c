@@ -217,6 +217,15 @@ enum cs_rc cli_seconds(const struct cli_args *a, const char *name, long most, lo
     return cli_wrong(err, "--%s %.80s: seconds are expected, or 90s, 30m, 24h, 7d", name, text);
 }
 
+static enum cs_rc too_many(const struct cli_args *a, const char *word, struct cs_err *err)
+{
+    const struct cli_flag *end = a->flags;
+    while (end->name != NULL)
+        end++;
+    return cli_wrong(err, "'%.80s' is not expected here%s%s", word, end->prose == NULL ? "" : ": ",
+                     end->prose == NULL ? "" : end->prose);
+}
+
 enum cs_rc cli_count_words(const struct cli_args *a, const char *expected, struct cs_err *err)
 {
     size_t n = 0;
@@ -231,5 +240,5 @@ enum cs_rc cli_count_words(const struct cli_args *a, const char *expected, struc
             return cli_wrong(err, "%.*s is missing", (int)length, expected);
         expected += length + (expected[length] == ' ' ? 1 : 0);
     }
-    return a->n_words > n ? cli_wrong(err, "'%.80s' is not expected here", a->words[n]) : CS_OK;
+    return a->n_words > n ? too_many(a, a->words[n], err) : CS_OK;
 }

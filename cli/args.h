@@ -20,6 +20,11 @@ struct cli_flag {
     {                                                                                              \
         NULL, CLI_VALUE, NULL, NULL, NULL                                                          \
     }
+/* The end of a table that knows what to tell somebody who gave a word too many. */
+#define CLI_FLAGS_END_ADVISING(advice)                                                             \
+    {                                                                                              \
+        NULL, CLI_VALUE, NULL, NULL, advice                                                        \
+    }
 
 struct cli_args;
 

@@ -6,6 +6,7 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"
+#include "base_url.h"
 #include "crypto/hash.h"
 #include "report.h"
 
@@ -107,16 +108,15 @@ enum cs_rc browser_sign_in(struct cli_http *h, const char *url, const char *prov
     CS_AUTO_STR challenge = NULL;
     unsigned port = 0;
     int fd = -1;
-    size_t len = strlen(url);
-    while (len > 0 && url[len - 1] == '/')
-        len--;
+    char base[CLI_BASE_URL];
+    CS_TRY(cli_base_url(url, base, err));
     CS_TRY(make_secret(&verifier, &challenge, err));
     enum cs_rc rc = listen_here(&fd, &port, err);
     if (rc == CS_OK) {
         fprintf(stderr,
                 "Open this in a browser on this machine:\n"
-                "%.*s/signin?provider=%s&challenge=%s&then=http%%3A%%2F%%2F127.0.0.1%%3A%u%%2F\n",
-                (int)len, url, provider, challenge, port);
+                "%s/signin?provider=%s&challenge=%s&then=http%%3A%%2F%%2F127.0.0.1%%3A%u%%2F\n",
+                base, provider, challenge, port);
         rc = wait_for_code(fd, &code, err);
     }
     if (fd >= 0)

@@ -23,7 +23,11 @@ static const struct {
     {"TeamCity",
      {"TEAMCITY_VERSION", "BUILD_NUMBER", "TEAMCITY_PROJECT_NAME", "TEAMCITY_BUILDCONF_NAME",
       "BUILD_URL"}},
-    {"Jenkins", {"JENKINS_HOME", "BUILD_NUMBER", "JENKINS_URL", "JOB_NAME"}}};
+    {"Jenkins", {"JENKINS_HOME", "BUILD_NUMBER", "JENKINS_URL", "JOB_NAME"}},
+    /* A restart is a pipeline with a new number, which knows only the one before it. */
+    {"Woodpecker",
+     {"CI_SYSTEM_NAME", "CI_COMMIT_SHA", "CI_REPO_URL", "CI_COMMIT_REF", "CI_PIPELINE_EVENT",
+      "CI_WORKFLOW_NAME", "CI_STEP_NAME"}}};
 
 static bool is_set(const char *value)
 {

@@ -8,6 +8,8 @@
 #include "base/guard.h"
 #include "base/mem.h"
 #include "base/str.h"
+#include "base_url.h"
+#include "identity.h"
 #include "report.h"
 #include "session.h"
 
@@ -20,15 +22,20 @@
 #include <unistd.h>
 
 enum { MAX_BODY = 64 << 20, DEFAULT_TIMEOUT_S = 120, URL_ROOM = 1024, MAX_TOKEN = 4096 };
+/* To connect; the least that one try gets for it, and for an answer; until buffers are full. */
+enum { CONNECT_MS = 10000, LEAST_CONNECT_MS = 500, LEAST_ANSWER_MS = 3000, BUFFERS_MS = 1000 };
 
 struct cli_http {
     CURL *curl;
-    const char *url;
+    char url[CLI_BASE_URL];
     const char *organization;
-    char token[MAX_TOKEN];      /* "": a session, or nobody */
+    char token[MAX_TOKEN]; /* "": an identity, a session, or nobody */
+    struct identity identity;
     struct cli_session session; /* cookie "": none */
     struct cs_tls tls;
     char problem[CURL_ERROR_SIZE];
+    long within_s; /* 0: not said */
+    bool tells;    /* that it tries again */
 };
 
 /* The token opens everything: it goes to nobody unknown, and in clear only with a warning. */
@@ -80,19 +87,34 @@ static enum cs_rc find_token(const struct cli_args *a, char *out, struct cs_err 
 
 enum who { ANYBODY, SIGNED_IN, TOKEN_OR_SESSION };
 
-/* A token where there is one, else the session of who is signed in at this gateway. */
+static enum cs_rc find_session(const struct cli_args *a, struct cli_http *h, struct cs_err *err)
+{
+    const char *advice = identity_advice();
+    const enum cs_rc rc = cli_session_load(a, h->url, &h->session, err);
+    if (rc != CS_OK && advice != NULL)
+        return cli_wrong(err,
+                         "there is no API token, and no identity token: %s, or set "
+                         "COUNTERSIGN_TOKEN",
+                         advice);
+    if (rc == CS_NOT_FOUND)
+        return cli_wrong(err,
+                         "there is no API token, and nobody is signed in at %.200s: set "
+                         "COUNTERSIGN_TOKEN, say --token-file, or run countersign login",
+                         h->url);
+    return rc;
+}
+
+/* A token where there is one, else the job's identity, else the session of who is signed in at this
+ * gateway. */
 static enum cs_rc find_caller(const struct cli_args *a, enum who who, struct cli_http *h,
                               struct cs_err *err)
 {
     const char *organization = cli_value(a, "organization-id");
     enum cs_rc rc = who == TOKEN_OR_SESSION ? find_token(a, h->token, err) : CS_NOT_FOUND;
+    if (rc == CS_NOT_FOUND && who == TOKEN_OR_SESSION)
+        rc = identity_find(h->url, &h->identity, err);
     if (rc == CS_NOT_FOUND && who != ANYBODY)
-        rc = cli_session_load(a, h->url, &h->session, err);
-    if (rc == CS_NOT_FOUND && who != ANYBODY)
-        return cli_wrong(err,
-                         "there is no API token, and nobody is signed in at %.200s: set "
-                         "COUNTERSIGN_TOKEN, say --token-file, or run countersign login",
-                         h->url);
+        rc = find_session(a, h, err);
     h->organization = organization != NULL ? organization : h->session.organization;
     if (who == ANYBODY)
         return CS_OK;
@@ -105,9 +127,11 @@ static enum cs_rc open_as(const struct cli_args *a, enum who who, struct cli_htt
                           struct cs_err *err)
 {
     CS_AUTO(cli_http) h = cs_calloc(1, sizeof(*h));
+    const char *typed = NULL;
     if (h == NULL || curl_global_init(CURL_GLOBAL_DEFAULT) != 0)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cli_need(a, "url", &h->url, err));
+    CS_TRY(cli_need(a, "url", &typed, err));
+    CS_TRY(cli_base_url(typed, h->url, err));
     CS_TRY(find_caller(a, who, h, err));
     h->tls = (struct cs_tls){.ca_file = cli_value(a, "tls-ca-file"),
                              .crl_file = cli_value(a, "tls-crl-file"),
@@ -124,6 +148,16 @@ static enum cs_rc open_as(const struct cli_args *a, enum who who, struct cli_htt
 enum cs_rc cli_http_open(const struct cli_args *a, struct cli_http **out, struct cs_err *err)
 {
     return open_as(a, TOKEN_OR_SESSION, out, err);
+}
+
+enum cs_rc cli_http_open_within(const struct cli_args *a, struct cli_http **out, struct cs_err *err)
+{
+    long seconds = DEFAULT_TIMEOUT_S;
+    CS_TRY(cli_seconds(a, "timeout", DEFAULT_TIMEOUT_S, &seconds, err));
+    CS_TRY(cli_http_open(a, out, err));
+    (*out)->within_s = seconds;
+    (*out)->tells = !cli_wants_json(a);
+    return CS_OK;
 }
 
 enum cs_rc cli_http_open_session(const struct cli_args *a, struct cli_http **out,
@@ -188,6 +222,12 @@ struct sink {
     struct cs_err err;   /* why it cannot be written */
     long status;         /* 0: nothing answered */
     int64_t retry_after_s;
+    const struct cli_request *request;
+    int64_t patience_ms;
+    int64_t until_ms;  /* no try begins after it */
+    int64_t begun_ms;  /* this try */
+    int64_t silent_ms; /* it is given up then, unless bytes move; 0: when libcurl thinks so */
+    curl_off_t moved;
 };
 
 static const char *header(CURL *curl, const char *name)
@@ -244,15 +284,38 @@ static size_t take(char *p, size_t size, size_t n, void *ctx)
     return size * n;
 }
 
+static int64_t later(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+static int64_t sooner(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+/* The first bytes only fill buffers: they do not show that anybody reads. */
+static bool is_silent(struct sink *s, curl_off_t moved)
+{
+    const int64_t now = cs_monotonic_ms();
+    if (s->silent_ms == 0)
+        return false;
+    if (moved != s->moved && now - s->begun_ms > BUFFERS_MS)
+        s->silent_ms = later(s->silent_ms, now + later(s->patience_ms, LEAST_ANSWER_MS));
+    s->moved = moved;
+    return now >= s->silent_ms;
+}
+
 static int progress(void *ctx, curl_off_t dl_total, curl_off_t dl, curl_off_t ul_total,
                     curl_off_t ul)
 {
-    const struct cli_request *r = ctx;
-    if (ul_total > 0)
+    struct sink *s = ctx;
+    const struct cli_request *r = s->request;
+    if (r->progress != NULL && ul_total > 0)
         r->progress(r->progress_ctx, ul, ul_total);
-    else
+    else if (r->progress != NULL)
         r->progress(r->progress_ctx, dl, dl_total);
-    return 0;
+    return is_silent(s, ul + dl) ? 1 : 0;
 }
 
 static void add_file(curl_mime *mime, const char *field, const char *path, const char *file_name)
@@ -285,7 +348,7 @@ static curl_mime *make_mime(struct cli_http *h, const struct cli_request *r)
 static enum cs_rc add_header(struct curl_slist **list, struct cs_err *err, const char *name,
                              const char *value)
 {
-    char line[MAX_TOKEN + 64];
+    char line[IDENTITY_TOKEN + 64];
     CS_TRY(cs_strf(line, sizeof(line), err, "%s: %s", name, value));
     struct curl_slist *longer = curl_slist_append(*list, line);
     if (longer == NULL)
@@ -308,10 +371,11 @@ static enum cs_rc add_range(struct curl_slist **list, const struct sink *s, stru
 static enum cs_rc make_headers(const struct cli_http *h, const struct cli_request *r,
                                const struct sink *s, struct curl_slist **list, struct cs_err *err)
 {
-    char bearer[MAX_TOKEN + 16];
+    char bearer[IDENTITY_TOKEN + 16];
+    const char *token = h->identity.audience != NULL ? h->identity.token : h->token;
     CS_TRY(add_header(list, err, "Accept", "application/json"));
-    if (h->token[0] != '\0') {
-        CS_TRY(cs_strf(bearer, sizeof(bearer), err, "Bearer %s", h->token));
+    if (token[0] != '\0') {
+        CS_TRY(cs_strf(bearer, sizeof(bearer), err, "Bearer %s", token));
         CS_TRY(add_header(list, err, "Authorization", bearer));
     } else if (h->session.cookie[0] != '\0') {
         CS_TRY(add_header(list, err, "Cookie", h->session.cookie));
@@ -324,6 +388,21 @@ static enum cs_rc make_headers(const struct cli_http *h, const struct cli_reques
     return add_range(list, s, err);
 }
 
+/* The limits of the try that begins now. */
+static void set_times(const struct cli_http *h, const struct cli_request *r, struct sink *s)
+{
+    const int64_t now = cs_monotonic_ms();
+    const bool said = h->within_s > 0;
+    const int64_t left = later(s->until_ms - now, LEAST_CONNECT_MS);
+    s->begun_ms = now;
+    s->moved = 0;
+    s->silent_ms = said ? later(s->until_ms, now + 1000LL * r->held_s + LEAST_ANSWER_MS) : 0;
+    curl_easy_setopt(h->curl, CURLOPT_CONNECTTIMEOUT_MS,
+                     (long)(said ? sooner(left, CONNECT_MS) : CONNECT_MS));
+    curl_easy_setopt(h->curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
+    curl_easy_setopt(h->curl, CURLOPT_LOW_SPEED_TIME, 60L);
+}
+
 static void set_common(struct cli_http *h, const struct cli_request *r, const char *url,
                        struct sink *sink, struct curl_slist *headers)
 {
@@ -333,17 +412,13 @@ static void set_common(struct cli_http *h, const struct cli_request *r, const ch
     curl_easy_setopt(h->curl, CURLOPT_WRITEFUNCTION, take);
     curl_easy_setopt(h->curl, CURLOPT_WRITEDATA, sink);
     curl_easy_setopt(h->curl, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(h->curl, CURLOPT_CONNECTTIMEOUT, 10L);
-    curl_easy_setopt(h->curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
-    curl_easy_setopt(h->curl, CURLOPT_LOW_SPEED_TIME, 60L);
+    set_times(h, r, sink);
     curl_easy_setopt(h->curl, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(h->curl, CURLOPT_ERRORBUFFER, h->problem);
     cs_curl_tls(h->curl, &h->tls, CS_GUARD("cli-verify"));
-    if (r->progress != NULL) {
-        curl_easy_setopt(h->curl, CURLOPT_NOPROGRESS, 0L);
-        curl_easy_setopt(h->curl, CURLOPT_XFERINFOFUNCTION, progress);
-        curl_easy_setopt(h->curl, CURLOPT_XFERINFODATA, r);
-    }
+    curl_easy_setopt(h->curl, CURLOPT_NOPROGRESS, 0L);
+    curl_easy_setopt(h->curl, CURLOPT_XFERINFOFUNCTION, progress);
+    curl_easy_setopt(h->curl, CURLOPT_XFERINFODATA, sink);
 }
 
 static enum cs_rc perform(const struct cli_http *h, struct sink *s, const char *url,
@@ -366,8 +441,12 @@ static enum cs_rc perform(const struct cli_http *h, struct sink *s, const char *
     }
     if (cs_curl_refused(rc, h->problem, h->url, CS_DENIED, err))
         return CS_DENIED;
+    if (rc == CURLE_READ_ERROR)
+        return cs_err_set(err, CS_INVALID, "a file cannot be read while it is sent");
     if (rc != CURLE_OK)
-        return cs_err_set(err, CS_RETRY, "%s: %s%s", url, curl_easy_strerror(rc),
+        return cs_err_set(err, CS_RETRY, "the gateway at %.200s is unreachable: %s%s", h->url,
+                          rc == CURLE_ABORTED_BY_CALLBACK ? "it took the call, and does not answer"
+                                                          : curl_easy_strerror(rc),
                           cs_str_starts(h->url, "https:") ? cs_curl_cut(rc, &h->tls) : "");
     return CS_OK;
 }
@@ -386,7 +465,10 @@ static enum cs_rc once(struct cli_http *h, const struct cli_request *r, const ch
     s->retry_after_s = 0;
     s->err = (struct cs_err){0};
     h->problem[0] = '\0';
-    enum cs_rc rc = make_headers(h, r, s, &headers, err);
+    const int64_t left = later(s->until_ms - cs_monotonic_ms(), LEAST_ANSWER_MS);
+    enum cs_rc rc = identity_renew(&h->identity, sooner(left, CONNECT_MS), err);
+    if (rc == CS_OK)
+        rc = make_headers(h, r, s, &headers, err);
     if (rc == CS_OK) {
         set_common(h, r, url, s, headers);
         if (r->file != NULL || r->fields != NULL) {
@@ -431,8 +513,14 @@ static enum cs_rc judge(const struct cli_response *out, struct cs_err *err)
         rc = CS_CONFLICT;
     else if (out->status >= 500)
         rc = CS_RETRY;
-    cs_err_code(err, rc, json_string_value(json_object_get(j, "code")), "%s",
-                detail != NULL ? detail : "the gateway gave no reason");
+    if (detail != NULL)
+        cs_err_code(err, rc, json_string_value(json_object_get(j, "code")), "%s", detail);
+    else
+        cs_err_code(err, rc, json_string_value(json_object_get(j, "code")),
+                    "the gateway gave no reason for its answer %ld%s", out->status,
+                    out->status < 500 ? ": is --url its address, and does a proxy on the way let "
+                                        "this through?"
+                                      : "");
     const json_t *errors = json_object_get(j, "errors");
     char *all = json_is_object(errors) ? json_dumps(errors, JSON_COMPACT) : NULL;
     if (all != NULL && detail != NULL && strstr(all, detail) == NULL)
@@ -460,25 +548,60 @@ static int64_t pause_ms(const struct sink *s, unsigned tries)
     return s->retry_after_s > 0 ? s->retry_after_s * 1000 : 250LL << (tries > 5 ? 5 : tries);
 }
 
+static int64_t patience_ms(const struct cli_http *h, const struct cli_request *r)
+{
+    const int64_t most = h->within_s > 0 ? h->within_s : DEFAULT_TIMEOUT_S;
+    if (r->timeout_s > 0)
+        return 1000LL * r->timeout_s;
+    return 1000 * (r->left_s > 0 ? sooner(r->left_s, most) : most);
+}
+
+/* A log that is silent for two minutes tells nobody that the address is wrong. Said once. */
+static void tell_again(struct cli_http *h, const struct sink *s, const struct cs_err *err)
+{
+    if (h->tells)
+        fprintf(stderr, "countersign: %s; trying again for %lld s\n", err->msg,
+                (long long)(s->until_ms - cs_monotonic_ms() + 999) / 1000);
+    h->tells = false;
+}
+
+/* One try, and a second one with a new identity token when the gateway does not take the one in
+ * hand: a machine that slept does not know how old that is. */
+static enum cs_rc once_as_known(struct cli_http *h, const struct cli_request *r, const char *url,
+                                struct sink *s, struct cs_err *err)
+{
+    const int64_t before = h->identity.renew_ms;
+    CS_TRY(once(h, r, url, s, err));
+    const bool old = h->identity.renew_ms == before;
+    return s->status == 401 && old && identity_drop(&h->identity) ? once(h, r, url, s, err) : CS_OK;
+}
+
 static enum cs_rc try_until(struct cli_http *h, const struct cli_request *r, const char *url,
                             struct cli_response *out, struct cs_err *err)
 {
-    const int64_t patience = 1000LL * (r->timeout_s > 0 ? r->timeout_s : DEFAULT_TIMEOUT_S);
-    int64_t until = cs_monotonic_ms() + patience;
-    struct sink sink = {.body = &out->body, .fd = r->out_fd, .curl = h->curl, .etag = out->etag};
+    const int64_t patience = patience_ms(h, r);
+    struct sink sink = {.body = &out->body,
+                        .fd = r->out_fd,
+                        .curl = h->curl,
+                        .etag = out->etag,
+                        .request = r,
+                        .patience_ms = patience,
+                        .until_ms = cs_monotonic_ms() + patience};
     for (unsigned tries = 0;; tries++) {
         const curl_off_t before = sink.have;
-        const enum cs_rc rc = once(h, r, url, &sink, err);
+        const enum cs_rc rc = once_as_known(h, r, url, &sink, err);
         out->status = sink.status;
         out->retry_after_s = sink.retry_after_s;
         if (sink.have > before && sink.etag[0] != '\0') { /* it goes on, if slowly */
-            until = cs_monotonic_ms() + patience;
+            sink.until_ms = cs_monotonic_ms() + patience;
             tries = 0;
         }
         const int64_t pause = pause_ms(&sink, tries);
         take_cookie(h);
-        if (!worth_another(rc, sink.status) || cs_monotonic_ms() + pause >= until)
+        if (!worth_another(rc, sink.status) || cs_monotonic_ms() + pause >= sink.until_ms)
             return rc != CS_OK ? rc : judge(out, err);
+        if (rc != CS_OK && sink.status == 0 && tries > 0)
+            tell_again(h, &sink, err);
         wait_ms(pause);
     }
 }
@@ -503,7 +626,8 @@ enum cs_rc cli_http_json(struct cli_http *h, const struct cli_request *r, json_t
     if (rc == CS_OK) {
         *out = json_loadb((const char *)answer.body.ptr, answer.body.len, 0, NULL);
         if (*out == NULL)
-            rc = cs_err_set(err, CS_RETRY, "the gateway's answer is not JSON");
+            rc = cs_err_set(err, CS_RETRY,
+                            "the gateway's answer is not JSON: is %.200s its address?", h->url);
     }
     cs_buf_done(&answer.body);
     return rc;

@@ -35,10 +35,14 @@
 
 struct cli_http;
 /* The token comes from --token, else --token-file, else COUNTERSIGN_TOKEN, else
- * COUNTERSIGN_TOKEN_FILE; without any, who is signed in asks (countersign login). CS_INVALID,
- * usage, when something is missing. */
+ * COUNTERSIGN_TOKEN_FILE; without any, the job's identity (identity.h), else who is signed in asks
+ * (countersign login). CS_INVALID, usage, when something is missing. */
 enum cs_rc cli_http_open(const struct cli_args *a, struct cli_http **out,
                          struct cs_err *err) CS_MUST_CHECK;
+/* The same for a command with --timeout: a gateway that cannot be reached, or is silent, is given
+ * up after that time, and after 120 s at the latest. One that took the call has 3 s at least. */
+enum cs_rc cli_http_open_within(const struct cli_args *a, struct cli_http **out,
+                                struct cs_err *err) CS_MUST_CHECK;
 /* As who is signed in, whatever token there is. */
 enum cs_rc cli_http_open_session(const struct cli_args *a, struct cli_http **out,
                                  struct cs_err *err) CS_MUST_CHECK;
@@ -73,6 +77,8 @@ struct cli_request {
     cli_progress *progress;
     void *progress_ctx;
     int timeout_s; /* since the last byte that got through, with all retries; 0: 120 */
+    int left_s;    /* of the caller's own time: retries take no longer; 0: it has no end */
+    int held_s;    /* how long the gateway is asked to hold its answer back */
 };
 enum { CLI_ETAG = 80 };
 struct cli_response {

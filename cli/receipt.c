@@ -49,12 +49,12 @@ int cli_receipt_run(const struct cli_args *a)
     const char *out = NULL;
     err.rc = cli_need(a, "output", &out, &err);
     if (err.rc == CS_OK)
-        err.rc = cli_http_open(a, &h, &err);
+        err.rc = cli_http_open_within(a, &h, &err);
     if (err.rc == CS_OK)
         err.rc = cli_receipt_fetch(h, cli_word(a), out, &err);
     if (err.rc != CS_OK)
         return cli_fail(a, &err);
     if (cli_wants_json(a))
-        cli_answer(json_pack("{s:s}", "receipt", out));
+        cli_answer(json_pack("{s:o}", "receipt", cli_text(out)));
     return CLI_DONE;
 }

@@ -27,15 +27,25 @@ static enum cli_exit exit_of(const struct cs_err *err)
                                  : CLI_FAILED;
 }
 
-int cli_fail_as(bool as_json, const struct cs_err *err)
+static int fail(bool as_json, const struct cs_err *err, const char *request_id)
 {
     const enum cli_exit status = exit_of(err);
     const char *code = err->code[0] != '\0' ? err->code : cs_rc_name(err->rc);
     fprintf(stderr, "countersign: %s\n", err->msg);
     if (as_json)
-        cli_answer(json_pack("{s:{s:s,s:s,s:i}}", "error", "code", code, "message", err->msg,
-                             "exitStatus", (int)status));
+        cli_answer(json_pack("{s:{s:s,s:s,s:i},s:s*}", "error", "code", code, "message", err->msg,
+                             "exitStatus", (int)status, "signingRequestId", request_id));
     return (int)status;
+}
+
+int cli_fail_as(bool as_json, const struct cs_err *err)
+{
+    return fail(as_json, err, NULL);
+}
+
+int cli_fail_of(const struct cli_args *args, const struct cs_err *err, const char *request_id)
+{
+    return fail(cli_wants_json(args), err, request_id);
 }
 
 int cli_fail(const struct cli_args *args, const struct cs_err *err)
@@ -53,6 +63,14 @@ void cli_answer(json_t *document)
     json_dumpf(document, stdout, JSON_INDENT(2));
     putchar('\n');
     json_decref(document);
+}
+
+json_t *cli_text(const char *text)
+{
+    char mended[CS_OUTPUT_PATH];
+    cs_str_cut(mended, sizeof(mended), text);
+    cs_utf8_mend(mended);
+    return json_string(mended);
 }
 
 void cli_show(const char *text)

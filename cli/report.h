@@ -21,6 +21,8 @@ static inline void json_t_freep(json_t **j)
 /* Says "countersign: message" on stderr and, with --json, {"error":{code,message,exitStatus}} on
  * stdout; returns the exit code that fits the error's class. 'args' may be NULL (no --json). */
 int cli_fail(const struct cli_args *args, const struct cs_err *err);
+/* The same when a request was made, and goes on: its id stands beside "error". NULL: none. */
+int cli_fail_of(const struct cli_args *args, const struct cs_err *err, const char *request_id);
 /* The same while the arguments could not be read yet. */
 int cli_fail_as(bool as_json, const struct cs_err *err);
 
@@ -29,6 +31,8 @@ bool cli_wants_json(const struct cli_args *args);
 void cli_answer(json_t *document);
 /* A text member; "" when there is none. Borrowed from 'j'. */
 const char *cli_member(const json_t *j, const char *name);
+/* A path as a JSON string, whatever its bytes: what is not UTF-8 becomes '?'. The caller's. */
+json_t *cli_text(const char *text);
 /* Prints text from outside, such as a file name: nothing in it reaches the terminal as a command,
  * or hides or turns round what stands beside it. */
 void cli_show(const char *text);

@@ -10,6 +10,7 @@
 #include "receipt.h"
 #include "report.h"
 #include "submission.h"
+#include "usable.h"
 #include "waiting.h"
 
 #include <errno.h>
@@ -111,18 +112,50 @@ static int finish(const struct cli_args *a, const struct cs_err *err, json_t *an
     const int status = exit_of(answer);
     if (cli_wants_json(a)) {
         cli_answer(answer);
-        return status;
+    } else {
+        print(answer);
+        json_decref(answer);
     }
-    print(answer);
-    json_decref(answer);
-    return status;
+    if (fflush(stdout) == 0)
+        return status;
+    fprintf(stderr, "countersign: standard output: %s\n", strerror(errno));
+    return status == CLI_DONE ? CLI_FAILED : status;
+}
+
+/* A variable that an earlier job should have set is the usual reason for a wrong one. */
+static enum cs_rc open_for_request(const struct cli_args *a, struct cli_http **h,
+                                   struct cs_err *err)
+{
+    const char *id = cli_word(a);
+    const size_t n = strlen(id);
+    if (n == 0 || strcspn(id, " \t\r\n/?#") != n)
+        return cli_wrong(err,
+                         "'%.80s' is no id of a request: that is what `countersign submit` prints "
+                         "on standard output, alone",
+                         id);
+    return cli_http_open_within(a, h, err);
 }
 
 /* --- submit ----------------------------------------------------------------------------------- */
 
+static void print_link(const json_t *j)
+{
+    if (cli_member(j, "webLink")[0] != '\0')
+        fprintf(stderr, "%s\n", cli_member(j, "webLink"));
+}
+
 static void print_created(const json_t *j)
 {
+    print_link(j);
     printf("%s\n", cli_member(j, "signingRequestId"));
+}
+
+/* Before anybody is asked to approve what could not be kept. */
+static enum cs_rc prepare(const struct cli_args *a, long *seconds, struct cs_err *err)
+{
+    CS_TRY(wait_time(a, seconds, err));
+    CS_TRY(usable_output(a, "output", err));
+    return usable_output(a, "receipt", err);
 }
 
 /* The end of the request and, with -o, the signed file. */
@@ -141,31 +174,39 @@ static enum cs_rc follow(const struct cli_args *a, struct cli_http *h, const cha
     return CS_OK;
 }
 
-static enum cs_rc submit(const struct cli_args *a, bool wait, json_t **out, struct cs_err *err)
+static int wait_for_created(const struct cli_args *a, struct cli_http *h, const json_t *created,
+                            long seconds)
 {
-    CS_AUTO(cli_http) h = NULL;
-    CS_AUTO(json_t) created = NULL;
-    long seconds = 0;
-    CS_TRY(wait_time(a, &seconds, err));
-    CS_TRY(cli_http_open(a, &h, err));
-    CS_TRY(submission_send(a, h, &created, err));
-    if (!wait) {
-        *out = CS_STEAL(created);
-        return CS_OK;
+    struct cs_err err = {0};
+    json_t *status = NULL;
+    const char *id = cli_member(created, "signingRequestId");
+    if (!cli_wants_json(a)) { /* whatever happens to the waiting, this is its name */
+        fprintf(stderr, "%s\n", id);
+        print_link(created);
     }
-    if (!cli_wants_json(a)) /* whatever happens to the waiting, this is its name */
-        fprintf(stderr, "%s\n", cli_member(created, "signingRequestId"));
-    return follow(a, h, cli_member(created, "signingRequestId"), seconds, out, err);
+    err.rc = follow(a, h, id, seconds, &status, &err);
+    if (err.rc == CS_OK)
+        return finish(a, &err, status, print_status);
+    json_decref(status);
+    return cli_fail_of(a, &err, id);
 }
 
 static int run_submit(const struct cli_args *a)
 {
+    CS_AUTO(cli_http) h = NULL;
+    CS_AUTO(json_t) created = NULL;
     struct cs_err err = {0};
-    json_t *answer = NULL;
+    long seconds = 0;
     const bool wait =
         cli_switch(a, "wait") || cli_value(a, "output") != NULL || cli_value(a, "receipt") != NULL;
-    err.rc = submit(a, wait, &answer, &err);
-    return finish(a, &err, answer, wait ? print_status : print_created);
+    err.rc = prepare(a, &seconds, &err);
+    if (err.rc == CS_OK)
+        err.rc = cli_http_open_within(a, &h, &err);
+    if (err.rc == CS_OK)
+        err.rc = submission_send(a, h, &created, &err);
+    if (err.rc == CS_OK && wait)
+        return wait_for_created(a, h, created, seconds);
+    return finish(a, &err, CS_STEAL(created), print_created);
 }
 
 /* --- one request ------------------------------------------------------------------------------ */
@@ -175,7 +216,7 @@ static int run_status(const struct cli_args *a)
     CS_AUTO(cli_http) h = NULL;
     struct cs_err err = {0};
     json_t *j = NULL;
-    err.rc = cli_http_open(a, &h, &err);
+    err.rc = open_for_request(a, &h, &err);
     if (err.rc == CS_OK)
         err.rc = waiting_status(h, cli_word(a), &j, &err);
     const int status = finish(a, &err, j, print_status);
@@ -188,11 +229,11 @@ static int run_wait(const struct cli_args *a)
     struct cs_err err = {0};
     json_t *j = NULL;
     long seconds = 0;
-    err.rc = wait_time(a, &seconds, &err);
+    err.rc = prepare(a, &seconds, &err);
     if (err.rc == CS_OK)
-        err.rc = cli_http_open(a, &h, &err);
+        err.rc = open_for_request(a, &h, &err);
     if (err.rc == CS_OK)
-        err.rc = waiting_final(h, cli_word(a), seconds, cli_wants_json(a), &j, &err);
+        err.rc = follow(a, h, cli_word(a), seconds, &j, &err);
     return finish(a, &err, j, print_status);
 }
 
@@ -212,12 +253,15 @@ static int run_download(const struct cli_args *a)
     json_t *j = NULL;
     err.rc = cli_need(a, "output", &d.path, &err);
     if (err.rc == CS_OK)
-        err.rc = cli_http_open(a, &h, &err);
+        err.rc = usable_output(a, "output", &err);
+    if (err.rc == CS_OK)
+        err.rc = open_for_request(a, &h, &err);
     if (err.rc == CS_OK)
         err.rc = download_artifact(h, &d, &done, &err);
     if (err.rc == CS_OK)
-        j = json_pack("{s:s,s:s,s:s,s:I,s:s}", "signingRequestId", d.id, "artifact", d.what, "file",
-                      d.path, "size", (json_int_t)done.size, "sha256", done.sha256);
+        j = json_pack("{s:o,s:s,s:o,s:I,s:s}", "signingRequestId", cli_text(d.id), "artifact",
+                      d.what, "file", cli_text(d.path), "size", (json_int_t)done.size, "sha256",
+                      done.sha256);
     return finish(a, &err, j, print_nothing);
 }
 
@@ -245,7 +289,7 @@ static int act(const struct cli_args *a, const char *route)
                                      "token", link_token(a), "code", cli_value(a, "code"));
     err.rc = cs_strf(url, sizeof(url), &err, "/SigningRequests/%s/%s", cli_word(a), route);
     if (err.rc == CS_OK)
-        err.rc = cli_http_open(a, &h, &err);
+        err.rc = open_for_request(a, &h, &err);
     const struct cli_request q = {.method = "POST", .path = url, .json = body, .out_fd = -1};
     if (err.rc == CS_OK)
         err.rc = cli_http_json(h, &q, &answer, &err);
@@ -293,7 +337,7 @@ static int run_resubmit(const struct cli_args *a)
     const struct cli_request q = {
         .method = "POST", .path = "/SigningRequests/Resubmit", .fields = fields, .out_fd = -1};
     if (err.rc == CS_OK)
-        err.rc = cli_http_open(a, &h, &err);
+        err.rc = cli_http_open_within(a, &h, &err);
     if (err.rc == CS_OK)
         err.rc = cli_http_json(h, &q, &made, &err);
     return finish(a, &err, made, print_created);
@@ -355,7 +399,7 @@ static int run_list(const struct cli_args *a)
     if (err.rc == CS_OK)
         err.rc = list_url(a, &url, &err);
     if (err.rc == CS_OK)
-        err.rc = cli_http_open(a, &h, &err);
+        err.rc = cli_http_open_within(a, &h, &err);
     const struct cli_request q = {.method = "GET", .path = (const char *)url.ptr, .out_fd = -1};
     if (err.rc == CS_OK)
         err.rc = cli_http_json(h, &q, &j, &err);
@@ -407,7 +451,9 @@ static int run_sign_hash(const struct cli_args *a)
     json_t *answer = NULL;
     err.rc = hash_body(a, cli_word(a), &body, &err);
     if (err.rc == CS_OK)
-        err.rc = cli_http_open(a, &h, &err);
+        err.rc = usable_output(a, "output", &err);
+    if (err.rc == CS_OK)
+        err.rc = cli_http_open_within(a, &h, &err);
     const struct cli_request q = {
         .method = "POST", .path = "/SigningRequests/SignHash", .json = body, .out_fd = -1};
     if (err.rc == CS_OK)
@@ -421,7 +467,21 @@ static int run_sign_hash(const struct cli_args *a)
 
 #define WAIT_FLAG                                                                                  \
     {                                                                                              \
-        "timeout", CLI_VALUE, NULL, "3600", "How long to wait: seconds, or 90s, 30m, 24h, 7d."     \
+        "timeout", CLI_VALUE, NULL, "3600",                                                        \
+            "How long to wait: seconds, or 90s, 30m, 24h, 7d. An unreachable gateway is given up " \
+            "within it, and after 120 s at the latest."                                            \
+    }
+#define REACH_FLAG                                                                                 \
+    {                                                                                              \
+        "timeout", CLI_VALUE, NULL, "120",                                                         \
+            "Seconds within which an unreachable gateway is given up; 120 at most."                \
+    }
+#define RESULT_FLAGS                                                                               \
+    {"output", CLI_VALUE, NULL, NULL, "(-o) Write the signed file here; waits for it."},           \
+    {                                                                                              \
+        "receipt", CLI_VALUE, NULL, NULL,                                                          \
+            "Write the log's receipt of the request's end here; waits for it. `audit check` "      \
+            "judges it."                                                                           \
     }
 
 static const struct cli_flag submit_flags[] = {
@@ -433,42 +493,54 @@ static const struct cli_flag submit_flags[] = {
     {"description", CLI_VALUE, NULL, NULL, "A sentence for the approvers."},
     {"param", CLI_LIST, NULL, NULL, "NAME=VALUE: a parameter of the artifact configuration."},
     {"origin", CLI_LIST, NULL, NULL,
-     "NAME=VALUE, such as RepositoryData.CommitId=...: where it comes from."},
+     "NAME=VALUE, such as RepositoryData.CommitId=...: where it comes from. It goes before the "
+     "same line of the CI system."},
+    {"find-origin", CLI_EITHER, "COUNTERSIGN_FIND_ORIGIN", NULL,
+     "Repository, branch, commit and build are taken from the CI system's variables; =false sends "
+     "only --origin. Unless it is said: yes, but not with --idempotency-key."},
     {"build-settings", CLI_VALUE, NULL, NULL,
      "A file that the build was configured with, up to 4 MB; it is kept with the request."},
     {"cancel-after", CLI_VALUE, NULL, NULL,
      "Seconds after which the gateway cancels the request when it is not finished."},
+    {"build-name", CLI_VALUE, "COUNTERSIGN_BUILD_NAME", NULL,
+     "What makes two runs the same build, such as the commit; without it the CI system says."},
     {"idempotency-key", CLI_VALUE, NULL, NULL,
      "The same key finds the same request again; without it, the same build does."},
     {"wait", CLI_SWITCH, NULL, NULL, "Wait until the request is finished."},
-    {"output", CLI_VALUE, NULL, NULL, "(-o) Write the signed file here; waits for it."},
-    {"receipt", CLI_VALUE, NULL, NULL,
-     "Write the log's receipt of the request's end here; waits for it. `audit check` judges it."},
+    RESULT_FLAGS,
     WAIT_FLAG,
-    CLI_FLAGS_END};
-static const struct cli_flag request_flags[] = {CLI_GATEWAY_FLAGS, CLI_FLAGS_END};
-static const struct cli_flag wait_flags[] = {CLI_GATEWAY_FLAGS, WAIT_FLAG, CLI_FLAGS_END};
+    CLI_FLAGS_END_ADVISING(SUBMISSION_ONE_FILE)};
+static const struct cli_flag request_flags[] = {CLI_GATEWAY_FLAGS, REACH_FLAG, CLI_FLAGS_END};
+static const struct cli_flag wait_flags[] = {CLI_GATEWAY_FLAGS, RESULT_FLAGS, WAIT_FLAG,
+                                             CLI_FLAGS_END};
 static const struct cli_flag download_flags[] = {
     CLI_GATEWAY_FLAGS,
     {"output", CLI_VALUE, NULL, NULL, "(-o) Where the file goes; it appears complete or not."},
     {"unsigned", CLI_SWITCH, NULL, NULL, "The file as it was submitted."},
+    REACH_FLAG,
     CLI_FLAGS_END};
 static const struct cli_flag receipt_flags[] = {
     CLI_GATEWAY_FLAGS,
     {"output", CLI_VALUE, NULL, NULL, "(-o) Where the receipt goes."},
+    REACH_FLAG,
     CLI_FLAGS_END};
 static const struct cli_flag action_flags[] = {
-    CLI_GATEWAY_FLAGS, {"comment", CLI_VALUE, NULL, NULL, "A sentence why."}, CLI_FLAGS_END};
+    CLI_GATEWAY_FLAGS,
+    {"comment", CLI_VALUE, NULL, NULL, "A sentence why."},
+    REACH_FLAG,
+    CLI_FLAGS_END};
 static const struct cli_flag resubmit_flags[] = {
     CLI_GATEWAY_FLAGS,
     {"policy", CLI_VALUE, "COUNTERSIGN_POLICY", NULL, "The slug of the signing policy."},
     {"description", CLI_VALUE, NULL, NULL, "A sentence for the approvers."},
+    REACH_FLAG,
     CLI_FLAGS_END};
 static const struct cli_flag vote_flags[] = {
     CLI_GATEWAY_FLAGS,
     {"comment", CLI_VALUE, NULL, NULL, "A sentence why."},
     {"link", CLI_VALUE, NULL, NULL, "The link of the mail, where the policy wants its code, too."},
     {"code", CLI_VALUE, NULL, NULL, "The code of the mail that says the same."},
+    REACH_FLAG,
     CLI_FLAGS_END};
 static const struct cli_flag list_flags[] = {
     CLI_GATEWAY_FLAGS,
@@ -485,6 +557,7 @@ static const struct cli_flag list_flags[] = {
     {"name", CLI_VALUE, NULL, NULL, "Only files whose name has words that begin so."},
     {"from", CLI_VALUE, NULL, NULL, "Submitted on this day (2026-12-31) or later."},
     {"to", CLI_VALUE, NULL, NULL, "Submitted on this day or earlier."},
+    REACH_FLAG,
     CLI_FLAGS_END};
 static const struct cli_flag hash_flags[] = {
     CLI_GATEWAY_FLAGS,
@@ -493,6 +566,7 @@ static const struct cli_flag hash_flags[] = {
     {"algorithm", CLI_VALUE, NULL, "RsaPkcs1", "RsaPkcs1, RsaPss or Ecdsa."},
     {"ecdsa-format", CLI_VALUE, NULL, "Asn1", "Asn1 or Ieee."},
     {"output", CLI_VALUE, NULL, NULL, "(-o) Write the raw signature here."},
+    REACH_FLAG,
     CLI_FLAGS_END};
 
 const struct cli_command cli_requests[] = {

@@ -9,8 +9,10 @@
 #include "base/uuid.h"
 #include "build_key.h"
 #include "crypto/hash.h"
+#include "origin.h"
 #include "progress.h"
 #include "report.h"
+#include "usable.h"
 
 #include <curl/curl.h>
 #include <errno.h>
@@ -18,9 +20,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 enum { MAX_FIELDS = 160, MAX_CANCEL_S = 30 * 86400, MAX_AGAIN = 1000, PIECE = 1 << 20 };
+enum { MAX_ORIGIN = 64 }; /* lines that the gateway takes */
 
 /* --- the texts -------------------------------------------------------------------------------- */
 
@@ -30,6 +35,9 @@ struct fields {
     char names[MAX_FIELDS / 2][160];
     size_t n_names;
     char seconds[24];
+    char repository[ORIGIN_TEXT]; /* of --origin, without credentials */
+    size_t n_said;                /* of the list: what was found follows */
+    struct origin found;
 };
 
 static enum cs_rc add_field(struct fields *f, const char *name, const char *value,
@@ -82,6 +90,47 @@ static enum cs_rc make_fields(const struct cli_args *a, struct fields *f, struct
     return add_field(f, "CancellationTimeoutInSeconds", f->seconds, err);
 }
 
+/* Its place in the list; f->n when nobody said it. */
+static size_t place_of(const struct fields *f, enum origin_line line)
+{
+    size_t i = 0;
+    while (i < f->n && strcasecmp(f->list[i], origin_field(line)) != 0)
+        i += 2;
+    return i;
+}
+
+/* Under the caller's own key a name alone stays: the body is compared with the first one. */
+static void hide_credentials(struct fields *f, bool own_key)
+{
+    const size_t i = place_of(f, ORIGIN_REPOSITORY);
+    if (i == f->n ||
+        cs_strf(f->repository, sizeof(f->repository), NULL, "%s", f->list[i + 1]) != CS_OK)
+        return;
+    origin_hide_credentials(f->repository, own_key);
+    f->list[i + 1] = f->repository;
+}
+
+/* What the CI system knows and --origin does not say. Not under the caller's own key, unless that
+ * is wanted: another build with the same key would be another body, and refused. */
+static enum cs_rc add_origin(const struct cli_args *a, struct fields *f, struct cs_err *err)
+{
+    const bool own_key = cli_value(a, "idempotency-key") != NULL;
+    bool said = false;
+    bool yes = false;
+    hide_credentials(f, own_key);
+    f->n_said = f->n;
+    CS_TRY(cli_either(a, "find-origin", &said, &yes, err));
+    if ((said ? !yes : own_key) || cli_nth(a, "origin", MAX_ORIGIN - ORIGIN_LINES) != NULL ||
+        f->n + 2 * (size_t)ORIGIN_LINES >= MAX_FIELDS)
+        return CS_OK;
+    origin_find(getenv, &f->found);
+    for (enum origin_line line = 0; line < ORIGIN_LINES; line++) {
+        if (f->found.line[line][0] != '\0' && place_of(f, line) == f->n)
+            CS_TRY(add_field(f, origin_field(line), f->found.line[line], err));
+    }
+    return CS_OK;
+}
+
 /* --- the key ---------------------------------------------------------------------------------- */
 
 struct submission {
@@ -122,7 +171,8 @@ static enum cs_rc sha256_of(const char *path, uint8_t out[CS_SHA256_SIZE], struc
     return rc;
 }
 
-/* Everything that is sent. */
+/* Everything that is sent, but the origin that was found: that is the build's, and the link to a
+ * second attempt may be another one. */
 struct content {
     struct cs_bytes parts[MAX_FIELDS + 4];
     size_t n;
@@ -140,7 +190,7 @@ static enum cs_rc read_content(const struct submission *s, struct content *out, 
         out->parts[out->n++] = cs_bytes(out->settings, sizeof(out->settings));
         out->parts[out->n++] = cs_bytes_str(name_of(s->settings));
     }
-    for (size_t i = 0; i < s->fields.n; i++)
+    for (size_t i = 0; i < s->fields.n_said; i++)
         out->parts[out->n++] = cs_bytes_str(s->fields.list[i]);
     return CS_OK;
 }
@@ -186,27 +236,6 @@ static enum cs_rc look_up(const struct submission *s, const char *key, json_t **
     return CS_OK;
 }
 
-/* The first key of this build, for this content, under which there is nothing yet, or a request
- * that still counts: then it is in *found. */
-static enum cs_rc find_key(const struct submission *s, const struct build *b, char key[BUILD_KEY],
-                           json_t **found, struct cs_err *err)
-{
-    struct content content = {.n = 0};
-    CS_TRY(read_content(s, &content, err));
-    for (unsigned again = 0; again < MAX_AGAIN; again++) {
-        build_key(b, content.parts, content.n, again, key);
-        CS_TRY(look_up(s, key, found, err));
-        if (*found == NULL || json_is_true(json_object_get(*found, "current")))
-            return CS_OK;
-        json_decref(*found);
-        *found = NULL;
-    }
-    return cs_err_set(err, CS_INVALID,
-                      "this build has submitted the same file %d times, and no request came to "
-                      "anything",
-                      MAX_AGAIN);
-}
-
 /* --- the submission --------------------------------------------------------------------------- */
 
 static enum cs_rc send_file(const struct submission *s, const char *key, json_t **out,
@@ -229,25 +258,78 @@ static enum cs_rc send_file(const struct submission *s, const char *key, json_t 
     return cli_http_json(s->h, &q, out, err);
 }
 
-static enum cs_rc send_or_find(const struct submission *s, json_t **out, struct cs_err *err)
+/* Under one key of this build. CS_EXISTS: it is used up, by a request that does not count any more,
+ * or by an attempt that sent another origin and died before it was answered. */
+static enum cs_rc find_or_send(const struct submission *s, const struct build *b, const char *key,
+                               json_t **out, struct cs_err *err)
+{
+    CS_AUTO(json_t) found = NULL;
+    CS_TRY(look_up(s, key, &found, err));
+    if (found == NULL) {
+        const enum cs_rc rc = send_file(s, key, out, err);
+        return rc == CS_INVALID && strcmp(err->code, "idempotency.other_body") == 0 ? CS_EXISTS
+                                                                                    : rc;
+    }
+    if (!json_is_true(json_object_get(found, "current")))
+        return CS_EXISTS;
+    if (!cli_wants_json(s->a))
+        fprintf(stderr, "%s: this build (%s) has submitted it before\n", s->file, b->system);
+    json_object_del(found, "found");
+    json_object_del(found, "current");
+    *out = CS_STEAL(found);
+    return CS_OK;
+}
+
+static enum cs_rc send_in_build(const struct submission *s, const struct build *b, json_t **out,
+                                struct cs_err *err)
+{
+    struct content content = {.n = 0};
+    char key[BUILD_KEY];
+    CS_TRY(read_content(s, &content, err));
+    for (unsigned again = 0; again < MAX_AGAIN; again++) {
+        build_key(b, content.parts, content.n, again, key);
+        const enum cs_rc rc = find_or_send(s, b, key, out, err);
+        if (rc != CS_EXISTS)
+            return rc;
+    }
+    return cs_err_set(err, CS_INVALID,
+                      "this build has submitted the same file %d times, and no request came to "
+                      "anything",
+                      MAX_AGAIN);
+}
+
+static bool can_be_read_twice(const char *path)
+{
+    struct stat st;
+    return path == NULL || (stat(path, &st) == 0 && S_ISREG(st.st_mode));
+}
+
+static bool find_build(const struct submission *s, struct build *out)
+{
+    const char *name = cli_value(s->a, "build-name");
+    if (!can_be_read_twice(s->file) || !can_be_read_twice(s->settings))
+        return false;
+    if (name == NULL || *name == '\0')
+        return build_find(getenv, out);
+    *out = (struct build){.system = "--build-name", .facts = {name}, .n = 1};
+    return true;
+}
+
+static enum cs_rc send_or_find(struct submission *s, json_t **out, struct cs_err *err)
 {
     struct build b;
-    char made[BUILD_KEY];
+    char made[CS_UUID_TEXT];
     const char *key = cli_value(s->a, "idempotency-key");
+    CS_TRY(make_fields(s->a, &s->fields, err));
+    CS_TRY(add_origin(s->a, &s->fields, err));
+    CS_TRY(usable_input(s->file, SUBMISSION_ONE_FILE, err));
+    if (s->settings != NULL)
+        CS_TRY(usable_input(s->settings, "--build-settings takes one file", err));
     if (key != NULL)
         return send_file(s, key, out, err);
-    if (build_find(getenv, &b)) {
-        CS_TRY(find_key(s, &b, made, out, err));
-        if (*out != NULL) {
-            if (!cli_wants_json(s->a))
-                fprintf(stderr, "%s: this build (%s) has submitted it before\n", s->file, b.system);
-            json_object_del(*out, "found");
-            json_object_del(*out, "current");
-            return CS_OK;
-        }
-    } else {
-        cs_uuid_random(made); /* a retry after a timeout finds the first request */
-    }
+    if (find_build(s, &b))
+        return send_in_build(s, &b, out, err);
+    cs_uuid_random(made); /* a retry after a timeout finds the first request */
     return send_file(s, made, out, err);
 }
 
@@ -263,13 +345,7 @@ enum cs_rc submission_send(const struct cli_args *a, struct cli_http *h, json_t 
     s->file = cli_word(a);
     s->file_name = name_of(s->file);
     s->settings = cli_value(a, "build-settings");
-    enum cs_rc rc = make_fields(a, &s->fields, err);
-    if (rc == CS_OK && access(s->file, R_OK) != 0)
-        rc = cs_err_set(err, CS_INVALID, "%s: %s", s->file, strerror(errno));
-    if (rc == CS_OK && s->settings != NULL && access(s->settings, R_OK) != 0)
-        rc = cs_err_set(err, CS_INVALID, "%s: %s", s->settings, strerror(errno));
-    if (rc == CS_OK)
-        rc = send_or_find(s, out, err);
+    const enum cs_rc rc = send_or_find(s, out, err);
     cs_free(s);
     return rc;
 }

@@ -20,16 +20,25 @@ enum cs_rc waiting_status(struct cli_http *h, const char *id, json_t **out, stru
     return cli_http_json(h, &q, out, err);
 }
 
+struct times {
+    int64_t held_s; /* by the gateway */
+    int64_t left_s; /* of the whole wait */
+};
+
 /* The document, at once if its state is not 'known' any more, else as soon as something changes. */
-static enum cs_rc poll(struct cli_http *h, const char *id, const char *known, int64_t seconds,
+static enum cs_rc poll(struct cli_http *h, const char *id, const char *known, struct times t,
                        json_t **out, struct cs_err *err)
 {
     char url[256];
     if (*known == '\0')
         return waiting_status(h, id, out, err);
     CS_TRY(cs_strf(url, sizeof(url), err, "/SigningRequests/%s?waitSeconds=%lld&known=%s", id,
-                   (long long)seconds, known));
-    const struct cli_request q = {.method = "GET", .path = url, .out_fd = -1};
+                   (long long)t.held_s, known));
+    const struct cli_request q = {.method = "GET",
+                                  .path = url,
+                                  .out_fd = -1,
+                                  .left_s = (int)t.left_s,
+                                  .held_s = (int)t.held_s};
     return cli_http_json(h, &q, out, err);
 }
 
@@ -105,9 +114,13 @@ enum cs_rc waiting_final(struct cli_http *h, const char *id, long seconds, bool 
             return cs_err_code(err, CS_CONFLICT, CLI_TIMEOUT_CODE,
                                "%s is not finished after %ld s: it is %s", id, seconds,
                                cli_member(last, "workflowStatus"));
-        CS_TRY(poll(h, id, cli_member(last, "workflowStatus"), pause_of(last, &p, left), &j, err));
+        const struct times t = {.held_s = pause_of(last, &p, left), .left_s = left};
+        CS_TRY(poll(h, id, cli_member(last, "workflowStatus"), t, &j, err));
         json_t_freep(&last);
         last = j;
+        if (!json_is_boolean(json_object_get(last, "isFinalStatus")))
+            return cs_err_set(err, CS_INVALID, "what the gateway says of '%.80s' is no request",
+                              id);
         tell(&p, last, phase);
     }
     *out = CS_STEAL(last);

@@ -25,7 +25,7 @@ REAL_PE = "/usr/lib/systemd/boot/efi/systemd-bootx64.efi"
 
 def read_env(path):
     """The export lines of a file, as the shell sees them."""
-    out = subprocess.run(["bash", "-c", f". '{path}' && env -0"], capture_output=True, check=True).stdout
+    out = subprocess.run(["bash", "-c", f". '{ROOT}/deploy/dev/outside-ci' && . '{path}' && env -0"], capture_output=True, check=True).stdout
     return dict(kv.split("=", 1) for kv in out.decode().split("\0") if "=" in kv)
 
 

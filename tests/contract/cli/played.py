@@ -6,6 +6,8 @@ PROGRAM = sys.argv[1]
 ORG = "11111111-1111-4111-8111-111111111111"
 REQUEST = "22222222-2222-4222-8222-222222222222"
 TMP = tempfile.TemporaryDirectory(prefix="countersign-cli-")
+with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../deploy/dev/outside-ci")) as names:
+    OF_CI = names.read().split("\nunset ")[1].split()
 
 
 def check(condition, text):
@@ -52,6 +54,7 @@ class Gateway:
                 self.wfile.flush()
                 self.close_connection = True
         self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.server.socket.listen(64)  # clients may come all at once
         self.server.daemon_threads = True
         self.server.handle_error = lambda *args: None  # a client that hangs up is no news
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
@@ -63,7 +66,7 @@ class Gateway:
 
 
 def environment(url, **more):
-    env = {k: v for k, v in os.environ.items() if not k.startswith("COUNTERSIGN_")}
+    env = {k: v for k, v in os.environ.items() if not k.startswith("COUNTERSIGN_") and k not in OF_CI}
     env.update(COUNTERSIGN_URL=url, COUNTERSIGN_ORGANIZATION_ID=ORG, COUNTERSIGN_TOKEN="cst_secret", COUNTERSIGN_PROJECT="hello", COUNTERSIGN_POLICY="test")
     env["COUNTERSIGN_SESSION_FILE"] = f"{TMP.name}/state/session.json"  # not the profiles of who runs the tests
     env.update(more)

@@ -104,7 +104,21 @@ static const struct {
       {"STAGE_NAME", "Sign"}},
      {{"NODE_NAME", "windows-2"}, {"EXECUTOR_NUMBER", "4"}},
      {{"BUILD_NUMBER", "154"}, {"BUILD_ID", "154"}, {"BUILD_TAG", "jenkins-hello-main-154"}},
-     {{"JOB_NAME", "hello/release"}}}};
+     {{"JOB_NAME", "hello/release"}}},
+    {"Woodpecker",
+     {{"CI", "woodpecker"},
+      {"CI_SYSTEM_NAME", "woodpecker"},
+      {"CI_REPO_URL", "https://git.example.com/acme/hello"},
+      {"CI_COMMIT_SHA", "ffac537e6cbbf934b08745a378932722df287a53"},
+      {"CI_COMMIT_REF", "refs/heads/main"},
+      {"CI_PIPELINE_EVENT", "push"},
+      {"CI_PIPELINE_NUMBER", "8"},
+      {"CI_PIPELINE_PARENT", "0"},
+      {"CI_WORKFLOW_NAME", "release"},
+      {"CI_STEP_NAME", "sign"}},
+     {{"CI_PIPELINE_NUMBER", "11"}, {"CI_PIPELINE_PARENT", "9"}},
+     {{"CI_PIPELINE_NUMBER", "12"}, {"CI_COMMIT_SHA", "eba09b46064473a1d345da7abf28b477468e8dbd"}},
+     {{"CI_STEP_NAME", "sign-installer"}}}};
 enum { N_SYSTEMS = sizeof(systems) / sizeof(systems[0]) };
 
 static const struct set *variables;
