@@ -29,6 +29,7 @@ struct config_writer;
 struct limiter;
 struct person_keys;
 struct relay;
+struct retrievals;
 struct revocations;
 struct ticker;
 struct uses;
@@ -67,7 +68,8 @@ struct gateway {
     struct uses *uses; /* of API tokens */
     struct ticker *noting;
     struct ticker *succeeding;
-    struct samples *samples; /* of the daemon */
+    struct samples *samples;       /* of the daemon */
+    struct retrievals *retrievals; /* of the daemon */
     struct config_writer *writer;
     struct relay *relay; /* of the daemon, as the next one; a command has neither */
     struct revocations *revocations;

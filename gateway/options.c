@@ -15,6 +15,20 @@ static const struct cs_option own[] = {
     {"web.directory", CS_OPTION_PATH, NULL, 0, 0, 0, "The built web pages (web/dist)."},
     {"limits.artifact_bytes", CS_OPTION_SIZE, "8GiB", 1, 1LL << 45, 0,
      "Largest artifact that is accepted."},
+    {"retrieval.networks", CS_OPTION_TEXT, "", 0, 0, 0,
+     "Networks that artifacts may be fetched from although their addresses are not public, like "
+     "10.1.0.0/16, fd12::/32. Whoever may submit can have the gateway ask any server there."},
+    {"retrieval.ca_file", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "PEM file of authorities that the certificates of artifacts' servers may come from, beside "
+     "the system's."},
+    {"retrieval.timeout", CS_OPTION_DURATION, "4m", 100, 3600000, 0,
+     "How long fetching one artifact may take. Its submitter waits for the answer meanwhile."},
+    {"retrieval.concurrent", CS_OPTION_INTEGER, "32", 1, 1000, 0,
+     "Most artifacts that this gateway fetches at the same time; further submitters are told to "
+     "try again."},
+    {"retrieval.allow_plain", CS_OPTION_BOOLEAN, "false", 0, 0, 0,
+     "Development only: artifacts from http:// addresses of this machine, where "
+     "retrieval.networks has them."},
     {"samples.trusted_roots", CS_OPTION_PATH, NULL, 0, 0, 0,
      "Whose signatures are trusted when an artifact configuration is tried on a file: as "
      "signer.trusted_roots. The system's without it."},

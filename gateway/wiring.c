@@ -18,6 +18,7 @@
 #include "registry/registry.h"
 #include "relay.h"
 #include "remember.h"
+#include "retrieval.h"
 #include "returned.h"
 #include "revocations.h"
 #include "sample.h"
@@ -213,6 +214,7 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
     if (g->public_url[0] == '\0')
         return cs_err_set(err, CS_INVALID, "public_url: how do clients reach the gateway?");
     CS_TRY(access_open(cs_app_options(app), &g->access, err));
+    CS_TRY(retrievals_open(cs_app_options(app), &g->retrievals, err));
     CS_TRY(wiring_open(g, cs_app_options(app), err));
     g->keys = person_keys_new(g->db);
     if (g->keys == NULL)
@@ -257,6 +259,7 @@ void gateway_drain(void *state)
     http_server_quiesce(g->http);
     waiters_end(g->waiters);
     news_end(g->news);
+    retrievals_end(g->retrievals);
     wait_none(g, http_server_unheard, now + HEAR_MS < end ? now + HEAR_MS : end);
     wait_none(g, http_server_active, end - CUT_MS);
     atomic_store(&g->cut, true);
@@ -278,6 +281,7 @@ void gateway_stop(void *state)
     ticker_stop(g->noting);
     ticker_stop(g->succeeding);
     samples_close(g->samples);
+    retrievals_close(g->retrievals);
     person_keys_free(g->keys);
     revocations_stop(g->revocations);
     relay_stop(g->relay);
