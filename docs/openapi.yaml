@@ -1619,6 +1619,38 @@ paths:
         "503": {$ref: "#/components/responses/TryLater"}
         "507": {$ref: "#/components/responses/NoRoom"}
 
+  /Api/v1/{organizationId}/SigningRequests/SubmitWithArtifactRetrievalLink:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    post:
+      tags: [Requests]
+      operationId: submitWithArtifactRetrievalLink
+      summary: "Submits a file that the gateway fetches, before it answers, from an https address that is public or in retrieval.networks. Address and headers are not kept."
+      requestBody:
+        required: true
+        content:
+          multipart/form-data:
+            schema:
+              type: object
+              required: [ArtifactRetrievalLink.Url, ArtifactRetrievalLink.FileName, ArtifactRetrievalLink.Sha256Hash]
+              properties:
+                ProjectSlug: {type: string}
+                SigningPolicySlug: {type: string}
+                ArtifactConfigurationSlug: {type: string}
+                SigningPolicyId: {$ref: "#/components/schemas/Id"}
+                ArtifactConfigurationId: {$ref: "#/components/schemas/Id"}
+                ArtifactRetrievalLink.Url: {type: string}
+                ArtifactRetrievalLink.FileName: {type: string}
+                ArtifactRetrievalLink.Sha256Hash: {type: string, pattern: "^[0-9A-Fa-f]{64}$"}
+                Description: {type: string, maxLength: 16384}
+                IsFastSigningRequest: {type: string}
+                CancellationTimeoutInSeconds: {type: string, pattern: "^[0-9]+$"}
+              patternProperties:
+                "^ArtifactRetrievalLink[.]HttpHeaders": {type: string, description: "Up to 32: HttpHeaders[0].Key with HttpHeaders[0].Value, or HttpHeaders.NAME. They follow no redirect to another origin."}
+                "^Origin[.]": {type: string}
+                "^Parameters": {type: string}
+      responses: *submitResponses
+
   /Api/v1/{organizationId}/SigningRequests/Resubmit:
     parameters:
       - {$ref: "#/components/parameters/organizationId"}

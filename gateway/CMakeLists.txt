@@ -13,7 +13,7 @@ add_custom_target(cs_openapi DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/openapi_yaml.h)
 cs_program(countersign-gateway
   SOURCES main.c options.c metrics.c wiring.c bootstrap.c dispatch.c answer.c feed.c direct.c together.c waves.c waiters.c dbpool.c personal.c sweep.c
           config_view.c config_writer.c configuration.c persons.c requests.c lost.c submission.c repeats.c remember.c lookup.c limiter.c submit.c hash.c
-          retrieval.c
+          retrieval.c linked.c
           status.c queue.c list.c pending.c pages.c signed_with.c artifact.c receipt.c verdict.c action.c decide.c preview.c names.c contents.c inside.c items.c manifest.c policies.c keys.c public_key.c files.c purge.c retention.c quota.c
           freeze.c frozen.c freeze_target.c signatures.c certificates.c outbox.c returned.c relay.c access.c revocations.c ticker.c
           identify.c sessions.c accounts.c vault.c signin.c guesses.c guessed.c passwords.c second_factor.c links.c invite.c changes.c entities.c successors.c trial.c sample.c entity.c bodies.c drafts.c activity.c history.c pool_keys.c pools.c deliveries.c permits.c permissions.c building.c projects.c users.c tokens.c me.c settings.c uses.c fields.c cookies.c providers.c journeys.c awaited.c upload.c resubmit.c timeline.c logged.c news.c events.c words.c

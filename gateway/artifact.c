@@ -66,6 +66,24 @@ static const Cs__Common__Artifact *artifact_of(enum route_id route, const struct
     return route == ROUTE_SETTINGS ? f->request->build_settings : f->request->artifact;
 }
 
+/* Jenkins asks for the file however the request ended: this is all that its log shows. */
+static void answer_none(struct call *c, const struct found_request *f)
+{
+    const Cs__Events__State state = request_state(f);
+    const char *page = request_page(c, NULL, c->route.request);
+    const char *why = f->r == NULL || f->r->failure == NULL ? "" : f->r->failure->message;
+    if (c->route.id == ROUTE_SIGNED && request_final(state))
+        answer_problem(c, 400, "artifact.not_ready", NULL,
+                       "nothing was signed: see why at %s, and submit it again when that is "
+                       "mended; the request is %s%s%s",
+                       page, request_status(state), why[0] == '\0' ? "" : ": ", why);
+    else
+        answer_problem(c, 400, "artifact.not_ready", NULL,
+                       "there is no such artifact (yet); the request is %s%s",
+                       request_status(state),
+                       c->route.id == ROUTE_SIGNED ? ": ask again when it is Completed" : "");
+}
+
 void artifact_end(struct call *c)
 {
     struct found_request f;
@@ -78,7 +96,5 @@ void artifact_end(struct call *c)
     else if (c->route.id != ROUTE_SETTINGS && hash_payload_has(&f, c->route.id == ROUTE_SIGNED))
         hash_payload_send(c, &f, c->route.id == ROUTE_SIGNED);
     else
-        answer_problem(c, 400, "artifact.not_ready", NULL,
-                       "there is no such artifact (yet); the request is %s",
-                       request_status(request_state(&f)));
+        answer_none(c, &f);
 }

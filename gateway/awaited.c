@@ -65,7 +65,8 @@ enum cs_rc awaited_get(struct call *c, const char *request_id, Cs__Commands__Req
     if (rows.rows == 0)
         return cs_err_set(err, CS_NOT_FOUND, "nobody waits for this file");
     if (cs_cell_int(&rows, 0, 1) < 0)
-        return cs_err_code(err, CS_DENIED, "upload.canceled", "this request was canceled");
+        return cs_err_code(err, CS_DENIED, "upload.canceled",
+                           "this request was canceled: submit it again");
     if (cs_cell_int(&rows, 0, 1) < cs_now_ms())
         return cs_err_code(err, CS_DENIED, "upload.expired",
                            "this file was waited for until it was too late: submit it again");

@@ -38,6 +38,7 @@ static const struct handler {
 } handlers[] = {
     {ROUTE_SUBMIT, "submit", CALLER, submit_end, submit_begin},
     {ROUTE_EXPECT, "submit", CALLER, submit_end, submit_begin},
+    {ROUTE_LINKED, "submit", CALLER, submit_end, submit_begin},
     {ROUTE_RESUBMIT, "submit", CALLER, submit_end, submit_begin},
     {ROUTE_UPLOAD, "upload", CALLER, upload_end, upload_begin},
     {ROUTE_LIST, "list", CALLER, list_end, NULL},

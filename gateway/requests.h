@@ -88,6 +88,7 @@ struct submission {
     size_t n_origin;
     const char *verified_by;   /* who vouches for all of the origin; NULL: the sender stated it */
     bool awaited;              /* the artifact comes later: its name and digest are known */
+    bool unfetched;            /* the same, but it is only asked whether it would be accepted */
     const char *original;      /* the request that this one repeats; its artifact is */
     const char *original_blob; /* this one */
     bool has_artifact;
@@ -125,7 +126,8 @@ bool submission_policy(struct call *c, const struct submission *s, struct resolv
 /* Finds what is named, and checks that the caller may submit to it; answers and returns false when
  * not. */
 bool submission_resolve(struct call *c, const struct submission *s, struct resolved *out);
-/* Answers the call and returns false when it cannot be accepted. */
+/* Answers the call and returns false when it cannot be accepted. Of one that is unfetched nothing
+ * is kept: it is accepted only where it repeats another one (out->again). */
 bool submission_accept(struct call *c, struct submission *s, bool wait, struct submitted *out);
 
 /* Waits for the end of a fast request: its RequestStateChanged; NULL (and answered 503 or 400) when

@@ -333,6 +333,17 @@ static enum cs_rc store(struct call *c, struct submission *s, const struct descr
                : cs_blob_put(c->g->blobs, d->settings.blob, s->settings, NULL, err);
 }
 
+/* Of one whose file comes later: the mark stays until then, or is swept after a day. */
+static enum cs_rc store_ahead(struct call *c, const struct submission *s, const struct described *d,
+                              struct cs_err *err)
+{
+    const char *folder = NULL;
+    if (s->settings_name == NULL)
+        return CS_OK;
+    CS_TRY(mark(c, s, d->m.request_id, &folder, err));
+    return cs_blob_put(c->g->blobs, d->settings.blob, s->settings, NULL, err);
+}
+
 enum cs_rc request_command_begin(struct gateway *g, const char *request_id, ProtobufCMessage *m,
                                  struct cs_publishing **out, struct cs_err *err)
 {
@@ -439,6 +450,20 @@ static enum cs_rc judge_former(struct call *c, struct cs_db *db, const struct su
     return CS_OK;
 }
 
+static enum cs_rc find_first(struct call *c, struct cs_db **db, const struct submission *s,
+                             struct repeat *again, enum known *known, struct cs_err *err)
+{
+    again->only_look = again->only_look || s->unfetched;
+    repeat_begin(again);
+    if (repeat_find(c->g, *db, again, c->a, known, err) != CS_OK) {
+        without_database(c, db, err);
+        CS_TRY(repeat_find(c->g, NULL, again, c->a, known, err));
+    }
+    if (*known == KNOWN_FORMER)
+        CS_TRY(judge_former(c, *db, s, again->request_id, known, err));
+    return CS_OK;
+}
+
 /* With the database when there is one: it finds repeats. Intake goes on without it. */
 static enum cs_rc accept(struct call *c, struct cs_db **db, struct submission *s,
                          const struct resolved *r, struct submitted *out, enum known *known,
@@ -457,17 +482,13 @@ static enum cs_rc accept(struct call *c, struct cs_db **db, struct submission *s
         .id = c->who.user->id, .slug = c->who.user->slug, .text = s->description};
     frozen.rc = freeze_admits(c, out->policy, &frozen);
     again.only_look = frozen.rc != CS_OK;
-    repeat_begin(&again);
-    if (repeat_find(c->g, *db, &again, c->a, known, err) != CS_OK) {
-        without_database(c, db, err);
-        CS_TRY(repeat_find(c->g, NULL, &again, c->a, known, err));
-    }
-    if (*known == KNOWN_FORMER)
-        CS_TRY(judge_former(c, *db, s, again.request_id, known, err));
+    CS_TRY(find_first(c, db, s, &again, known, err));
     if (*known == KNOWN_NOT && frozen.rc != CS_OK) {
         *err = frozen;
         return frozen.rc;
     }
+    if (s->unfetched && *known != KNOWN_DONE && *known != KNOWN_OTHER)
+        return quota_today(c, *db, err);
     memcpy(out->request_id, again.request_id, sizeof(out->request_id));
     if (wait) {
         out->waiter = waiter_new(c->g->waiters, out->request_id);
@@ -493,6 +514,7 @@ static enum cs_rc accept(struct call *c, struct cs_db **db, struct submission *s
     CS_FAILPOINT("gateway.repeat.remembered");
     if (!s->awaited)
         return publish_and_mark(c, s, &d, &again, remembered, err);
+    CS_TRY(store_ahead(c, s, &d, err));
     if (remembered)
         CS_TRY(dbpool_take(c->g->db, db, err));
     return awaited_put(c, *db, &d.m, err);
@@ -555,6 +577,19 @@ static void answer_full_day(struct call *c, const struct cs_err *err)
     answer_problem(c, 429, err->code, NULL, "%s", err->msg);
 }
 
+static void answer_refused(struct call *c, const struct cs_err *err)
+{
+    if (strcmp(err->code, "blob.missing") == 0) /* of the original request */
+        answer_problem(c, 410, "artifact.purged", NULL,
+                       "the artifact was removed after its retention time");
+    else if (strcmp(err->code, "organization.requests") == 0)
+        answer_full_day(c, err);
+    else if (strcmp(err->code, "signing.frozen") == 0)
+        answer_problem(c, 403, err->code, NULL, "%s", err->msg);
+    else
+        answer_error(c, err);
+}
+
 bool submission_accept(struct call *c, struct submission *s, bool wait, struct submitted *out)
 {
     struct resolved r = {0};
@@ -571,17 +606,7 @@ bool submission_accept(struct call *c, struct submission *s, bool wait, struct s
         dbpool_give(c->g->db, db);
     }
     if (err.rc != CS_OK) {
-        if (strcmp(err.code, "blob.missing") == 0) { /* of the original request */
-            answer_problem(c, 410, "artifact.purged", NULL,
-                           "the artifact was removed after its retention time");
-            return false;
-        }
-        if (strcmp(err.code, "organization.requests") == 0)
-            answer_full_day(c, &err);
-        else if (strcmp(err.code, "signing.frozen") == 0)
-            answer_problem(c, 403, err.code, NULL, "%s", err.msg);
-        else
-            answer_error(c, &err);
+        answer_refused(c, &err);
         return false;
     }
     if (known == KNOWN_OTHER) {
@@ -589,6 +614,8 @@ bool submission_accept(struct call *c, struct submission *s, bool wait, struct s
                        "this Idempotency-Key was used for another submission");
         return false;
     }
+    if (s->unfetched && !out->again)
+        return true;
     cs_log_info("request.accepted", CS_KS("request", out->request_id), CS_KI("size", s->size),
                 CS_KI("again", known == KNOWN_DONE));
     cs_metric_add(&gateway_metrics[GATEWAY_SUBMISSIONS], CS_NO_LABEL, 1);

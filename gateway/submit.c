@@ -11,6 +11,7 @@
 #include "crypto/hash.h"
 #include "freeze.h"
 #include "hash_payload.h"
+#include "linked.h"
 #include "metrics.h"
 #include "quota.h"
 #include "requests.h"
@@ -43,6 +44,7 @@ struct upload {
     struct cs_sha256_stream *hash;
     const char *awaited_name; /* of a file that comes later */
     const char *awaited_sha256;
+    struct linked link;
     uint64_t limit;
     uint64_t received; /* of the body */
     struct cs_err err; /* why it cannot be accepted; answered at the end */
@@ -86,13 +88,19 @@ static enum cs_rc begin_settings(struct upload *u, const struct multipart_part *
     return u->s.settings_name != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
+static const char *where_the_file_is(enum route_id route)
+{
+    if (route == ROUTE_LINKED)
+        return "the file is fetched from the link: leave this part out";
+    return route == ROUTE_EXPECT ? "the file comes later, to the uploadLink"
+                                 : "the file is that of the original request";
+}
+
 static enum cs_rc begin_artifact(struct upload *u, const struct multipart_part *p,
                                  struct cs_err *err)
 {
     if (u->c->route.id != ROUTE_SUBMIT)
-        return wrong(u, "Artifact", err, "artifact.unexpected",
-                     u->c->route.id == ROUTE_EXPECT ? "the file comes later, to the uploadLink"
-                                                    : "the file is that of the original request");
+        return wrong(u, "Artifact", err, "artifact.unexpected", where_the_file_is(u->c->route.id));
     if (u->s.has_artifact)
         return wrong(u, "Artifact", err, "artifact.twice", "there are two Artifact parts");
     CS_TRY(check_name(u, "Artifact", p->file_name, err));
@@ -199,6 +207,21 @@ static enum cs_rc boolean(struct upload *u, const char *value, bool *out, struct
     return CS_OK;
 }
 
+static enum cs_rc link_part(struct upload *u, const char *value, struct cs_err *err)
+{
+    struct cs_err why = {0};
+    char *name = cs_arena_strdup(u->c->a, u->field + strlen(LINKED_PART));
+    if (name == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    if (strcasecmp(name, "FileName") == 0)
+        u->awaited_name = value[0] != '\0' ? value : NULL;
+    else if (strcasecmp(name, "Sha256Hash") == 0)
+        u->awaited_sha256 = value;
+    else if (linked_take(&u->link, name, value, &why) != CS_OK)
+        return wrong(u, u->field, err, why.code, why.msg);
+    return CS_OK;
+}
+
 /* An empty value is the same as none. */
 static enum cs_rc take_text(struct upload *u, const char *value, struct cs_err *err)
 {
@@ -272,6 +295,9 @@ static enum cs_rc part_end(void *ctx, struct cs_err *err)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (strlen(value) != u->text.len || !cs_utf8_valid(value, u->text.len))
         return wrong(u, u->field, err, "field.text", "it is not UTF-8 text");
+    if (u->c->route.id == ROUTE_LINKED &&
+        strncasecmp(u->field, LINKED_PART, strlen(LINKED_PART)) == 0)
+        return link_part(u, value, err);
     return take_text(u, value, err);
 }
 
@@ -352,10 +378,8 @@ static void submit_body(struct call *c, struct cs_bytes piece)
 }
 
 /* A file that comes later has its name and digest already. */
-static bool announce(struct call *c, struct upload *u)
+static bool announce(struct call *c, struct upload *u, const char *name, const char *sha256)
 {
-    static const char name[] = "UnsignedArtifactMetadata.FileName";
-    static const char sha256[] = "UnsignedArtifactMetadata.Sha256Hash";
     struct cs_err err = {0};
     const bool digest =
         u->awaited_sha256 != NULL &&
@@ -368,7 +392,7 @@ static bool announce(struct call *c, struct upload *u)
         return false;
     }
     u->s.has_artifact = true;
-    u->s.awaited = true;
+    u->s.awaited = c->route.id == ROUTE_EXPECT;
     if (field != NULL)
         answer_problem(c, 400, "artifact.missing", field, "%s: %s is expected", field,
                        field == name ? "the name of the file"
@@ -392,7 +416,10 @@ static bool complete(struct call *c, struct upload *u)
     if (c->route.id == ROUTE_RESUBMIT)
         return resubmit_fill(c, &u->s);
     if (c->route.id == ROUTE_EXPECT)
-        return announce(c, u);
+        return announce(c, u, "UnsignedArtifactMetadata.FileName",
+                        "UnsignedArtifactMetadata.Sha256Hash");
+    if (c->route.id == ROUTE_LINKED)
+        return announce(c, u, LINKED_PART "FileName", LINKED_PART "Sha256Hash");
     if (!u->s.has_artifact) {
         answer_problem(c, 400, "artifact.missing", "Artifact",
                        "there is no file: send it as the part Artifact");
@@ -480,8 +507,11 @@ void submit_end(struct call *c)
         drop_draft(u);
         return;
     }
-    if (submission_accept(c, &u->s, u->s.fast, &done)) {
-        u->drafted = u->draft.fd >= 0;
+    const bool accepted = c->route.id == ROUTE_LINKED
+                              ? linked_accept(c, &u->link, &u->s, &done)
+                              : submission_accept(c, &u->s, u->s.fast, &done);
+    u->drafted = u->draft.fd >= 0;
+    if (accepted) {
         if (u->s.fast)
             answer_fast_file(c, &done);
         else

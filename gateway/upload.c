@@ -46,8 +46,11 @@ static void coming_body(struct call *c, struct cs_bytes piece)
         return;
     u->size += piece.len;
     if (u->size > u->limit || u->size > u->total) {
-        answer_problem(c, 413, "artifact.too_large", NULL, "the file is larger than %s",
-                       u->size > u->limit ? "what is accepted" : "it was said to be");
+        answer_problem(
+            c, 413, "artifact.too_large", NULL, "the file is larger than %s",
+            u->size > u->limit
+                ? "what is accepted: make it smaller, or ask an administrator for a higher limit"
+                : "it was said to be: correct Content-Range");
         return;
     }
     u->err.rc = cs_blob_add(&u->draft, piece, u->size, &u->err);
@@ -164,7 +167,8 @@ static enum cs_rc check_digest(const struct coming *u, struct cs_err *err)
         !CS_GUARD("gateway-upload-digest"))
         return CS_OK;
     return cs_err_code(err, CS_INVALID, "artifact.sha256",
-                       "this is not the file that was announced: its SHA-256 is another one");
+                       "this is not the file that was announced: its SHA-256 is another one; let "
+                       "nothing change it between hashing and sending");
 }
 
 /* As submission.c does it: marked until Kafka has the event. */

@@ -43,6 +43,7 @@ static const struct row rows[] = {
     {"GET", "api/v1/@/signingrequests", ROUTE_LIST},
     {"POST", "api/v1/@/signingrequests/submitwithartifact", ROUTE_SUBMIT},
     {"POST", "api/v1/@/signingrequests/submitwithoutartifact", ROUTE_EXPECT},
+    {"POST", "api/v1/@/signingrequests/submitwithartifactretrievallink", ROUTE_LINKED},
     {"POST", "api/v1/@/signingrequests/resubmit", ROUTE_RESUBMIT},
     {"POST", "api/v1/@/signingrequests/signhash", ROUTE_SIGN_HASH},
     {"GET", "api/v1/@/signingrequests/repeat", ROUTE_REPEAT},

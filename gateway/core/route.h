@@ -56,6 +56,7 @@ enum route_id {
     ROUTE_ACCOUNT_LINK, /* .../Accounts/Link */
     ROUTE_ACCOUNT_RESET,
     ROUTE_EXPECT,   /* .../SigningRequests/SubmitWithoutArtifact */
+    ROUTE_LINKED,   /* .../SigningRequests/SubmitWithArtifactRetrievalLink */
     ROUTE_UPLOAD,   /* .../SigningRequests/{id}/UploadUnsignedArtifact */
     ROUTE_RESUBMIT, /* .../SigningRequests/Resubmit */
     ROUTE_CONTENTS, /* .../SigningRequests/{id}/Contents */

@@ -142,6 +142,8 @@ cs_scenarios(e2e providers.py LONG WEB goes_on_after_the_provider_in_a_browser)
 cs_scenarios(e2e providers.py signs_in_with_a_provider decides_with_a_provider_alone binds_an_identity_by_invitation signs_the_command_line_in_with_a_browser)
 cs_scenarios(e2e deep.py signs_what_is_in_an_archive signs_beside_files refuses_what_does_not_fit)
 cs_scenarios(e2e uploads.py submits_before_its_file resubmits_under_another_policy)
+cs_scenarios(e2e jenkins.py signs_with_the_library_of_jenkins builds_as_jenkins_does)
+cs_scenarios(e2e retrieval.py fetches_a_linked_file refuses_links_and_says_why loses_nothing_while_it_fetches)
 cs_scenarios(e2e following.py follows_what_happens finds_files_by_words tells_nothing_to_strangers)
 
 # Who finds which request again, and what ends by itself.

@@ -46,6 +46,10 @@ def touch_every_upload_route():
     made = announce(content)
     check(http("GET", made["uploadLink"])[0] == 200 and http("POST", made["uploadLink"], content)[0] == 202, "an upload")
     wait_final(made["signingRequestId"], expect="Completed")
+    link = [("Url", URL.replace("http:", "https:")), ("FileName", "später.exe"), ("Sha256Hash", hashlib.sha256(content).hexdigest())]
+    body, headers = multipart([("ProjectSlug", "hello"), ("SigningPolicySlug", "test-signing"), ("Description", "Its file follows"), ("Origin.RepositoryData.BranchName", "main"),
+                               *((f"ArtifactRetrievalLink.{name}", value) for name, value in link)], [])
+    check(http("POST", f"{API}/SigningRequests/SubmitWithArtifactRetrievalLink", body, headers)[0] == 201, "the same by a link, which a repeat does not need")
     cli("requests", "resubmit", made["signingRequestId"], "--policy", "test-signing")
     body, headers = multipart([("OriginalSigningRequestId", made["signingRequestId"]), ("SigningPolicySlug", "test-signing")], [])
     check(http("POST", f"{API}/SigningRequests/Resubmit", body, headers)[0] == 201, "the same once more")

@@ -203,7 +203,7 @@ static void settings(struct hop *h)
     curl_easy_setopt(c, CURLOPT_XFERINFODATA, h);
     curl_easy_setopt(c, CURLOPT_ERRORBUFFER, h->detail);
     curl_easy_setopt(c, CURLOPT_USERAGENT, "Countersign");
-    cs_curl_tls(c, &j->r->tls.tls, true);
+    cs_curl_tls(c, &j->r->tls.tls, CS_GUARD("retrieval-verify"));
     curl_easy_setopt(c, CURLOPT_HTTPHEADER, j->headers);
     curl_easy_setopt(c, CURLOPT_BUFFERSIZE, (long)PIECE);
     curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, receive);
