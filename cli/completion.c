@@ -149,7 +149,7 @@ static void offer_words(const struct cli_command *c, const char *typed)
         offer_profiles(typed, "");
     for (size_t i = 0; strcmp(c->words, "SHELL") == 0 && i < SHELLS; i++)
         offer(typed, "", shells[i].name, "The script for this shell.");
-    if (strstr(c->words, "FILE") != NULL || strstr(c->words, ".json") != NULL)
+    if (cs_str_starts(c->words, "FILE") || strstr(c->words, ".json") != NULL)
         puts(":files");
 }
 

@@ -5,6 +5,7 @@
 #include "base/guard.h"
 #include "base/str.h"
 #include "cli.h"
+#include "identity.h"
 #include "report.h"
 #include "state.h"
 
@@ -65,11 +66,19 @@ static enum cs_rc suggest_settings(struct cli_args *a, const json_t *profile, bo
     return CS_OK;
 }
 
+/* A job's identity is of the environment: it goes before a profile that nobody named. */
+static bool has_credential(const struct cli_args *a)
+{
+    struct identity identity = {0};
+    return cli_value(a, "token") != NULL || cli_value(a, "token-file") != NULL ||
+           (cli_value(a, "profile") == NULL && identity_find("", &identity, NULL) != CS_NOT_FOUND);
+}
+
 static enum cs_rc suggest_token(struct cli_args *a, const json_t *profile, bool own,
                                 struct cs_err *err)
 {
     const char *token = cli_member(profile, "token");
-    if (*token == '\0' || cli_value(a, "token") != NULL || cli_value(a, "token-file") != NULL)
+    if (*token == '\0' || has_credential(a))
         return CS_OK;
     if (!own && CS_GUARD("profile-own-gateway")) {
         fprintf(stderr,

@@ -4,6 +4,7 @@
 
 #include "base/file.h"
 #include "base/str.h"
+#include "base_url.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -138,25 +139,13 @@ static size_t origin_length(const char *url)
     return scheme + strcspn(url + scheme, "/");
 }
 
-static size_t base_length(const char *url)
-{
-    static const char *const ends[] = {"/api/v1", "/api"};
-    const size_t origin = origin_length(url);
-    size_t n = strlen(url);
-    while (n > origin && url[n - 1] == '/')
-        n--;
-    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
-        const size_t end = strlen(ends[i]);
-        if (n >= origin + end && strncasecmp(url + n - end, ends[i], end) == 0)
-            return n - end;
-    }
-    return n;
-}
-
 bool state_same_gateway(const char *a, const char *b)
 {
-    const size_t origin = origin_length(a);
-    const size_t n = base_length(a);
-    return origin == origin_length(b) && n == base_length(b) && strncasecmp(a, b, origin) == 0 &&
-           memcmp(a + origin, b + origin, n - origin) == 0;
+    char one[CLI_BASE_URL];
+    char other[CLI_BASE_URL];
+    if (cli_base_url(a, one, NULL) != CS_OK || cli_base_url(b, other, NULL) != CS_OK)
+        return false;
+    const size_t n = origin_length(one);
+    return n == origin_length(other) && strncasecmp(one, other, n) == 0 &&
+           strcmp(one + n, other + n) == 0;
 }

@@ -37,6 +37,6 @@ json_t *state_sessions(const struct state *s, const char *profile);
 const json_t *state_session(const struct state *s, const char *profile, const char *url);
 /* Whether there was one. */
 bool state_drop_session(struct state *s, const char *profile, const char *url);
-/* Whether two URLs name one gateway: the case of scheme and host, and "/", "/Api" or "/Api/v1" at
- * the end make no difference. Everything else does. */
+/* Whether two URLs name one gateway: what cli_base_url() takes off, and the case of the host, make
+ * no difference. Everything else does. */
 bool state_same_gateway(const char *a, const char *b);

@@ -72,6 +72,8 @@ cs_scenarios(e2e run.py
   tails_events_as_json
   writes_what_is_configured)
 cs_scenarios(e2e hashes.py signs_a_crowd_of_hashes finds_repeats_in_a_crowd)
+cs_scenarios(e2e agents.py signs_from_its_packages)
+cs_scenarios(e2e agents.py LONG builds_without_the_servers)
 cs_scenarios(e2e names.py keeps_a_name_whole)
 cs_scenarios(e2e installers.py signs_installers_and_scripts refuses_what_is_damaged signs_programs_in_a_cabinet signs_a_bundle_from_the_inside_out signs_what_is_in_an_installer)
 cs_scenarios(e2e trusted.py trusts_known_issuers_only)

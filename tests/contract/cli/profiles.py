@@ -69,6 +69,7 @@ def flags_beat_variables_beat_profiles():
     file = pathlib.Path(TMP.name, "token")
     file.write_text("cst_file\n")
     check([who(one, TOKEN="cst_variable"), who(one, TOKEN_FILE=str(file)), who(one, "--token-file", str(file))] == ["cst_variable", "cst_file", "cst_file"], "the token")
+    check([who(one, ID_TOKEN="aa.bb.cc"), who(one, ID_TOKEN="aa.bb.cc", PROFILE="default")] == ["aa.bb.cc", "cst_one"], "a job's identity")
     run("requests")
     check("projectSlug" not in one.calls[-1][1], "the profile's project filters a list")
     check("there is no profile 'three'" in run("whoami", "--profile", "three", "--json", code=64).stdout, "a profile that is not there")
