@@ -65,6 +65,22 @@ static enum cs_rc add_approver(const struct policy_context *c, const json_t *app
                        name_of(c, id), hash == NULL ? "none" : hash);
 }
 
+/* Whatever it has: who signs a policy signs each word of its rules. */
+static enum cs_rc add_trusted_build(const struct policy_context *c, const json_t *rule,
+                                    struct cs_buf *out, struct cs_err *err)
+{
+    const ProtobufCMessageDescriptor *d = &cs__config__trusted_build__descriptor;
+    for (unsigned i = 0; i < d->n_fields; i++) {
+        const char *name = d->fields[i].name;
+        const char *value = json_string_value(json_object_get(rule, name));
+        if (strcmp(name, "user_id") == 0)
+            CS_TRY(cs_buf_addf(out, err, "(user=%s", name_of(c, value == NULL ? "" : value)));
+        else if (value != NULL && value[0] != '\0')
+            CS_TRY(cs_buf_addf(out, err, " %s=%s", name, value));
+    }
+    return cs_buf_add_str(out, ")", err);
+}
+
 enum cs_rc policy_value(const struct policy_context *c, const json_t *v, struct cs_buf *out,
                         struct cs_err *err)
 {
@@ -90,7 +106,8 @@ enum cs_rc policy_value(const struct policy_context *c, const json_t *v, struct 
         }
         return CS_OK;
     case JSON_OBJECT:
-        return add_approver(c, v, out, err);
+        return json_object_get(v, "issuer") != NULL ? add_trusted_build(c, v, out, err)
+                                                    : add_approver(c, v, out, err);
     case JSON_REAL:
     case JSON_NULL:
     default:
@@ -184,6 +201,8 @@ enum cs_rc policy_show(FILE *to, const Cs__Config__SigningPolicy *old,
     CS_TRY(unknown_fields(&fresh->base, err));
     for (size_t i = 0; i < fresh->n_approvers; i++)
         CS_TRY(unknown_fields(&fresh->approvers[i]->base, err));
+    for (size_t i = 0; i < fresh->n_trusted_builds; i++)
+        CS_TRY(unknown_fields(&fresh->trusted_builds[i]->base, err));
     json_t *was = old == NULL ? NULL : cs_message_json(&old->base);
     json_t *now = cs_message_json(&fresh->base);
     put_day(now, fresh);

@@ -2184,7 +2184,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: An API token; a trusted build system appends a colon and its own token.
+      description: "An API token; a trusted build system appends a colon and its own token. Or the identity token (OpenID Connect) of a build that a signing policy trusts: refusals have the codes identity.*."
 
   parameters:
     organizationId: {name: organizationId, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
@@ -2530,6 +2530,8 @@ components:
         quorum: {type: integer, minimum: 0, maximum: 36500}
         approvers: {type: array, maxItems: 256, items: {type: string}}
         submitters: {type: array, maxItems: 256, items: {type: string}}
+        trustedBuilds: {type: array, maxItems: 256, items: {type: string, maxLength: 1000}, description: "Like user=ci issuer=https://gitlab.com repository=acme/hello branch=main."}
+        buildSystems: {type: array, maxItems: 256, items: {type: string}, description: "CI users whose token, behind the submitter's, vouches for the origin."}
         assurance: {enum: [none, session, email-token, session+email-token, passkey]}
         hashes: {type: boolean}
         approvalTime: {type: string, description: "30m, 24h, 7d."}
@@ -2551,6 +2553,8 @@ components:
         quorum: {type: integer, minimum: 0, maximum: 36500}
         approvers: {type: array, maxItems: 256, items: {type: string}}
         submitters: {type: array, maxItems: 256, items: {type: string}}
+        trustedBuilds: {type: array, maxItems: 256, items: {type: string, maxLength: 1000}, description: "Like user=ci issuer=https://gitlab.com repository=acme/hello branch=main."}
+        buildSystems: {type: array, maxItems: 256, items: {type: string}, description: "CI users whose token, behind the submitter's, vouches for the origin."}
         assurance: {enum: [none, session, email-token, session+email-token, passkey]}
         hashes: {type: boolean}
         approvalTime: {type: string, description: "30m, 24h, 7d."}
@@ -3027,10 +3031,12 @@ components:
       type: object
       required: [buildData, repositoryData]
       properties:
+        verifiedBy: {type: string, description: "Who vouches for all of it but the build settings file. Absent: the sender stated it."}
         buildData:
           type: object
           properties:
             url: {type: string}
+            environment: {type: string}
             buildSettingsFile:
               type: object
               required: [downloadLink, fileName]

@@ -4,6 +4,7 @@
 #include "awaited.h"
 #include "core/authorize.h"
 #include "crypto/hash.h"
+#include "identify.h"
 #include "invitation.h"
 #include "verdict.h"
 
@@ -205,7 +206,8 @@ static bool is_allowed(struct call *c, const struct found_request *f)
                  c->a, &policy, NULL) == CS_OK)
         s.policy = (const Cs__Config__SigningPolicy *)policy.message;
     s.submitter_id = f->request->submitter->user_id;
-    return authorize(c->who.user, action_of(c), &s);
+    identify_for(c, f->r->policy_id);
+    return identify_covers(c, f->r->policy_id) && authorize(c->who.user, action_of(c), &s);
 }
 
 /* To one who may see the request, why; to anybody else, nothing of it. */
@@ -229,7 +231,8 @@ static bool cancel_awaited(struct call *c)
     if (c->route.id != ROUTE_CANCEL || awaited_get(c, c->route.request, &m, NULL) != CS_OK)
         return false;
     const struct subject s = {.submitter_id = m->submitter == NULL ? "" : m->submitter->user_id};
-    if (!authorize(c->who.user, ACTION_CANCEL, &s)) {
+    identify_for(c, m->policy_id);
+    if (!identify_covers(c, m->policy_id) || !authorize(c->who.user, ACTION_CANCEL, &s)) {
         answer_forbidden(c);
         return true;
     }

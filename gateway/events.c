@@ -6,6 +6,7 @@
 #include "base/guard.h"
 #include "base/str.h"
 #include "core/authorize.h"
+#include "identify.h"
 #include "news.h"
 #include "requests.h"
 
@@ -48,7 +49,8 @@ static bool may_see(struct stream *s, const struct news_item *one)
     struct subject about = {.submitter_id = one->submitter};
     struct view *v = s->c->g->view;
     cs_arena_reset(s->a);
-    if (strcmp(one->organization, s->c->route.organization) != 0)
+    if (strcmp(one->organization, s->c->route.organization) != 0 ||
+        !identify_covers(s->c, one->policy))
         return false;
     if (view_get(v, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, one->policy, true, s->a,
                  &policy, NULL) == CS_OK)

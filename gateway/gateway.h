@@ -53,6 +53,7 @@ struct gateway {
     const struct cs_sessions *sessions; /* NULL: there are none */
     struct vault *vault;                /* NULL: nobody signs in here */
     struct providers *providers;        /* who people may sign in with, too */
+    struct issuers *issuers;            /* whose identity tokens builds may call with */
     sem_t hashing;                      /* passwords that are looked at, each with 64 MiB */
     struct limiter *limiter;            /* calls per token */
     struct limiter *refusals;           /* recorded refusals per link or token */
@@ -114,7 +115,9 @@ struct principal {
     const struct Cs__Config__Token *token;       /* or */
     const struct Cs__Accounts__Session *session; /* one of them is NULL */
     const char *key;                             /* the id of that one: what calls are counted by */
-    Cs__Common__Principal id;                    /* for events */
+    const struct trusted_build
+        *build;               /* it sent an identity token: 'token' is made for this call */
+    Cs__Common__Principal id; /* for events */
 };
 
 struct call;

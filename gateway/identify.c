@@ -6,6 +6,7 @@
 #include "answer.h"
 #include "base/clock.h"
 #include "base/guard.h"
+#include "builds.h"
 #include "config/token.h"
 #include "crypto/hash.h"
 #include "sessions.h"
@@ -17,11 +18,8 @@
 enum { MAX_TOKEN_TEXT = 512 };
 
 /* "Bearer token" or "Bearer token:tbs-token"; only the hash of it is looked up. */
-static bool token_hash(const char *header, uint8_t out[CS_SHA256_SIZE])
+static bool token_hash(const char *token, uint8_t out[CS_SHA256_SIZE])
 {
-    const char *token = header + 7;
-    while (*token == ' ')
-        token++;
     const size_t n = strcspn(token, ": \t");
     if (n == 0 || n > MAX_TOKEN_TEXT)
         return false;
@@ -45,15 +43,19 @@ static bool from_there(const struct call *c, const Cs__Config__Token *t)
     return caller_within(t->networks, t->n_networks, client) || !CS_GUARD("gateway-token-network");
 }
 
-bool identify_covers(const struct call *c, const char *policy_id)
+static bool covers(const Cs__Config__Token *t, const char *policy_id)
 {
-    const Cs__Config__Token *t = c->who.token;
     size_t i = 0;
     if (t == NULL || t->n_policy_ids == 0 || !CS_GUARD("gateway-token-policies"))
         return true;
     while (i < t->n_policy_ids && strcmp(t->policy_ids[i], policy_id) != 0)
         i++;
     return i < t->n_policy_ids;
+}
+
+bool identify_covers(const struct call *c, const char *policy_id)
+{
+    return covers(c->who.token, policy_id);
 }
 
 static void know(struct call *c, const Cs__Config__User *u)
@@ -76,13 +78,15 @@ static const Cs__Config__User *without_roles(struct call *c, const Cs__Config__U
     return narrow;
 }
 
-static bool by_token(struct call *c, const char *header)
+/* An API token that counts now, and its user. */
+static bool find_token(struct call *c, const char *text, const Cs__Config__Token **found,
+                       const Cs__Config__User **whose)
 {
     uint8_t sha256[CS_SHA256_SIZE];
     struct view_entity token;
     struct view_entity user;
     struct view *v = c->g->view;
-    if (!token_hash(header, sha256) ||
+    if (!token_hash(text, sha256) ||
         view_token(v, cs_bytes(sha256, sizeof(sha256)), c->a, &token, NULL) != CS_OK)
         return false;
     const Cs__Config__Token *t = (const Cs__Config__Token *)token.message;
@@ -97,6 +101,17 @@ static bool by_token(struct call *c, const char *header)
     if (CS_GUARD("gateway-token-organization") &&
         strcmp(token.organization, user.organization) != 0)
         return false;
+    *found = t;
+    *whose = u;
+    return true;
+}
+
+static bool by_token(struct call *c, const char *text)
+{
+    const Cs__Config__Token *t = NULL;
+    const Cs__Config__User *u = NULL;
+    if (!find_token(c, text, &t, &u))
+        return false;
     const Cs__Config__User *as = t->n_policy_ids > 0 ? without_roles(c, u) : u;
     if (as == NULL)
         return false;
@@ -106,6 +121,55 @@ static bool by_token(struct call *c, const char *header)
     c->who.id.token_id = t->id;
     uses_note(c->g->uses, t->id);
     return true;
+}
+
+bool identify_second(struct call *c, const char *policy_id, struct second_token *out)
+{
+    const Cs__Config__Token *t = NULL;
+    const Cs__Config__User *u = NULL;
+    const char *colon =
+        strchr(c->who.token == NULL ? "" : http_header(c->http, "Authorization"), ':');
+    if (colon == NULL || colon[1] == '\0')
+        return false;
+    *out = (struct second_token){.token_id = ""};
+    if (find_token(c, colon + 1, &t, &u) && covers(t, policy_id)) {
+        *out = (struct second_token){.user = u, .token_id = t->id};
+        uses_note(c->g->uses, t->id);
+    }
+    return true;
+}
+
+void identify_for(struct call *c, const char *policy_id)
+{
+    const struct trusted_build *b = c->who.build;
+    for (size_t i = 0; b != NULL && i < b->n; i++) {
+        const Cs__Config__User *as =
+            strcmp(b->policy_ids[i], policy_id) == 0 ? without_roles(c, b->users[i]) : NULL;
+        if (as != NULL)
+            know(c, as);
+    }
+}
+
+/* A build has what a token for some signing policies has. Its calls count with its user's. */
+static void by_identity_token(struct call *c, const char *text)
+{
+    const struct trusted_build *b = builds_identify(c, text);
+    if (b == NULL)
+        return;
+    Cs__Config__Token *t = cs_arena_alloc(c->a, sizeof(*t));
+    c->who.build = b;
+    if (t != NULL)
+        identify_for(c, b->policy_ids[0]);
+    if (t == NULL || !c->known) {
+        answer_later(c, "no memory");
+        return;
+    }
+    cs__config__token__init(t);
+    t->name = cs_field_text(b->build.repository);
+    t->policy_ids = b->policy_ids;
+    t->n_policy_ids = b->n;
+    c->who.token = t;
+    c->who.key = c->who.user->id;
 }
 
 static enum cs_rc by_session(struct call *c, struct cs_err *err)
@@ -155,7 +219,10 @@ bool identify(struct call *c)
     struct cs_err err = {0};
     const char *header = http_header(c->http, "Authorization");
     if (header != NULL && strncasecmp(header, "Bearer ", 7) == 0) {
-        if (!by_token(c, header))
+        const char *text = header + 7 + strspn(header + 7, " ");
+        if (builds_is_token(text))
+            by_identity_token(c, text);
+        else if (!by_token(c, text))
             answer_unknown(c, header, false);
         return c->known;
     }

@@ -1,4 +1,5 @@
-/* Who calls: an API token, or somebody who is signed in. SPDX-License-Identifier: Apache-2.0 */
+/* Who calls: an API token, a build with its identity token, or somebody who is signed in.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
@@ -8,3 +9,14 @@
 bool identify(struct call *c);
 /* False: the token that was sent is for other signing policies only. */
 bool identify_covers(const struct call *c, const char *policy_id);
+/* Before what the caller may do under a policy is asked: a build is the user that this policy's
+ * rule names, from now on. Anybody else stays who they are. */
+void identify_for(struct call *c, const char *policy_id);
+
+/* "Bearer token:second". */
+struct second_token {
+    const Cs__Config__User *user; /* NULL: it does not count for this policy */
+    const char *token_id;
+};
+/* False: none was sent. */
+bool identify_second(struct call *c, const char *policy_id, struct second_token *out);

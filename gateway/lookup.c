@@ -89,7 +89,6 @@ void repeat_end(struct call *c)
                                  .configuration_slug =
                                      http_query(c->http, "artifactConfigurationSlug")};
     struct repeat r = {.organization = c->route.organization,
-                       .user_id = c->who.user->id,
                        .idempotency_key = http_header(c->http, "Idempotency-Key")};
     struct resolved now = {0};
     struct found_request f = {0};
@@ -103,6 +102,7 @@ void repeat_end(struct call *c)
     }
     if (!submission_resolve(c, &s, &now))
         return;
+    r.user_id = c->who.user->id;
     repeat_begin(&r);
     err.rc = dbpool_take(c->g->db, &db, &err);
     if (err.rc == CS_OK)

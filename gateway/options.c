@@ -48,6 +48,12 @@ static const struct cs_option own[] = {
      "cannot sign in; API tokens and decisions by mail work."},
     {"accounts.providers", CS_OPTION_PATH, "", 0, 0, 0,
      "YAML file of the identity providers (OpenID Connect) that people may sign in with, too."},
+    {"builds.issuers", CS_OPTION_TEXT,
+     "https://token.actions.githubusercontent.com, https://gitlab.com", 0, 0, 0,
+     "CI systems whose identity tokens (OpenID Connect) are believed. One is asked for its keys "
+     "only once a signing policy trusts a build of it."},
+    {"builds.ca_file", CS_OPTION_PATH, "", 0, 0, 0,
+     "PEM file of the roots to trust for builds.issuers; the system's without it."},
     {"sessions.idle", CS_OPTION_DURATION, "1h", 1000, 30LL * 86400000, 0,
      "Who is signed in and does nothing for so long has to sign in again."},
     {"sessions.lifetime", CS_OPTION_DURATION, "12h", 1000, 30LL * 86400000, 0,

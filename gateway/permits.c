@@ -4,6 +4,7 @@
 
 #include "base/guard.h"
 #include "core/authorize.h"
+#include "core/build.h"
 #include "model/roles.h"
 
 #include <string.h>
@@ -96,11 +97,26 @@ static const char *refuse_project(const struct asked *q)
                       is_in_project((const Cs__Config__Project *)q->before, me));
 }
 
+/* Whoever writes a trust rule may own its repository, and would approve what he sent. */
+static bool approver_trusts_more(const Cs__Config__SigningPolicy *now,
+                                 const Cs__Config__SigningPolicy *before, const char *me)
+{
+    size_t i = 0;
+    while (now != NULL && i < now->n_approvers && strcmp(now->approvers[i]->user_id, me) != 0)
+        i++;
+    return now != NULL && i < now->n_approvers && build_rules_grew(before, now);
+}
+
 static const char *refuse_policy(const struct asked *q)
 {
     const char *me = q->c->who.user->id;
     if (!may(q->c, ACTION_CHANGE_POLICIES))
         return "signing policies are the certificate administrators' affair";
+    if (approver_trusts_more((const Cs__Config__SigningPolicy *)q->body,
+                             (const Cs__Config__SigningPolicy *)q->before, me) &&
+        refuse_own(q, true, false) != NULL)
+        return "who approves under a signing policy adds no trusted build to it: another "
+               "administrator can";
     return refuse_own(q, is_part((const Cs__Config__SigningPolicy *)q->body, me),
                       is_part((const Cs__Config__SigningPolicy *)q->before, me));
 }

@@ -228,6 +228,7 @@ bool request_readable(struct call *c, const struct found_request *f)
     if (f->r == NULL)
         return true; /* nothing is shown of it */
     request_subject(c, f, &s);
+    identify_for(c, f->r->policy_id);
     return identify_covers(c, f->r->policy_id) && authorize(c->who.user, ACTION_READ, &s);
 }
 

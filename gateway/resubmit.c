@@ -1,6 +1,7 @@
 /* SigningRequests/Resubmit: the same file under another policy. Its origin and parameters go with
  * it; whether it may be signed is asked anew. SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
+#include "base/guard.h"
 #include "base/str.h"
 #include "requests.h"
 
@@ -92,6 +93,9 @@ bool resubmit_fill(struct call *c, struct submission *s)
     keep_names(c, s, &f);
     if (s->n_parameters == 0)
         keep_pairs(f.request->parameters, f.request->n_parameters, s->parameters, &s->n_parameters);
+    /* Nobody vouches for lines that are added. */
+    if (f.request->origin_verified_by[0] != '\0' && (s->n_origin == 0 || !CS_GUARD("origin-added")))
+        s->verified_by = f.request->origin_verified_by;
     keep_pairs(f.request->origin, f.request->n_origin, s->origin, &s->n_origin);
     if (err.rc == CS_OK)
         err.rc = keep_settings(c, s, f.request->build_settings, &err);

@@ -67,7 +67,10 @@ json_t *status_origin(const Cs__Commands__RequestSubmitted *s)
     answer_set(repository, "commitId", pair(s, "RepositoryData.CommitId"));
     answer_set(repository, "sourceControlManagementType",
                pair(s, "RepositoryData.SourceControlManagementType"));
-    return json_pack("{s:o,s:o}", "buildData", build, "repositoryData", repository);
+    answer_set(build, "environment", pair(s, "BuildData.Environment"));
+    json_t *origin = json_pack("{s:o,s:o}", "buildData", build, "repositoryData", repository);
+    answer_set(origin, "verifiedBy", s->origin_verified_by);
+    return origin;
 }
 
 /* The decision page has no link: who reads it has no token to follow it with. */

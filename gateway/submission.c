@@ -8,6 +8,7 @@
 #include "base/hex.h"
 #include "base/log.h"
 #include "base/str.h"
+#include "builds.h"
 #include "certificates.h"
 #include "codec/message.h"
 #include "core/authorize.h"
@@ -25,6 +26,7 @@
 #include "remember.h"
 #include "requests.h"
 #include "together.h"
+#include "vouch.h"
 #include "waves.h"
 
 #include "proto/events.pb-c.h"
@@ -114,7 +116,19 @@ bool submission_policy(struct call *c, const struct submission *s, struct resolv
         !find_policy(c, s, r))
         return false;
     const struct subject subject = {.policy = (const Cs__Config__SigningPolicy *)r->policy.message};
+    identify_for(c, r->policy.id);
     return authorize(c->who.user, ACTION_SUBMIT, &subject) && identify_covers(c, r->policy.id);
+}
+
+static void answer_not_allowed(struct call *c, const struct submission *s)
+{
+    if (c->who.build != NULL)
+        builds_refuse(c, &c->who.build->build, "no project and signing policy of these names");
+    else
+        answer_problem(c, 403, "policy.not_allowed",
+                       s->policy_id != NULL ? "SigningPolicyId" : "SigningPolicySlug",
+                       "there is no such project and signing policy, or this token may not submit "
+                       "to it");
 }
 
 bool submission_resolve(struct call *c, const struct submission *s, struct resolved *r)
@@ -122,10 +136,7 @@ bool submission_resolve(struct call *c, const struct submission *s, struct resol
     if (!check_names(c, s))
         return false;
     if (!submission_policy(c, s, r)) {
-        answer_problem(c, 403, "policy.not_allowed",
-                       s->policy_id != NULL ? "SigningPolicyId" : "SigningPolicySlug",
-                       "there is no such project and signing policy, or this token may not submit "
-                       "to it");
+        answer_not_allowed(c, s);
         return false;
     }
     if (s->hash == NULL && !find_configuration(c, s, r)) {
@@ -179,6 +190,7 @@ static void make_prints(struct call *c, const struct submission *s, const struct
         .n_parameters = s->n_parameters,
         .origin = s->origin,
         .n_origin = s->n_origin,
+        .verified_by = s->verified_by,
         .cancellation_timeout_s = s->cancellation_timeout_s,
         .original = s->original};
     if (http_header(c->http, "Idempotency-Key") != NULL)
@@ -596,9 +608,11 @@ bool submission_accept(struct call *c, struct submission *s, bool wait, struct s
     struct cs_err err = {0};
     struct cs_db *db = NULL;
     enum known known = KNOWN_NOT;
-    if ((wait && !read_wait(c, out)) || !submission_resolve(c, s, &r) || !fits(c, s, &r))
+    if ((wait && !read_wait(c, out)) || !submission_resolve(c, s, &r))
         return false;
     out->policy = (const Cs__Config__SigningPolicy *)r.policy.message;
+    if (!vouch_origin(c, out->policy, s) || !fits(c, s, &r))
+        return false;
     if (!accept_together(c, s, &r, out, &err)) {
         if (dbpool_take(c->g->db, &db, &err) != CS_OK)
             without_database(c, &db, &err);

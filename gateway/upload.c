@@ -9,6 +9,7 @@
 #include "base/str.h"
 #include "core/part.h"
 #include "crypto/hash.h"
+#include "identify.h"
 #include "metrics.h"
 #include "quota.h"
 #include "remember.h"
@@ -116,6 +117,7 @@ static enum cs_rc find(struct call *c, struct coming *u, struct cs_err *err)
     if (rc == CS_NOT_FOUND && is_there(c))
         return CS_EXISTS;
     CS_TRY(rc);
+    identify_for(c, u->m->policy_id);
     if (u->m->submitter == NULL || strcmp(u->m->submitter->user_id, c->who.user->id) != 0)
         return cs_err_set(err, CS_DENIED, "somebody else submitted it");
     return CS_OK;

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/str.h"
+#include "builds.h"
 #include "cluster/cluster.h"
 #include "config_writer.h"
 #include "gateway.h"
@@ -94,6 +95,7 @@ enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_
     if (cs_option_text(o, "accounts.key")[0] != '\0')
         CS_TRY(vault_open(cs_option_text(o, "accounts.key"), &g->vault, err));
     CS_TRY(providers_open(cs_option_text(o, "accounts.providers"), &g->providers, err));
+    CS_TRY(builds_open(o, &g->issuers, err));
     g->db = dbpool_new(&db);
     g->remember = g->db == NULL ? NULL : remember_new(g->db);
     g->view = view_new();
@@ -125,6 +127,7 @@ void wiring_close(struct gateway *g)
     cs_redis_free(g->redis);
     vault_free(g->vault);
     providers_free(g->providers);
+    builds_close(g->issuers);
     cs_blobs_close(g->blobs);
     cs_live_close(g->live);
     sem_destroy(&g->hashing);

@@ -203,6 +203,7 @@ static void put_request(struct reader *r, struct story *s)
     s->mail.description = story_open_text(r, q->description);
     s->mail.origin = q->origin;
     s->mail.n_origin = q->n_origin;
+    s->mail.origin_verified_by = q->origin_verified_by;
     s->mail.failure = s->r->failure;
     s->mail.actor = s->r->by == NULL ? "" : name_of(r, s->r->by->user_id);
     if (q->artifact != NULL) {

@@ -91,6 +91,8 @@ static void digest(const struct fingerprint_parts *f, const char *label, bool re
     add_pairs(&p, &n_origin, f->origin);
     if (f->original != NULL) /* others keep the digest that they had before there was this */
         add_text(&p, f->original);
+    if (f->verified_by != NULL)
+        add_text(&p, f->verified_by);
     cs_hmac(cs_bytes_str("countersign"), label, p.list, p.n, out);
 }
 

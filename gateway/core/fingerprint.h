@@ -31,6 +31,7 @@ struct fingerprint_parts {
     size_t n_parameters;
     Cs__Common__KeyValue *const *origin;
     size_t n_origin;
+    const char *verified_by; /* who vouches for it */
     uint32_t cancellation_timeout_s;
     const char *original; /* the request that this one repeats on purpose */
 };

@@ -15,5 +15,5 @@ cs_library(cs_organization SOURCES organization.c show.c DEPS cs_base cs_config 
 cs_library(cs_certificate SOURCES certificate.c DEPS cs_base cs_codec cs_crypto cs_proto)
 cs_library(cs_entity SOURCES entity.c DEPS cs_proto)
 cs_library(cs_succession SOURCES succession.c DEPS cs_base cs_codec cs_crypto cs_proto)
-cs_library(cs_build SOURCES build.c build_entity.c build_people.c build_certificates.c build_projects.c build_webhooks.c token.c words.c
+cs_library(cs_build SOURCES build.c build_entity.c build_people.c build_certificates.c build_projects.c build_trust.c build_webhooks.c token.c words.c
   DEPS cs_base cs_codec cs_crypto cs_model cs_address cs_config cs_certificate cs_entity cs_fields cs_succession cs_proto)

@@ -175,6 +175,7 @@ enum cs_rc building_policy(struct cs_build *b, const struct built *w, const char
     m.n_submitter_ids = submitters.n;
     m.named_submitter_ids = submitters.named;
     m.n_named_submitter_ids = submitters.n_named;
+    CS_TRY(building_trust(b, w, p, what, &m, err));
     CS_TRY(building_at(b, &p->assurance, assurance(p->assurance, what, &m.min_assurance, err)));
     if ((uint64_t)p->quorum > m.n_approvers)
         return building_at(b, &p->quorum,

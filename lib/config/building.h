@@ -120,6 +120,12 @@ enum cs_rc building_configuration(struct cs_build *b, const char *project_id,
                                   struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc building_policy(struct cs_build *b, const struct built *w, const char *project_id,
                            const struct cs_org_policy *p, struct cs_err *err) CS_MUST_CHECK;
+/* build_trust.c: trusted-builds and build-systems, once 'm' has its submitters. */
+enum cs_rc building_trust(struct cs_build *b, const struct built *w, const struct cs_org_policy *p,
+                          const char *what, Cs__Config__SigningPolicy *m,
+                          struct cs_err *err) CS_MUST_CHECK;
+/* The line that makes this rule; NULL: no memory. */
+const char *building_trust_words(const struct cs_build *b, const Cs__Config__TrustedBuild *rule);
 /* build_webhooks.c */
 enum cs_rc building_webhook(struct cs_build *b, const struct cs_org_webhook *h,
                             const struct built *w, struct cs_err *err) CS_MUST_CHECK;

@@ -97,6 +97,12 @@ static const struct cs_field policy_fields[] = {
      "Users and groups. Nobody approves what they submitted or answer for."},
     {"submitters", CS_FIELD_TEXTS, REQUIRED, AT(cs_org_policy, submitters), 0, NULL,
      "Users and groups who may have files signed."},
+    {"trusted-builds", CS_FIELD_TEXTS, 0, AT(cs_org_policy, trusted_builds), 0, NULL,
+     "Builds that submit with an identity token instead of a secret, like `user=ci "
+     "issuer=https://gitlab.com repository=acme/hello branch=main` ([rules](trusted-builds.md))."},
+    {"build-systems", CS_FIELD_TEXTS, 0, AT(cs_org_policy, build_systems), 0, NULL,
+     "CI users whose token, sent behind the submitter's, [vouches for the "
+     "origin](trusted-builds.md#a-build-server-that-vouches)."},
     {"assurance", CS_FIELD_TEXT, 0, AT(cs_org_policy, assurance), 0, NULL,
      "The least that an approval is proved by: `session`, `email-token` (without it), "
      "`session+email-token`, `passkey`; `none` where nobody is asked."},

@@ -66,6 +66,8 @@ struct cs_org_policy {
     int64_t quorum;
     struct cs_org_texts approvers;
     struct cs_org_texts submitters;
+    struct cs_org_texts trusted_builds; /* "user=ci issuer=... repository=... branch=..." */
+    struct cs_org_texts build_systems;
     const char *assurance; /* none, session, email-token, ... */
     bool hashes;
     int64_t approval_ttl_s;

@@ -213,6 +213,12 @@ static enum cs_rc policy(struct cs_build *b, const void *body, void *out, struct
     p->retention_days = m->retention_days;
     p->signatures_per_hour = m->signatures_per_hour;
     p->revokes_older = m->revokes_older;
+    slugs(b, m->build_system_ids, m->n_build_system_ids, &p->build_systems);
+    for (size_t i = 0; i < m->n_trusted_builds && i < CS_ORG_MAX; i++) {
+        p->trusted_builds.list[i] = building_trust_words(b, m->trusted_builds[i]);
+        if (p->trusted_builds.list[p->trusted_builds.n++] == NULL)
+            return building_nomem(err);
+    }
     return CS_OK;
 }
 

@@ -116,7 +116,7 @@ static void approval(struct document *d, const struct words *w)
     section_artifact(d, w->s);
     section_contents(d, w->s->file, w->s->inside);
     section_certificate(d, &w->s->certificate);
-    section_origin(d, w->s->origin, w->s->n_origin);
+    section_origin(d, w->s->origin, w->s->n_origin, w->s->origin_verified_by);
     section_votes(d, w->s->votes, w->s->n_votes);
 }
 

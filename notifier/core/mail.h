@@ -118,6 +118,7 @@ struct mail_story {
     struct mail_certificate certificate;
     struct Cs__Common__KeyValue *const *origin;
     size_t n_origin;
+    const char *origin_verified_by; /* NULL or "": nobody */
     const struct mail_vote *votes;
     size_t n_votes;
     const struct Cs__Common__Failure *failure;

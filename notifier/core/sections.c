@@ -255,11 +255,18 @@ void section_certificate(struct document *d, const struct mail_certificate *c)
     moment(d, "Valid until", c->not_after_ms);
 }
 
-void section_origin(struct document *d, struct Cs__Common__KeyValue *const *origin, size_t n)
+void section_origin(struct document *d, struct Cs__Common__KeyValue *const *origin, size_t n,
+                    const char *verified_by)
 {
+    const bool verified = verified_by != NULL && verified_by[0] != '\0';
     if (n == 0)
         return;
-    document_add(d, BLOCK_HEADING, "Where it comes from (as the submitter stated it)", "");
+    document_add(d, BLOCK_HEADING,
+                 verified ? "Where it comes from (verified)"
+                          : "Where it comes from (as the submitter stated it)",
+                 "");
+    if (verified)
+        document_fact(d, "Verified by", verified_by);
     for (size_t i = 0; i < n && i < ORIGIN_MAX; i++)
         document_fact(d, document_clean(d->arena, origin[i]->key, 60), origin[i]->value);
 }

@@ -10,7 +10,8 @@ void section_artifact(struct document *d, const struct mail_story *s);
 void section_contents(struct document *d, const struct Cs__Evidence__ManifestItem *file,
                       const struct cs_survey *inside);
 void section_certificate(struct document *d, const struct mail_certificate *c);
-void section_origin(struct document *d, struct Cs__Common__KeyValue *const *origin, size_t n);
+void section_origin(struct document *d, struct Cs__Common__KeyValue *const *origin, size_t n,
+                    const char *verified_by);
 void section_votes(struct document *d, const struct mail_vote *votes, size_t n);
 void section_failure(struct document *d, const struct Cs__Common__Failure *f);
 

@@ -117,17 +117,31 @@ static enum cs_rc check_claims(const json_t *claims, const struct token_rules *r
     return CS_OK;
 }
 
-enum cs_rc id_token_read(const char *token, const json_t *keys, const struct token_rules *r,
-                         json_t **claims, struct cs_err *err)
+json_t *id_token_unverified(const char *token)
+{
+    json_t *jws = take_apart(token);
+    json_t *claims = jws == NULL ? NULL : jose_b64_dec_load(json_object_get(jws, "payload"));
+    json_decref(jws);
+    return claims;
+}
+
+enum cs_rc id_token_signed(const char *token, const json_t *keys, json_t **claims,
+                           struct cs_err *err)
 {
     json_t *jws = take_apart(token);
     if (jws == NULL)
         return refuse(err, "it holds no token");
-    enum cs_rc rc = check_signature(jws, keys, err);
+    const enum cs_rc rc = check_signature(jws, keys, err);
     *claims = rc == CS_OK ? jose_b64_dec_load(json_object_get(jws, "payload")) : NULL;
     json_decref(jws);
-    if (rc == CS_OK)
-        rc = check_claims(*claims, r, err);
+    return rc;
+}
+
+enum cs_rc id_token_read(const char *token, const json_t *keys, const struct token_rules *r,
+                         json_t **claims, struct cs_err *err)
+{
+    CS_TRY(id_token_signed(token, keys, claims, err));
+    const enum cs_rc rc = check_claims(*claims, r, err);
     if (rc != CS_OK) {
         json_decref(*claims);
         *claims = NULL;

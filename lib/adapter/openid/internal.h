@@ -31,3 +31,12 @@ struct token_rules {
  * have; CS_DENIED ("provider.token"): why it does not count. */
 enum cs_rc id_token_read(const char *token, const json_t *keys, const struct token_rules *r,
                          json_t **claims, struct cs_err *err) CS_MUST_CHECK;
+/* The same, whatever its claims say. */
+enum cs_rc id_token_signed(const char *token, const json_t *keys, json_t **claims,
+                           struct cs_err *err) CS_MUST_CHECK;
+/* Its claims, which anybody may have written; NULL: it has none. The caller decrefs. */
+json_t *id_token_unverified(const char *token);
+
+/* job.c: whether signed claims are those of a job's token that counts here and now. */
+enum cs_rc job_judge(json_t *claims, const struct token_rules *r, struct cs_arena *a,
+                     struct cs_openid_claims *out, struct cs_err *err) CS_MUST_CHECK;

@@ -13,7 +13,7 @@
 #include <string.h>
 
 /* Keys are asked for again when one is missing, but not for every forged token. */
-enum { KEEP_MS = 60 * 60 * 1000, AGAIN_MS = 10 * 1000, LONGEST = 4096 };
+enum { KEEP_MS = 60 * 60 * 1000, AGAIN_MS = 10 * 1000, AWAY_MS = 2000, LONGEST = 4096 };
 
 struct cs_openid {
     char *issuer;
@@ -26,6 +26,7 @@ struct cs_openid {
     json_t *keys;
     int64_t about_ms;
     int64_t keys_ms;
+    int64_t away_ms; /* when a job's token last found it away; 0: never */
 };
 
 static enum cs_rc away(struct cs_err *err, const struct cs_openid *p, const char *why)
@@ -35,6 +36,9 @@ static enum cs_rc away(struct cs_err *err, const struct cs_openid *p, const char
 
 /* --- what it publishes --------------------------------------------------------------------------
  */
+
+static const char lacks_address[] =
+    "its discovery document lacks an address, or has one without TLS";
 
 static const char *endpoint(const json_t *about, const char *name)
 {
@@ -60,13 +64,23 @@ static enum cs_rc discover(struct cs_openid *p, struct cs_err *err)
         json_decref(about);
         return away(err, p, "its discovery document is none, or another issuer's");
     }
+    if (endpoint(about, "jwks_uri") == NULL) {
+        json_decref(about);
+        return away(err, p, lacks_address);
+    }
     json_decref(p->about);
     p->about = about;
     p->about_ms = cs_monotonic_ms();
-    return endpoint(about, "authorization_endpoint") != NULL &&
-                   endpoint(about, "token_endpoint") != NULL && endpoint(about, "jwks_uri") != NULL
+    return CS_OK;
+}
+
+/* The issuer of a CI system's tokens signs nobody in. */
+static enum cs_rc signs_in(const struct cs_openid *p, struct cs_err *err)
+{
+    return endpoint(p->about, "authorization_endpoint") != NULL &&
+                   endpoint(p->about, "token_endpoint") != NULL
                ? CS_OK
-               : away(err, p, "its discovery document lacks an address, or has one without TLS");
+               : away(err, p, lacks_address);
 }
 
 /* Under the lock. 'again': one was missing. */
@@ -95,6 +109,8 @@ static enum cs_rc look(struct cs_openid *p, bool again, json_t **about, json_t *
 {
     pthread_mutex_lock(&p->lock);
     enum cs_rc rc = discover(p, err);
+    if (rc == CS_OK && about != NULL)
+        rc = signs_in(p, err);
     if (rc == CS_OK && keys != NULL)
         rc = fetch_keys(p, again, err);
     if (rc == CS_OK && keys != NULL)
@@ -286,6 +302,51 @@ enum cs_rc cs_openid_redeem(struct cs_openid *p, const struct cs_openid_journey 
                                      .name = claim(claims, "name", a)};
     json_decref(claims);
     return out->subject[0] != '\0' ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+}
+
+/* --- the tokens of jobs --------------------------------------------------------------------------
+ */
+
+/* Every call of a job brings its token: those that queue behind a failure do not each wait for one.
+ */
+static enum cs_rc keys_for_job(struct cs_openid *p, bool again, json_t **keys, struct cs_err *err)
+{
+    pthread_mutex_lock(&p->lock);
+    const int64_t now = cs_monotonic_ms();
+    const bool kept = !again && p->keys != NULL && now - p->keys_ms < KEEP_MS;
+    enum cs_rc rc = CS_OK;
+    if (!kept && p->away_ms != 0 && now - p->away_ms < AWAY_MS) {
+        rc = away(err, p, "it did not answer a moment ago");
+    } else if (!kept) {
+        rc = discover(p, err);
+        rc = rc == CS_OK ? fetch_keys(p, again, err) : rc;
+        p->away_ms = rc == CS_OK ? 0 : cs_monotonic_ms();
+    }
+    *keys = rc == CS_OK ? json_incref(p->keys) : NULL;
+    pthread_mutex_unlock(&p->lock);
+    return rc;
+}
+
+enum cs_rc cs_openid_job(struct cs_openid *p, const char *token, struct cs_arena *a,
+                         struct cs_openid_claims *out, struct cs_err *err)
+{
+    const struct token_rules r = {.issuer = p->issuer, .client_id = p->client_id};
+    json_t *claims = NULL;
+    enum cs_rc rc = CS_NOT_FOUND;
+    for (int again = 0; again < 2 && rc == CS_NOT_FOUND; again++) {
+        json_t *keys = NULL;
+        CS_TRY(keys_for_job(p, again != 0, &keys, err));
+        rc = id_token_signed(token, keys, &claims, NULL);
+        json_decref(keys);
+    }
+    if (rc != CS_OK)
+        return cs_err_code(err, CS_DENIED, "identity.signature",
+                           "this identity token is not signed with a key that %.200s publishes: "
+                           "send a new one, whole and unchanged",
+                           p->issuer);
+    rc = job_judge(claims, &r, a, out, err);
+    json_decref(claims);
+    return rc;
 }
 
 /* --- begin and end ------------------------------------------------------------------------------

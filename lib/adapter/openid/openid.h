@@ -46,3 +46,22 @@ struct cs_openid_person {
 enum cs_rc cs_openid_redeem(struct cs_openid *p, const struct cs_openid_journey *j,
                             const char *code, struct cs_arena *a, struct cs_openid_person *out,
                             struct cs_err *err) CS_MUST_CHECK;
+
+/* The identity tokens that a CI system gives to its jobs: client_id is their audience. */
+struct cs_openid_claim {
+    const char *name;
+    const char *value; /* numbers as text; "" for lists and objects */
+};
+struct cs_openid_claims {
+    const struct cs_openid_claim *all;
+    size_t n;
+};
+
+/* What a token says of its issuer, not verified; "" when it is no token. */
+const char *cs_openid_issuer_of(const char *token, struct cs_arena *a);
+/* The claims of a token that counts, in the arena. Any thread. CS_DENIED ("identity.*") says what
+ * to change; CS_RETRY as above. */
+enum cs_rc cs_openid_job(struct cs_openid *p, const char *token, struct cs_arena *a,
+                         struct cs_openid_claims *out, struct cs_err *err) CS_MUST_CHECK;
+/* "" when there is none. */
+const char *cs_openid_claim(const struct cs_openid_claims *c, const char *name);

@@ -1,4 +1,4 @@
-<!-- Where a file comes from, as whoever sent it said. Only http(s) becomes a link.
+<!-- Where a file comes from: what was verified, and apart from it what whoever sent it said. Only http(s) becomes a link.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Request } from '../lib/client.ts';
@@ -11,45 +11,77 @@
   let { request }: { request: Pick<Request, 'origin' | 'parameters' | 'submitter' | 'description'> } = $props();
   const repository = $derived(request.origin?.repositoryData ?? {});
   const settings = $derived(request.origin?.buildData.buildSettingsFile);
-  const rows = $derived(
-    [
-      [t.origin.description, request.description],
+  const verifiedBy = $derived(request.origin?.verifiedBy);
+  const filled = (all: (string | undefined)[][]) => all.filter((row): row is [string, string] => Boolean(row[1]));
+  const origin = $derived(
+    filled([
       [t.origin.build, request.origin?.buildData.url],
+      [t.origin.environment, request.origin?.buildData.environment],
       [t.origin.repository, repository.url],
       [t.origin.system, repository.sourceControlManagementType],
-      ...Object.entries(request.parameters ?? {}).map(([name, value]) => [t.origin.parameter(visible(name)), value]),
-    ].filter((row): row is [string, string] => Boolean(row[1])),
+    ]),
   );
+  const rows = $derived(
+    filled([
+      [t.origin.description, request.description],
+      ...(verifiedBy ? [] : origin),
+      ...Object.entries(request.parameters ?? {}).map(([name, value]) => [t.origin.parameter(visible(name)), value]),
+    ]),
+  );
+  const stated = $derived(rows.length > 0 || (verifiedBy ? settings : request.submitter || repository.commitId));
 </script>
 
-{#if request.submitter || rows.length > 0 || repository.commitId}
+{#snippet sender()}
+  {#if request.submitter}
+    <dt>{t.origin.sender}</dt>
+    <dd><Say text={request.submitter.isCi ? t.origin.automated : '{name}'} name={request.submitter.name} /></dd>
+  {/if}
+{/snippet}
+{#snippet facts(all: [string, string][])}
+  {#each all as [name, value] (name)}
+    <dt>{name}</dt>
+    <dd class="pre">
+      {#if webLink(value)}
+        <a href={webLink(value)} target="_blank" rel="noopener noreferrer nofollow"><bdi>{visible(value)}</bdi><span class="visually-hidden">{t.origin.newTab}</span></a>
+      {:else}<bdi>{visible(value)}</bdi>{/if}
+    </dd>
+  {/each}
+{/snippet}
+{#snippet commit()}
+  {#if repository.commitId}
+    <dt>{t.origin.commit}</dt>
+    <dd><Say text={repository.branchName ? t.origin.commitOn : '{commit}'} commit={repository.commitId} branch={repository.branchName ?? ''} /></dd>
+  {/if}
+{/snippet}
+
+{#if verifiedBy || stated}
   <section class="card" aria-labelledby="origin">
     <h2 id="origin">{t.origin.title}</h2>
-    <div class="head">
-      <h3 class="state"><Icon name="stated" /> {t.origin.stated}</h3>
-      <p class="small soft">{t.origin.statedText}</p>
-    </div>
-    <dl class="facts">
-      {#if request.submitter}
-        <dt>{t.origin.sender}</dt>
-        <dd><Say text={request.submitter.isCi ? t.origin.automated : '{name}'} name={request.submitter.name} /></dd>
-      {/if}
-      {#each rows as [name, value] (name)}
-        <dt>{name}</dt>
-        <dd class="pre">
-          {#if webLink(value)}
-            <a href={webLink(value)} target="_blank" rel="noopener noreferrer nofollow"><bdi>{visible(value)}</bdi><span class="visually-hidden">{t.origin.newTab}</span></a>
-          {:else}<bdi>{visible(value)}</bdi>{/if}
-        </dd>
-      {/each}
-      {#if repository.commitId}
-        <dt>{t.origin.commit}</dt>
-        <dd><Say text={repository.branchName ? t.origin.commitOn : '{commit}'} commit={repository.commitId} branch={repository.branchName ?? ''} /></dd>
-      {/if}
-      {#if settings}
-        <dt>{t.origin.settings}</dt>
-        <dd><a href={new URL(settings.downloadLink).pathname} download><bdi>{visible(settings.fileName)}</bdi></a></dd>
-      {/if}
-    </dl>
+    {#if verifiedBy}
+      <div class="head">
+        <h3 class="state good"><Icon name="checked" /> {t.origin.verified}</h3>
+        <p class="small soft"><Say text={t.origin.verifiedText} who={verifiedBy} /></p>
+      </div>
+      <dl class="facts">
+        {@render sender()}
+        {@render facts(origin)}
+        {@render commit()}
+      </dl>
+    {/if}
+    {#if stated}
+      <div class="head">
+        <h3 class="state"><Icon name="stated" /> {t.origin.stated}</h3>
+        <p class="small soft">{t.origin.statedText}</p>
+      </div>
+      <dl class="facts">
+        {#if !verifiedBy}{@render sender()}{/if}
+        {@render facts(rows)}
+        {#if !verifiedBy}{@render commit()}{/if}
+        {#if settings}
+          <dt>{t.origin.settings}</dt>
+          <dd><a href={new URL(settings.downloadLink).pathname} download><bdi>{visible(settings.fileName)}</bdi></a></dd>
+        {/if}
+      </dl>
+    {/if}
   </section>
 {/if}

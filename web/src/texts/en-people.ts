@@ -382,6 +382,8 @@ export const people = {
       quorum: 'Approvals needed',
       approvers: 'Who can approve',
       submitters: 'Who may send files',
+      trustedBuilds: 'Builds that need no secret',
+      buildSystems: 'Build servers that vouch for the origin',
       assurance: 'How approvals are proved',
       hashes: 'Bare hashes',
       approvalTime: 'Time to approve',

@@ -521,6 +521,9 @@ export const en = {
 
   origin: {
     title: 'Where it comes from',
+    verified: 'Verified',
+    verifiedText: 'Vouched for by {who}.',
+    environment: 'Environment',
     stated: 'Only stated by the sender',
     statedText: 'Nobody has checked this.',
     description: 'Description',

@@ -13,6 +13,8 @@ export interface PolicyForm {
   name: string;
   certificate: string;
   submitters: string[];
+  trustedBuilds: string[];
+  buildSystems: string[];
   approvers: string[];
   quorum: number;
   assurance: Assurance;
@@ -28,6 +30,8 @@ export const policyForm = (p: Partial<Policy>): PolicyForm => ({
   name: p.name ?? '',
   certificate: p.certificate ?? '',
   submitters: p.submitters ?? [],
+  trustedBuilds: p.trustedBuilds ?? [],
+  buildSystems: p.buildSystems ?? [],
   approvers: p.approvers ?? [],
   quorum: p.quorum ?? 1,
   assurance: p.assurance ?? 'email-token',
@@ -53,6 +57,8 @@ export function policyLines(p: PolicyForm, names: Names, certificates: { slug: s
     name: p.name,
     certificate: certificates.find((c) => c.slug === p.certificate)?.name ?? p.certificate,
     submitters: people(p.submitters),
+    trustedBuilds: p.trustedBuilds.join('; '),
+    buildSystems: people(p.buildSystems),
     approvers: people(p.approvers),
     quorum: p.quorum === 0 ? t.setup.policy.nobody : t.setup.policy.of(p.quorum, heads(names, p.approvers)),
     assurance: p.quorum === 0 ? '' : (t.setup.policy.assurances[p.assurance]?.[0] ?? p.assurance),

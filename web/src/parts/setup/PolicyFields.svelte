@@ -30,6 +30,16 @@
   const assurances: Assurance[] = ['session', 'email-token', 'session+email-token'];
   const was = (slugs: string[] | undefined, now: string[]) => (before && slugs && slugs.join() !== now.join() ? list(slugs.map((slug) => nameOf(names, slug))) || t.setup.people.nobody : '');
 
+  const trustsBuilds = $derived(before !== null && before.trustedBuilds.length + before.buildSystems.length > 0);
+  // Blanks and empty lines stay while somebody types, and are no part of a rule.
+  let typedRules = $state('');
+  const rulesOf = (text: string) => text.split('\n').map((line) => line.trim()).filter(Boolean);
+  const rulesShown = () => (rulesOf(typedRules).join('\n') === policy.trustedBuilds.join('\n') ? typedRules : policy.trustedBuilds.join('\n'));
+  function typeRules(text: string) {
+    typedRules = text;
+    policy.trustedBuilds = rulesOf(text);
+  }
+
   function take(quorum: number) {
     policy.quorum = quorum;
     // Nobody can approve without proving who they are.
@@ -99,6 +109,20 @@
     </fieldset>
     {@render time('approvalTime', words.approvalTimeHint)}
   {/if}
+</section>
+
+<section class="card" aria-labelledby="{id}-builds">
+  <details class="more" open={trustsBuilds}>
+    <summary><Icon name="chevron" /> <span id="{id}-builds">{words.builds}</span></summary>
+    <div class="parts">
+      <div class="field">
+        <label for="{id}-rules">{t.setup.fields['trustedBuilds']}</label>
+        <textarea id="{id}-rules" class="mono" rows="3" spellcheck="false" translate="no" placeholder="user=ci issuer=https://gitlab.com repository=acme/hello branch=main" aria-invalid={wrong['trustedBuilds'] ? true : undefined} aria-describedby="{id}-rules-hint" bind:value={rulesShown, typeRules}></textarea>
+        {#if wrong['trustedBuilds']}<p class="problem small" id="{id}-rules-hint">{visible(wrong['trustedBuilds'])}</p>{:else}<p class="hint" id="{id}-rules-hint">{words.trustedBuildsHint}</p>{/if}
+      </div>
+      <PeopleChoice label={t.setup.fields['buildSystems'] ?? ''} hint={words.buildSystemsHint} names={{ ...names, all: names.all.filter((n) => n.kind === 'server') }} wrong={wrong['buildSystems']} before={was(before?.buildSystems, policy.buildSystems)} bind:chosen={policy.buildSystems} />
+    </div>
+  </details>
 </section>
 
 <section class="card" aria-labelledby="{id}-more">

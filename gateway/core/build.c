@@ -1,0 +1,172 @@
+/* Claims to a build, and a build against trust rules; see build.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "build.h"
+
+#include "base/guard.h"
+#include "base/str.h"
+
+#include <ctype.h>
+#include <string.h>
+
+static const char *claim(const struct build_claims *c, const char *name)
+{
+    return c->get(c->self, name);
+}
+
+static const char *behind(const char *text, const char *prefix)
+{
+    return cs_str_starts(text, prefix) ? text + strlen(prefix) : "";
+}
+
+/* Where people look at repositories: GitHub's issuers have hosts or paths of their own. */
+static const char *github_site(const char *issuer, struct cs_arena *a)
+{
+    const char *scheme_end = strstr(issuer, "://");
+    const char *host = scheme_end == NULL ? issuer : scheme_end + 3;
+    const char *site =
+        cs_str_starts(host, "token.actions.") ? behind(host, "token.actions.") : host;
+    const size_t n = strcspn(site, "/");
+    static const char own[] = "githubusercontent.com";
+    if (n == sizeof(own) - 1 && strncmp(site, own, n) == 0)
+        return "https://github.com";
+    return cs_arena_printf(a, "%.*s%.*s", (int)(host - issuer), issuer, (int)n, site);
+}
+
+/* pull_request_target runs with the ref of the branch that it is aimed at. */
+static void read_github(const struct build_claims *c, struct cs_arena *a, struct build *b)
+{
+    const bool proposed =
+        cs_str_starts(claim(c, "event_name"), "pull_request") && CS_GUARD("build-pull-request");
+    const char *site = github_site(b->issuer, a);
+    b->repository = claim(c, "repository");
+    b->repository_id = claim(c, "repository_id");
+    b->branch = proposed ? "" : behind(claim(c, "ref"), "refs/heads/");
+    b->tag = proposed ? "" : behind(claim(c, "ref"), "refs/tags/");
+    b->repository_url = site == NULL ? NULL : cs_arena_printf(a, "%s/%s", site, b->repository);
+    if (b->repository_url != NULL)
+        b->url = cs_arena_printf(a, "%s/actions/runs/%s", b->repository_url, claim(c, "run_id"));
+}
+
+/* The ref of a merge request is its source branch, which may be a fork's "main". */
+static void read_gitlab(const struct build_claims *c, struct cs_arena *a, struct build *b)
+{
+    const char *source = claim(c, "pipeline_source");
+    const bool proposed = (strcmp(source, "merge_request_event") == 0 ||
+                           strcmp(source, "external_pull_request_event") == 0 ||
+                           cs_str_starts(claim(c, "ref_path"), "refs/merge-requests/")) &&
+                          CS_GUARD("build-pull-request");
+    const char *type = proposed ? "" : claim(c, "ref_type");
+    const size_t n = strlen(b->issuer);
+    const char *slash = n > 0 && b->issuer[n - 1] == '/' ? "" : "/";
+    b->repository = claim(c, "project_path");
+    b->repository_id = claim(c, "project_id");
+    b->branch = strcmp(type, "branch") == 0 ? claim(c, "ref") : "";
+    b->tag = strcmp(type, "tag") == 0 ? claim(c, "ref") : "";
+    b->repository_url = cs_arena_printf(a, "%s%s%s", b->issuer, slash, b->repository);
+    if (b->repository_url != NULL)
+        b->url =
+            cs_arena_printf(a, "%s/-/pipelines/%s", b->repository_url, claim(c, "pipeline_id"));
+}
+
+enum cs_rc build_read(const struct build_claims *claims, struct cs_arena *a, struct build *out,
+                      struct cs_err *err)
+{
+    struct build b = {.issuer = claim(claims, "iss"),
+                      .environment = claim(claims, "environment"),
+                      .commit = claim(claims, "sha")};
+    if (claim(claims, "project_path")[0] != '\0')
+        read_gitlab(claims, a, &b);
+    else if (claim(claims, "repository")[0] != '\0')
+        read_github(claims, a, &b);
+    else
+        return cs_err_code(err, CS_DENIED, "identity.claims",
+                           "this identity token names no repository: send the one that GitHub "
+                           "Actions or GitLab CI gives to a job, or an API token");
+    if (b.url == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    *out = b;
+    return CS_OK;
+}
+
+static bool same_letter(char a, char b, bool any_case)
+{
+    return any_case ? tolower((unsigned char)a) == tolower((unsigned char)b) : a == b;
+}
+
+/* Only * is special. What is not there fits nothing. */
+static bool fits(const char *pattern, const char *text, bool any_case)
+{
+    const char *star = NULL;
+    const char *taken = text; /* up to here by that star */
+    if (text[0] == '\0')
+        return false;
+    while (*text != '\0') {
+        if (*pattern == '*') {
+            star = pattern++;
+            taken = text;
+        } else if (same_letter(*pattern, *text, any_case)) {
+            pattern++;
+            text++;
+        } else if (star != NULL) {
+            pattern = star + 1;
+            text = ++taken;
+        } else {
+            return false;
+        }
+    }
+    return pattern[strspn(pattern, "*")] == '\0';
+}
+
+static bool means(const Cs__Config__TrustedBuild *r, const struct build *b)
+{
+    const bool repository =
+        fits(r->repository, b->repository, true) &&
+        (r->repository_id[0] == '\0' || strcmp(r->repository_id, b->repository_id) == 0);
+    const bool ref = fits(r->branch, b->branch, false) || fits(r->tag, b->tag, false);
+    const bool environment =
+        r->environment[0] == '\0' || fits(r->environment, b->environment, false);
+    return (strcmp(r->issuer, b->issuer) == 0 || !CS_GUARD("build-issuer")) &&
+           (repository || !CS_GUARD("build-repository")) && (ref || !CS_GUARD("build-branch")) &&
+           (environment || !CS_GUARD("build-environment"));
+}
+
+const Cs__Config__TrustedBuild *build_rule(const struct build *b,
+                                           const Cs__Config__SigningPolicy *policy)
+{
+    for (size_t i = 0; i < policy->n_trusted_builds; i++) {
+        if (means(policy->trusted_builds[i], b))
+            return policy->trusted_builds[i];
+    }
+    return NULL;
+}
+
+const char *build_words(const struct build *b, struct cs_arena *a)
+{
+    const bool tagged = b->tag[0] != '\0';
+    const char *quote = strchr(b->environment, ' ') != NULL ? "\"" : "";
+    return cs_arena_printf(a, "issuer=%.200s repository=%.200s %s=%.200s%s%s%.100s%s", b->issuer,
+                           b->repository, tagged ? "tag" : "branch", tagged ? b->tag : b->branch,
+                           b->environment[0] != '\0' ? " environment=" : "", quote, b->environment,
+                           quote);
+}
+
+static bool same_rule(const Cs__Config__TrustedBuild *a, const Cs__Config__TrustedBuild *b)
+{
+    return strcmp(a->user_id, b->user_id) == 0 && strcmp(a->issuer, b->issuer) == 0 &&
+           strcmp(a->repository, b->repository) == 0 &&
+           strcmp(a->repository_id, b->repository_id) == 0 && strcmp(a->branch, b->branch) == 0 &&
+           strcmp(a->tag, b->tag) == 0 && strcmp(a->environment, b->environment) == 0;
+}
+
+bool build_rules_grew(const Cs__Config__SigningPolicy *before, const Cs__Config__SigningPolicy *now)
+{
+    const size_t n = before == NULL ? 0 : before->n_trusted_builds;
+    for (size_t i = 0; i < now->n_trusted_builds; i++) {
+        size_t k = 0;
+        while (k < n && !same_rule(now->trusted_builds[i], before->trusted_builds[k]))
+            k++;
+        if (k == n)
+            return true;
+    }
+    return false;
+}

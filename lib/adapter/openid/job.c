@@ -1,0 +1,107 @@
+/* The identity token of a CI job: whose it is, and whether it counts; see openid.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "internal.h"
+
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/str.h"
+
+#include <string.h>
+
+enum { LEEWAY_S = 60 };
+
+const char *cs_openid_issuer_of(const char *token, struct cs_arena *a)
+{
+    json_t *claims = id_token_unverified(token);
+    const char *issuer = json_string_value(json_object_get(claims, "iss"));
+    const char *copy = issuer == NULL ? NULL : cs_arena_strdup(a, issuer);
+    json_decref(claims);
+    return copy == NULL ? "" : copy;
+}
+
+/* People write the address with a slash, or with /Api, at its end. */
+static bool is_ours(const json_t *one, const char *audience)
+{
+    const char *text = json_string_value(one);
+    if (text == NULL || !cs_str_starts(text, audience))
+        return false;
+    const char *rest = text + strlen(audience);
+    return rest[0] == '\0' || strcmp(rest, "/") == 0 || cs_str_eq_nocase(rest, "/Api") ||
+           cs_str_eq_nocase(rest, "/Api/");
+}
+
+/* A token for others too could be brought here by them. */
+static enum cs_rc check_audience(const json_t *claims, const char *audience, struct cs_err *err)
+{
+    const json_t *aud = json_object_get(claims, "aud");
+    const json_t *only = json_array_size(aud) == 1 ? json_array_get(aud, 0) : aud;
+    if (is_ours(only, audience) || !CS_GUARD("build-audience"))
+        return CS_OK;
+    return cs_err_code(err, CS_DENIED, "identity.audience",
+                       "this identity token was made for %.120s: ask for one whose only audience "
+                       "(aud) is %.200s",
+                       json_is_string(only) ? json_string_value(only) : "others, or for nobody",
+                       audience);
+}
+
+static enum cs_rc check_time(const json_t *claims, struct cs_err *err)
+{
+    const int64_t now_s = cs_now_ms() / 1000;
+    if (!CS_GUARD("build-time"))
+        return CS_OK;
+    if (json_number_value(json_object_get(claims, "exp")) < (double)(now_s - LEEWAY_S))
+        return cs_err_code(err, CS_DENIED, "identity.expired",
+                           "the time of this identity token is over: ask for a new one, give the "
+                           "job a longer timeout, or wait in a later job (countersign wait)");
+    if (json_number_value(json_object_get(claims, "nbf")) > (double)(now_s + LEEWAY_S))
+        return cs_err_code(err, CS_DENIED, "identity.early",
+                           "the time of this identity token has not begun: look at the clocks of "
+                           "the gateway and of the CI system");
+    return CS_OK;
+}
+
+static enum cs_rc keep(json_t *claims, struct cs_arena *a, struct cs_openid_claims *out,
+                       struct cs_err *err)
+{
+    const char *name = NULL;
+    const json_t *value = NULL;
+    struct cs_openid_claim *all = cs_arena_alloc(a, (json_object_size(claims) + 1) * sizeof(*all));
+    size_t n = 0;
+    if (all == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    json_object_foreach(claims, name, value)
+    {
+        if (json_is_integer(value))
+            all[n].value = cs_arena_printf(a, "%lld", (long long)json_integer_value(value));
+        else
+            all[n].value =
+                json_is_string(value) ? cs_arena_strdup(a, json_string_value(value)) : "";
+        all[n].name = cs_arena_strdup(a, name);
+        if (all[n].name == NULL || all[n].value == NULL)
+            return cs_err_set(err, CS_NOMEM, "no memory");
+        n++;
+    }
+    *out = (struct cs_openid_claims){.all = all, .n = n};
+    return CS_OK;
+}
+
+enum cs_rc job_judge(json_t *claims, const struct token_rules *r, struct cs_arena *a,
+                     struct cs_openid_claims *out, struct cs_err *err)
+{
+    const char *issuer = json_string_value(json_object_get(claims, "iss"));
+    if (issuer == NULL || strcmp(issuer, r->issuer) != 0)
+        return cs_err_code(err, CS_DENIED, "identity.token",
+                           "this identity token is another issuer's");
+    CS_TRY(check_audience(claims, r->client_id, err));
+    CS_TRY(check_time(claims, err));
+    return keep(claims, a, out, err);
+}
+
+const char *cs_openid_claim(const struct cs_openid_claims *c, const char *name)
+{
+    for (size_t i = 0; i < c->n; i++) {
+        if (strcmp(c->all[i].name, name) == 0)
+            return c->all[i].value;
+    }
+    return "";
+}

@@ -1,0 +1,155 @@
+/* The builds and build systems that a signing policy trusts, out of words and back; see building.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "config/building.h"
+
+#include "base/guard.h"
+#include "base/str.h"
+#include "base/tls.h"
+
+#include <string.h>
+#include <strings.h>
+
+enum { LONGEST_RULE = 1000 };
+
+#define AT(member) offsetof(Cs__Config__TrustedBuild, member)
+static const struct word {
+    const char *name;
+    size_t at;
+} words[] = {{"user", AT(user_id)},           {"issuer", AT(issuer)},
+             {"repository", AT(repository)},  {"repository-id", AT(repository_id)},
+             {"branch", AT(branch)},          {"tag", AT(tag)},
+             {"environment", AT(environment)}};
+enum { WORDS = sizeof(words) / sizeof(words[0]) };
+
+static const char blanks[] = " \t\r\n";
+
+static char **member(Cs__Config__TrustedBuild *r, const struct word *w)
+{
+    return (char **)(void *)((char *)r + w->at);
+}
+
+/* name=value or name="some value"; *at moves behind it. */
+static enum cs_rc take_word(struct cs_build *b, const char **at, Cs__Config__TrustedBuild *r,
+                            struct cs_err *err)
+{
+    const size_t n = strcspn(*at, "= \t\r\n");
+    const struct word *w = words;
+    while (w < words + WORDS && (strlen(w->name) != n || strncasecmp(w->name, *at, n) != 0))
+        w++;
+    if (w == words + WORDS || (*at)[n] != '=')
+        return cs_err_set(err, CS_INVALID,
+                          "'%.*s' is none of user=, issuer=, repository=, repository-id=, branch=, "
+                          "tag=, environment=",
+                          (int)(n < 40 ? n : 40), *at);
+    const size_t quotes = (*at)[n + 1] == '"' ? 1 : 0;
+    const char *value = *at + n + 1 + quotes;
+    const size_t len = strcspn(value, quotes == 1 ? "\"" : blanks);
+    if (len == 0 || (quotes == 1 && value[len] != '"'))
+        return cs_err_set(err, CS_INVALID, "%s= has no value, or its quote does not end", w->name);
+    if ((*member(r, w))[0] != '\0')
+        return cs_err_set(err, CS_INVALID, "%s= stands twice: write two lines", w->name);
+    *member(r, w) = cs_arena_strndup(b->a, value, len);
+    *at = value + len + quotes;
+    return *member(r, w) != NULL ? CS_OK : building_nomem(err);
+}
+
+/* Anybody can have a repository at a public CI system: its owner is never a pattern. */
+static enum cs_rc check_rule(const Cs__Config__TrustedBuild *r, struct cs_err *err)
+{
+    const size_t owner = strcspn(r->repository, "/*:");
+    if (!cs_str_starts(r->issuer, "https://") &&
+        !(cs_str_starts(r->issuer, "http://") && cs_url_local(r->issuer)))
+        return cs_err_set(err, CS_INVALID,
+                          "issuer= is expected, like https://token.actions.githubusercontent.com "
+                          "or https://gitlab.com");
+    if ((owner == 0 || r->repository[owner] != '/' || r->repository[owner + 1] == '\0') &&
+        CS_GUARD("config-build-owner"))
+        return cs_err_set(err, CS_INVALID,
+                          "repository= is expected, like acme/hello or acme/*: no address, and "
+                          "the owner written out");
+    if (r->repository_id[strspn(r->repository_id, "0123456789")] != '\0')
+        return cs_err_set(err, CS_INVALID, "repository-id= is a number");
+    if ((r->branch[0] == '\0') == (r->tag[0] == '\0'))
+        return cs_err_set(err, CS_INVALID,
+                          "either branch= or tag= is expected; branch=* stands for any");
+    if (cs_str_starts(r->branch, "refs/") || cs_str_starts(r->tag, "refs/"))
+        return cs_err_set(err, CS_INVALID, "write branch=main or tag=v*, without refs/");
+    return CS_OK;
+}
+
+static enum cs_rc ci_user(struct cs_build *b, const struct built *w, const char *slug, char **id,
+                          struct cs_err *err)
+{
+    const struct built_user *u = building_find_user(w, slug);
+    if (slug[0] == '\0')
+        return cs_err_set(err, CS_INVALID, "user= is expected: the CI user that the build acts as");
+    if (u == NULL)
+        return building_unknown(b, w, "its CI user", "user", slug, err);
+    if (!u->m.is_ci)
+        return cs_err_set(err, CS_INVALID, "'%s' is a person: name a CI user", slug);
+    *id = u->m.id;
+    return CS_OK;
+}
+
+static enum cs_rc read_rule(struct cs_build *b, const struct built *w, const char *line,
+                            Cs__Config__TrustedBuild *r, struct cs_err *err)
+{
+    cs__config__trusted_build__init(r);
+    if (strlen(line) > LONGEST_RULE)
+        return cs_err_set(err, CS_INVALID, "it is longer than %d letters", LONGEST_RULE);
+    for (const char *at = line; *(at += strspn(at, blanks)) != '\0';)
+        CS_TRY(take_word(b, &at, r, err));
+    CS_TRY(check_rule(r, err));
+    return ci_user(b, w, r->user_id, &r->user_id, err);
+}
+
+static bool submits(const Cs__Config__SigningPolicy *m, const char *user_id)
+{
+    size_t i = 0;
+    while (i < m->n_submitter_ids && strcmp(m->submitter_ids[i], user_id) != 0)
+        i++;
+    return i < m->n_submitter_ids;
+}
+
+/* A rule whose user is no submitter is no mistake: nothing may hold up taking that right away. */
+enum cs_rc building_trust(struct cs_build *b, const struct built *w, const struct cs_org_policy *p,
+                          const char *what, Cs__Config__SigningPolicy *m, struct cs_err *err)
+{
+    const size_t n = p->trusted_builds.n;
+    Cs__Config__TrustedBuild *all = cs_arena_alloc(b->a, (n + 1) * sizeof(*all));
+    m->trusted_builds = cs_arena_alloc(b->a, (n + 1) * sizeof(*m->trusted_builds));
+    m->build_system_ids = cs_arena_alloc(b->a, (p->build_systems.n + 1) * sizeof(char *));
+    if (all == NULL || m->trusted_builds == NULL || m->build_system_ids == NULL)
+        return building_nomem(err);
+    for (size_t i = 0; i < n; i++) {
+        if (read_rule(b, w, p->trusted_builds.list[i], &all[i], err) != CS_OK)
+            return building_at(b, &p->trusted_builds.list[i],
+                               cs_err_wrap(err, "%s: trusted build %zu", what, i + 1));
+        if (!submits(m, all[i].user_id))
+            building_warn(b, what, "the user of trusted build %zu is none of the submitters",
+                          i + 1);
+        m->trusted_builds[m->n_trusted_builds++] = &all[i];
+    }
+    for (size_t i = 0; i < p->build_systems.n; i++) {
+        if (ci_user(b, w, p->build_systems.list[i], &m->build_system_ids[i], err) != CS_OK)
+            return building_at(b, &p->build_systems.list[i],
+                               cs_err_wrap(err, "%s: build-systems", what));
+        m->n_build_system_ids++;
+    }
+    return CS_OK;
+}
+
+const char *building_trust_words(const struct cs_build *b, const Cs__Config__TrustedBuild *rule)
+{
+    Cs__Config__TrustedBuild r = *rule;
+    const char *line = "";
+    r.user_id = building_text(cs_build_slug(b, r.user_id));
+    for (size_t i = 0; i < WORDS && line != NULL; i++) {
+        const char *value = *member(&r, &words[i]);
+        const char *quote = strpbrk(value, blanks) != NULL ? "\"" : "";
+        if (value[0] != '\0')
+            line = cs_arena_printf(b->a, "%s%s%s=%s%s%s", line, line[0] == '\0' ? "" : " ",
+                                   words[i].name, quote, value, quote);
+    }
+    return line;
+}
