@@ -1626,6 +1626,7 @@ paths:
       tags: [Requests]
       operationId: submitWithArtifactRetrievalLink
       summary: "Submits a file that the gateway fetches, before it answers, from an https address that is public or in retrieval.networks. Address and headers are not kept."
+      parameters: *submitParameters
       requestBody:
         required: true
         content:
@@ -1658,6 +1659,8 @@ paths:
       tags: [Requests]
       operationId: resubmit
       summary: "Submits the file of another request once more, under this policy. Its origin goes with it; permission is asked anew."
+      parameters:
+        - {$ref: "#/components/parameters/idempotencyKey"}
       requestBody:
         required: true
         content:
@@ -1670,7 +1673,9 @@ paths:
                 SigningPolicySlug: {type: string}
                 SigningPolicyId: {$ref: "#/components/schemas/Id"}
                 ArtifactConfigurationSlug: {type: string, description: "That of the original request if absent."}
+                ArtifactConfigurationId: {$ref: "#/components/schemas/Id"}
                 Description: {type: string, maxLength: 16384}
+                CancellationTimeoutInSeconds: {type: string, pattern: "^[0-9]+$"}
               patternProperties:
                 "^Parameters": {type: string}
       responses:
@@ -1768,9 +1773,11 @@ paths:
       summary: Whether there is a request under an Idempotency-Key, before its file is sent.
       parameters:
         - {name: Idempotency-Key, in: header, required: true, schema: {type: string}, description: Of the submission.}
-        - {name: projectSlug, in: query, required: true, schema: {type: string}}
-        - {name: signingPolicySlug, in: query, required: true, schema: {type: string}}
+        - {name: projectSlug, in: query, schema: {type: string}, description: "Either slugs or ids, as in the submission."}
+        - {name: signingPolicySlug, in: query, schema: {type: string}}
         - {name: artifactConfigurationSlug, in: query, schema: {type: string}, description: The project's default one without it.}
+        - {name: signingPolicyId, in: query, schema: {$ref: "#/components/schemas/Id"}}
+        - {name: artifactConfigurationId, in: query, schema: {$ref: "#/components/schemas/Id"}}
       responses:
         "200": {description: As it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Repeat"}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -1789,6 +1796,7 @@ paths:
       summary: The status document.
       parameters:
         - {$ref: "#/components/parameters/waitSeconds"}
+        - {name: known, in: query, schema: {$ref: "#/components/schemas/WorkflowStatus"}, description: "What the caller saw last: another one is answered without waiting."}
       responses:
         "200": {description: As it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Request"}}}}
         "400": {$ref: "#/components/responses/BadRequest"}

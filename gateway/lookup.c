@@ -84,10 +84,12 @@ static void answer(struct call *c, const char *request_id, const struct found_re
 
 void repeat_end(struct call *c)
 {
-    const struct submission s = {.project_slug = http_query(c->http, "projectSlug"),
-                                 .policy_slug = http_query(c->http, "signingPolicySlug"),
-                                 .configuration_slug =
-                                     http_query(c->http, "artifactConfigurationSlug")};
+    const struct submission s = {
+        .project_slug = http_query(c->http, "projectSlug"),
+        .policy_slug = http_query(c->http, "signingPolicySlug"),
+        .configuration_slug = http_query(c->http, "artifactConfigurationSlug"),
+        .policy_id = http_query(c->http, "signingPolicyId"),
+        .configuration_id = http_query(c->http, "artifactConfigurationId")};
     struct repeat r = {.organization = c->route.organization,
                        .idempotency_key = http_header(c->http, "Idempotency-Key")};
     struct resolved now = {0};

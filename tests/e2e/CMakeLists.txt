@@ -147,6 +147,13 @@ cs_scenarios(e2e deep.py signs_what_is_in_an_archive signs_beside_files refuses_
 cs_scenarios(e2e uploads.py submits_before_its_file resubmits_under_another_policy)
 cs_scenarios(e2e jenkins.py signs_with_the_library_of_jenkins builds_as_jenkins_does)
 cs_scenarios(e2e retrieval.py fetches_a_linked_file refuses_links_and_says_why loses_nothing_while_it_fetches)
+cs_scenarios(e2e powershell_calls.py powershell_calls_are_described)
+set(powershell powershell_signs powershell_says_what_to_change powershell_finds_its_request powershell_outlasts_a_bad_way powershell_follows_the_manual)
+cs_scenarios(e2e powershell.py ${powershell})
+cs_scenarios(e2e powershell.py LONG powershell_streams_large_files)
+list(TRANSFORM powershell PREPEND e2e_)
+set_tests_properties(${powershell} e2e_powershell_streams_large_files PROPERTIES SKIP_RETURN_CODE 77) # without PowerShell: tests/pwsh
+set_tests_properties(e2e_powershell_streams_large_files PROPERTIES TIMEOUT 900)
 cs_scenarios(e2e following.py follows_what_happens finds_files_by_words tells_nothing_to_strangers)
 
 # Who finds which request again, and what ends by itself.

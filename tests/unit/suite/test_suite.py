@@ -31,7 +31,7 @@ class Suite(unittest.TestCase):
         for name, label, script in tests:
             path = self.here / f"{name}.sh"
             path.write_text(script)
-            lines += [f'add_test({name} "sh" "{path}")', f'set_tests_properties({name} PROPERTIES LABELS "{label}")']
+            lines += [f'add_test({name} "sh" "{path}")', f'set_tests_properties({name} PROPERTIES LABELS "{label}" SKIP_RETURN_CODE 77)']
         (self.here / "CTestTestfile.cmake").write_text("\n".join(lines))
         env = {**os.environ, "HERE": str(self.here)}
         return subprocess.Popen([sys.executable, SUITE, self.here], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=env)
@@ -54,6 +54,12 @@ class Suite(unittest.TestCase):
         status, said = self.end(("moody", "unit", ONCE))
         self.assertNotEqual(status, 0)
         self.assertNotIn("FLAKY", said)
+
+    def test_who_cannot_run_is_named_with_its_reason(self):
+        status, said = self.end(("absent", "e2e", "echo there is no such tool; exit 77"), ("moody", "e2e", ONCE))
+        self.assertEqual(status, 0, said)
+        self.assertIn("SKIPPED absent: there is no such tool\n", said)
+        self.assertNotIn("FLAKY absent", said)
 
     def test_a_choice_of_nothing_fails(self):
         self.assertNotEqual(self.end()[0], 0)

@@ -1,0 +1,91 @@
+# Checks of what callers pass. They are no validation attributes, because a script goes on after one of those has failed.
+# SPDX-License-Identifier: Apache-2.0
+
+# Every parameter of the calling command by name, defaults included.
+function Get-Given([Management.Automation.PSCmdlet] $Command) {
+    $given = @{}
+    $names = $Command.MyInvocation.MyCommand.Parameters
+    foreach ($variable in Get-Variable -Scope 1) {
+        if ($names.ContainsKey($variable.Name)) { $given[$variable.Name] = $variable.Value }
+    }
+    $given
+}
+
+function Get-Setting([string] $Value, [string] $Parameter, [string] $Variable) {
+    if (-not $Value.Trim()) { $Value = [Environment]::GetEnvironmentVariable($Variable) }
+    if (-not $Value.Trim()) { throw (New-Failure 'usage' "-$Parameter is missing: pass it, or set $Variable.") }
+    $Value.Trim()
+}
+
+# The value is not repeated: a token in the wrong place would be in the log.
+function ConvertTo-Id([string] $Value, [string] $Parameter) {
+    $id = [guid]::Empty
+    if (-not [guid]::TryParse($Value, [ref] $id)) {
+        throw (New-Failure 'usage' "-$Parameter needs an id of the form 00000000-0000-0000-0000-000000000000.")
+    }
+    $id.ToString()
+}
+
+function Assert-Seconds([int] $Value, [string] $Parameter, [int] $Least) {
+    if ($Value -lt $Least) { throw (New-Failure 'usage' "-$Parameter is $Value; it has to be $Least or more.") }
+}
+
+function Assert-Absent([Collections.IDictionary] $Given, [string[]] $Parameters, [string] $Why) {
+    foreach ($name in $Parameters) {
+        if ($Given[$name]) { throw (New-Failure 'usage' "-$name $Why.") }
+    }
+}
+
+# A path as PowerShell means it (its own location and drives, no wildcards), for .NET, which has another current directory.
+function Resolve-FilePath($Path, [string] $Parameter) {
+    if (@($Path).Count -gt 1) {
+        throw (New-Failure 'usage' "-$Parameter takes one file, not $(@($Path).Count): call once for each, or put them into a ZIP archive.")
+    }
+    $one = @($Path)[0]
+    if ($one -is [IO.FileSystemInfo]) { return $one.FullName }
+    $provider = $null
+    $drive = $null
+    try {
+        $full = $ExecutionContext.SessionState.Path.GetUnresolvedProviderPathFromPSPath("$one", [ref] $provider, [ref] $drive)
+    } catch {
+        throw (New-Failure 'usage' "-$Parameter '$one': $(Get-Cause $_.Exception).")
+    }
+    if ($provider.Name -ne 'FileSystem') { throw (New-Failure 'usage' "-$Parameter '$one' is not in the file system.") }
+    $full
+}
+
+function Resolve-InputFile($Path, [string] $Parameter) {
+    $full = Resolve-FilePath $Path $Parameter
+    if ([IO.Directory]::Exists($full)) {
+        throw (New-Failure 'input.directory' "-$Parameter '$full' is a directory: put it into a ZIP archive (Compress-Archive), and pass that.")
+    }
+    if (-not [IO.File]::Exists($full)) {
+        throw (New-Failure 'input.missing' "-$Parameter '$full': there is no such file. The path is taken as it is written, without wildcards.")
+    }
+    try {
+        [IO.File]::OpenRead($full).Dispose()
+    } catch {
+        throw (New-Failure 'input.unreadable' "-$Parameter '$full' cannot be read: $(Get-Cause $_.Exception).")
+    }
+    $full
+}
+
+function Add-Pairs([Collections.IDictionary] $Table, [string] $Prefix, [Collections.IDictionary] $To, [string] $Parameter) {
+    foreach ($entry in $Table.GetEnumerator()) {
+        $name = "$Prefix$($entry.Key)"
+        if ($entry.Value -is [Collections.IDictionary]) {
+            Add-Pairs $entry.Value "$name." $To $Parameter
+        } elseif (@($entry.Value).Count -gt 1 -or $To.ContainsKey($name)) {
+            throw (New-Failure 'usage' "-$Parameter has more than one value for '$name'.")
+        } else {
+            $To[$name] = "$($entry.Value)"
+        }
+    }
+}
+
+# Texts by name, in the same order in every process. @{a = @{b = 1}} and @{'a.b' = 1} are the same.
+function ConvertTo-Pairs([Collections.IDictionary] $Table, [string] $Parameter) {
+    $pairs = [Collections.Generic.SortedDictionary[string, string]]::new([StringComparer]::OrdinalIgnoreCase)
+    if ($null -ne $Table) { Add-Pairs $Table '' $pairs $Parameter }
+    , $pairs
+}

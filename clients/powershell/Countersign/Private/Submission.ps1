@@ -1,0 +1,104 @@
+# From the parameters of Submit-SigningRequest to a request.
+# SPDX-License-Identifier: Apache-2.0
+
+$script:LongestCancellation = 30 * 86400 # the gateway's limit
+
+# Slugs or ids, never both.
+function Get-Names([hashtable] $Given) {
+    if ($Given.SigningPolicyId) {
+        Assert-Absent $Given 'ProjectSlug', 'SigningPolicySlug', 'ArtifactConfigurationSlug' 'does not go with -SigningPolicyId: use slugs or ids, not both'
+        $names = @{ SigningPolicyId = ConvertTo-Id $Given.SigningPolicyId 'SigningPolicyId' }
+        if ($Given.ArtifactConfigurationId) { $names.ArtifactConfigurationId = ConvertTo-Id $Given.ArtifactConfigurationId 'ArtifactConfigurationId' }
+        return $names
+    }
+    Assert-Absent $Given 'ArtifactConfigurationId' 'needs -SigningPolicyId: use slugs or ids, not both'
+    $names = @{
+        SigningPolicySlug         = Get-Setting $Given.SigningPolicySlug 'SigningPolicySlug' 'COUNTERSIGN_POLICY'
+        ArtifactConfigurationSlug = $Given.ArtifactConfigurationSlug
+    }
+    if (-not $Given.Resubmit) { $names.ProjectSlug = Get-Setting $Given.ProjectSlug 'ProjectSlug' 'COUNTERSIGN_PROJECT' }
+    $names
+}
+
+function Get-Origin([Collections.IDictionary] $Table) {
+    $name = 'BuildData.BuildSettingsFile'
+    $origin = @{ Origin = ConvertTo-Pairs $Table 'Origin' }
+    $settings = $origin.Origin[$name]
+    [void] $origin.Origin.Remove($name)
+    if (-not $settings) { return $origin }
+    if ($settings[0] -ne '@') { throw (New-Failure 'usage' "-Origin: $name names a file with an @ before it, as in '@settings.json'.") }
+    $origin.BuildSettings = Resolve-InputFile $settings.Substring(1) "Origin $name"
+    $origin
+}
+
+function Get-Link([hashtable] $Given) {
+    if (-not $Given.ArtifactRetrievalLinkFileName) { throw (New-Failure 'usage' '-ArtifactRetrievalLinkFileName is missing: say what the file is called.') }
+    if ($Given.ArtifactRetrievalLinkSha256Hash -notmatch '\A[0-9a-f]{64}\z') {
+        throw (New-Failure 'usage' '-ArtifactRetrievalLinkSha256Hash needs the 64 hexadecimal digits of (Get-FileHash FILE).Hash: the gateway fetches only a file that is named so.')
+    }
+    @{
+        Link         = $Given.ArtifactRetrievalLink
+        LinkFileName = $Given.ArtifactRetrievalLinkFileName
+        LinkSha256   = $Given.ArtifactRetrievalLinkSha256Hash.ToLowerInvariant()
+        LinkHeaders  = ConvertTo-Pairs $Given.ArtifactRetrievalLinkHttpHeaders 'ArtifactRetrievalLinkHttpHeaders'
+    }
+}
+
+# Where the file comes from: the name of the call, and its own values.
+function Get-Source([hashtable] $Given) {
+    if (-not $Given.ArtifactRetrievalLink) {
+        Assert-Absent $Given 'ArtifactRetrievalLinkFileName', 'ArtifactRetrievalLinkSha256Hash', 'ArtifactRetrievalLinkHttpHeaders' 'needs -ArtifactRetrievalLink'
+    }
+    if ($Given.Resubmit) {
+        Assert-Absent $Given 'InputArtifactPath', 'ArtifactRetrievalLink', 'ProjectSlug', 'Origin' 'does not go with -Resubmit: file, project and origin are those of the original request'
+        return @{ Call = 'resubmit'; Original = ConvertTo-Id $Given.OriginalSigningRequestId 'OriginalSigningRequestId' }
+    }
+    Assert-Absent $Given 'OriginalSigningRequestId' 'needs -Resubmit'
+    if ($Given.ArtifactRetrievalLink) {
+        Assert-Absent $Given 'InputArtifactPath' 'does not go with -ArtifactRetrievalLink: pass one of them'
+        return @{ Call = 'link' } + (Get-Link $Given) + (Get-Origin $Given.Origin)
+    }
+    if (-not $Given.InputArtifactPath) { throw (New-Failure 'usage' 'Say what is to be signed: -InputArtifactPath, -ArtifactRetrievalLink or -Resubmit.') }
+    @{ Call = 'submit'; Artifact = Resolve-InputFile $Given.InputArtifactPath 'InputArtifactPath' } + (Get-Origin $Given.Origin)
+}
+
+# A request that nobody waits for any more is canceled, unless the caller says otherwise.
+function Get-CancelAfter([hashtable] $Given) {
+    if ($null -ne $Given.CancellationTimeoutInSeconds) {
+        Assert-Seconds $Given.CancellationTimeoutInSeconds 'CancellationTimeoutInSeconds' 0
+        return $Given.CancellationTimeoutInSeconds
+    }
+    if ($Given.WaitForCompletion) { [Math]::Min($Given.WaitForCompletionTimeoutInSeconds, $script:LongestCancellation) }
+}
+
+# The values that the descriptions in requests.json name.
+function Get-Submission([hashtable] $Given) {
+    (Get-Source $Given) + (Get-Names $Given) + @{
+        Description = $Given.Description
+        Parameters  = ConvertTo-Pairs $Given.Parameters 'Parameters'
+        CancelAfter = Get-CancelAfter $Given
+    }
+}
+
+# Where the signed file goes; nothing when it is not waited for.
+function Get-SubmissionOutput([hashtable] $Given, [string] $Artifact) {
+    if (-not $Given.WaitForCompletion) {
+        Assert-Absent $Given 'OutputArtifactPath' 'needs -WaitForCompletion; without it, Get-SignedArtifact fetches the file later'
+        return $null
+    }
+    $path = $Given.OutputArtifactPath
+    if (-not $path -and $Artifact) { $path = [IO.Path]::ChangeExtension($Artifact, 'signed' + [IO.Path]::GetExtension($Artifact)) }
+    Resolve-Output $path $Given.Force
+}
+
+# The request's Id, and whether an Earlier run has made it. Outside a build no key is sent: the gateway knows a repeat by its content.
+function Send-Submission($Connection, [hashtable] $Values, [string] $BuildName) {
+    $answer = $null
+    if (-not $BuildName) { $BuildName = Get-BuildName }
+    if ($BuildName) { $answer = Find-EarlierRequest $Connection $script:Calls.($Values.Call) $Values $BuildName }
+    if (-not $answer) { $answer = Invoke-Call $Connection $Values.Call $Values }
+    $earlier = $answer.found -or $answer.status -ne 'InProgress'
+    $how = if ($earlier) { 'was submitted before' } else { 'is submitted' }
+    Write-Host "Signing request $($answer.signingRequestId) ${how}: $($answer.webLink)"
+    @{ Id = $answer.signingRequestId; Earlier = $earlier }
+}

@@ -1,0 +1,43 @@
+# Long polls until a request has ended.
+# SPDX-License-Identifier: Apache-2.0
+
+$script:PollSeconds = 20
+
+function Format-Phase($Status) {
+    if ($Status.frozen) { return "$($Status.workflowStatus), frozen by $($Status.frozen.by): $($Status.frozen.reason)" }
+    if ($Status.waiting) { return "$($Status.workflowStatus), waits: $($Status.waiting.message)" }
+    $Status.workflowStatus
+}
+
+# The final status document. $Clock has run since the waiting began.
+function Wait-Request($Connection, [string] $RequestId, [int] $Seconds, [Diagnostics.Stopwatch] $Clock) {
+    $values = @{ RequestId = $RequestId }
+    $told = ''
+    while ($true) {
+        $asked = $Clock.ElapsedMilliseconds
+        $status = Invoke-Call $Connection 'status' $values
+        $phase = Format-Phase $status
+        if ($phase -cne $told) {
+            Write-Host $phase
+        } elseif ($Clock.ElapsedMilliseconds - $asked -lt 500) {
+            Start-Sleep -Milliseconds 500 # something on the way does not let the gateway wait
+        }
+        $told = $phase
+        if ($status.isFinalStatus) { return $status }
+        $left = $Seconds - $Clock.Elapsed.TotalSeconds
+        if ($left -le 0) {
+            throw (New-Failure 'wait.timeout' ("Signing request $RequestId is not finished after $Seconds s: it is $phase. " +
+                    "Raise -WaitForCompletionTimeoutInSeconds, or submit without waiting and call Get-SignedArtifact later. $($status.webLink)"))
+        }
+        $values.Known = $status.workflowStatus
+        $values.WaitSeconds = [int] [Math]::Ceiling([Math]::Min($left, [double] $script:PollSeconds))
+    }
+}
+
+function Assert-Completed($Status) {
+    if ($Status.status -eq 'Completed') { return }
+    $code = $Status.failure.code
+    if (-not $code) { $code = 'request.' + $Status.status.ToLowerInvariant() }
+    $why = @($Status.failure.message) + @($Status.failure.details) + @($Status.webLink) | Where-Object { $_ }
+    throw (New-Failure $code "Signing request $($Status.signingRequestId) is $($Status.status): $($why -join '; ')")
+}
