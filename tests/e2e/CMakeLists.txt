@@ -164,6 +164,7 @@ cs_scenarios(e2e repeats.py
   signs_payloads_with_and_without_waiting
   describes_keys_as_clients_read_them)
 cs_scenarios(e2e repeats.py LONG compares_what_the_first_version_stored)
+cs_scenarios(e2e pipelines.py signs_in_pipelines_with_a_secret signs_in_pipelines_without_a_secret signs_with_the_curl_of_the_manual)
 
 # What the gateway takes in, refuses and finishes.
 cs_scenarios(e2e intake.py
@@ -212,6 +213,7 @@ cs_scenarios(e2e-outages webhooks.py
   tells_webhooks
   sends_webhooks_after_a_death
   sends_webhooks_nowhere_else)
+cs_scenarios(e2e-outages pipelines.py goes_on_by_a_webhook)
 cs_scenarios(e2e-outages webhooks.py LONG
   tries_webhooks_again
   waits_for_no_receiver

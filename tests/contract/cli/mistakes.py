@@ -23,6 +23,11 @@ def answer(h):
         over.wait(60)
     elif how == "dies" and "waitSeconds" in h.path:
         h.close_connection = True
+    elif how == "trickles":
+        h.cut(200, b"", 9)
+        for _ in range(9):
+            time.sleep(0.5)
+            h.wfile.write(b"x")
     elif not h.path.startswith(f"/Api/v1/{ORG}/"):
         h.send(404, b"<html>Not here</html>")
     elif h.path.endswith("Artifact"):
@@ -97,10 +102,12 @@ with socket.socket() as closed, socket.socket() as crowded, socket.socket() as f
     with ThreadPoolExecutor(32) as pool:
         at_once = [pool.submit(gives_up, url, token, *args) for url, token in ((nobody, "any"), (no_room, "any"), (g.url, "silent")) for args in commands]
         later = [pool.submit(gives_up, g.url, token, "submit", FILE, "--wait") for token in ("dies", "falls-silent")]
+        slow = pool.submit(cli, g.url, "download", REQUEST, "-o", f"{TMP.name}/slow", "--timeout", "1", env={"COUNTERSIGN_TOKEN": "trickles"})
         told = cli(nobody, "submit", FILE, "--timeout", "3").stderr
         for one in at_once:
             one.result()
         check(all(one.result()["signingRequestId"] == REQUEST for one in later), "the failure does not name the request that goes on")
+    check(slow.result().returncode == 0, f"a download that moves is cut off: {slow.result().stderr}")
     check(told.count("trying again") == 1, f"a log is told once that it tries again: {told}")
 over.set()
 g.close()
