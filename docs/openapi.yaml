@@ -18,6 +18,7 @@ tags:
   - {name: Requests}
   - {name: Decisions, description: What approvers do with the link and the codes of a mail. No log-in.}
   - {name: Accounts, description: "Signing in, and what belongs to one person."}
+  - {name: GitHub, description: "What SignPath's GitHub action calls when its connector-url ends in /Api/GitHub."}
   - {name: Administration}
   - {name: Service}
 
@@ -1868,6 +1869,92 @@ paths:
       parameters: *downloadParameters
       responses: *downloadResponses
 
+  /Api/GitHub/{organizationId}/SigningRequests:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    post:
+      tags: [GitHub]
+      operationId: submitFromGitHub
+      summary: Fetches a workflow's artifact from GitHub, and submits it with the origin that GitHub tells.
+      description: |
+        Answers when the artifact is stored and inspected, or 10 s after it was stored. Every 4xx has `validationResult`. Any attempt of the same run finds the request
+        for the same artifact and parameters again, unless that ended without a signature or its configuration has changed.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [artifactId, gitHubWorkflowRunId, gitHubRepository, gitHubToken, signPathProjectSlug, signPathSigningPolicySlug]
+              properties:
+                artifactId: {type: [string, integer], pattern: "^[0-9]{1,18}$"}
+                gitHubWorkflowRunId: {type: [string, integer], pattern: "^[0-9]{1,18}$"}
+                gitHubRepository: {type: string, description: OWNER/NAME}
+                gitHubToken: {type: string, maxLength: 4096, description: "May read the repository's actions. Sent to `github.api_url`, and kept nowhere."}
+                signPathProjectSlug: {type: string}
+                signPathSigningPolicySlug: {type: string}
+                signPathArtifactConfigurationSlug: {type: [string, "null"], description: "Empty: the project's default."}
+                parameters:
+                  type: [array, "null"]
+                  maxItems: 64
+                  items: {type: object, required: [name, value], properties: {name: {type: string, minLength: 1}, value: {type: string}}}
+      responses:
+        "201":
+          description: The request, new or found again.
+          headers:
+            Location: {required: true, schema: {$ref: "#/components/schemas/Link"}}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [signingRequestId, signingRequestUrl, logs]
+                properties:
+                  signingRequestId: {$ref: "#/components/schemas/Id"}
+                  signingRequestUrl: {$ref: "#/components/schemas/Link"}
+                  logs:
+                    type: array
+                    description: Lines for the build's log.
+                    items: {type: object, required: [level, message], properties: {level: {enum: [Information, Warning]}, message: {type: string}}, additionalProperties: false}
+                additionalProperties: false
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "422": {$ref: "#/components/responses/OtherBody"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+        "507": {$ref: "#/components/responses/NoRoom"}
+
+  /Api/GitHub/{organizationId}/SigningRequests/{requestId}/Status:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+      - {$ref: "#/components/parameters/requestId"}
+    get:
+      tags: [GitHub]
+      operationId: getStatusForGitHub
+      summary: The same as getStatus.
+      parameters:
+        - {$ref: "#/components/parameters/waitSeconds"}
+      responses:
+        "200": {description: As it is now., content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/GitHub/{organizationId}/SigningRequests/{requestId}/SignedArtifact:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+      - {$ref: "#/components/parameters/requestId"}
+    get:
+      tags: [GitHub]
+      operationId: getSignedArtifactForGitHub
+      summary: "The same as getSignedArtifact: a ZIP archive, unless the workflow uploaded a file as it is."
+      parameters: *downloadParameters
+      responses: *downloadResponses
+
   /Api/v1/{organizationId}/SigningRequests/{requestId}/BuildSettingsFile:
     parameters:
       - {$ref: "#/components/parameters/organizationId"}
@@ -2245,6 +2332,13 @@ components:
         code: {type: string, pattern: "^[a-z0-9_.]+$", description: "Stable, for programs."}
         errors: {type: object, minProperties: 1, additionalProperties: {type: array, minItems: 1, items: {type: string}}}
         changes: {$ref: "#/components/schemas/Changes", description: Since the revision that If-Match names.}
+        validationResult:
+          type: object
+          description: What the GitHub action prints.
+          required: [errors]
+          properties:
+            errors: {type: array, minItems: 1, items: {type: object, required: [error, howToFix], properties: {error: {type: string}, howToFix: {type: string}}, additionalProperties: false}}
+          additionalProperties: false
         triesLeft: {type: integer, minimum: 0, maximum: 4, description: After a wrong code.}
         organizations:
           type: array

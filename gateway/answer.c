@@ -10,6 +10,7 @@
 #include "base/uuid.h"
 #include "core/caller.h"
 #include "core/disposition.h"
+#include "core/github_fixes.h"
 #include "core/page.h"
 
 #include <stdio.h>
@@ -97,6 +98,10 @@ static void send_problem(struct call *c, unsigned status, const char *code, cons
         json_object_set_new(document, "code", json_string(code));
     if (field != NULL)
         json_object_set_new(document, "errors", json_pack("{s:[s]}", field, detail));
+    if (c->route.id == ROUTE_GITHUB_SUBMIT && status < 500)
+        json_object_set_new(
+            document, "validationResult",
+            json_pack("{s:[{s:s,s:s}]}", "errors", "error", detail, "howToFix", github_fix(code)));
     caller_path(http_path(c->http),
                 c->route.id != ROUTE_FILE && c->route.id != ROUTE_NONE && !c->route.bad_id, path);
     cs_log_info("http.problem", CS_KS("trace", trace), CS_KI("status", status),

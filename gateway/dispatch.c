@@ -8,6 +8,7 @@
 #include "base/str.h"
 #include "crypto/hash.h"
 #include "freeze.h"
+#include "github.h"
 #include "identify.h"
 #include "limiter.h"
 #include "metrics.h"
@@ -43,6 +44,7 @@ static const struct handler {
     {ROUTE_UPLOAD, "upload", CALLER, upload_end, upload_begin},
     {ROUTE_LIST, "list", CALLER, list_end, NULL},
     {ROUTE_SIGN_HASH, "sign_hash", CALLER | JSON, hash_end, NULL},
+    {ROUTE_GITHUB_SUBMIT, "github", CALLER, github_end, NULL},
     {ROUTE_REQUEST, "request", CALLER, status_end, NULL},
     {ROUTE_STATUS, "status", CALLER, status_end, NULL},
     {ROUTE_SIGNED, "signed_artifact", CALLER | DATABASE, artifact_end, NULL},
@@ -223,6 +225,8 @@ void dispatch_begin(void *ctx, struct http_call *http)
     c->route = find_route(c);
     c->body = CS_BUF_INIT(c->route.id == ROUTE_CONFIGURATION ? MAX_CONFIGURATION : MAX_JSON);
     http_set_state(http, c);
+    if (github_misled(c))
+        return;
     const struct handler *h = handler_of(c->route.id);
     if (h == NULL || c->route.wrong_method) {
         no_route(c);

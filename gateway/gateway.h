@@ -172,6 +172,7 @@ void sample_end(struct call *c);
 void upload_begin(struct call *c);
 void upload_end(struct call *c);
 void hash_end(struct call *c);
+void github_end(struct call *c);
 void policies_end(struct call *c);
 void status_end(struct call *c);
 void list_end(struct call *c);

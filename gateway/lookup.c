@@ -32,10 +32,7 @@ static uint64_t certificate_revision(struct call *c, const Cs__Store__RequestRec
     return ((const Cs__Config__ConfigChanged *)m)->revision;
 }
 
-/* Whether a new request would come to the same: this one is not over without a signature, and
- * nothing that is configured for it has changed. Who waits for approval is asked again under a
- * changed policy by itself. */
-static bool is_current(struct call *c, const struct found_request *f, const struct resolved *now)
+bool repeat_is_current(struct call *c, const struct found_request *f, const struct resolved *now)
 {
     const Cs__Events__State state = f->r->state;
     if (state > CS__EVENTS__STATE__STATE_COMPLETED ||
@@ -76,8 +73,8 @@ static void answer(struct call *c, const char *request_id, const struct found_re
     const Cs__Events__State state = f->r == NULL ? CS__EVENTS__STATE__STATE_RECEIVED : f->r->state;
     answer_json(c, 200,
                 json_pack("{s:b,s:b,s:s,s:s,s:s,s:b,s:s}", "found", 1, "current",
-                          f->r == NULL || is_current(c, f, now), "signingRequestId", request_id,
-                          "status", request_status(state), "workflowStatus",
+                          f->r == NULL || repeat_is_current(c, f, now), "signingRequestId",
+                          request_id, "status", request_status(state), "workflowStatus",
                           request_workflow_status(state), "isFinalStatus", request_final(state),
                           "webLink", request_page(c, NULL, request_id)));
 }

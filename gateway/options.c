@@ -32,6 +32,9 @@ static const struct cs_option own[] = {
     {"samples.trusted_roots", CS_OPTION_PATH, NULL, 0, 0, 0,
      "Whose signatures are trusted when an artifact configuration is tried on a file: as "
      "signer.trusted_roots. The system's without it."},
+    {"github.api_url", CS_OPTION_TEXT, "https://api.github.com", 0, 0, 0,
+     "The GitHub that is asked for the GitHub action's artifacts and believed about their origin; "
+     "https://HOST/api/v3 for GitHub Enterprise Server. Empty: none, the action is refused."},
     {"limits.connections", CS_OPTION_INTEGER, "1000", 10, 100000, 0,
      "Most connections at the same time."},
     {"limits.requests_per_minute", CS_OPTION_INTEGER, "60000", 0, 10000000, 0,

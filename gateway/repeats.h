@@ -41,3 +41,10 @@ enum cs_rc repeat_find(struct gateway *g, struct cs_db *db, struct repeat *r, st
  * while nobody can know. */
 bool repeat_may_come(struct gateway *g, struct repeat *r, const char *policy_id,
                      struct cs_arena *a);
+
+struct found_request;
+struct resolved;
+/* lookup.c: whether a new request would come to the same: this one is not over without a signature,
+ * and nothing that is configured for it has changed. Who waits for approval is asked again under a
+ * changed policy by itself. Needs f->r. */
+bool repeat_is_current(struct call *c, const struct found_request *f, const struct resolved *now);

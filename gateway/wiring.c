@@ -10,6 +10,7 @@
 #include "cluster/cluster.h"
 #include "config_writer.h"
 #include "gateway.h"
+#include "github.h"
 #include "limiter.h"
 #include "links/links.h"
 #include "news.h"
@@ -218,6 +219,7 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
         return cs_err_set(err, CS_INVALID, "public_url: how do clients reach the gateway?");
     CS_TRY(access_open(cs_app_options(app), &g->access, err));
     CS_TRY(retrievals_open(cs_app_options(app), &g->retrievals, err));
+    CS_TRY(github_check(cs_app_options(app), g->retrievals, err));
     CS_TRY(wiring_open(g, cs_app_options(app), err));
     g->keys = person_keys_new(g->db);
     if (g->keys == NULL)

@@ -20,6 +20,9 @@ struct row {
 static const struct row rows[] = {
     {"GET", "api/healthz", ROUTE_HEALTHZ},
     {"GET", "api/openapi.yaml", ROUTE_OPENAPI},
+    {"POST", "api/github/@/signingrequests", ROUTE_GITHUB_SUBMIT},
+    {"GET", "api/github/@/signingrequests/#/status", ROUTE_STATUS},
+    {"GET", "api/github/@/signingrequests/#/signedartifact", ROUTE_SIGNED},
     {"POST", "api/v1/decisions", ROUTE_DECIDE},
     {"POST", "api/v1/decisions/preview", ROUTE_PREVIEW},
     {"POST", "api/v1/sessions", ROUTE_SIGN_IN},

@@ -12,7 +12,8 @@ enum route_id {
     ROUTE_SUBMIT,  /* .../SigningRequests, .../SigningRequests/SubmitWithArtifact */
     ROUTE_LIST,    /* GET .../SigningRequests */
     ROUTE_SIGN_HASH,
-    ROUTE_REQUEST, /* .../SigningRequests/{id} */
+    ROUTE_GITHUB_SUBMIT, /* /Api/GitHub/{organization}/SigningRequests */
+    ROUTE_REQUEST,       /* .../SigningRequests/{id} */
     ROUTE_STATUS,
     ROUTE_SIGNED,
     ROUTE_RECEIPT,

@@ -154,6 +154,8 @@ cs_scenarios(e2e powershell.py LONG powershell_streams_large_files)
 list(TRANSFORM powershell PREPEND e2e_)
 set_tests_properties(${powershell} e2e_powershell_streams_large_files PROPERTIES SKIP_RETURN_CODE 77) # without PowerShell: tests/pwsh
 set_tests_properties(e2e_powershell_streams_large_files PROPERTIES TIMEOUT 900)
+cs_scenarios(e2e github.py signs_for_the_github_action finds_the_request_of_a_github_rerun tells_the_github_action_what_to_change)
+cs_scenarios(e2e github.py LONG asks_the_github_that_the_operator_names)
 cs_scenarios(e2e following.py follows_what_happens finds_files_by_words tells_nothing_to_strangers)
 
 # Who finds which request again, and what ends by itself.

@@ -189,6 +189,7 @@ def describes_every_answer():
     touch_every_entity_route()
     operations = {o["operationId"] for item in DESCRIPTION.document["paths"].values() for verb, o in item.items() if verb != "parameters"}
     operations -= {"events", "beginWithProvider", "returnFromProvider", "redeemCode"}  # called at gateways of their own, or without an end
+    operations -= {"submitFromGitHub", "getStatusForGitHub", "getSignedArtifactForGitHub"}  # github.py, at a gateway that asks a stand-in
     succeeded = {o for o, code in DESCRIPTION.seen if code < 300}
     check(succeeded == operations, f"never seen to succeed: {sorted(operations - succeeded)}")
     apply(lambda t: t)

@@ -32,6 +32,7 @@ def answers_whatever_is_asked():
         f.write(f'[parameters]\n"path.organizationId" = "{ORG}"\n"path.requestId" = "{request}"\n')
     p = subprocess.run([tool(), "--config-file", f"{TMP}/schemathesis.toml", "run", f"{ROOT}/docs/openapi.yaml", "--url", URL, "--header", f"Authorization: Bearer {ENV['COUNTERSIGN_ADMIN_TOKEN']}", "--checks", "not_a_server_error",
                         "--exclude-operation-id", "events",  # without an end
+                        "--exclude-operation-id", "submitFromGitHub",  # this gateway would ask the real one
                         "--phases", "examples,coverage,fuzzing", "--max-examples", "30", "--seed", "15", "--continue-on-failure", "--warnings", "off", "--no-color"],
                        capture_output=True, text=True, cwd=TMP, timeout=280)
     ran = re.search(r"(\d+) generated", p.stdout)

@@ -286,6 +286,13 @@ static enum cs_rc follow(struct journey *j, const char *location, struct cs_err 
     return CS_OK;
 }
 
+static void keep_disposition(const struct hop *h)
+{
+    struct curl_header *found = NULL;
+    if (curl_easy_header(h->curl, "Content-Disposition", 0, CURLH_HEADER, -1, &found) == CURLHE_OK)
+        cs_str_cut(h->j->out->disposition, sizeof(h->j->out->disposition), found->value);
+}
+
 /* *moved: it is to be asked for where j->target says now. */
 static enum cs_rc ask(struct journey *j, bool *moved, struct cs_err *err)
 {
@@ -303,6 +310,7 @@ static enum cs_rc ask(struct journey *j, bool *moved, struct cs_err *err)
     curl_easy_getinfo(h.curl, CURLINFO_RETRY_AFTER, &seconds);
     curl_easy_getinfo(h.curl, CURLINFO_REDIRECT_URL, &location);
     j->out->status = status_of(&h);
+    keep_disposition(&h);
     j->out->retry_after_ms = seconds > 0 && seconds < INT32_MAX ? (int64_t)seconds * 1000 : 0;
     *moved = j->out->status / 100 == 3 && location != NULL;
     return *moved ? follow(j, location, err) : judge(&h, code, err);

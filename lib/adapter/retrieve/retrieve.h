@@ -61,6 +61,7 @@ struct cs_retrieved {
     int64_t retry_after_ms;      /* as the server wishes; 0: it said nothing */
     char host[CS_RETRIEVE_HOST]; /* "name:port" of who was asked */
     char text[CS_RETRIEVE_TEXT]; /* the beginning of an answer that is not 2xx: foreign bytes */
+    char disposition[2 * CS_RETRIEVE_TEXT]; /* the beginning of its Content-Disposition, or "" */
 };
 
 /* Whether address and headers are such as cs_retrieve takes, without looking up or asking

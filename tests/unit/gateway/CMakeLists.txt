@@ -12,6 +12,8 @@ cs_test(test_gateway_waiters SOURCES test_waiters.c ${CMAKE_SOURCE_DIR}/gateway/
 target_include_directories(test_gateway_waiters PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_caller SOURCES test_caller.c DEPS cs_gateway_core cs_harness cs_base)
 target_include_directories(test_gateway_caller PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
+cs_test(test_gateway_repository SOURCES test_repository.c DEPS cs_gateway_core cs_harness cs_base)
+target_include_directories(test_gateway_repository PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_news SOURCES test_news.c ${CMAKE_SOURCE_DIR}/gateway/news.c DEPS cs_harness cs_base PACKAGES Threads::Threads)
 target_include_directories(test_gateway_news PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_inside SOURCES test_inside.c ${CMAKE_SOURCE_DIR}/gateway/inside.c ${CMAKE_SOURCE_DIR}/gateway/items.c ${CMAKE_SOURCE_DIR}/gateway/answer.c

@@ -1,0 +1,107 @@
+/* What the GitHub action is told of its request; see github.h. Of a status it prints one word, and
+ * asks again only after ten seconds: what inspection finds is waited for and said here.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "github.h"
+
+#include "answer.h"
+#include "base/clock.h"
+#include "base/str.h"
+
+#include <string.h>
+
+enum { SETTLE_MS = 10000 };
+
+/* Nothing more will happen by itself. */
+static bool has_settled(const struct found_request *f)
+{
+    return f->r != NULL && (request_final(f->r->state) || f->r->waiting_code[0] != '\0' ||
+                            f->r->state == CS__EVENTS__STATE__STATE_AWAITING_APPROVAL);
+}
+
+/* f->r stays NULL while the scheduler has not seen it. False: the database is away. */
+static bool look(struct call *c, const char *request_id, struct found_request *f)
+{
+    struct found_request now = {0};
+    enum cs_rc rc = call_take_db(c, NULL);
+    if (rc == CS_OK)
+        rc = request_read(c->db, request_id, c->route.organization, c->a, &now, NULL);
+    call_release_db(c);
+    if (rc == CS_OK)
+        *f = now;
+    return rc == CS_OK || rc == CS_NOT_FOUND;
+}
+
+static void settle(struct call *c, const char *request_id, struct found_request *f)
+{
+    const int64_t until = cs_monotonic_ms() + SETTLE_MS;
+    struct waiter *me = waiter_new(c->g->waiters, request_id);
+    bool goes_on = me != NULL;
+    while (goes_on && look(c, request_id, f) && !has_settled(f)) {
+        const int64_t left = until - cs_monotonic_ms();
+        goes_on = left > 0 && waiter_wait(c->g->waiters, me, (int)left);
+    }
+    waiter_free(c->g->waiters, me);
+}
+
+static void tell(json_t *logs, const char *level, const char *message)
+{
+    if (message != NULL)
+        json_array_append_new(logs, json_pack("{s:s,s:s}", "level", level, "message", message));
+}
+
+static void tell_origin(struct call *c, json_t *logs, const struct submission *s,
+                        const struct resolved *r, const struct github_build *b)
+{
+    tell(logs, "Information",
+         cs_arena_printf(c->a, "Origin verified by %s: %s, %s%scommit %s.", s->verified_by,
+                         b->repository, b->branch, b->branch[0] == '\0' ? "" : ", ", b->commit));
+    if (((const Cs__Config__Project *)r->project.message)->repository_url[0] == '\0')
+        tell(logs, "Warning",
+             cs_arena_printf(c->a,
+                             "The project takes builds of any repository: set its 'repository' to "
+                             "%s.",
+                             b->repository));
+    if (!b->has_digest)
+        tell(logs, "Warning",
+             "GitHub has no digest of this artifact to compare the download with: use "
+             "actions/upload-artifact v4 or newer.");
+}
+
+static void tell_request(struct call *c, json_t *logs, const struct github_build *b,
+                         const struct found_request *f)
+{
+    if (strcmp(f->request->artifact->file_name, b->artifact) == 0)
+        tell(logs, "Information",
+             "The artifact was uploaded as it is (archive: false), and comes back so: the action "
+             "needs skip-decompress: true.");
+    if (f->r->state == CS__EVENTS__STATE__STATE_AWAITING_APPROVAL)
+        tell(logs, "Information",
+             "It waits for approval. If this job ends first, re-run it afterwards: it finds this "
+             "request again.");
+    if (f->r->waiting_code[0] != '\0')
+        tell(logs, "Warning", cs_arena_printf(c->a, "It waits: %s", f->r->waiting_message));
+}
+
+void github_answer(struct call *c, const struct submission *s, const struct resolved *r,
+                   const struct github_build *b, const struct submitted *done)
+{
+    struct found_request f = {0};
+    const char *page = request_page(c, NULL, done->request_id);
+    settle(c, done->request_id, &f);
+    if (f.r != NULL && f.r->state == CS__EVENTS__STATE__STATE_FAILED && f.r->failure != NULL) {
+        answer_problem(c, 400, "github.request_failed", NULL, "%s failed (%s): %s", page,
+                       f.r->failure->code, f.r->failure->message);
+        return;
+    }
+    json_t *logs = json_array();
+    tell_origin(c, logs, s, r, b);
+    if (done->again)
+        tell(logs, "Information",
+             "This run has submitted the artifact before: it is that request.");
+    if (f.r != NULL)
+        tell_request(c, logs, b, &f);
+    http_reply_header(c->http, "Location", request_link(c, done->request_id, ""));
+    answer_json(c, 201,
+                json_pack("{s:s,s:s,s:o}", "signingRequestId", done->request_id,
+                          "signingRequestUrl", page, "logs", logs));
+}

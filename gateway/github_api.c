@@ -1,0 +1,141 @@
+/* Questions to GitHub's REST API, and what its refusals mean; see github.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "github.h"
+
+#include "base/str.h"
+
+#include <string.h>
+
+enum { ASK_MS = 20000, MAX_DOCUMENT = 4 << 20, MAX_WORDS = 240, LIMITED_S = 60 };
+
+struct question {
+    const struct github_order *order;
+    const char *about; /* "run 17 of acme/hello" */
+    struct cs_retrieve_header headers[2];
+    struct cs_retrieval get;
+};
+
+static enum cs_rc prepare(struct call *c, const char *kind, int64_t id, const char *rest,
+                          struct question *q, struct cs_err *err)
+{
+    const char *api = cs_option_text(c->g->options, "github.api_url");
+    const size_t n = strlen(api);
+    q->about = cs_arena_printf(c->a, "%s %lld of %s", kind, (long long)id, q->order->repository);
+    q->headers[0] = (struct cs_retrieve_header){"Accept", "application/vnd.github+json"};
+    q->headers[1] = (struct cs_retrieve_header){
+        "Authorization", cs_arena_printf(c->a, "Bearer %s", q->order->token)};
+    q->get.headers = q->headers;
+    q->get.n_headers = 2;
+    q->get.url =
+        cs_arena_printf(c->a, "%.*s/repos/%s/actions/%ss/%lld%s", (int)(n - (api[n - 1] == '/')),
+                        api, q->order->repository, kind, (long long)id, rest);
+    return q->about != NULL && q->headers[1].value != NULL && q->get.url != NULL
+               ? CS_OK
+               : cs_err_set(err, CS_NOMEM, "no memory");
+}
+
+/* GitHub's own reason, such as a list of allowed addresses; false when it is somebody else who
+ * answers: the storage, or a proxy. */
+static bool words_of(const struct question *q, const struct cs_retrieved *got, char out[MAX_WORDS])
+{
+    json_auto_t *j = json_loads(got->text, 0, NULL);
+    const char *message = json_string_value(json_object_get(j, "message"));
+    cs_str_cut(out, MAX_WORDS,
+               message == NULL || strstr(message, q->order->token) != NULL ? "no reason" : message);
+    return message != NULL;
+}
+
+/* A limit is 403 or 429; only the secondary ones say Retry-After. */
+static enum cs_rc refused(const struct question *q, const struct cs_retrieved *got,
+                          struct cs_err *err)
+{
+    char words[MAX_WORDS];
+    const bool github = words_of(q, got, words);
+    const long long wait_s = got->retry_after_ms / 1000;
+    if (got->status == 429 ||
+        (got->status == 403 && (wait_s > 0 || strstr(words, "rate limit") != NULL))) {
+        cs_err_fill(err, CS_RETRY, "github.limited", "%s limits this token's calls: %s", got->host,
+                    words);
+        return cs_err_detail(err, CS_RETRY, "retry_s=%lld", wait_s > 0 ? wait_s : LIMITED_S);
+    }
+    if (got->status >= 500 || got->status == 408)
+        return cs_err_code(err, CS_RETRY, "github.away", "%s answered %u", got->host, got->status);
+    if (github && got->status == 401)
+        return cs_err_code(err, CS_INVALID, "github.token", "%s does not take the GitHub token: %s",
+                           got->host, words);
+    if (github && got->status == 403)
+        return cs_err_code(err, CS_DENIED, "github.permission",
+                           "%s does not let the GitHub token read %s: %s", got->host, q->about,
+                           words);
+    if (github && got->status == 404)
+        return cs_err_code(err, CS_INVALID, "github.not_found",
+                           "%s has no %s, or none that the GitHub token may see", got->host,
+                           q->about);
+    if (got->status == 410)
+        return cs_err_code(err, CS_INVALID, "github.expired", "%s has expired", q->about);
+    return cs_err_code(err, CS_INVALID, "github.unexpected", "asked for %s, %s answered %u: %s",
+                       q->about, got->host, got->status, words);
+}
+
+/* *err is what the retrieval failed with. Waiting does not help against a wrong setting, and the
+ * action says nothing while it tries again. */
+static enum cs_rc explain(const struct question *q, const struct cs_retrieved *got,
+                          struct cs_err *err)
+{
+    const struct cs_err was = *err;
+    if (strcmp(was.code, "retrieval.status") == 0)
+        return refused(q, got, err);
+    if (strcmp(was.code, "retrieval.host") == 0)
+        return cs_err_code(err, CS_RETRY, "github.away", "no address of %s is found", got->host);
+    if (strcmp(was.code, "retrieval.unreachable") == 0 ||
+        strcmp(was.code, "retrieval.timeout") == 0)
+        return cs_err_code(err, CS_RETRY, "github.away", "%s", was.msg);
+    if (strcmp(was.code, "retrieval.too_large") == 0)
+        return cs_err_code(err, CS_LIMIT, "artifact.too_large", "%s", was.msg);
+    if (was.rc == CS_INVALID)
+        return cs_err_code(err, CS_INVALID, "github.unreachable", "%s", was.msg);
+    return was.rc;
+}
+
+static enum cs_rc ask(struct call *c, struct question *q, json_t **out, struct cs_err *err)
+{
+    CS_AUTO_BUF text = CS_BUF_INIT(MAX_DOCUMENT);
+    struct cs_retrieved got;
+    q->get.max_bytes = MAX_DOCUMENT - 1;
+    q->get.timeout_ms = ASK_MS;
+    const enum cs_rc rc = cs_retrieve(retrievals_retriever(c->g->retrievals), &q->get,
+                                      cs_retrieve_to_buf, &text, &got, err);
+    if (rc != CS_OK && rc != CS_LIMIT)
+        return explain(q, &got, err);
+    json_auto_t *j =
+        rc == CS_OK && text.len > 0 ? json_loadb((const char *)text.ptr, text.len, 0, NULL) : NULL;
+    if (!json_is_object(j))
+        return cs_err_code(err, CS_INVALID, "github.unexpected",
+                           "asked for %s, %s sent no document of GitHub's API", q->about, got.host);
+    *out = CS_STEAL(j);
+    return CS_OK;
+}
+
+enum cs_rc github_ask_run(struct call *c, const struct github_order *o, json_t **out,
+                          struct cs_err *err)
+{
+    struct question q = {.order = o};
+    CS_TRY(prepare(c, "run", o->run_id, "?exclude_pull_requests=true", &q, err));
+    return ask(c, &q, out, err);
+}
+
+enum cs_rc github_ask_artifact(struct call *c, const struct github_order *o, json_t **out,
+                               struct cs_err *err)
+{
+    struct question q = {.order = o};
+    CS_TRY(prepare(c, "artifact", o->artifact_id, "", &q, err));
+    return ask(c, &q, out, err);
+}
+
+enum cs_rc github_download(struct call *c, const struct github_order *o, struct retrieved_file *out,
+                           struct cs_err *err)
+{
+    struct question q = {.order = o};
+    CS_TRY(prepare(c, "artifact", o->artifact_id, "/zip", &q, err));
+    return retrieval_fetch(c, &q.get, out, err) == CS_OK ? CS_OK : explain(&q, &out->answer, err);
+}

@@ -1,0 +1,142 @@
+/* The body that the GitHub action sends; see github.h. No message repeats anything of it: a token
+ * is in there, and may be in the wrong member. SPDX-License-Identifier: Apache-2.0 */
+#include "github.h"
+
+#include "base/guard.h"
+#include "base/str.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { MAX_DIGITS = 18, MAX_NAME = 100, MAX_TOKEN = 4096, MAX_PARAMETER_NAME = 255 };
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+
+/* Capitals alike, as in every other body of the API. */
+static json_t *member(json_t *object, const char *name)
+{
+    const char *key = NULL;
+    json_t *value = NULL;
+    json_object_foreach(object, key, value)
+    {
+        if (cs_str_eq_nocase(key, name))
+            return value;
+    }
+    return NULL;
+}
+
+/* NULL when it is missing or empty. */
+static enum cs_rc text(struct call *c, const char *name, const char **out, struct cs_err *err)
+{
+    const json_t *j = member(c->json, name);
+    if (j != NULL && !json_is_null(j) && !json_is_string(j))
+        return cs_err_code(err, CS_INVALID, "github.body", "%s: a text is expected", name);
+    *out = json_string_length(j) > 0 ? json_string_value(j) : NULL;
+    return CS_OK;
+}
+
+/* 0 when it is no positive number, with or without quotes. */
+static int64_t number(const json_t *j)
+{
+    const char *digits = json_string_value(j);
+    if (digits == NULL)
+        return json_integer_value(j) > 0 ? json_integer_value(j) : 0;
+    const size_t n = strspn(digits, "0123456789");
+    return n <= MAX_DIGITS && digits[n] == '\0' ? strtoll(digits, NULL, 10) : 0;
+}
+
+static bool is_name(const char *s, size_t n)
+{
+    return n <= MAX_NAME && strspn(s, ".") < n;
+}
+
+/* It becomes part of an address: nothing in it may lead to another route of GitHub's. */
+static bool is_repository(const char *s)
+{
+    const size_t owner = strspn(s, LETTERS);
+    if (s[owner] != '/')
+        return false;
+    const char *name = s + owner + 1;
+    const size_t n = strspn(name, LETTERS);
+    return name[n] == '\0' && is_name(s, owner) && is_name(name, n);
+}
+
+static enum cs_rc read_build(struct call *c, struct github_order *o, struct cs_err *err)
+{
+    o->artifact_id = number(member(c->json, "artifactId"));
+    o->run_id = number(member(c->json, "gitHubWorkflowRunId"));
+    CS_TRY(text(c, "gitHubRepository", &o->repository, err));
+    CS_TRY(text(c, "gitHubToken", &o->token, err));
+    if (o->artifact_id == 0)
+        return cs_err_code(err, CS_INVALID, "github.artifact_id",
+                           "artifactId: the artifact's number is expected, not its name");
+    if (o->run_id == 0)
+        return cs_err_code(err, CS_INVALID, "github.body",
+                           "gitHubWorkflowRunId: the number of a workflow run is expected");
+    if (o->repository == NULL ||
+        (CS_GUARD("gateway-github-address") && !is_repository(o->repository)))
+        return cs_err_code(err, CS_INVALID, "github.body",
+                           "gitHubRepository: OWNER/NAME is expected");
+    if (o->token == NULL || strlen(o->token) > MAX_TOKEN ||
+        o->token[strspn(o->token, LETTERS "~+/=")] != '\0')
+        return cs_err_code(err, CS_INVALID, "github.token",
+                           "gitHubToken: it is missing, or has characters that no token has");
+    return CS_OK;
+}
+
+static enum cs_rc read_parameter(struct call *c, json_t *j, struct submission *s,
+                                 struct cs_err *err)
+{
+    const char *name = json_string_value(member(j, "name"));
+    const char *value = json_string_value(member(j, "value"));
+    Cs__Common__KeyValue *kv = cs_arena_alloc(c->a, sizeof(*kv));
+    if (name == NULL || name[0] == '\0' || strlen(name) > MAX_PARAMETER_NAME || value == NULL)
+        return cs_err_code(err, CS_INVALID, "github.parameters",
+                           "parameter %zu: a name of 1 to %d bytes and a text are expected",
+                           s->n_parameters + 1, MAX_PARAMETER_NAME);
+    if (kv == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    cs__common__key_value__init(kv);
+    kv->key = cs_field_text(name);
+    kv->value = cs_field_text(value);
+    s->parameters[s->n_parameters++] = kv;
+    return CS_OK;
+}
+
+static enum cs_rc read_parameters(struct call *c, struct submission *s, struct cs_err *err)
+{
+    const size_t most = sizeof(s->parameters) / sizeof(s->parameters[0]);
+    const json_t *list = member(c->json, "parameters");
+    if ((list != NULL && !json_is_null(list) && !json_is_array(list)) ||
+        json_array_size(list) > most)
+        return cs_err_code(err, CS_INVALID, "github.parameters",
+                           "parameters: a list of at most %zu names and values is expected", most);
+    for (size_t i = 0; i < json_array_size(list); i++)
+        CS_TRY(read_parameter(c, json_array_get(list, i), s, err));
+    return CS_OK;
+}
+
+/* Not by answer_body: the parser's own words quote the body. */
+static enum cs_rc parse(struct call *c, struct cs_err *err)
+{
+    json_error_t e;
+    c->json = json_loadb(c->body.len == 0 ? "" : (const char *)c->body.ptr, c->body.len,
+                         JSON_REJECT_DUPLICATES, &e);
+    if (c->json == NULL && json_error_code(&e) == json_error_null_character)
+        return cs_err_code(err, CS_INVALID, "github.parameters", "a text holds U+0000");
+    if (!json_is_object(c->json))
+        return cs_err_code(err, CS_INVALID, "github.body",
+                           "the body is not a JSON object in UTF-8 (read up to byte %d)",
+                           e.position);
+    return CS_OK;
+}
+
+enum cs_rc github_order_read(struct call *c, struct github_order *out, struct submission *s,
+                             struct cs_err *err)
+{
+    CS_TRY(parse(c, err));
+    CS_TRY(read_build(c, out, err));
+    CS_TRY(text(c, "signPathProjectSlug", &s->project_slug, err));
+    CS_TRY(text(c, "signPathSigningPolicySlug", &s->policy_slug, err));
+    CS_TRY(text(c, "signPathArtifactConfigurationSlug", &s->configuration_slug, err));
+    return read_parameters(c, s, err);
+}
