@@ -121,6 +121,9 @@ static enum cs_rc submitted(const struct told *t, struct cs_err *err)
     const char *by = m->submitter == NULL ? "?" : audit_name(t->names, m->submitter->user_id);
     const char *project = audit_name(t->names, m->project_id);
     const char *policy = audit_name(t->names, m->policy_id);
+    if (m->hash != NULL && m->hash->n_metadata > 0)
+        return cs_buf_addf(t->out, err, "submitted by %s: a hash from %s, project %s, policy %s",
+                           by, m->hash->metadata[0]->value, project, policy);
     if (m->artifact == NULL)
         return cs_buf_addf(t->out, err, "submitted by %s: a hash, project %s, policy %s", by,
                            project, policy);

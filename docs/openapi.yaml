@@ -2340,6 +2340,7 @@ components:
             errors: {type: array, minItems: 1, items: {type: object, required: [error, howToFix], properties: {error: {type: string}, howToFix: {type: string}}, additionalProperties: false}}
           additionalProperties: false
         triesLeft: {type: integer, minimum: 0, maximum: 4, description: After a wrong code.}
+        signingRequestId: {$ref: "#/components/schemas/Id", description: "In the 503 of a fast or hash request that was accepted and is not signed yet: its status says what it waits for."}
         organizations:
           type: array
           description: To choose from, where one address and password fit several.
@@ -3055,7 +3056,10 @@ components:
         RsaHashAlgorithm: {type: string, description: "Object id; needed for RSA: 2.16.840.1.101.3.4.2.1 (SHA-256), .2 (SHA-384) or .3 (SHA-512)."}
         EcdsaSignatureFormat: {enum: [Ieee, Asn1]}
         Base64EncodedHash: {$ref: "#/components/schemas/Base64"}
-        Metadata: {type: object}
+        Metadata:
+          type: object
+          properties:
+            Tool: {description: "The program that wants the signature. Kept with the request and in the log if it is 1 to 64 letters, digits and `._+-`; of SignHash no other member is."}
     SignedHash:
       description: The payload again, with the signature under both spellings that clients read.
       allOf:
@@ -3103,6 +3107,7 @@ components:
         signedArtifactLink: {$ref: "#/components/schemas/Link"}
         origin: {$ref: "#/components/schemas/Origin"}
         parameters: {$ref: "#/components/schemas/Parameters"}
+        tool: {type: string, description: "Of a hash: the program that asked for it, as its sender says (`Metadata.Tool`)."}
         submitter: {$ref: "#/components/schemas/Submitter"}
         approvals: {$ref: "#/components/schemas/Approvals"}
         submittedAt: {$ref: "#/components/schemas/Time"}
@@ -3548,6 +3553,7 @@ components:
                   modulus: {$ref: "#/components/schemas/Base64"}
                 additionalProperties: false
               certificateBytes: {$ref: "#/components/schemas/Base64"}
+              issuerCertificates: {type: array, items: {$ref: "#/components/schemas/Base64"}, description: "The rest of the certificate's chain, its own issuer first."}
               publicKeyBytes: {$ref: "#/components/schemas/Base64", description: "The certificate's subjectPublicKey: an RSAPublicKey (RFC 8017), or the point on the curve."}
             additionalProperties: false
       additionalProperties: false

@@ -16,7 +16,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-enum { MAX_PAYLOAD = 64 * 1024 };
+enum { MAX_PAYLOAD = 64 * 1024, MAX_TOOL = 64 };
 
 /* Members are found whatever their case. */
 static json_t *member(json_t *object, const char *name)
@@ -86,6 +86,26 @@ static bool read_payload(struct call *c, json_t *j, Cs__Common__HashPayload *out
     return out->hash.data != NULL;
 }
 
+/* Metadata.Tool goes into the log, if it is a program's name. Nothing else of Metadata does:
+ * clients put command lines and the names of people there. */
+static void read_tool(struct call *c, json_t *j, Cs__Common__HashPayload *out)
+{
+    static const char letters[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._+-";
+    const char *tool = text_member(member(j, "Metadata"), "Tool");
+    const size_t n = strspn(tool, letters);
+    if (n == 0 || n > MAX_TOOL || tool[n] != '\0')
+        return;
+    Cs__Common__KeyValue *pair = cs_arena_alloc(c->a, sizeof(*pair));
+    out->metadata = cs_arena_memdup(c->a, &pair, sizeof(pair));
+    if (pair == NULL || out->metadata == NULL)
+        return;
+    cs__common__key_value__init(pair);
+    pair->key = cs_field_text("Tool");
+    pair->value = cs_field_text(tool);
+    out->n_metadata = 1;
+}
+
 /* The payload again, with the signature under both spellings that clients read. */
 static json_t *with_signature(json_t *payload, const ProtobufCBinaryData *signature,
                               const char *request_id)
@@ -112,6 +132,7 @@ static bool sign(struct call *c, struct submission *s, json_t *payload, struct c
     Cs__Common__HashPayload hash;
     if (!read_payload(c, payload, &hash))
         return false;
+    read_tool(c, payload, &hash);
     hash.document = cs_field_data(document);
     s->hash = &hash;
     s->has_artifact = false;

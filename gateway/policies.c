@@ -10,6 +10,16 @@
 #include <string.h>
 #include <strings.h>
 
+static json_t *issuers(const Cs__Config__Certificate *m)
+{
+    json_t *list = json_array();
+    for (size_t i = 1; i < m->n_chain; i++) {
+        CS_AUTO_STR text = cs_base64_encode(m->chain[i].data, m->chain[i].len);
+        json_array_append_new(list, json_string(text));
+    }
+    return list;
+}
+
 static json_t *describe(struct call *c, const Cs__Config__SigningPolicy *p, const char *project)
 {
     struct view_entity e;
@@ -27,6 +37,7 @@ static json_t *describe(struct call *c, const Cs__Config__SigningPolicy *p, cons
         json_pack("{s:s,s:s,s:s,s:s,s:i,s:s,s:s}", "signingPolicyId", p->id, "signingPolicySlug",
                   p->slug, "projectSlug", project, "keyType", key.type, "keySizeInBits",
                   (int)key.bits, "certificateBytes", certificate, "publicKeyBytes", bytes);
+    json_object_set_new(j, "issuerCertificates", issuers(m));
     if (key.modulus.len > 0) {
         CS_AUTO_STR modulus = cs_base64_encode(key.modulus.ptr, key.modulus.len);
         CS_AUTO_STR exponent = cs_base64_encode(key.exponent.ptr, key.exponent.len);

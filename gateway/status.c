@@ -334,6 +334,8 @@ static json_t *full_status(struct call *c, struct cs_db *db, const struct found_
     json_object_set_new(j, "origin", origin_with_settings(c, s));
     json_object_set_new(j, "parameters", status_parameters(s));
     json_object_set_new(j, "actions", actions(c, f));
+    if (s->hash != NULL && s->hash->n_metadata > 0)
+        answer_set(j, "tool", s->hash->metadata[0]->value);
     put_story(c, j, f);
     put_absences(c, j);
     put_signers(c, j, r);

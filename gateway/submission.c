@@ -688,6 +688,9 @@ const Cs__Events__RequestStateChanged *submission_result(struct call *c, struct 
         if (request_final(e->state))
             return judge(c, s, e);
     }
-    answer_later(c, "the signature is not ready yet; the same request finds it again");
+    http_reply_header(c->http, "Retry-After", "5");
+    answer_problem_with(
+        c, 503, "try_later", "signingRequestId", json_string(s->request_id),
+        "not now, try again: the signature is not ready yet; the same request finds it again");
     return NULL;
 }
