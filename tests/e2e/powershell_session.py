@@ -31,7 +31,7 @@ def environment(**more):
     ours = {name: ENV[name] for name in ("COUNTERSIGN_URL", "COUNTERSIGN_ORGANIZATION_ID", "COUNTERSIGN_TOKEN")}
     inherited = {name: value for name, value in os.environ.items() if name in ("PATH", "COUNTERSIGN_SUITE", "DOTNET_ROOT")}
     return {**inherited, **ours, "HOME": TMP, "TMPDIR": TMP, "LANG": "C.UTF-8", "NO_COLOR": "1", "PSModulePath": MODULES,
-            "POWERSHELL_TELEMETRY_OPTOUT": "1", "POWERSHELL_UPDATECHECK": "Off", **more}
+            "POWERSHELL_TELEMETRY_OPTOUT": "1", "POWERSHELL_UPDATECHECK": "Off", "DOTNET_TC_CallCounting": "0", **more}  # nothing lives long enough to be worth compiling twice
 
 
 def script(text, **variables):
