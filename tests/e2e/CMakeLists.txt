@@ -133,6 +133,7 @@ cs_scenarios(e2e setup.py WEB signs_by_what_somebody_set_up)
 cs_scenarios(e2e setup.py LONG WEB
   names_people_without_seeing_everybody
   keeps_what_two_people_change
+  trusts_a_build_in_a_browser
   waits_for_administrators
   refuses_a_certificate_for_others
   makes_keys_for_certificates

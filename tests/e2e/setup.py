@@ -101,6 +101,22 @@ def names_people_without_seeing_everybody():
     check(configured("SigningPolicies", policy)["approvers"] == ["alice"], "the approvers")
 
 
+def trusts_a_build_in_a_browser():
+    """A trust rule and a build system are set up on the policy's page; a request's page says who vouches for its origin."""
+    policy, rule = f"trusting-{uuid.uuid4().hex[:6]}", "user=ci issuer=https://ci.example repository=acme/hello branch=main"
+    apply_policies(f"slug: {policy}, name: {policy}, certificate: test-rsa, quorum: 0, submitters: [ci]")
+    who = people("ada")
+    tell("trusts_a_build", who, policy=policy, name=rule)
+    now = configured("SigningPolicies", policy)
+    check((now["trustedBuilds"], now["buildSystems"]) == ([rule], ["ci"]), f"{now}")
+    check(rule in cli("config", "export", token=ADMIN).stdout, "the rule is in the exported configuration")
+    fields = [("ProjectSlug", "hello"), ("SigningPolicySlug", policy), ("Description", "Trust me"), ("Origin.RepositoryData.Url", "https://git.example/acme/hello"),
+              ("Origin.RepositoryData.BranchName", "main"), ("Origin.RepositoryData.CommitId", "9f86d081884c")]
+    status, _, body = http("POST", f"{API}/SigningRequests", *multipart(fields, [("Artifact", "a.exe", unique_pe())]), token=f"{ENV['COUNTERSIGN_TOKEN']}:{ENV['COUNTERSIGN_TOKEN']}")
+    check(status == 201, f"{status} {body}")
+    tell("sees_who_vouches", who, link=wait_final(json.loads(body)["signingRequestId"], expect="Completed")["webLink"])
+
+
 def keeps_what_two_people_change():
     """Two windows with the same signing policy: the second one hears of the first, and loses nothing."""
     policy = f"two-{uuid.uuid4().hex[:6]}"

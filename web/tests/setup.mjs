@@ -113,6 +113,29 @@ const stories = {
     await page.getByRole('heading', { name: 'Your change' }).waitFor();
   },
 
+  async trusts_a_build() {
+    const page = await open('ada', `/projects/hello/policies/${given.policy}`);
+    await page.getByText('Trusted builds', { exact: true }).click();
+    const rules = page.getByLabel('Builds that need no secret');
+    await rules.pressSequentially('user=ci issuer=https://ci.example repository=*/hello branch=main\n');
+    await page.getByRole('button', { name: 'Save the change' }).click();
+    await page.getByText(/the owner written out/).first().waitFor();
+    await rules.fill(`  ${given.name}\n\n`);
+    await add(page, 'Build servers that vouch for the origin', 'Build server');
+    await visits.looked(page, 'trusted-builds');
+    await page.getByRole('button', { name: 'Save the change' }).click();
+    await page.getByText('Saved, and in force.').waitFor();
+  },
+
+  /** What was verified and what was stated are never in one list. */
+  async sees_who_vouches() {
+    const page = await open('ada', given.link);
+    const origin = page.getByRole('region', { name: 'Where it comes from' });
+    await origin.getByRole('heading', { name: 'Verified' }).waitFor();
+    assert.match(await origin.innerText(), /Verified\s+Vouched for by the build system ci\.[^]*on branch main[^]*Only stated by the sender[^]*Trust me/);
+    await visits.looked(page, 'verified');
+  },
+
   async changes_in_two_windows() {
     const path = `/projects/hello/policies/${given.policy}`;
     const [first, second] = [await open('ada', path), await open('ada', path)];

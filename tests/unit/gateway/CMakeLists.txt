@@ -19,6 +19,7 @@ target_include_directories(test_gateway_news PRIVATE ${CMAKE_SOURCE_DIR}/gateway
 cs_test(test_gateway_inside SOURCES test_inside.c ${CMAKE_SOURCE_DIR}/gateway/inside.c ${CMAKE_SOURCE_DIR}/gateway/items.c ${CMAKE_SOURCE_DIR}/gateway/answer.c
   DEPS archive_example cs_gateway_core cs_survey cs_http cs_harness cs_base PACKAGES PkgConfig::JANSSON Threads::Threads)
 target_include_directories(test_gateway_inside PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
+cs_test(test_gateway_build SOURCES test_build.c DEPS cs_harness cs_gateway_core)
 cs_test(test_gateway_waves SOURCES test_waves.c ${CMAKE_SOURCE_DIR}/gateway/waves.c DEPS cs_harness cs_base PACKAGES Threads::Threads)
 cs_test(test_gateway_direct SOURCES test_direct.c ${CMAKE_SOURCE_DIR}/gateway/direct.c ${CMAKE_SOURCE_DIR}/gateway/waiters.c
   DEPS audit_story cs_evidence PACKAGES Threads::Threads)

@@ -208,6 +208,26 @@ static void other_files_are_refused(void **state)
     }
 }
 
+static void every_word_of_a_trust_rule_is_shown(void **state)
+{
+    struct shown *s = begin();
+    Cs__Config__TrustedBuild rule = CS__CONFIG__TRUSTED_BUILD__INIT;
+    Cs__Config__TrustedBuild *rules[] = {&rule};
+    (void)state;
+    rule.user_id = cs_field_text(ALICE);
+    rule.issuer = cs_field_text("https://ci.example");
+    rule.repository = cs_field_text("acme/*");
+    rule.tag = cs_field_text("v*");
+    rule.environment = cs_field_text("release");
+    s->fresh.trusted_builds = rules;
+    s->fresh.n_trusted_builds = 1;
+    assert_int_equal(show(s, NULL), CS_OK);
+    assert_non_null(strstr(s->out, "* trusted_builds"));
+    assert_non_null(strstr(s->out, "->  (user=alice issuer=https://ci.example repository=acme/* "
+                                   "tag=v* environment=release)"));
+    end(s);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -215,6 +235,7 @@ int main(void)
         cmocka_unit_test(a_place_is_told_and_is_no_change),
         cmocka_unit_test(an_address_that_is_not_frozen_is_not_shown),
         cmocka_unit_test(a_field_of_a_newer_version_is_not_passed_over),
+        cmocka_unit_test(every_word_of_a_trust_rule_is_shown),
         cmocka_unit_test(the_terminal_is_not_the_files),
         cmocka_unit_test(a_signature_replaces_the_same_keys),
         cmocka_unit_test(other_files_are_refused),

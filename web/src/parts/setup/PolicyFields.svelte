@@ -1,6 +1,7 @@
 <!-- The form of a signing policy: who sends, with which certificate, who agrees, how they prove it, how long they have.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import type { Schemas } from '../../lib/client.ts';
   import { heads, nameOf, type Names } from '../../lib/setup/names.ts';
   import { spoken, type Assurance, type PolicyForm } from '../../lib/setup/policy.ts';
@@ -30,7 +31,7 @@
   const assurances: Assurance[] = ['session', 'email-token', 'session+email-token'];
   const was = (slugs: string[] | undefined, now: string[]) => (before && slugs && slugs.join() !== now.join() ? list(slugs.map((slug) => nameOf(names, slug))) || t.setup.people.nobody : '');
 
-  const trustsBuilds = $derived(before !== null && before.trustedBuilds.length + before.buildSystems.length > 0);
+  let showsBuilds = $state(untrack(() => policy.trustedBuilds.length + policy.buildSystems.length > 0));
   // Blanks and empty lines stay while somebody types, and are no part of a rule.
   let typedRules = $state('');
   const rulesOf = (text: string) => text.split('\n').map((line) => line.trim()).filter(Boolean);
@@ -112,7 +113,7 @@
 </section>
 
 <section class="card" aria-labelledby="{id}-builds">
-  <details class="more" open={trustsBuilds}>
+  <details class="more" bind:open={showsBuilds}>
     <summary><Icon name="chevron" /> <span id="{id}-builds">{words.builds}</span></summary>
     <div class="parts">
       <div class="field">
