@@ -13,7 +13,7 @@ from world import ENV, ORG, ROOT, TMP, URL, check, osslsigncode_accepts, run_sce
 BUILD = os.environ["COUNTERSIGN_BUILD"]
 LIBRARIES = {"libc6", "libcurl4", "libjansson4", "libsodium23", "libssl3", "libuuid1"}
 SHARED = ("man/man1/countersign.1.gz", "man/man1/countersign-submit.1.gz", "bash-completion/completions/countersign", "zsh/vendor-completions/_countersign",
-          "fish/vendor_completions.d/countersign.fish", "doc/countersign/copyright")
+          "fish/vendor_completions.d/countersign.fish", "powershell/Modules/Countersign/Countersign.psd1", "doc/countersign/copyright")
 
 
 def run(*command, code=0, **more):
@@ -40,6 +40,9 @@ def signs(prefix):
     (home / "a.exe").write_bytes(unique_pe())
     countersign("submit", "a.exe", "-o", "signed.exe")
     osslsigncode_accepts((home / "signed.exe").read_bytes())
+    if not re.search("lib[at]san", run("ldd", f"{prefix}/bin/countersign")):  # a foreign program has no sanitizer to load it with
+        keys = run("pkcs11-tool", "--module", f"{prefix}/lib/pkcs11/countersign-pkcs11.so", "--list-objects", env=ENV)
+        check("hello/test-signing" in keys, keys)
     check("needs countersign-admin" in countersign("audit", "verify", code=64), "what the package has not")
     return countersign
 
