@@ -16,6 +16,7 @@ struct github_order {
 struct github_build {
     const char *repository; /* its page */
     const char *branch;     /* or tag; may be "" */
+    bool ref_unknown;       /* GitHub does not say which of the two it is */
     const char *commit;
     const char *run; /* its page, the same for every attempt */
     const char *event;
@@ -42,6 +43,9 @@ enum cs_rc github_ask_run(struct call *c, const struct github_order *o, json_t *
                           struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc github_ask_artifact(struct call *c, const struct github_order *o, json_t **out,
                                struct cs_err *err) CS_MUST_CHECK;
+/* 'path': what follows repos/OWNER/NAME/. */
+enum cs_rc github_ask_repository(struct call *c, const struct github_order *o, const char *path,
+                                 json_t **out, struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc github_download(struct call *c, const struct github_order *o, struct retrieved_file *out,
                            struct cs_err *err) CS_MUST_CHECK;
 
@@ -51,6 +55,11 @@ enum cs_rc github_verify(struct call *c, const struct github_order *o, const cha
                          struct github_build *out, struct cs_err *err) CS_MUST_CHECK;
 /* Origin, description and who vouches for them. */
 enum cs_rc github_describe(struct call *c, const struct github_build *b, struct submission *s,
+                           struct cs_err *err) CS_MUST_CHECK;
+
+/* github_ref.c: b->branch stays only if the commit is on that branch; else it becomes
+ * "refs/tags/NAME", or says that it may be either. */
+enum cs_rc github_name_ref(struct call *c, const struct github_order *o, struct github_build *b,
                            struct cs_err *err) CS_MUST_CHECK;
 
 /* github_earlier.c: the request of a former attempt of this run for the same artifact (s->sha256),

@@ -61,6 +61,11 @@ static void tell_origin(struct call *c, json_t *logs, const struct submission *s
                              "The project takes builds of any repository: set its 'repository' to "
                              "%s.",
                              b->repository));
+    if (b->ref_unknown)
+        tell(logs, "Warning",
+             "GitHub shows no branch or tag of this name with this commit, and approvers are told "
+             "so: give the job 'permissions: contents: read', and keep the branch or tag until it "
+             "is signed.");
     if (!b->has_digest)
         tell(logs, "Warning",
              "GitHub has no digest of this artifact to compare the download with: use "

@@ -15,23 +15,28 @@ struct question {
     struct cs_retrieval get;
 };
 
-static enum cs_rc prepare(struct call *c, const char *kind, int64_t id, const char *rest,
-                          struct question *q, struct cs_err *err)
+static enum cs_rc aim(struct call *c, const char *path, struct question *q, struct cs_err *err)
 {
     const char *api = cs_option_text(c->g->options, "github.api_url");
     const size_t n = strlen(api);
-    q->about = cs_arena_printf(c->a, "%s %lld of %s", kind, (long long)id, q->order->repository);
     q->headers[0] = (struct cs_retrieve_header){"Accept", "application/vnd.github+json"};
     q->headers[1] = (struct cs_retrieve_header){
         "Authorization", cs_arena_printf(c->a, "Bearer %s", q->order->token)};
     q->get.headers = q->headers;
     q->get.n_headers = 2;
-    q->get.url =
-        cs_arena_printf(c->a, "%.*s/repos/%s/actions/%ss/%lld%s", (int)(n - (api[n - 1] == '/')),
-                        api, q->order->repository, kind, (long long)id, rest);
+    q->get.url = cs_arena_printf(c->a, "%.*s/repos/%s/%s", (int)(n - (api[n - 1] == '/')), api,
+                                 q->order->repository, path);
     return q->about != NULL && q->headers[1].value != NULL && q->get.url != NULL
                ? CS_OK
                : cs_err_set(err, CS_NOMEM, "no memory");
+}
+
+static enum cs_rc prepare(struct call *c, const char *kind, int64_t id, const char *rest,
+                          struct question *q, struct cs_err *err)
+{
+    const char *path = cs_arena_printf(c->a, "actions/%ss/%lld%s", kind, (long long)id, rest);
+    q->about = cs_arena_printf(c->a, "%s %lld of %s", kind, (long long)id, q->order->repository);
+    return path != NULL ? aim(c, path, q, err) : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
 /* GitHub's own reason, such as a list of allowed addresses; false when it is somebody else who
@@ -129,6 +134,14 @@ enum cs_rc github_ask_artifact(struct call *c, const struct github_order *o, jso
 {
     struct question q = {.order = o};
     CS_TRY(prepare(c, "artifact", o->artifact_id, "", &q, err));
+    return ask(c, &q, out, err);
+}
+
+enum cs_rc github_ask_repository(struct call *c, const struct github_order *o, const char *path,
+                                 json_t **out, struct cs_err *err)
+{
+    struct question q = {.order = o, .about = o->repository};
+    CS_TRY(aim(c, path, &q, err));
     return ask(c, &q, out, err);
 }
 

@@ -34,13 +34,21 @@ static bool same_name(const char *file, const char *artifact)
     return rest != NULL && (rest[0] == '\0' || strcmp(rest, ".zip") == 0);
 }
 
+/* The run stands for all of the origin; its branch may be gone by now. */
+static bool same_run(const Cs__Commands__RequestSubmitted *then, const struct github_build *b)
+{
+    const Cs__Common__KeyValue run = {.key = cs_field_text("BuildData.Url"),
+                                      .value = cs_field_text(b->run)};
+    return has_pair(then->origin, then->n_origin, &run);
+}
+
 static bool is_same(const Cs__Commands__RequestSubmitted *then, const struct submission *s,
                     const struct github_build *b)
 {
     return then->artifact != NULL && same_name(then->artifact->file_name, b->artifact) &&
            (!CS_GUARD("gateway-github-earlier") ||
             strcmp(then->origin_verified_by, s->verified_by) == 0) &&
-           same_pairs(then->origin, then->n_origin, s->origin, s->n_origin) &&
+           same_run(then, b) &&
            same_pairs(then->parameters, then->n_parameters, s->parameters, s->n_parameters);
 }
 

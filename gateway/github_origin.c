@@ -124,6 +124,7 @@ enum cs_rc github_verify(struct call *c, const struct github_order *o, const cha
     CS_TRY(judge_run(run, repository, &b, err));
     CS_TRY(github_ask_artifact(c, o, &artifact, err));
     CS_TRY(read_artifact(c, artifact, run, &b, err));
+    CS_TRY(github_name_ref(c, o, &b, err));
     *out = b;
     return CS_OK;
 }
@@ -135,7 +136,7 @@ static const char *voucher(struct call *c)
     return cs_arena_printf(c->a, "GitHub (%.*s)", (int)strcspn(host, "/"), host);
 }
 
-/* Nothing of it changes when the run is attempted again. */
+/* Only the branch's line may change when the run is attempted again. */
 enum cs_rc github_describe(struct call *c, const struct github_build *b, struct submission *s,
                            struct cs_err *err)
 {

@@ -156,6 +156,27 @@ def change(a, path, words):
     check(status == 200, f"{path}: {status} {body!r}")
 
 
+def tells_tags_from_branches(a):
+    hub, unknown = a.hub, " (or a tag of that name)"
+
+    def shown(run, expected):
+        request, printed = a.submit(hub.upload(run, archive()))
+        name = wait_until("its origin", 60, lambda: status_of(request).get("origin"))["repositoryData"]["branchName"]
+        check(name == expected and ("contents: read" in printed) == name.endswith(unknown), f"{name}, not {expected}: {printed}")
+    former, _, tagged = hub.run(), hub.run(), hub.run(ref="tags")
+    hub.parents[tagged["head_sha"]] = hub.refs["heads/main"]["sha"]
+    shown(former, "main")
+    shown(tagged, "refs/tags/main")
+    hub.annotate("tags/main")
+    shown(tagged, "refs/tags/main")
+    hub.run(ref="tags")
+    shown(tagged, f"main{unknown}")
+    shown(hub.run(head_branch="refs/tags/#1%41"), "refs/heads/refs/tags/#1%41")
+    hub.instead = {f"/{kind}/main": (403, {}, {"message": "Resource not accessible by integration"}) for kind in ("heads", "tags")}
+    shown(hub.run(), f"main{unknown}")
+    hub.instead = {}
+
+
 def signs_for_the_github_action():
     """The manual's configuration as the default, another one with a parameter, files that were uploaded as they are; the origin is GitHub's."""
     with action() as a:
@@ -181,6 +202,8 @@ def signs_for_the_github_action():
         check('filename="hello.exe"' in headers["Content-Disposition"] and "skip-decompress: true" in printed, f"{headers} {printed}")
         request, _ = a.submit(hub.upload(run, archive(), name="own.zip", archive=False))
         check('filename="own.zip"' in a.signed(request)[0]["Content-Disposition"], "an archive of the workflow's own has another name")
+
+        tells_tags_from_branches(a)
 
         change(a, f"Projects/{a.project['id']}", {"repository": ""})
         old = hub.upload(hub.run("other/tool", head_branch=None), archive(), digest=None)
@@ -237,6 +260,7 @@ def finds_the_request_of_a_github_rerun():
         a.signed(plain)
         wait_until("the window is over", 5, lambda: time.monotonic() > window_ends)
         run["run_attempt"] += 1
+        del hub.refs["heads/main"]
         check(a.submit(artifact, POLICY="release")[0] == second and a.submit(undigested)[0] == plain, "a later attempt does not find what was signed")
 
         # Anything that decides the result makes another request.
@@ -305,7 +329,7 @@ def tells_what_github_does(a, good):
                                      ("storage", (403, {}, b"<Error/>"), 400, "github.unexpected", hub.storage.url.removeprefix("http://"))):
         hub.instead = {where: answer}
         a.refused(good, *expected)
-    for where, answer, code, seconds in ((run, (502, {}, b"Unicorn"), "github.away", "10"), (run, None, "github.away", "10"),
+    for where, answer, code, seconds in ((run, (502, {}, b"Unicorn"), "github.away", "10"), (run, None, "github.away", "10"), ("/heads/main", None, "github.away", "10"),
                                          ("storage", (200, {"Content-Length": 1000}, b"PK"), "github.away", "10"),
                                          (run, (403, {"x-ratelimit-remaining": 0}, {"message": "API rate limit exceeded for installation ID 1."}), "github.limited", "60"),
                                          ("/zip", (429, {"Retry-After": 33}, {"message": "You have exceeded a secondary rate limit."}), "github.limited", "33")):

@@ -1,5 +1,5 @@
-"""GitHub's three routes that the gateway asks, and the storage that it sends downloads to, on this machine: after GitHub's OpenAPI description
-(actions/get-workflow-run, get-artifact, download-artifact).
+"""GitHub's routes that the gateway asks, and the storage that it sends downloads to, on this machine: after GitHub's OpenAPI description
+(actions/get-workflow-run, get-artifact, download-artifact; git/get-ref, get-tag; repos/compare-commits).
 SPDX-License-Identifier: Apache-2.0"""
 import hashlib
 import http.server
@@ -7,6 +7,7 @@ import json
 import random
 import re
 import threading
+import urllib.parse
 import uuid
 
 WEB = "https://github.example"
@@ -52,6 +53,7 @@ class GitHub:
     def __enter__(self):
         self.token = "ghs_" + uuid.uuid4().hex + "Ab12"
         self.runs, self.artifacts, self.files, self.instead = {}, {}, {}, {}
+        self.refs, self.tags, self.parents = {}, {}, {}  # "heads/main": its object; an annotated tag's; a commit's parent
         self.api, self.storage = Server(self.answer), Server(self.serve)
         self.url = f"{self.api.url}/api/v3"
         return self
@@ -61,12 +63,32 @@ class GitHub:
             server.shutdown()
             server.server_close()
 
-    def run(self, name="acme/hello", head=None, **more):
+    def run(self, name="acme/hello", head=None, ref="heads", **more):
+        """Of a push, which makes or moves a ref of this kind."""
         number = random.randrange(10**10, 10**11)
         self.runs[number] = {"id": number, "name": "Release", "path": ".github/workflows/release.yml", "run_number": 106, "run_attempt": 1, "event": "push", "status": "in_progress",
                              "conclusion": None, "head_branch": "main", "head_sha": hashlib.sha1(uuid.uuid4().bytes).hexdigest(), "html_url": f"{WEB}/{name}/actions/runs/{number}",
                              "pull_requests": [], "repository": repository(name), "head_repository": repository(head or name), **more}
+        self.push(f"{ref}/{self.runs[number]['head_branch']}", self.runs[number]["head_sha"])
         return self.runs[number]
+
+    def push(self, ref, commit):
+        self.parents.setdefault(commit, self.refs.get(ref, {}).get("sha"))
+        self.refs[ref] = {"type": "commit", "sha": commit}
+
+    def annotate(self, ref):
+        sha = hashlib.sha1(uuid.uuid4().bytes).hexdigest()
+        self.tags[sha], self.refs[ref] = self.refs[ref], {"type": "tag", "sha": sha}
+
+    def history(self, commit):
+        return [commit, *self.history(self.parents.get(commit))] if commit else []
+
+    def git(self, route, name):
+        if route == "compare":
+            base, head = name.split("...")
+            return 200, {}, {"status": "identical" if base == head else "behind" if head in self.history(base) else "ahead" if base in self.history(head) else "diverged"}
+        found = (self.refs if route == "git/ref" else self.tags).get(name)
+        return (200, {}, {"object": found}) if found else (404, {}, {"message": "Not Found", "status": "404"})
 
     def upload(self, run, content, name="unsigned", archive=True, **more):
         """What actions/upload-artifact leaves; 'archive' False: the file itself."""
@@ -88,6 +110,8 @@ class GitHub:
         for end, answer in self.instead.items():
             if path.endswith(end):
                 return answer
+        if found := re.fullmatch(r"/api/v3/repos/[^/]+/[^/]+/(git/ref|git/tags|compare)/(.+)", path):
+            return self.git(found[1], urllib.parse.unquote(found[2]))
         found = re.fullmatch(r"/api/v3/repos/([^/]+/[^/]+)/actions/(runs|artifacts)/(\d+)(/zip)?", path)
         name, kind, number, download = (found[1].lower(), found[2], int(found[3]), found[4]) if found else ("", "", 0, "")
         if kind == "runs" and not download and number in self.runs and self.runs[number]["repository"]["full_name"].lower() == name:

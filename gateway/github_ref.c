@@ -1,0 +1,98 @@
+/* Whether the name that GitHub gives a run is a branch's or a tag's; see github.h. A run has both
+ * in head_branch, and whoever may push a tag can call it "main".
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "github.h"
+
+#include "base/guard.h"
+#include "base/str.h"
+
+#include <ctype.h>
+#include <string.h>
+
+enum { MAX_PATH = 4096 };
+
+/* *out stays NULL where GitHub has no such thing, or does not let the token read it. */
+static enum cs_rc ask(struct call *c, const struct github_order *o, const char *path, json_t **out,
+                      struct cs_err *err)
+{
+    struct cs_err why = {0};
+    if (path == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    const enum cs_rc rc = github_ask_repository(c, o, path, out, &why);
+    if (rc == CS_OK || rc == CS_INVALID || rc == CS_DENIED)
+        return CS_OK;
+    *err = why;
+    return rc;
+}
+
+/* A name may have # and %. */
+static const char *ref_path(struct call *c, const char *kind, const char *name)
+{
+    CS_AUTO_BUF text = CS_BUF_INIT(MAX_PATH);
+    for (const char *p = name; *p != '\0'; p++) {
+        const unsigned char byte = (unsigned char)*p;
+        const bool plain = byte < 0x80 && (isalnum(byte) || strchr("/._-", byte) != NULL);
+        if ((plain ? cs_buf_add(&text, p, 1, NULL) : cs_buf_addf(&text, NULL, "%%%02X", byte)) !=
+            CS_OK)
+            return NULL;
+    }
+    return cs_arena_printf(c->a, "git/ref/%s/%.*s", kind, (int)text.len, (const char *)text.ptr);
+}
+
+/* What a ref or an annotated tag points to; "": nothing of this type. */
+static const char *target(const json_t *j, const char *type)
+{
+    const json_t *object = json_object_get(j, "object");
+    const char *is = json_string_value(json_object_get(object, "type"));
+    const char *sha = json_string_value(json_object_get(object, "sha"));
+    return is != NULL && sha != NULL && strcmp(is, type) == 0 ? sha : "";
+}
+
+/* The branch may have gone on since. The second page of a comparison has no files. */
+static enum cs_rc is_on_branch(struct call *c, const struct github_order *o,
+                               const struct github_build *b, bool *out, struct cs_err *err)
+{
+    json_auto_t *ref = NULL;
+    json_auto_t *compared = NULL;
+    CS_TRY(ask(c, o, ref_path(c, "heads", b->branch), &ref, err));
+    const char *head = target(ref, "commit");
+    *out = strcmp(head, b->commit) == 0;
+    if (*out || head[0] == '\0')
+        return CS_OK;
+    CS_TRY(ask(c, o, cs_arena_printf(c->a, "compare/%s...%s?per_page=1&page=2", head, b->commit),
+               &compared, err));
+    const char *status = json_string_value(json_object_get(compared, "status"));
+    *out = status != NULL && strcmp(status, "behind") == 0;
+    return CS_OK;
+}
+
+static enum cs_rc is_tagged(struct call *c, const struct github_order *o,
+                            const struct github_build *b, bool *out, struct cs_err *err)
+{
+    json_auto_t *ref = NULL;
+    json_auto_t *annotated = NULL;
+    CS_TRY(ask(c, o, ref_path(c, "tags", b->branch), &ref, err));
+    if (target(ref, "tag")[0] != '\0')
+        CS_TRY(
+            ask(c, o, cs_arena_printf(c->a, "git/tags/%s", target(ref, "tag")), &annotated, err));
+    *out = strcmp(target(annotated != NULL ? annotated : ref, "commit"), b->commit) == 0;
+    return CS_OK;
+}
+
+enum cs_rc github_name_ref(struct call *c, const struct github_order *o, struct github_build *b,
+                           struct cs_err *err)
+{
+    bool branch = false;
+    bool tag = false;
+    if (b->branch[0] == '\0' || !CS_GUARD("gateway-github-branch"))
+        return CS_OK;
+    CS_TRY(is_on_branch(c, o, b, &branch, err));
+    if (!branch)
+        CS_TRY(is_tagged(c, o, b, &tag, err));
+    b->ref_unknown = !branch && !tag;
+    if (b->ref_unknown) /* no ref has a blank */
+        b->branch = cs_arena_printf(c->a, "%s (or a tag of that name)", b->branch);
+    else if (tag || cs_str_starts(b->branch, "refs/"))
+        b->branch = cs_arena_printf(c->a, "refs/%s/%s", tag ? "tags" : "heads", b->branch);
+    return b->branch != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+}
