@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 enum { MOST_ISSUERS = 16, LONGEST_URL = 512 };
@@ -175,6 +176,8 @@ static enum cs_rc trust(struct call *c, const char *token, struct trusted_build 
     CS_TRY(cs_openid_job(issuer, token, c->a, &claims, err));
     CS_TRY(build_read(&(struct build_claims){.get = get_claim, .self = &claims}, c->a, &out->build,
                       err));
+    const long long expires_s = strtoll(cs_openid_claim(&claims, "exp"), NULL, 10);
+    out->expires_at_ms = expires_s > 0 && expires_s < INT64_MAX / 1000 ? expires_s * 1000 : 0;
     out->policy_ids = cs_arena_alloc(c->a, (p.n + 1) * sizeof(char *));
     out->users = cs_arena_alloc(c->a, (p.n + 1) * sizeof(const Cs__Config__User *));
     if (out->policy_ids == NULL || out->users == NULL)

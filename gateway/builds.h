@@ -17,6 +17,7 @@ struct trusted_build {
     char **policy_ids;
     const Cs__Config__User **users;
     size_t n;
+    int64_t expires_at_ms; /* of its token; 0: it cannot be told */
 };
 
 /* Whether what follows "Bearer " has the form of an identity token; no API token has. */

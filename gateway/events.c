@@ -52,6 +52,7 @@ static bool may_see(struct stream *s, const struct news_item *one)
     if (strcmp(one->organization, s->c->route.organization) != 0 ||
         !identify_covers(s->c, one->policy))
         return false;
+    identify_for(s->c, one->policy);
     if (view_get(v, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, one->policy, true, s->a,
                  &policy, NULL) == CS_OK)
         about.policy = (const Cs__Config__SigningPolicy *)policy.message;
@@ -71,6 +72,13 @@ static void tell(struct stream *s, const struct news_item *one)
                   "signingPolicyId", one->policy, "at", answer_time(one->at_ms)));
 }
 
+static bool is_over(const struct stream *s)
+{
+    const Cs__Config__Token *t = s->c->who.token;
+    return cs_monotonic_ms() >= s->until_ms ||
+           (t != NULL && t->expires_at_ms != 0 && cs_now_ms() >= t->expires_at_ms);
+}
+
 /* The next thing to say; false at the end. */
 static bool next(struct stream *s)
 {
@@ -81,11 +89,13 @@ static bool next(struct stream *s)
         say(s, NULL, NULL);
         return true;
     }
-    if (cs_monotonic_ms() >= s->until_ms) /* however much happens */
+    if (is_over(s)) /* however much happens */
         return false;
     for (int64_t left = QUIET_MS; left > 0; left = quiet_ms - cs_monotonic_ms()) {
         switch (news_next(s->c->g->news, &s->place, (int)left, &one)) {
         case NEWS_ONE:
+            if (is_over(s))
+                return false;
             if (!may_see(s, &one))
                 continue;
             tell(s, &one);

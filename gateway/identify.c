@@ -143,10 +143,8 @@ void identify_for(struct call *c, const char *policy_id)
 {
     const struct trusted_build *b = c->who.build;
     for (size_t i = 0; b != NULL && i < b->n; i++) {
-        const Cs__Config__User *as =
-            strcmp(b->policy_ids[i], policy_id) == 0 ? without_roles(c, b->users[i]) : NULL;
-        if (as != NULL)
-            know(c, as);
+        if (strcmp(b->policy_ids[i], policy_id) == 0)
+            know(c, b->users[i]);
     }
 }
 
@@ -157,17 +155,20 @@ static void by_identity_token(struct call *c, const char *text)
     if (b == NULL)
         return;
     Cs__Config__Token *t = cs_arena_alloc(c->a, sizeof(*t));
-    c->who.build = b;
-    if (t != NULL)
-        identify_for(c, b->policy_ids[0]);
-    if (t == NULL || !c->known) {
+    size_t i = 0;
+    while (i < b->n && (b->users[i] = without_roles(c, b->users[i])) != NULL)
+        i++;
+    if (t == NULL || i < b->n) {
         answer_later(c, "no memory");
         return;
     }
+    c->who.build = b;
+    know(c, b->users[0]);
     cs__config__token__init(t);
     t->name = cs_field_text(b->build.repository);
     t->policy_ids = b->policy_ids;
     t->n_policy_ids = b->n;
+    t->expires_at_ms = b->expires_at_ms;
     c->who.token = t;
     c->who.key = c->who.user->id;
 }

@@ -164,6 +164,7 @@ static void look_at_policy(struct call *c, const struct view_entity *policy, con
         !fits(http_query(c->http, "signingPolicySlug"), policy->slug) ||
         !fits_certificate(w, policy->id))
         return;
+    identify_for(c, policy->id);
     if (authorize(c->who.user, ACTION_READ, &s) || !CS_GUARD("gateway-list-visibility"))
         readable[w->q.policies.n++] = policy->id;
     else

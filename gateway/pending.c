@@ -32,9 +32,7 @@ enum cs_rc pending_decisions(struct call *c, int64_t limit, json_t *items, struc
 /* Says why, if it is stuck. */
 static json_t *stuck_row(struct call *c, const struct found_request *f)
 {
-    struct subject s;
-    request_subject(c, f, &s);
-    if (!authorize(c->who.user, ACTION_READ, &s))
+    if (!request_readable(c, f))
         return NULL;
     json_t *j = status_row(c, f);
     json_t *freeze = freeze_of_request(c, f);

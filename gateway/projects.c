@@ -104,12 +104,14 @@ static json_t *describe_policy(struct call *c, const Cs__Config__SigningPolicy *
     return j;
 }
 
-static bool see_policy(const struct call *c, const struct view_entity *policy,
+static bool see_policy(struct call *c, const struct view_entity *policy,
                        const struct view_entity *project)
 {
     const struct subject s = {.policy = (const Cs__Config__SigningPolicy *)policy->message,
                               .project = (const Cs__Config__Project *)project->message};
-    return authorize(c->who.user, ACTION_READ_PROJECT, &s);
+    identify_for(c, policy->id);
+    return (c->who.build == NULL || identify_covers(c, policy->id)) &&
+           authorize(c->who.user, ACTION_READ_PROJECT, &s);
 }
 
 void signing_policies_end(struct call *c)
@@ -176,7 +178,7 @@ static json_t *configurations_of(struct call *c, const struct view_entity *all, 
 }
 
 /* Who may see one of its signing policies sees the project, too. */
-static bool see_project(const struct call *c, const struct view_entity *project,
+static bool see_project(struct call *c, const struct view_entity *project,
                         const struct view_entity *policies, size_t n)
 {
     const struct subject s = {.project = (const Cs__Config__Project *)project->message};

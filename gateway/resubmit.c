@@ -93,6 +93,8 @@ bool resubmit_fill(struct call *c, struct submission *s)
     keep_names(c, s, &f);
     if (s->n_parameters == 0)
         keep_pairs(f.request->parameters, f.request->n_parameters, s->parameters, &s->n_parameters);
+    if (c->who.build != NULL) /* what it states is dropped */
+        s->n_origin = 0;
     /* Nobody vouches for lines that are added. */
     if (f.request->origin_verified_by[0] != '\0' && (s->n_origin == 0 || !CS_GUARD("origin-added")))
         s->verified_by = f.request->origin_verified_by;

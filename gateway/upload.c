@@ -118,7 +118,8 @@ static enum cs_rc find(struct call *c, struct coming *u, struct cs_err *err)
         return CS_EXISTS;
     CS_TRY(rc);
     identify_for(c, u->m->policy_id);
-    if (u->m->submitter == NULL || strcmp(u->m->submitter->user_id, c->who.user->id) != 0)
+    if (!identify_covers(c, u->m->policy_id) || u->m->submitter == NULL ||
+        strcmp(u->m->submitter->user_id, c->who.user->id) != 0)
         return cs_err_set(err, CS_DENIED, "somebody else submitted it");
     return CS_OK;
 }

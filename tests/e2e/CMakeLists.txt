@@ -85,7 +85,7 @@ if(NOT CS_SANITIZERS) # a program that was built without them cannot load the mo
 endif()
 cs_scenarios(e2e names.py keeps_a_name_whole)
 cs_scenarios(e2e installers.py signs_installers_and_scripts refuses_what_is_damaged signs_programs_in_a_cabinet signs_a_bundle_from_the_inside_out signs_what_is_in_an_installer)
-cs_scenarios(e2e builds.py signs_for_a_trusted_build believes_no_other_identity_token says_what_is_wrong_with_a_trust_rule takes_a_build_system_at_its_word)
+cs_scenarios(e2e builds.py signs_for_a_trusted_build keeps_a_build_to_its_policies believes_no_other_identity_token says_what_is_wrong_with_a_trust_rule takes_a_build_system_at_its_word)
 cs_scenarios(e2e trusted.py trusts_known_issuers_only)
 cs_scenarios(e2e certificates.py what_a_chain_file_holds_goes_into_the_signature refuses_what_could_not_verify marks_what_a_revoked_certificate_signed)
 cs_scenarios(e2e run.py LONG

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Builds that a signing policy trusts: identity tokens instead of secrets, and build servers that vouch for an origin: builds.py NAME.
 SPDX-License-Identifier: Apache-2.0"""
+import hashlib
 import json
 import time
 
 from entities import call, policy, project, tag
+from following import Listener
 from issuer import COMMIT, Issuer, Key, b64, believing, github, gitlab
 from world import API, ENV, check, cli, decide, download, http, invitation, mails, multipart, osslsigncode_accepts, run_scenario, status_of, unique_pe, wait_final, wait_until
 
@@ -38,9 +40,9 @@ def origin_of(request):
     return wait_until(f"the scheduler has {request}", 60, lambda: status_of(request).get("origin"))
 
 
-def resubmit(request, token, *extra):
+def resubmit(request, token, *extra, api=API):
     body, headers = multipart([("OriginalSigningRequestId", request), ("SigningPolicySlug", "signing"), *extra], [])
-    status, _, answer = http("POST", f"{API}/SigningRequests/Resubmit", body, headers, token=token)
+    status, _, answer = http("POST", f"{api}/SigningRequests/Resubmit", body, headers, token=token)
     return origin_of(accepted((status, json.loads(answer))))
 
 
@@ -109,6 +111,54 @@ def signs_for_a_trusted_build():
             call("PUT", f"Users/{nightly['userId']}", {"disabled": True})
             wait_until("a disabled user's builds get nothing", 20, lambda: http("GET", f"{g.api}/SigningRequests/{first}", token=feature)[0] == 403)
             refused(post(g.api, feature, name), 403, "identity.not_trusted", "no signing policy trusts")
+
+
+def keeps_a_build_to_its_policies():
+    """Lists, events and uploads: under each policy that trusts it a build is that rule's user, and under another one nobody."""
+    name, users = f"trust-{tag()}", {"signing": ci_user(), "second": ci_user()}
+    with Issuer() as issuer:
+        project(name, readers=["ci"])
+        for slug, user in users.items():
+            policy(name, slug=slug, submitters=[user["slug"]], trustedBuilds=[f"user={user['slug']} issuer={issuer.url} repository=acme/{name} branch=main"])
+        policy(name, slug="closed", quorum=1, approvers=["alice"], submitters=[u["slug"] for u in users.values()])
+        own = [token_of(user)["token"] for user in users.values()]
+        with believing(issuer) as g:
+            build = issuer.token(g.url, github(f"acme/{name}"))
+
+            def get(path, token=build):
+                status, _, body = http("GET", f"{g.api}/{path}", token=token)
+                check(status == 200, f"{path}: {status} {body!r}")
+                return json.loads(body)
+
+            listener = Listener(g.port, build)
+            made = [accepted(post(g.api, build, name, slug)) for slug in users]
+            listener.until_final(made)
+            listener.close()
+            wait_until("both are listed", 20, lambda: {r["signingRequestId"] for r in get("SigningRequests")["signingRequests"]} == set(made))
+            seen = {p["signingPolicySlug"]: p["maySubmit"] for p in get("SigningPolicies")["signingPolicies"]}
+            check(seen == dict.fromkeys(users, True), f"its policies: {seen}")
+            check(resubmit(made[0], build, *STATED, api=g.api) == origin_of(made[0]), "what a build states is dropped")
+
+            ended = Listener(g.port, issuer.token(g.url, github(f"acme/{name}", exp=int(time.time()) - 1)))  # within what clocks may differ
+            check(ended.response.read(1) == b"", "a stream ends with its token")
+            ended.close()
+
+            waiting = [accepted(post(g.api, token, name, "closed")) for token in own]
+            for token in own:
+                content = unique_pe()
+                body, headers = multipart([("ProjectSlug", name), ("SigningPolicySlug", "closed"), ("UnsignedArtifactMetadata.FileName", "a.exe"),
+                                           ("UnsignedArtifactMetadata.Sha256Hash", hashlib.sha256(content).hexdigest())], [])
+                awaited = json.loads(http("POST", f"{g.api}/SigningRequests/SubmitWithoutArtifact", body, headers, token=token)[2])
+                check(http("POST", awaited["uploadLink"], content, token=build)[0] == 403, "it sends no file under another policy")
+                http("POST", f"{g.api}/SigningRequests/{awaited['signingRequestId']}/Cancel", {}, token=token)
+            frozen = call("POST", "Freezes", {"kind": "policy", "target": f"{name}/closed", "reason": "a look at it"})
+            try:
+                wait_until("they are stuck", 20, lambda: len(get("SigningRequests?stuck=true", own[0])["signingRequests"]) == len(waiting))
+                check(get("SigningRequests?stuck=true")["signingRequests"] == [], "nor sees what is stuck there")
+            finally:
+                for request, token in zip(waiting, own, strict=True):
+                    http("POST", f"{g.api}/SigningRequests/{request}/Cancel", {}, token=token)
+                call("POST", f"Freezes/{frozen['id']}/Thaw", {})
 
 
 def believes_no_other_identity_token():
