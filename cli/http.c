@@ -18,10 +18,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
-enum { MAX_BODY = 64 << 20, DEFAULT_TIMEOUT_S = 120, URL_ROOM = 1024, MAX_TOKEN = 4096 };
+enum { MAX_BODY = 64 << 20, DEFAULT_TIMEOUT_S = 120, URL_ROOM = 1024 };
+enum { MAX_TOKEN = IDENTITY_TOKEN }; /* the modules take one in COUNTERSIGN_TOKEN */
 /* To connect; the least that one try gets for it, and for an answer; until buffers are full. */
 enum { CONNECT_MS = 10000, LEAST_CONNECT_MS = 500, LEAST_ANSWER_MS = 3000, BUFFERS_MS = 1000 };
 
@@ -58,14 +60,25 @@ static enum cs_rc check_link(const struct cli_args *a, const struct cli_http *h,
     return cs_tls_check(&h->tls, "--tls-", err);
 }
 
+/* The first word: secrets come with line ends and byte order marks, and a line end would end the
+ * headers of a call. */
+static enum cs_rc token_of_text(const char *text, char *out, struct cs_err *err)
+{
+    static const char blanks[] = " \t\r\n";
+    text += cs_str_starts(text, "\xef\xbb\xbf") ? 3 : 0;
+    text += strspn(text, blanks);
+    if (cs_strf(out, MAX_TOKEN, NULL, "%.*s", (int)strcspn(text, blanks), text) != CS_OK)
+        return cli_wrong(err, "the token has more than %d bytes: give it alone", MAX_TOKEN - 1);
+    return CS_OK;
+}
+
 static enum cs_rc token_of_file(const char *path, char *out, struct cs_err *err)
 {
     CS_AUTO_BUF b = CS_BUF_INIT(MAX_TOKEN - 1);
     if (cs_file_read(path, &b, err) != CS_OK)
         return cli_wrong(err, "--token-file %.200s cannot be read", path);
     const char *text = cs_buf_cstr(&b);
-    return cs_strf(out, MAX_TOKEN, err, "%.*s", text == NULL ? 0 : (int)strcspn(text, " \t\r\n"),
-                   text == NULL ? "" : text);
+    return token_of_text(text == NULL ? "" : text, out, err);
 }
 
 static enum cs_rc find_token(const struct cli_args *a, char *out, struct cs_err *err)
@@ -78,7 +91,7 @@ static enum cs_rc find_token(const struct cli_args *a, char *out, struct cs_err 
               "COUNTERSIGN_TOKEN, or say --token-file FILE\n",
               stderr);
     if (token != NULL && *token != '\0' && (seen || cli_nth(a, "token-file", 0) == NULL))
-        return cs_strf(out, MAX_TOKEN, err, "%s", token);
+        return token_of_text(token, out, err);
     if (file == NULL || *file == '\0')
         return CS_NOT_FOUND;
     CS_TRY(token_of_file(file, out, err));
@@ -119,6 +132,9 @@ static enum cs_rc find_caller(const struct cli_args *a, enum who who, struct cli
     if (who == ANYBODY)
         return CS_OK;
     CS_TRY(rc);
+    if (strpbrk(h->organization, " \t\r\n") != NULL)
+        return cli_wrong(err, "--organization-id (COUNTERSIGN_ORGANIZATION_ID) has a blank or a "
+                              "line end: the id alone is expected");
     return h->organization[0] != '\0' ? CS_OK
                                       : cli_need(a, "organization-id", &h->organization, err);
 }
@@ -228,6 +244,7 @@ struct sink {
     int64_t begun_ms;  /* this try */
     int64_t silent_ms; /* it is given up then, unless bytes move; 0: when libcurl thinks so */
     curl_off_t moved;
+    bool sent; /* a try has begun to send its call */
 };
 
 static const char *header(CURL *curl, const char *name)
@@ -425,7 +442,10 @@ static enum cs_rc perform(const struct cli_http *h, struct sink *s, const char *
                           struct cs_err *err)
 {
     curl_off_t retry_after = 0;
+    long sent = 0;
     const CURLcode rc = curl_easy_perform(s->curl);
+    curl_easy_getinfo(s->curl, CURLINFO_REQUEST_SIZE, &sent);
+    s->sent = s->sent || sent > 0;
     curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, &s->status);
     curl_easy_getinfo(s->curl, CURLINFO_RETRY_AFTER, &retry_after);
     s->retry_after_s = retry_after;
@@ -536,6 +556,22 @@ static bool worth_another(enum cs_rc rc, long status)
            (rc == CS_OK && (status == 502 || status == 503 || status == 504 || status == 507));
 }
 
+static bool is_stream(const char *path)
+{
+    struct stat st;
+    return path != NULL && stat(path, &st) == 0 && !S_ISREG(st.st_mode);
+}
+
+/* What was read from a pipe is gone: another try would have the rest of it signed. */
+static bool can_be_sent_again(const struct sink *s)
+{
+    const struct cli_request *r = s->request;
+    bool stream = is_stream(r->file);
+    for (size_t i = 0; r->more_files != NULL && r->more_files[i] != NULL; i += 3)
+        stream = stream || is_stream(r->more_files[i + 1]);
+    return !s->sent || !stream || !CS_GUARD("cli-pipe-once");
+}
+
 static void wait_ms(int64_t ms)
 {
     const struct timespec t = {.tv_sec = ms / 1000, .tv_nsec = (long)(ms % 1000) * 1000000L};
@@ -572,7 +608,7 @@ static enum cs_rc once_as_known(struct cli_http *h, const struct cli_request *r,
 {
     const int64_t before = h->identity.renew_ms;
     CS_TRY(once(h, r, url, s, err));
-    const bool old = h->identity.renew_ms == before;
+    const bool old = h->identity.renew_ms == before && can_be_sent_again(s);
     return s->status == 401 && old && identity_drop(&h->identity) ? once(h, r, url, s, err) : CS_OK;
 }
 
@@ -598,7 +634,8 @@ static enum cs_rc try_until(struct cli_http *h, const struct cli_request *r, con
         }
         const int64_t pause = pause_ms(&sink, tries);
         take_cookie(h);
-        if (!worth_another(rc, sink.status) || cs_monotonic_ms() + pause >= sink.until_ms)
+        if (!worth_another(rc, sink.status) || !can_be_sent_again(&sink) ||
+            cs_monotonic_ms() + pause >= sink.until_ms)
             return rc != CS_OK ? rc : judge(out, err);
         if (rc != CS_OK && sink.status == 0 && tries > 0)
             tell_again(h, &sink, err);

@@ -23,6 +23,10 @@ def answer(h):
         over.wait(60)
     elif how == "dies" and "waitSeconds" in h.path:
         h.close_connection = True
+    elif how == "busy":
+        while h.headers["Transfer-Encoding"] and h.rfile.readline() not in (b"0\r\n", b""):
+            pass
+        h.send(503, {"detail": "not now"}, Connection="close")
     elif how == "trickles":
         h.cut(200, b"", 9)
         for _ in range(9):
@@ -65,6 +69,21 @@ for url in ("ftp://127.0.0.1", "http://", "http://127.0.0.1:port", "$(COUNTERSIG
     fails(64, "https://sign.example.com", "status", REQUEST, url=url)
 check(not g.calls and os.listdir(TMP.name) == ["a.exe"], f"something was sent, or left: {g.calls}, {os.listdir(TMP.name)}")
 
+# Secrets and variables come with line ends.
+with open(f"{TMP.name}/token", "w", encoding="utf-8-sig") as f:
+    f.write(" cst_secret\r\n")
+for env in ({"COUNTERSIGN_TOKEN": "cst_secret\n"}, {"COUNTERSIGN_TOKEN": " cst_secret\r\n"}, {"COUNTERSIGN_TOKEN": None, "COUNTERSIGN_TOKEN_FILE": f.name}):
+    p = cli(g.url, "submit", FILE, "--idempotency-key", "mine", "--timeout", "3", env=env)
+    check(p.returncode == 0 and {"Authorization": "Bearer cst_secret", "Idempotency-Key": "mine"}.items() <= g.calls[-1][2].items(), f"{env}: {p.stderr}{g.calls[-1:]}")
+check(cli(g.url, "status", REQUEST, env={"COUNTERSIGN_TOKEN": "ey." * 3000}).returncode == 0, "a token as long as an identity token")
+fails(64, "line end", "status", REQUEST, "--timeout", "1", COUNTERSIGN_ORGANIZATION_ID=f"{ORG}\r")
+
+# A pipe cannot be read again: a second try would submit what is left of it.
+for args in (("/dev/stdin",), (FILE, "--build-settings", "/dev/stdin")):
+    g.calls.clear()
+    p = cli(g.url, "submit", *args, "--timeout", "3", env={"COUNTERSIGN_TOKEN": "busy"}, input="MZ")
+    check(p.returncode == 6 and len(g.calls) == 1, f"{args} was sent {len(g.calls)} times: {p.stderr}")
+
 for end in ("/", "/Api", "/API/", "/api", "/Api/v1", "/api/V1/", "/Api\r\n"):
     p = cli(g.url + end, "status", REQUEST)
     check(p.returncode == 0, f"{end!r} at the end of the URL: {p.stderr}")
@@ -103,11 +122,13 @@ with socket.socket() as closed, socket.socket() as crowded, socket.socket() as f
         at_once = [pool.submit(gives_up, url, token, *args) for url, token in ((nobody, "any"), (no_room, "any"), (g.url, "silent")) for args in commands]
         later = [pool.submit(gives_up, g.url, token, "submit", FILE, "--wait") for token in ("dies", "falls-silent")]
         slow = pool.submit(cli, g.url, "download", REQUEST, "-o", f"{TMP.name}/slow", "--timeout", "1", env={"COUNTERSIGN_TOKEN": "trickles"})
+        piped = pool.submit(cli, nobody, "submit", "/dev/stdin", "--timeout", "3", input="MZ")
         told = cli(nobody, "submit", FILE, "--timeout", "3").stderr
         for one in at_once:
             one.result()
         check(all(one.result()["signingRequestId"] == REQUEST for one in later), "the failure does not name the request that goes on")
     check(slow.result().returncode == 0, f"a download that moves is cut off: {slow.result().stderr}")
+    check("trying again" in piped.result().stderr, f"a pipe of which nothing was read is given up: {piped.result().stderr}")
     check(told.count("trying again") == 1, f"a log is told once that it tries again: {told}")
 over.set()
 g.close()
