@@ -36,6 +36,8 @@ CK_RV C_FindObjectsInit(CK_SESSION_HANDLE session, CK_ATTRIBUTE *templ, CK_ULONG
     CK_RV rv = may_find(s, session, &mine);
     if (rv == CKR_OK && templ == NULL && count > 0)
         return CKR_ARGUMENTS_BAD;
+    if (rv == CKR_OK && s->wrong.rc != CS_OK) /* before anybody is asked for a PIN */
+        return say_failure(&s->wrong, CKR_DEVICE_ERROR);
     if (rv == CKR_OK && state_caller(s) != NULL)
         rv = state_load(s, state_caller(s), CKR_FUNCTION_FAILED);
     if (rv == CKR_OK)

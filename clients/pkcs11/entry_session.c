@@ -17,8 +17,6 @@ CK_RV C_OpenSession(CK_SLOT_ID slot_id, CK_FLAGS flags, void *application, CK_NO
         return CKR_ARGUMENTS_BAD;
     if ((flags & CKF_SERIAL_SESSION) == 0)
         return CKR_SESSION_PARALLEL_NOT_SUPPORTED;
-    if (s->wrong.rc != CS_OK)
-        return say_failure(&s->wrong, CKR_DEVICE_ERROR);
     if (s->n_sessions == MAX_SESSIONS)
         return say_refusal(CKR_SESSION_COUNT, "%d sessions are open: close some", MAX_SESSIONS);
     struct session *made = cs_calloc(1, sizeof(*made));

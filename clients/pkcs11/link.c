@@ -102,8 +102,11 @@ static enum cs_rc check_plain(const char *url, struct cs_err *err)
 
 static enum cs_rc take_url(struct link *l, struct cs_err *err)
 {
-    CS_TRY(copy_variable("COUNTERSIGN_URL", l->url, err));
+    const struct cs_bytes typed = trimmed(cs_bytes_str(variable("COUNTERSIGN_URL")));
+    if (cs_strf(l->url, LINK_PATH, NULL, "%.*s", (int)typed.len, (const char *)typed.ptr) != CS_OK)
+        return cs_err_set(err, CS_INVALID, "COUNTERSIGN_URL has more than %d bytes", LINK_PATH - 1);
     cut_end(l->url, "/");
+    cut_end(l->url, "/Api/v1");
     cut_end(l->url, "/Api");
     const bool plain = strncasecmp(l->url, "http://", 7) == 0;
     if ((!plain && strncasecmp(l->url, "https://", 8) != 0) || strpbrk(l->url, "@?# ") != NULL)

@@ -3,7 +3,7 @@
 #pragma once
 #include "base/buf.h"
 
-enum { LINK_PATH = 1024, LINK_TOKEN = 4096, LINK_ID = 37 };
+enum { LINK_PATH = 1024, LINK_TOKEN = 16384, LINK_ID = 37 };
 enum link_file { LINK_CA, LINK_CRL, LINK_CERTIFICATE, LINK_KEY, LINK_FILES };
 
 /* A plain value: whoever calls the gateway has a copy, and holds no lock. "": not given. */

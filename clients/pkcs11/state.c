@@ -118,6 +118,8 @@ CK_RV state_load(struct state *s, const struct link *who, CK_RV refused)
     struct cs_err err = {0};
     struct objects *made = NULL;
     json_auto_t *answer = NULL;
+    if (s->wrong.rc != CS_OK)
+        return say_failure(&s->wrong, CKR_DEVICE_ERROR);
     if (has_objects(s, who))
         return CKR_OK;
     AUTO_LINK mine = *who;

@@ -24,7 +24,9 @@ struct state {
     bool initialized;
     bool inherited; /* by fork: the child may go on, or initialize anew */
     bool needs_pin;
-    struct cs_err wrong; /* with the environment; said when a session is opened */
+    /* With the environment. Said at a login or a search: libp11 0.4.12 waits for ever when a
+     * session cannot be opened. */
+    struct cs_err wrong;
     struct link environment;
     bool logged_in;
     struct link user;        /* of the last login */

@@ -80,7 +80,7 @@ set_target_properties(pkcs11_caller PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_
 target_link_libraries(pkcs11_caller PRIVATE PkgConfig::P11KIT Threads::Threads dl)
 cs_scenarios(e2e keystore.py keeps_the_rules_of_pkcs11)
 if(NOT CS_SANITIZERS) # a program that was built without them cannot load the module
-  cs_scenarios(e2e keystore.py signs_with_tools_that_take_a_key_store tells_a_tool_why_not holds_a_tool_to_the_limit gets_a_tool_through_a_bad_link)
+  cs_scenarios(e2e keystore.py signs_with_tools_that_take_a_key_store tells_a_tool_why_not signs_for_a_tool_with_an_identity_token holds_a_tool_to_the_limit gets_a_tool_through_a_bad_link)
   cs_scenarios(e2e keystore.py LONG signs_with_every_mechanism)
 endif()
 cs_scenarios(e2e names.py keeps_a_name_whole)
@@ -158,7 +158,7 @@ cs_scenarios(e2e uploads.py submits_before_its_file resubmits_under_another_poli
 cs_scenarios(e2e jenkins.py signs_with_the_library_of_jenkins builds_as_jenkins_does)
 cs_scenarios(e2e retrieval.py fetches_a_linked_file refuses_links_and_says_why loses_nothing_while_it_fetches)
 cs_scenarios(e2e powershell_calls.py powershell_calls_are_described)
-set(powershell powershell_signs powershell_says_what_to_change powershell_finds_its_request powershell_outlasts_a_bad_way powershell_follows_the_manual)
+set(powershell powershell_signs powershell_signs_with_an_identity_token powershell_says_what_to_change powershell_finds_its_request powershell_outlasts_a_bad_way powershell_follows_the_manual)
 cs_scenarios(e2e powershell.py ${powershell})
 cs_scenarios(e2e powershell.py LONG powershell_streams_large_files)
 list(TRANSFORM powershell PREPEND e2e_)

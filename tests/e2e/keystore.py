@@ -17,6 +17,7 @@ from pathlib import Path
 
 from certificates import authority, certificate, openssl
 from entities import ADMIN, call, policy, tag
+from issuer import Issuer, believing, gitlab
 from world import API, ENV, ORG, ROOT, TMP, URL, check, cli, extra_gateway, http, run_scenario, status_of, told, unique_pe, wait_final, wait_until
 
 BUILD = os.environ["COUNTERSIGN_BUILD"]
@@ -208,7 +209,9 @@ def tells_a_tool_why_not():
         b.refused(SIGN, "organisation", COUNTERSIGN_ORGANIZATION_ID="0" * 8 + ORG[8:])
         b.refused(SIGN, "second line", COUNTERSIGN_TOKEN=f"{TOKEN}\r\nX-More: 1")
         b.refused(SIGN, "COUNTERSIGN_TOKEN_FILE", COUNTERSIGN_TOKEN="", COUNTERSIGN_TOKEN_FILE=TOKEN)
-        b.refused(SIGN, "set COUNTERSIGN_URL", COUNTERSIGN_URL="")
+        (b.place / "app.exe").write_bytes(unique_pe())
+        for words in (SIGN, OPENSSL, snippet("osslsigncode")):  # libp11 hangs when it gets no session
+            b.refused(words, "set COUNTERSIGN_URL", COUNTERSIGN_URL="")
         b.refused(SIGN, "COUNTERSIGN_PKCS11_TIMEOUT", COUNTERSIGN_PKCS11_TIMEOUT="soon")
         # Without a token nothing is called, whatever becomes of the check.
         b.refused(f"{SIGN} --pin CONFIG", "write https:// in", COUNTERSIGN_URL="http://sign.invalid", COUNTERSIGN_ALLOW_PLAIN="false", **NO_TOKEN)
@@ -221,11 +224,27 @@ def tells_a_tool_why_not():
             cli("thaw", "policy", f"{name}/ec", token=ADMIN)
         # The same build twice, however its settings are written, is one request; and the only one.
         (b.place / "token").write_bytes(b"\xef\xbb\xbf" + TOKEN.encode() + b"\r\n")
-        for variables in ({}, {"COUNTERSIGN_TOKEN": "", "COUNTERSIGN_TOKEN_FILE": "token", "COUNTERSIGN_URL": f"{URL}/API/"}):
+        for variables in ({}, {"COUNTERSIGN_TOKEN": "", "COUNTERSIGN_TOKEN_FILE": "token", "COUNTERSIGN_URL": f"{URL}/API/"}, {"COUNTERSIGN_URL": f"{URL}/Api/v1\r\n"}):
             b.run(SIGN, **variables)
             b.verify()
         for slug, n in (("rsa", 1), ("ec", 0), ("files", 0), ("approved", 0)):
             requests(name, slug, n)
+
+
+def signs_for_a_tool_with_an_identity_token():
+    """As long as one with many claims gets; in the variable, a file, or the PIN."""
+    with Issuer() as issuer, project(rsa={"trustedBuilds": [f"user=ci issuer={issuer.url} repository=acme/hello branch=main"]}) as (name, _), believing(issuer) as g:
+        token = issuer.token(g.url, gitlab("acme/hello", groups_direct=["acme/a-group"] * 300))
+        b = Build(f"{name}/rsa", COUNTERSIGN_URL=g.url, COUNTERSIGN_TOKEN="", COUNTERSIGN_ID_TOKEN=token)
+        (b.place / "token").write_text(f"{token}\n")
+        check(len(token) > 4096, f"{len(token)} bytes")
+        for words in (f"{option('export COUNTERSIGN_TOKEN=$COUNTERSIGN_ID_TOKEN')}; {OPENSSL}", f"COUNTERSIGN_TOKEN_FILE=token {SIGN}", f'{SIGN} --pin "$COUNTERSIGN_ID_TOKEN"'):
+            b.run(words)
+            b.verify()
+        b.refused(SIGN, "names no policy", COUNTERSIGN_TOKEN=token, KEY=f"{name}/ec")
+        b.refused(SIGN, "branch=next", COUNTERSIGN_TOKEN=issuer.token(g.url, gitlab("acme/hello", "next")))
+        made = call("GET", f"SigningRequests?projectSlug={name}")["signingRequests"]
+        check(made and all(issuer.url in status_of(r["signingRequestId"])["origin"]["verifiedBy"] for r in made), f"nobody vouches: {made}")
 
 
 def waiting(b):

@@ -13,6 +13,8 @@ import subprocess
 import uuid
 from pathlib import Path
 
+import entities
+from issuer import Issuer, believing, gitlab
 from powershell_calls import configuration
 from powershell_session import MODULES, Session, Way, quoted, script
 from retrieval import SECRET, Shelf, fetching
@@ -123,6 +125,28 @@ def powershell_signs():
         ps.run("Set-StrictMode -Off; [cultureinfo]::CurrentCulture = ''")
         has_nothing_newer_than_5_1(ps)
         signs_with_a_client_certificate(ps)
+
+
+def powershell_signs_with_an_identity_token():
+    """A build without a secret, twice; another branch is told which rule is missing."""
+    put("app.exe")
+    option = "-ApiToken $env:COUNTERSIGN_ID_TOKEN"
+    check(f"`{option}`" in Path(ROOT, "docs/powershell.md").read_text(), f"docs/powershell.md does not say {option}")
+    slug = f"trusting-{uuid.uuid4().hex[:8]}"
+    with Issuer() as issuer:
+        made = entities.policy("hello", slug=slug, trustedBuilds=[f"user=ci issuer={issuer.url} repository=acme/hello branch=main"])
+        try:
+            with believing(issuer) as g, Session(COUNTERSIGN_URL=g.url, COUNTERSIGN_TOKEN="", GITLAB_CI="true", CI_PIPELINE_ID=slug) as ps:
+                def job(branch):
+                    token = issuer.token(g.url, gitlab("acme/hello", branch, groups_direct=["acme/a-group"] * 300))
+                    ps.run(f"$env:COUNTERSIGN_ID_TOKEN = '{token}'")
+                    return f"Submit-SigningRequest -ProjectSlug hello -SigningPolicySlug {slug} -InputArtifactPath app.exe -WaitForCompletion -Force {option}"
+                request = ps.value(job("main"))
+                is_signed("app.signed.exe", request)
+                check(issuer.url in status_of(request)["origin"]["verifiedBy"] and ps.value(job("main")) == request, f"{status_of(request)}")
+                ps.run(job("next"), "identity.not_trusted", "branch=next")
+        finally:
+            entities.call("DELETE", f"SigningPolicies/{made['id']}")
 
 
 def powershell_says_what_to_change():

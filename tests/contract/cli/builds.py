@@ -1,5 +1,7 @@
 """`countersign submit` in a CI job: the same build finds its request, and sends nothing twice.
 SPDX-License-Identifier: Apache-2.0"""
+import pathlib
+import re
 import uuid
 
 from played import REQUEST, TMP, Gateway, check, cli
@@ -64,4 +66,12 @@ def older(h):
 g = Gateway(older)
 check([c[0] for c in submit(g, name="c.exe")[1]] == ["GET", "POST"], "a gateway that does not know the question gets no file")
 g.close()
+
+# The PowerShell module knows a build by the same variables, and the manual names them.
+ROOT = pathlib.Path(__file__).parents[3]
+ours = [re.findall(r"\w+", names) for names in re.findall(r'\{("[A-Z_]+",[^{}]*)\}', (ROOT / "cli/build_key.c").read_text())]
+module = [names.split() for names in re.findall(r"^ +'([A-Z_ ]+)'$", (ROOT / "clients/powershell/Countersign/Private/Build.ps1").read_text(), re.M)]
+table = (ROOT / "docs/ci-integration.md").read_text().split("| System | Variables |\n")[1].split("\n\n")[0].splitlines()[1:]
+check(len(ours) >= 6 and ours == module, f"cli/build_key.c has {ours}, Build.ps1 has {module}")
+check(sorted(sorted(names[1:]) for names in ours) == sorted(sorted(re.findall(r"`(\w+)`", row)) for row in table), f"cli/build_key.c has {ours}, docs/ci-integration.md has {table}")
 print("builds: ok")
