@@ -164,7 +164,8 @@ static void answer_full(struct call *c, const char *why)
 void answer_forbidden(struct call *c)
 {
     answer_problem(c, 403, "not_allowed", NULL,
-                   "it does not exist, or this token may not do that with it");
+                   "it does not exist, or this token may not do that with it: check the ids of "
+                   "organisation and request, and whose token it is");
 }
 
 void answer_error(struct call *c, const struct cs_err *err)

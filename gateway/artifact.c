@@ -27,7 +27,8 @@ static void send_range(struct call *c, const Cs__Common__Artifact *artifact, int
         const char *all = cs_arena_printf(c->a, "bytes */%llu", (unsigned long long)size);
         close(fd);
         http_reply_header(c->http, "Content-Range", all == NULL ? "" : all);
-        answer_problem(c, 416, "range", NULL, "the artifact has %llu bytes",
+        answer_problem(c, 416, "range", NULL,
+                       "the artifact has %llu bytes: ask for a range within them",
                        (unsigned long long)size);
         return;
     }
@@ -52,7 +53,7 @@ static void send_artifact(struct call *c, const Cs__Common__Artifact *artifact)
     const enum cs_rc rc = cs_blob_open(c->g->blobs, artifact->blob, &fd, &size, &err);
     if (rc == CS_NOT_FOUND)
         answer_problem(c, 410, "artifact.purged", NULL,
-                       "the artifact was removed after its retention time");
+                       "the artifact was removed after its retention time: submit the file anew");
     else if (rc != CS_OK)
         answer_later(c, err.msg);
     else

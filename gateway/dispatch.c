@@ -152,8 +152,10 @@ static bool admit(struct call *c, const struct handler *h)
         return false;
     const Cs__Config__Freeze *f = freeze_of(c, "token", c->who.key);
     if (CS_GUARD("gateway-token-frozen") && f != NULL) {
-        answer_problem(c, 403, "token.frozen", NULL, "this token was frozen by %s: %s", f->by,
-                       f->reason);
+        answer_problem(
+            c, 403, "token.frozen", NULL,
+            "this token was frozen by %s: %s (use another one, or have an administrator thaw it)",
+            f->by, f->reason);
         return false;
     }
     if (CS_GUARD("gateway-organization") && c->route.organization[0] != '\0' &&
@@ -192,7 +194,9 @@ static void no_route(struct call *c)
         char methods[ROUTE_METHODS];
         route_methods(http_path(c->http), methods);
         http_reply_header(c->http, "Allow", methods);
-        answer_problem(c, 405, "method", NULL, "this route does not take %s", http_method(c->http));
+        answer_problem(c, 405, "method", NULL,
+                       "this route does not take %s: the header Allow says what it takes",
+                       http_method(c->http));
     } else
         answer_problem(c, 404, "route", NULL,
                        "there is no such route; GET /Api/openapi.yaml has all");
@@ -253,7 +257,8 @@ void dispatch_body(void *ctx, struct http_call *http, struct cs_bytes piece)
         c->sink->body(c, piece);
     else if (cs_buf_add(&c->body, piece.ptr, piece.len, NULL) != CS_OK)
         answer_problem(c, 413, "body.too_large", NULL,
-                       "the body is larger than the %zu bytes that this route takes", c->body.max);
+                       "the body is larger than the %zu bytes that this route takes: send less",
+                       c->body.max);
 }
 
 enum cs_rc call_take_db(struct call *c, struct cs_err *err)

@@ -55,7 +55,8 @@ enum cs_rc quota_today(const struct call *c, struct cs_db *db, struct cs_err *er
         return CS_OK;
     const int64_t again_ms = cs_cell_int(&rows, 0, 0) + DAY_MS - now;
     cs_err_code(err, CS_DENIED, "organization.requests",
-                "%s has had its %u requests of a day (requests-per-day)", o->name,
-                o->requests_per_day);
+                "%s has had its %u requests of a day (requests-per-day): submit it later, or have "
+                "an administrator raise that",
+                o->name, o->requests_per_day);
     return cs_err_detail(err, CS_DENIED, "retry_s=%lld", (long long)(again_ms / 1000 + 1));
 }

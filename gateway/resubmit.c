@@ -19,7 +19,8 @@ static bool find_original(struct call *c, const char *request_id, struct found_r
         return true;
     if (err.rc == CS_OK || err.rc == CS_NOT_FOUND)
         answer_problem(c, 403, "original.not_allowed", "OriginalSigningRequestId",
-                       "there is no such request, or this token may not see it");
+                       "there is no such request, or this token may not see it: check the id, and "
+                       "whose token it is");
     else
         answer_error(c, &err);
     return false;
@@ -105,7 +106,7 @@ bool resubmit_fill(struct call *c, struct submission *s)
         return true;
     if (err.rc == CS_NOT_FOUND)
         answer_problem(c, 410, "artifact.purged", NULL,
-                       "the artifact was removed after its retention time");
+                       "the artifact was removed after its retention time: submit the file anew");
     else
         answer_error(c, &err);
     return false;

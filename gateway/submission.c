@@ -99,12 +99,14 @@ static bool check_names(struct call *c, const struct submission *s)
         return false;
     }
     if (ids && s->policy_id == NULL) {
-        answer_problem(c, 400, "names.missing", "SigningPolicyId", "SigningPolicyId is missing");
+        answer_problem(c, 400, "names.missing", "SigningPolicyId",
+                       "SigningPolicyId is missing: send it beside ArtifactConfigurationId");
         return false;
     }
     if (!ids && (s->project_slug == NULL || s->policy_slug == NULL)) {
         const char *field = s->project_slug == NULL ? "ProjectSlug" : "SigningPolicySlug";
-        answer_problem(c, 400, "names.missing", field, "%s is missing", field);
+        answer_problem(c, 400, "names.missing", field,
+                       "%s is missing: name project and signing policy", field);
         return false;
     }
     return true;
@@ -125,10 +127,11 @@ static void answer_not_allowed(struct call *c, const struct submission *s)
     if (c->who.build != NULL)
         builds_refuse(c, &c->who.build->build, "no project and signing policy of these names");
     else
-        answer_problem(c, 403, "policy.not_allowed",
-                       s->policy_id != NULL ? "SigningPolicyId" : "SigningPolicySlug",
-                       "there is no such project and signing policy, or this token may not submit "
-                       "to it");
+        answer_problem(
+            c, 403, "policy.not_allowed",
+            s->policy_id != NULL ? "SigningPolicyId" : "SigningPolicySlug",
+            "there is no such project and signing policy, or this token may not submit "
+            "to it: check both names, and that the token's user is among the policy's submitters");
 }
 
 bool submission_resolve(struct call *c, const struct submission *s, struct resolved *r)
@@ -141,19 +144,21 @@ bool submission_resolve(struct call *c, const struct submission *s, struct resol
     }
     if (s->hash == NULL && !find_configuration(c, s, r)) {
         answer_problem(c, 403, "configuration.not_allowed", "ArtifactConfigurationSlug",
-                       "the project has no such artifact configuration (or no default one)");
+                       "the project has no such artifact configuration (or no default one): name "
+                       "one that the project's page lists");
         return false;
     }
     const Cs__Config__SigningPolicy *p = (const Cs__Config__SigningPolicy *)r->policy.message;
     if ((s->fast || s->hash != NULL) && p->quorum > 0) {
         answer_problem(c, 400, "policy.needs_approval", "SigningPolicySlug",
                        "this signing policy needs approval: fast and hash requests cannot wait for "
-                       "it");
+                       "it. Submit the file as a usual request, or name a policy with quorum 0");
         return false;
     }
     if (s->hash != NULL && !p->hash_signing_allowed) {
         answer_problem(c, 400, "hash.not_allowed", "SigningPolicySlug",
-                       "this signing policy does not allow bare hashes to be signed");
+                       "this signing policy does not allow bare hashes to be signed: submit the "
+                       "file, or have an administrator set the policy's 'hashes'");
         return false;
     }
     if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, p->certificate_id, true,
@@ -280,12 +285,12 @@ static void answer_excess(struct call *c, const struct sizes_excess *e, size_t c
         answer_problem(
             c, 400, e->code, e->field,
             "%s: names and values have %zu bytes; beside this artifact configuration (%zu "
-            "bytes) there is room for %zu",
+            "bytes) there is room for %zu: shorten them",
             e->field, e->size, configuration, e->limit);
     else
         answer_problem(c, 400, e->code, e->field,
                        "%s: the texts of this submission have %zu bytes together, most of them "
-                       "here; the limit is %zu",
+                       "here; the limit is %zu: shorten them",
                        e->field, e->size, e->limit);
 }
 
@@ -593,7 +598,7 @@ static void answer_refused(struct call *c, const struct cs_err *err)
 {
     if (strcmp(err->code, "blob.missing") == 0) /* of the original request */
         answer_problem(c, 410, "artifact.purged", NULL,
-                       "the artifact was removed after its retention time");
+                       "the artifact was removed after its retention time: submit the file anew");
     else if (strcmp(err->code, "organization.requests") == 0)
         answer_full_day(c, err);
     else if (strcmp(err->code, "signing.frozen") == 0)
@@ -624,8 +629,9 @@ bool submission_accept(struct call *c, struct submission *s, bool wait, struct s
         return false;
     }
     if (known == KNOWN_OTHER) {
-        answer_problem(c, 422, "idempotency.other_body", NULL,
-                       "this Idempotency-Key was used for another submission");
+        answer_problem(
+            c, 422, "idempotency.other_body", NULL,
+            "this Idempotency-Key was used for another submission: send a new key with this one");
         return false;
     }
     if (s->unfetched && !out->again)

@@ -80,7 +80,8 @@ static enum cs_rc begin_settings(struct upload *u, const struct multipart_part *
                                  struct cs_err *err)
 {
     if (u->s.settings_name != NULL)
-        return wrong(u, settings_field, err, "settings.twice", "there are two of these parts");
+        return wrong(u, settings_field, err, "settings.twice",
+                     "there are two of these parts: send one");
     CS_TRY(check_name(u, settings_field, p->file_name, err));
     u->in_settings = true;
     u->s.settings_name =
@@ -102,7 +103,8 @@ static enum cs_rc begin_artifact(struct upload *u, const struct multipart_part *
     if (u->c->route.id != ROUTE_SUBMIT)
         return wrong(u, "Artifact", err, "artifact.unexpected", where_the_file_is(u->c->route.id));
     if (u->s.has_artifact)
-        return wrong(u, "Artifact", err, "artifact.twice", "there are two Artifact parts");
+        return wrong(u, "Artifact", err, "artifact.twice",
+                     "there are two Artifact parts: send one file a request, or a ZIP archive");
     CS_TRY(check_name(u, "Artifact", p->file_name, err));
     CS_TRY(freeze_admits_early(u->c, &u->s, err));
     CS_TRY(cs_strf(u->s.file_name, sizeof(u->s.file_name), err, "%s",
@@ -126,7 +128,8 @@ static enum cs_rc part_begin(void *ctx, const struct multipart_part *p, struct c
     u->text_size = 0;
     /* Names go into events as they are; nobody could read one that is not UTF-8. */
     if (!cs_utf8_valid(p->name, strlen(p->name)))
-        return wrong(u, "name", err, "field.name", "the name of a part is not UTF-8");
+        return wrong(u, "name", err, "field.name",
+                     "the name of a part is not UTF-8: send it as that");
     CS_TRY(cs_strf(u->field, sizeof(u->field), err, "%s", p->name));
     if (strcasecmp(p->name, "Artifact") == 0)
         return begin_artifact(u, p, err);
@@ -141,7 +144,7 @@ static enum cs_rc part_data(void *ctx, struct cs_bytes piece, struct cs_err *err
     if (u->in_settings) {
         if (cs_buf_add(&u->settings, piece.ptr, piece.len, err) != CS_OK)
             return wrong(u, settings_field, err, "settings.too_large",
-                         "this file may have 4 MB (4194304 bytes)");
+                         "this file may have 4 MB (4194304 bytes): send a smaller one, or none");
         return CS_OK;
     }
     if (!u->in_artifact) {
@@ -151,7 +154,8 @@ static enum cs_rc part_data(void *ctx, struct cs_bytes piece, struct cs_err *err
     u->s.size += piece.len;
     if (u->s.size > u->limit)
         return cs_err_code(err, CS_LIMIT, "artifact.too_large",
-                           "the artifact is larger than the %llu bytes that are accepted",
+                           "the artifact is larger than the %llu bytes that are accepted: make it "
+                           "smaller, or ask an administrator for a higher limit",
                            (unsigned long long)u->limit);
     cs_sha256_stream_add(u->hash, piece.ptr, piece.len);
     return cs_blob_add(&u->draft, piece, u->s.size, err);
@@ -162,7 +166,8 @@ static enum cs_rc add_pair(struct upload *u, const char *key, const char *value,
 {
     Cs__Common__KeyValue *kv = cs_arena_alloc(u->c->a, sizeof(*kv));
     if (*n == MAX_PAIRS)
-        return wrong(u, u->field, err, "field.too_many", "at most 64 of these are accepted");
+        return wrong(u, u->field, err, "field.too_many",
+                     "at most 64 of these are accepted: send fewer");
     if (kv == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs__common__key_value__init(kv);
@@ -261,7 +266,7 @@ static enum cs_rc take_text(struct upload *u, const char *value, struct cs_err *
 static enum cs_rc too_long(struct upload *u, struct cs_err *err)
 {
     char what[80];
-    CS_TRY(cs_strf(what, sizeof(what), err, "this text has %llu bytes; the limit is %d",
+    CS_TRY(cs_strf(what, sizeof(what), err, "this text has %llu bytes; the limit is %d: shorten it",
                    (unsigned long long)u->text_size, MAX_TEXT));
     return wrong(u, u->field, err, "field.too_long", what);
 }
@@ -294,7 +299,7 @@ static enum cs_rc part_end(void *ctx, struct cs_err *err)
     if (value == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (strlen(value) != u->text.len || !cs_utf8_valid(value, u->text.len))
-        return wrong(u, u->field, err, "field.text", "it is not UTF-8 text");
+        return wrong(u, u->field, err, "field.text", "it is not UTF-8 text: send it as that");
     if (u->c->route.id == ROUTE_LINKED &&
         strncasecmp(u->field, LINKED_PART, strlen(LINKED_PART)) == 0)
         return link_part(u, value, err);
@@ -307,7 +312,8 @@ static void submit_gone(struct call *c);
 static void answer_too_large(struct call *c, const struct upload *u)
 {
     answer_problem(c, 413, "artifact.too_large", "Artifact",
-                   "the artifact is larger than the %llu bytes that are accepted",
+                   "the artifact is larger than the %llu bytes that are accepted: make it smaller, "
+                   "or ask an administrator for a higher limit",
                    (unsigned long long)u->limit);
 }
 
