@@ -2,6 +2,7 @@
  * file is sent. SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "codec/envelope.h"
+#include "identify.h"
 #include "repeats.h"
 #include "requests.h"
 
@@ -109,7 +110,7 @@ void repeat_end(struct call *c)
     dbpool_give(c->g->db, db);
     if (err.rc != CS_OK)
         answer_error(c, &err);
-    else if (known)
+    else if (known && (f.r == NULL || identify_covers(c, f.r->policy_id)))
         answer(c, r.request_id, &f, &now);
     else
         answer_json(c, 200, json_pack("{s:b}", "found", 0));

@@ -151,6 +151,13 @@ def keeps_a_build_to_its_policies():
                 awaited = json.loads(http("POST", f"{g.api}/SigningRequests/SubmitWithoutArtifact", body, headers, token=token)[2])
                 check(http("POST", awaited["uploadLink"], content, token=build)[0] == 403, "it sends no file under another policy")
                 http("POST", f"{g.api}/SigningRequests/{awaited['signingRequestId']}/Cancel", {}, token=token)
+            key = {"Idempotency-Key": name}
+            body, headers = multipart([("ProjectSlug", name), ("SigningPolicySlug", "closed")], [("Artifact", "a.exe", unique_pe())])
+            keyed = json.loads(http("POST", f"{g.api}/SigningRequests", body, {**headers, **key}, token=own[0])[2])["signingRequestId"]
+            wait_until("the scheduler has it", 60, lambda: "origin" in get(f"SigningRequests/{keyed}", own[0]))
+            found = [json.loads(http("GET", f"{g.api}/SigningRequests/Repeat?projectSlug={name}&signingPolicySlug=signing", headers=key, token=t)[2])["found"] for t in (own[0], build)]
+            check(found == [True, False], f"nor finds a request there by its key: {found}")
+            http("POST", f"{g.api}/SigningRequests/{keyed}/Cancel", {}, token=own[0])
             frozen = call("POST", "Freezes", {"kind": "policy", "target": f"{name}/closed", "reason": "a look at it"})
             try:
                 wait_until("they are stuck", 20, lambda: len(get("SigningRequests?stuck=true", own[0])["signingRequests"]) == len(waiting))
