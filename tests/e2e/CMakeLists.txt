@@ -158,11 +158,13 @@ cs_scenarios(e2e uploads.py submits_before_its_file resubmits_under_another_poli
 cs_scenarios(e2e jenkins.py signs_with_the_library_of_jenkins builds_as_jenkins_does)
 cs_scenarios(e2e retrieval.py fetches_a_linked_file refuses_links_and_says_why loses_nothing_while_it_fetches)
 cs_scenarios(e2e powershell_calls.py powershell_calls_are_described)
-set(powershell powershell_signs powershell_signs_with_an_identity_token powershell_says_what_to_change powershell_finds_its_request powershell_outlasts_a_bad_way powershell_follows_the_manual)
+set(powershell powershell_signs powershell_says_what_to_change powershell_finds_its_request)
+set(powershell_long powershell_signs_with_an_identity_token powershell_outlasts_a_bad_way powershell_follows_the_manual powershell_streams_large_files)
 cs_scenarios(e2e powershell.py ${powershell})
-cs_scenarios(e2e powershell.py LONG powershell_streams_large_files)
+cs_scenarios(e2e powershell.py LONG ${powershell_long})
+list(APPEND powershell ${powershell_long})
 list(TRANSFORM powershell PREPEND e2e_)
-set_tests_properties(${powershell} e2e_powershell_streams_large_files PROPERTIES SKIP_RETURN_CODE 77) # without PowerShell: tests/pwsh
+set_tests_properties(${powershell} PROPERTIES SKIP_RETURN_CODE 77) # without PowerShell: tests/pwsh
 set_tests_properties(e2e_powershell_streams_large_files PROPERTIES TIMEOUT 900)
 cs_scenarios(e2e github.py signs_for_the_github_action finds_the_request_of_a_github_rerun tells_the_github_action_what_to_change)
 cs_scenarios(e2e github.py LONG asks_the_github_that_the_operator_names)

@@ -157,7 +157,7 @@ def signs_what_is_in_an_archive():
     check(jobs == [2, 2], f"an older signer would take such a job: {jobs}")
     wait_until("audit verify", 60, lambda: cli("audit", "verify", code=None).returncode == 0)
     proof = f"{TMP}/suite.proof"
-    cli("audit", "prove", r, "--output", proof)
+    wait_until("its proof", 60, lambda: cli("audit", "prove", r, "--output", proof, code=None).returncode == 0)
     cli("audit", "check", proof)
 
 

@@ -148,7 +148,7 @@ def signs_programs_in_a_cabinet():
     told = cli("compare", f"{TMP}/before.cab", f"{TMP}/signed.cab").stdout
     check("Only signatures are new" in told, told)
     wait_until("audit verify", 60, lambda: cli("audit", "verify", code=None).returncode == 0)
-    cli("audit", "prove", r, "--output", f"{TMP}/proof")
+    wait_until("its proof", 60, lambda: cli("audit", "prove", r, "--output", f"{TMP}/proof", code=None).returncode == 0)
     cli("audit", "check", f"{TMP}/proof")
 
 
