@@ -341,7 +341,7 @@ def tells_senders_why():
         for base in (URL, f"https://localhost:{g.port}"):
             for name, program in SENDERS.items():
                 p = subprocess.run([*program, f"{base}/Api/v1/{ORG}/SigningRequests", str(32 << 20)], check=False, capture_output=True, text=True, timeout=90, env=trust)
-                check(p.stdout.split() == ["401", "token.unknown"], f"{name}, {base}: {p.stdout} {p.stderr[-800:]}")
+                check(p.stdout.split() == ["401", "token.mistyped"], f"{name}, {base}: {p.stdout} {p.stderr[-800:]}")
 
 
 def waits_for_no_slow_sender():

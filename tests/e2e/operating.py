@@ -90,7 +90,7 @@ def gets_a_new_key(m):
                     "-days", "30", "-extfile", f"{certificates}/ext", "-out", f"{m.place}/leaf.pem"], check=True, capture_output=True)
     with open(f"{m.place}/{label}.pem", "w", encoding="utf-8") as f:
         f.write(text_of(f"{m.place}/leaf.pem") + text_of(f"{certificates}/ca.pem"))
-    check("1 administrator signatures" in m.run("countersign trust floor", put=new), "the floor")
+    check("1 administrator signatures" in m.run("countersign trust floor --certificate", put=new), "the floor")
     text = text_of(f"{ROOT}/deploy/quickstart/organization.yaml")
     text = text.replace("  projects:\n", f"    - {{slug: {label}, name: New, pool: default, key: {label}, chain: {label}.pem, purpose: release}}\n\n  projects:\n", 1)
     text += f"        - {{slug: {label}, name: New, certificate: {label}, quorum: 1, approvers: [alice], submitters: [ci]}}\n"

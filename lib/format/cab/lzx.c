@@ -187,7 +187,7 @@ static bool read_lengths(struct bits *b, uint8_t *lengths, unsigned from, unsign
             kind = decode(b, &c);
         if (kind < 0 || n > to - from || (!zeros && kind > LONGEST))
             return false;
-        const uint8_t length = zeros ? 0 : (uint8_t)((lengths[from] + 17 - kind) % 17);
+        const uint8_t length = (uint8_t)(zeros ? 0 : (lengths[from] + 17 - kind) % 17);
         memset(lengths + from, length, n);
         from += n;
     }

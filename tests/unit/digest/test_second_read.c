@@ -163,7 +163,7 @@ static void archives_in_archives_are_read(void **state)
 /* Archives with any number of programs, files and archives in them, of which some are items. */
 struct any {
     struct made_entry entries[9];
-    char names[9][8];
+    char names[9][32];
     struct cs_second_item items[10];
     size_t n;
     size_t n_items;
