@@ -71,7 +71,6 @@ static enum cs_rc fetch(struct call *c, const struct github_order *o, const stru
         return cs_err_code(err, CS_LIMIT, "artifact.too_large",
                            "the artifact has %llu bytes, and %llu are accepted",
                            (unsigned long long)b->size, (unsigned long long)quota_file(c));
-    CS_TRY(freeze_admits_early(c, s, err));
     CS_TRY(github_download(c, o, f, err));
     if (CS_GUARD("gateway-github-digest") && b->has_digest &&
         memcmp(b->sha256, f->sha256, sizeof(f->sha256)) != 0)
@@ -87,6 +86,15 @@ static enum cs_rc fetch(struct call *c, const struct github_order *o, const stru
                    is_wrapped(b, f) ? ".zip" : "");
 }
 
+/* Without a digest only the file tells whether this repeats what was accepted before a freeze. */
+static enum cs_rc may_fetch(struct call *c, const struct submission *s, const struct resolved *r,
+                            const struct github_build *b, struct cs_err *err)
+{
+    return b->has_digest
+               ? freeze_admits(c, (const Cs__Config__SigningPolicy *)r->policy.message, err)
+               : freeze_admits_early(c, s, err);
+}
+
 /* Where GitHub has the digest, an earlier request is found without a download. */
 static enum cs_rc submit(struct call *c, const struct github_order *o, struct submission *s,
                          const struct resolved *r, struct retrieved_file *f, struct cs_err *err)
@@ -97,8 +105,10 @@ static enum cs_rc submit(struct call *c, const struct github_order *o, struct su
     CS_TRY(github_verify(c, o, project->repository_url, &b, err));
     CS_TRY(github_describe(c, &b, s, err));
     memcpy(s->sha256, b.sha256, sizeof(s->sha256));
-    if (!b.has_digest || !github_earlier(c, s, r, &b, &done))
+    if (!b.has_digest || !github_earlier(c, s, r, &b, &done)) {
+        CS_TRY(may_fetch(c, s, r, &b, err));
         CS_TRY(fetch(c, o, &b, s, f, err));
+    }
     if (done.again || (!b.has_digest && github_earlier(c, s, r, &b, &done)) ||
         submission_accept(c, s, false, &done))
         github_answer(c, s, r, &b, &done);
