@@ -13,7 +13,7 @@ enum {
     CS_ENVELOPE_MAX = 60 * 1024, /* bytes of one Kafka value */
     CS_MESSAGE_MAX =
         CS_ENVELOPE_MAX - 1024, /* fits into one, whatever signs it in whatever batch */
-    CS_SCHEMA_VERSION = 6       /* what we write, and the newest min_reader_version we understand */
+    CS_SCHEMA_VERSION = 7       /* what we write, and the newest min_reader_version we understand */
 };
 
 /* Serializes into the arena. CS_NOMEM. */
