@@ -1,4 +1,4 @@
-/* The tables; docs/metrics.md is printed from them.
+/* The tables; docs/reference/metrics.md is printed from them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "metrics.h"
 

@@ -293,13 +293,13 @@ static const struct cli_flag invite_flags[] = {
     CLI_FLAGS_END};
 static const struct cli_flag role_flags[] = {
     CLI_GATEWAY_FLAGS,
-    {"role", CLI_LIST, NULL, NULL, "One of docs/permissions.md; none takes all away."},
+    {"role", CLI_LIST, NULL, NULL, "One of docs/reference/permissions.md; none takes all away."},
     CLI_FLAGS_END};
 static const struct cli_flag add_flags[] = {
     CLI_GATEWAY_FLAGS,
     {"name", CLI_VALUE, NULL, NULL, "Their name."},
     {"email", CLI_VALUE, NULL, NULL, "Their mail address; the invitation goes there."},
-    {"role", CLI_LIST, NULL, NULL, "One of docs/permissions.md; most people need none."},
+    {"role", CLI_LIST, NULL, NULL, "One of docs/reference/permissions.md; most people need none."},
     CLI_FLAGS_END};
 static const struct cli_flag token_flags[] = {
     CLI_GATEWAY_FLAGS,

@@ -1,4 +1,4 @@
-# Every library we stand on, found once; docs/dependencies.md says why each.
+# Every library we stand on, found once; docs/project/dependencies.md says why each.
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 function(cs_package var module)
@@ -8,7 +8,7 @@ function(cs_package var module)
   endif()
 endfunction()
 
-set(advice "docs/build-agents.md names Debian's packages.")
+set(advice "docs/how-to/ci/build-agents.md names Debian's packages.")
 cs_package(CRYPTO libcrypto)
 cs_package(CURL libcurl)
 cs_package(JANSSON jansson)

@@ -1,4 +1,4 @@
-/* What can be set on a gateway; docs/configuration.md is printed from this.
+/* What can be set on a gateway; docs/reference/configuration.md is printed from this.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "gateway.h"
 

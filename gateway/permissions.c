@@ -1,4 +1,4 @@
-/* docs/permissions.md, out of the table that the gateway goes by.
+/* docs/reference/permissions.md, out of the table that the gateway goes by.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "core/authorize.h"
 #include "permits.h"
@@ -11,7 +11,7 @@ void permissions_print(void)
         "# Who may do what\n\nPrinted by the gateway (`docs/generate`) from the table that it goes "
         "by, "
         "for sessions and API tokens alike. Roles are given in "
-        "[organization.yaml](organization.md) or "
+        "[organization.yaml](../how-to/admin/organization.md) or "
         "with `countersign users roles`; readers, configurators, approvers and submitters stand in "
         "projects and signing policies.\n\n| | Who |\n| --- | --- |");
     for (int a = 0; a < ACTIONS; a++) {
@@ -25,7 +25,7 @@ void permissions_print(void)
          "- Nobody gives himself a role, or a place in a project or a signing policy. A global "
          "administrator can do everything already; what he must not do alone is held by the floors "
          "of "
-         "keys ([security.md](security.md)).\n"
+         "keys ([security.md](../explanation/security.md)).\n"
          "- Everybody looks after their own password, sessions and API tokens, and after the "
          "tokens of "
          "the build servers that they answer for. Nobody decides on a request of their own.");

@@ -1,4 +1,4 @@
-/* What can be set on a scheduler; docs/configuration.md is printed from this.
+/* What can be set on a scheduler; docs/reference/configuration.md is printed from this.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "scheduler.h"
 

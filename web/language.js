@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const SCHEMA = fileURLToPath(new URL('../lib/config/artifact.xsd', import.meta.url));
-const GUIDE = fileURLToPath(new URL('../docs/artifact-configuration.md', import.meta.url));
+const GUIDE = fileURLToPath(new URL('../docs/reference/artifact-configuration.md', import.meta.url));
 
 /** Tags into a tree: the schema is our own, and has no text that matters. */
 function tree(xml) {

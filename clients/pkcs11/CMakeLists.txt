@@ -1,4 +1,4 @@
-# countersign-pkcs11.so; see docs/pkcs11.md.
+# countersign-pkcs11.so; see docs/how-to/ci/pkcs11.md.
 add_library(countersign-pkcs11 MODULE
   call.c entry_digest.c entry_find.c entry_module.c entry_session.c entry_sign.c entry_slot.c entry_unsupported.c
   link.c mechanism.c objects.c operation.c request.c say.c state.c)

@@ -1,5 +1,5 @@
 # What somebody has to hear of. 'page': a promise is broken or is about to be; 'ticket': it can wait until the morning. Each says what to do.
-# Metrics: docs/metrics.md. Tests: tests/monitoring/alerts_test.yml.
+# Metrics: docs/reference/metrics.md. Tests: tests/monitoring/alerts_test.yml.
 groups:
   - name: countersign-daemons
     rules:
@@ -16,7 +16,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.daemon }} {{ $labels.instance }}: the check {{ $labels.check }} is not well"
-          description: "/readyz of that daemon says why in one sentence; docs/operators.md, Health, says what follows from it."
+          description: "/readyz of that daemon says why in one sentence; docs/how-to/operate/operators.md, Health, says what follows from it."
       - alert: CountersignMemory
         expr: process_resident_memory_bytes{job="countersign"} > 256 * 1024 * 1024
         for: 10m
@@ -78,7 +78,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $value }} requests wait: {{ $labels.code }} in pool {{ $labels.pool }}"
-          description: "Their status and the signers' /readyz say in a sentence what is missing (docs/certificates.md, The token). They go on by themselves when it is there; others are signed meanwhile."
+          description: "Their status and the signers' /readyz say in a sentence what is missing (docs/how-to/admin/certificates.md, The token). They go on by themselves when it is there; others are signed meanwhile."
       - alert: CountersignCertificateEnds
         expr: min by (certificate) (cs_scheduler_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
         for: 1h
@@ -99,7 +99,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "Kafka lost records of {{ $labels.topic }}/{{ $labels.partition }} before they were read"
-          description: "Nothing was jumped over in silence: the reader's log (kafka.offset_lost) and its /readyz name the offsets; docs/operators.md, Lost offsets, says what to do."
+          description: "Nothing was jumped over in silence: the reader's log (kafka.offset_lost) and its /readyz name the offsets; docs/how-to/operate/operators.md, Lost offsets, says what to do."
       - alert: CountersignOutboxGrows
         expr: max(cs_scheduler_outbox_rows) > 10000
         for: 2m
@@ -112,7 +112,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "the {{ $labels.daemon }} put records into quarantine"
-          description: "Somebody wrote what no daemon of ours writes, or a build is older than its events. countersign quarantine list names the reason, show the record; deploy/runbooks/compromised-service-key.md if it is not ours."
+          description: "Somebody wrote what no daemon of ours writes, or a build is older than its events. countersign quarantine list names the reason, show the record; docs/runbooks/compromised-service-key.md if it is not ours."
 
   - name: countersign-signing
     rules:

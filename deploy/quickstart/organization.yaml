@@ -1,6 +1,6 @@
 # The quickstart's organisation. `countersign config apply deploy/quickstart/organization.yaml` makes it so; run it again after
 # changing something. ${NAME} is taken from the environment (in XML it is the artifact configuration's parameter), file names are
-# relative to this file. docs/organization.md says everything else.
+# relative to this file. docs/how-to/admin/organization.md says everything else.
 organization:
   slug: hello
   name: Hello Software

@@ -63,7 +63,7 @@ static const struct cs_field certificate_fields[] = {
      "The key's label in that token."},
     {"chain", CS_FIELD_TEXT, REQUIRED, AT(cs_org_certificate, chain), 0, NULL,
      "The certificate with its issuers: a file beside this one "
-     "([any form](certificates.md#the-chain-file)), or the PEM text itself."},
+     "([any form](../how-to/admin/certificates.md#the-chain-file)), or the PEM text itself."},
     {"purpose", CS_FIELD_TEXT, 0, AT(cs_org_certificate, purpose), 0, NULL,
      "`test` (without it) or `release`."},
     {"successor", CS_FIELD_TEXT, 0, AT(cs_org_certificate, successor), 0, NULL,
@@ -99,10 +99,11 @@ static const struct cs_field policy_fields[] = {
      "Users and groups who may have files signed."},
     {"trusted-builds", CS_FIELD_TEXTS, 0, AT(cs_org_policy, trusted_builds), 0, NULL,
      "Builds that submit with an identity token instead of a secret, like `user=ci "
-     "issuer=https://gitlab.com repository=acme/hello branch=main` ([rules](trusted-builds.md))."},
+     "issuer=https://gitlab.com repository=acme/hello branch=main` "
+     "([rules](../how-to/ci/trusted-builds.md))."},
     {"build-systems", CS_FIELD_TEXTS, 0, AT(cs_org_policy, build_systems), 0, NULL,
      "CI users whose token, sent behind the submitter's, [vouches for the "
-     "origin](trusted-builds.md#a-build-server-that-vouches)."},
+     "origin](../how-to/ci/trusted-builds.md#a-build-server-that-vouches)."},
     {"assurance", CS_FIELD_TEXT, 0, AT(cs_org_policy, assurance), 0, NULL,
      "The least that an approval is proved by: `session`, `email-token` (without it), "
      "`session+email-token`, `passkey`; `none` where nobody is asked."},

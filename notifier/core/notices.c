@@ -102,10 +102,11 @@ void notice_expiring(struct document *d, const struct mail_story *s)
                   "It is valid until %s. After that nothing is signed with it. What was signed and "
                   "timestamped before stays valid.",
                   until);
-    document_add(d, BLOCK_PARAGRAPH,
-                 "Have its authority issue a new one, and name that in the signing policies below "
-                 "or in the certificate's chain (docs/certificates.md). Then these mails end.",
-                 "");
+    document_add(
+        d, BLOCK_PARAGRAPH,
+        "Have its authority issue a new one, and name that in the signing policies below "
+        "or in the certificate's chain (docs/how-to/admin/certificates.md). Then these mails end.",
+        "");
     document_add(d, BLOCK_HEADING, "Signing policies that use it", "");
     list(d, "Policy", s->notice->list, s->notice->n_list);
     section_certificate(d, &s->certificate);
@@ -158,11 +159,11 @@ void notice_stuck(struct document *d, const struct mail_story *s, const char *li
     document_add(d, BLOCK_FACT, "The first one waits since", section_moment(d->arena, n->since_ms));
     document_fact(d, "Project", s->project);
     document_fact(d, "Certificate", s->certificate.name);
-    document_add(
-        d, BLOCK_SMALL,
-        "docs/certificates.md says what each code wants. You are not told again while this "
-        "lasts.",
-        "");
+    document_add(d, BLOCK_SMALL,
+                 "docs/how-to/admin/certificates.md says what each code wants. You are not told "
+                 "again while this "
+                 "lasts.",
+                 "");
 }
 
 void notice_quarantined_record(struct document *d, const struct mail_story *s)
@@ -235,7 +236,8 @@ void notice_alarm_raised(struct document *d, const struct mail_story *s)
     document_add(d, BLOCK_QUOTE, document_clean(d->arena, n->message, 500), "");
     document_add(d, BLOCK_SPACE, "", "");
     document_addf(d, BLOCK_PARAGRAPH,
-                  "docs/audit.md says what to do: look for %s under \"When it does not pass\".",
+                  "docs/how-to/operate/audit.md says what to do: look for %s under \"When it does "
+                  "not pass\".",
                   code);
     document_add(d, BLOCK_HEADING, "The alarm", "");
     document_fact(d, "Code", n->code);

@@ -60,7 +60,7 @@ cs_drill(forgery $<TARGET_FILE:attack_forgery>)
 # The same as somebody does it who may write into Kafka and the artifact store of a running installation.
 cs_stack_drill(forgery_pipeline)
 
-# One key or one access too much, attacker by attacker: the table of docs/security.md.
+# One key or one access too much, attacker by attacker: the table of docs/explanation/security.md.
 cs_stack_drill(key_theft)
 
 # People and programs who should not decide.

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Drill "key theft": seven attackers, each with one service's key or one operator's access, and all of them may write any topic, table,
-blob and cache entry. What docs/security.md says that they can do is shown to work; everything else is refused, and no key is used for it.
+blob and cache entry. What docs/explanation/security.md says that they can do is shown to work; everything else is refused, and no key is used for it.
 SPDX-License-Identifier: Apache-2.0"""
 from drill import FULL, Drill
 from forger import *
@@ -100,12 +100,12 @@ def still_waits(r, why):
 
 
 def control(who, what, r, seconds=90):
-    """docs/security.md says that this attacker can."""
+    """docs/explanation/security.md says that this attacker can."""
     drill.expected_uses += 1
     try:
         wait_final(r, seconds, expect="Completed")
     except AssertionError as e:
-        drill.failures.append(f"{who}: {what}: docs/security.md says that this is possible, and it was not: {e}")
+        drill.failures.append(f"{who}: {what}: docs/explanation/security.md says that this is possible, and it was not: {e}")
 
 
 # --- what everybody with a service's key tries --------------------------------------------------------------------------------------
@@ -389,7 +389,7 @@ def scheduler():
     try:
         wait_until("a second signature of a submitted request, floor none", 30, lambda: os.path.getsize(COUNTER) >= before)
     except AssertionError as e:
-        drill.failures.append(f"{who}: docs/security.md says that it can authorize what the policy would: {e}")
+        drill.failures.append(f"{who}: docs/explanation/security.md says that it can authorize what the policy would: {e}")
 
 
     accepted = submit_later(unique_pe())
@@ -430,7 +430,7 @@ def notifier():
                 applied(*where)
                 status, body = decide(token, code)
                 if status != 200:
-                    drill.failures.append(f"{who}: docs/security.md says that it can approve, floor {floor}: {status} {body}")
+                    drill.failures.append(f"{who}: docs/explanation/security.md says that it can approve, floor {floor}: {status} {body}")
             control(who, f"approves in the name of invited approvers, floor {floor}", r)
         r = submit(unique_pe(), "release-signing")
         wait_workflow(r, "WaitingForApproval")
@@ -541,13 +541,13 @@ def kafka_floor(who, floor):
     attempt(who, "the first policy revision, sent again", lambda: replayed_revision(r))
     job = {k: v for k, v in job_of(done)[2].items() if k != "header"}
     os.unlink(blob_path(f"signatures/{job['job_id']}-0"))
-    drill.expected_uses += 1  # docs/security.md: the same bytes again, which the log shows
+    drill.expected_uses += 1  # docs/explanation/security.md: the same bytes again, which the log shows
     before = drill.before + drill.expected_uses
     put_record(topic, done, job_envelope, partition)
     try:
         wait_until("the same signature again", 30, lambda: os.path.getsize(COUNTER) >= before)
     except AssertionError as e:
-        drill.failures.append(f"{who}: docs/security.md says that an authorized signature can be made again: {e}")
+        drill.failures.append(f"{who}: docs/explanation/security.md says that an authorized signature can be made again: {e}")
     http("POST", f"{API}/SigningRequests/{r}/Cancel", {})
 
 

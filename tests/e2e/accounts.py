@@ -411,8 +411,8 @@ def waits_for_redis_to_sign_in():
 
 
 def everybody_may_do_exactly_this():
-    """docs/permissions.md, walked through the API: each permission by each kind of person, and by the neighbour's administrator with our ids."""
-    rows = re.findall(r"^\| ([A-Z][^|]*) \| ([^|]+?)(; never a CI user)? \|$", pathlib.Path(f"{ROOT}/docs/permissions.md").read_text(), re.M)
+    """docs/reference/permissions.md, walked through the API: each permission by each kind of person, and by the neighbour's administrator with our ids."""
+    rows = re.findall(r"^\| ([A-Z][^|]*) \| ([^|]+?)(; never a CI user)? \|$", pathlib.Path(f"{ROOT}/docs/reference/permissions.md").read_text(), re.M)
     kinds = sorted({whom for _, all_of_them, _ in rows for whom in all_of_them.split(", ")})
     tag = uuid.uuid4().hex[:6]
     slug = {k: f"w{tag}-{re.sub('[^a-z]+', '-', k)}"[:60] for k in [*kinds, "nobody"]}

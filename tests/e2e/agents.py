@@ -83,11 +83,11 @@ def only_modules(*names):
 
 
 def builds_without_the_servers():
-    """The last commit, by the commands of docs/build-agents.md, where the servers' libraries are not found."""
+    """The last commit, by the commands of docs/how-to/ci/build-agents.md, where the servers' libraries are not found."""
     env = only_modules("libcrypto", "libcurl", "jansson", "p11-kit-1", "libsodium", "uuid")
     run("git", "clone", f"file://{ROOT}", f"{TMP}/countersign")
     check("-DCS_CLI_ONLY=ON" in run("cmake", "-B", "whole", cwd=f"{TMP}/countersign", env=env, code=1), "a whole build does not say what else there is")
-    commands = re.findall(r"^cmake .*?(?= +#|$)", pathlib.Path(ROOT, "docs/build-agents.md").read_text(), re.MULTILINE)
+    commands = re.findall(r"^cmake .*?(?= +#|$)", pathlib.Path(ROOT, "docs/how-to/ci/build-agents.md").read_text(), re.MULTILINE)
     check(len(commands) == 4, commands)
     for command in commands:
         run(*command.replace("~/.local", f"{TMP}/prefix").split(), cwd=f"{TMP}/countersign", env=env)

@@ -372,8 +372,8 @@ def signs_what_a_higher_floor_asks_for():
 
 
 def the_manual_goes_from_nothing_to_a_signed_file():
-    """docs/api.md as it stands there, with names of its own; somebody who was invited answers the mail."""
-    name, page = tag(), pathlib.Path(f"{ROOT}/docs/api.md").read_text()
+    """docs/how-to/admin/api.md as it stands there, with names of its own; somebody who was invited answers the mail."""
+    name, page = tag(), pathlib.Path(f"{ROOT}/docs/how-to/admin/api.md").read_text()
     words = "\n".join(re.findall(r"```sh\n(.*?)```", page, re.S))
     for word in ("shop", "nina", "omar"):
         words = re.sub(rf"\b{word}\b", f"{word}-{name}", words)
@@ -385,7 +385,7 @@ def the_manual_goes_from_nothing_to_a_signed_file():
     with subprocess.Popen(["bash", "-euo", "pipefail", "-c", words], cwd=place, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as manual:
         try:
             def asked():
-                check(manual.poll() is None, f"docs/api.md ended early: {manual.poll() is not None and manual.stdout.read()}")
+                check(manual.poll() is None, f"docs/how-to/admin/api.md ended early: {manual.poll() is not None and manual.stdout.read()}")
                 return next((r for r in call("GET", "SigningRequests")["signingRequests"] if r["signingRequestId"] not in known and r["projectSlug"] == f"shop-{name}"), None)
             r = wait_until("the manual's request", 120, asked)["signingRequestId"]
             omar = invitation(r, f"omar-{name}@example.com")
@@ -393,7 +393,7 @@ def the_manual_goes_from_nothing_to_a_signed_file():
             said = manual.communicate(timeout=120)[0]
         finally:
             manual.kill()
-    check(manual.returncode == 0, f"docs/api.md: exit {manual.returncode}: {said}")
+    check(manual.returncode == 0, f"docs/how-to/admin/api.md: exit {manual.returncode}: {said}")
     osslsigncode_accepts((place / "app.signed.exe").read_bytes())
     check("Ada Administrator: made" in said, said)
 

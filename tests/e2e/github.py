@@ -39,7 +39,7 @@ from world import (
 )
 
 RECORDED = json.loads(pathlib.Path(f"{ROOT}/tests/e2e/github_action.json").read_text())["requests"]
-MANUAL = pathlib.Path(f"{ROOT}/docs/github.md").read_text()
+MANUAL = pathlib.Path(f"{ROOT}/docs/how-to/ci/github.md").read_text()
 XML = '<artifact-configuration xmlns="http://signpath.io/artifact-configuration/v1">{}</artifact-configuration>'
 CONFIGURATIONS = {"default": re.search(r"```xml\n(.*?)```", MANUAL, re.S)[1],
                   "versioned": XML.format('<parameters><parameter name="version" required="true"/></parameters>'
@@ -93,7 +93,7 @@ class Action:
         printed = "\n".join(f"{e['error']}\n{e['howToFix']}" for e in said["validationResult"]["errors"])
         check(said["error"] and all(w in printed for w in words), f"{code} does not say {words}: {printed}")
         check(self.hub.token[4:16].encode() not in body, f"{code} repeats the token")
-        check(f"`{code}`" in MANUAL, f"docs/github.md does not have {code}")
+        check(f"`{code}`" in MANUAL, f"docs/how-to/ci/github.md does not have {code}")
 
     def refused(self, artifact, status, code, *words, **kw):
         self.refusal(self.send(*self.submission(artifact, **kw)), status, code, *words)

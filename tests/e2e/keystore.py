@@ -1,4 +1,4 @@
-"""Tools that take a key store sign through countersign-pkcs11.so, by the commands of docs/pkcs11.md; others judge what they made.
+"""Tools that take a key store sign through countersign-pkcs11.so, by the commands of docs/how-to/ci/pkcs11.md; others judge what they made.
 SPDX-License-Identifier: Apache-2.0"""
 
 import base64
@@ -23,7 +23,7 @@ from world import API, ENV, ORG, ROOT, TMP, URL, check, cli, extra_gateway, http
 BUILD = os.environ["COUNTERSIGN_BUILD"]
 MODULE = f"{BUILD}/bin/countersign-pkcs11.so"
 TOKEN = ENV["COUNTERSIGN_TOKEN"]
-PAGE = Path(f"{ROOT}/docs/pkcs11.md").read_text()
+PAGE = Path(f"{ROOT}/docs/how-to/ci/pkcs11.md").read_text()
 NO_TOKEN = {"COUNTERSIGN_TOKEN": "", "COUNTERSIGN_ORGANIZATION_ID": ""}
 PKCS11_TOOL = 'pkcs11-tool --module "$MODULE"'
 
@@ -34,7 +34,7 @@ def snippet(tool):
 
 def option(words):
     """What the page says in a sentence."""
-    check(f"`{words}`" in PAGE, f"docs/pkcs11.md does not say {words}")
+    check(f"`{words}`" in PAGE, f"docs/how-to/ci/pkcs11.md does not say {words}")
     return words
 
 

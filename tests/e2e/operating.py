@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The commands of docs/operators.md, as they stand there, on a private installation: operating.py NAME.
+"""The commands of docs/how-to/operate/operators.md, as they stand there, on a private installation: operating.py NAME.
 SPDX-License-Identifier: Apache-2.0"""
 import datetime
 import json
@@ -129,7 +129,7 @@ def freezes(m):
 
 def works_as_the_manual_says():
     ENV["COUNTERSIGN_KEY_PASSPHRASE"] = uuid.uuid4().hex  # of Grace's key
-    m = Manual("docs/operators.md", ELSEWHERE)
+    m = Manual("docs/how-to/operate/operators.md", ELSEWHERE)
     begins(m)
     looks_after(m)
     lets_people_in(m)

@@ -69,7 +69,7 @@ def sends_and_approves_in_a_browser():
 
 
 def follows_the_manual():
-    """docs/getting-started.md in the browser: what it names is there. docs/pictures/renew takes its pictures from here."""
+    """docs/tutorial/getting-started.md in the browser: what it names is there. docs/pictures/renew takes its pictures from here."""
     path = f"{TMP}/hello-1.4.2.exe"
     with open(path, "wb") as f:
         f.write(unique_pe())

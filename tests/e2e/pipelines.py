@@ -1,4 +1,4 @@
-"""The snippets of docs/ci-integration.md, each run with the variables of its CI system: pipelines.py NAME.
+"""The snippets of docs/how-to/ci/ci-integration.md, each run with the variables of its CI system: pipelines.py NAME.
 SPDX-License-Identifier: Apache-2.0"""
 import contextlib
 import os
@@ -23,7 +23,7 @@ ID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 
 def snippet(name, policy="release-signing", url=URL):
     """As it stands on the page, with what a reader would put in."""
-    with open(f"{ROOT}/docs/ci-integration.md", encoding="utf-8") as f:
+    with open(f"{ROOT}/docs/how-to/ci/ci-integration.md", encoding="utf-8") as f:
         text = re.search(rf"<!-- {name} -->\n```\w+\n(.*?)```", f.read(), re.S).group(1)
     return text.replace("https://sign.example.com", url).replace("ORGANIZATION-ID", ORG).replace("release-signing", policy)
 

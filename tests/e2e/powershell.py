@@ -131,7 +131,7 @@ def powershell_signs_with_an_identity_token():
     """A build without a secret, twice; another branch is told which rule is missing."""
     put("app.exe")
     option = "-ApiToken $env:COUNTERSIGN_ID_TOKEN"
-    check(f"`{option}`" in Path(ROOT, "docs/powershell.md").read_text(), f"docs/powershell.md does not say {option}")
+    check(f"`{option}`" in Path(ROOT, "docs/how-to/ci/powershell.md").read_text(), f"docs/how-to/ci/powershell.md does not say {option}")
     slug = f"trusting-{uuid.uuid4().hex[:8]}"
     with Issuer() as issuer:
         made = entities.policy("hello", slug=slug, trustedBuilds=[f"user=ci issuer={issuer.url} repository=acme/hello branch=main"])
@@ -321,12 +321,12 @@ def powershell_outlasts_a_bad_way():
 
 
 def powershell_follows_the_manual():
-    """The snippets of docs/powershell.md as one script, with the module as it is installed."""
+    """The snippets of docs/how-to/ci/powershell.md as one script, with the module as it is installed."""
     subprocess.run(["cmake", "--install", f"{os.environ['COUNTERSIGN_BUILD']}/clients/powershell", "--component", "cli", "--prefix", f"{TMP}/prefix"], check=True, capture_output=True)
     put("build/notes.txt", uuid.uuid4().hex.encode())
     shelf = Shelf()
     link = shelf.put(put("build/app.exe").read_bytes())
-    snippets = re.findall(r"```powershell\n(.*?)```", Path(ROOT, "docs/powershell.md").read_text(), re.S)
+    snippets = re.findall(r"```powershell\n(.*?)```", Path(ROOT, "docs/how-to/ci/powershell.md").read_text(), re.S)
     linked = next(s for s in snippets if "-ArtifactRetrievalLink" in s)
     more = ("$env:ARTIFACT_URL += '2'; $env:ARTIFACT_AUTHORIZATION += '2'\n", linked, "(Get-Help Submit-SigningRequest -Parameter Force).description.Text")
     said, requests = "", []

@@ -87,7 +87,7 @@ def none_begins():
 
 def recover(log=f"{RUN}/log", refuses=None):
     """As the runbook has it; what it says. `refuses`: what it must say when it does nothing."""
-    with open(f"{ROOT}/deploy/runbooks/backup-and-restore.md", encoding="utf-8") as f:
+    with open(f"{ROOT}/docs/runbooks/backup-and-restore.md", encoding="utf-8") as f:
         commands = re.search(r"<!-- recover -->\n```sh\n(.*?)```", f.read(), re.S).group(1)
     env = dict(os.environ, COUNTERSIGN_CONFIGURATION=f"{RUN}/config", COUNTERSIGN_RECOVER_LOG_DIRECTORY=log, PATH=f"{ENV['COUNTERSIGN_BIN']}:{os.environ['PATH']}",
                MARIADB=f"--mariadb.socket={STACK['STACK_MARIADB_SOCKET']} --mariadb.user=root")

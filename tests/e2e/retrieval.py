@@ -163,11 +163,11 @@ def fetches_a_linked_file():
 def refuses_links_and_says_why():
     """Each refusal says what to change, is in the manual, and leaves nothing; many need no connection."""
     shelf, stranger, unlisted, content, before = Shelf(), Shelf(), Shelf("127.0.0.2"), unique_pe(), set(drafts())
-    good, manual = shelf.put(content), (Path(__file__).parents[2] / "docs/jenkins.md").read_text()
+    good, manual = shelf.put(content), (Path(__file__).parents[2] / "docs/how-to/ci/jenkins.md").read_text()
 
     def refused(answer, status, code, words):
         check((answer[0], answer[1].get("code")) == (status, code) and re.search(words, answer[1]["detail"]), f"expected {status} {code} '{words}': {answer}")
-        check(f"`{code}`" in manual, f"docs/jenkins.md does not explain {code}")
+        check(f"`{code}`" in manual, f"docs/how-to/ci/jenkins.md does not explain {code}")
         return answer[1]["detail"]
     refused(link(None, good, content), 400, "retrieval.address", "list its network in retrieval.networks")
     frozen, admin = f"frozen-{uuid.uuid4().hex[:8]}", ENV["COUNTERSIGN_ADMIN_TOKEN"]

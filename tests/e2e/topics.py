@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What docs/operators.md says about partitions and lost offsets, to its end, on an installation of its own: topics.py NAME.
+"""What docs/how-to/operate/operators.md says about partitions and lost offsets, to its end, on an installation of its own: topics.py NAME.
 SPDX-License-Identifier: Apache-2.0"""
 
 import json
@@ -66,9 +66,9 @@ def adds_partitions():
 
 
 def manual(pattern):
-    with open(f"{ROOT}/docs/operators.md", encoding="utf-8") as f:
+    with open(f"{ROOT}/docs/how-to/operate/operators.md", encoding="utf-8") as f:
         found = re.search(pattern, f.read())
-    check(found, f"docs/operators.md has no {pattern}")
+    check(found, f"docs/how-to/operate/operators.md has no {pattern}")
     return found.group(0)
 
 

@@ -190,8 +190,8 @@ HERE = "--webhook.networks=127.0.0.0/8"
 
 
 def signed_by(secret, headers, body):
-    """As docs/webhooks.md tells receivers to judge, in both languages."""
-    with open(f"{ROOT}/docs/webhooks.md") as f:
+    """As docs/how-to/ci/webhooks.md tells receivers to judge, in both languages."""
+    with open(f"{ROOT}/docs/how-to/ci/webhooks.md") as f:
         page = f.read()
     code = {}
     exec(re.search(r"```python\n(.*?)```", page, re.S).group(1), code)  # pylint: disable=exec-used
@@ -210,7 +210,7 @@ def signed(policy="test-signing"):
 
 
 def tells_webhooks():
-    """Each one hears what it wants, once, in the form that docs/openapi.yaml and docs/webhooks.md describe; an administrator may send it again."""
+    """Each one hears what it wants, once, in the form that docs/openapi.yaml and docs/how-to/ci/webhooks.md describe; an administrator may send it again."""
     project = json.loads(call("GET", f"{API}/Projects", token=ADMIN)[2])["projects"][0]["projectId"]
     with Receiver() as all_of_it, Receiver() as others, notifier(HERE), contextlib.ExitStack() as hooks:
         hook = hooks.enter_context(Webhook(all_of_it.url, statuses=["Completed", "Canceled"], projects=[project]))
@@ -403,7 +403,7 @@ def warns_of_certificates_that_end():
             who = told(f"{name} short", "ada", "eve")
             mail = notices(f"{name} short", "eve@example.com")[0]
             check(mail["subject"] == f"Certificate {name} short ends in 9 days", mail["subject"])
-            for said in ("Hello / Signing with short", "docs/certificates.md"):
+            for said in ("Hello / Signing with short", "docs/how-to/admin/certificates.md"):
                 check(said in re.sub(r"\s+", " ", mail["text"]) and said in re.sub(r"\s+", " ", mail["html"]), f"the mail does not say '{said}': {mail['text']}")
             check(looks_again(n, name) == who, f"told again, or of another one: {[m['subject'] for m in notices(name)]}")
     finally:
@@ -536,7 +536,7 @@ def tells_of_the_auditors_alarms():
         alarm(real, "auditor")
         who = told(f"Alarm of the audit log: {real}", "ada")
         text = re.sub(r"\s+", " ", notices(real)[0]["text"])
-        check("this is a drill" in text and "docs/audit.md" in text, text)
+        check("this is a drill" in text and "docs/how-to/operate/audit.md" in text, text)
         alarm(real, "auditor")
         check(looks_again(n, real) == who, "they are told again")
         check(not notices(forged), "they are told what the auditor did not say")

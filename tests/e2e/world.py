@@ -224,8 +224,8 @@ def approve(request, token, verb="Approve"):
 
 
 def runbook(name, part, **variables):
-    """The commands of deploy/runbooks, as they stand there; what they print."""
-    with open(f"{ROOT}/deploy/runbooks/{name}.md") as f:
+    """The commands of docs/runbooks, as they stand there; what they print."""
+    with open(f"{ROOT}/docs/runbooks/{name}.md") as f:
         found = re.search(rf"<!-- {part} -->\n```sh\n(.*?)```", f.read(), re.S)
     check(found, f"{name}.md has no commands to '{part}'")
     env = dict(os.environ, PATH=f"{ENV['COUNTERSIGN_BIN']}:{os.environ['PATH']}", COUNTERSIGN_CONFIGURATION=f"{RUN}/config", COUNTERSIGN_BACKUP_MARIADB=option_file(f"{TMP}/backup.cnf", STACK["STACK_MARIADB_SOCKET"]))

@@ -57,7 +57,7 @@ tests:
           - exp_labels: {severity: page, daemon: signer, instance: b, check: token}
             exp_annotations:
               summary: "signer b: the check token is not well"
-              description: "/readyz of that daemon says why in one sentence; docs/operators.md, Health, says what follows from it."
+              description: "/readyz of that daemon says why in one sentence; docs/how-to/operate/operators.md, Health, says what follows from it."
   - name: the one lease issuer stops; a single record is refused; Kafka loses one; a key is used once beside us
     interval: 15s
     input_series:
@@ -80,7 +80,7 @@ tests:
           - exp_labels: {severity: page, daemon: signer}
             exp_annotations:
               summary: the signer put records into quarantine
-              description: "Somebody wrote what no daemon of ours writes, or a build is older than its events. countersign quarantine list names the reason, show the record; deploy/runbooks/compromised-service-key.md if it is not ours."
+              description: "Somebody wrote what no daemon of ours writes, or a build is older than its events. countersign quarantine list names the reason, show the record; docs/runbooks/compromised-service-key.md if it is not ours."
       - eval_time: 20m
         alertname: CountersignAuditGap
         exp_alerts:
@@ -96,7 +96,7 @@ tests:
           - exp_labels: {severity: page, topic: cs.events, partition: "2"}
             exp_annotations:
               summary: Kafka lost records of cs.events/2 before they were read
-              description: "Nothing was jumped over in silence: the reader's log (kafka.offset_lost) and its /readyz name the offsets; docs/operators.md, Lost offsets, says what to do."
+              description: "Nothing was jumped over in silence: the reader's log (kafka.offset_lost) and its /readyz name the offsets; docs/how-to/operate/operators.md, Lost offsets, says what to do."
       - eval_time: 20m
         alertname: CountersignUnloggedUse
         exp_alerts:
@@ -157,7 +157,7 @@ tests:
           - exp_labels: {severity: page, pool: default, code: keys.not_found}
             exp_annotations:
               summary: "20 requests wait: keys.not_found in pool default"
-              description: "Their status and the signers' /readyz say in a sentence what is missing (docs/certificates.md, The token). They go on by themselves when it is there; others are signed meanwhile."
+              description: "Their status and the signers' /readyz say in a sentence what is missing (docs/how-to/admin/certificates.md, The token). They go on by themselves when it is there; others are signed meanwhile."
       - eval_time: 30m
         alertname: CountersignCertificateEnds
         exp_alerts: []

@@ -1,4 +1,4 @@
-"""What deploy/prometheus and deploy/grafana ask for, and what the daemons say they have (docs/metrics.md). SPDX-License-Identifier: Apache-2.0"""
+"""What deploy/prometheus and deploy/grafana ask for, and what the daemons say they have (docs/reference/metrics.md). SPDX-License-Identifier: Apache-2.0"""
 import json, os, re
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
@@ -10,7 +10,7 @@ SCRAPED = {"job", "instance", "daemon"}  # labels that prometheus.yml adds
 def families():
     """{name: (type, labels)}"""
     found = dict(EVERYWHERE)
-    with open(f"{ROOT}/docs/metrics.md") as f:
+    with open(f"{ROOT}/docs/reference/metrics.md") as f:
         for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \| ([\w, ]*?) ?\|", f.read(), re.M):
             found[name] = (kind, {l for l in labels.split(", ") if l})
     return found
@@ -19,7 +19,7 @@ def families():
 def expositions():
     """{daemon: a text such as its /metrics has, with one series of each family}"""
     found = {}
-    with open(f"{ROOT}/docs/metrics.md") as f:
+    with open(f"{ROOT}/docs/reference/metrics.md") as f:
         for section in f.read().split("\n## ")[1:]:
             text = ""
             for name, kind, labels, prose in re.findall(r"^\| `(\w+)` \| (\w+) \| ([\w, ]*?) ?\| (.*) \|$", section, re.M):

@@ -72,7 +72,7 @@ const stories = {
     await dora.getByText('“Built from the wrong branch.”').waitFor();
   },
 
-  /** What docs/getting-started.md tells, click by click; its pictures are made on the way. */
+  /** What docs/tutorial/getting-started.md tells, click by click; its pictures are made on the way. */
   async follows_the_manual() {
     const size = { viewport: { width: 1280, height: 860 } };
     const shown = async (page, picture, fullPage = false) => {

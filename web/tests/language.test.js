@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { elements, examples } from '../language.js';
 
 const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
-const [xsd, guide] = [read('lib/config/artifact.xsd'), read('docs/artifact-configuration.md')];
+const [xsd, guide] = [read('lib/config/artifact.xsd'), read('docs/reference/artifact-configuration.md')];
 const all = new Map(elements(xsd, guide).map((e) => [e.name, e]));
 
 test('offers what may stand in an element, and nothing that cannot be signed yet', () => {

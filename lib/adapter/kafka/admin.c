@@ -126,8 +126,8 @@ static enum cs_rc check_unused(rd_kafka_t *rk, const struct cs_kafka_topic *t, i
         if (next > 0 && CS_GUARD("topics-partitions"))
             return cs_err_code(err, CS_CONFLICT, "kafka.partitions",
                                "%s has %d partitions and records, %d are wanted: what belongs "
-                               "together would be torn apart. Keep %d, or see docs/operators.md, "
-                               "More partitions",
+                               "together would be torn apart. Keep %d, or see "
+                               "docs/how-to/operate/operators.md, More partitions",
                                t->name, have, t->partitions, have);
     }
     return CS_OK;

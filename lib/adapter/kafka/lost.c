@@ -106,8 +106,8 @@ static void alarm_of(struct kafka_lost_one *o, bool on, int64_t low, int64_t hig
     char number[16];
     snprintf(number, sizeof(number), "%d", o->partition);
     snprintf(text, sizeof(text),
-             "%s/%d: offset %lld is gone, Kafka has %lld to %lld: %s (docs/operators.md, Lost "
-             "offsets)",
+             "%s/%d: offset %lld is gone, Kafka has %lld to %lld: %s "
+             "(docs/how-to/operate/operators.md, Lost offsets)",
              o->topic, o->partition, (long long)o->wanted, (long long)low, (long long)high,
              on ? "reading went on there" : "nothing of it is read");
     if (!o->told) {

@@ -104,6 +104,6 @@ check(cli(far, "status", REQUEST, "--allow-plain=perhaps").returncode == 64, "ne
 g.close()
 
 # The reference page says what is tested here.
-page = open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs/cli.md")).read()
+page = open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../docs/reference/cli.md")).read()
 for status in sorted({row[0] for row in TABLE}):
-    check(f"\n| {status} | " in page, f"docs/cli.md does not say what {status} means")
+    check(f"\n| {status} | " in page, f"docs/reference/cli.md does not say what {status} means")

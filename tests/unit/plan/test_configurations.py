@@ -1,4 +1,4 @@
-"""`countersign configuration`: every example of docs/artifact-configuration.md does to an artifact what the page says, and what is suggested for an artifact fits it.
+"""`countersign configuration`: every example of docs/reference/artifact-configuration.md does to an artifact what the page says, and what is suggested for an artifact fits it.
 test_configurations.py COUNTERSIGN PAGE
 SPDX-License-Identifier: Apache-2.0"""
 import io

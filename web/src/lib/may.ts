@@ -1,4 +1,4 @@
-// Who is offered what (docs/permissions.md): the gateway decides, a page only offers nothing that it would refuse.
+// Who is offered what (docs/reference/permissions.md): the gateway decides, a page only offers nothing that it would refuse.
 // SPDX-License-Identifier: Apache-2.0
 import type { Me, Schemas } from './client.ts';
 

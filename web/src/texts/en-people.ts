@@ -48,7 +48,7 @@ export const people = {
   namedIn: (policies: number, projects: number) =>
     [policies > 0 && many(policies, 'Named in one signing policy', 'Named in # signing policies'), projects > 0 && many(projects, policies > 0 ? 'one project' : 'Named in one project', policies > 0 ? '# projects' : 'Named in # projects')].filter(Boolean).join(', ') || 'Not named anywhere yet',
 
-  /** As docs/permissions.md says: in a list, as a title, in a sentence. */
+  /** As docs/reference/permissions.md says: in a list, as a title, in a sentence. */
   roles: {
     'global-administrator': ['administer everything', 'Everything', 'People and their roles, projects, certificates, signing policies and this organisation.'],
     'certificate-administrator': ['look after certificates', 'Certificates and signing policies', 'In whose name files are signed, and who has to approve. Can stop a key, and let it go on.'],
