@@ -276,6 +276,22 @@ void jobs_done(const struct hand *h, struct job *j, const struct cs_event *e,
     queue_finish(h->w->queue, j);
 }
 
+/* keyd compares the clocks before it signs. Other jobs are held here: an inspection would put a
+ * wrong time into the evidence, and that evidence could never be signed. A refusal that depends on
+ * the time is final only if the clocks agree. */
+static enum cs_rc run_with_clock_check(struct hand *h, const struct cs_event *e,
+                                       const struct kind *k, struct cs_err *err)
+{
+    static const char *const depend_on_time[] = {"evidence.expired", "certificate.expired",
+                                                 "certificate.not_yet_valid", "keyd.old"};
+    if (k->run != sign_run)
+        CS_TRY(lease_feed_check_clock(h->w, err));
+    const enum cs_rc rc = k->run(h, e, err);
+    if (rc != CS_OK && IS_ONE_OF(err->code, depend_on_time))
+        CS_TRY(lease_feed_check_clock(h->w, err));
+    return rc;
+}
+
 static void run_job(struct hand *h, struct job *j, const struct cs_event *e, const struct kind *k)
 {
     struct cs_err err = {0};
@@ -287,12 +303,11 @@ static void run_job(struct hand *h, struct job *j, const struct cs_event *e, con
         queue_finish(h->w->queue, j);
         return;
     }
+    lease_feed_wait(h->w);
     if (deadline > 0 && lease_feed_now_ms(h->w) >= deadline) {
         too_late(h, j, &of);
         return;
     }
-    if (k->run == sign_run)
-        lease_feed_wait(h->w);
     if (jobs_was_canceled(h->w, of.job_id)) {
         leave(h, j, &of);
         return;
@@ -300,7 +315,7 @@ static void run_job(struct hand *h, struct job *j, const struct cs_event *e, con
     CS_FAILPOINT("signer.job.begun");
     h->span = cs_span_begin(CS_SPAN_CONSUMER, k->label, e->header->traceparent);
     cs_ignore(cs_strf(h->span.about, sizeof(h->span.about), NULL, "%s", of.request_id), "it fits");
-    const enum cs_rc rc = k->run(h, e, &err);
+    const enum cs_rc rc = run_with_clock_check(h, e, k, &err);
     err.rc = rc;
     cs_span_end(&h->span, rc == CS_OK ? NULL : err.code);
     if (rc == CS_OK) {

@@ -380,7 +380,9 @@ static enum cs_rc check_request(struct keyd *k, const Cs__Signer__KeydRequest *q
     const struct keyd_digest *none = NULL;
     CS_AUTO(cs_authorized) authorized = NULL;
     renew_trust(k);
-    CS_TRY(cs_evidence_verify(k->opener, k->trust, &question, &authorized, err));
+    const enum cs_rc rc = cs_evidence_verify(k->opener, k->trust, &question, &authorized, err);
+    if (rc != CS_OK)
+        return refused(k, q, rc, err);
     if (cs_authorized_manifest(authorized) == NULL)
         return cs_err_code(err, CS_INVALID, "keyd.artifact", "a hash request has no artifact");
     return keyd_check_artifact(k, authorized, cs_authorized_levels(authorized), &files, &none, err);

@@ -7,14 +7,17 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/wait.h"
+#include "codec/envelope.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
 #include "links/links.h"
+#include "model/clock_tolerance.h"
 #include "recent.h"
 
 #include "proto/leases.pb-c.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -25,8 +28,10 @@ enum {
     MAX_LEASE = 64 * 1024,
     FRESH_MS = 1500, /* after that it may be over when keyd looks at it */
     WAIT_MS = 1500,
-    PATIENCE_MS = 5000,
-    AGAIN_MS = 500
+    AGAIN_MS = 500,
+    /* Records read at start: ten minutes of leases (1,200), and at least as many cancellations as
+     * the worker remembers (4,096). A count does not depend on any clock. */
+    HISTORY_RECORDS = 6000
 };
 
 struct lease_feed {
@@ -34,9 +39,9 @@ struct lease_feed {
     struct cs_opener *opener;
     struct cs_arena *arena;
     struct cs_kafka_consumer *consumer;
-    bool caught_up;       /* of what was said before this start only cancellations count */
+    int64_t history_end;  /* records below this offset were written before this start */
+    bool caught_up;       /* all of those records have been read */
     int64_t started_ms;   /* wall clock */
-    int64_t patience_ms;  /* monotonic: then any lease counts, whatever the clocks say */
     pthread_mutex_t lock; /* guards the next six */
     pthread_cond_t came;
     uint8_t newest[MAX_LEASE];
@@ -69,7 +74,8 @@ static void keep(struct lease_feed *f, const struct cs_record *r, const Cs__Leas
         return;
     pthread_mutex_lock(&f->lock);
     const bool other = memcmp(contents, f->contents, sizeof(contents)) != 0;
-    if (f->len == 0 || CS_GUARD("signer-lease-newest")) {
+    const bool first = f->len == 0;
+    if (first || CS_GUARD("signer-lease-newest")) {
         memcpy(f->newest, r->value.ptr, r->value.len);
         f->len = r->value.len;
     }
@@ -80,6 +86,8 @@ static void keep(struct lease_feed *f, const struct cs_record *r, const Cs__Leas
     pthread_mutex_unlock(&f->lock);
     if (other)
         queue_wake(f->w->queue, "keys.frozen");
+    if (first)
+        queue_wake(f->w->queue, "keys.no_lease");
 }
 
 static void resume(struct lease_feed *f, const Cs__Leases__KeysResume *m)
@@ -87,7 +95,8 @@ static void resume(struct lease_feed *f, const Cs__Leases__KeysResume *m)
     static const char *const cured[] = {"keys.pin_incorrect", "keys.pin_locked", "keys.pin_expired",
                                         "keys.operator"};
     struct cs_err err = {0};
-    if (strcmp(m->pool, f->w->pool) != 0 || m->header->occurred_at_ms < f->started_ms)
+    if (strcmp(m->pool, f->w->pool) != 0 ||
+        (!f->caught_up && m->header->occurred_at_ms < f->started_ms))
         return; /* a new start has the PIN that is there now */
     if (keyd_client_resume(f->w->keyd, &err) != CS_OK)
         cs_log_warn("keys.resume", CS_KERR(&err));
@@ -97,15 +106,14 @@ static void resume(struct lease_feed *f, const Cs__Leases__KeysResume *m)
         queue_wake(f->w->queue, cured[i]);
 }
 
-/* The topic is read from a few minutes ago on. */
-static bool is_of_now(struct lease_feed *f, const Cs__Common__Header *h)
+/* A lease from before this start is useless, so its signature is not even verified. */
+static bool is_old_lease(struct lease_feed *f, const struct cs_record *r)
 {
-    f->caught_up = f->caught_up || h->occurred_at_ms >= f->started_ms - FRESH_MS ||
-                   cs_monotonic_ms() > f->patience_ms;
-    return f->caught_up;
+    return !f->caught_up && CS_GUARD("signer-lease-history") &&
+           strcmp(cs_envelope_peek(r->value, f->arena).type, "cs.leases.Lease") == 0;
 }
 
-static void take(struct lease_feed *f, const struct cs_record *r)
+static void apply_record(struct lease_feed *f, const struct cs_record *r)
 {
     struct cs_err err = {0};
     struct cs_event e;
@@ -116,16 +124,41 @@ static void take(struct lease_feed *f, const struct cs_record *r)
         recent_add(f->w->canceled, ((const Cs__Leases__JobCanceled *)e.message)->job_id);
     else if (strcmp(e.type->name, "cs.leases.KeysResume") == 0)
         resume(f, (const Cs__Leases__KeysResume *)e.message);
-    else if (is_of_now(f, e.header))
+    else
         keep(f, r, (const Cs__Leases__Lease *)e.message);
+}
+
+static void note_position(struct lease_feed *f, int64_t next)
+{
+    if (f->caught_up || next < f->history_end)
+        return;
+    f->caught_up = true;
+    cs_app_check(f->w->app, "leases", true, "");
+}
+
+static void take(struct lease_feed *f, const struct cs_record *r)
+{
+    note_position(f, r->offset); /* retention may have deleted the rest of the history */
+    if (!is_old_lease(f, r))
+        apply_record(f, r);
+    note_position(f, r->offset + 1);
     cs_arena_reset(f->arena);
 }
 
 static enum cs_rc open_consumer(struct lease_feed *f, struct cs_err *err)
 {
-    const struct cs_bus_position p = {.topic = "cs.leases", .start = CS_BUS_BEGINNING};
+    struct cs_bus_position p = {.topic = "cs.leases", .start = CS_BUS_BEGINNING};
     const struct cs_kafka_options k = cs_link_kafka(f->w->options, "countersign-signer-leases");
-    return cs_kafka_consumer_assign(&k, &p, 1, &f->consumer, err);
+    int64_t from = 0;
+    CS_TRY(cs_kafka_producer_range(f->w->producer, p.topic, 0, &from, &f->history_end, err));
+    if (f->history_end - from > HISTORY_RECORDS && CS_GUARD("signer-lease-history")) {
+        p.start = CS_BUS_OFFSET;
+        p.offset = from = f->history_end - HISTORY_RECORDS;
+    }
+    CS_TRY(cs_kafka_consumer_assign(&k, &p, 1, &f->consumer, err));
+    cs_log_info("lease.history", CS_KI("from", from), CS_KI("records", f->history_end - from));
+    note_position(f, from);
+    return CS_OK;
 }
 
 static void follow(struct lease_feed *f)
@@ -149,6 +182,7 @@ static void *run(void *arg)
     struct cs_err err = {0};
     while (!atomic_load(&f->stop) && open_consumer(f, &err) != CS_OK) {
         cs_log_warn("lease.wait", CS_KERR(&err));
+        cs_app_check(f->w->app, "leases", false, err.msg);
         nanosleep(&again, NULL);
     }
     if (!atomic_load(&f->stop))
@@ -180,7 +214,8 @@ void lease_feed_wait(struct worker *w)
     pthread_mutex_unlock(&f->lock);
 }
 
-int64_t lease_feed_now_ms(const struct worker *w)
+/* The scheduler's time according to the newest lease, or 0 if no lease has arrived. */
+static int64_t scheduler_now_ms(const struct worker *w)
 {
     struct lease_feed *f = w->leases;
     if (f == NULL)
@@ -191,6 +226,31 @@ int64_t lease_feed_now_ms(const struct worker *w)
     return now;
 }
 
+int64_t lease_feed_now_ms(const struct worker *w)
+{
+    const int64_t scheduler = scheduler_now_ms(w);
+    const int64_t own = cs_now_ms();
+    return own < scheduler && CS_GUARD("signer-earlier-clock") ? own : scheduler;
+}
+
+enum cs_rc lease_feed_check_clock(const struct worker *w, struct cs_err *err)
+{
+    const int64_t scheduler = scheduler_now_ms(w);
+    const int64_t ahead = cs_now_ms() - scheduler;
+    if (!CS_GUARD("signer-clock"))
+        return CS_OK;
+    if (scheduler == 0)
+        return cs_err_code(err, CS_RETRY, "keys.no_lease",
+                           "the signer has not received a lease since it started, so it cannot "
+                           "check its clock; make sure that a scheduler is running");
+    if (llabs(ahead) > CS_CLOCK_TOLERANCE_MS)
+        return cs_err_code(err, CS_RETRY, "keys.lease_clock",
+                           "the signer's clock is %lld s %s the time in the scheduler's newest "
+                           "lease; the job waits until they agree. Correct the wrong clock",
+                           llabs(ahead) / 1000, ahead > 0 ? "ahead of" : "behind");
+    return CS_OK;
+}
+
 enum cs_rc lease_feed_start(struct worker *w, struct lease_feed **out, struct cs_err *err)
 {
     struct lease_feed *f = cs_calloc(1, sizeof(*f));
@@ -199,7 +259,7 @@ enum cs_rc lease_feed_start(struct worker *w, struct lease_feed **out, struct cs
     *out = f;
     f->w = w;
     f->started_ms = cs_now_ms();
-    f->patience_ms = cs_monotonic_ms() + PATIENCE_MS;
+    cs_app_check(w->app, "leases", false, "reading the recent cancellations from cs.leases");
     pthread_mutex_init(&f->lock, NULL);
     cs_cond_init(&f->came);
     f->opener = cs_opener_follow(w->live);

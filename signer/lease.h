@@ -1,5 +1,6 @@
-/* The worker's ear on cs.leases: the newest lease for keyd, which believes nothing of it that the
- * scheduler did not sign. A thread of its own. SPDX-License-Identifier: Apache-2.0 */
+/* Consumes cs.leases in its own thread and keeps the newest lease. keyd verifies the scheduler's
+ * signature on it. At start, only a fixed number of recent records is read, for the cancellations
+ * among them. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "worker.h"
 
@@ -13,9 +14,13 @@ void lease_feed_stop(struct lease_feed *f);
  * for one that is not over. */
 struct cs_bytes lease_feed_newest(void *worker, struct cs_arena *a);
 
-/* The time by the scheduler's clock, as the newest lease told it: deadlines are the scheduler's,
- * and a worker whose own clock is wrong would drop every job as too late. This host's before there
- * is a lease. Any thread. */
+/* Returns the earlier of this host's time and the scheduler's time according to the newest lease,
+ * so that one wrong clock cannot make a job expire. Returns 0 if no lease has arrived. Any thread.
+ */
 int64_t lease_feed_now_ms(const struct worker *w);
+/* Returns CS_OK if this host's clock agrees with the newest lease within CS_CLOCK_TOLERANCE_MS.
+ * Otherwise returns CS_RETRY with "keys.lease_clock", or with "keys.no_lease" if no lease has
+ * arrived. Any thread. */
+enum cs_rc lease_feed_check_clock(const struct worker *w, struct cs_err *err) CS_MUST_CHECK;
 /* Until a lease has come, a moment at most: what was canceled before it is known then. */
 void lease_feed_wait(struct worker *w);

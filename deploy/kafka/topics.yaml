@@ -1,6 +1,8 @@
 # The topics of one installation: `countersign-topics apply` makes them, `countersign-topics check` compares.
 # POOL stands for each signer pool. cs.commands, cs.results, cs.notices and cs.events must have equal numbers of
 # partitions: a request's records lie under one partition number in all of them.
+# Kafka deletes only whole segments. For a topic with a limited retention, `apply` therefore also sets segment.ms to a
+# tenth of the retention.
 replication: 3      # with topics.development: 1
 min_insync: 2       # with topics.development: 1
 topics:

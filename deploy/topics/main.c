@@ -39,6 +39,17 @@ static enum cs_rc make(const struct cs_kafka_options *o, const struct cs_kafka_t
     return rc;
 }
 
+/* Only a warning: topics that an earlier release created must still pass the check. */
+static enum cs_rc check_topic(const struct cs_kafka_options *o, const struct cs_kafka_topic *t,
+                              struct cs_err *err)
+{
+    struct cs_err warning = {0};
+    CS_TRY(cs_kafka_topic_check(o, t, err));
+    if (cs_kafka_topic_check_expiry(o, t, &warning) != CS_OK)
+        fprintf(stderr, "warning: %s\n", warning.msg);
+    return CS_OK;
+}
+
 static enum cs_rc all(const struct cs_options *options, bool apply, struct cs_err *err)
 {
     const struct cs_kafka_options o = cs_link_kafka(options, "countersign-topics");
@@ -56,7 +67,7 @@ static enum cs_rc all(const struct cs_options *options, bool apply, struct cs_er
     for (size_t i = 0; i < list.n; i++) {
         list.topics[i].may_grow = grow;
         const enum cs_rc rc =
-            apply ? make(&o, &list.topics[i], err) : cs_kafka_topic_check(&o, &list.topics[i], err);
+            apply ? make(&o, &list.topics[i], err) : check_topic(&o, &list.topics[i], err);
         const bool weaker = rc == CS_NOT_FOUND || strcmp(err->code, "kafka.weak_topic") == 0 ||
                             strcmp(err->code, "kafka.partitions") == 0;
         if (rc != CS_OK && !weaker)

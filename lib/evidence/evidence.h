@@ -70,7 +70,8 @@ struct cs_authorized;
  * "evidence.expired", "evidence.quorum", "evidence.self_approval", "evidence.duplicate_approver",
  * "evidence.not_an_approver", "evidence.denied", "evidence.proof", "evidence.floor",
  * "evidence.hash_not_allowed", "evidence.pool", "evidence.times", "evidence.grounds"; or the
- * envelope's own code. */
+ * envelope's own code. If q->pool is set and the authorization lies in the future of q->now_ms, the
+ * result is CS_RETRY "evidence.clock": the caller's clock may be behind. */
 enum cs_rc cs_evidence_verify(struct cs_opener *opener, const struct cs_trust *trust,
                               const struct cs_evidence_question *q, struct cs_authorized **out,
                               struct cs_err *err) CS_MUST_CHECK;

@@ -83,8 +83,10 @@ enum cs_rc chain_times(struct chain *c, struct cs_err *err)
     const int64_t life = ((int64_t)c->policy->approval_ttl_s + c->policy->signing_ttl_s) * 1000;
     if (!CS_GUARD("evidence-times"))
         return CS_OK;
-    if (at > c->q->now_ms + SKEW_MS || c->latest_ms > at + SKEW_MS ||
-        c->configured_ms > at + SKEW_MS ||
+    /* For the audit, "now" is the time of a logged event, and so a part of the evidence. */
+    const bool future = at > c->q->now_ms + SKEW_MS;
+    const bool live = c->q->pool != NULL && CS_GUARD("evidence-clock");
+    if ((future && !live) || c->latest_ms > at + SKEW_MS || c->configured_ms > at + SKEW_MS ||
         c->earliest_ms < c->request_event.header->occurred_at_ms - SKEW_MS)
         return cs_err_code(
             err, CS_DENIED, "evidence.times",
@@ -97,6 +99,11 @@ enum cs_rc chain_times(struct chain *c, struct cs_err *err)
     if (c->body->expires_at_ms > at + life + SKEW_MS)
         return cs_err_code(err, CS_DENIED, "evidence.times",
                            "the authorization lives longer than its policy allows");
+    if (future)
+        return cs_err_code(err, CS_RETRY, "evidence.clock",
+                           "the authorization is dated %lld s after the signer's current time; the "
+                           "job waits. Check the clocks of the signer and the scheduler",
+                           (long long)(at - c->q->now_ms) / 1000);
     return CS_OK;
 }
 

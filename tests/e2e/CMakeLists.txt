@@ -216,6 +216,8 @@ cs_scenarios(e2e-outages run.py
   quickstart_forgets_another_installation
   measures_itself)
 cs_scenarios(e2e-outages hashes.py signs_a_hash_once_whose_job_came_twice signs_no_hash_again_that_a_dead_signer_answered)
+cs_scenarios(e2e-outages aging.py signer_reads_only_recent_leases lease_from_the_future_fails_no_request
+  wrong_signer_clock_fails_no_request retention_deletes_records)
 cs_scenarios(e2e-outages deep.py makes_the_same_file_after_a_death)
 cs_scenarios(e2e-outages deep.py LONG makes_the_same_file_wherever_it_dies)
 cs_scenarios(e2e-outages places.py a_canceled_job_is_left readiness_names_the_artifact_store a_freeze_refuses_and_holds

@@ -103,6 +103,9 @@ static enum cs_rc create(rd_kafka_t *rk, rd_kafka_queue_t *q, const struct cs_ka
         return cs_err_set(err, CS_INVALID, "%s: %s", t->name, why);
     if (snprintf(number, sizeof(number), "%lld", (long long)t->retention_ms) > 0)
         rd_kafka_NewTopic_set_config(nt, "retention.ms", number);
+    if (kafka_segment_ms(t) > 0 &&
+        snprintf(number, sizeof(number), "%lld", (long long)kafka_segment_ms(t)) > 0)
+        rd_kafka_NewTopic_set_config(nt, "segment.ms", number);
     if (snprintf(number, sizeof(number), "%d", t->min_insync) > 0)
         rd_kafka_NewTopic_set_config(nt, "min.insync.replicas", number);
     rd_kafka_NewTopic_set_config(nt, "retention.bytes",

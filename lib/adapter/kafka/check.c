@@ -115,3 +115,34 @@ enum cs_rc cs_kafka_topic_check(const struct cs_kafka_options *o, const struct c
         cs_err_clear(err);
     return rc;
 }
+
+static enum cs_rc check_segments(void *ctx, const rd_kafka_ConfigEntry_t **entries, size_t n,
+                                 struct cs_err *err)
+{
+    const struct cs_kafka_topic *t = ctx;
+    for (size_t i = 0; i < n; i++) {
+        const char *text = rd_kafka_ConfigEntry_value(entries[i]);
+        if (text != NULL && strcmp(rd_kafka_ConfigEntry_name(entries[i]), "segment.ms") == 0 &&
+            strtoll(text, NULL, 10) > kafka_segment_ms(t))
+            return cs_err_code(err, CS_INVALID, "kafka.long_segments",
+                               "%s: segment.ms is %s, so Kafka keeps expired records; run "
+                               "'countersign-topics apply' to set it to %lld",
+                               t->name, text, (long long)kafka_segment_ms(t));
+    }
+    return CS_OK;
+}
+
+enum cs_rc cs_kafka_topic_check_expiry(const struct cs_kafka_options *o,
+                                       const struct cs_kafka_topic *t, struct cs_err *err)
+{
+    rd_kafka_t *rk = NULL;
+    struct cs_kafka_topic copy = *t;
+    if (kafka_segment_ms(t) == 0)
+        return CS_OK;
+    CS_TRY(kafka_admin_client(o, &rk, err));
+    const enum cs_rc rc = kafka_topic_configs(rk, t->name, check_segments, &copy, err);
+    kafka_admin_close(rk);
+    if (rc == CS_OK)
+        cs_err_clear(err);
+    return rc;
+}

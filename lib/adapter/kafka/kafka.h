@@ -164,8 +164,9 @@ struct cs_kafka_topic {
  * it. */
 enum cs_rc cs_kafka_topic_apply(const struct cs_kafka_options *o, const struct cs_kafka_topic *t,
                                 bool *created, struct cs_err *err) CS_MUST_CHECK;
-/* Brings retention, cleanup policy and min.insync.replicas of a topic that exists to what 't' says;
- * its other settings stay. 'changes' tells in words what was changed, "" when nothing was. */
+/* Brings retention, segment.ms, cleanup policy and min.insync.replicas of a topic that exists to
+ * what 't' says; its other settings stay. 'changes' tells in words what was changed, "" when
+ * nothing was. */
 enum cs_rc cs_kafka_topic_settle(const struct cs_kafka_options *o, const struct cs_kafka_topic *t,
                                  char *changes, size_t size, struct cs_err *err) CS_MUST_CHECK;
 /* CS_OK when no group reads now, and each that has committed offsets of topics with this prefix has
@@ -176,6 +177,11 @@ enum cs_rc cs_kafka_drained(const struct cs_kafka_options *o, const char *prefix
  * ("kafka.weak_topic") that names the setting. */
 enum cs_rc cs_kafka_topic_check(const struct cs_kafka_options *o, const struct cs_kafka_topic *t,
                                 struct cs_err *err) CS_MUST_CHECK;
+/* Returns CS_INVALID ("kafka.long_segments") if the topic's segments are too long for its records
+ * to expire in time. This costs only disk space, so the daemons do not check it. */
+enum cs_rc cs_kafka_topic_check_expiry(const struct cs_kafka_options *o,
+                                       const struct cs_kafka_topic *t,
+                                       struct cs_err *err) CS_MUST_CHECK;
 
 /* For countersign-recover. Waits for members whose session ends; CS_CONFLICT ("kafka.in_use") names
  * a group that has others. */

@@ -2,13 +2,15 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
+#include "base/guard.h"
 #include "base/str.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { ALTER_TIMEOUT_MS = 10000, SETTINGS = 4, VALUE = 24 };
+enum { ALTER_TIMEOUT_MS = 10000, SETTINGS = 5, VALUE = 24 };
+enum { SEGMENTS_PER_RETENTION = 10, SHORTEST_SEGMENT_MS = 1000 };
 
 struct setting {
     const char *name;
@@ -25,12 +27,22 @@ struct settling {
     bool changed;
 };
 
+int64_t kafka_segment_ms(const struct cs_kafka_topic *t)
+{
+    const int64_t ms = t->retention_ms / SEGMENTS_PER_RETENTION;
+    if (t->retention_ms <= 0 || !CS_GUARD("topics-segments"))
+        return 0;
+    return ms > SHORTEST_SEGMENT_MS ? ms : SHORTEST_SEGMENT_MS;
+}
+
 /* More copies than asked for are nobody's harm, unless there are not so many brokers. */
 static bool has_to_change(const struct cs_kafka_topic *t, const struct setting *s, const char *have)
 {
     if (strcmp(have, s->want) == 0)
         return false;
-    const long n = strtol(have, NULL, 10);
+    const long long n = strtoll(have, NULL, 10);
+    if (strcmp(s->name, "segment.ms") == 0) /* shorter segments expire in time, too */
+        return kafka_segment_ms(t) > 0 && n > kafka_segment_ms(t);
     return strcmp(s->name, "min.insync.replicas") != 0 || n < t->min_insync || n > t->replication;
 }
 
@@ -114,10 +126,12 @@ enum cs_rc cs_kafka_topic_settle(const struct cs_kafka_options *o, const struct 
                          .settings = {{.name = "cleanup.policy", .want = "delete"},
                                       {.name = "retention.bytes", .want = "-1"},
                                       {.name = "retention.ms"},
-                                      {.name = "min.insync.replicas"}}};
+                                      {.name = "min.insync.replicas"},
+                                      {.name = "segment.ms"}}};
     *changes = '\0';
     CS_TRY(cs_strf(x.settings[2].want, VALUE, err, "%lld", (long long)t->retention_ms));
     CS_TRY(cs_strf(x.settings[3].want, VALUE, err, "%d", t->min_insync));
+    CS_TRY(cs_strf(x.settings[4].want, VALUE, err, "%lld", (long long)kafka_segment_ms(t)));
     CS_TRY(kafka_admin_client(o, &rk, err));
     x.all = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, t->name);
     enum cs_rc rc = kafka_topic_configs(rk, t->name, take, &x, err);

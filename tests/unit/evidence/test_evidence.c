@@ -781,8 +781,46 @@ static void each_change_is_refused(void **state)
     }
 }
 
+/* Verifies the chain with a clock that is a day behind. */
+static void expect_with_late_clock(void (*change)(struct chain *), const char *pool, enum cs_rc rc,
+                                   const char *code)
+{
+    struct chain c = begin();
+    struct cs_err err = {0};
+    if (change != NULL)
+        change(&c);
+    c.q.pool = pool;
+    c.q.now_ms -= 86400000;
+    assert_int_equal(verify(&c, &err), rc);
+    assert_string_equal(err.code, code);
+    story_free(c.s);
+    cs_arena_free(c.a);
+}
+
+static void waits_when_the_clock_is_behind(void **state)
+{
+    (void)state;
+    expect_with_late_clock(NULL, "default", CS_RETRY, "evidence.clock");
+}
+
+static void refuses_contradicting_times_whatever_the_clock_says(void **state)
+{
+    (void)state;
+    expect_with_late_clock(another_signing_time, "default", CS_DENIED, "evidence.times");
+    expect_with_late_clock(lives_for_ever, "default", CS_DENIED, "evidence.times");
+}
+
+static void audit_refuses_a_signature_before_its_authorization(void **state)
+{
+    (void)state;
+    expect_with_late_clock(NULL, NULL, CS_DENIED, "evidence.times");
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(each_change_is_refused)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_change_is_refused), cmocka_unit_test(waits_when_the_clock_is_behind),
+        cmocka_unit_test(refuses_contradicting_times_whatever_the_clock_says),
+        cmocka_unit_test(audit_refuses_a_signature_before_its_authorization)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
