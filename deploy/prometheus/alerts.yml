@@ -16,7 +16,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.daemon }} {{ $labels.instance }}: the check {{ $labels.check }} is not well"
-          description: "/readyz of that daemon says why in one sentence; docs/how-to/operate/operators.md, Health, says what follows from it."
+          description: "/readyz of that daemon says why in one sentence; docs/how-to/operate/monitoring.md, Health checks, says what follows from it."
       - alert: CountersignMemory
         expr: process_resident_memory_bytes{job="countersign"} > 256 * 1024 * 1024
         for: 10m

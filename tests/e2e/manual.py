@@ -17,7 +17,7 @@ def commands(text):
     """Every line of a block of shell, and every command in a sentence."""
     found = []
     for block in re.findall(r"```sh\n(.*?)```", text, re.S):
-        found += [re.sub(r"\s+# .*$", "", line).strip() for line in block.split("\n") if line.strip()]
+        found += [re.sub(r"\s+# .*$", "", line).strip() for line in block.split("\n") if line.strip() and not line.startswith("#")]
     prose = re.sub(r"```.*?```", "", text, flags=re.S)
     found += [c for c in re.findall(r"`([^`\n]+)`", prose) if re.match(r"countersign(-\w+)? \S", c)]
     return list(dict.fromkeys(found))
@@ -26,9 +26,9 @@ def commands(text):
 class Manual:
     """Runs what the page says in a folder that has the files which it names. 'elsewhere': commands that no test of this installation can have, and who tries them."""
 
-    def __init__(self, page, elsewhere=()):
+    def __init__(self, page, elsewhere=(), more_pages=()):
         self.page, self.elsewhere, self.done = page, elsewhere, []
-        self.commands = commands(text_of(f"{ROOT}/{page}"))
+        self.commands = commands("\n".join(text_of(f"{ROOT}/{p}") for p in (page, *more_pages)))
         gone = [c for c in elsewhere if c not in self.commands]
         check(not gone, f"{page} has these no more: {gone}")
         self.place = f"{TMP}/{os.path.basename(page)}"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The commands of docs/how-to/operate/operators.md, as they stand there, on a private installation: operating.py NAME.
+"""Runs the commands of the operator's pages of the manual on a private installation: operating.py NAME.
 SPDX-License-Identifier: Apache-2.0"""
 import datetime
 import json
@@ -15,9 +15,9 @@ from world import API, ENV, ROOT, STACK, TMP, apply, check, cli, decide, downloa
 ELSEWHERE = {
     "countersign-topics --acl.file=deploy/kafka/acl.yaml --kafka.bootstrap=... acl apply": "its brokers have no authorizer: tests/attack/transport.py",
     "countersign-topics acl check": "the same",
-    "countersign-auditor rebuild": "restores_log.py",
     "countersign-topics --add_partitions=true ... apply": "it changes the installation for good: topics.py",
 }
+MORE_PAGES = [f"docs/how-to/{page}.md" for page in ("operate/tls", "operate/monitoring", "operate/freeze", "operate/troubleshooting", "admin/single-sign-on")]
 
 
 def begins(m):
@@ -44,7 +44,7 @@ def looks_after(m):
     first = invitation(r, "alice@example.com")
     m.run("countersign requests resend", put={"ID": r})
     invitation(r, "alice@example.com", newer_than=1)
-    check("WaitingForApproval" in m.run("countersign status", more=f" {r}"), "status")
+    check("WaitingForApproval" in m.run("countersign status", put={"ID": r}), "status")
     check(decide(first.token, first.approve)[0] in (200, 202), "approval")
     wait_final(r, expect="Completed")
     m.run("countersign keys resume", put={"POOL": "default"})
@@ -129,7 +129,7 @@ def freezes(m):
 
 def works_as_the_manual_says():
     ENV["COUNTERSIGN_KEY_PASSPHRASE"] = uuid.uuid4().hex  # of Grace's key
-    m = Manual("docs/how-to/operate/operators.md", ELSEWHERE)
+    m = Manual("docs/how-to/operate/operators.md", ELSEWHERE, MORE_PAGES)
     begins(m)
     looks_after(m)
     lets_people_in(m)

@@ -57,7 +57,7 @@ tests:
           - exp_labels: {severity: page, daemon: signer, instance: b, check: token}
             exp_annotations:
               summary: "signer b: the check token is not well"
-              description: "/readyz of that daemon says why in one sentence; docs/how-to/operate/operators.md, Health, says what follows from it."
+              description: "/readyz of that daemon says why in one sentence; docs/how-to/operate/monitoring.md, Health checks, says what follows from it."
   - name: the one lease issuer stops; a single record is refused; Kafka loses one; a key is used once beside us
     interval: 15s
     input_series:

@@ -77,10 +77,10 @@ class Configurations(unittest.TestCase):
             "A cabinet": (cabinet([(MSZIP, [(b"x.sys", pe, 0x20), (b"x.inf", text, 0x20)])]), ["artifact", "x.sys"], [], []),
             "A Windows installer": (compound(example_installer(pe)), ["artifact", "Program Files/Example/example.exe", "Program Files/Example/de/a.dll"], [], []),
             "A ZIP archive with programs": (archive({"setup-1.0.exe": pe, "readme.txt": text, "app/a.dll": pe, "app/de/b.dll": pe}), ["setup-1.0.exe", "app/a.dll", "app/de/b.dll"], [], []),
-            "Archives in an archive": (archive({f"windows-{a}.zip": archive({"tool.exe": pe, "licence": text}) for a in ("x64", "arm64")}), ["windows-x64.zip/tool.exe", "windows-arm64.zip/tool.exe"], [], []),
-            "Files of others": (archive({"main.exe": pe, "Example.Core.dll": pe, "runtime/a.dll": self.signed}), ["main.exe", "Example.Core.dll"], ["runtime/a.dll"], []),
-            "Signatures beside files, and checksums": (archive({"src.tar.gz": text, "SHA256SUMS": text, "tool.exe": pe}), ["tool.exe"], [], ["src.tar.gz.asc", "SHA256SUMS.asc", "SHA256SUMS.p7s", "tool.exe.asc"]),
-            "Folders that look alike": (archive({"plugins/a/plugin.dll": pe, "plugins/a/de/plugin.resources.dll": pe, "plugins/b/plugin.dll": pe}), ["plugins/a/plugin.dll", "plugins/a/de/plugin.resources.dll", "plugins/b/plugin.dll"], [], []),
+            "Nested archives": (archive({f"windows-{a}.zip": archive({"tool.exe": pe, "licence": text}) for a in ("x64", "arm64")}), ["windows-x64.zip/tool.exe", "windows-arm64.zip/tool.exe"], [], []),
+            "Third-party files": (archive({"main.exe": pe, "Example.Core.dll": pe, "runtime/a.dll": self.signed}), ["main.exe", "Example.Core.dll"], ["runtime/a.dll"], []),
+            "Detached signatures and checksums": (archive({"src.tar.gz": text, "SHA256SUMS": text, "tool.exe": pe}), ["tool.exe"], [], ["src.tar.gz.asc", "SHA256SUMS.asc", "SHA256SUMS.p7s", "tool.exe.asc"]),
+            "Folders with the same layout": (archive({"plugins/a/plugin.dll": pe, "plugins/a/de/plugin.resources.dll": pe, "plugins/b/plugin.dll": pe}), ["plugins/a/plugin.dll", "plugins/a/de/plugin.resources.dll", "plugins/b/plugin.dll"], [], []),
             "Only this product, only this version": (archive({"example-2.5.0.exe": two, "helper.dll": helper}), ["example-2.5.0.exe", "helper.dll"], [], []),
             "Scripts": (archive({"module/tools.psm1": b"Get-Date\r\n", "module/tools.psd1": b"@{}\r\n", "install.vbs": b"x = 1\r\n", "web/a.js": b"1\n"}), ["module/tools.psm1", "module/tools.psd1", "install.vbs"], [], []),
             "A driver with its catalog": (archive({"driver/a.cat": unsigned(trust_list(member("a.sys", pe))), "driver/a.sys": pe}), ["driver/a.cat"], [], []),
@@ -116,7 +116,7 @@ class Configurations(unittest.TestCase):
             self.assertIn(code, self.ask("check", self.folder / "p.msix", "--configuration", self.folder / "a.xml", status=2))
 
     def test_untrusted_signers_are_named(self):
-        xml = re.search(r"### Files of others.*?```xml\n(.*?)```", PAGE.read_text(), re.S).group(1)
+        xml = re.search(r"### Third-party files.*?```xml\n(.*?)```", PAGE.read_text(), re.S).group(1)
         (self.folder / "a.xml").write_text(xml)
         (self.folder / "p.zip").write_bytes(archive({"main.exe": EXE, "Example.a.dll": EXE, "runtime/a.dll": self.signed}))
         said = self.ask("check", self.folder / "p.zip", "--configuration", self.folder / "a.xml")
