@@ -43,17 +43,22 @@ static unsigned signatures_needed(struct call *c, const Cs__Config__Freeze *f)
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-static json_t *describe(struct call *c, const struct view_entity *e)
+/* 'by_key' comes from freeze_certificates_by_key, so that a long list reads the certificates once.
+ */
+static json_t *describe(struct call *c, const struct view_entity *e, const json_t *by_key)
 {
     const Cs__Config__Freeze *f = (const Cs__Config__Freeze *)e->message;
     CS_AUTO_STR body = cs_base64_encode(e->body.ptr, e->body.len);
-    const char *name = freeze_target_name(c, f);
+    const bool is_key = strcmp(f->kind, "key") == 0;
+    json_t *slugs = is_key ? json_object_get(by_key, f->target) : NULL;
+    const char *name =
+        is_key ? json_string_value(json_array_get(slugs, 0)) : freeze_target_name(c, f);
     return json_pack("{s:s,s:s,s:s,s:s,s:o,s:s,s:s,s:b,s:I,s:i,s:s}", "id", f->id, "kind", f->kind,
                      "target", f->target, "name", name == NULL ? f->target : name, "certificates",
-                     freeze_certificates(c, f), "by", f->by, "reason", f->reason, "frozen",
-                     !f->thawed, "revision", (json_int_t)view_known(c->g->view, f->id),
-                     "signaturesToThaw", (int)signatures_needed(c, f), "body",
-                     body == NULL ? "" : body);
+                     slugs == NULL ? json_array() : json_incref(slugs), "by", f->by, "reason",
+                     f->reason, "frozen", !f->thawed, "revision",
+                     (json_int_t)view_known(c->g->view, f->id), "signaturesToThaw",
+                     (int)signatures_needed(c, f), "body", body == NULL ? "" : body);
 }
 
 static enum cs_rc write_revision(struct call *c, Cs__Config__ConfigChanged *m, struct cs_err *err)
@@ -109,11 +114,13 @@ static void change(struct call *c, const Cs__Config__Freeze *f, Cs__Config__Conf
     }
     if (!f->thawed && CS_GUARD("gateway-freeze-lapse"))
         wait_for_older_leases();
+    json_t *by_key = freeze_certificates_by_key(c);
     if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE, f->id, true, c->a, &now,
                  &err) == CS_OK)
-        answer_json(c, 200, describe(c, &now));
+        answer_json(c, 200, describe(c, &now, by_key));
     else
         answer_later(c, "it is in force, but not readable here yet");
+    json_decref(by_key);
 }
 
 /* --- GET and POST Freezes --------------------------------------------------------------------- */
@@ -130,8 +137,10 @@ static void list(struct call *c)
         return;
     }
     json_t *items = json_array();
+    json_t *by_key = freeze_certificates_by_key(c);
     for (size_t i = 0; i < n; i++)
-        json_array_append_new(items, describe(c, &all[i]));
+        json_array_append_new(items, describe(c, &all[i], by_key));
+    json_decref(by_key);
     answer_json(c, 200,
                 json_pack("{s:o,s:s,s:s}", "freezes", items, "you", c->who.user->slug,
                           "environment", cs_live_environment(c->g->live)));

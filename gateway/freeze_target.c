@@ -116,21 +116,23 @@ bool freeze_target_read(struct call *c, json_t *body, struct freeze_target *out)
     return false;
 }
 
-json_t *freeze_certificates(struct call *c, const Cs__Config__Freeze *f)
+json_t *freeze_certificates_by_key(struct call *c)
 {
     struct view_entity *all = NULL;
     size_t n = 0;
     char spki[65];
-    json_t *names = json_array();
-    if (strcmp(f->kind, "key") != 0 ||
-        view_list(c->g->view, c->route.organization, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE,
+    if (view_list(c->g->view, c->route.organization, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE,
                   c->a, &all, &n, NULL) != CS_OK)
-        return names;
+        return NULL;
+    json_t *by_key = json_object();
     for (size_t i = 0; i < n; i++) {
-        if (take_entity(&all[i], spki) && strcmp(spki, f->target) == 0)
-            json_array_append_new(names, json_string(all[i].slug));
+        if (!take_entity(&all[i], spki))
+            continue;
+        if (json_object_get(by_key, spki) == NULL)
+            json_object_set_new(by_key, spki, json_array());
+        json_array_append_new(json_object_get(by_key, spki), json_string(all[i].slug));
     }
-    return names;
+    return by_key;
 }
 
 static const char *certificate_name(struct call *c, const char *digest)

@@ -19,5 +19,6 @@ bool freeze_target_read(struct call *c, json_t *body, struct freeze_target *out)
  * nothing has that id any more. In the call's arena. */
 const char *freeze_target_name(struct call *c, const Cs__Config__Freeze *f);
 
-/* Slugs of the certificates that have a frozen key; of anything else none. */
-json_t *freeze_certificates(struct call *c, const Cs__Config__Freeze *f);
+/* Returns a JSON object that maps each key digest to the slugs of the organization's certificates
+ * for that key, or NULL without memory. The caller releases it. */
+json_t *freeze_certificates_by_key(struct call *c);

@@ -17,7 +17,7 @@
 
 #define BEGUN "freezes" /* in notices: what is older than since_ms is no news */
 
-enum { NEWS = 100 };
+enum { NEWS = 100, FREEZE_ARENA = 64 << 20 };
 #define NEWS_MS                                                                                    \
     INT64_C(2592000000)               /* thirty days: a notifier that was away for longer has none \
                                        */
@@ -100,26 +100,48 @@ static enum cs_rc tell_requesters(struct reader *r, const struct freeze_state *s
     return CS_OK;
 }
 
-/* Again and again for as long as it is frozen: a file may come after its request was taken. */
+/* Checks the cheap conditions first, because an organization can have thousands of freezes. */
+static enum cs_rc check_freeze(struct reader *r, const char *id, struct cs_bytes body,
+                               int64_t begun_ms, struct cs_err *err)
+{
+    ProtobufCMessage *m = NULL;
+    struct freeze_state s;
+    struct held *all = NULL;
+    size_t n = 0;
+    if (cs_message_unpack(&cs__config__freeze__descriptor, body, r->a, &m, NULL) != CS_OK ||
+        ((const Cs__Config__Freeze *)m)->thawed)
+        return CS_OK;
+    CS_TRY(held_read(r, (const Cs__Config__Freeze *)m, 1, &all, &n, err));
+    if (n == 0)
+        return CS_OK;
+    CS_TRY(freeze_read(r, id, INT64_MAX, &s, err));
+    if (s.frozen && s.turned.m->header->occurred_at_ms >= begun_ms)
+        return tell_requesters(r, &s, err);
+    return CS_OK;
+}
+
+/* Again and again for as long as it is frozen: a file may come after its request was taken. Only
+ * organizations with requests that wait for approval (4) or are queued (5) matter. */
 static enum cs_rc look_for_waiting(struct reader *r, int64_t begun_ms, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE), CS_VI(begun_ms)};
-    CS_TRY(cs_db_query(
-        r->db, "SELECT c.entity_id, c.body " FREEZES "AND c.is_head WHERE c.created_at_ms>=?", v, 2,
-        r->a, &rows, err));
-    for (size_t i = 0; i < rows.rows; i++) {
-        ProtobufCMessage *m = NULL;
-        struct freeze_state s;
-        if (cs_message_unpack(&cs__config__freeze__descriptor, cs_cell(&rows, i, 1), r->a, &m,
-                              NULL) != CS_OK ||
-            ((const Cs__Config__Freeze *)m)->thawed)
-            continue;
-        CS_TRY(freeze_read(r, cs_cell_text(&rows, i, 0), INT64_MAX, &s, err));
-        if (s.frozen && s.turned.m->header->occurred_at_ms >= begun_ms)
-            CS_TRY(tell_requesters(r, &s, err));
+    CS_TRY(cs_db_query(r->db,
+                       "SELECT c.entity_id, c.body FROM (SELECT DISTINCT organization_id FROM "
+                       "requests WHERE state IN (4, 5)) o JOIN config_revisions c ON "
+                       "c.organization_id=o.organization_id AND c.kind=? AND c.is_head WHERE "
+                       "c.created_at_ms>=?",
+                       v, 2, r->a, &rows, err));
+    CS_AUTO(cs_arena) scratch = cs_arena_new(FREEZE_ARENA);
+    struct cs_arena *shared = r->a;
+    enum cs_rc rc = scratch == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : CS_OK;
+    r->a = scratch; /* the memory that is needed does not grow with the number of freezes */
+    for (size_t i = 0; rc == CS_OK && i < rows.rows; i++) {
+        rc = check_freeze(r, cs_cell_text(&rows, i, 0), cs_cell(&rows, i, 1), begun_ms, err);
+        cs_arena_reset(scratch);
     }
-    return CS_OK;
+    r->a = shared;
+    return rc;
 }
 
 enum cs_rc stops_look(struct reader *r, struct cs_err *err)
