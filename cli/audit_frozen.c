@@ -22,6 +22,7 @@ struct spell {
     int64_t from_ms;
     int64_t until_ms; /* INT64_MAX while it lasts */
     char id[CS_UUID_TEXT];
+    char organization[CS_UUID_TEXT];
     char kind[16];
     char target[65];
     char by[64];
@@ -90,6 +91,7 @@ static enum cs_rc begin(struct audit_frozen *f, const Cs__Config__Freeze *m, int
         return cs_err_set(err, CS_NOMEM, "no memory");
     *s = (struct spell){.from_ms = from_ms, .until_ms = INT64_MAX};
     cs_str_cut(s->id, sizeof(s->id), m->id);
+    cs_str_cut(s->organization, sizeof(s->organization), m->organization_id);
     cs_str_cut(s->kind, sizeof(s->kind), m->kind);
     cs_str_cut(s->target, sizeof(s->target), m->target);
     cs_str_cut(s->by, sizeof(s->by), m->by);
@@ -155,6 +157,8 @@ static bool covers(const struct spell *s, const struct audit_under *u)
                 {"project", u->project},
                 {"organization", u->organization},
                 {"token", u->token}};
+    if (strcmp(s->organization, u->organization) != 0 && CS_GUARD("audit-frozen-organization"))
+        return false;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         if (strcmp(s->kind, rows[i].kind) == 0)
             return strcmp(s->target, rows[i].target) == 0;

@@ -147,7 +147,10 @@ static void keep_news(struct feed *f, const struct cs_record *r, const struct cs
     }
     const Cs__Events__RequestStateChanged *m = (const Cs__Events__RequestStateChanged *)e->message;
     one.at_ms = e->header->occurred_at_ms;
-    one.state = (int)m->state;
+    /* A waiting request stays queued while the scheduler retries its job; see request_state. */
+    const bool retry = m->previous == CS__EVENTS__STATE__STATE_QUEUED &&
+                       m->state == CS__EVENTS__STATE__STATE_SIGNING && m->waiting_code[0] != '\0';
+    one.state = (int)(retry ? m->previous : m->state);
     const bool whole = cs_uuid_parse(m->organization_id, one.organization, NULL) == CS_OK &&
                        cs_uuid_parse(m->request_id, one.request, NULL) == CS_OK &&
                        cs_uuid_parse(m->project_id, one.project, NULL) == CS_OK &&

@@ -71,7 +71,8 @@ static enum cs_rc find(struct call *c, struct cs_db *db, const char *request_id,
 static void answer(struct call *c, const char *request_id, const struct found_request *f,
                    const struct resolved *now)
 {
-    const Cs__Events__State state = f->r == NULL ? CS__EVENTS__STATE__STATE_RECEIVED : f->r->state;
+    const Cs__Events__State state =
+        f->r == NULL ? CS__EVENTS__STATE__STATE_RECEIVED : request_state(f);
     answer_json(c, 200,
                 json_pack("{s:b,s:b,s:s,s:s,s:s,s:b,s:s}", "found", 1, "current",
                           f->r == NULL || repeat_is_current(c, f, now), "signingRequestId",

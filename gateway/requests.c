@@ -5,6 +5,7 @@
 #include "answer.h"
 #include "awaited.h"
 #include "base/clock.h"
+#include "base/guard.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "core/authorize.h"
@@ -49,6 +50,10 @@ bool request_final(Cs__Events__State s)
 
 Cs__Events__State request_state(const struct found_request *f)
 {
+    /* A waiting request stays queued while the scheduler retries its job. */
+    if (f->r != NULL && f->r->state == CS__EVENTS__STATE__STATE_SIGNING &&
+        f->r->waits_for[0] != '\0' && CS_GUARD("gateway-waiting-status"))
+        return CS__EVENTS__STATE__STATE_QUEUED;
     if (f->r != NULL)
         return f->r->state;
     if (f->canceled)

@@ -408,7 +408,7 @@ json_t *status_row(struct call *c, const struct found_request *f)
     const Cs__Store__RequestRecord *r = f->r;
     json_t *j = json_pack("{s:s,s:s,s:s,s:b,s:s}", "signingRequestId", r->request_id, "status",
                           request_status(r->state), "workflowStatus",
-                          request_workflow_status(r->state), "isFinalStatus",
+                          request_workflow_status(request_state(f)), "isFinalStatus",
                           request_final(r->state), "webLink", request_page(c, NULL, r->request_id));
     put_entity(c, j, CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT, r->project_id, "project");
     put_entity(c, j, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, r->policy_id, "signingPolicy");

@@ -413,7 +413,7 @@ static enum cs_rc try_timers(struct sched *s, bool corrected, struct faults *f, 
     b->faults = f;
     CS_TRY(cs_db_begin(s->db, err));
     if (corrected)
-        CS_TRY(waits_retry(b, NULL, err));
+        CS_TRY(waits_config_changed(b, err));
     return timers(b, corrected, err);
 }
 

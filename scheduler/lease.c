@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "lease_issue.h"
+#include "lease_scopes.h"
 #include "links/links.h"
 
 #include <errno.h>
@@ -28,7 +29,9 @@ struct leases {
     atomic_ullong epoch;
     struct cs_trust *trust;
     struct cs_signing_key *key;
-    unsigned judged; /* generation of the registry that 'standing' was judged by */
+    unsigned judged;               /* generation of the registry that 'standing' was judged by */
+    pthread_mutex_t standing_lock; /* this thread changes the standing, and others read it */
+    atomic_bool registry_changed;
     pthread_t thread;
     bool running;
     atomic_bool stop;
@@ -38,6 +41,22 @@ void leases_own(struct leases *l, uint64_t epoch)
 {
     if (l != NULL)
         atomic_store(&l->epoch, epoch);
+}
+
+bool leases_is_frozen(struct leases *l, const struct cs_scope *scope)
+{
+    if (l == NULL)
+        return false;
+    pthread_mutex_lock(&l->standing_lock);
+    const struct restriction *r = standing_find(l->issuer.standing, scope);
+    const bool frozen = r != NULL && r->kind == RESTRICTION_FREEZE;
+    pthread_mutex_unlock(&l->standing_lock);
+    return frozen;
+}
+
+bool leases_registry_changed(struct leases *l)
+{
+    return l != NULL && atomic_exchange(&l->registry_changed, false);
 }
 
 /* --- what cs.config says ---------------------------------------------------------------------- */
@@ -50,9 +69,12 @@ static void take(struct leases *l, const struct cs_record *r)
     enum cs_rc rc =
         padding ? CS_OK
                 : cs_open(l->opener, r->value, r->topic, r->partition, l->issuer.arena, &e, &err);
-    if (rc == CS_OK && !padding && strcmp(e.type->name, "cs.config.ConfigChanged") == 0)
+    if (rc == CS_OK && !padding && strcmp(e.type->name, "cs.config.ConfigChanged") == 0) {
+        pthread_mutex_lock(&l->standing_lock);
         rc = standing_apply(l->issuer.standing, l->trust,
                             (const Cs__Config__ConfigChanged *)e.message, &err);
+        pthread_mutex_unlock(&l->standing_lock);
+    }
     if (rc != CS_OK)
         cs_log_error("config.ignored", CS_KS("topic", r->topic), CS_KI("offset", r->offset),
                      CS_KS("code", err.code), CS_KERR(&err));
@@ -102,8 +124,11 @@ static void judge_again(struct leases *l)
         standing_free(fresh);
         return;
     }
+    pthread_mutex_lock(&l->standing_lock);
     standing_free(l->issuer.standing);
     l->issuer.standing = fresh;
+    pthread_mutex_unlock(&l->standing_lock);
+    atomic_store(&l->registry_changed, true);
     l->issuer.head = low;
     l->judged = now;
 }
@@ -133,6 +158,11 @@ static void issue(struct leases *l, bool more_may_come)
 {
     struct cs_err err = {0};
     const uint64_t epoch = atomic_load(&l->epoch);
+    /* Most leases need no scopes, so a failure here does not withhold the lease. An attempt that
+     * only catches up with cs.config uses the scopes of the attempt before it. */
+    if (epoch != 0 && l->issuer.target_ms == 0 &&
+        lease_scopes_collect(l->issuer.db, &l->issuer.contents, &err) != CS_OK)
+        complain(l, &err);
     const enum cs_rc rc = epoch == 0 ? CS_OK : lease_issue(&l->issuer, epoch, &err);
     if (rc != CS_OK)
         complain(l, &err);
@@ -183,6 +213,8 @@ enum cs_rc leases_start(struct sched *s, struct leases **out, struct cs_err *err
     if (l == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     *out = l;
+    pthread_mutex_init(&l->standing_lock, NULL);
+    atomic_store(&l->registry_changed, true);
     l->s = s;
     l->issuer.s = s;
     l->issuer.environment = cs_live_environment(s->live);
@@ -212,5 +244,7 @@ void leases_stop(struct leases *l)
     cs_signing_key_free(l->key);
     cs_arena_free(l->issuer.arena);
     standing_free(l->issuer.standing);
+    lease_contents_done(&l->issuer.contents);
+    pthread_mutex_destroy(&l->standing_lock);
     cs_free(l);
 }

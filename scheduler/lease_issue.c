@@ -12,6 +12,9 @@
 
 #include <string.h>
 
+/* A backdated lease must outlast the half second until the next one. */
+enum { BACKDATE_MS = 1000 };
+
 /* Whoever lost the partition issues nothing, however long it slept. */
 static enum cs_rc check_epoch(struct lease_issuer *l, uint64_t epoch, struct cs_err *err)
 {
@@ -26,17 +29,29 @@ static enum cs_rc check_epoch(struct lease_issuer *l, uint64_t epoch, struct cs_
     return CS_OK;
 }
 
-/* Everything that was acknowledged on cs.config before 'now' was read must be in the lease. */
-static enum cs_rc check_head(struct lease_issuer *l, struct cs_err *err)
+/* A lease must include everything that Kafka acknowledged on cs.config before the lease's time.
+ * While an organization writes without pause, the reader is always a few records behind. The lease
+ * then gets the time of an earlier attempt whose end of cs.config has been read since. */
+static enum cs_rc check_head(struct lease_issuer *l, int64_t *issued_ms, struct cs_err *err)
 {
     int64_t low = 0;
     int64_t high = 0;
+    const int64_t now_ms = *issued_ms;
+    const int64_t target_ms = l->target_ms;
     CS_TRY(l->in->watermarks(l->in->self, "cs.config", 0, &low, &high, err));
     l->complete = l->complete || l->head >= high;
-    if (CS_GUARD("scheduler-lease-head") && l->head < high)
-        return cs_err_code(err, CS_RETRY, "lease.behind", "cs.config is read up to %lld of %lld",
-                           (long long)l->head, (long long)high);
-    return CS_OK;
+    l->target_ms = 0;
+    if (!CS_GUARD("scheduler-lease-head") || l->head >= high)
+        return CS_OK;
+    const bool recent = target_ms != 0 && target_ms <= now_ms && now_ms - target_ms <= BACKDATE_MS;
+    if (recent && l->head >= l->target_head && CS_GUARD("scheduler-lease-busy-config")) {
+        *issued_ms = target_ms;
+        return CS_OK;
+    }
+    l->target_ms = recent ? target_ms : now_ms;
+    l->target_head = recent ? l->target_head : high;
+    return cs_err_code(err, CS_RETRY, "lease.behind", "cs.config is read up to %lld of %lld",
+                       (long long)l->head, (long long)high);
 }
 
 static void fill_header(const struct lease_issuer *l, const char *type, int64_t now_ms,
@@ -70,7 +85,7 @@ static enum cs_rc send(struct lease_issuer *l, uint64_t epoch, int64_t now_ms, s
     m.expires_at_ms = now_ms + LEASE_LIFE_MS;
     m.epoch = epoch;
     m.registry_version = l->registry_version;
-    CS_TRY(standing_fill(l->standing, l->arena, &m, err));
+    CS_TRY(lease_contents_fill(&l->contents, l->standing, l->arena, &m, err));
     CS_TRY(cs_message_pack(&m.base, l->arena, &bytes, err));
     const struct cs_payload payload = {.type = m.base.descriptor->name, .bytes = bytes};
     CS_TRY(cs_envelope_seal(l->key, &payload, 1, l->arena, &envelope, err));
@@ -85,8 +100,8 @@ static enum cs_rc send(struct lease_issuer *l, uint64_t epoch, int64_t now_ms, s
  * lease has lapsed two seconds later. */
 enum cs_rc lease_issue(struct lease_issuer *l, uint64_t epoch, struct cs_err *err)
 {
-    const int64_t now_ms = cs_now_ms();
+    int64_t issued_ms = cs_now_ms();
     CS_TRY(check_epoch(l, epoch, err));
-    CS_TRY(check_head(l, err));
-    return send(l, epoch, now_ms, err);
+    CS_TRY(check_head(l, &issued_ms, err));
+    return send(l, epoch, issued_ms, err);
 }

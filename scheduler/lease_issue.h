@@ -1,8 +1,8 @@
 /* One lease, if this scheduler may issue it: it owns partition 0, and knows all of cs.config.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "lease_contents.h"
 #include "scheduler.h"
-#include "standing.h"
 
 /* Longest life of a lease. */
 enum { LEASE_LIFE_MS = 2000 };
@@ -19,6 +19,9 @@ struct lease_issuer {
     uint64_t registry_version;        /* that this scheduler goes by */
     int64_t head;                     /* offset of cs.config that is read next */
     bool complete;                    /* there was a moment when that was all of it */
+    struct lease_contents contents;   /* the owner releases it with lease_contents_done */
+    int64_t target_head; /* the end of cs.config when this scheduler was last behind it */
+    int64_t target_ms;   /* the time just before that end was requested; 0: there is no target */
 };
 
 /* Sends a lease to cs.leases. CS_CONFLICT "lease.epoch" when another scheduler owns the partition

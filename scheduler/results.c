@@ -111,6 +111,9 @@ static enum cs_rc deferred(struct batch *b, const struct cs_event *e, struct cs_
         return CS_OK;
     if (m->given_back && waits_ready(b))
         return given_back(b, q, m, err);
+    if (q->r->waits_for[0] != '\0')
+        return CS_OK; /* a retry that is delayed at its signer: the request already shows a reason
+                       */
     q->r->waiting_code = m->reason->code;
     q->r->waiting_message = m->reason->message;
     return batch_transition(b, q, EV_WAIT, err);

@@ -1,14 +1,46 @@
-/* What stands in the way of signing now: freezes, revoked tokens, revoked policy revisions, as
- * cs.config tells it. Pure: revisions in, a lease's contents out. One thread.
+/* Tracks the freezes, revoked API tokens and revoked policy revisions on cs.config, separately for
+ * each organization. It does no I/O and no locking.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "base/arena.h"
+#include "evidence/scope.h"
 #include "trust/trust.h"
 
 #include "proto/config.pb-c.h"
-#include "proto/leases.pb-c.h"
 
 struct standing;
+
+enum restriction_kind {
+    RESTRICTION_FREEZE,
+    RESTRICTION_TOKEN,    /* a revoked API token */
+    RESTRICTION_POLICY,   /* the revisions of a policy below 'below' are revoked */
+    RESTRICTION_MISPLACED /* the revision 'misplaced' of a policy never took effect */
+};
+
+struct freeze_details {
+    char kind[16];
+    char target[CS_SCOPE_KEY_TEXT];
+    char by[61];      /* keyd reports at most 60 bytes */
+    char reason[301]; /* and at most 300 bytes */
+};
+
+/* A freeze or revocation that is in force. */
+struct restriction {
+    struct restriction *next; /* of the same organization */
+    enum restriction_kind kind;
+    char id[CS_UUID_TEXT]; /* of the freeze, API token or policy */
+    uint64_t below;
+    uint64_t misplaced;
+    struct freeze_details *freeze;
+};
+
+/* The restrictions of one organization. They never apply to another organization. */
+struct restriction_list {
+    struct restriction_list *next;
+    char organization_id[CS_UUID_TEXT];
+    struct restriction *first;
+    size_t count;
+    size_t lease_bytes; /* an upper bound for their encoded size in a lease */
+};
 
 struct standing *standing_new(void);
 void standing_free(struct standing *s);
@@ -21,7 +53,10 @@ void standing_freep(struct standing **s);
 enum cs_rc standing_apply(struct standing *s, const struct cs_trust *trust,
                           const Cs__Config__ConfigChanged *m, struct cs_err *err) CS_MUST_CHECK;
 
-/* Fills freezes, revoked tokens and policies; everything in the arena or borrowed until the next
+/* Returns the first of the organizations' lists, or NULL. The lists are valid until the next
  * standing_apply. */
-enum cs_rc standing_fill(const struct standing *s, struct cs_arena *a, Cs__Leases__Lease *out,
-                         struct cs_err *err) CS_MUST_CHECK;
+const struct restriction_list *standing_lists(const struct standing *s);
+
+/* Returns a restriction that covers the scope, or NULL if signing is allowed. A revocation takes
+ * precedence over a freeze. The result is valid until the next standing_apply. */
+const struct restriction *standing_find(const struct standing *s, const struct cs_scope *scope);

@@ -3,14 +3,21 @@
 #include "waits.h"
 
 #include "base/clock.h"
+#include "base/guard.h"
 #include "base/log.h"
 #include "base/uuid.h"
 #include "codec/message.h"
+#include "core/backoff.h"
+#include "lease.h"
+#include "lease_scopes.h"
 #include "restore.h"
 
 #include <string.h>
 
-enum { FIRST_MS = 1000, LONGEST_MS = 30000, FREED = 200, DUE = 16, LOOK_MS = 60000 };
+enum { FIRST_MS = 1000, FREED = 200, DUE = 16, LOOK_MS = 60000, CLOCK_SKEW_MS = 5000 };
+
+/* The retry time of a group that waits until cs.config lifts its freeze. */
+#define UNTIL_UNFROZEN (INT64_MAX / 2)
 
 bool waits_ready(struct batch *b)
 {
@@ -49,12 +56,19 @@ static enum cs_rc name_wait(const struct request *q, const char *code, char out[
 /* It was the one that was tried: the next one later, and later each time. */
 static enum cs_rc put_off(struct batch *b, const struct request *q, struct cs_err *err)
 {
-    const struct cs_value v[] = {CS_VI(b->now_ms), CS_VI(LONGEST_MS), CS_VI(FIRST_MS),
-                                 CS_VT(q->r->waits_for), CS_VT(q->r->request_id)};
+    struct cs_rows rows;
+    const struct cs_value group[] = {CS_VT(q->r->waits_for), CS_VT(q->r->request_id)};
+    CS_TRY(cs_db_query(b->s->db, "SELECT tries FROM waits WHERE wait_id=? AND probe_id=?", group, 2,
+                       b->a, &rows, err));
+    if (rows.rows == 0)
+        return CS_OK;
+    const int64_t delay_ms = backoff_delay_ms(
+        q->r->waiting_code, (uint64_t)cs_cell_int(&rows, 0, 0), q->r->deadline_ms - b->now_ms);
+    const struct cs_value v[] = {CS_VI(b->now_ms + delay_ms), group[0], group[1]};
     return cs_db_exec(b->s->db,
-                      "UPDATE waits SET retry_at_ms=?+LEAST(?,?<<LEAST(tries,10)), tries=tries+1, "
-                      "probe_id='' WHERE wait_id=? AND probe_id=?",
-                      v, 5, NULL, err);
+                      "UPDATE waits SET retry_at_ms=?, tries=tries+1, probe_id='' WHERE wait_id=? "
+                      "AND probe_id=?",
+                      v, 3, NULL, err);
 }
 
 enum cs_rc waits_begin(struct batch *b, struct request *q, const Cs__Common__Failure *why,
@@ -141,10 +155,39 @@ enum cs_rc waits_retry(struct batch *b, const char *pool, struct cs_err *err)
                                  pool == NULL ? CS_VNULL : CS_VT(pool)};
     if (!waits_ready(b))
         return CS_OK;
-    return cs_db_exec(b->s->db,
-                      "UPDATE waits SET retry_at_ms=?, tries=0 WHERE probe_id='' AND "
-                      "(? IS NULL OR pool=?)",
+    /* This includes groups with a retry in progress, which may have begun before the correction. */
+    return cs_db_exec(b->s->db, "UPDATE waits SET retry_at_ms=?, tries=0 WHERE ? IS NULL OR pool=?",
                       v, 3, NULL, err);
+}
+
+/* A change of a certificate also gives the policies that use it a new revision. */
+static enum cs_rc retry_changed_policies(struct batch *b, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value skew[] = {CS_VI(CLOCK_SKEW_MS)};
+    CS_TRY(cs_db_query(b->s->db,
+                       "SELECT g.wait_id FROM waits g JOIN config_revisions c ON "
+                       "c.entity_id=g.policy_id AND c.is_head WHERE NOT EXISTS (SELECT 1 FROM "
+                       "waiting w WHERE w.wait_id=g.wait_id AND w.tried_at_ms>c.created_at_ms+?)",
+                       skew, 1, b->a, &rows, err));
+    for (size_t i = 0; i < rows.rows; i++) {
+        const struct cs_value v[] = {CS_VI(b->now_ms), CS_VT(cs_cell_text(&rows, i, 0))};
+        CS_TRY(cs_db_exec(b->s->db, "UPDATE waits SET retry_at_ms=?, tries=0 WHERE wait_id=?", v, 2,
+                          NULL, err));
+    }
+    return CS_OK;
+}
+
+enum cs_rc waits_config_changed(struct batch *b, struct cs_err *err)
+{
+    const struct cs_value v[] = {CS_VI(b->now_ms), CS_VI(UNTIL_UNFROZEN)};
+    if (!waits_ready(b))
+        return CS_OK;
+    if (leases_registry_changed(b->s->leases) || !CS_GUARD("scheduler-retry-own-changes"))
+        return waits_retry(b, NULL, err);
+    CS_TRY(cs_db_exec(b->s->db, "UPDATE waits SET retry_at_ms=? WHERE retry_at_ms=?", v, 2, NULL,
+                      err));
+    return retry_changed_policies(b, err);
 }
 
 /* Its job goes out again. */
@@ -199,6 +242,21 @@ static enum cs_rc next_of(struct batch *b, const char *wait_id, const char **out
     return rows.rows == 0 ? CS_NOT_FOUND : CS_OK;
 }
 
+/* The scheduler reads cs.config itself, so it needs no job to learn that a freeze still holds. */
+static enum cs_rc send_unless_frozen(struct batch *b, struct request *q, struct cs_err *err)
+{
+    struct cs_scope scope;
+    const struct cs_value v[] = {CS_VI(UNTIL_UNFROZEN), CS_VT(q->r->waits_for)};
+    if (strcmp(q->r->waiting_code, "keys.frozen") != 0 ||
+        lease_scope_of_request(q->r, b->a, &scope, NULL) != CS_OK ||
+        !leases_is_frozen(b->s->leases, &scope) || !CS_GUARD("scheduler-frozen-no-retry"))
+        return send(b, q, err);
+    b->s->freeing = true; /* this sent no job, so the next due groups follow at once */
+    return cs_db_exec(b->s->db,
+                      "UPDATE waits SET retry_at_ms=?, tries=0, probe_id='' WHERE wait_id=?", v, 2,
+                      NULL, err);
+}
+
 /* One alone: thousands would go round for as long as the key is missing. */
 static enum cs_rc try_one(struct batch *b, const char *wait_id, struct cs_err *err)
 {
@@ -215,7 +273,7 @@ static enum cs_rc try_one(struct batch *b, const char *wait_id, struct cs_err *e
     CS_TRY(cs_db_exec(b->s->db, "UPDATE waits SET probe_id=? WHERE wait_id=? AND probe_id=''", v, 2,
                       &mine, err));
     return mine == 0 ? CS_OK /* another scheduler was first */
-                     : batch_step(b, request_id, send, err);
+                     : batch_step(b, request_id, send_unless_frozen, err);
 }
 
 enum cs_rc waits_run(struct batch *b, struct cs_err *err)

@@ -19,5 +19,8 @@ enum cs_rc waits_left(struct batch *b, struct request *q, struct cs_err *err) CS
 enum cs_rc waits_forget(struct batch *b, const char *request_id, struct cs_err *err) CS_MUST_CHECK;
 /* Something was corrected: one of each is tried at once. 'pool' NULL: of every pool. */
 enum cs_rc waits_retry(struct batch *b, const char *pool, struct cs_err *err) CS_MUST_CHECK;
+/* Handles new records on cs.config. It checks the frozen groups again and retries the groups whose
+ * policy has changed. After a change of the trust registry it retries every group. */
+enum cs_rc waits_config_changed(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
 /* Those that are free go on, and one of each that is due is tried again. */
 enum cs_rc waits_run(struct batch *b, struct cs_err *err) CS_MUST_CHECK;

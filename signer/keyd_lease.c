@@ -4,7 +4,7 @@
 
 #include "base/guard.h"
 #include "base/hex.h"
-#include "base/uuid.h"
+#include "base/str.h"
 #include "crypto/hash.h"
 
 #include "proto/leases.pb-c.h"
@@ -60,79 +60,133 @@ static enum cs_rc check_registry(const struct keyd_lease *l, const Cs__Leases__L
     return CS_OK;
 }
 
-static bool freeze_covers(const Cs__Leases__Freeze *f, const struct cs_authorized *use)
+/* A scheduler of schema 6 or older names no organization, so its entries apply to all of them. */
+static bool applies_to(const char *organization_id, const struct cs_scope *scope)
 {
-    char spki[2 * CS_SHA256_SIZE + 1];
-    const struct cs_bytes key = cs_authorized_key_spki_sha256(use);
-    const struct {
-        const char *kind;
-        const char *target;
-    } rows[] = {{"key", spki},
-                {"policy", cs_authorized_policy_id(use)},
-                {"project", cs_authorized_project_id(use)},
-                {"organization", cs_authorized_organization_id(use)},
-                {"token", cs_authorized_token_id(use)}};
-    if (key.len != CS_SHA256_SIZE)
-        return true;
-    cs_hex_encode(key.ptr, key.len, spki);
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (strcmp(f->kind, rows[i].kind) == 0)
-            return strcmp(f->target, rows[i].target) == 0;
-    }
-    return true; /* a kind that this keyd does not know: it might be meant */
+    return organization_id[0] == '\0' || strcmp(organization_id, scope->organization_id) == 0 ||
+           !CS_GUARD("keyd-own-organization");
 }
 
-static enum cs_rc check_freezes(const Cs__Leases__Lease *m, const struct cs_authorized *use,
+static bool freeze_covers(const Cs__Leases__Freeze *f, const struct cs_scope *scope)
+{
+    if (!applies_to(f->organization_id, scope))
+        return false;
+    const char *target = cs_scope_target(scope, f->kind);
+    /* An unknown kind of freeze, or an unknown key, might be the one that is meant. */
+    return target == NULL || scope->key[0] == '\0' || strcmp(f->target, target) == 0;
+}
+
+static enum cs_rc frozen(const char *by, const char *reason, struct cs_err *err)
+{
+    return cs_err_code(err, CS_RETRY, "keys.frozen", "frozen by %.60s: %.300s", by, reason);
+}
+
+static enum cs_rc token_revoked(struct cs_err *err)
+{
+    return cs_err_code(err, CS_INVALID, "keys.token_revoked",
+                       "the API token that submitted this request was revoked");
+}
+
+static enum cs_rc policy_revoked(const struct cs_scope *scope, struct cs_err *err)
+{
+    return cs_err_code(err, CS_INVALID, "keys.policy_revoked",
+                       "it was authorized under revision %llu of its signing policy, which "
+                       "was revoked or never counted: submit it again",
+                       (unsigned long long)scope->policy_revision);
+}
+
+static const Cs__Leases__ScopeStatus *find_status(const Cs__Leases__Lease *m,
+                                                  const struct cs_scope *scope)
+{
+    uint8_t id[CS_SCOPE_ID_SIZE];
+    cs_scope_id(scope, id);
+    for (size_t i = 0; i < m->n_scopes; i++) {
+        const ProtobufCBinaryData *listed = &m->scopes[i]->scope_id;
+        if (listed->len == sizeof(id) && memcmp(listed->data, id, sizeof(id)) == 0)
+            return m->scopes[i];
+    }
+    return NULL;
+}
+
+/* The lease omits this organization's entries, so only an explicit ALLOWED permits signing. */
+static enum cs_rc check_status(const Cs__Leases__Lease *m, const struct cs_scope *scope,
+                               struct cs_err *err)
+{
+    const Cs__Leases__ScopeStatus *s = find_status(m, scope);
+    const Cs__Leases__ScopeStatus__Status status =
+        s == NULL ? CS__LEASES__SCOPE_STATUS__STATUS__UNSPECIFIED : s->status;
+    if (status == CS__LEASES__SCOPE_STATUS__STATUS__FROZEN)
+        return frozen(s->by, s->reason, err);
+    if (status == CS__LEASES__SCOPE_STATUS__STATUS__TOKEN_REVOKED)
+        return token_revoked(err);
+    if (status == CS__LEASES__SCOPE_STATUS__STATUS__POLICY_REVOKED)
+        return policy_revoked(scope, err);
+    if (CS_GUARD("keyd-scope-status") && status != CS__LEASES__SCOPE_STATUS__STATUS__ALLOWED)
+        return cs_err_code(err, CS_RETRY, "keys.no_lease",
+                           "the scheduler's lease does not cover this request yet; signing "
+                           "continues when it does, usually within a second");
+    return CS_OK;
+}
+
+static enum cs_rc check_freezes(const Cs__Leases__Lease *m, const struct cs_scope *scope,
                                 struct cs_err *err)
 {
     for (size_t i = 0; i < m->n_freezes; i++) {
         const Cs__Leases__Freeze *f = m->freezes[i];
-        if (CS_GUARD("keyd-freeze") && freeze_covers(f, use))
-            return cs_err_code(err, CS_RETRY, "keys.frozen", "frozen by %.60s: %.300s", f->by,
-                               f->reason);
+        if (!freeze_covers(f, scope))
+            continue;
+        if (f->placeholder)
+            CS_TRY(check_status(m, scope, err));
+        else if (CS_GUARD("keyd-freeze"))
+            return frozen(f->by, f->reason, err);
     }
     return CS_OK;
 }
 
-static enum cs_rc check_token(const Cs__Leases__Lease *m, const struct cs_authorized *use,
+/* Returns the organization of the revoked token at this index, or "" if the lease names none. */
+static const char *token_owner(const Cs__Leases__Lease *m, size_t index)
+{
+    for (size_t i = 0; i < m->n_token_ranges; i++) {
+        if (index < m->token_ranges[i]->count)
+            return m->token_ranges[i]->organization_id;
+        index -= m->token_ranges[i]->count;
+    }
+    return "";
+}
+
+static enum cs_rc check_token(const Cs__Leases__Lease *m, const struct cs_scope *scope,
                               struct cs_err *err)
 {
-    char id[CS_UUID_TEXT];
-    char hex[2 * TOKEN_ID + 1];
     uint8_t want[TOKEN_ID];
-    size_t n = 0;
-    if (cs_uuid_parse(cs_authorized_token_id(use), id, NULL) != CS_OK)
+    if (!cs_scope_token_bytes(scope->token_id, want))
         return CS_OK; /* submitted without a token */
-    for (const char *c = id; *c != '\0'; c++) {
-        if (*c != '-')
-            hex[n++] = *c;
-    }
-    hex[n] = '\0';
-    CS_TRY(cs_hex_decode(hex, want, sizeof(want), err));
-    for (size_t i = 0; i + TOKEN_ID <= m->revoked_tokens.len; i += TOKEN_ID) {
-        if (CS_GUARD("keyd-revoked-token") &&
-            memcmp(m->revoked_tokens.data + i, want, sizeof(want)) == 0)
-            return cs_err_code(err, CS_INVALID, "keys.token_revoked",
-                               "the API token that submitted this request was revoked");
+    for (size_t i = 0; i < m->revoked_tokens.len / TOKEN_ID; i++) {
+        if (memcmp(m->revoked_tokens.data + i * TOKEN_ID, want, sizeof(want)) == 0 &&
+            applies_to(token_owner(m, i), scope) && CS_GUARD("keyd-revoked-token"))
+            return token_revoked(err);
     }
     return CS_OK;
 }
 
-static enum cs_rc check_policy(const Cs__Leases__Lease *m, const struct cs_authorized *use,
+static enum cs_rc check_policy(const Cs__Leases__Lease *m, const struct cs_scope *scope,
                                struct cs_err *err)
 {
     for (size_t i = 0; i < m->n_revoked_policies; i++) {
         const Cs__Leases__PolicyBar *b = m->revoked_policies[i];
-        if (CS_GUARD("keyd-revoked-policy") &&
-            strcmp(b->policy_id, cs_authorized_policy_id(use)) == 0 &&
-            (cs_authorized_policy_revision(use) < b->below ||
-             cs_authorized_policy_revision(use) == b->misplaced))
-            return cs_err_code(err, CS_INVALID, "keys.policy_revoked",
-                               "it was authorized under revision %llu of its signing policy, which "
-                               "was revoked or never counted: submit it again",
-                               (unsigned long long)cs_authorized_policy_revision(use));
+        if (strcmp(b->policy_id, scope->policy_id) == 0 && applies_to(b->organization_id, scope) &&
+            (scope->policy_revision < b->below || scope->policy_revision == b->misplaced) &&
+            CS_GUARD("keyd-revoked-policy"))
+            return policy_revoked(scope, err);
     }
     return CS_OK;
+}
+
+enum cs_rc keyd_lease_check_scope(const Cs__Leases__Lease *lease, const struct cs_scope *scope,
+                                  struct cs_err *err)
+{
+    CS_TRY(check_token(lease, scope, err));
+    CS_TRY(check_policy(lease, scope, err));
+    return check_freezes(lease, scope, err);
 }
 
 static enum cs_rc check(struct keyd_lease *l, const struct cs_event *e, int64_t now_ms,
@@ -150,9 +204,15 @@ static enum cs_rc check(struct keyd_lease *l, const struct cs_event *e, int64_t 
 static enum cs_rc check_use(const Cs__Leases__Lease *m, const struct cs_authorized *use,
                             struct cs_err *err)
 {
-    CS_TRY(check_token(m, use, err));
-    CS_TRY(check_policy(m, use, err));
-    return check_freezes(m, use, err);
+    struct cs_scope scope = {.policy_revision = cs_authorized_policy_revision(use)};
+    const struct cs_bytes key = cs_authorized_key_spki_sha256(use);
+    cs_str_cut(scope.organization_id, CS_UUID_TEXT, cs_authorized_organization_id(use));
+    cs_str_cut(scope.project_id, CS_UUID_TEXT, cs_authorized_project_id(use));
+    cs_str_cut(scope.policy_id, CS_UUID_TEXT, cs_authorized_policy_id(use));
+    cs_str_cut(scope.token_id, CS_UUID_TEXT, cs_authorized_token_id(use));
+    if (key.len == CS_SHA256_SIZE)
+        cs_hex_encode(key.ptr, key.len, scope.key);
+    return keyd_lease_check_scope(m, &scope, err);
 }
 
 static enum cs_rc open_lease(struct cs_opener *opener, struct cs_bytes envelope, struct cs_arena *a,

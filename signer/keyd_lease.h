@@ -2,6 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "evidence/evidence.h"
+#include "evidence/scope.h"
+
+struct Cs__Leases__Lease;
 
 /* A lease lives two seconds by the scheduler's clock; ours may differ by this much. */
 enum { KEYD_LEASE_MS = 2000, KEYD_SKEW_MS = 500 };
@@ -27,6 +30,12 @@ struct keyd_uses {
 enum cs_rc keyd_lease_check(struct keyd_lease *l, struct cs_opener *opener,
                             struct cs_bytes envelope, const struct keyd_uses *uses, int64_t now_ms,
                             struct cs_err *err) CS_MUST_CHECK;
+
+/* Checks one signing scope against the contents of a lease that the caller has already verified.
+ * Returns "keys.frozen", "keys.token_revoked" and "keys.policy_revoked" as keyd_lease_check does.
+ * Returns CS_RETRY "keys.no_lease" if the scope needs a ScopeStatus and the lease has none. */
+enum cs_rc keyd_lease_check_scope(const struct Cs__Leases__Lease *lease,
+                                  const struct cs_scope *scope, struct cs_err *err) CS_MUST_CHECK;
 
 /* Only whether this clock and the newest lease's agree: CS_RETRY "keys.lease_clock",
  * "keys.no_lease". */

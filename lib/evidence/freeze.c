@@ -59,7 +59,7 @@ unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct reach *
     uint8_t spki[CS_SHA256_SIZE];
     const struct cs_frozen_key key = {cs_bytes(spki, sizeof(spki)), ""};
     if (strcmp(f->kind, "key") != 0)
-        return reach_thaw_signatures(reach, trust, f->kind, f->target);
+        return reach_thaw_signatures(reach, trust, f);
     if (cs_hex_decode(f->target, spki, sizeof(spki), NULL) != CS_OK)
         return CS_THAW_SIGNATURES;
     return cs_thaw_signatures(trust, f->organization_id, &key, 1);

@@ -22,7 +22,7 @@ enum cs_rc reach_keep(const struct reach *list, struct cs_buf *out,
 enum cs_rc reach_restore(struct cs_bytes kept, struct reach **list,
                          struct cs_err *err) CS_MUST_CHECK;
 
-/* How many administrators' own keys must have signed a thaw of this: kind is policy, project or
- * organization, target its id. */
+/* Returns how many administrators must sign to lift this freeze of a policy, project or
+ * organization. Only the policies of the freeze's own organization count. */
 unsigned reach_thaw_signatures(const struct reach *list, const struct cs_trust *trust,
-                               const char *kind, const char *target);
+                               const Cs__Config__Freeze *freeze);

@@ -288,6 +288,14 @@ cs_installation(e2e-topics --no-job)
 set_tests_properties(e2e-topics_up e2e-topics_down PROPERTIES LABELS "e2e;long")
 cs_scenarios(e2e-topics topics.py LONG adds_partitions goes_on_after_lost_offsets)
 
+# Freezes and waiting requests. Thousands of revocations change an installation permanently, so they get their own.
+cs_scenarios(e2e freezes.py freeze_of_another_organization_has_no_effect)
+cs_scenarios(e2e-outages freezes.py waiting_request_stays_queued_during_a_retry)
+cs_installation(e2e-revocations --no-job)
+set_tests_properties(e2e-revocations_up e2e-revocations_down PROPERTIES LABELS "e2e;long")
+cs_scenarios(e2e-revocations freezes.py LONG many_revocations_stop_no_other_signing)
+set_tests_properties(e2e_many_revocations_stop_no_other_signing PROPERTIES TIMEOUT 1200)
+
 # Whatever anybody may ask, by somebody who may do everything.
 cs_installation(e2e-schema --no-job)
 set_tests_properties(e2e-schema_up e2e-schema_down PROPERTIES LABELS "e2e;long")

@@ -1017,6 +1017,11 @@ static void issues_leases_only_as_owner_who_knows_everything(void **state)
     w->kafka.unread = true; /* perhaps a freeze */
     assert_rc(CS_RETRY, lease_issue(&l, epoch, &err));
     assert_string_equal(err.code, "lease.behind");
+    assert_rc(CS_RETRY, lease_issue(&l, epoch, &err));
+    l.target_head = l.head; /* it has read as far as that attempt asked, but more has come since */
+    l.target_ms = cs_now_ms();
+    assert_ok(lease_issue(&l, epoch, &err), &err);
+    assert_int_equal(sent--, 2);
     w->kafka.unread = false;
     take_all(&w->b); /* another scheduler owns it now */
     assert_rc(CS_CONFLICT, lease_issue(&l, epoch, &err));
@@ -1349,7 +1354,7 @@ static void an_older_tries_word_changes_nothing(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_COMPLETED);
 }
 
-/* "keys resume", and whatever changes the configuration. */
+/* "keys resume" and a change of the request's own policy cause a retry. Other changes do not. */
 static void a_correction_is_tried_at_once(void **state)
 {
     struct world *w = *state;
@@ -1373,7 +1378,20 @@ static void a_correction_is_tried_at_once(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
     given_back(w, "keys.pin_incorrect", 2);
     apply_last(w, &w->a);
-    atomic_store(&w->a.corrected, true);
+    const struct cs_value later[] = {CS_VT(w->request)};
+    assert_ok(cs_db_exec(w->b.db,
+                         "UPDATE waits g JOIN waiting w USING(wait_id) SET "
+                         "g.retry_at_ms=g.retry_at_ms+60000, w.tried_at_ms=w.tried_at_ms+60000 "
+                         "WHERE w.request_id=?",
+                         later, 1, NULL, &err),
+              &err);
+    atomic_store(&w->a.corrected, true); /* the policy has not changed since the last retry */
+    run_timers(w);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_QUEUED);
+    assert_ok(cs_db_exec(w->b.db, "UPDATE waiting SET tried_at_ms=0 WHERE request_id=?", later, 1,
+                         NULL, &err),
+              &err);
+    atomic_store(&w->a.corrected, true); /* now its newest revision is younger than that retry */
     run_timers(w);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
     completed(w, record(w)->job_id);

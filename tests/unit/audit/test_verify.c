@@ -5,11 +5,16 @@
 #include "story.h"
 
 #include "base/file.h"
+#include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"
+#include "codec/field.h"
+#include "codec/message.h"
 #include "harness/harness.h"
+#include "model/ids.h"
 #include "tlog/cosignature.h"
 
+#include "proto/config.pb-c.h"
 #include "proto/results.pb-c.h"
 
 #include <cmocka.h>
@@ -732,6 +737,37 @@ static void a_use_of_what_was_frozen_is_noticed(void **state)
     }
 }
 
+static void ignores_a_freeze_of_another_organization(void **state)
+{
+    static const char other[] = "99999999-9999-8999-8999-999999999999";
+    char key[65];
+    char id[CS_UUID_TEXT];
+    struct cs_bytes body;
+    struct cs_err err = {0};
+    Cs__Common__Header h = CS__COMMON__HEADER__INIT;
+    Cs__Config__ConfigChanged m = CS__CONFIG__CONFIG_CHANGED__INIT;
+    Cs__Config__Freeze f = CS__CONFIG__FREEZE__INIT;
+    CS_AUTO(story) s = story_new(0);
+    (void)state;
+    cs_hex_encode(s->spki_sha256, sizeof(s->spki_sha256), key);
+    cs_entity_id("audit-test", "key", other, key, id);
+    m.header = &h;
+    m.kind = CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE;
+    m.entity_id = f.id = id;
+    m.organization_id = f.organization_id = cs_field_text(other);
+    m.revision = f.revision = 1;
+    f.kind = cs_field_text("key");
+    f.target = key;
+    assert_ok(cs_message_pack(&f.base, s->a, &body, &err), &err);
+    m.body = cs_field_data(body);
+    story_emit(s, STORY_GATEWAY, "cs.config", &m.base, &h, id);
+    story_wait(s, 300000);
+    story_sign(s, &plain);
+    story_wait(s, 300000);
+    story_publish_registry(s);
+    told(s, AUDIT_PASS, NULL);
+}
+
 /* Whoever has a revoked key writes a revision that seems to be of the time before; the registry
  * that revoked it is in front of it, and nobody can move that. */
 static void finds_a_change_behind_its_signers_revocation(void **state)
@@ -1017,6 +1053,7 @@ int main(void)
         cmocka_unit_test(a_superseded_policy_is_noticed),
         cmocka_unit_test(a_floor_that_was_lowered_is_noticed),
         cmocka_unit_test(a_use_of_what_was_frozen_is_noticed),
+        cmocka_unit_test(ignores_a_freeze_of_another_organization),
         cmocka_unit_test(what_never_bound_supersedes_nothing),
         cmocka_unit_test(a_policy_signed_over_another_one_is_noticed),
         cmocka_unit_test(finds_a_change_behind_its_signers_revocation),

@@ -8,8 +8,10 @@
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
+#include "evidence/freeze.h"
+#include "evidence/reach.h"
+#include "lease_contents.h"
 #include "model/ids.h"
-#include "standing.h"
 #include "trust/trust.h"
 
 #include <cmocka.h>
@@ -243,7 +245,8 @@ static const Cs__Leases__Lease *lease(struct world *w)
     struct cs_err err = {0};
     Cs__Leases__Lease *m = cs_arena_alloc(w->a, sizeof(*m));
     cs__leases__lease__init(m);
-    assert_ok(standing_fill(w->standing, w->a, m, &err), &err);
+    struct lease_contents contents = {0};
+    assert_ok(lease_contents_fill(&contents, w->standing, w->a, m, &err), &err);
     return m;
 }
 
@@ -282,6 +285,30 @@ static void two_administrators_thaw_a_protected_key(void **state)
     }
     assert_ok(put_freeze(w, 2, true, 3, false, &err), &err);
     assert_int_equal(lease(w)->n_freezes, 0);
+}
+
+/* The gateway, the notifier and the audit keep the keys of all organizations in one list. */
+static void protected_key_of_another_organization_adds_no_signatures(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    struct reach *reach = NULL;
+    Cs__Common__Header h = CS__COMMON__HEADER__INIT;
+    Cs__Config__ConfigChanged m = CS__CONFIG__CONFIG_CHANGED__INIT;
+    Cs__Config__SigningPolicy p = CS__CONFIG__SIGNING_POLICY__INIT;
+    Cs__Config__Freeze f = CS__CONFIG__FREEZE__INIT;
+    make_trust(w, 0);
+    m.header = &h;
+    m.entity_id = p.id = f.target = text(w, STORY_POLICY);
+    m.organization_id = p.organization_id = f.organization_id = text(w, STORY_ORGANIZATION);
+    p.pool = text(w, "default");
+    f.kind = text(w, "policy");
+    assert_ok(reach_add(&reach, w->trust, &m, &p, &err), &err);
+    make_trust(w, 1);
+    assert_int_equal(cs_freeze_signatures(w->trust, reach, &f), CS_THAW_SIGNATURES);
+    f.organization_id = text(w, OTHER_PROJECT);
+    assert_int_equal(cs_freeze_signatures(w->trust, reach, &f), 0);
+    reach_free(reach);
 }
 
 static void a_freeze_that_says_nothing_is_refused(void **state)
@@ -424,6 +451,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         PROMISE(a_freeze_is_in_the_lease_until_it_is_thawed),
         PROMISE(two_administrators_thaw_a_protected_key),
+        PROMISE(protected_key_of_another_organization_adds_no_signatures),
         PROMISE(a_freeze_that_says_nothing_is_refused),
         PROMISE(a_policy_that_moved_is_as_protected_as_it_ever_was),
         PROMISE(what_does_not_bind_protects_nothing),
