@@ -183,10 +183,16 @@ enum cs_rc account_people(struct call *c, const char *address, const char *organ
                           struct account_person out[ACCOUNTS_MOST], size_t *n, struct cs_err *err)
 {
     struct cs_rows rows;
-    const struct cs_value v[] = {CS_VT(address)};
+    const struct cs_value v[] = {CS_VT(address),
+                                 CS_VT(organization_id == NULL ? "" : organization_id)};
     *n = 0;
-    CS_TRY(cs_db_query(c->db, "SELECT user_id FROM users_private WHERE email=? LIMIT 100", v, 1,
-                       c->a, &rows, err));
+    /* Organizations take turns, so that one with many users of this address displaces no other. */
+    CS_TRY(cs_db_query(c->db,
+                       "SELECT p.user_id, ROW_NUMBER() OVER (PARTITION BY r.organization_id "
+                       "ORDER BY p.user_id) AS turn FROM users_private p JOIN config_revisions r "
+                       "ON r.entity_id=p.user_id AND r.is_head WHERE p.email=? AND "
+                       "? IN ('', r.organization_id) ORDER BY turn, p.user_id LIMIT 100",
+                       v, 2, c->a, &rows, err));
     for (size_t i = 0; i < rows.rows && *n < ACCOUNTS_MOST; i++) {
         const char *user_id = cs_cell_text(&rows, i, 0);
         const Cs__Config__User *u = account_user(c, user_id);
