@@ -2154,6 +2154,10 @@ paths:
       tags: [Administration]
       operationId: changeConfiguration
       summary: New revisions of entities, all of them or none.
+      description: >-
+        A new entity has a random (version 4) UUID, or the id that `countersign config apply` derives from its slug.
+        An entity can refer only to entities of the same organization, which exist or are created in the same call.
+        Otherwise the answer is 400 `config.invalid`.
       requestBody:
         required: true
         content:

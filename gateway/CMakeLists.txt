@@ -15,6 +15,7 @@ cs_program(countersign-gateway
   SOURCES main.c options.c metrics.c wiring.c bootstrap.c dispatch.c answer.c feed.c direct.c together.c waves.c waiters.c dbpool.c personal.c sweep.c
           config_view.c config_writer.c configuration.c persons.c requests.c lost.c submission.c repeats.c remember.c lookup.c limiter.c submit.c hash.c
           retrieval.c linked.c
+          isolation.c
           status.c queue.c list.c pending.c pages.c signed_with.c artifact.c receipt.c verdict.c action.c decide.c preview.c names.c contents.c inside.c items.c manifest.c policies.c keys.c public_key.c files.c purge.c retention.c quota.c
           github.c github_order.c github_api.c github_origin.c github_ref.c github_earlier.c github_answer.c
           freeze.c frozen.c freeze_target.c signatures.c certificates.c outbox.c returned.c relay.c access.c revocations.c ticker.c

@@ -3,6 +3,7 @@
 #include "config_view.h"
 
 #include "base/clock.h"
+#include "base/guard.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "base/wait.h"
@@ -386,6 +387,24 @@ enum cs_rc view_get(struct view *v, Cs__Config__EntityKind kind, const char *id,
     return answer(rc, a, out, err);
 }
 
+bool view_organization_of(struct view *v, const char *id, char out[CS_UUID_TEXT])
+{
+    pthread_mutex_lock(&v->lock);
+    const struct node *n = find_node(v, id);
+    if (n != NULL)
+        memcpy(out, n->e.organization, CS_UUID_TEXT);
+    pthread_mutex_unlock(&v->lock);
+    return n != NULL;
+}
+
+/* Earlier versions let an organization store an entity below another organization's parent. */
+static bool has_foreign_parent(const struct view *v, const struct node *n)
+{
+    const struct node *parent = find_node(v, n->e.parent);
+    return CS_GUARD("gateway-isolation-parent") && parent != NULL &&
+           strcmp(parent->e.organization, n->e.organization) != 0;
+}
+
 enum cs_rc view_find(struct view *v, Cs__Config__EntityKind kind, const char *parent,
                      const char *slug, struct cs_arena *a, struct view_entity *out,
                      struct cs_err *err)
@@ -395,7 +414,7 @@ enum cs_rc view_find(struct view *v, Cs__Config__EntityKind kind, const char *pa
     for (size_t i = 0; i < BUCKETS && rc == CS_NOT_FOUND; i++) {
         for (const struct node *n = v->buckets[i]; n != NULL && rc == CS_NOT_FOUND; n = n->next) {
             if (n->e.kind == kind && !n->e.deleted && strcmp(n->e.parent, parent) == 0 &&
-                strcmp(n->e.slug, slug) == 0)
+                strcmp(n->e.slug, slug) == 0 && !has_foreign_parent(v, n))
                 rc = copy_out(n, a, out);
         }
     }

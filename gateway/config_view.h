@@ -57,7 +57,11 @@ struct view_entity {
 /* CS_NOT_FOUND when there is none, or it was deleted (unless 'deleted_too'). */
 enum cs_rc view_get(struct view *v, Cs__Config__EntityKind kind, const char *id, bool deleted_too,
                     struct cs_arena *a, struct view_entity *out, struct cs_err *err) CS_MUST_CHECK;
-/* By slug below a parent (organisation or project). */
+/* Copies the id of the organization that has this entity, deleted or not, to 'out'. Returns false
+ * if no entity has this id. */
+bool view_organization_of(struct view *v, const char *id, char out[CS_UUID_TEXT]);
+/* Finds an entity by its slug below a parent (organization, project or user). An entity that
+ * belongs to another organization than its parent is never returned. */
 enum cs_rc view_find(struct view *v, Cs__Config__EntityKind kind, const char *parent,
                      const char *slug, struct cs_arena *a, struct view_entity *out,
                      struct cs_err *err) CS_MUST_CHECK;

@@ -13,6 +13,7 @@
 #include "config_writer.h"
 #include "core/authorize.h"
 #include "evidence/evidence.h"
+#include "isolation.h"
 #include "model/address.h"
 #include "persons.h"
 #include "relay.h"
@@ -201,6 +202,7 @@ void configuration_read(struct call *c, const json_t *body, struct changes *ch)
     size_t i = 0;
     json_t *j = NULL;
     json_array_foreach(json_object_get(body, "changes"), i, j) read_change(c, j, ch);
+    isolation_check(c, ch);
     json_array_foreach(json_object_get(body, "people"), i, j) read_person(c, j, ch);
     json_array_foreach(json_object_get(body, "webhooks"), i, j) read_webhook(c, j, ch);
 }

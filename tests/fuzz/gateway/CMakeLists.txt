@@ -14,7 +14,7 @@ target_include_directories(fuzz_payload PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 # The JSON bodies of everything else that changes something. Argon2id is left out of decisions: it is there to be slow.
 cs_fuzzer(fuzz_bodies SOURCES fuzz_bodies.c ${CMAKE_SOURCE_DIR}/gateway/answer.c ${CMAKE_SOURCE_DIR}/gateway/decide.c ${CMAKE_SOURCE_DIR}/gateway/freeze.c
           ${CMAKE_SOURCE_DIR}/gateway/freeze_target.c ${CMAKE_SOURCE_DIR}/gateway/configuration.c ${CMAKE_SOURCE_DIR}/gateway/bodies.c ${CMAKE_SOURCE_DIR}/gateway/signatures.c
-          ${CMAKE_SOURCE_DIR}/gateway/config_view.c ${CMAKE_SOURCE_DIR}/gateway/keys.c ${CMAKE_SOURCE_DIR}/gateway/pools.c
+          ${CMAKE_SOURCE_DIR}/gateway/config_view.c ${CMAKE_SOURCE_DIR}/gateway/keys.c ${CMAKE_SOURCE_DIR}/gateway/pools.c ${CMAKE_SOURCE_DIR}/gateway/isolation.c
           ${CMAKE_SOURCE_DIR}/gateway/certificates.c ${CMAKE_SOURCE_DIR}/gateway/changes.c ${CMAKE_SOURCE_DIR}/gateway/permits.c
   DEPS cs_gateway_core cs_base cs_codec cs_config cs_certificate cs_crypto cs_entity cs_model cs_address cs_proto PACKAGES PkgConfig::JANSSON Threads::Threads
   CORPUS ${CMAKE_CURRENT_SOURCE_DIR}/corpus-bodies)

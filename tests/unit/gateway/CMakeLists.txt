@@ -14,6 +14,8 @@ cs_test(test_gateway_caller SOURCES test_caller.c DEPS cs_gateway_core cs_harnes
 target_include_directories(test_gateway_caller PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_repository SOURCES test_repository.c DEPS cs_gateway_core cs_harness cs_base)
 target_include_directories(test_gateway_repository PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
+cs_test(test_gateway_view SOURCES test_view.c ${CMAKE_SOURCE_DIR}/gateway/config_view.c DEPS cs_harness cs_base cs_codec cs_entity cs_evidence PACKAGES Threads::Threads)
+target_include_directories(test_gateway_view PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_news SOURCES test_news.c ${CMAKE_SOURCE_DIR}/gateway/news.c DEPS cs_harness cs_base PACKAGES Threads::Threads)
 target_include_directories(test_gateway_news PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_inside SOURCES test_inside.c ${CMAKE_SOURCE_DIR}/gateway/inside.c ${CMAKE_SOURCE_DIR}/gateway/items.c ${CMAKE_SOURCE_DIR}/gateway/answer.c
