@@ -230,6 +230,7 @@ cs_scenarios(e2e-outages webhooks.py
   sends_webhooks_after_a_death
   sends_webhooks_nowhere_else)
 cs_scenarios(e2e-outages pipelines.py goes_on_by_a_webhook)
+cs_scenarios(e2e-outages two_organizations.py isolates_two_organizations)
 cs_scenarios(e2e-outages webhooks.py LONG
   tries_webhooks_again
   waits_for_no_receiver
