@@ -31,7 +31,7 @@ endif()
 # The audit's own code: a library, so that tests can call it.
 cs_library(cli_audit
   SOURCES audit_verify.c audit_open.c audit_log.c audit_ahead.c audit_trust.c audit_order.c audit_uses.c
-          audit_backdate.c audit_chain.c audit_policies.c audit_frozen.c audit_refused.c audit_recovered.c audit_wait.c audit_replay.c audit_tell.c audit_show.c
+          audit_backdate.c audit_chain.c audit_policies.c audit_frozen.c audit_released.c audit_refused.c audit_recovered.c audit_wait.c audit_replay.c audit_tell.c audit_show.c
           audit_list.c audit_pick.c audit_numbers.c audit_kept.c audit_config.c audit_changes.c audit_filter.c audit_csv.c
           audit_witness.c audit_ledger.c audit_state.c audit_memory.c audit_prove.c audit_check.c audit_report.c audit_table.c
   DEPS cs_base cs_codec cs_codec_json cs_entity cs_trust cs_tlog cs_evidence cs_signature cs_logsource cs_crypto cs_proof cli_words

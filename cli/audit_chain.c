@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_chain.h"
 
+#include "audit_released.h"
 #include "base/guard.h"
 #include "base/hex.h"
 #include "base/str.h"
@@ -32,6 +33,9 @@ enum cs_rc audit_chain_init(struct audit_chain *c, struct audit_report *report,
     if (c->events == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(audit_policies_init(&c->policies, report, trust, err));
+    c->announced = audit_released_new();
+    if (c->announced == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
     return audit_frozen_init(&c->frozen, report, trust, err);
 }
 
@@ -40,6 +44,7 @@ void audit_chain_done(struct audit_chain *c)
     audit_ledger_free(c->events);
     audit_policies_done(&c->policies);
     audit_frozen_done(&c->frozen);
+    audit_table_free(c->announced);
 }
 
 enum cs_rc audit_blob(struct cs_log_source *source, struct cs_bytes sha256, struct cs_buf *out,
@@ -424,6 +429,7 @@ static enum cs_rc take_use(struct audit_chain *c, const struct audit_place *wher
     const struct audit_rest r = {
         .where = where, .policy = w->policy, .revision = w->revision, .at_ms = w->authorized_ms};
     CS_TRY(audit_policies_rest(&c->policies, &r, err));
+    CS_TRY(audit_released_announce(c->announced, e, &w->under, err));
     return audit_frozen_use(&c->frozen, where, &w->under, e->header->occurred_at_ms, err);
 }
 
@@ -435,6 +441,8 @@ enum cs_rc audit_chain_take(struct audit_chain *c, const struct audit_place *whe
         CS_TRY(take_use(c, where, e, job, err));
     if (w != NULL)
         return CS_OK;
+    if (strcmp(e->type->name, "cs.results.SignatureMade") == 0)
+        return audit_released_check(c->announced, &c->frozen, where, e, err);
     if (evidence_type(e->type->name) < N_TYPES)
         CS_TRY(note_seen(c, where, e, err));
     if (strcmp(e->type->name, "cs.config.ConfigChanged") != 0)
@@ -520,5 +528,6 @@ void audit_chain_state(struct audit_chain *c, struct audit_state *s)
     audit_state_bytes(s, &c->verified, sizeof(c->verified));
     audit_policies_state(&c->policies, s);
     audit_frozen_state(&c->frozen, s);
+    audit_state_table(s, c->announced);
     audit_ledger_state(c->events, s, SEEN);
 }

@@ -16,6 +16,7 @@ struct audit_chain {
     struct audit_ledger *events; /* payload digests: seen in the log, needed by a use */
     struct audit_policies policies;
     struct audit_frozen frozen;
+    struct audit_table *announced;     /* see audit_released.h */
     struct audit_recovered *recovered; /* what is declared lost; NULL: nothing is */
     const char *request;               /* the only one whose uses are judged; NULL: all */
     uint64_t verified;

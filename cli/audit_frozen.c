@@ -18,6 +18,9 @@
  * the log behind a use that it allowed. */
 enum { SKEW_MS = 60000, KEY = 128, PARSE_ARENA = 1 << 20, REACH_MAX = 64 << 20 };
 
+/* A freeze takes effect this long after Kafka stored it: all older leases have expired by then. */
+enum { LAPSE_MS = 2500 };
+
 struct spell {
     int64_t from_ms;
     int64_t until_ms; /* INT64_MAX while it lasts */
@@ -32,6 +35,7 @@ struct use {
     int64_t at_ms;
     struct audit_kept_place where;
     struct audit_under under;
+    struct audit_release release; /* zeros for an announcement */
 };
 
 enum cs_rc audit_frozen_init(struct audit_frozen *f, struct audit_report *report,
@@ -173,14 +177,43 @@ struct judging {
     const struct spell *under; /* the one that it was used under */
 };
 
+/* A release under a valid lease gets the full allowance for clock skew, so a correct key daemon is
+ * never reported. Without a valid lease, only the lifetime of a lease is allowed. */
+static bool is_during(const struct spell *s, const struct use *u)
+{
+    const int64_t margin = u->release.lease == AUDIT_LEASE_VALID ? SKEW_MS : LAPSE_MS;
+    if (u->release.released_ms != 0 && u->release.announced_ms - margin > s->from_ms)
+        return false; /* the check of the announcement covers it */
+    return u->at_ms - margin > s->from_ms && u->at_ms + margin < s->until_ms;
+}
+
+static void report_release(const struct judging *j, const struct audit_place *where,
+                           const char *since)
+{
+    char text[512];
+    if (!CS_GUARD("audit-frozen-release"))
+        return;
+    cs_ignore(cs_strf(text, sizeof(text), NULL,
+                      "signatures for request %s were released while the %s %s was frozen, since "
+                      "%s by %s",
+                      j->use->under.request, j->under->kind, j->under->target, since, j->under->by),
+              "it fits");
+    if (j->use->release.lease == AUDIT_LEASE_NOT_RECORDED)
+        audit_warning(j->f->report, where, "audit.frozen_release",
+                      "%s. An earlier version made them, which did not check for a freeze before "
+                      "each signature. Review the request",
+                      text);
+    else
+        audit_finding(j->f->report, AUDIT_UNAUTHORIZED, where, "audit.frozen_release", "%s", text);
+}
+
 static void hold_against(void *ctx, const void *key, size_t len, void *value)
 {
     struct judging *j = ctx;
     const struct spell *s = value;
     (void)key;
     (void)len;
-    if (j->use->at_ms - SKEW_MS > s->from_ms && j->use->at_ms + SKEW_MS < s->until_ms &&
-        covers(s, &j->use->under))
+    if (is_during(s, j->use) && covers(s, &j->use->under))
         j->under = s;
 }
 
@@ -202,6 +235,10 @@ static void judge_use(void *ctx, const void *key, size_t len, void *value)
         return;
     const struct audit_place where = audit_place_of(&j->use->where);
     cs_time_format(j->under->from_ms, since);
+    if (j->use->release.released_ms != 0) {
+        report_release(j, &where, since);
+        return;
+    }
     audit_finding(f->report, AUDIT_UNAUTHORIZED, &where, "audit.frozen",
                   "a key was used for request %s while the %s %s was frozen, since %s by %s",
                   j->use->under.request, j->under->kind, j->under->target, since, j->under->by);
@@ -230,19 +267,33 @@ static enum cs_rc turn(struct audit_frozen *f, int64_t now_ms, struct cs_err *er
     return CS_OK;
 }
 
-enum cs_rc audit_frozen_use(struct audit_frozen *f, const struct audit_place *where,
-                            const struct audit_under *under, int64_t at_ms, struct cs_err *err)
+static enum cs_rc add_use(struct audit_frozen *f, const struct audit_place *where,
+                          const struct use *use, struct cs_err *err)
 {
     char key[KEY];
     CS_TRY(turn(f, where->at_ms, err));
-    CS_TRY(
-        cs_strf(key, sizeof(key), err, "%llu %s", (unsigned long long)where->leaf, under->request));
+    CS_TRY(cs_strf(key, sizeof(key), err, "%llu %s", (unsigned long long)where->leaf,
+                   use->under.request));
     struct use *u = audit_table_add(f->recent[0], key, strlen(key), NULL);
     if (u == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    *u = (struct use){.at_ms = at_ms, .under = *under};
+    *u = *use;
     audit_place_keep(&u->where, where);
     return CS_OK;
+}
+
+enum cs_rc audit_frozen_use(struct audit_frozen *f, const struct audit_place *where,
+                            const struct audit_under *under, int64_t at_ms, struct cs_err *err)
+{
+    return add_use(f, where, &(struct use){.at_ms = at_ms, .under = *under}, err);
+}
+
+enum cs_rc audit_frozen_release(struct audit_frozen *f, const struct audit_place *where,
+                                const struct audit_under *under,
+                                const struct audit_release *release, struct cs_err *err)
+{
+    const struct use use = {.at_ms = release->released_ms, .under = *under, .release = *release};
+    return add_use(f, where, &use, err);
 }
 
 void audit_frozen_end(struct audit_frozen *f, int64_t settled_ms)

@@ -43,6 +43,21 @@ enum cs_rc audit_frozen_event(struct audit_frozen *f, const struct audit_place *
 enum cs_rc audit_frozen_use(struct audit_frozen *f, const struct audit_place *where,
                             const struct audit_under *under, int64_t at_ms,
                             struct cs_err *err) CS_MUST_CHECK;
+
+/* What a SignatureMade says about the lease under which keyd released the signatures. */
+enum audit_lease { AUDIT_LEASE_VALID, AUDIT_LEASE_EXPIRED, AUDIT_LEASE_NOT_RECORDED };
+struct audit_release {
+    int64_t announced_ms;
+    int64_t released_ms;
+    enum audit_lease lease;
+};
+/* Reports signatures that were announced before a freeze took effect and released after that. Call
+ * it for every job of every SignatureMade, in the log's order. Returns CS_NOMEM without memory. */
+enum cs_rc audit_frozen_release(struct audit_frozen *f, const struct audit_place *where,
+                                const struct audit_under *under,
+                                const struct audit_release *release,
+                                struct cs_err *err) CS_MUST_CHECK;
+
 /* Of what is younger than settled_ms a thaw may still come. */
 void audit_frozen_end(struct audit_frozen *f, int64_t settled_ms);
 

@@ -20,7 +20,9 @@ struct audit_report {
     bool progress_shown;
     int64_t progress_ms;
     size_t counts[CLASSES];
+    size_t n_warnings;
     json_t *findings;
+    json_t *warnings;
     json_t *facts;
 };
 
@@ -52,6 +54,7 @@ struct audit_report *audit_report_new(FILE *to, bool json)
     r->json = json;
     r->terminal = isatty(STDERR_FILENO) != 0;
     r->findings = json_array();
+    r->warnings = json_array();
     r->facts = json_object();
     return r;
 }
@@ -61,6 +64,7 @@ void audit_report_free(struct audit_report *r)
     if (r == NULL)
         return;
     json_decref(r->findings);
+    json_decref(r->warnings);
     json_decref(r->facts);
     cs_free(r);
 }
@@ -88,11 +92,11 @@ static void print_place(FILE *to, const struct audit_place *w)
         fprintf(to, " (%s/%d offset %lld)", w->topic, w->partition, (long long)w->offset);
 }
 
-static void remember(struct audit_report *r, enum audit_class c, const struct audit_place *w,
-                     const char *code, const char *text)
+static void remember(json_t *list, const char *class, const struct audit_place *w, const char *code,
+                     const char *text)
 {
     json_t *o = json_object();
-    json_object_set_new(o, "class", json_string(names[c]));
+    json_object_set_new(o, "class", json_string(class));
     json_object_set_new(o, "code", json_string(code));
     json_object_set_new(o, "message", json_string(text));
     if (w != NULL && w->has_leaf)
@@ -102,7 +106,7 @@ static void remember(struct audit_report *r, enum audit_class c, const struct au
         json_object_set_new(o, "partition", json_integer(w->partition));
         json_object_set_new(o, "offset", json_integer((json_int_t)w->offset));
     }
-    json_array_append_new(r->findings, o);
+    json_array_append_new(list, o);
 }
 
 void audit_finding(struct audit_report *r, enum audit_class c, const struct audit_place *where,
@@ -118,13 +122,34 @@ void audit_finding(struct audit_report *r, enum audit_class c, const struct audi
     if (r->counts[c] > SHOWN)
         return;
     if (r->json) {
-        remember(r, c, where, code, text);
+        remember(r->findings, names[c], where, code, text);
         return;
     }
     clear_progress(r);
     fprintf(r->to, "%s:", names[c]);
     print_place(r->to, where);
     fprintf(r->to, " %s [%s]\n", text, code);
+}
+
+void audit_warning(struct audit_report *r, const struct audit_place *where, const char *code,
+                   const char *fmt, ...)
+{
+    char text[TEXT];
+    va_list ap;
+    va_start(ap, fmt);
+    vsnprintf(text, sizeof(text), fmt, ap);
+    va_end(ap);
+    cs_utf8_mend(text);
+    if (++r->n_warnings > SHOWN) {
+        audit_fact(r, "warnings", "%zu, of which the first %d are listed", r->n_warnings, SHOWN);
+    } else if (r->json) {
+        remember(r->warnings, "warning", where, code, text);
+    } else {
+        clear_progress(r);
+        fputs("warning:", r->to);
+        print_place(r->to, where);
+        fprintf(r->to, " %s [%s]\n", text, code);
+    }
 }
 
 size_t audit_findings(const struct audit_report *r, enum audit_class c)
@@ -181,6 +206,7 @@ static void end_json(struct audit_report *r, int status)
     json_object_set_new(o, "exitStatus", json_integer(status));
     json_object_set(o, "facts", r->facts);
     json_object_set(o, "findings", r->findings);
+    json_object_set(o, "warnings", r->warnings);
     json_dumpf(o, r->to, JSON_INDENT(2));
     fputc('\n', r->to);
     json_decref(o);

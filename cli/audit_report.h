@@ -46,6 +46,10 @@ void audit_report_freep(struct audit_report **r);
 
 void audit_finding(struct audit_report *r, enum audit_class c, const struct audit_place *where,
                    const char *code, const char *fmt, ...) CS_PRINTF(5, 6);
+/* Reports something that a person should review. A warning does not change the verdict or the exit
+ * status. JSON output lists warnings under "warnings". */
+void audit_warning(struct audit_report *r, const struct audit_place *where, const char *code,
+                   const char *fmt, ...) CS_PRINTF(4, 5);
 size_t audit_findings(const struct audit_report *r, enum audit_class c);
 /* No finding of any class. */
 bool audit_is_clean(const struct audit_report *r);

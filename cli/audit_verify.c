@@ -92,8 +92,10 @@ static enum cs_rc judge_leaf(void *self, const struct audit_leaf *l, struct cs_e
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (o->why != NULL)
         return audit_refused_add(&j->refused, l, o->why, err);
-    if (o->carried.type != NULL)
+    if (o->carried.type != NULL) {
         CS_TRY(judge_event(j, &l->place, &o->carried, err));
+        CS_TRY(audit_chain_take(&j->chain, &l->place, &o->carried, NULL, err));
+    }
     CS_TRY(judge_event(j, &l->place, &o->e, err));
     return audit_chain_take(&j->chain, &l->place, &o->e, o->use, err);
 }

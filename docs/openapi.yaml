@@ -2009,7 +2009,8 @@ paths:
       summary: Takes a request back, until its key was used.
       description: >
         200 says that the wish is recorded: the request's status tells what came of it. A request whose key is used at the same moment is signed; one that was canceled stays canceled, whatever a signer
-        still makes of it. A request that waits for something (`waiting`) can be canceled at any time.
+        still makes of it. A request for an archive or for detached signatures can be canceled while it is being signed: the signer stops using the key, and no file is delivered.
+        A request that waits for something (`waiting`) can be canceled at any time.
       requestBody: &commandBody
         content:
           application/json: {schema: {$ref: "#/components/schemas/Comment"}}

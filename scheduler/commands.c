@@ -92,6 +92,9 @@ static enum cs_rc key_is_used(struct batch *b, const struct request *q, bool *ou
     *out = false;
     if (q->r->state != CS__EVENTS__STATE__STATE_SIGNING || !CS_GUARD("scheduler-cancel-used"))
         return CS_OK;
+    /* An archive may need thousands of signatures, and the signer stops between them. */
+    if (q->r->manifest_rules > 0 && CS_GUARD("scheduler-cancel-archive"))
+        return CS_OK;
     *out = true;
     if (!waits_ready(b) || (q->r->answering && CS_GUARD("scheduler-cancel-answering")))
         return CS_OK; /* nobody knows: as if it was */

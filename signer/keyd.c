@@ -135,7 +135,7 @@ enum cs_rc keyd_seal(struct keyd *k, const struct keyd_about *about, ProtobufCMe
     h->boot_sequence = k->sequence[about->partition] + 1;
     h->topic = cs_field_text("cs.results");
     h->partition = about->partition;
-    h->occurred_at_ms = cs_now_ms();
+    h->occurred_at_ms = about->at_ms != 0 ? about->at_ms : cs_now_ms();
     h->schema_version = CS_SCHEMA_VERSION;
     if (h->min_reader_version == 0)
         h->min_reader_version = 1;
@@ -303,8 +303,18 @@ static enum cs_rc sign_request(struct keyd *k, const Cs__Signer__KeydRequest *q,
     return rc;
 }
 
-/* A few at a time: between them keyd listens to others, and to a newer lease. */
-static enum cs_rc sign_some(struct keyd *k, struct keyd_pending *p, struct cs_err *err)
+/* The lease that came with this request was verified once; until it expires, only the clock has to
+ * be read. The monotonic deadline holds when the wall clock is set back during an HSM call. */
+static bool lease_is_valid(const struct keyd *k, int64_t deadline_ms, int64_t now_ms)
+{
+    return !CS_GUARD("keyd-lease-fresh") ||
+           (now_ms < k->lease.expires_at_ms && cs_monotonic_ms() < deadline_ms);
+}
+
+/* Signs a few items, while the lease is valid. Then keyd serves other jobs and gets a newer lease.
+ */
+static enum cs_rc sign_some(struct keyd *k, struct keyd_pending *p, int64_t deadline_ms,
+                            struct cs_err *err)
 {
     const size_t n = keyd_pending_count(p);
     if (p->signed_arena == NULL) {
@@ -316,6 +326,8 @@ static enum cs_rc sign_some(struct keyd *k, struct keyd_pending *p, struct cs_er
             return nomem(err);
     }
     for (size_t i = 0; i < AT_ONCE && p->n_signed < n; i++) {
+        if (CS_GUARD("keyd-lease-each-signature") && !lease_is_valid(k, deadline_ms, cs_now_ms()))
+            break;
         CS_AUTO_BUF signature = CS_BUF_INIT(MAX_SIGNATURE);
         const struct keyd_place one = keyd_pending_at(p, p->n_signed);
         CS_TRY(keyd_sign(k, one.part->use, one.item, &signature, err));
@@ -344,6 +356,23 @@ static enum cs_rc copy_signatures(const struct keyd_pending *p, struct cs_arena 
     return CS_OK;
 }
 
+/* Signatures leave keyd only under a valid lease. If the lease expired during the last HSM call,
+ * a freeze may have taken effect since, and only a newer lease can show that. */
+static bool may_release(const struct keyd *k, struct keyd_pending *p, int64_t deadline_ms)
+{
+    p->released_at_ms = cs_now_ms();
+    return p->n_signed == keyd_pending_count(p) &&
+           (!CS_GUARD("keyd-lease-release") || lease_is_valid(k, deadline_ms, p->released_at_ms));
+}
+
+/* A lease that is late says nothing against the signatures that were already made. */
+static bool waits_for_lease(const struct keyd_pending *p, const struct cs_err *err)
+{
+    return CS_GUARD("keyd-lease-wait") && p->n_signed > 0 &&
+           (strcmp(err->code, "keys.no_lease") == 0 || cs_str_starts(err->code, "keys.lease_"));
+}
+
+/* Under a freeze or a revocation, keyd discards the signatures that it has not released. */
 static enum cs_rc continue_request(struct keyd *k, const Cs__Signer__KeydRequest *q,
                                    struct cs_arena *a, Cs__Signer__KeydAnswer *answer,
                                    struct cs_err *err)
@@ -352,13 +381,14 @@ static enum cs_rc continue_request(struct keyd *k, const Cs__Signer__KeydRequest
     if (p == NULL)
         return cs_err_code(err, CS_RETRY, "keyd.not_started", "this use was not announced");
     enum cs_rc rc = may_sign_all(k, q, p, err);
+    const int64_t deadline_ms = cs_monotonic_ms() + k->lease.expires_at_ms - cs_now_ms();
     CS_FAILPOINT("signer.keyd.before_use");
     if (rc == CS_OK)
-        rc = sign_some(k, p, err);
+        rc = sign_some(k, p, deadline_ms, err);
     CS_FAILPOINT("signer.keyd.used");
-    answer->more = rc == CS_OK && p->n_signed < keyd_pending_count(p);
+    answer->more = rc == CS_OK ? !may_release(k, p, deadline_ms) : waits_for_lease(p, err);
     if (answer->more)
-        return CS_OK;
+        return rc;
     if (rc == CS_OK)
         rc = copy_signatures(p, a, answer, err);
     if (rc == CS_OK)

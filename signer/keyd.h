@@ -1,5 +1,5 @@
-/* The key holder: what it knows, and the steps from a request to a signature. No Kafka, no format
- * code, no network: evidence in, two signed events and a signature out. One thread.
+/* The key holder: what it knows, and the steps from a request to a signature. No Kafka client and
+ * no format code: evidence in, two signed events and a signature out. One thread.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/uuid.h"
@@ -58,6 +58,7 @@ struct keyd_pending {
     struct cs_arena *signed_arena; /* owned; NULL: nothing is signed yet */
     ProtobufCBinaryData *signatures;
     size_t n_signed;
+    int64_t released_at_ms; /* when keyd found the lease still valid after the last signature */
 };
 
 /* A key that a gateway asked for: its certificate request is announced, and not signed yet. */
@@ -131,6 +132,7 @@ struct keyd_about {
     const char *job_id;
     int partition; /* of cs.results */
     uint64_t use_number;
+    int64_t at_ms; /* the event's time; 0: now */
 };
 /* keyd_tell.c: SigningStarted and SignatureMade for what is pending. */
 enum cs_rc keyd_tell_started(struct keyd *k, const struct keyd_pending *p, struct cs_arena *a,

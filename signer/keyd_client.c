@@ -31,6 +31,8 @@ enum {
     SEEN_KEYS = 64,
     FILE_LOAD = 64, /* in hashes: nobody knows how long a file takes */
     HASHES_MS = 5000,
+    LEASE_WAIT_MS = 15000, /* how long keyd may hold signatures without a usable lease */
+    LEASE_RETRY_US = 100000,
     MAKING_MS = 180000, /* a small token looks for primes for a while */
     READ_MIB_PER_SECOND = 4
 };
@@ -521,6 +523,19 @@ static enum cs_rc say_made(const struct use *u, const Cs__Signer__KeydAnswer *an
     return rc;
 }
 
+/* Makes keyd discard the operation and its unreleased signatures. Under the link's lock. */
+static void abandon(const struct use *u)
+{
+    Cs__Signer__KeydRequest q = CS__SIGNER__KEYD_REQUEST__INIT;
+    const Cs__Signer__KeydAnswer *answer = NULL;
+    struct cs_err err = {0};
+    q.kind = CS__SIGNER__KEYD_REQUEST__KIND__ABANDON;
+    q.job_id = cs_field_text(u->job->job_id);
+    q.item_id = cs_field_text(u->job->item_id);
+    if (u->l->boot == u->boot)
+        cs_ignore(ask(u, &q, NULL, &answer, &err), "a keyd that has exited holds nothing");
+}
+
 /* The wait for the announcement may have been longer than a lease: the newest one comes with it. */
 static enum cs_rc make_some(struct use *u, const Cs__Signer__KeydAnswer **made,
                             struct cs_publishing **under_way, struct cs_err *err)
@@ -530,12 +545,36 @@ static enum cs_rc make_some(struct use *u, const Cs__Signer__KeydAnswer **made,
     const Cs__Signer__KeydRequest q = question(u, CS__SIGNER__KEYD_REQUEST__KIND__CONTINUE);
     if (u->l->boot != u->boot)
         rc = cs_err_code(err, CS_RETRY, "keyd.gone", "the key daemon ended and is started again");
-    else
+    else if (CS_GUARD("keyd-client-cancel-midway"))
+        rc = still_wanted(u, err);
+    if (rc == CS_OK)
         rc = sign(u, &q, made, err);
+    else
+        abandon(u);
     if (rc == CS_OK && !(*made)->more)
         rc = say_made(u, *made, under_way, err);
     pthread_mutex_unlock(&u->l->lock);
     return rc;
+}
+
+/* When keyd holds signatures and the next lease is late, waiting saves using the key again. */
+static enum cs_rc make_some_or_wait(struct use *u, const Cs__Signer__KeydAnswer **made,
+                                    struct cs_publishing **under_way, struct cs_err *err)
+{
+    const int64_t give_up_ms = cs_monotonic_ms() + LEASE_WAIT_MS;
+    for (;;) {
+        *made = NULL;
+        const enum cs_rc rc = make_some(u, made, under_way, err);
+        if (rc == CS_OK || *made == NULL || !(*made)->more)
+            return rc;
+        if (cs_monotonic_ms() >= give_up_ms) {
+            take_turn(u->l);
+            abandon(u);
+            pthread_mutex_unlock(&u->l->lock);
+            return rc;
+        }
+        usleep(LEASE_RETRY_US);
+    }
 }
 
 /* Many signatures take several turns: others have theirs between them. */
@@ -543,7 +582,7 @@ static enum cs_rc make(struct use *u, const Cs__Signer__KeydAnswer **made,
                        struct cs_publishing **under_way, struct cs_err *err)
 {
     do {
-        CS_TRY(make_some(u, made, under_way, err));
+        CS_TRY(make_some_or_wait(u, made, under_way, err));
     } while ((*made)->more);
     if ((*made)->n_signatures > 0)
         atomic_store(&u->c->pace_us, u->token_us / (int64_t)(*made)->n_signatures);

@@ -69,7 +69,7 @@ enum cs_rc keyd_client_resume(struct keyd_client *c, struct cs_err *err) CS_MUST
 /* SIGN, SigningStarted acknowledged, CONTINUE, then at once: kept, and SignatureMade acknowledged.
  * Errors are keyd's own, with their codes; CS_RETRY when keyd or Kafka is away, "keys.timeout" when
  * the token hangs (keyd is ended then, and started again by the next use), "keyd.in_hand" when the
- * same use is under way already. CS_DENIED "job.canceled": the key was not used. */
+ * same use is under way already. CS_DENIED "job.canceled": keyd released no signature. */
 enum cs_rc keyd_client_sign(struct keyd_client *c, const struct keyd_job *job, keyd_keeper *keep,
                             void *ctx, struct cs_err *err) CS_MUST_CHECK;
 

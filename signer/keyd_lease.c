@@ -44,6 +44,7 @@ static enum cs_rc check_order(struct keyd_lease *l, const Cs__Leases__Lease *m, 
             (unsigned long long)l->epoch, (unsigned long long)l->head);
     l->epoch = m->epoch;
     l->head = m->config_head;
+    l->expires_at_ms = m->expires_at_ms;
     return CS_OK;
 }
 

@@ -13,6 +13,7 @@ struct keyd_lease {
     /* The highest that was seen: nothing older counts any more in this boot. */
     uint64_t epoch;
     uint64_t head;
+    int64_t expires_at_ms;     /* of the lease that keyd_lease_check accepted last */
     uint64_t registry_version; /* that keyd goes by; set by its owner */
 };
 

@@ -34,7 +34,8 @@ static enum cs_rc seal(struct keyd *k, const struct keyd_pending *p, ProtobufCMe
                                          cs_authorized_request_id(keyd_use_authorized(first->use)),
                                      .job_id = first->job_id,
                                      .partition = p->partition,
-                                     .use_number = first->use_number};
+                                     .use_number = first->use_number,
+                                     .at_ms = p->released_at_ms};
     return keyd_seal(k, &about, m, a, out, err);
 }
 
@@ -190,6 +191,7 @@ static enum cs_rc made_alone(struct keyd *k, const struct keyd_pending *p, struc
     m.key_spki_sha256 = cs_field_data(cs_bytes(keyd_use_key(part->use)->spki_sha256, 32));
     m.use_number = part->use_number;
     m.keyd_boot_id = k->boot_id;
+    m.lease_expires_at_ms = k->lease.expires_at_ms;
     m.signature_sha256 = cs_field_data(hash_of(cs_field_bytes(&answer->signature), a));
     return seal(k, p, &m.base, a, &answer->made, err);
 }
@@ -238,6 +240,7 @@ enum cs_rc keyd_tell_made(struct keyd *k, const struct keyd_pending *p, struct c
     }
     m.header = &h;
     m.keyd_boot_id = k->boot_id;
+    m.lease_expires_at_ms = k->lease.expires_at_ms;
     h.min_reader_version = SEVERAL;
     return seal(k, p, &m.base, a, &answer->made, err);
 }

@@ -126,7 +126,8 @@ static struct cs_bytes emit(struct story *s, enum story_role role, const char *t
     h->topic = cs_field_text(topic);
     h->partition = partition;
     h->occurred_at_ms = s->now_ms;
-    h->schema_version = 1;
+    if (h->schema_version == 0)
+        h->schema_version = 1;
     if (h->min_reader_version == 0)
         h->min_reader_version = 1;
     const struct cs_bytes e = seal(s, s->keys[role], m->descriptor->name, pack(s, m));
@@ -749,6 +750,13 @@ static void use_key(struct story *s, const struct telling *t)
         st.item_id = m.item_id = cs_field_text("1");
     if (!t->r->forget_announcement)
         emit(s, STORY_KEYD, "cs.results", &st.base, &h, t->r->id, true);
+    if (t->r->while_signing != NULL)
+        t->r->while_signing(s);
+    story_wait(s, t->r->hsm_ms);
+    if (t->r->lease_left_ms != 0) {
+        h.schema_version = 7;
+        m.lease_expires_at_ms = s->now_ms + t->r->lease_left_ms;
+    }
     emit(s, STORY_KEYD, "cs.results", &m.base, &h, t->r->id, true);
     if (t->r->use_twice) {
         st.job_id = cs_field_text(PROJECT);

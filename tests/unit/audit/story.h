@@ -110,6 +110,10 @@ struct story_request {
     bool other_cargo;           /* its SigningCompleted carries the list's announcement again */
     uint64_t skip_uses;         /* numbers of uses that are skipped before this one */
     enum story_role authorizer; /* who signs the authorization; default scheduler */
+    int64_t hsm_ms;             /* time between SigningStarted and SignatureMade */
+    int64_t lease_left_ms;      /* of the lease at SignatureMade, in schema 7; 0: schema 1 */
+    /* Called between SigningStarted and the time of the HSM; may be NULL. */
+    void (*while_signing)(struct story *s);
     /* An archive (inspected.h); what it says of the artifact and of the request is filled in. NULL:
      * one program, under the first rules. */
     struct Cs__Evidence__Manifest *manifest;

@@ -768,6 +768,61 @@ static void ignores_a_freeze_of_another_organization(void **state)
     told(s, AUDIT_PASS, NULL);
 }
 
+static void freeze_policy(struct story *s)
+{
+    story_freeze(s, "policy", STORY_POLICY, false);
+}
+
+static void freeze_other_project(struct story *s)
+{
+    story_freeze(s, "project", STORY_POLICY, false);
+}
+
+static void freeze_and_thaw_policy(struct story *s)
+{
+    freeze_policy(s);
+    story_wait(s, 5000);
+    story_freeze(s, "policy", STORY_POLICY, true);
+}
+
+static void reports_signatures_released_under_a_freeze(void **state)
+{
+    enum { VALID = 1000, EXPIRED = -6000, OLD_VERSION = 0 };
+    static const struct {
+        void (*while_signing)(struct story *s);
+        int64_t hsm_ms;
+        int64_t lease_left_ms;
+        int status;
+        size_t warnings;
+    } rows[] = {{freeze_policy, 8000, EXPIRED, AUDIT_UNAUTHORIZED, 0},
+                {freeze_policy, 8000, OLD_VERSION, AUDIT_PASS, 1},
+                {freeze_policy, 2000, OLD_VERSION, AUDIT_PASS, 0},    /* not in effect yet */
+                {freeze_policy, 30000, VALID, AUDIT_PASS, 0},         /* clocks differ */
+                {freeze_policy, 90000, VALID, AUDIT_UNAUTHORIZED, 0}, /* the lease left it out */
+                {freeze_and_thaw_policy, 90000, VALID, AUDIT_PASS, 0},
+                {freeze_and_thaw_policy, 1000, OLD_VERSION, AUDIT_PASS, 0},
+                {freeze_other_project, 8000, EXPIRED, AUDIT_PASS, 0}};
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct said v;
+        CS_AUTO(story) s = story_new(0);
+        story_sign(s, &(struct story_request){.id = plain.id,
+                                              .while_signing = rows[i].while_signing,
+                                              .hsm_ms = rows[i].hsm_ms,
+                                              .lease_left_ms = rows[i].lease_left_ms});
+        story_wait(s, 300000);
+        story_publish_registry(s);
+        begin(&v);
+        story_write(s, v.directory, 5);
+        verify(&v, NULL, NULL);
+        assert_said(&v, rows[i].status,
+                    rows[i].status == AUDIT_PASS ? NULL : "audit.frozen_release");
+        assert_int_equal(json_array_size(json_object_get(v.document, "warnings")),
+                         rows[i].warnings);
+        end(&v);
+    }
+}
+
 /* Whoever has a revoked key writes a revision that seems to be of the time before; the registry
  * that revoked it is in front of it, and nobody can move that. */
 static void finds_a_change_behind_its_signers_revocation(void **state)
@@ -1054,6 +1109,7 @@ int main(void)
         cmocka_unit_test(a_floor_that_was_lowered_is_noticed),
         cmocka_unit_test(a_use_of_what_was_frozen_is_noticed),
         cmocka_unit_test(ignores_a_freeze_of_another_organization),
+        cmocka_unit_test(reports_signatures_released_under_a_freeze),
         cmocka_unit_test(what_never_bound_supersedes_nothing),
         cmocka_unit_test(a_policy_signed_over_another_one_is_noticed),
         cmocka_unit_test(finds_a_change_behind_its_signers_revocation),
