@@ -1,5 +1,6 @@
 /* What the gateway and its bootstrap both open, and the gateway's start and end.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "adapter/fsblob/store_check.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/guard.h"
@@ -27,6 +28,7 @@
 #include "successors.h"
 #include "sweep.h"
 #include "ticker.h"
+#include "trust/installation.h"
 #include "uses.h"
 #include "vault.h"
 #include "waves.h"
@@ -79,6 +81,17 @@ static enum cs_rc open_cache(struct gateway *g, struct cs_err *err)
                                                      : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
+/* The marker lets signers tell the artifact store from an empty mount point. Signers also accept
+ * an unmarked store that holds requests, so a failure does not stop the gateway. */
+static void mark_store(const struct gateway *g)
+{
+    struct cs_err err = {0};
+    char id[CS_INSTALLATION_ID_TEXT];
+    if (cs_installation_id(cs_option_text(g->options, "trust.root"), id, &err) != CS_OK ||
+        cs_blobs_mark(g->blobs, id, &err) != CS_OK)
+        cs_log_warn("blob.mark_failed", CS_KERR(&err));
+}
+
 enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_err *err)
 {
     const struct cs_db_options db = cs_link_mariadb(o);
@@ -92,6 +105,7 @@ enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_
                                          .pool = ""};
     CS_TRY(cs_live_open(&live, &g->live, err));
     CS_TRY(cs_blobs_open(cs_option_text(o, "blob.directory"), &g->blobs, err));
+    mark_store(g);
     CS_TRY(open_cache(g, err));
     if (cs_option_text(o, "accounts.key")[0] != '\0')
         CS_TRY(vault_open(cs_option_text(o, "accounts.key"), &g->vault, err));

@@ -11,7 +11,7 @@ cs_library(cs_children
   PACKAGES Threads::Threads PkgConfig::CRYPTO)
 target_include_directories(cs_children PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 cs_program(countersign-signer
-  SOURCES main.c options.c metrics.c worker.c queue.c jobs.c inspect.c contents.c key.c sign.c made.c together.c hashes.c assemble.c second.c results.c lease.c recall.c recent.c missing.c
+  SOURCES main.c options.c metrics.c worker.c queue.c jobs.c inspect.c contents.c key.c sign.c made.c together.c hashes.c assemble.c second.c results.c lease.c recall.c recent.c missing.c self_test.c
   DEPS cs_keyd_client cs_children cs_base cs_codec cs_trust cs_evidence cs_publish cs_service cs_links cs_topics cs_kafka cs_fsblob cs_tsa
        cs_sandbox cs_signature cs_model cs_crypto
   PACKAGES Threads::Threads PkgConfig::CRYPTO)
@@ -22,9 +22,9 @@ cs_program(countersign-digest
   SOURCES digest_main.c child_io.c
   DEPS cs_base cs_codec cs_digest cs_sandbox)
 cs_program(countersign-keyd
-  SOURCES keyd_main.c keyd.c keyd_use.c keyd_make.c keyd_pin.c keyd_digest.c keyd_files.c keyd_lease.c keyd_limit.c keyd_tell.c second.c
+  SOURCES keyd_main.c keyd.c keyd_use.c keyd_make.c keyd_pin.c keyd_digest.c keyd_files.c keyd_lease.c keyd_limit.c keyd_tell.c module_environment.c second.c
   DEPS cs_children cs_base cs_codec cs_trust cs_evidence cs_signature cs_pkcs11 cs_softkeys cs_sandbox cs_crypto
   PACKAGES PkgConfig::CRYPTO)
 cs_program(countersign-keys
-  SOURCES keys_main.c keys_import.c options.c
+  SOURCES keys_main.c keys_import.c module_environment.c options.c
   DEPS cs_base cs_service cs_pkcs11 cs_softkeys cs_detached cs_crypto)

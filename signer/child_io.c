@@ -7,9 +7,13 @@
 #include "codec/message.h"
 #include "sandbox/nursery.h"
 
+#include "proto/signer_internal.pb-c.h"
+
 #include <fcntl.h>
 #include <openssl/evp.h>
+#include <openssl/sha.h>
 #include <openssl/x509.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 
 enum { MAX_QUESTION = 24 << 20 };
@@ -87,4 +91,19 @@ enum cs_rc child_answer(const struct ProtobufCMessage *answer, struct cs_arena *
     struct cs_bytes bytes;
     CS_TRY(cs_message_pack(answer, a, &bytes, err));
     return cs_frame_send(CHILD_SOCKET, bytes, err);
+}
+
+enum cs_rc child_self_test(struct cs_arena *a, struct cs_err *err)
+{
+    Cs__Signer__DigestedItem answer = CS__SIGNER__DIGESTED_ITEM__INIT;
+    struct ProtobufCMessage *question = NULL;
+    uint8_t sha256[SHA256_DIGEST_LENGTH];
+    CS_TRY(child_begin(&cs__signer__digest_request__descriptor, a, &question, err));
+    answer.size = input_size();
+    const void *input = mmap(NULL, answer.size, PROT_READ, MAP_PRIVATE, CHILD_IN, 0);
+    if (input == MAP_FAILED ||
+        EVP_Digest(input, answer.size, sha256, NULL, EVP_sha256(), NULL) != 1)
+        return cs_err_set(err, CS_FATAL, "the test input cannot be mapped and hashed");
+    answer.sha256 = (ProtobufCBinaryData){.data = sha256, .len = sizeof(sha256)};
+    return child_answer(&answer.base, a, err);
 }

@@ -37,6 +37,9 @@ uint64_t child_room(void);
 /* The sandbox, then one frame from the socket, parsed. */
 enum cs_rc child_begin(const struct ProtobufCMessageDescriptor *question, struct cs_arena *a,
                        struct ProtobufCMessage **out, struct cs_err *err) CS_MUST_CHECK;
+/* Implements the verb "self-test": enters the sandbox, maps and hashes descriptor 0, and answers
+ * with a DigestedItem. */
+enum cs_rc child_self_test(struct cs_arena *a, struct cs_err *err) CS_MUST_CHECK;
 /* One frame back. */
 enum cs_rc child_answer(const struct ProtobufCMessage *answer, struct cs_arena *a,
                         struct cs_err *err) CS_MUST_CHECK;

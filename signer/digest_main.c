@@ -166,9 +166,10 @@ int main(int argc, char **argv)
     struct cs_err err = {0};
     struct cs_arena *a = cs_arena_new(ARENA_MAX);
     const char *verb = argc == 2 ? child_verb(argv[1]) : "";
-    if (a == NULL || (strcmp(verb, "digest") != 0 && strcmp(verb, "verify") != 0))
+    const bool self_test = strcmp(verb, "self-test") == 0;
+    if (a == NULL || (!self_test && strcmp(verb, "digest") != 0 && strcmp(verb, "verify") != 0))
         return 2;
-    const enum cs_rc rc = run(verb, a, &err);
+    const enum cs_rc rc = self_test ? child_self_test(a, &err) : run(verb, a, &err);
     if (rc != CS_OK)
         fprintf(stderr, "countersign-digest %s: %s\n", verb, err.msg);
     _exit(rc == CS_OK ? 0 : 1); /* libraries that tidy up would take longer than the job */

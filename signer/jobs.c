@@ -12,6 +12,7 @@
 #include "recall.h"
 #include "recent.h"
 #include "results.h"
+#include "self_test.h"
 
 #include "proto/jobs.pb-c.h"
 
@@ -292,6 +293,37 @@ static enum cs_rc run_with_clock_check(struct hand *h, const struct cs_event *e,
     return rc;
 }
 
+/* A broken store or sandbox can cause any error that would fail a request, except the key daemon's
+ * verdicts on keys. For errors that only delay a job, the self-test gives the better message. */
+static bool needs_self_test(const struct cs_err *err)
+{
+    if (cs_str_starts(err->code, "keys.") || strcmp(err->code, "job.canceled") == 0)
+        return false;
+    return !passes(err) || cs_str_starts(err->code, "blob.") ||
+           cs_str_starts(err->code, "parser.") || strcmp(err->code, "keyd.room") == 0;
+}
+
+static bool is_missing_blob(const struct cs_err *err)
+{
+    return strcmp(err->code, "artifact.lost") == 0 || strcmp(err->code, "evidence.missing") == 0;
+}
+
+/* The store may have been mounted between the job's error and the self-test. So a blob counts as
+ * lost only if it is still missing after the self-test has passed. */
+static enum cs_rc run_with_self_test(struct hand *h, const struct cs_event *e, const struct kind *k,
+struct cs_err *err)
+{
+    const int64_t started_ms = cs_monotonic_ms();
+    for (bool first = true;; first = false) {
+        *err = (struct cs_err){0};
+        const enum cs_rc rc = run_with_clock_check(h, e, k, err);
+        err->rc = rc;
+        if (rc == CS_OK || k->run == key_run || !needs_self_test(err) ||
+            self_test_explains(h->w->self_test, started_ms, err) || !first || !is_missing_blob(err))
+            return err->rc;
+    }
+}
+
 static void run_job(struct hand *h, struct job *j, const struct cs_event *e, const struct kind *k)
 {
     struct cs_err err = {0};
@@ -315,8 +347,7 @@ static void run_job(struct hand *h, struct job *j, const struct cs_event *e, con
     CS_FAILPOINT("signer.job.begun");
     h->span = cs_span_begin(CS_SPAN_CONSUMER, k->label, e->header->traceparent);
     cs_ignore(cs_strf(h->span.about, sizeof(h->span.about), NULL, "%s", of.request_id), "it fits");
-    const enum cs_rc rc = run_with_clock_check(h, e, k, &err);
-    err.rc = rc;
+    const enum cs_rc rc = run_with_self_test(h, e, k, &err);
     cs_span_end(&h->span, rc == CS_OK ? NULL : err.code);
     if (rc == CS_OK) {
         jobs_done(h, j, e, &of, started);

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/failpoint.h"
+#include "base/file.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/mem.h"
@@ -19,6 +20,7 @@
 #include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -129,10 +131,15 @@ static enum cs_rc begin_keyd(const struct keyd_client *c, struct link *l, struct
     int pair[2];
     if (l->sock >= 0)
         return CS_OK;
+    CS_AUTO_FD environment = memfd_create("environment", MFD_CLOEXEC);
+    if (environment < 0)
+        return cs_file_failed("keyd.gone", "the key daemon cannot be started: memfd_create", err);
+    if (c->o.environment != NULL)
+        CS_TRY(cs_fd_write_all(environment, c->o.environment, strlen(c->o.environment), err));
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) != 0)
         return cs_err_set(err, CS_RETRY, "no socket pair for keyd");
-    const int fds[] = {pair[1], STDERR_FILENO, STDERR_FILENO};
-    const enum cs_rc rc = cs_child_spawn(c->o.path, c->o.argv, fds, 3, &l->child, err);
+    const int fds[] = {pair[1], STDERR_FILENO, STDERR_FILENO, environment};
+    const enum cs_rc rc = cs_child_spawn(c->o.path, c->o.argv, fds, 4, &l->child, err);
     close(pair[1]);
     if (rc != CS_OK)
         close(pair[0]);

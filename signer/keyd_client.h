@@ -21,6 +21,7 @@ typedef bool keyd_canceled(void *ctx, const char *job_id);
 struct keyd_client_options {
     const char *path;        /* countersign-keyd */
     const char *const *argv; /* its flags, ended by NULL */
+    const char *environment; /* pkcs11.environment, passed at descriptor 3; may be NULL */
     struct cs_publisher *publisher;
     const struct cs_bus_producer *bus;
     keyd_lease_source *lease;

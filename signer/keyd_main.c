@@ -9,6 +9,7 @@
 #include "base/str.h"
 #include "codec/message.h"
 #include "keyd.h"
+#include "module_environment.h"
 #include "sandbox/sandbox.h"
 
 #include <getopt.h>
@@ -17,10 +18,16 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /* A manifest has at most 16 MiB, a bundle half of that. */
-enum { MAX_FRAME = 32 << 20, ANSWER_ARENA = 1 << 20, QUESTION_ARENA = 96 << 20 };
+enum {
+    KEYD_ENVIRONMENT_FD = 3,
+    MAX_FRAME = 32 << 20,
+    ANSWER_ARENA = 1 << 20,
+    QUESTION_ARENA = 96 << 20
+};
 
 /* What follows the PIN is of one backend or the other, or has a default. */
 enum flag {
@@ -36,24 +43,27 @@ enum flag {
     F_TOKEN,
     F_SOFTKEYS,
     F_ENVIRONMENT,
+    F_ENVIRONMENT_FILE,
     F_ROOM,
     F_COUNT
 };
 
-static const struct option flags[] = {{"trust.root", required_argument, NULL, F_ROOT},
-                                      {"trust.registry", required_argument, NULL, F_REGISTRY},
-                                      {"keyd.key", required_argument, NULL, F_KEY},
-                                      {"pool", required_argument, NULL, F_POOL},
-                                      {"service.instance", required_argument, NULL, F_INSTANCE},
-                                      {"resume_file", required_argument, NULL, F_RESUME},
-                                      {"digest", required_argument, NULL, F_DIGEST},
-                                      {"pkcs11.module", required_argument, NULL, F_MODULE},
-                                      {"pkcs11.token", required_argument, NULL, F_TOKEN},
-                                      {"pin_file", required_argument, NULL, F_PIN},
-                                      {"softkeys.directory", required_argument, NULL, F_SOFTKEYS},
-                                      {"environment", required_argument, NULL, F_ENVIRONMENT},
-                                      {"room", required_argument, NULL, F_ROOM},
-                                      {NULL, 0, NULL, 0}};
+static const struct option flags[] = {
+    {"trust.root", required_argument, NULL, F_ROOT},
+    {"trust.registry", required_argument, NULL, F_REGISTRY},
+    {"keyd.key", required_argument, NULL, F_KEY},
+    {"pool", required_argument, NULL, F_POOL},
+    {"service.instance", required_argument, NULL, F_INSTANCE},
+    {"resume_file", required_argument, NULL, F_RESUME},
+    {"digest", required_argument, NULL, F_DIGEST},
+    {"pkcs11.module", required_argument, NULL, F_MODULE},
+    {"pkcs11.token", required_argument, NULL, F_TOKEN},
+    {"pin_file", required_argument, NULL, F_PIN},
+    {"softkeys.directory", required_argument, NULL, F_SOFTKEYS},
+    {"environment", required_argument, NULL, F_ENVIRONMENT},
+    {"environment_file", required_argument, NULL, F_ENVIRONMENT_FILE},
+    {"room", required_argument, NULL, F_ROOM},
+    {NULL, 0, NULL, 0}};
 
 /* "NAME=VALUE NAME=VALUE": what the token's module reads (SOFTHSM2_CONF). */
 static void set_environment(char *list)
@@ -63,6 +73,23 @@ static void set_environment(char *list)
         if (strchr(w, '=') != NULL)
             putenv(w);
     }
+}
+
+/* The worker passes pkcs11.environment in a memory file, because every local user can read a
+ * command line. Workers of earlier versions pass the flag --environment and no descriptor. */
+static enum cs_rc inherit_environment(struct cs_err *err)
+{
+    static char *words; /* putenv keeps pointers into it */
+    struct stat st;
+    if (fstat(KEYD_ENVIRONMENT_FD, &st) != 0)
+        return CS_OK;
+    CS_AUTO_FD fd = KEYD_ENVIRONMENT_FD;
+    words = calloc(1, (size_t)st.st_size + 1);
+    if (words == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    CS_TRY(cs_fd_pread_full(fd, words, (size_t)st.st_size, 0, err));
+    set_environment(words);
+    return CS_OK;
 }
 
 enum { LAST_CALL_S = 2 };
@@ -141,6 +168,8 @@ static enum cs_rc open_and_serve(const struct keyd_options *o, const char *const
     }
     if (v[F_MODULE] == NULL || v[F_TOKEN] == NULL)
         return cs_err_set(err, CS_INVALID, "neither a token nor software keys");
+    if (v[F_ENVIRONMENT_FILE] != NULL)
+        CS_TRY(module_environment_load(v[F_ENVIRONMENT_FILE], err));
     CS_TRY(cs_pkcs11_open(&t, &token, err));
     return serve(o, cs_pkcs11_port(token), err);
 }
@@ -163,6 +192,10 @@ int main(int argc, char **argv)
         }
     }
     cs_log_init("keyd", CS_LOG_INFO);
+    if (inherit_environment(&err) != CS_OK) {
+        cs_log_error("keyd.failed", CS_KERR(&err));
+        return 1;
+    }
     if (prctl(PR_SET_DUMPABLE, 0) != 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
         !outlive_worker())
         return 1;

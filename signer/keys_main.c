@@ -12,6 +12,7 @@
 #include "crypto/request.h"
 #include "detached/detached.h"
 #include "keys_import.h"
+#include "module_environment.h"
 #include "options.h"
 #include "service/service.h"
 
@@ -34,8 +35,12 @@ static const struct cs_option own[] = {
     {"pkcs11.module", CS_OPTION_PATH, NULL, 0, 0, 0, "The token's PKCS #11 module."},
     {"pkcs11.token", CS_OPTION_TEXT, NULL, 0, 0, 0, "The token's label."},
     {"pkcs11.pin_file", CS_OPTION_PATH, NULL, 0, 0, 0, "File with the token's PIN."},
-    {"pkcs11.environment", CS_OPTION_TEXT, NULL, 0, 0, 0,
-     "NAME=VALUE words that the module needs, such as SOFTHSM2_CONF=/etc/softhsm2.conf."},
+    {"pkcs11.environment", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_MASKED,
+     "NAME=VALUE words that the module needs, such as SOFTHSM2_CONF=/etc/softhsm2.conf. Put "
+     "secrets into pkcs11.environment_file."},
+    {"pkcs11.environment_file", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "File with environment variables for the module, one NAME=VALUE per line. Values may contain "
+     "blanks and override those of pkcs11.environment."},
     {"softkeys.directory", CS_OPTION_PATH, NULL, 0, 0, 0,
      "For trials, instead of a token: directory of encrypted key files."},
     {"softkeys.passphrase_file", CS_OPTION_PATH, NULL, 0, 0, 0,
@@ -301,6 +306,7 @@ static enum cs_rc open_backend(const struct cs_options *o, struct backend *b, st
         return cs_softkeys_open(&s, &b->soft, err);
     }
     CS_TRY(set_environment(cs_option_text(o, "pkcs11.environment"), err));
+    CS_TRY(module_environment_load(cs_option_text(o, "pkcs11.environment_file"), err));
     CS_TRY(need(o, "pkcs11.module", &p.module, err));
     CS_TRY(need(o, "pkcs11.token", &p.token_label, err));
     CS_TRY(need(o, "pkcs11.pin_file", &p.pin_file, err));

@@ -38,8 +38,12 @@ static const struct cs_option own[] = {
      "File with the token's PIN. After a wrong PIN nothing is tried again until "
      "'countersign keys resume' (or 'countersign-keys resume' beside it) says that it was "
      "corrected."},
-    {"pkcs11.environment", CS_OPTION_TEXT, NULL, 0, 0, 0,
-     "NAME=VALUE words that the module needs, such as SOFTHSM2_CONF=/etc/softhsm2.conf."},
+    {"pkcs11.environment", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_MASKED,
+     "NAME=VALUE words that the module needs, such as SOFTHSM2_CONF=/etc/softhsm2.conf. Put "
+     "secrets into pkcs11.environment_file."},
+    {"pkcs11.environment_file", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "File with environment variables for the module, one NAME=VALUE per line. Values may contain "
+     "blanks and override those of pkcs11.environment. Only the key daemon reads the file."},
     {"tsa.urls", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_REQUIRED,
      "Timestamp authorities (RFC 3161), first choice first, separated by blanks."},
     {"tsa.ca_file", CS_OPTION_PATH, NULL, 0, 0, CS_OPTION_REQUIRED,

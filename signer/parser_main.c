@@ -128,9 +128,10 @@ int main(int argc, char **argv)
     if (a == NULL || argc != 2)
         return 2;
     const char *verb = child_verb(argv[1]);
-    const enum cs_rc rc = strcmp(verb, "inspect") == 0    ? inspect(a, &err)
-                          : strcmp(verb, "assemble") == 0 ? assemble(a, &err)
-                                                          : CS_INVALID;
+    const enum cs_rc rc = strcmp(verb, "inspect") == 0     ? inspect(a, &err)
+                          : strcmp(verb, "assemble") == 0  ? assemble(a, &err)
+                          : strcmp(verb, "self-test") == 0 ? child_self_test(a, &err)
+                                                           : CS_INVALID;
     if (rc != CS_OK)
         fprintf(stderr, "countersign-parser %s: %s\n", verb, err.msg);
     _exit(rc == CS_OK ? 0 : 1); /* libraries that tidy up would take longer than the job */

@@ -15,6 +15,7 @@
 #include "recall.h"
 #include "recent.h"
 #include "roots.h"
+#include "self_test.h"
 
 #include <errno.h>
 #include <string.h>
@@ -83,11 +84,39 @@ static void take_records(struct worker *w, const struct cs_record *records, size
     queue_offer(w->queue);
 }
 
+static enum cs_rc join_group(struct worker *w, struct cs_err *err)
+{
+    char group[100];
+    CS_TRY(cs_strf(group, sizeof(group), err, "signer-%s", w->pool));
+    struct cs_kafka_options k = cs_link_kafka(w->options, "countersign-signer");
+    k.group = group;
+    const struct cs_bus_rebalance rb = {.ctx = w, .assigned = assigned, .revoked = revoked};
+    return cs_kafka_consumer_join(&k, w->topic_list, w->n_topics, &rb, &w->consumer, err);
+}
+
+/* A signer outside the consumer group has no partitions, so the pool's other signers get all jobs.
+ * Returns false if the signer stops first. */
+static bool join_after_self_test(struct worker *w)
+{
+    struct cs_err err = {0};
+    while (!self_test_wait(w->self_test, POLL_MS)) {
+        if (atomic_load(&w->stop))
+            return false;
+        cs_app_check(w->app, "kafka", false, "takes no jobs until the self-test passes");
+    }
+    if (join_group(w, &err) == CS_OK)
+        return true;
+    cs_app_fail(w->app, &err);
+    return false;
+}
+
 static void *consume(void *arg)
 {
     struct worker *w = arg;
     struct cs_record records[POLL_RECORDS];
     int64_t committed_ms = 0;
+    if (!join_after_self_test(w))
+        return NULL;
     const struct cs_bus_consumer *c = cs_kafka_consumer_port(w->consumer);
     while (!atomic_load(&w->stop)) {
         struct cs_err err = {0};
@@ -261,25 +290,20 @@ static enum cs_rc open_trust(struct worker *w, struct cs_err *err)
     CS_TRY(cs_live_open(&live, &w->live, err));
     CS_TRY(roots_open(cs_option_text(o, "signer.trusted_roots"), cs_option_text(o, "tsa.ca_file"),
                       &w->roots, err));
-    return cs_blobs_open(cs_option_text(o, "blob.directory"), &w->blobs, err);
+    return cs_blobs_attach(cs_option_text(o, "blob.directory"), &w->blobs, err);
 }
 
 static enum cs_rc open_bus(struct worker *w, struct cs_err *err)
 {
     const struct cs_options *o = w->options;
-    char group[100];
-    CS_TRY(cs_strf(group, sizeof(group), err, "signer-%s", w->pool));
-    struct cs_kafka_options k = cs_link_kafka(o, "countersign-signer");
-    k.group = group;
-    const struct cs_bus_rebalance rb = {.ctx = w, .assigned = assigned, .revoked = revoked};
+    const struct cs_kafka_options k = cs_link_kafka(o, "countersign-signer");
     CS_TRY(cs_kafka_producer_open(&k, &w->producer, err));
     const struct cs_publisher_options p = {.bus = cs_kafka_producer_port(w->producer),
                                            .live = w->live,
                                            .environment = cs_live_environment(w->live),
                                            .producer_id = w->producer_id,
                                            .instance_id = cs_option_text(o, "service.instance")};
-    CS_TRY(cs_publisher_open(&p, &w->publisher, err));
-    return cs_kafka_consumer_join(&k, w->topic_list, w->n_topics, &rb, &w->consumer, err);
+    return cs_publisher_open(&p, &w->publisher, err);
 }
 
 /* "--name value", unless there is none. */
@@ -302,6 +326,10 @@ static enum cs_rc check_backend(const struct cs_options *o, const char **pin_fil
         return cs_err_set(err, CS_INVALID,
                           "say either pkcs11.module, pkcs11.token and pkcs11.pin_file, or "
                           "softkeys.directory and softkeys.passphrase_file");
+    const char *variables = cs_option_text(o, "pkcs11.environment_file");
+    if (token && variables[0] != '\0' && access(variables, R_OK) != 0)
+        return cs_err_set(err, CS_INVALID, "pkcs11.environment_file %s cannot be read: %s",
+                          variables, strerror(errno));
     return CS_OK;
 }
 
@@ -310,7 +338,7 @@ static bool is_canceled(void *worker, const char *job_id)
     return jobs_was_canceled(worker, job_id);
 }
 
-/* Flags only: keyd gets no environment, and none of them is a secret. */
+/* Every local user can read these flags, so none of them may hold a secret. */
 static enum cs_rc open_keyd(struct worker *w, struct cs_err *err)
 {
     static char path[512];
@@ -337,10 +365,11 @@ static enum cs_rc open_keyd(struct worker *w, struct cs_err *err)
     add_flag(argv, &n, "--softkeys.directory", cs_option_text(o, "softkeys.directory"));
     add_flag(argv, &n, "--pkcs11.module", cs_option_text(o, "pkcs11.module"));
     add_flag(argv, &n, "--pkcs11.token", cs_option_text(o, "pkcs11.token"));
-    add_flag(argv, &n, "--environment", cs_option_text(o, "pkcs11.environment"));
+    add_flag(argv, &n, "--environment_file", cs_option_text(o, "pkcs11.environment_file"));
     argv[n] = NULL;
     const struct keyd_client_options k = {.path = path,
                                           .argv = argv,
+                                          .environment = cs_option_text(o, "pkcs11.environment"),
                                           .publisher = w->publisher,
                                           .bus = cs_kafka_producer_port(w->producer),
                                           .lease = lease_feed_newest,
@@ -384,6 +413,7 @@ enum cs_rc worker_start(struct cs_app *app, void **state, struct cs_err *err)
     CS_TRY(open_tsa(w, err));
     CS_TRY(choose_topics(w, err));
     CS_TRY(open_trust(w, err));
+    CS_TRY(self_test_start(w, &w->self_test, err));
     CS_TRY(open_bus(w, err));
     CS_TRY(open_keyd(w, err));
     CS_TRY(lease_feed_start(w, &w->leases, err));
@@ -421,6 +451,7 @@ void worker_stop(void *state)
     if (w->queue != NULL)
         queue_stop(w->queue);
     end_threads(w);
+    self_test_stop(w->self_test);
     missing_stop(w->missing);
     lease_feed_stop(w->leases);
     cs_kafka_consumer_close(w->consumer);

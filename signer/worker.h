@@ -23,6 +23,7 @@ struct recent;
 struct lease_feed;
 struct missing;
 struct roots;
+struct self_test;
 
 struct worker {
     struct cs_app *app;
@@ -39,6 +40,7 @@ struct worker {
     struct lease_feed *leases;
     struct missing *missing;
     struct roots *roots;
+    struct self_test *self_test;
     struct queue *queue;
     struct recent *canceled; /* jobs, as cs.leases said */
     struct recent *answered; /* jobs of hash requests */

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "service/options.h"
 
+#include "base/guard.h"
 #include "base/mem.h"
 #include "base/nearest.h"
 #include "base/str.h"
@@ -264,6 +265,10 @@ static int read_flag(struct cs_options *o, int argc, char **argv, int i, struct 
     }
     if (strcmp(name, "config") != 0)
         set(o, name, eq != NULL ? eq + 1 : argv[i + 1], "flag", problems);
+    if (s != NULL && (s->row->flags & CS_OPTION_MASKED) != 0 && CS_GUARD("option-masked-flag")) {
+        char *value = eq != NULL ? argv[i] + 2 + n + 1 : argv[i + 1];
+        memset(value, '*', strlen(value)); /* the process list shows this memory */
+    }
     return eq != NULL ? i : i + 1;
 }
 
@@ -432,7 +437,7 @@ enum cs_rc cs_options_print(const struct cs_options *o, struct cs_buf *out, stru
 {
     for (size_t i = 0; i < o->n; i++) {
         const struct slot *s = &o->slots[i];
-        const bool secret = (s->row->flags & CS_OPTION_SECRET) != 0;
+        const bool secret = (s->row->flags & (CS_OPTION_SECRET | CS_OPTION_MASKED)) != 0;
         if ((s->row->flags & (CS_OPTION_FORMER | CS_OPTION_FOREIGN)) != 0)
             continue;
         const char *shown = s->text == NULL ? "" : secret ? "********" : s->text;

@@ -14,10 +14,11 @@ enum cs_option_type {
 };
 enum cs_option_flag {
     CS_OPTION_REQUIRED = 1,
-    CS_OPTION_SECRET = 2,  /* never from a flag, masked when printed */
-    CS_OPTION_UNIQUE = 4,  /* without a value: "HOST-PID", another one for every process */
-    CS_OPTION_FORMER = 8,  /* a former name: 'fallback' is the name today, whose value it sets */
-    CS_OPTION_FOREIGN = 16 /* of another program, whose file this one reads too: shown nowhere */
+    CS_OPTION_SECRET = 2,   /* never from a flag, masked when printed */
+    CS_OPTION_UNIQUE = 4,   /* without a value: "HOST-PID", another one for every process */
+    CS_OPTION_FORMER = 8,   /* a former name: 'fallback' is the name today, whose value it sets */
+    CS_OPTION_FOREIGN = 16, /* of another program, whose file this one reads too: shown nowhere */
+    CS_OPTION_MASKED = 32   /* may hold a secret: masked when printed, and overwritten in argv */
 };
 
 struct cs_option {

@@ -218,6 +218,22 @@ cs_scenarios(e2e-outages run.py
 cs_scenarios(e2e-outages hashes.py signs_a_hash_once_whose_job_came_twice signs_no_hash_again_that_a_dead_signer_answered)
 cs_scenarios(e2e-outages aging.py signer_reads_only_recent_leases lease_from_the_future_fails_no_request
   wrong_signer_clock_fails_no_request retention_deletes_records)
+cs_scenarios(e2e-outages slow_hsm.py freeze_stops_an_archive_on_a_slow_hsm)
+cs_scenarios(e2e-outages slow_hsm.py LONG
+  freeze_withholds_a_signature_that_returns_late
+  late_lease_costs_no_second_signature
+  cancel_stops_an_archive_on_a_slow_hsm
+  revoked_token_stops_an_archive_on_a_slow_hsm
+  revoked_policy_stops_an_archive_on_a_slow_hsm
+  freeze_stops_hashes_on_a_slow_hsm
+  cancel_stops_hashes_on_a_slow_hsm
+  revoked_token_stops_hashes_on_a_slow_hsm
+  revoked_policy_stops_hashes_on_a_slow_hsm)
+cs_scenarios(e2e-outages signer_setup.py waits_for_an_unmounted_store hides_the_module_environment)
+cs_scenarios(e2e-outages signer_setup.py LONG
+  waits_for_a_parser_that_cannot_run
+  waits_for_a_digest_program_that_cannot_run
+  fails_a_lost_upload_in_a_store_without_a_marker)
 cs_scenarios(e2e-outages deep.py makes_the_same_file_after_a_death)
 cs_scenarios(e2e-outages deep.py LONG makes_the_same_file_wherever_it_dies)
 cs_scenarios(e2e-outages places.py a_canceled_job_is_left readiness_names_the_artifact_store a_freeze_refuses_and_holds

@@ -21,10 +21,6 @@
 enum { TRIES = 5, RESERVED_TIMES = 30, STRETCH_BYTES = 8 << 20 };
 static const char reserved[] = "reserved-"; /* drafts that wait for something with their room */
 
-struct cs_blobs {
-    char directory[256];
-};
-
 /* Names are ours (ids and digests), but a '..' in one would leave the store. */
 static bool name_ok(const char *name)
 {
@@ -40,13 +36,21 @@ enum cs_rc cs_blob_path(const struct cs_blobs *b, const char *name, char out[BLO
     return cs_strf(out, BLOB_PATH, err, "%s/%s", b->directory, name);
 }
 
-enum cs_rc cs_blobs_open(const char *directory, struct cs_blobs **out, struct cs_err *err)
+enum cs_rc cs_blobs_attach(const char *directory, struct cs_blobs **out, struct cs_err *err)
 {
-    char drafts[300];
     CS_AUTO(cs_blobs) b = cs_calloc(1, sizeof(*b));
     if (b == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(cs_strf(b->directory, sizeof(b->directory), err, "%s", directory));
+    *out = CS_STEAL(b);
+    return CS_OK;
+}
+
+enum cs_rc cs_blobs_open(const char *directory, struct cs_blobs **out, struct cs_err *err)
+{
+    char drafts[300];
+    CS_AUTO(cs_blobs) b = NULL;
+    CS_TRY(cs_blobs_attach(directory, &b, err));
     CS_TRY(cs_strf(drafts, sizeof(drafts), err, "%s/drafts", directory));
     CS_TRY(cs_mkdir_p(drafts, 0750, err));
     *out = CS_STEAL(b);

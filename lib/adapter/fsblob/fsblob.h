@@ -8,6 +8,9 @@ struct cs_blobs;
 /* 'directory' is created when missing. Thread-safe afterwards. */
 enum cs_rc cs_blobs_open(const char *directory, struct cs_blobs **out,
                          struct cs_err *err) CS_MUST_CHECK;
+/* As cs_blobs_open, but does not touch 'directory', which may not be mounted yet. */
+enum cs_rc cs_blobs_attach(const char *directory, struct cs_blobs **out,
+                           struct cs_err *err) CS_MUST_CHECK;
 void cs_blobs_close(struct cs_blobs *b);
 void cs_blobs_freep(struct cs_blobs **b);
 
