@@ -129,6 +129,8 @@ static bool key_is_used(const struct call *c, struct cs_db *db, const struct fou
     const struct cs_value v[] = {CS_VT(f->r->request_id)};
     if (f->r->state != CS__EVENTS__STATE__STATE_SIGNING)
         return false;
+    if (f->r->manifest_rules > 0) /* the signer stops between an archive's signatures */
+        return false;
     const enum cs_rc rc =
         cs_db_query(db, "SELECT 1 FROM requests WHERE request_id=? AND key_used_at_ms IS NOT NULL",
                     v, 1, c->a, &rows, NULL);
