@@ -311,7 +311,7 @@ static bool is_missing_blob(const struct cs_err *err)
 /* The store may have been mounted between the job's error and the self-test. So a blob counts as
  * lost only if it is still missing after the self-test has passed. */
 static enum cs_rc run_with_self_test(struct hand *h, const struct cs_event *e, const struct kind *k,
-struct cs_err *err)
+                                     struct cs_err *err)
 {
     const int64_t started_ms = cs_monotonic_ms();
     for (bool first = true;; first = false) {

@@ -18,10 +18,13 @@ static bool set_variable(char *line)
     if (line[0] == '\0' || line[0] == '#')
         return true;
     const size_t name = strcspn(line, "= \t");
-    if (line[name] != '=')
+    if (name == 0 || line[name] != '=')
         return false;
-    line[name] = '\0';
-    return setenv(line, line + name + 1, 1) == 0;
+    char *variable = strdup(line); /* the environment keeps it */
+    if (variable != NULL && putenv(variable) == 0)
+        return true;
+    free(variable);
+    return false;
 }
 
 enum cs_rc module_environment_load(const char *path, struct cs_err *err)
