@@ -177,7 +177,28 @@ static enum cs_rc unknown(struct cs_err *err, const struct provider *p)
                        p->name, p->name);
 }
 
-/* Without an invitation: whoever has the address, where the provider is known to look after it. */
+static enum cs_rc refuse_unverified(struct cs_err *err, const struct provider *p)
+{
+    cs_log_warn("signin.email_unverified", CS_KS("provider", p->slug));
+    return cs_err_code(err, CS_INVALID, "provider.unknown",
+                       "%.60s did not confirm that your e-mail address is verified, so it cannot "
+                       "identify your account. Ask an administrator for an invitation, open its "
+                       "link, and choose %.60s there",
+                       p->name, p->name);
+}
+
+static enum cs_rc refuse_existing_account(struct cs_err *err, const struct provider *p)
+{
+    return cs_err_code(err, CS_INVALID, "provider.unknown",
+                       "your account already has a password or another linked identity. Sign in "
+                       "with that. To add %.60s, ask an administrator for a new invitation, open "
+                       "its link, and choose %.60s there",
+                       p->name, p->name);
+}
+
+/* Without an invitation, a verified address in one of the provider's domains identifies a user.
+ * This works only for a user's first sign-in: later it would bypass their password and second
+ * factor. */
 static enum cs_rc find_by_address(struct call *c, const struct provider *p,
                                   const struct cs_openid_person *who, const char **user_id,
                                   struct cs_err *err)
@@ -187,10 +208,14 @@ static enum cs_rc find_by_address(struct call *c, const struct provider *p,
     size_t n = 0;
     if (!provider_vouches(p, who->email) && CS_GUARD("gateway-provider-domain"))
         return unknown(err, p);
+    if (!provider_verified_email(p, who))
+        return refuse_unverified(err, p);
     CS_TRY(account_people(c, who->email, NULL, people, &n, err));
     if (n != 1)
         return unknown(err, p);
     CS_TRY(account_read(c, people[0].user_id, &m, err));
+    if ((m->password_hash[0] != '\0' || m->n_identities > 0) && CS_GUARD("provider-first-sign-in"))
+        return refuse_existing_account(err, p);
     *user_id = people[0].user_id;
     return bind(c, p, who, m, err);
 }

@@ -3,6 +3,7 @@
 #include "providers.h"
 
 #include "base/file.h"
+#include "base/guard.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "crypto/hash.h"
@@ -34,9 +35,15 @@ static enum cs_rc need(const struct cs_yaml *at, const char *name, const char **
 
 static enum cs_rc check_names(const struct cs_yaml *at, struct cs_err *err)
 {
-    static const char *const known[] = {
-        "slug",    "name",   "issuer", "client-id", "client-secret-file",
-        "domains", "scopes", "ca-file"};
+    static const char *const known[] = {"slug",
+                                        "name",
+                                        "issuer",
+                                        "client-id",
+                                        "client-secret-file",
+                                        "domains",
+                                        "scopes",
+                                        "ca-file",
+                                        "assume-email-verified"};
     if (at->kind != CS_YAML_MAP)
         return wrong(err, at, "a provider with its slug, name, issuer and client-id is expected");
     for (size_t i = 0; i < at->n; i++) {
@@ -85,6 +92,15 @@ static enum cs_rc read_domains(const struct cs_yaml *list, struct cs_arena *a, s
     return CS_OK;
 }
 
+static enum cs_rc read_boolean(const struct cs_yaml *value, bool *out, struct cs_err *err)
+{
+    const char *text = value == NULL ? "false" : cs_yaml_text(value);
+    if (value != NULL && strcmp(text, "true") != 0 && strcmp(text, "false") != 0)
+        return wrong(err, value, "true or false is expected");
+    *out = strcmp(text, "true") == 0;
+    return CS_OK;
+}
+
 static enum cs_rc add(struct providers *all, const struct cs_yaml *at, struct cs_err *err)
 {
     struct provider *p = &all->all[all->n];
@@ -100,6 +116,8 @@ static enum cs_rc add(struct providers *all, const struct cs_yaml *at, struct cs
     CS_TRY(read_secret(cs_yaml_text(cs_yaml_member(at, "client-secret-file")), all->a,
                        &o.client_secret, err));
     CS_TRY(read_domains(cs_yaml_member(at, "domains"), all->a, p, err));
+    CS_TRY(
+        read_boolean(cs_yaml_member(at, "assume-email-verified"), &p->assume_email_verified, err));
     if (strspn(p->slug, "abcdefghijklmnopqrstuvwxyz0123456789-") != strlen(p->slug) ||
         strlen(p->slug) > 60 || providers_find(all, p->slug) != NULL)
         return wrong(err, at, "the slug is of lower-case letters, digits and dashes, and its own");
@@ -168,12 +186,36 @@ const struct provider *providers_find(const struct providers *p, const char *slu
     return NULL;
 }
 
-bool provider_vouches(const struct provider *p, const char *address)
+static bool has_domain(const struct provider *p, const char *domain)
 {
-    const char *at = strrchr(address, '@');
-    for (size_t i = 0; at != NULL && i < p->n_domains; i++) {
-        if (cs_str_eq_nocase(at + 1, p->domains[i]))
+    for (size_t i = 0; i < p->n_domains; i++) {
+        if (cs_str_eq_nocase(domain, p->domains[i]))
             return true;
     }
     return false;
+}
+
+bool provider_vouches(const struct provider *p, const char *address)
+{
+    const char *at = strrchr(address, '@');
+    return at != NULL && has_domain(p, at + 1);
+}
+
+/* Google also marks a private account with a company address as verified, and the account outlives
+ * the mailbox. Only the claim hd shows that the company manages the account. */
+static bool is_managed_account(const struct provider *p, const struct cs_openid_person *who)
+{
+    if (strcmp(who->issuer, "https://accounts.google.com") != 0 ||
+        !CS_GUARD("provider-hosted-domain"))
+        return true;
+    return who->hosted_domain[0] == '\0' ? p->assume_email_verified
+                                         : has_domain(p, who->hosted_domain);
+}
+
+bool provider_verified_email(const struct provider *p, const struct cs_openid_person *who)
+{
+    const bool verified =
+        who->email_status == CS_OPENID_EMAIL_VERIFIED ||
+        (who->email_status == CS_OPENID_EMAIL_UNSTATED && p->assume_email_verified);
+    return (verified || !CS_GUARD("provider-email-verified")) && is_managed_account(p, who);
 }

@@ -11,6 +11,7 @@ struct provider {
     const char *name;     /* on the button */
     const char **domains; /* whose addresses it vouches for */
     size_t n_domains;
+    bool assume_email_verified; /* an address counts as verified unless a claim says otherwise */
     struct cs_openid *openid;
 };
 
@@ -26,3 +27,5 @@ const struct provider *providers_find(const struct providers *p, const char *slu
 const struct provider *providers_at(const struct providers *p, size_t i);
 /* Whether it is known to give an address to the right person only. */
 bool provider_vouches(const struct provider *p, const char *address);
+/* Returns whether the provider's claims prove that the user owns the address in them. */
+bool provider_verified_email(const struct provider *p, const struct cs_openid_person *who);

@@ -14,7 +14,9 @@ import urllib.parse
 import urllib.request
 import uuid
 
-from accounts import ADMIN, PASSWORD, Browser, apply_policies, mailed_link, person
+from accounts import ADMIN, PASSWORD, Browser, apply_policies, link_for, mailed_link, person
+from entities import policy as create_policy
+from entities import project
 from pages import executable, tell
 from world import API, ENV, ORG, ROOT, TMP, check, download, extra_gateway, invitation, osslsigncode_accepts, run_scenario, sql, submit, unique_pe, wait_final, wait_until
 from world import http as call
@@ -82,14 +84,28 @@ class Traveller:
         return json.loads(body) if status == 200 else None
 
 
+def new_user():
+    """Creates a user who has no way to sign in yet, and returns (slug, address)."""
+    slug = f"p{uuid.uuid4().hex[:10]}"
+    status, _, body = call("POST", f"{API}/Users", {"slug": slug, "name": "Nora New", "email": f"{slug}@example.com", "invite": False}, token=ADMIN)
+    check(status == 201, f"a new user: {status} {body}")
+    return slug, f"{slug}@example.com"
+
+
+def sign_in_is_refused(begins, ends, login, reason):
+    t = Traveller()
+    status, _, body = t.travel(t.begin(begins), login)
+    check(status == 400 and "provider.unknown" in body and reason in body and "invitation" in body and t.me(ends) is None, f"{login}: {status} {body}")
+
+
 @contextlib.contextmanager
-def two_gateways(domains="[example.com]"):
+def two_gateways(domains="[example.com]", options=""):
     """The journey begins at one and ends at the other."""
     provider = Provider()
     with open(f"{TMP}/provider.secret", "w") as f:
         f.write("known to both: & more\n")
     with open(f"{TMP}/providers.yaml", "w") as f:
-        f.write(f"providers:\n  - {{slug: test, name: Example ID, issuer: '{provider.url}', client-id: countersign, client-secret-file: {TMP}/provider.secret, domains: {domains}}}\n")
+        f.write(f"providers:\n  - {{slug: test, name: Example ID, issuer: '{provider.url}', client-id: countersign, client-secret-file: {TMP}/provider.secret, domains: {domains}{options}}}\n")
     option = f"accounts.providers: {TMP}/providers.yaml"
     with extra_gateway(option, "public_url: http://127.0.0.1:{port}") as ends, extra_gateway(option, f"public_url: http://127.0.0.1:{ends.port}") as begins:
         provider.start(f"http://127.0.0.1:{ends.port}/Api/v1/Providers/test/Callback")
@@ -101,8 +117,10 @@ def two_gateways(domains="[example.com]"):
 
 def signs_in_with_a_provider():
     """By the address that the provider looks after, by an invitation, and not otherwise; its keys change under way."""
-    _, address, _ = person()
+    _, address = new_user()
     with two_gateways() as (provider, begins, ends):
+        for prefix in ("unverified", "stringfalse", "unstated"):
+            sign_in_is_refused(begins, ends, f"{prefix}-{address}", "did not confirm")
         check(json.loads(call("GET", f"http://127.0.0.1:{begins.port}/Api/v1/Providers", token=None)[2]) == {"providers": [{"provider": "test", "name": "Example ID"}]}, "what a page offers")
         t = Traveller()
         status, url, _ = t.travel(t.begin(begins, then="/profile"), address)
@@ -110,19 +128,20 @@ def signs_in_with_a_provider():
         me = t.me(ends)
         check(me["email"] == address and me["session"]["openedWith"] == ["identity-provider"] and me["session"]["strong"] and me["account"]["identities"] == 1, f"{me}")
 
+        # A verified address does not open an account that already has an identity or a password.
+        _, with_password, victim = person()
+        sign_in_is_refused(begins, ends, f"other-{address}", "already has")
+        sign_in_is_refused(begins, ends, with_password, "already has")
+
         # Whoever writes the database points at another account, and gets in nowhere.
-        victim = person()[2]
         sql(f"UPDATE identities SET user_id='{victim}' WHERE user_id='{me['userId']}'")
         t = Traveller()
         t.travel(t.begin(begins), address)
         check(t.me(ends) is None, "another account by a changed row")
         sql(f"UPDATE identities SET user_id='{me['userId']}' WHERE user_id='{victim}'")
 
-        # Who is nobody here, whose address is not proved, and whoever brings an answer that another browser asked for.
-        for login in ("nobody-here@example.com", f"unproved{address}"):
-            stranger = Traveller()
-            status, _, body = stranger.travel(stranger.begin(begins), login)
-            check(status == 400 and "provider.unknown" in body and stranger.me(ends) is None, f"{login}: {status} {body}")
+        # An unknown address is refused, and so is a response that another browser asked for.
+        sign_in_is_refused(begins, ends, "nobody-here@example.com", "Countersign does not")
         victim = Traveller()
         victim.begin(begins)
         status, _, body = victim.travel(Traveller().begin(begins), address)
@@ -138,6 +157,20 @@ def signs_in_with_a_provider():
         check(wait_until("a new key is found", 30, again)["account"]["identities"] == 1, "the same account")
 
 
+def assumes_verified_email_only_by_option():
+    """With assume-email-verified, a missing claim counts as verified, but "false" does not. A linked identity needs no verified address."""
+    slug, address = new_user()
+    with two_gateways(options=", assume-email-verified: true") as (_, begins, ends):
+        sign_in_is_refused(begins, ends, f"stringfalse-{address}", "did not confirm")
+        t = Traveller()
+        t.travel(t.begin(begins), f"unstated-{address}")
+        check(t.me(ends)["slug"] == slug, "the option accepts a missing claim")
+        for extra in ({"link": link_for(slug)}, {}):
+            t = Traveller()
+            t.travel(t.begin(begins, **extra), f"unverified-{address}")
+            check(t.me(ends)["slug"] == slug, "an invitation links an identity, which then signs in alone")
+
+
 def decides_with_a_provider_alone():
     """A session by an identity provider approves where a session is asked for, and with the mail's code where both are: keyd takes both chains."""
     name = uuid.uuid4().hex[:6]
@@ -145,7 +178,7 @@ def decides_with_a_provider_alone():
                    f"slug: idp-both-{name}, name: By both, certificate: test-rsa, quorum: 1, approvers: [alice, bob], submitters: [ci], assurance: session+email-token")
     with two_gateways() as (_, begins, ends):
         t = Traveller()
-        t.travel(t.begin(begins), "alice@example.com")
+        t.travel(t.begin(begins, link=link_for("alice")), "alice@example.com")
         me = t.me(ends)
         for policy, with_code in ((f"idp-{name}", False), (f"idp-both-{name}", True)):
             r = submit(unique_pe(), policy)
@@ -187,13 +220,16 @@ def binds_an_identity_by_invitation():
 
 def goes_on_after_the_provider_in_a_browser():
     """Whoever has no password signs in again beside the page, which keeps what was typed."""
+    slug, address = new_user()
+    project(slug)
+    create_policy(slug, submitters=[slug])
     with two_gateways() as (_, _, ends):
-        tell("goes_on_after_the_provider", {"dora": {"address": "dora@example.com"}}, url=f"http://127.0.0.1:{ends.port}", files=[executable()])
+        tell("goes_on_after_the_provider", {"dora": {"address": address}}, url=f"http://127.0.0.1:{ends.port}", files=[executable()])
 
 
 def signs_the_command_line_in_with_a_browser():
     """countersign login --provider: only who began gets the session."""
-    _, address, _ = person()
+    _, address = new_user()
     env = {k: v for k, v in ENV.items() if k not in ("COUNTERSIGN_TOKEN", "COUNTERSIGN_TOKEN_FILE", "COUNTERSIGN_ORGANIZATION_ID")}
     env["COUNTERSIGN_SESSION_FILE"] = f"{TMP}/state/provider.json"
     with two_gateways() as (_, begins, ends):

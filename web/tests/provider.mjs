@@ -1,10 +1,13 @@
 // An identity provider for tests, OpenID's certified one: provider.mjs PORT REDIRECT-URI. Whoever names an address there has it,
-// proved unless it begins with "unproved"; each start has a new key.
+// verified unless a prefix of the login says otherwise (see VERIFIED); each start has a new key.
 // SPDX-License-Identifier: Apache-2.0
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import Provider from 'oidc-provider';
 
 const [, , port, redirect] = process.argv;
+// The login "PREFIX-ADDRESS" is another subject with the same address, and this value of email_verified.
+const VERIFIED = { other: true, unverified: false, stringfalse: 'false', unstated: undefined };
+const PREFIX = new RegExp(`^(${Object.keys(VERIFIED).join('|')})-`);
 const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ format: 'jwk' });
 const provider = new Provider(`http://127.0.0.1:${port}`, {
   clients: [{ client_id: 'countersign', client_secret: 'known to both: & more', redirect_uris: [redirect] }],
@@ -14,7 +17,7 @@ const provider = new Provider(`http://127.0.0.1:${port}`, {
   pkce: { required: () => true },
   findAccount: (_, id) => ({
     accountId: id,
-    claims: () => ({ sub: id, email: id.replace(/^other-/, ''), email_verified: !id.startsWith('unproved'), name: 'Somebody' }),
+    claims: () => ({ sub: id, email: id.replace(PREFIX, ''), email_verified: VERIFIED[PREFIX.exec(id)?.[1] ?? 'other'], name: 'Somebody' }),
   }),
 });
 provider.listen(Number(port), '127.0.0.1', () => console.log('ready'));

@@ -1,5 +1,6 @@
 /* A provider: what it publishes of itself, kept for an hour, and the two steps of a journey; see
  * openid.h. SPDX-License-Identifier: Apache-2.0 */
+#include "email_claims.h"
 #include "internal.h"
 
 #include "base/clock.h"
@@ -270,7 +271,7 @@ static enum cs_rc ask_more(const struct cs_openid *p, const json_t *about, const
     const struct fetch f = {.tls = &p->tls.tls, .url = url, .bearer = token};
     CS_TRY(fetch_json(&f, &status, &more, err));
     if (status == 200 && json_equal(json_object_get(more, "sub"), json_object_get(claims, "sub")))
-        json_object_update_missing(claims, more);
+        email_claims_merge(claims, more);
     json_decref(more);
     return CS_OK;
 }
@@ -295,10 +296,11 @@ enum cs_rc cs_openid_redeem(struct cs_openid *p, const struct cs_openid_journey 
         json_decref(claims);
         return rc;
     }
-    const bool unproved = json_is_false(json_object_get(claims, "email_verified"));
     *out = (struct cs_openid_person){.issuer = claim(claims, "iss", a),
                                      .subject = claim(claims, "sub", a),
-                                     .email = unproved ? "" : claim(claims, "email", a),
+                                     .email = claim(claims, "email", a),
+                                     .email_status = email_claims_status(claims),
+                                     .hosted_domain = claim(claims, "hd", a),
                                      .name = claim(claims, "name", a)};
     json_decref(claims);
     return out->subject[0] != '\0' ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");

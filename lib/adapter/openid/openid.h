@@ -34,11 +34,20 @@ enum cs_rc cs_openid_address(struct cs_openid *p, const struct cs_openid_journey
                              struct cs_arena *a, const char **out,
                              struct cs_err *err) CS_MUST_CHECK;
 
+/* What the claims email_verified and xms_edov (Microsoft Entra ID) say about the address. */
+enum cs_openid_email_status {
+    CS_OPENID_EMAIL_UNSTATED, /* the provider sent neither claim */
+    CS_OPENID_EMAIL_VERIFIED,
+    CS_OPENID_EMAIL_UNVERIFIED
+};
+
 struct cs_openid_person {
     const char *issuer;
     const char *subject;
-    const char *email; /* "" when it is not told, or told to be unproved */
-    const char *name;  /* "" */
+    const char *email; /* "" if the provider sent none; check email_status before using it */
+    enum cs_openid_email_status email_status;
+    const char *hosted_domain; /* Google's claim hd, or "" */
+    const char *name;          /* "" */
 };
 
 /* Who came back with 'code'. CS_DENIED ("provider.refused"): it says no; ("provider.token"): what

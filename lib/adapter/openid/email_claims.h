@@ -1,0 +1,12 @@
+/* Reads the claims that say whether a provider has verified a user's e-mail address.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+#include "openid.h"
+
+#include <jansson.h>
+
+/* Returns VERIFIED if email_verified or xms_edov is true and neither has another value. */
+enum cs_openid_email_status email_claims_status(const json_t *claims);
+/* Adds the claims of a userinfo response to those of an ID token that has no address. The
+ * address and its verification status both come from the userinfo response. */
+void email_claims_merge(json_t *claims, json_t *userinfo);
