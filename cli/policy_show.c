@@ -73,6 +73,8 @@ static enum cs_rc add_trusted_build(const struct policy_context *c, const json_t
     for (unsigned i = 0; i < d->n_fields; i++) {
         const char *name = d->fields[i].name;
         const char *value = json_string_value(json_object_get(rule, name));
+        if (strcmp(name, "restricted_repository") == 0)
+            name = "repository";
         if (strcmp(name, "user_id") == 0)
             CS_TRY(cs_buf_addf(out, err, "(user=%s", name_of(c, value == NULL ? "" : value)));
         else if (value != NULL && value[0] != '\0')

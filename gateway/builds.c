@@ -75,21 +75,6 @@ bool builds_is_token(const char *token)
     return cs_str_starts(token, "ey") && strchr(token, '.') != NULL;
 }
 
-void builds_refuse(struct call *c, const struct build *b, const char *where)
-{
-    const char *words = build_words(b, c->a);
-    if (b->branch[0] == '\0' && b->tag[0] == '\0')
-        answer_problem(c, 403, "identity.pull_request", NULL,
-                       "this build is of no branch or tag, as that of a pull or merge request: no "
-                       "identity token signs it. Sign after the merge, or send an API token");
-    else
-        answer_problem(
-            c, 403, "identity.not_trusted", NULL,
-            "%s trusts this build: an administrator adds to trusted-builds 'user=CI-USER "
-            "%s', with an enabled CI user among the submitters",
-            where, words == NULL ? "..." : words);
-}
-
 /* Of the call's organisation. */
 struct policies {
     struct view_entity *all;
@@ -100,6 +85,44 @@ struct policies {
 static const Cs__Config__SigningPolicy *in_force(const struct view_entity *e)
 {
     return e->deleted || e->unsigned_by > 0 ? NULL : (const Cs__Config__SigningPolicy *)e->message;
+}
+
+/* Explains the rule that the build comes closest to, among the rules for its own repository. */
+static const char *explain_mismatch(struct call *c, const struct build *b, const char *policy_id)
+{
+    struct policies p = {0};
+    const Cs__Config__TrustedBuild *closest = NULL;
+    if (view_list(c->g->view, c->route.organization, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY,
+                  c->a, &p.all, &p.n, NULL) != CS_OK)
+        return "";
+    for (size_t i = 0; i < p.n; i++) {
+        const Cs__Config__SigningPolicy *m = in_force(&p.all[i]);
+        if (m == NULL || (policy_id != NULL && strcmp(p.all[i].id, policy_id) != 0))
+            continue;
+        for (size_t k = 0; k < m->n_trusted_builds; k++) {
+            if (closest == NULL ||
+                build_mismatch(m->trusted_builds[k], b) > build_mismatch(closest, b))
+                closest = m->trusted_builds[k];
+        }
+    }
+    const char *text = closest == NULL ? NULL : build_mismatch_text(closest, b, c->a);
+    return text == NULL ? "" : text;
+}
+
+void builds_refuse(struct call *c, const struct build *b, const char *where, const char *policy_id)
+{
+    const char *words = build_words(b, c->a);
+    if (b->branch[0] == '\0' && b->tag[0] == '\0')
+        answer_problem(c, 403, "identity.pull_request", NULL,
+                       "this build (event '%.60s') belongs to a pull or merge request, or has no "
+                       "branch or tag, so no trust rule can match it. Sign after the merge, or "
+                       "send an API token",
+                       b->event);
+    else
+        answer_problem(c, 403, "identity.not_trusted", NULL,
+                       "%s trusts this build. %sTo trust it, an administrator adds 'user=CI-USER "
+                       "%s' to trusted-builds, with an enabled CI user among the submitters",
+                       where, explain_mismatch(c, b, policy_id), words == NULL ? "..." : words);
 }
 
 static bool name_issuer(const struct policies *p, const char *issuer)
@@ -204,7 +227,7 @@ const struct trusted_build *builds_identify(struct call *c, const char *token)
     if (err.rc == CS_OK && t->n > 0)
         return t;
     if (err.rc == CS_OK) {
-        builds_refuse(c, &t->build, "no signing policy");
+        builds_refuse(c, &t->build, "no signing policy", NULL);
     } else if (err.rc == CS_DENIED) {
         http_reply_header(c->http, "WWW-Authenticate", "Bearer");
         answer_problem(c, 401, err.code, NULL, "%s", err.msg);

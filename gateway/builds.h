@@ -25,5 +25,6 @@ bool builds_is_token(const char *token);
 /* NULL after it answered the call: 401 for a token that does not count, 403 for a build that no
  * policy trusts, 503 while its issuer cannot be asked. */
 const struct trusted_build *builds_identify(struct call *c, const char *token);
-/* 403, with the rule that would let it in; 'where': "no signing policy". */
-void builds_refuse(struct call *c, const struct build *b, const char *where);
+/* Answers 403 with the rule part that failed and the rule that would trust the build. 'where' is
+ * the subject of the message. Only rules of 'policy_id' are explained; NULL means all policies. */
+void builds_refuse(struct call *c, const struct build *b, const char *where, const char *policy_id);

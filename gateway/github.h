@@ -17,6 +17,7 @@ struct github_build {
     const char *repository; /* its page */
     const char *branch;     /* or tag; may be "" */
     bool ref_unknown;       /* GitHub does not say which of the two it is */
+    bool event_untrusted;   /* an outsider can cause the run's event, so 'branch' proves nothing */
     const char *commit;
     const char *run; /* its page, the same for every attempt */
     const char *event;
@@ -58,7 +59,8 @@ enum cs_rc github_describe(struct call *c, const struct github_build *b, struct 
                            struct cs_err *err) CS_MUST_CHECK;
 
 /* github_ref.c: b->branch stays only if the commit is on that branch; else it becomes
- * "refs/tags/NAME", or says that it may be either. */
+ * "refs/tags/NAME", or says that it may be either. For a run whose event is not in the default
+ * list, it becomes "not verified (EVENT event on NAME)". */
 enum cs_rc github_name_ref(struct call *c, const struct github_order *o, struct github_build *b,
                            struct cs_err *err) CS_MUST_CHECK;
 

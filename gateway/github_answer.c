@@ -2,6 +2,7 @@
  * asks again only after ten seconds: what inspection finds is waited for and said here.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "github.h"
+#include "model/build_event.h"
 
 #include "answer.h"
 #include "base/clock.h"
@@ -61,6 +62,13 @@ static void tell_origin(struct call *c, json_t *logs, const struct submission *s
                              "The project takes builds of any repository: set its 'repository' to "
                              "%s.",
                              b->repository));
+    if (b->event_untrusted)
+        tell(logs, "Warning",
+             cs_arena_printf(c->a,
+                             "The event '%.60s' started this run, so it may build code from "
+                             "outside its branch. Approvers see the branch as not verified. For a "
+                             "verified branch, sign in a run of one of these events: %s.",
+                             b->event, CS_GITHUB_DEFAULT_EVENTS));
     if (b->ref_unknown)
         tell(logs, "Warning",
              "GitHub shows no branch or tag of this name with this commit, and approvers are told "

@@ -5,6 +5,7 @@
 
 #include "base/guard.h"
 #include "base/str.h"
+#include "model/build_event.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -84,6 +85,14 @@ enum cs_rc github_name_ref(struct call *c, const struct github_order *o, struct 
 {
     bool branch = false;
     bool tag = false;
+    /* GitHub reports the default branch for workflow_run and issue_comment, even if an outsider
+     * started the run and it builds a fork's code. */
+    b->event_untrusted = !cs_build_event_listed(CS_GITHUB_DEFAULT_EVENTS, b->event) &&
+                         CS_GUARD("gateway-github-event");
+    if (b->event_untrusted && b->branch[0] != '\0') {
+        b->branch = cs_arena_printf(c->a, "not verified (%.60s event on %s)", b->event, b->branch);
+        return b->branch != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+    }
     if (b->branch[0] == '\0' || !CS_GUARD("gateway-github-branch"))
         return CS_OK;
     CS_TRY(is_on_branch(c, o, b, &branch, err));

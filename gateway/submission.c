@@ -122,10 +122,11 @@ bool submission_policy(struct call *c, const struct submission *s, struct resolv
     return authorize(c->who.user, ACTION_SUBMIT, &subject) && identify_covers(c, r->policy.id);
 }
 
-static void answer_not_allowed(struct call *c, const struct submission *s)
+static void answer_not_allowed(struct call *c, const struct submission *s, const struct resolved *r)
 {
     if (c->who.build != NULL)
-        builds_refuse(c, &c->who.build->build, "no project and signing policy of these names");
+        builds_refuse(c, &c->who.build->build, "no project and signing policy of these names",
+                      r->policy.id);
     else
         answer_problem(
             c, 403, "policy.not_allowed",
@@ -139,7 +140,7 @@ bool submission_resolve(struct call *c, const struct submission *s, struct resol
     if (!check_names(c, s))
         return false;
     if (!submission_policy(c, s, r)) {
-        answer_not_allowed(c, s);
+        answer_not_allowed(c, s, r);
         return false;
     }
     if (s->hash == NULL && !find_configuration(c, s, r)) {

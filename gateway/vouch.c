@@ -8,6 +8,7 @@
 #include "builds.h"
 #include "freeze.h"
 #include "identify.h"
+#include "model/build_event.h"
 
 #include <string.h>
 
@@ -30,7 +31,10 @@ static bool by_identity_token(struct call *c, const struct build *b, struct subm
                                     {"BuildData.Environment", b->environment}};
     const size_t n = sizeof(lines) / sizeof(lines[0]);
     Cs__Common__KeyValue *all = cs_arena_alloc(c->a, n * sizeof(*all));
-    s->verified_by = cs_arena_printf(c->a, "an identity token of %s", b->issuer);
+    s->verified_by =
+        cs_build_event_listed(b->default_events, b->event)
+            ? cs_arena_printf(c->a, "an identity token of %s", b->issuer)
+            : cs_arena_printf(c->a, "an identity token of %s (event %.60s)", b->issuer, b->event);
     if (all == NULL || s->verified_by == NULL || lines[1][1] == NULL) {
         answer_later(c, "no memory");
         return false;

@@ -4,9 +4,12 @@
 
 #include "base/guard.h"
 #include "base/str.h"
+#include "model/build_event.h"
 
 #include <ctype.h>
 #include <string.h>
+
+enum { LONGEST_WORKFLOW = 2048 };
 
 static const char *claim(const struct build_claims *c, const char *name)
 {
@@ -35,13 +38,18 @@ static const char *github_site(const char *issuer, struct cs_arena *a)
 /* pull_request_target runs with the ref of the branch that it is aimed at. */
 static void read_github(const struct build_claims *c, struct cs_arena *a, struct build *b)
 {
+    b->event = claim(c, "event_name");
     const bool proposed =
-        cs_str_starts(claim(c, "event_name"), "pull_request") && CS_GUARD("build-pull-request");
+        cs_build_event_is_pull_request(b->event) && CS_GUARD("build-pull-request");
     const char *site = github_site(b->issuer, a);
     b->repository = claim(c, "repository");
     b->repository_id = claim(c, "repository_id");
     b->branch = proposed ? "" : behind(claim(c, "ref"), "refs/heads/");
     b->tag = proposed ? "" : behind(claim(c, "ref"), "refs/tags/");
+    b->default_events = CS_GITHUB_DEFAULT_EVENTS;
+    b->workflow = claim(c, "workflow_ref");
+    b->job_workflow = claim(c, "job_workflow_ref");
+    b->workflow_prefix = cs_arena_printf(a, "%s/", b->repository);
     b->repository_url = site == NULL ? NULL : cs_arena_printf(a, "%s/%s", site, b->repository);
     if (b->repository_url != NULL)
         b->url = cs_arena_printf(a, "%s/actions/runs/%s", b->repository_url, claim(c, "run_id"));
@@ -50,9 +58,8 @@ static void read_github(const struct build_claims *c, struct cs_arena *a, struct
 /* The ref of a merge request is its source branch, which may be a fork's "main". */
 static void read_gitlab(const struct build_claims *c, struct cs_arena *a, struct build *b)
 {
-    const char *source = claim(c, "pipeline_source");
-    const bool proposed = (strcmp(source, "merge_request_event") == 0 ||
-                           strcmp(source, "external_pull_request_event") == 0 ||
+    b->event = claim(c, "pipeline_source");
+    const bool proposed = (cs_build_event_is_pull_request(b->event) ||
                            cs_str_starts(claim(c, "ref_path"), "refs/merge-requests/")) &&
                           CS_GUARD("build-pull-request");
     const char *type = proposed ? "" : claim(c, "ref_type");
@@ -62,6 +69,12 @@ static void read_gitlab(const struct build_claims *c, struct cs_arena *a, struct
     b->repository_id = claim(c, "project_id");
     b->branch = strcmp(type, "branch") == 0 ? claim(c, "ref") : "";
     b->tag = strcmp(type, "tag") == 0 ? claim(c, "ref") : "";
+    b->default_events = CS_GITLAB_DEFAULT_EVENTS;
+    b->workflow = claim(c, "ci_config_ref_uri");
+    b->job_workflow = "";
+    const char *scheme_end = strstr(b->issuer, "://");
+    b->workflow_prefix = cs_arena_printf(
+        a, "%s%s%s//", scheme_end == NULL ? b->issuer : scheme_end + 3, slash, b->repository);
     b->repository_url = cs_arena_printf(a, "%s%s%s", b->issuer, slash, b->repository);
     if (b->repository_url != NULL)
         b->url =
@@ -73,7 +86,8 @@ enum cs_rc build_read(const struct build_claims *claims, struct cs_arena *a, str
 {
     struct build b = {.issuer = claim(claims, "iss"),
                       .environment = claim(claims, "environment"),
-                      .commit = claim(claims, "sha")};
+                      .commit = claim(claims, "sha"),
+                      .ref_protected = strcmp(claim(claims, "ref_protected"), "true") == 0};
     if (claim(claims, "project_path")[0] != '\0')
         read_gitlab(claims, a, &b);
     else if (claim(claims, "repository")[0] != '\0')
@@ -82,7 +96,7 @@ enum cs_rc build_read(const struct build_claims *claims, struct cs_arena *a, str
         return cs_err_code(err, CS_DENIED, "identity.claims",
                            "this identity token names no repository: send the one that GitHub "
                            "Actions or GitLab CI gives to a job, or an API token");
-    if (b.url == NULL)
+    if (b.url == NULL || b.workflow_prefix == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     *out = b;
     return CS_OK;
@@ -117,24 +131,89 @@ static bool fits(const char *pattern, const char *text, bool any_case)
     return pattern[strspn(pattern, "*")] == '\0';
 }
 
-static bool means(const Cs__Config__TrustedBuild *r, const struct build *b)
+/* A claim is FILE@REF. A pattern may omit the ref, and the build's own repository. */
+static bool workflow_fits(const char *pattern, const char *claimed, const char *own_prefix)
 {
-    const bool repository =
-        fits(r->repository, b->repository, true) &&
-        (r->repository_id[0] == '\0' || strcmp(r->repository_id, b->repository_id) == 0);
-    const bool ref = fits(r->branch, b->branch, false) || fits(r->tag, b->tag, false);
-    const bool environment =
-        r->environment[0] == '\0' || fits(r->environment, b->environment, false);
-    return (strcmp(r->issuer, b->issuer) == 0 || !CS_GUARD("build-issuer")) &&
-           (repository || !CS_GUARD("build-repository")) && (ref || !CS_GUARD("build-branch")) &&
-           (environment || !CS_GUARD("build-environment"));
+    char text[LONGEST_WORKFLOW];
+    if (cs_strf(text, sizeof(text), NULL, "%s", claimed) != CS_OK)
+        return false;
+    char *ref = strrchr(text, '@');
+    if (ref != NULL && strchr(pattern, '@') == NULL)
+        *ref = '\0';
+    return fits(pattern, text, false) || fits(pattern, behind(text, own_prefix), false);
+}
+
+static const char *permitted_events(const Cs__Config__TrustedBuild *r, const struct build *b)
+{
+    return r->event[0] != '\0' ? r->event : b->default_events;
+}
+
+enum build_part build_mismatch(const Cs__Config__TrustedBuild *r, const struct build *b)
+{
+    const char *repository =
+        r->restricted_repository[0] != '\0' ? r->restricted_repository : r->repository;
+    if ((strcmp(r->issuer, b->issuer) != 0 && CS_GUARD("build-issuer")) ||
+        (!fits(repository, b->repository, true) && CS_GUARD("build-repository")))
+        return BUILD_PART_REPOSITORY;
+    if (r->repository_id[0] != '\0' && strcmp(r->repository_id, b->repository_id) != 0 &&
+        CS_GUARD("build-repository"))
+        return BUILD_PART_REPOSITORY_ID;
+    if (!fits(r->branch, b->branch, false) && !fits(r->tag, b->tag, false) &&
+        CS_GUARD("build-branch"))
+        return BUILD_PART_REF;
+    if (r->environment[0] != '\0' && !fits(r->environment, b->environment, false) &&
+        CS_GUARD("build-environment"))
+        return BUILD_PART_ENVIRONMENT;
+    if (r->workflow[0] != '\0' && !workflow_fits(r->workflow, b->workflow, b->workflow_prefix) &&
+        !workflow_fits(r->workflow, b->job_workflow, b->workflow_prefix) &&
+        CS_GUARD("build-workflow"))
+        return BUILD_PART_WORKFLOW;
+    if (r->protected_[0] != '\0' && !b->ref_protected && CS_GUARD("build-protected"))
+        return BUILD_PART_PROTECTED;
+    if (!cs_build_event_listed(permitted_events(r, b), b->event) && CS_GUARD("build-event"))
+        return BUILD_PART_EVENT;
+    return BUILD_PART_NONE;
+}
+
+static const char *wrong_value(struct cs_arena *a, const char *part, const char *value)
+{
+    return cs_arena_printf(a, "The build's %s '%.200s' does not match the trust rule. ", part,
+                           value);
+}
+
+const char *build_mismatch_text(const Cs__Config__TrustedBuild *r, const struct build *b,
+                                struct cs_arena *a)
+{
+    switch (build_mismatch(r, b)) {
+    case BUILD_PART_REPOSITORY_ID:
+        return wrong_value(a, "repository-id", b->repository_id);
+    case BUILD_PART_REF:
+        return b->tag[0] != '\0' ? wrong_value(a, "tag", b->tag)
+                                 : wrong_value(a, "branch", b->branch);
+    case BUILD_PART_ENVIRONMENT:
+        return wrong_value(a, "environment", b->environment);
+    case BUILD_PART_WORKFLOW:
+        return wrong_value(a, "workflow", b->workflow);
+    case BUILD_PART_PROTECTED:
+        return "The trust rule has protected=true, but the branch or tag is not protected. ";
+    case BUILD_PART_EVENT:
+        return cs_arena_printf(a,
+                               "The event '%.60s' started this build, but the trust rule permits "
+                               "only event=%.200s. Permit another event only if outsiders cannot "
+                               "influence what it builds. ",
+                               b->event, permitted_events(r, b));
+    case BUILD_PART_REPOSITORY:
+    case BUILD_PART_NONE:
+        break;
+    }
+    return "";
 }
 
 const Cs__Config__TrustedBuild *build_rule(const struct build *b,
                                            const Cs__Config__SigningPolicy *policy)
 {
     for (size_t i = 0; i < policy->n_trusted_builds; i++) {
-        if (means(policy->trusted_builds[i], b))
+        if (build_mismatch(policy->trusted_builds[i], b) == BUILD_PART_NONE)
             return policy->trusted_builds[i];
     }
     return NULL;
@@ -144,10 +223,12 @@ const char *build_words(const struct build *b, struct cs_arena *a)
 {
     const bool tagged = b->tag[0] != '\0';
     const char *quote = strchr(b->environment, ' ') != NULL ? "\"" : "";
-    return cs_arena_printf(a, "issuer=%.200s repository=%.200s %s=%.200s%s%s%.100s%s", b->issuer,
-                           b->repository, tagged ? "tag" : "branch", tagged ? b->tag : b->branch,
+    const bool usual = b->event[0] == '\0' || cs_build_event_listed(b->default_events, b->event);
+    return cs_arena_printf(a, "issuer=%.200s repository=%.200s %s=%.200s%s%s%.100s%s%s%.60s",
+                           b->issuer, b->repository, tagged ? "tag" : "branch",
+                           tagged ? b->tag : b->branch,
                            b->environment[0] != '\0' ? " environment=" : "", quote, b->environment,
-                           quote);
+                           quote, usual ? "" : " event=", usual ? "" : b->event);
 }
 
 static bool same_rule(const Cs__Config__TrustedBuild *a, const Cs__Config__TrustedBuild *b)
@@ -155,7 +236,10 @@ static bool same_rule(const Cs__Config__TrustedBuild *a, const Cs__Config__Trust
     return strcmp(a->user_id, b->user_id) == 0 && strcmp(a->issuer, b->issuer) == 0 &&
            strcmp(a->repository, b->repository) == 0 &&
            strcmp(a->repository_id, b->repository_id) == 0 && strcmp(a->branch, b->branch) == 0 &&
-           strcmp(a->tag, b->tag) == 0 && strcmp(a->environment, b->environment) == 0;
+           strcmp(a->tag, b->tag) == 0 && strcmp(a->environment, b->environment) == 0 &&
+           strcmp(a->restricted_repository, b->restricted_repository) == 0 &&
+           strcmp(a->event, b->event) == 0 && strcmp(a->workflow, b->workflow) == 0 &&
+           strcmp(a->protected_, b->protected_) == 0;
 }
 
 bool build_rules_grew(const Cs__Config__SigningPolicy *before, const Cs__Config__SigningPolicy *now)

@@ -5,20 +5,27 @@
 #include "base/guard.h"
 #include "base/str.h"
 #include "base/tls.h"
+#include "model/build_event.h"
 
 #include <string.h>
 #include <strings.h>
 
-enum { LONGEST_RULE = 1000 };
+enum { LONGEST_RULE = 1000, LONGEST_EVENT = 60 };
 
 #define AT(member) offsetof(Cs__Config__TrustedBuild, member)
 static const struct word {
     const char *name;
     size_t at;
-} words[] = {{"user", AT(user_id)},           {"issuer", AT(issuer)},
-             {"repository", AT(repository)},  {"repository-id", AT(repository_id)},
-             {"branch", AT(branch)},          {"tag", AT(tag)},
-             {"environment", AT(environment)}};
+} words[] = {{"user", AT(user_id)},
+             {"issuer", AT(issuer)},
+             {"repository", AT(repository)},
+             {"repository-id", AT(repository_id)},
+             {"branch", AT(branch)},
+             {"tag", AT(tag)},
+             {"environment", AT(environment)},
+             {"event", AT(event)},
+             {"workflow", AT(workflow)},
+             {"protected", AT(protected_)}};
 enum { WORDS = sizeof(words) / sizeof(words[0]) };
 
 static const char blanks[] = " \t\r\n";
@@ -39,7 +46,7 @@ static enum cs_rc take_word(struct cs_build *b, const char **at, Cs__Config__Tru
     if (w == words + WORDS || (*at)[n] != '=')
         return cs_err_set(err, CS_INVALID,
                           "'%.*s' is none of user=, issuer=, repository=, repository-id=, branch=, "
-                          "tag=, environment=",
+                          "tag=, environment=, event=, workflow=, protected=",
                           (int)(n < 40 ? n : 40), *at);
     const size_t quotes = (*at)[n + 1] == '"' ? 1 : 0;
     const char *value = *at + n + 1 + quotes;
@@ -77,6 +84,47 @@ static enum cs_rc check_rule(const Cs__Config__TrustedBuild *r, struct cs_err *e
     return CS_OK;
 }
 
+static enum cs_rc check_events(const char *list, struct cs_err *err)
+{
+    char event[LONGEST_EVENT];
+    for (const char *at = list;; at++) {
+        const size_t n = strspn(at, "abcdefghijklmnopqrstuvwxyz_");
+        if (n == 0 || n >= sizeof(event) || (at[n] != ',' && at[n] != '\0'))
+            return cs_err_set(err, CS_INVALID,
+                              "event=%.60s is not a list of event names. Write them in lower case "
+                              "with commas and no wildcards, like event=push,workflow_run",
+                              list);
+        CS_TRY(cs_strf(event, sizeof(event), err, "%.*s", (int)n, at));
+        if (cs_build_event_is_pull_request(event))
+            return cs_err_set(err, CS_INVALID,
+                              "event=%s cannot be trusted, because anyone can open a pull or merge "
+                              "request. Sign after the merge, or use an API token",
+                              event);
+        at += n;
+        if (*at == '\0')
+            return CS_OK;
+    }
+}
+
+/* Validates event=, workflow= and protected=, and hides a rule that has one of them from gateways
+ * that would ignore it (see restricted_repository in config.proto). */
+static enum cs_rc apply_restrictions(Cs__Config__TrustedBuild *r, struct cs_err *err)
+{
+    if (r->event[0] != '\0')
+        CS_TRY(check_events(r->event, err));
+    if (r->protected_[0] != '\0' && strcmp(r->protected_, "true") != 0)
+        return cs_err_set(err, CS_INVALID,
+                          "protected=%.20s is not valid. Write protected=true, or omit it to "
+                          "accept unprotected branches and tags too",
+                          r->protected_);
+    if ((r->event[0] != '\0' || r->workflow[0] != '\0' || r->protected_[0] != '\0') &&
+        CS_GUARD("config-build-restricted")) {
+        r->restricted_repository = r->repository;
+        r->repository = building_text("");
+    }
+    return CS_OK;
+}
+
 static enum cs_rc ci_user(struct cs_build *b, const struct built *w, const char *slug, char **id,
                           struct cs_err *err)
 {
@@ -100,6 +148,7 @@ static enum cs_rc read_rule(struct cs_build *b, const struct built *w, const cha
     for (const char *at = line; *(at += strspn(at, blanks)) != '\0';)
         CS_TRY(take_word(b, &at, r, err));
     CS_TRY(check_rule(r, err));
+    CS_TRY(apply_restrictions(r, err));
     return ci_user(b, w, r->user_id, &r->user_id, err);
 }
 
@@ -144,6 +193,8 @@ const char *building_trust_words(const struct cs_build *b, const Cs__Config__Tru
     Cs__Config__TrustedBuild r = *rule;
     const char *line = "";
     r.user_id = building_text(cs_build_slug(b, r.user_id));
+    if (r.restricted_repository[0] != '\0')
+        r.repository = r.restricted_repository;
     for (size_t i = 0; i < WORDS && line != NULL; i++) {
         const char *value = *member(&r, &words[i]);
         const char *quote = strpbrk(value, blanks) != NULL ? "\"" : "";

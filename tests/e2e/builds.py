@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Builds that a signing policy trusts: identity tokens instead of secrets, and build servers that vouch for an origin: builds.py NAME.
 SPDX-License-Identifier: Apache-2.0"""
+import base64
 import hashlib
 import json
 import time
@@ -111,6 +112,43 @@ def signs_for_a_trusted_build():
             call("PUT", f"Users/{nightly['userId']}", {"disabled": True})
             wait_until("a disabled user's builds get nothing", 20, lambda: http("GET", f"{g.api}/SigningRequests/{first}", token=feature)[0] == 403)
             refused(post(g.api, feature, name), 403, "identity.not_trusted", "no signing policy trusts")
+
+
+def stored_body(policy_id):
+    return base64.b64decode(next(e["body"] for e in call("GET", "Configuration")["entities"] if e["id"] == policy_id))
+
+
+def restricts_builds_by_event_workflow_and_protection():
+    name, user = f"events-{tag()}", ci_user()["slug"]
+    repository = f"acme/{name}"
+    with Issuer() as issuer:
+        project(name, readers=["ci"])
+        rule = f"user={user} issuer={issuer.url} repository={repository} branch=main"
+        strict = f"{rule} event=push,workflow_run workflow=.github/workflows/release.yml protected=true"
+        plain = policy(name, submitters=[user], trustedBuilds=[rule])
+        made = policy(name, slug="strict", submitters=[user], trustedBuilds=[strict])
+        check(made["trustedBuilds"] == [strict], f"the rule is returned as it was written: {made}")
+
+        # An older gateway reads the repository from field 3 only, so it matches no build against the new kind of rule.
+        field_3 = bytes([3 << 3 | 2, len(repository)]) + repository.encode()
+        check(field_3 in stored_body(plain["id"]) and field_3 not in stored_body(made["id"]), "only the restricted rule is hidden from older gateways")
+
+        with believing(issuer) as g:
+            def send(claims, slug="signing"):
+                return post(g.api, issuer.token(g.url, claims), name, slug)
+
+            for event in ("workflow_run", "issue_comment"):
+                refused(send(github(repository, event_name=event)), 403, "identity.not_trusted")
+            refused(send(github(repository, event_name="issue_comment")), 403, "identity.not_trusted", "The event 'issue_comment'", "branch=main event=issue_comment")
+            refused(send(gitlab(repository, pipeline_source="parent_pipeline")), 403, "identity.not_trusted", "The event 'parent_pipeline'", "event=push,web,api,schedule")
+
+            good = github(repository, workflow_ref=f"{repository}/.github/workflows/release.yml@refs/heads/main", ref_protected="true")
+            for change, reason in (({"event_name": "schedule"}, "permits only event=push,workflow_run"), ({"ref_protected": "false"}, "is not protected"),
+                                   ({"workflow_ref": f"{repository}/.github/workflows/test.yml@refs/heads/main"}, "workflow 'acme/")):
+                refused(send({**good, **change}, "strict"), 403, "identity.not_trusted", reason)
+            request = accepted(send({**good, "event_name": "workflow_run"}, "strict"))
+            check(origin_of(request)["verifiedBy"].endswith("(event workflow_run)"), "approvers see an event that is not in the default list")
+            wait_final(request, expect="Completed")
 
 
 def keeps_a_build_to_its_policies():
@@ -228,6 +266,10 @@ def says_what_is_wrong_with_a_trust_rule():
                          (rule.replace("=ci ", "=cj "), "no user 'cj'"),
                          (f"{rule} branch=next", "twice"),
                          (f"{rule} enviroment=release", "'enviroment' is none of"),
+                         (f"{rule} event=*", "no wildcards"),
+                         (f"{rule} event=push,", "not a list"),
+                         (f"{rule} event=push,pull_request_target", "cannot be trusted"),
+                         (f"{rule} protected=false", "protected=true"),
                          (f'{rule} environment="For all', "quote")):
         said = call("PUT", f"SigningPolicies/{made['id']}", {"trustedBuilds": [rule, line]}, 400)
         check(any(advice in e and "trusted build 2" in e for e in said["errors"].get("trustedBuilds", [])), f"{line}: {said}")

@@ -163,6 +163,10 @@ def tells_tags_from_branches(a):
         request, printed = a.submit(hub.upload(run, archive()))
         name = wait_until("its origin", 60, lambda: status_of(request).get("origin"))["repositoryData"]["branchName"]
         check(name == expected and ("contents: read" in printed) == name.endswith(unknown), f"{name}, not {expected}: {printed}")
+    for event in ("workflow_run", "issue_comment"):
+        request, printed = a.submit(hub.upload(hub.run(event=event), archive()))
+        name = wait_until("its origin", 60, lambda r=request: status_of(r).get("origin"))["repositoryData"]["branchName"]
+        check(name == f"not verified ({event} event on main)" and f"The event '{event}' started this run" in printed, f"{name}: {printed}")
     former, _, tagged = hub.run(), hub.run(), hub.run(ref="tags")
     hub.parents[tagged["head_sha"]] = hub.refs["heads/main"]["sha"]
     shown(former, "main")

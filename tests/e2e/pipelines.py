@@ -184,10 +184,13 @@ def signs_with_the_curl_of_the_manual():
 class Trusted:
     """Issuers that stand in for GitHub and GitLab, a gateway that believes them, and a policy with the page's rules."""
 
+    def __init__(self, more_rules=""):
+        self.rules = snippet("rules") + more_rules
+
     def __enter__(self):
         with contextlib.ExitStack() as stack:
             self.hub, self.lab = stack.enter_context(issuer.Issuer()), stack.enter_context(issuer.Issuer())
-            self.policy = stack.enter_context(policy_with(snippet("rules").replace("https://token.actions.githubusercontent.com", self.hub.url).replace("https://gitlab.com", self.lab.url)))
+            self.policy = stack.enter_context(policy_with(self.rules.replace("https://token.actions.githubusercontent.com", self.hub.url).replace("https://gitlab.com", self.lab.url)))
             self.url = stack.enter_context(issuer.believing(self.hub, self.lab)).url
             self.stack = stack.pop_all()
         return self
@@ -258,7 +261,8 @@ def signs_in_pipelines_without_a_secret():
 
 def goes_on_by_a_webhook():
     """The receiver does what a pipeline trigger does: it starts another pipeline, with the body in a file."""
-    with Trusted() as t, Receiver() as trigger, notifier(HERE), Webhook(trigger.url, statuses=["Completed"]):
+    rule = "  - user=ci issuer=https://gitlab.com repository=acme/hello branch=main event=trigger\n"
+    with Trusted(rule) as t, Receiver() as trigger, notifier(HERE), Webhook(trigger.url, statuses=["Completed"]):
         pipeline = t.pipeline("later", "webhook")
         request, _ = submits_and_ends(t, pipeline, number())
         decide(request, "Approve")

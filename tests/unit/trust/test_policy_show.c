@@ -226,6 +226,19 @@ static void every_word_of_a_trust_rule_is_shown(void **state)
     assert_non_null(strstr(s->out, "->  (user=alice issuer=https://ci.example repository=acme/* "
                                    "tag=v* environment=release)"));
     end(s);
+
+    s = begin();
+    rule.restricted_repository = rule.repository;
+    rule.repository = cs_field_text("");
+    rule.event = cs_field_text("push,workflow_run");
+    rule.workflow = cs_field_text("release.yml");
+    rule.protected_ = cs_field_text("true");
+    s->fresh.trusted_builds = rules;
+    s->fresh.n_trusted_builds = 1;
+    assert_int_equal(show(s, NULL), CS_OK);
+    assert_non_null(strstr(s->out, " event=push,workflow_run workflow=release.yml protected=true "
+                                   "repository=acme/*)"));
+    end(s);
 }
 
 int main(void)

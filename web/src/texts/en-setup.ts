@@ -157,7 +157,7 @@ export const setup = {
     } as Record<string, [string, string]>,
     approvalTimeHint: 'After it the file has to be sent again.',
     builds: 'Trusted builds',
-    trustedBuildsHint: 'One a line. The user is one of the build servers that may send files; tag=v* may stand for the branch, and environment=release may follow.',
+    trustedBuildsHint: 'One rule per line. user= names a CI user who is a submitter. Use branch=main or tag=v*. Optional: environment=release, workflow=.github/workflows/release.yml, protected=true, and event=push,schedule. Without event=, a rule permits push, release, workflow_dispatch and schedule on GitHub, and push, web, api and schedule on GitLab.',
     buildSystemsHint: 'For Jenkins: its own token goes with that of the sender, and the origin counts as verified.',
     more: 'More: hashes, times and limits',
     hashesHint: 'For tools that send no file: nobody sees what is signed.',
