@@ -314,7 +314,12 @@ static void tell_change(const struct audit_config *c, const struct audit_revisio
         json_decref(was); /* everything is gone: that is said */
         was = json_object();
     }
-    json_object_set_new(out, "fields", difference(c, was, now));
+    json_t *fields = difference(c, was, now);
+    if (r->change->rename != NULL) /* only the gateway's database has the key to the names */
+        json_array_append_new(
+            fields, json_pack("{s:s,s:s,s:s}", "field", "name", "old", "(encrypted)", "new",
+                              "(encrypted; see the user's history in the web application)"));
+    json_object_set_new(out, "fields", fields);
 }
 
 static void tell_registry(const struct audit_config *c, const struct audit_revision *r, json_t *out)

@@ -31,10 +31,8 @@ static void print_me(const json_t *me)
 {
     const json_t *session = json_object_get(me, "session");
     const json_t *account = json_object_get(me, "account");
-    cli_show(cli_member(me, "slug"));
-    printf(" (");
-    cli_show(cli_member(me, "name"));
-    printf("), ");
+    char user[CLI_USER_TEXT];
+    printf("%s, ", cli_user_text(me, user));
     cli_show(cli_member(me, "organizationName"));
     print_list("\n  roles: ", json_object_get(me, "roles"));
     if (session != NULL) {

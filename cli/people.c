@@ -42,10 +42,11 @@ static void print_user(const json_t *u)
 {
     const json_t *role = NULL;
     size_t i = 0;
-    printf("%-20s ", cli_member(u, "slug"));
+    /* The CI column precedes the name, so that no name can imitate it. */
+    printf("%-20s %-6s  ", cli_member(u, "slug"),
+           json_is_true(json_object_get(u, "isCi")) ? "CI" : "person");
     cli_show(cli_member(u, "name"));
-    printf("  %s%s%s", cli_member(u, "email"),
-           json_is_true(json_object_get(u, "isCi")) ? "  CI" : "",
+    printf("  %s%s", cli_member(u, "email"),
            json_is_true(json_object_get(u, "disabled")) ? "  disabled" : "");
     json_array_foreach(json_object_get(u, "roles"), i, role)
         printf("  %s", json_string_value(role));

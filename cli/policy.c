@@ -251,7 +251,8 @@ static void print_draft(const json_t *d)
     const json_t *e = NULL;
     size_t i = 0;
     printf("%s  %s  ", cli_member(d, "draftId"), cli_member(d, "preparedAt"));
-    cli_show(cli_member(json_object_get(d, "preparedBy"), "name"));
+    char user[CLI_USER_TEXT];
+    fputs(cli_user_text(json_object_get(d, "preparedBy"), user), stdout);
     if (json_is_true(json_object_get(d, "outdated")))
         fputs(", outdated", stdout);
     else

@@ -80,6 +80,22 @@ void cli_show(const char *text)
     fwrite(shown.ptr, 1, shown.len, stdout);
 }
 
+const char *cli_user_text(const json_t *user, char out[CLI_USER_TEXT])
+{
+    enum { LONGEST_NAME = 250 };
+    CS_AUTO_BUF shown = CS_BUF_INIT(1 << 16);
+    const char *slug = cli_member(user, "slug");
+    const char *name = cli_member(user, "name");
+    cs_ignore(cs_text_show(&shown, name, strlen(name), NULL), "what does not fit is left out");
+    name = shown.len == 0 ? "" : (const char *)shown.ptr;
+    const int n = (int)cs_utf8_fit(name, shown.len, LONGEST_NAME);
+    const bool both = slug[0] != '\0' && n > 0; /* an older gateway sends no slug */
+    snprintf(out, CLI_USER_TEXT, "%s%.100s%s%.*s%s",
+             json_is_true(json_object_get(user, "isCi")) ? "[CI] " : "", slug, both ? " (" : "", n,
+             name, both ? ")" : "");
+    return out;
+}
+
 void cli_say(const struct cli_args *args, const char *fmt, ...)
 {
     va_list ap;

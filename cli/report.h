@@ -36,5 +36,9 @@ json_t *cli_text(const char *text);
 /* Prints text from outside, such as a file name: nothing in it reaches the terminal as a command,
  * or hides or turns round what stands beside it. */
 void cli_show(const char *text);
+enum { CLI_USER_TEXT = 400 };
+/* Formats a user of an API response as "slug (Name)", with "[CI] " in front for a CI user, and
+ * returns 'out'. The name comes last, so it cannot imitate the marker or the slug. */
+const char *cli_user_text(const json_t *user, char out[CLI_USER_TEXT]);
 /* A line for people; nothing with --json. */
 void cli_say(const struct cli_args *args, const char *fmt, ...) CS_PRINTF(2, 3);

@@ -158,13 +158,14 @@ static enum cs_rc name_people(const json_t *list, const char *last, char *out, s
     size_t at = strlen(out);
     const json_t *one = NULL;
     const size_t n = json_array_size(list);
+    char user[CLI_USER_TEXT];
     json_array_foreach(list, i, one)
     {
         CS_TRY(cs_strf(out + at, size - at, err, "%s%s",
                        i == 0       ? ""
                        : i + 1 == n ? last
                                     : ", ",
-                       cli_member(one, "name")));
+                       cli_user_text(one, user)));
         at = strlen(out);
     }
     return CS_OK;

@@ -210,12 +210,13 @@ static enum cs_rc reason_of(const json_t *status, char *out, size_t size, struct
     size_t i = 0;
     const json_t *vote = NULL;
     const char *message = cli_member(json_object_get(status, "failure"), "message");
-    const char *by = cli_member(json_object_get(status, "canceledBy"), "name");
+    char user[CLI_USER_TEXT];
+    const char *by = cli_user_text(json_object_get(status, "canceledBy"), user);
     json_array_foreach(json_object_get(json_object_get(status, "approvals"), "given"), i, vote)
     {
         const char *why = cli_member(vote, "comment");
         if (strcmp(cli_member(vote, "decision"), "deny") == 0)
-            return cs_strf(out, size, err, "by %s%s%s", cli_member(vote, "name"),
+            return cs_strf(out, size, err, "by %s%s%s", cli_user_text(vote, user),
                            why[0] == '\0' ? "" : ": ", why);
     }
     return message[0] != '\0' || by[0] == '\0' ? cs_strf(out, size, err, "%s", message)
@@ -261,8 +262,9 @@ static void note_people(const json_t *row, json_t *people)
 {
     size_t i = 0;
     const json_t *one = NULL;
+    char user[CLI_USER_TEXT];
     json_array_foreach(json_object_get(json_object_get(row, "approvals"), "asked"), i, one)
-        json_object_set_new(people, cli_member(one, "name"), json_true());
+        json_object_set_new(people, cli_user_text(one, user), json_true());
 }
 
 /* " of Alice, Bob"; as many as there is room for. */

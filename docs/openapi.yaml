@@ -2092,6 +2092,8 @@ paths:
                           properties:
                             userId: {$ref: "#/components/schemas/Id"}
                             name: {type: string}
+                            slug: {type: string}
+                            isCi: {type: boolean}
                           additionalProperties: false
                         comment: {type: string}
                         logIndex: {type: integer, minimum: 0, description: "The leaf of the audit log that is this event."}
@@ -2638,7 +2640,7 @@ components:
         quorum: {type: integer, minimum: 0, maximum: 36500}
         approvers: {type: array, maxItems: 256, items: {type: string}}
         submitters: {type: array, maxItems: 256, items: {type: string}}
-        trustedBuilds: {type: array, maxItems: 256, items: {type: string, maxLength: 1000}, description: "Like user=ci issuer=https://gitlab.com repository=acme/hello branch=main."}
+        trustedBuilds: {type: array, maxItems: 256, items: {type: string, maxLength: 1000}, description: "Like user=ci issuer=https://gitlab.com repository=acme/hello branch=main. Optional parts: repository-id=, environment=, event= (names separated by commas), workflow=, protected=true."}
         buildSystems: {type: array, maxItems: 256, items: {type: string}, description: "CI users whose token, behind the submitter's, vouches for the origin."}
         assurance: {enum: [none, session, email-token, session+email-token, passkey]}
         hashes: {type: boolean}
@@ -2661,7 +2663,7 @@ components:
         quorum: {type: integer, minimum: 0, maximum: 36500}
         approvers: {type: array, maxItems: 256, items: {type: string}}
         submitters: {type: array, maxItems: 256, items: {type: string}}
-        trustedBuilds: {type: array, maxItems: 256, items: {type: string, maxLength: 1000}, description: "Like user=ci issuer=https://gitlab.com repository=acme/hello branch=main."}
+        trustedBuilds: {type: array, maxItems: 256, items: {type: string, maxLength: 1000}, description: "Like user=ci issuer=https://gitlab.com repository=acme/hello branch=main. Optional parts: repository-id=, environment=, event= (names separated by commas), workflow=, protected=true."}
         buildSystems: {type: array, maxItems: 256, items: {type: string}, description: "CI users whose token, behind the submitter's, vouches for the origin."}
         assurance: {enum: [none, session, email-token, session+email-token, passkey]}
         hashes: {type: boolean}
@@ -2787,6 +2789,8 @@ components:
             properties:
               userId: {$ref: "#/components/schemas/Id"}
               name: {type: string}
+              slug: {type: string}
+              isCi: {type: boolean}
             additionalProperties: false
           with: {type: string, description: "The API token's name, or `session`."}
           from: {type: string, description: "The address that it came from, while that is kept."}
@@ -2890,6 +2894,8 @@ components:
                 properties:
                   userId: {$ref: "#/components/schemas/Id"}
                   name: {type: string}
+                  slug: {type: string}
+                  isCi: {type: boolean}
                 additionalProperties: false
               preparedAt: {$ref: "#/components/schemas/Time"}
               signaturesMissing: {type: integer, minimum: 0}
@@ -2975,6 +2981,8 @@ components:
                   properties:
                     userId: {$ref: "#/components/schemas/Id"}
                     name: {type: string}
+                    slug: {type: string}
+                    isCi: {type: boolean}
                   additionalProperties: false
               submitters:
                 type: array
@@ -2982,6 +2990,7 @@ components:
                   type: object
                   required: [userId, name, slug]
                   properties:
+                    isCi: {type: boolean}
                     userId: {$ref: "#/components/schemas/Id"}
                     name: {type: string}
                     slug: {type: string}
@@ -3180,6 +3189,8 @@ components:
             properties:
               approverId: {$ref: "#/components/schemas/Id"}
               name: {type: string}
+              slug: {type: string}
+              isCi: {type: boolean}
               comment: {type: string}
               decision: {enum: [approve, deny]}
               at: {$ref: "#/components/schemas/Time"}
@@ -3194,6 +3205,8 @@ components:
             properties:
               userId: {$ref: "#/components/schemas/Id"}
               name: {type: string}
+              slug: {type: string}
+              isCi: {type: boolean}
               awayUntil: {$ref: "#/components/schemas/Time", description: "Somebody else is asked meanwhile. Not told in lists."}
             additionalProperties: false
       additionalProperties: false
@@ -3203,6 +3216,8 @@ components:
       properties:
         userId: {$ref: "#/components/schemas/Id"}
         name: {type: string}
+        slug: {type: string, description: "Identifies the user. Show it beside the name, which users can change."}
+        isCi: {type: boolean}
       additionalProperties: false
     Submitter:
       type: object
@@ -3210,6 +3225,7 @@ components:
       properties:
         userId: {$ref: "#/components/schemas/Id"}
         name: {type: string}
+        slug: {type: string, description: "Identifies the user. Show it beside the name, which users can change."}
         isCi: {type: boolean}
       additionalProperties: false
     Failure:
@@ -3358,6 +3374,8 @@ components:
           type: object
           required: [name, isCi]
           properties:
+            userId: {$ref: "#/components/schemas/Id"}
+            slug: {type: string}
             name: {type: string}
             isCi: {type: boolean}
           additionalProperties: false
@@ -3373,6 +3391,8 @@ components:
             type: object
             required: [name, decision, at]
             properties:
+              slug: {type: string}
+              isCi: {type: boolean}
               name: {type: string}
               decision: {enum: [approve, deny]}
               at: {$ref: "#/components/schemas/Time"}

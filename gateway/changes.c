@@ -12,6 +12,7 @@
 #include "permits.h"
 #include "persons.h"
 #include "relay.h"
+#include "renames.h"
 #include "revocations.h"
 
 #include <string.h>
@@ -206,6 +207,7 @@ static bool wait_until_sent(struct call *c, const struct changes *ch)
 
 static enum cs_rc write_all(struct call *c, struct changes *ch, struct cs_err *err)
 {
+    CS_TRY(renames_record(c, ch, err));
     const struct persons persons = {
         .changes = ch->list, .n_changes = ch->n, .people = ch->people, .n_people = ch->n_people};
     char client[CALLER_ADDRESS];
@@ -251,8 +253,12 @@ bool changes_make(struct call *c, struct changes *ch, bool *sent)
         drafts_keep(c, ch, missing);
         return false;
     }
-    if (!check_signatures(c, ch))
-        return false;
+    return check_signatures(c, ch) && changes_commit(c, ch, sent);
+}
+
+bool changes_commit(struct call *c, struct changes *ch, bool *sent)
+{
+    struct cs_err err = {0};
     err.rc = write_all(c, ch, &err);
     call_release_db(c);
     if (err.rc == CS_OK)

@@ -32,3 +32,6 @@ bool changes_late(struct call *c, const struct changes *ch);
 /* All or none. Answers the call and returns false when they were not taken. *sent: they are in
  * force; else they will be, once Kafka answers. */
 bool changes_make(struct call *c, struct changes *ch, bool *sent);
+/* The last step of changes_make, for changes that need no permission and no signatures. Needs
+ * c->db, and releases it. */
+bool changes_commit(struct call *c, struct changes *ch, bool *sent);

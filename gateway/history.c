@@ -186,6 +186,9 @@ static enum cs_rc fields_of(const struct history *h, const struct revision *r, j
     else if (r->kind == CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE)
         compare_freezes((const Cs__Config__Freeze *)parsed(h, r->kind, before),
                         (const Cs__Config__Freeze *)parsed(h, r->kind, r->body), out);
+    if (r->change != NULL && r->change->rename != NULL)
+        add_field(out, "name", names_text(h->c, r->change->rename->old_name),
+                  names_text(h->c, r->change->rename->new_name));
     compare_hidden(r->kind, parsed(h, r->kind, before), parsed(h, r->kind, after), out);
     return CS_OK;
 }

@@ -41,11 +41,11 @@ static json_t *decisions_of(struct call *c, const struct invitation *i)
     for (size_t k = 0; k < i->r->n_votes; k++) {
         const Cs__Store__Vote *v = i->r->votes[k];
         json_t *j =
-            json_pack("{s:s,s:s,s:o}", "name", names_of(c, v->approver_id), "decision",
+            json_pack("{s:s,s:o}", "decision",
                       v->decision == CS__COMMANDS__DECISION__DECISION_DENY ? "deny" : "approve",
                       "at", answer_time(v->at_ms));
         answer_set(j, "comment", names_text(c, v->comment));
-        json_array_append_new(list, j);
+        json_array_append_new(list, names_add_user(c, j, v->approver_id));
     }
     return list;
 }
@@ -75,13 +75,13 @@ static bool put_contents(struct call *c, json_t *j, const struct invitation *i,
 static json_t *document(struct call *c, const struct invitation *i)
 {
     const Cs__Commands__RequestSubmitted *s = i->request;
-    json_t *j = json_pack(
-        "{s:s,s:s,s:s,s:{s:s,s:b},s:o,s:o,s:o,s:o,s:{s:s},s:o}", "signingRequestId", i->request_id,
-        "invitation", state_of(i), "state", request_status(i->r->state), "requester", "name",
-        names_of(c, s->submitter->user_id), "isCi", s->submitter->is_ci, "origin", status_origin(s),
-        "parameters", status_parameters(s), "submittedAt", answer_time(i->r->submitted_at_ms),
-        "expiresAt", answer_time(i->expires_at_ms), "approver", "name", names_of(c, i->approver_id),
-        "decisions", decisions_of(c, i));
+    json_t *j =
+        json_pack("{s:s,s:s,s:s,s:o,s:o,s:o,s:o,s:o,s:{s:s},s:o}", "signingRequestId",
+                  i->request_id, "invitation", state_of(i), "state", request_status(i->r->state),
+                  "requester", names_submitter(c, s->submitter), "origin", status_origin(s),
+                  "parameters", status_parameters(s), "submittedAt",
+                  answer_time(i->r->submitted_at_ms), "expiresAt", answer_time(i->expires_at_ms),
+                  "approver", "name", names_of(c, i->approver_id), "decisions", decisions_of(c, i));
     if (s->artifact != NULL)
         json_object_set_new(j, "artifact",
                             json_pack("{s:s,s:I,s:o}", "fileName", s->artifact->file_name, "size",

@@ -66,9 +66,7 @@ static json_t *submitters_of(struct call *c, const Cs__Config__SigningPolicy *p)
         if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, p->submitter_ids[i], true,
                      c->a, &user, NULL) != CS_OK)
             continue;
-        json_t *one = names_person(c, p->submitter_ids[i]);
-        json_object_set_new(one, "slug", json_string(user.slug));
-        json_array_append_new(list, one);
+        json_array_append_new(list, names_person(c, p->submitter_ids[i]));
     }
     return list;
 }

@@ -8,6 +8,7 @@
 #include "codec/message.h"
 #include "fields.h"
 #include "me.h"
+#include "renames.h"
 
 #include <string.h>
 
@@ -169,7 +170,7 @@ static enum cs_rc write_settings(struct call *c, const Cs__Store__Settings *s, s
 }
 
 /* Names stand in mails and beside approvals: nobody takes that of somebody else. */
-static enum cs_rc write_name(struct call *c, const char *name, struct cs_err *err)
+static enum cs_rc check_name_unused(struct call *c, const char *name, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(name), CS_VT(c->who.user->id)};
@@ -181,9 +182,11 @@ static enum cs_rc write_name(struct call *c, const char *name, struct cs_err *er
                      false, c->a, &e, NULL) == CS_OK &&
             strcmp(e.organization, c->who.user->organization_id) == 0 &&
             CS_GUARD("gateway-own-name"))
-            return cs_err_code(err, CS_CONFLICT, "name.taken", "somebody else is called so here");
+            return cs_err_code(
+                err, CS_CONFLICT, "name.taken",
+                "another user in this organization has this name; choose a different one");
     }
-    return cs_db_exec(c->db, "UPDATE users_private SET name=? WHERE user_id=?", v, 2, NULL, err);
+    return CS_OK;
 }
 
 static void answer_me(struct call *c, const struct cs_err *err)
@@ -199,9 +202,19 @@ void rename_end(struct call *c)
     struct fields f = {.c = c};
     struct cs_err err = {0};
     const char *name = fields_text(&f, "name", NAME, true);
-    if (!fields_good(&f))
+    bool sent = false;
+    struct changes *ch = fields_good(&f) ? changes_new(c) : NULL;
+    if (ch == NULL)
         return;
-    err.rc = write_name(c, name, &err);
+    err.rc = check_name_unused(c, name, &err);
+    if (err.rc == CS_OK)
+        err.rc = renames_prepare_own(c, name, ch, &err);
+    const bool refused = err.rc == CS_OK && ch->n > 0 && !changes_commit(c, ch, &sent);
+    json_decref(ch->errors);
+    if (refused)
+        return;
+    if (err.rc == CS_OK)
+        err.rc = call_take_db(c, &err);
     answer_me(c, &err);
 }
 

@@ -112,11 +112,10 @@ static json_t *approvals(struct call *c, const Cs__Store__RequestRecord *r)
     for (size_t i = 0; i < r->n_votes; i++) {
         const bool no = r->votes[i]->decision == CS__COMMANDS__DECISION__DECISION_DENY;
         denied = denied || no;
-        json_t *v = json_pack("{s:s,s:s,s:s,s:o}", "approverId", r->votes[i]->approver_id, "name",
-                              names_of(c, r->votes[i]->approver_id), "decision",
+        json_t *v = json_pack("{s:s,s:s,s:o}", "approverId", r->votes[i]->approver_id, "decision",
                               no ? "deny" : "approve", "at", answer_time(r->votes[i]->at_ms));
         answer_set(v, "comment", names_text(c, r->votes[i]->comment));
-        json_array_append_new(given, v);
+        json_array_append_new(given, names_add_user(c, v, r->votes[i]->approver_id));
     }
     return json_pack("{s:i,s:o,s:b,s:o}", "required", (int)r->quorum, "given", given, "denied",
                      denied, "asked", asked(c, r));
@@ -157,7 +156,7 @@ static void put_undelivered(struct call *c, json_t *j, const Cs__Store__RequestR
         const Cs__Store__Invitation *inv = r->invitations[i];
         if (inv->open && inv->undelivered[0] != '\0')
             all = cs_arena_printf(c->a, "%sthe mail to %s was refused: %s; ", all,
-                                  names_of(c, inv->approver_id), inv->undelivered);
+                                  names_label(c, inv->approver_id), inv->undelivered);
     }
     if (all == NULL || all[0] == '\0')
         return;
@@ -241,9 +240,7 @@ static void put_story(struct call *c, json_t *j, const struct found_request *f)
     const Cs__Common__Artifact *file = f->request->artifact;
     json_object_set_new(j, "submittedAt", answer_time(r->submitted_at_ms));
     if (by != NULL)
-        json_object_set_new(j, "submitter",
-                            json_pack("{s:s,s:s,s:b}", "userId", by->user_id, "name",
-                                      names_of(c, by->user_id), "isCi", by->is_ci));
+        json_object_set_new(j, "submitter", names_submitter(c, by));
     if (file != NULL) {
         answer_set(j, "fileName", file->file_name);
         json_object_set_new(j, "size", json_integer((json_int_t)file->size));

@@ -224,10 +224,8 @@ static struct mail_held describe(struct reader *r, const struct waiting *w, cons
                           .file = w->q->artifact == NULL ? "" : w->q->artifact->file_name,
                           .policy = policy_name(r, w),
                           .expires_at_ms = w->r->deadline_ms};
-    const char *address = "";
-    if (strcmp(h->submitter_id, h->requester) != 0 &&
-        story_person(r, h->submitter_id, &f.sender, &address, NULL) != CS_OK)
-        f.sender = NULL;
+    if (strcmp(h->submitter_id, h->requester) != 0)
+        f.sender = story_user(r, h->submitter_id);
     return f;
 }
 

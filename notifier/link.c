@@ -33,7 +33,6 @@ enum cs_rc link_open(struct reader *r, const Cs__Events__AccountLinkToMail *m, c
                      struct link_to_mail *out, struct cs_err *err)
 {
     struct cs_event e;
-    const char *address = "";
     CS_TRY(cs_open(r->opener, cs_field_bytes(&m->link_envelope), NULL, -1, r->a, &e, err));
     if (strcmp(e.type->name, "cs.commands.AccountLinkIssued") != 0)
         return cs_err_code(err, CS_DENIED, "envelope.other_type", "it is a %s", e.type->name);
@@ -43,9 +42,8 @@ enum cs_rc link_open(struct reader *r, const Cs__Events__AccountLinkToMail *m, c
         return cs_err_code(err, CS_DENIED, "notifier.link", "the link is for somebody else");
     if (cs_now_ms() >= issued->expires_at_ms)
         return cs_err_code(err, CS_CONFLICT, "notifier.link", "the link's time is over");
-    *out = (struct link_to_mail){.by = "", .expires_at_ms = issued->expires_at_ms};
-    if (issued->by != NULL)
-        cs_ignore(story_person(r, issued->by->user_id, &out->by, &address, NULL),
-                  "it is said without");
+    *out =
+        (struct link_to_mail){.by = story_user(r, issued->by == NULL ? NULL : issued->by->user_id),
+                              .expires_at_ms = issued->expires_at_ms};
     return unseal(r, issued, &out->url, err);
 }

@@ -8,7 +8,7 @@ struct Cs__Events__AccountLinkToMail;
 /* In the reader's arena. */
 struct link_to_mail {
     const char *url;
-    const char *by; /* who invites; "" */
+    struct mail_user by; /* who invites */
     int64_t expires_at_ms;
 };
 

@@ -123,7 +123,6 @@ static enum cs_rc roles(struct reader *r, const Cs__Config__ConfigChanged *cc, s
 {
     ProtobufCMessage *m = NULL;
     const Cs__Config__User *before = NULL;
-    const char *address = "";
     struct notice_roles *changed = cs_arena_alloc(r->a, sizeof(*changed));
     if (changed == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -137,11 +136,10 @@ static enum cs_rc roles(struct reader *r, const Cs__Config__ConfigChanged *cc, s
     n->gone = changed->taken;
     n->n_gone = changed->n_taken;
     n->since_ms = cc->header->occurred_at_ms;
-    if (story_person(r, u->id, &n->person, &address, NULL) != CS_OK)
-        n->person = u->slug; /* forgotten meanwhile */
+    n->person = story_user(r, u->id).name;
+    n->person_slug = u->slug;
     if (cc->changed_by != NULL)
-        cs_ignore(story_person(r, cc->changed_by->user_id, &out->mail.actor, &address, NULL),
-                  "it is told without");
+        out->mail.actor = story_user(r, cc->changed_by->user_id);
     return CS_OK;
 }
 
@@ -201,6 +199,7 @@ static enum cs_rc signins(struct reader *r, const struct delivery *d, struct mai
     CS_TRY(open_head(r, user_id, &cs__config__user__descriptor, &m, err));
     if (strcmp(((const Cs__Config__User *)m)->organization_id, d->organization_id) != 0)
         return cs_err_code(err, CS_DENIED, "notice.organization", "the account is another one's");
+    n->person_slug = ((const Cs__Config__User *)m)->slug;
     return story_person(r, user_id, &n->person, &address, err);
 }
 

@@ -209,13 +209,11 @@ static enum cs_rc put_absent(struct sender *s, struct letter *l, const struct de
                              struct cs_err *err)
 {
     const char *absent = NULL;
-    const char *address = NULL;
     const struct choices c = {
         .db = s->r.db, .a = s->r.a, .r = l->story.r, .approver_id = d->recipient_id};
     CS_TRY(choices_absent(&c, &absent, &l->order.away_until_ms, err));
     if (absent != NULL)
-        cs_ignore(story_person(&s->r, absent, &l->order.stands_in_for, &address, NULL),
-                  "it is asked without");
+        l->order.stands_in_for = story_user(&s->r, absent);
     return CS_OK;
 }
 

@@ -49,11 +49,20 @@ const char *story_open_text(struct reader *r, const struct Cs__Common__SealedTex
     return copy == NULL ? "" : copy;
 }
 
-static const char *name_of(struct reader *r, const char *user_id)
+struct mail_user story_user(struct reader *r, const char *user_id)
 {
-    const char *name = "";
+    struct mail_user user = {.name = "", .slug = ""};
     const char *address = "";
-    return user_id != NULL && story_person(r, user_id, &name, &address, NULL) == CS_OK ? name : "";
+    if (user_id == NULL)
+        return user;
+    cs_ignore(story_person(r, user_id, &user.name, &address, NULL), "an erased user has no name");
+    const Cs__Config__User *u =
+        (const Cs__Config__User *)story_entity(r, user_id, &cs__config__user__descriptor);
+    if (u != NULL) {
+        user.slug = u->slug;
+        user.is_ci = u->is_ci;
+    }
+    return user;
 }
 
 static enum cs_rc load_record(struct reader *r, const char *request_id, struct story *out,
@@ -185,7 +194,7 @@ static void put_votes(struct reader *r, struct story *s)
     for (size_t i = 0; votes != NULL && i < s->r->n_votes; i++) {
         const Cs__Store__Vote *v = s->r->votes[i];
         votes[s->mail.n_votes++] =
-            (struct mail_vote){.name = name_of(r, v->approver_id),
+            (struct mail_vote){.approver = story_user(r, v->approver_id),
                                .denied = v->decision == CS__COMMANDS__DECISION__DECISION_DENY,
                                .at_ms = v->at_ms,
                                .comment = story_open_text(r, v->comment)};
@@ -199,13 +208,14 @@ static void put_request(struct reader *r, struct story *s)
     s->mail.request_id = s->r->request_id;
     s->mail.submitted_at_ms = s->r->submitted_at_ms;
     s->mail.expires_at_ms = s->r->deadline_ms;
-    s->mail.requester = name_of(r, q->submitter == NULL ? NULL : q->submitter->user_id);
+    s->mail.requester = story_user(r, q->submitter == NULL ? NULL : q->submitter->user_id);
+    s->mail.requester.is_ci = q->submitter != NULL && q->submitter->is_ci;
     s->mail.description = story_open_text(r, q->description);
     s->mail.origin = q->origin;
     s->mail.n_origin = q->n_origin;
     s->mail.origin_verified_by = q->origin_verified_by;
     s->mail.failure = s->r->failure;
-    s->mail.actor = s->r->by == NULL ? "" : name_of(r, s->r->by->user_id);
+    s->mail.actor = story_user(r, s->r->by == NULL ? NULL : s->r->by->user_id);
     if (q->artifact != NULL) {
         s->mail.file_name = q->artifact->file_name;
         s->mail.size = q->artifact->size;

@@ -45,5 +45,8 @@ enum cs_rc story_read(struct reader *r, const char *request_id, struct story *ou
 /* Name and address of a person; CS_NOT_FOUND when they were forgotten. In the arena. */
 enum cs_rc story_person(struct reader *r, const char *user_id, const char **name,
                         const char **address, struct cs_err *err) CS_MUST_CHECK;
+/* Returns what mails show of a user, in the arena. Unknown parts are "", as are all parts if
+ * 'user_id' is NULL. */
+struct mail_user story_user(struct reader *r, const char *user_id);
 /* Personal text in clear; "" when it cannot be opened. */
 const char *story_open_text(struct reader *r, const struct Cs__Common__SealedText *t);

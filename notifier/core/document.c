@@ -4,6 +4,7 @@
 
 #include "base/guard.h"
 #include "base/str.h"
+#include "mail.h"
 
 #include <stdarg.h>
 #include <stdint.h>
@@ -89,6 +90,17 @@ const char *document_clean(struct cs_arena *a, const char *text, size_t max)
                    : cs_arena_strndup(a, (const char *)out.ptr, out.len);
 }
 
+const char *document_user(struct cs_arena *a, const struct mail_user *user, const char *otherwise)
+{
+    const char *name = document_clean(a, user->name, 100);
+    const char *slug = document_clean(a, CS_GUARD("mail-user-slug") ? user->slug : NULL, 100);
+    if (name == NULL || slug == NULL)
+        return NULL;
+    if (name[0] != '\0' && slug[0] != '\0')
+        return cs_arena_printf(a, "%s (%s)", name, slug);
+    return name[0] != '\0' ? name : slug[0] != '\0' ? slug : otherwise;
+}
+
 /* ---- plain text ---- */
 
 static enum cs_rc underline(struct cs_buf *out, const char *title, struct cs_err *err)
@@ -119,6 +131,8 @@ static enum cs_rc text_block(const struct block *b, struct cs_buf *out, struct c
     case BLOCK_FACT:
     case BLOCK_DIGEST:
         return cs_buf_addf(out, err, "  %s: %s\n", b->a, b->b);
+    case BLOCK_CI_USER: /* the marker precedes the colon, where no name can put it */
+        return cs_buf_addf(out, err, "  %s CI user: %s\n", b->a, b->b);
     case BLOCK_LINK:
         return cs_buf_addf(out, err, "Link: %s\n", b->b);
     case BLOCK_CODES:

@@ -10,6 +10,7 @@ enum block_kind {
     BLOCK_HEADING,   /* a */
     BLOCK_ITEM,      /* a: a heading inside a section */
     BLOCK_FACT,      /* a: label, b: value */
+    BLOCK_CI_USER,   /* a: label, b: a CI user, who gets a badge */
     BLOCK_DIGEST,    /* a: label, b: hexadecimal */
     BLOCK_LINK,      /* a: words of the button, b: address */
     BLOCK_CODES,     /* a: approves, b: denies; XXXX-XXXX */
@@ -51,6 +52,11 @@ void document_fact(struct document *d, const char *label, const char *value);
  * Text that is written from right to left comes between isolates, so that it reorders nothing
  * beside it. NULL becomes "". NULL when the arena is full. */
 const char *document_clean(struct cs_arena *a, const char *text, size_t max);
+
+struct mail_user;
+/* Returns "Name (slug)", cleaned. A long name is shortened, never the slug. Returns 'otherwise' if
+ * the user has neither, and NULL when the arena is full. */
+const char *document_user(struct cs_arena *a, const struct mail_user *user, const char *otherwise);
 
 /* CS_LIMIT when something did not fit, CS_NOMEM. */
 enum cs_rc document_text(const struct document *d, struct cs_buf *out,

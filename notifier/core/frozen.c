@@ -140,9 +140,10 @@ static void one_file(struct document *d, const struct mail_held *f)
         f->expires_at_ms == 0
             ? ""
             : cs_arena_printf(d->arena, ", until %s", section_moment(d->arena, f->expires_at_ms));
-    const char *sender = f->sender == NULL
-                             ? ""
-                             : cs_arena_printf(d->arena, ", sent by %s", clean(d, f->sender, 100));
+    const char *sender =
+        f->sender.slug == NULL
+            ? ""
+            : cs_arena_printf(d->arena, ", sent by %s", document_user(d->arena, &f->sender, ""));
     document_add(d, BLOCK_FACT, "File",
                  cs_arena_printf(d->arena, "%s, under %s%s%s", clean(d, f->file, 120),
                                  clean(d, f->policy, 200), sender, until));

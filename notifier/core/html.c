@@ -10,6 +10,9 @@
 #define MONO "font-family:ui-monospace,'SF Mono','Cascadia Mono',Menlo,Consolas,monospace;"
 #define INK "color:#1a1f29;"
 #define SOFT "color:#545d6d;"
+#define CI_BADGE                                                                                   \
+    "<span style=\"padding:2px 8px;border-radius:4px;background:#2456c8;color:#ffffff;"            \
+    "font-size:12px;font-weight:700;white-space:nowrap\">CI user</span> "
 
 static enum cs_rc put(struct cs_buf *out, const char *text, struct cs_err *err)
 {
@@ -40,7 +43,8 @@ static enum cs_rc fact(struct cs_buf *out, const struct block *b, struct cs_err 
                   "<tr><td class=\"soft\" valign=\"top\" width=\"130\" style=\"" FONT SOFT
                   "font-size:13px;line-height:22px;padding:2px 16px 2px 0;word-break:break-word\">",
                   b->a, "</td>", err));
-    return around(out, value, b->b, "</td></tr>\n", err);
+    CS_TRY(cs_buf_add_str(out, value, err));
+    return around(out, b->kind == BLOCK_CI_USER ? CI_BADGE : "", b->b, "</td></tr>\n", err);
 }
 
 static enum cs_rc code_cell(struct cs_buf *out, const char *words, const char *code,
@@ -110,6 +114,7 @@ static enum cs_rc html_block(const struct block *b, struct cs_buf *out, struct c
     case BLOCK_SPACE:
         return CS_OK;
     case BLOCK_FACT:
+    case BLOCK_CI_USER:
     case BLOCK_DIGEST:
         return fact(out, b, err);
     case BLOCK_LINK:

@@ -76,9 +76,9 @@ static const char *code_text(struct cs_arena *a, const char *code)
 
 static void ask(struct document *d, const struct words *w)
 {
-    if (w->o->stands_in_for != NULL)
+    if (w->o->stands_in_for.slug != NULL)
         document_addf(d, BLOCK_NOTICE, "You stand in for %s, who is away until %s.",
-                      document_clean(d->arena, w->o->stands_in_for, 100),
+                      document_user(d->arena, &w->o->stands_in_for, ""),
                       section_moment(d->arena, w->o->away_until_ms));
     stop_note(d, w->s->stop,
               "Your decision counts all the same, and the file is signed after the thaw.");
@@ -414,10 +414,10 @@ enum cs_rc mail_compose(const struct mail_order *o, const struct mail_story *s, 
     const struct words w = {.o = o,
                             .s = s,
                             .file = document_clean(a, either(s->file_name, "a hash"), 120),
-                            .requester = document_clean(a, either(s->requester, "Somebody"), 100),
+                            .requester = document_user(a, &s->requester, "an unknown user"),
                             .policy = document_clean(a, either(s->policy, "of the project"), 100),
                             .project = document_clean(a, either(s->project, "(unknown)"), 100),
-                            .actor = document_clean(a, s->actor, 100)};
+                            .actor = document_user(a, &s->actor, "")};
     if (d->request_id == NULL || w.file == NULL || w.requester == NULL || w.policy == NULL ||
         w.project == NULL || w.actor == NULL)
         return cs_err_set(err, CS_NOMEM, "mail");

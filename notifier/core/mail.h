@@ -46,9 +46,16 @@ struct mail_certificate {
     int64_t not_after_ms;
 };
 
+/* A user in a mail. Users choose their names, so mails show the slug too. Texts may be NULL. */
+struct mail_user {
+    const char *name;
+    const char *slug;
+    bool is_ci;
+};
+
 /* One decision that was made; what decided mails tell. */
 struct mail_vote {
-    const char *name;
+    struct mail_user approver;
     bool denied;
     int64_t at_ms;
     const char *comment;
@@ -59,6 +66,7 @@ struct mail_notice {
     int64_t now_ms;
     const char *person; /* whose roles changed, or whose account is tried; the service that put a
                            record aside */
+    const char *person_slug; /* NULL if 'person' is not a user */
     const char *const *list; /* policies that use a certificate; roles that were given */
     size_t n_list;
     const char *const *gone; /* roles that were taken */
@@ -74,8 +82,8 @@ struct mail_notice {
 struct mail_held {
     const char *request_id;
     const char *file;
-    const char *policy; /* "Hello / Release signing" */
-    const char *sender; /* NULL: whom the mail goes to */
+    const char *policy;      /* "Hello / Release signing" */
+    struct mail_user sender; /* empty if it is the recipient */
     int64_t expires_at_ms;
 };
 
@@ -106,7 +114,7 @@ struct mail_story {
     const char *project;
     const char *policy;
     uint32_t quorum;
-    const char *requester;
+    struct mail_user requester;
     const char *description;
     int64_t submitted_at_ms;
     int64_t expires_at_ms;
@@ -122,7 +130,7 @@ struct mail_story {
     const struct mail_vote *votes;
     size_t n_votes;
     const struct Cs__Common__Failure *failure;
-    const char *actor;                /* who denied, canceled, invited, or changed roles */
+    struct mail_user actor;           /* who denied, canceled, invited, or changed roles */
     const struct mail_notice *notice; /* of its kinds */
     const struct mail_stop *stop; /* the freeze that the mail is about, or that holds the request */
 };
@@ -137,7 +145,7 @@ struct mail_order {
     const char *link;
     const char *approve; /* 8 characters */
     const char *deny;
-    const char *stands_in_for; /* the name of an approver who is away; NULL: nobody */
+    struct mail_user stands_in_for; /* an absent approver; empty if there is none */
     int64_t away_until_ms;
 };
 

@@ -114,8 +114,9 @@ void notice_expiring(struct document *d, const struct mail_story *s)
 
 void notice_roles(struct document *d, const struct mail_story *s)
 {
-    const char *who = clean(d, s->notice->person, "Somebody");
-    const char *by = clean(d, s->actor, "");
+    const struct mail_user user = {.name = s->notice->person, .slug = s->notice->person_slug};
+    const char *who = document_user(d->arena, &user, "an unknown user");
+    const char *by = document_user(d->arena, &s->actor, "");
     /* A name never stands at the beginning of a line: it may look like one of ours. */
     const char *what = s->notice->n_gone == 0   ? "Now an administrator"
                        : s->notice->n_list == 0 ? "No longer an administrator"
@@ -190,7 +191,8 @@ void notice_signins(struct document *d, const struct mail_story *s)
 {
     const struct mail_notice *n = s->notice;
     const bool known = n->person != NULL && n->person[0] != '\0';
-    const char *who = clean(d, n->person, "many accounts, or none that exists");
+    const struct mail_user user = {.name = n->person, .slug = n->person_slug};
+    const char *who = document_user(d->arena, &user, "many accounts, or none that exists");
     d->tone = TONE_BAD;
     d->subject = known ? cs_arena_printf(d->arena, "Too many failed sign-ins: %s", who)
                        : "Too many failed sign-ins";

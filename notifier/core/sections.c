@@ -56,7 +56,9 @@ void section_artifact(struct document *d, const struct mail_story *s)
     if (s->size != 0)
         document_add(d, BLOCK_FACT, "Size", size_text(d->arena, s->size));
     digest(d, "SHA-256", s->sha256, 32);
-    document_fact(d, "Requested by", s->requester);
+    const char *requester = document_user(d->arena, &s->requester, "");
+    if (requester == NULL || requester[0] != '\0')
+        document_add(d, s->requester.is_ci ? BLOCK_CI_USER : BLOCK_FACT, "Requested by", requester);
     moment(d, "Submitted", s->submitted_at_ms);
     document_fact(d, "Organisation", s->organization);
     document_fact(d, "Project", s->project);
@@ -279,7 +281,7 @@ void section_votes(struct document *d, const struct mail_vote *votes, size_t n)
     for (size_t i = 0; i < n && i < VOTES_MAX; i++) {
         document_add(d, BLOCK_FACT, votes[i].denied ? "Denied" : "Approved",
                      cs_arena_printf(d->arena, "by %s, %s",
-                                     document_clean(d->arena, votes[i].name, 100),
+                                     document_user(d->arena, &votes[i].approver, ""),
                                      section_moment(d->arena, votes[i].at_ms)));
         if (votes[i].comment != NULL && votes[i].comment[0] != '\0')
             document_add(d, BLOCK_QUOTE, document_clean(d->arena, votes[i].comment, 1000), "");

@@ -62,7 +62,7 @@ def mails_what_people_want():
     bob.call("PUT", "Me/Settings", {"mails": "none"})
     one, two = waiting(f"click-{name}"), waiting(f"both-{name}")
     invitation(one, "bob@example.com")
-    check("You stand in for Alice Approver, who is away until" in mails(one, "bob@example.com")[0]["text"], mails(one, "bob@example.com")[0]["text"])
+    check("You stand in for Alice Approver (alice), who is away until" in mails(one, "bob@example.com")[0]["text"], mails(one, "bob@example.com")[0]["text"])
     invitation(two, "alice@example.com")  # hers is needed
     check(not mails(one, "alice@example.com") and not mails(two, "bob@example.com"), "Alice is away, and Bob wanted no mails")
     asked = {a["name"]: a.get("awayUntil") for a in bob.call("GET", f"{ORG}/SigningRequests/{one}")["approvals"]["asked"]}

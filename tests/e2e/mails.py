@@ -286,7 +286,7 @@ def tells_who_waits_for_a_thaw():
         check(link and link.group(1) == f"{URL}/stop/policy/hello/{policy}", f"{link}")
         held = mail("A file of yours waits", "ada")  # she answers for the build server
         text = re.sub(r"\s+", " ", held["text"])
-        check(f"A file of yours waits: frozen by ada: {drill}" in text and f"hello.exe, under Hello / Held {name}, sent by Build server, until " in text and "<b>now" not in held["html"], text)
+        check(f"A file of yours waits: frozen by ada: {drill}" in text and f"hello.exe, under Hello / Held {name}, sent by Build server (ci), until " in text and "<b>now" not in held["html"], text)
         cli("requests", "resend", r)
         asked = mail("Please decide", "alice")
         check(re.search(rf"^Signing is stopped \(frozen by ada: {drill}.*\)\. Your decision counts", asked["text"], re.M) and len(re.findall("(?m)^Code to approve", asked["text"])) == 1, asked["text"])

@@ -50,7 +50,7 @@ def signs_again_with_a_successor():
     apply(lambda text: text.replace("{slug: test-rsa, ", "{slug: test-rsa, successor: test-p256, ", 1))
     wait_until("the successor signs", 60, lambda: signs_with("beta-signing") == "test-p256")
     dry = cli(*words, "--dry-run").stdout
-    check(f"{FILES} files to sign under hello/beta-signing, with certificate test-p256: 1 approval, by Alice Approver or Bob Approver" in dry and not os.path.exists(f"{TMP}/j"), dry)
+    check(f"{FILES} files to sign under hello/beta-signing, with certificate test-p256: 1 approval, by alice (Alice Approver) or bob (Bob Approver)" in dry and not os.path.exists(f"{TMP}/j"), dry)
 
     with subprocess.Popen([f"{ENV['COUNTERSIGN_BIN']}/countersign", *words], env=ENV, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as p:
         while p.poll() is None and not (os.path.exists(f"{TMP}/j") and '"request"' in text_of(f"{TMP}/j")):

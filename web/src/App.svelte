@@ -21,6 +21,7 @@
   import SignedInOnly from './parts/SignedInOnly.svelte';
   import Stated from './parts/Stated.svelte';
   import { fill, t } from './texts/index.ts';
+  import { userLabel } from './lib/user.ts';
 
   let { token } = $props();
   let shown = $state(null);
@@ -88,7 +89,7 @@
       </div>
       {#if opening}<Notice outcome={opening} />{/if}
       {#if shown.lastSigned}
-        <Changes now={{ items: shown.items, inside: shown.inside, size: shown.artifact?.size, origin: shown.origin, sender: shown.requester?.name ?? '', certificate: shown.certificate?.name ?? '', last: shown.lastSigned }} />
+        <Changes now={{ items: shown.items, inside: shown.inside, size: shown.artifact?.size, origin: shown.origin, sender: userLabel(shown.requester), certificate: shown.certificate?.name ?? '', last: shown.lastSigned }} />
       {:else if shown.items?.length > 0}
         <First />
       {/if}

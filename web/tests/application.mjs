@@ -28,6 +28,22 @@ async function send(page, file) {
 const name = (file) => file.split('/').at(-1);
 
 const stories = {
+  /** The first request is of a person named "Build server (automated)", the second of the real CI user. */
+  async tells_ci_users_from_people() {
+    const shown = [`Build server (automated) (${given.slug})`, 'Build server (ci)'];
+    for (const paths of [given.pages, given.links]) {
+      for (const [i, path] of paths.entries()) {
+        const page = await open('alice', path);
+        await page.getByText(shown[i]).first().waitFor();
+        assert.equal((await page.locator('.ci-badge').count()) > 0, i === 1, path);
+        await page.close();
+      }
+    }
+    const home = await open('alice', '/');
+    await home.getByText(shown[0]).first().waitFor();
+    await visits.looked(home, 'ci-badge');
+  },
+
   /** From a file on somebody's disk to a signed one, with two people who look at their screens. */
   async sends_and_approves() {
     const alice = await open('alice', '/');
@@ -277,7 +293,7 @@ const stories = {
   /** What people choose is kept: mails, time zone, substitute, tokens, name, password. */
   async keeps_what_people_choose() {
     const alice = await open('alice', '/profile');
-    await alice.getByLabel('Who stands in for you').selectOption({ label: 'Bob Approver' });
+    await alice.getByLabel('Who stands in for you').selectOption({ label: 'Bob Approver (bob)' });
     await alice.getByLabel('Until').first().fill('2099-01-06');
     await alice.getByRole('button', { name: 'Save' }).first().click();
     await alice.getByText('Saved').waitFor();
@@ -293,7 +309,7 @@ const stories = {
     await alice.keyboard.press('Enter');
     console.log(await alice.locator('.secret code').innerText());
     await alice.reload();
-    assert.equal(await alice.getByLabel('Who stands in for you').evaluate((e) => e.selectedOptions[0].text), 'Bob Approver');
+    assert.equal(await alice.getByLabel('Who stands in for you').evaluate((e) => e.selectedOptions[0].text), 'Bob Approver (bob)');
     assert.equal(await alice.getByLabel('Until').first().inputValue(), '2099-01-06');
     assert.ok(await alice.getByRole('radio', { name: /^Only what I must do/ }).isChecked());
     await alice.getByRole('button', { name: `End it … (${given.token})` }).click();
@@ -301,7 +317,7 @@ const stories = {
     await alice.getByRole('heading', { name: given.token, exact: true }).waitFor({ state: 'detached' });
     await alice.getByRole('textbox', { name: 'Name' }).fill('Bob Approver');
     await alice.keyboard.press('Enter');
-    await alice.getByText('Somebody else is called so here.').waitFor();
+    await alice.getByText('Another user in this organization has this name; choose a different one.').waitFor();
   },
 };
 

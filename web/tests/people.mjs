@@ -85,15 +85,15 @@ const stories = {
     const dialog = ada.getByRole('dialog');
     await dialog.getByLabel('Name', { exact: true }).fill(given.name);
     assert.equal(await dialog.getByLabel('Short name').inputValue(), given.slug);
-    for (const name of ['Alice Approver', 'Bob Approver']) {
+    for (const name of ['Alice Approver (alice)', 'Bob Approver (bob)']) {
       await dialog.getByLabel('Somebody else').selectOption(name);
       await button(dialog, 'Add').click();
     }
     await button(dialog, 'Make it').click();
     await heading(ada, given.name).waitFor();
     const own = ada.getByRole('article', { name: given.name });
-    await button(own, 'Take Bob Approver out').click();
-    await own.getByLabel('Somebody else').selectOption('Carol Approver');
+    await button(own, 'Take Bob Approver (bob) out').click();
+    await own.getByLabel('Somebody else').selectOption('Carol Approver (carol)');
     await button(own, 'Add').click();
     await button(own, 'Save').click();
     await ada.getByText('Saved, and in force.').waitFor();
@@ -122,7 +122,7 @@ const stories = {
     const dialog = ada.getByRole('dialog');
     await dialog.getByLabel('Name', { exact: true }).fill(given.name);
     assert.equal(await dialog.getByLabel('Short name').inputValue(), given.slug);
-    await dialog.getByLabel('Who answers for it?').selectOption('Alice Approver');
+    await dialog.getByLabel('Who answers for it?').selectOption('Alice Approver (alice)');
     await button(dialog, 'Add it').click();
     await heading(ada, given.name).waitFor();
     await ada.getByText('Alice Approver answers for it, and is never asked to approve its files.').waitFor();
@@ -201,7 +201,7 @@ const stories = {
   /** Prints the command that signs it. */
   async changes_what_is_signed() {
     const ada = await one(given.slug);
-    await ada.getByLabel('Somebody else').first().selectOption('Bob Approver');
+    await ada.getByLabel('Somebody else').first().selectOption('Bob Approver (bob)');
     await button(ada, 'Add').first().click();
     await button(ada, 'Save').click();
     await heading(ada, 'Not in force: one administrator has to sign it').waitFor();
@@ -211,7 +211,7 @@ const stories = {
 
   async discards_a_change() {
     const ada = await one(given.slug);
-    await button(ada, 'Take Alice Approver out').click();
+    await button(ada, 'Take Alice Approver (alice) out').click();
     await button(ada, 'Save').click();
     await heading(ada, 'Not in force: one administrator has to sign it').waitFor();
     await ada.getByRole('link', { name: 'Activity' }).click();
@@ -277,7 +277,7 @@ const stories = {
     assert.equal(await line('changed').getByRole('link', { name: given.slug }).count(), 0, 'a link to what is gone');
     await ada.getByLabel('What', { exact: true }).selectOption('Groups');
     await ada.waitForURL(/kind=Groups/);
-    await ada.getByLabel('Who', { exact: true }).selectOption('Bob Approver');
+    await ada.getByLabel('Who', { exact: true }).selectOption('Bob Approver (bob)');
     await heading(ada, 'No change fits').waitFor();
     await ada.goBack();
     await ada.getByLabel('Period').selectOption('Today');

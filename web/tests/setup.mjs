@@ -71,13 +71,13 @@ const stories = {
     await page.getByRole('link', { name: 'Größenprüfung' }).click();
     await page.getByRole('link', { name: 'New policy' }).or(page.getByRole('link', { name: 'New signing policy' })).click();
     await page.getByLabel('Name', { exact: true }).fill('Release');
-    await add(page, 'Who may send files', 'Build server');
+    await add(page, 'Who may send files', 'Build server (ci)');
     await page.getByLabel('Certificate', { exact: true }).selectOption({ label: 'Test (RSA)' });
     await page.getByRole('button', { name: 'Make it' }).click();
     await page.getByText(/have to approve, and 0 may/).waitFor();
     await page.getByText('Nobody can approve yet').waitFor();
-    await add(page, 'Who is asked', 'Alice Approver');
-    await page.getByText('1 of 1 has to approve: Alice Approver.').waitFor();
+    await add(page, 'Who is asked', 'Alice Approver (alice)');
+    await page.getByText('1 of 1 has to approve: Alice Approver (alice).').waitFor();
     await page.getByRole('button', { name: 'Make it' }).click();
     await page.getByRole('heading', { name: 'Your change' }).waitFor();
     assert.match(page.url(), new RegExp(`/projects/${given.project}/policies/release$`));
@@ -86,8 +86,8 @@ const stories = {
   async sees_what_was_signed() {
     const page = await open('ada', `/projects/${given.project}`);
     await page.getByRole('link', { name: given.files[0], exact: true }).waitFor();
-    await page.getByText('Alice Approver approved.').waitFor();
-    await page.getByText('1 of 1 has to approve: Alice Approver.').waitFor();
+    await page.getByText('Alice Approver (alice) approved.').waitFor();
+    await page.getByText('1 of 1 has to approve: Alice Approver (alice).').waitFor();
     const download = page.waitForEvent('download');
     await page.getByRole('link', { name: `Download ${given.files[0]}` }).click();
     assert.equal((await download).suggestedFilename(), given.files[0]);
@@ -99,7 +99,7 @@ const stories = {
     await page.getByLabel('Name', { exact: true }).fill(given.policy);
     await page.getByLabel('Who may send files: add by short name').fill('ci');
     await page.keyboard.press('Enter');
-    await page.getByRole('button', { name: 'Remove Build server' }).waitFor();
+    await page.getByRole('button', { name: 'Remove Build server (ci)' }).waitFor();
     await page.getByLabel('Who is asked: add by short name').fill('alicia');
     await page.keyboard.press('Enter');
     await page.getByLabel('Certificate', { exact: true }).selectOption({ label: 'Test (RSA)' });
@@ -121,7 +121,7 @@ const stories = {
     await page.getByRole('button', { name: 'Save the change' }).click();
     await page.getByText(/the owner written out/).first().waitFor();
     await rules.fill(`  ${given.name}\n\n`);
-    await add(page, 'Build servers that vouch for the origin', 'Build server');
+    await add(page, 'Build server (ci)s that vouch for the origin', 'Build server (ci)');
     await visits.looked(page, 'trusted-builds');
     await page.getByRole('button', { name: 'Save the change' }).click();
     await page.getByText('Saved, and in force.').waitFor();
@@ -146,11 +146,11 @@ const stories = {
     await first.getByRole('button', { name: 'Save the change' }).click();
     await first.getByText('Saved, and in force.').waitFor();
 
-    await add(second, 'Who is asked', 'Carol Approver');
+    await add(second, 'Who is asked', 'Carol Approver (carol)');
     await second.getByRole('button', { name: 'Save the change' }).click();
     await second.getByRole('heading', { name: 'Somebody else was first' }).waitFor();
-    await second.getByRole('heading', { name: /^Ada Administrator changed it/ }).waitFor();
-    await second.getByRole('button', { name: 'Remove Carol Approver' }).waitFor();
+    await second.getByRole('heading', { name: /^Ada Administrator \(ada\) changed it/ }).waitFor();
+    await second.getByRole('button', { name: 'Remove Carol Approver (carol)' }).waitFor();
     assert.equal(await second.getByLabel('How many have to approve').inputValue(), '2', 'theirs is the ground');
     await visits.looked(second, 'meanwhile');
     await second.getByRole('button', { name: 'Save on top of it' }).click();
@@ -159,13 +159,13 @@ const stories = {
 
   async prepares_a_draft() {
     const page = await open('ada', '/projects/hello/policies/release-signing');
-    await add(page, 'Who is asked', 'Carol Approver');
+    await add(page, 'Who is asked', 'Carol Approver (carol)');
     await page.getByRole('button', { name: 'Save the change' }).click();
     await page.getByRole('heading', { name: 'release-signing: not in force until signed by 1 administrator' }).waitFor();
     await page.getByText(/^countersign policy sign --draft [0-9a-f-]{36}$/).waitFor();
     const notice = page.locator('.notice', { hasText: 'not in force' });
     assert.match(await notice.locator('.changes').innerText(), /alice, bob\s+alice, bob, carol/);
-    assert.equal(await page.getByRole('button', { name: 'Remove Carol Approver' }).count(), 0, 'the form shows what is in force');
+    assert.equal(await page.getByRole('button', { name: 'Remove Carol Approver (carol)' }).count(), 0, 'the form shows what is in force');
     await visits.looked(page, 'draft');
     await page.getByRole('link', { name: 'Hello', exact: true }).click();
     await page.getByText('A change waits for signatures').waitFor();
@@ -175,8 +175,8 @@ const stories = {
     // One that is not there yet is known by its project.
     await page.getByRole('link', { name: 'New signing policy' }).click();
     await page.getByLabel('Name', { exact: true }).fill(given.policy);
-    await add(page, 'Who may send files', 'Build server');
-    await add(page, 'Who is asked', 'Alice Approver');
+    await add(page, 'Who may send files', 'Build server (ci)');
+    await add(page, 'Who is asked', 'Alice Approver (alice)');
     await page.getByLabel('Certificate', { exact: true }).selectOption({ label: 'Release' });
     await page.getByRole('button', { name: 'Make it' }).click();
     await page.getByRole('heading', { name: `${given.policy}: not in force until signed by 1 administrator` }).waitFor();

@@ -145,13 +145,13 @@ test('everything and a token can be stopped, too', () => {
     await page.getByText('A global administrator or a certificate administrator lets it go on.').waitFor();
     await visits.looked(page, 'stop-everything');
     await page.goto(`${visits.url}/stop/token/ci/build.1`);
-    await heading(page, 'Stop the token build.1 (Build server)?').waitFor();
+    await heading(page, 'Stop the token build.1 (Build server, ci)?').waitFor();
     await visits.looked(page, 'stop-token');
     await button(page, 'Stop it …').click();
     await page.getByLabel('Why?').fill('It was in a log');
     await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
-    await heading(page, 'The token build.1 (Build server) is stopped').waitFor();
+    await heading(page, 'The token build.1 (Build server, ci) is stopped').waitFor();
     assert.deepEqual(gateway.said.map((s) => s.body), [{ kind: 'organization', reason: 'An exercise' }, { kind: 'token', target: 'ci/build.1', reason: 'It was in a log' }]);
   });
 });

@@ -17,6 +17,7 @@
 #include "invitation.h"
 #include "persons.h"
 #include "relay.h"
+#include "renames.h"
 #include "revocations.h"
 #include "verdict.h"
 
@@ -312,6 +313,14 @@ void revocations_look(struct revocations *r)
 {
     (void)r;
 }
+enum cs_rc renames_record(struct call *c, struct changes *ch, struct cs_err *err)
+{
+    (void)c;
+    (void)err;
+    assert(ch->n <= CHANGES_MOST && ch->n_people <= CHANGES_MOST);
+    return CS_OK;
+}
+
 enum cs_rc persons_check(struct call *c, struct cs_db *db, const struct persons *p,
                          struct cs_err *err)
 {

@@ -37,27 +37,28 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                    .value = text[9]};
     Cs__Common__Failure failure = CS__COMMON__FAILURE__INIT;
     Cs__Common__KeyValue *origins[] = {&origin};
-    const struct mail_vote vote = {.name = text[10], .at_ms = 1, .comment = text[11]};
+    const struct mail_vote vote = {.approver = {.name = text[10]}, .at_ms = 1, .comment = text[11]};
     failure.code = text[6];
     failure.message = text[7];
-    const struct mail_story s = {.request_id = "99999999-9999-8999-8999-999999999999",
-                                 .organization = text[0],
-                                 .project = text[1],
-                                 .policy = text[2],
-                                 .requester = text[3],
-                                 .description = text[4],
-                                 .file_name = text[5],
-                                 .size = size,
-                                 .sha256 = digest,
-                                 .quorum = 1,
-                                 .expires_at_ms = 1800000000000,
-                                 .submitted_at_ms = 1700000000000,
-                                 .failure = &failure,
-                                 .origin = origins,
-                                 .n_origin = 1,
-                                 .votes = &vote,
-                                 .n_votes = 1,
-                                 .actor = text[10]};
+    const struct mail_story s = {
+        .request_id = "99999999-9999-8999-8999-999999999999",
+        .organization = text[0],
+        .project = text[1],
+        .policy = text[2],
+        .requester = {.name = text[3], .slug = text[2], .is_ci = size % 2 == 0},
+        .description = text[4],
+        .file_name = text[5],
+        .size = size,
+        .sha256 = digest,
+        .quorum = 1,
+        .expires_at_ms = 1800000000000,
+        .submitted_at_ms = 1700000000000,
+        .failure = &failure,
+        .origin = origins,
+        .n_origin = 1,
+        .votes = &vote,
+        .n_votes = 1,
+        .actor = {.name = text[10]}};
     const struct mail_order o = {.kind = (enum mail_kind)(size == 0 ? 0 : data[0] % 7),
                                  .recipient = text[3],
                                  .link = "https://sign.example.com/decide#token",

@@ -93,14 +93,15 @@ static void fill(struct example *e)
     cs__common__failure__init(&e->failure);
     e->failure.code = code;
     e->failure.message = message;
-    e->vote = (struct mail_vote){
-        .name = "Bob Example", .at_ms = 1769864400000, .comment = "Looks right to me."};
+    e->vote = (struct mail_vote){.approver = {"Bob Example", "bob", false},
+                                 .at_ms = 1769864400000,
+                                 .comment = "Looks right to me."};
     e->story = (struct mail_story){.request_id = "5d0cf0e2-8a4e-4f6e-9c8b-0d9c8d6f1a11",
                                    .organization = "Example Ltd",
                                    .project = "Hello",
                                    .policy = "Two-person signing",
                                    .quorum = 2,
-                                   .requester = "Build server",
+                                   .requester = {"Build server", "ci", true},
                                    .description = "Nightly build 512",
                                    .submitted_at_ms = 1769862896000,
                                    .expires_at_ms = 1769949296000,
@@ -117,7 +118,7 @@ static void fill(struct example *e)
                                    .n_origin = 2,
                                    .votes = &e->vote,
                                    .n_votes = 1,
-                                   .actor = "Carol Example"};
+                                   .actor = {"Carol Example", "carol", false}};
     e->order = (struct mail_order){.kind = MAIL_APPROVAL,
                                    .recipient = "Alice Example",
                                    .link = LINK,
@@ -157,6 +158,36 @@ static void golden(const char *name, const struct example *e)
     same_as_golden(name, "txt", &text);
     same_as_golden(name, "html", &c.html);
     mail_content_done(&c);
+}
+
+static bool contains(struct cs_buf *part, const char *text)
+{
+    return strstr(cs_buf_cstr(part), text) != NULL;
+}
+
+static void name_cannot_imitate_ci_user(void **state)
+{
+    char padded[200];
+    snprintf(padded, sizeof(padded), "%-190s", "Build server (ci)");
+    const char *const names[] = {
+        "Build server (automated)", "x\n  Requested by CI user: Build server (ci)",
+        "x\u2028  Requested by CI user: x", "<span>CI user</span>", padded};
+    (void)state;
+    for (size_t i = 0; i < 2 * sizeof(names) / sizeof(names[0]); i++) {
+        struct example e;
+        struct mail_content c = {0};
+        CS_AUTO(cs_arena) a = cs_arena_new(MAIL_ARENA);
+        const bool is_ci = i % 2 == 1;
+        fill(&e);
+        e.order.kind = MAIL_APPROVAL;
+        e.story.requester = (struct mail_user){names[i / 2], "dora", is_ci};
+        compose(&e, a, &c);
+        assert_int_equal(contains(&c.text, "\n  Requested by CI user: "), is_ci);
+        assert_int_equal(contains(&c.html, ">CI user</span>"), is_ci);
+        assert_true(contains(&c.text, " (dora)\n"));
+        assert_true(contains(&c.html, " (dora)</td>"));
+        mail_content_done(&c);
+    }
 }
 
 static void every_mail_says_what_its_golden_file_says(void **state)
@@ -234,8 +265,8 @@ static void notices_say_what_their_golden_files_say(void **state)
 
 static const char *const stopped[] = {"Hello / Release signing", "Hello / Two-person signing"};
 static const struct mail_held waiting[] = {
-    {"", "hello.exe", "Hello / Release signing", NULL, 1769949296000},
-    {"", "setup.msi", "Hello / Two-person signing", "Build server", 1769952896000}};
+    {"", "hello.exe", "Hello / Release signing", {0}, 1769949296000},
+    {"", "setup.msi", "Hello / Two-person signing", {"Build server", "ci", true}, 1769952896000}};
 
 static struct mail_stop stop_of(const char *text)
 {
@@ -345,7 +376,7 @@ static void any_name_keeps_its_place(void **state)
     fill(&e);
     e.story.file_name = file;
     e.story.project = project;
-    e.story.requester = hebrew;
+    e.story.requester.name = hebrew;
     e.story.organization = emoji;
     e.story.policy = file;
     e.item.path = hebrew;
@@ -392,17 +423,17 @@ static void make_evil(struct example *e)
 {
     fill(e);
     e->story.file_name = evil;
-    e->story.requester = evil;
+    e->story.requester = (struct mail_user){evil, evil, true};
     e->story.project = evil;
     e->story.policy = evil;
     e->story.organization = evil;
     e->story.description = evil;
-    e->story.actor = evil;
+    e->story.actor.name = evil;
     e->story.failure = &e->failure;
     e->failure.message = evil;
     e->failure.code = evil;
     e->order.recipient = evil;
-    e->vote.name = evil;
+    e->vote.approver.name = evil;
     e->vote.comment = evil;
     e->story.certificate = (struct mail_certificate){evil, evil, evil, evil, 1};
     pair(&e->version[0], evil, evil);
@@ -453,7 +484,7 @@ static void hostile_values_inject_nothing(void **state)
 static void hostile_values_inject_nothing_into_notices(void **state)
 {
     static const char *const list[] = {evil};
-    static const struct mail_held file = {evil, evil, evil, evil, 1};
+    static const struct mail_held file = {evil, evil, evil, {evil, evil, false}, 1};
     const struct mail_notice n = notice_of(list, evil);
     const struct mail_stop stop = {evil, evil, evil, evil, evil, 1, evil,  evil,
                                    evil, 1,    2,    list, 1,    1, &file, 1};
@@ -546,7 +577,7 @@ static void the_worst_file_still_fits(void **state)
     e.story.votes = votes;
     e.story.n_votes = 80;
     e.story.file_name = longest;
-    e.story.requester = longest;
+    e.story.requester.name = longest;
     e.story.policy = longest;
     e.story.project = longest;
     compose(&e, a, &c);
@@ -629,6 +660,7 @@ static void a_mail_that_asks_needs_link_and_codes(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(name_cannot_imitate_ci_user),
         cmocka_unit_test(every_mail_says_what_its_golden_file_says),
         cmocka_unit_test(notices_say_what_their_golden_files_say),
         cmocka_unit_test(hostile_values_inject_nothing_into_notices),

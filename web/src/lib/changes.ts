@@ -4,6 +4,7 @@ import { t } from '../texts/index.ts';
 import type { Contents, Item, Origin } from './client.ts';
 import { size } from './format.ts';
 import { webLink } from './text.js';
+import { userLabel } from './user.ts';
 
 export interface Change {
   name: string;
@@ -71,6 +72,6 @@ export function compare(a: This): Compared {
   add('certificate', t.request.certificate, last.certificate?.name ?? '', a.certificate);
   add('repository', t.request.repository, was.url ?? '', is.url ?? '');
   add('branch', t.request.branch, was.branchName ?? '', is.branchName ?? '');
-  add('sender', t.request.sender, last.submitter.name, a.sender);
+  add('sender', t.request.sender, userLabel(last.submitter), a.sender);
   return out;
 }

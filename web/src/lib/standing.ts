@@ -4,6 +4,7 @@ import { fill, t } from '../texts/index.ts';
 import type { Approvals, Request, Row } from './client.ts';
 import { about, left, list } from './format.ts';
 import type { IconName } from './icons.ts';
+import { userLabel } from './user.ts';
 
 export interface Standing {
   tone: 'wait' | 'good' | 'bad' | 'none';
@@ -22,7 +23,7 @@ export const approved = (approvals: Approvals | undefined): number => approvals?
 export const missing = (approvals: Approvals | undefined): number => Math.max(0, (approvals?.required ?? 0) - approved(approvals));
 
 const approvalsSoFar = (r: Shown) => (r.approvals && r.approvals.required > 0 ? t.state.approvals(approved(r.approvals), r.approvals.required) : '');
-const denier = (r: Shown) => r.approvals?.given.find((g) => g.decision === 'deny')?.name;
+const denier = (r: Shown) => userLabel(r.approvals?.given.find((g) => g.decision === 'deny'));
 
 /** What keeps it, in the server's own words; '' for nothing. */
 export function heldBy(r: Pick<Shown, 'frozen' | 'waiting'>): string {
@@ -46,7 +47,7 @@ function held(code: string): string {
 function waitsForPeople(r: Shown, userId: string): Standing {
   const more = r.decideUntil ? left(r.decideUntil).words : '';
   if (asksMe(r, userId)) return { tone: 'wait', icon: 'clock', word: t.state.waitsForYou, more };
-  const names = (r.approvals?.asked ?? []).filter((a) => !a.awayUntil).map((a) => a.name);
+  const names = (r.approvals?.asked ?? []).filter((a) => !a.awayUntil).map(userLabel);
   const word = names.length > 0 && names.length < 4 ? t.state.waitsFor(list(names, missing(r.approvals) < names.length ? 'disjunction' : 'conjunction')) : t.state.waitsForApproval;
   return { tone: 'none', icon: 'clock', word, more };
 }
@@ -66,11 +67,11 @@ export function standing(r: Shown, userId: string): Standing {
       if (r.afterRevocation) return { tone: 'wait', icon: 'warn', word: t.state.signedLate, more: '' };
       return { tone: 'good', icon: 'sign', word: t.state.signed, more: '' };
     case 'Denied':
-      return { tone: 'bad', icon: 'denied', word: t.state.denied, more: denier(r) ? t.state.by(denier(r) ?? '') : '' };
+      return { tone: 'bad', icon: 'denied', word: t.state.denied, more: denier(r) ? t.state.by(denier(r)) : '' };
     case 'Failed':
       return { tone: 'bad', icon: 'denied', word: t.state.failed, more: '' };
     case 'Canceled':
-      return r.canceledBy ? { tone: 'none', icon: 'stop', word: t.state.canceled, more: t.state.by(r.canceledBy.name) } : { tone: 'none', icon: 'clock', word: t.state.expired, more: approvalsSoFar(r) };
+      return r.canceledBy ? { tone: 'none', icon: 'stop', word: t.state.canceled, more: t.state.by(userLabel(r.canceledBy)) } : { tone: 'none', icon: 'clock', word: t.state.expired, more: approvalsSoFar(r) };
     default:
       return goesOn(r);
   }

@@ -84,7 +84,7 @@ export function subjectOf(kind: Kind, target: string, { projects, policies, cert
     policy: under[0]?.signingPolicyName,
     project: projects.find((p) => p.projectSlug === first)?.projectName,
     organization: '',
-    token: sender ? `${second} (${sender.name})` : target,
+    token: sender ? `${second} (${sender.name}, ${first})` : target,
   };
   const name = names[kind];
   if (name === undefined) return null;

@@ -21,6 +21,7 @@
   import Told from '../parts/people/Told.svelte';
   import type { PageProps } from '../pages.ts';
   import { t } from '../texts/index.ts';
+  import { userLabel } from '../lib/user.ts';
 
   type Change = Schemas['Changes'][number];
   type Kind = 'Organization';
@@ -105,7 +106,7 @@
     const params = { params: { path: organization } };
     // Not everybody who sees changes sees people; then whoever may send files is known, or nobody.
     users = await got(api.GET('/Api/v1/{organizationId}/Users', params)).then(
-      (a) => a.users.map((u) => ({ slug: u.slug, name: u.name || u.slug })),
+      (a) => a.users.map((u) => ({ slug: u.slug, name: userLabel(u) })),
       () => got(api.GET('/Api/v1/{organizationId}/SigningPolicies', params)).then((a) => [...new Map(a.signingPolicies.flatMap((p) => p.submitters).map((s) => [s.slug, s])).values()], () => []),
     );
   });
@@ -117,7 +118,7 @@
   let note = $state('');
 
   function rows(c: Change): Cell[][] {
-    const known: Cell[] = [new Date(c.at), c.by?.name ?? t.people.changes.nobody, t.people.changes.verbs[c.change] ?? c.change, t.people.changes.kinds[c.kind] ?? c.kind, c.project ?? '', c.slug];
+    const known: Cell[] = [new Date(c.at), userLabel(c.by) || t.people.changes.nobody, t.people.changes.verbs[c.change] ?? c.change, t.people.changes.kinds[c.kind] ?? c.kind, c.project ?? '', c.slug];
     const more: Cell[] = [(c.signedBy ?? []).join(', '), c.with === 'session' ? t.people.changes.browser : (c.with ?? ''), c.from ?? '', c.leaf ?? ''];
     const fields = c.fields.length > 0 ? c.fields : [{ field: '' }];
     return fields.map((f) => [...known, t.people.changes.fields[f.field] ?? f.field, ('before' in f && f.before) || '', ('after' in f && f.after) || '', ...more]);

@@ -88,7 +88,7 @@
           <li class="wide">
             <div class="head">
               {@render file(r)}
-              <p class="small soft"><Say text={t.home.asked} project={r.projectName ?? ''} who={r.submitter?.name ?? ''} policy={{ strong: r.signingPolicyName ?? '' }} /></p>
+              <p class="small soft"><Say text={t.home.asked} project={r.projectName ?? ''} who={{ user: r.submitter }} policy={{ strong: r.signingPolicyName ?? '' }} /></p>
               <p class="small">
                 {#if i < LOOKED_INTO}<Since organizationId={me.organizationId} requestId={r.signingRequestId} />{/if}
                 {#if time.short}<span class="state wait"><Icon name="clock" /> {time.words}</span>{:else}{time.words}{/if}

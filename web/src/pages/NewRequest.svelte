@@ -19,6 +19,7 @@
   import Trouble from '../parts/Trouble.svelte';
   import type { PageProps } from '../pages.ts';
   import { fill, t } from '../texts/index.ts';
+  import { userLabel } from '../lib/user.ts';
 
   let { me, place }: PageProps = $props();
 
@@ -71,7 +72,7 @@
   const policy = $derived(choices.find((p) => p.signingPolicyId === typed.policyId));
   const configuration = $derived(project?.artifactConfigurations.find((c) => (typed.configurationSlug ? c.artifactConfigurationSlug === typed.configurationSlug : c.isDefault)) ?? project?.artifactConfigurations[0]);
   const takes = $derived(t.newRequest.kinds[configuration?.element ?? ''] ?? t.newRequest.otherKind);
-  const approvers = $derived((policy?.approvers ?? []).filter((a) => a.userId !== me.userId).map((a) => a.name));
+  const approvers = $derived((policy?.approvers ?? []).filter((a) => a.userId !== me.userId).map(userLabel));
   $effect(() => {
     if (projects && !choices.some((p) => p.signingPolicyId === typed.policyId)) typed.policyId = choices.length === 1 ? (choices[0]?.signingPolicyId ?? '') : '';
   });

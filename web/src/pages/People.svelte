@@ -136,7 +136,7 @@
   {@const is = stateOf(u, tokens)}
   <tr aria-current={u.slug === slug ? 'true' : undefined}>
     <td class="first">
-      {@render link(u, nameOf(u))}
+      {#if u.isCi}<span class="ci-badge">{t.ciUser}</span>{/if}{@render link(u, nameOf(u))}{#if u.name}<span class="user-slug" translate="no">{` (${u.slug})`}</span>{/if}
       <span class="sub">{#if u.isCi}<Say text={t.people.answeredBy} who={all && u.responsible ? named(all, u.responsible) : ''} />{:else}<bdi>{visible(u.email)}</bdi>{/if}</span>
     </td>
     <td><span class={['state', is.tone]}><Icon name={is.icon} /> {is.word}</span></td>

@@ -3,7 +3,6 @@
 <script lang="ts">
   import { onDestroy, onMount } from 'svelte';
   import { Refusal, api, got, type Policy as Row, type Project, type Schemas } from '../lib/client.ts';
-  import { list } from '../lib/format.ts';
   import { keep } from '../lib/kept.ts';
   import { go, hold, settled } from '../lib/router.svelte.ts';
   import { loadDrafts, type Draft } from '../lib/setup/drafts.ts';
@@ -29,6 +28,8 @@
   import Waiting from '../parts/setup/Waiting.svelte';
   import type { PageProps } from '../pages.ts';
   import { t } from '../texts/index.ts';
+  import UserName from '../parts/UserName.svelte';
+  import { userLabel } from '../lib/user.ts';
 
   let { me, place }: PageProps = $props();
   const path = $derived({ organizationId: me.organizationId });
@@ -167,9 +168,9 @@
       <h2 id="facts" class="visually-hidden">{words.inWords}</h2>
       <dl class="facts">
         <dt>{t.setup.fields['submitters']}</dt>
-        <dd><bdi>{visible(list(row.submitters.map((s) => s.name))) || t.setup.people.nobody}</bdi></dd>
+        <dd>{#each row.submitters as user, i (user.userId)}{i > 0 ? ', ' : ''}<UserName {user} />{:else}{t.setup.people.nobody}{/each}</dd>
         <dt>{words.approving}</dt>
-        <dd><bdi>{visible(approvalsInWords(row.quorum, row.approvers.map((a) => a.name)))}</bdi></dd>
+        <dd><bdi>{visible(approvalsInWords(row.quorum, row.approvers.map(userLabel)))}</bdi></dd>
         {#if row.quorum > 0}
           <dt>{words.how}</dt>
           <dd>{words.assurances[row.assurance]?.[0]}</dd>

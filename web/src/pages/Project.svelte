@@ -26,6 +26,7 @@
   import Waiting from '../parts/setup/Waiting.svelte';
   import type { PageProps } from '../pages.ts';
   import { t } from '../texts/index.ts';
+  import { userLabel } from '../lib/user.ts';
 
   let { me, place }: PageProps = $props();
   const slug = $derived(place.parts['project'] ?? '');
@@ -88,7 +89,7 @@
     go('/projects');
   }
 
-  const approvers = (r: Row) => (r.approvals?.given ?? []).filter((g) => g.decision === 'approve').map((g) => g.name);
+  const approvers = (r: Row) => (r.approvals?.given ?? []).filter((g) => g.decision === 'approve').map(userLabel);
   /** Not one signing policy, but all of them. */
   const isWhole = (p: Policy) => p.frozen?.kind === 'project' || p.frozen?.kind === 'organization';
   const waits = (all: Draft[], p: Policy) => all.some((d) => d.entities.some((e) => e.id === p.signingPolicyId));
@@ -144,7 +145,7 @@
                 <a class="name" href="{here}/policies/{p.signingPolicySlug}"><bdi>{visible(p.signingPolicyName)}</bdi></a>
                 {#if waits(shown.drafts, p)}<span class="state wait"><Icon name="clock" /> {t.setup.draft.waits}</span>{/if}
               </div>
-              <p class="small">{t.newRequest.purposes[p.certificate?.purpose ?? '']} <bdi>{visible(approvalsInWords(p.quorum, p.approvers.map((a) => a.name)))}</bdi></p>
+              <p class="small">{t.newRequest.purposes[p.certificate?.purpose ?? '']} <bdi>{visible(approvalsInWords(p.quorum, p.approvers.map(userLabel)))}</bdi></p>
               {#if p.certificate}<p class="small soft"><Say text={t.setup.policy.signedWith} certificate={p.certificate.name} /></p>{/if}
               {#if p.frozen && !isWhole(p)}<Stopped {me} frozen={p.frozen} page={stopPageOf(p.frozen, p)} what={p.signingPolicyName} />{/if}
             </li>

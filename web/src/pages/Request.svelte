@@ -34,6 +34,7 @@
   import Trouble from '../parts/Trouble.svelte';
   import type { PageProps } from '../pages.ts';
   import { fill, t } from '../texts/index.ts';
+  import { userLabel } from '../lib/user.ts';
 
   let { me, place }: PageProps = $props();
   const path = untrack(() => ({ organizationId: place.parts['organizationId'] ?? '', requestId: place.parts['requestId'] ?? '' }));
@@ -137,7 +138,7 @@
   const held = $derived(request && !request.isFinalStatus ? heldBy(request) : '');
   const over = $derived(request?.keptUntil !== undefined && new Date(request.keptUntil).getTime() < Date.now());
   const time = $derived(left(request?.decideUntil));
-  const others = $derived((policy?.approvers ?? []).filter((a) => a.userId !== request?.submitter?.userId).map((a) => (a.userId === me.userId ? t.request.you : a.name)));
+  const others = $derived((policy?.approvers ?? []).filter((a) => a.userId !== request?.submitter?.userId).map((a) => (a.userId === me.userId ? t.request.you : userLabel(a))));
 </script>
 
 <svelte:head><title>{t.title(request ? fill(title, { file: name }) : t.requests.title)}</title></svelte:head>
@@ -213,7 +214,7 @@
       {#if request.status === 'Completed'}
         <Say text={t.request.signedText} time={atTime(request.finishedAt)} name={{ strong: signer }} policy={{ strong: request.signingPolicyName ?? '' }} />
       {:else}
-        <Say text={t.request.asked} who={request.submitter?.name ?? ''} time={atTime(request.submittedAt)} policy={{ strong: request.signingPolicyName ?? '' }} />
+        <Say text={t.request.asked} who={{ user: request.submitter }} time={atTime(request.submittedAt)} policy={{ strong: request.signingPolicyName ?? '' }} />
         {#if request.status === 'WaitingForApproval'}<Say text={t.request.needed(missing(request.approvals))} time={atTime(request.decideUntil)} />{/if}
       {/if}
     </p>
@@ -250,7 +251,7 @@
     <div>
       {#if request.status === 'Completed'}<Proof organizationId={path.organizationId} {request} />{/if}
       {#if contents?.lastSigned && contents.items.length > 0}
-        <Changes now={{ items: contents.items, inside: contents.inside, size: request.size, origin: request.origin, sender: request.submitter?.name ?? '', certificate: contents.certificate?.name ?? '', last: contents.lastSigned }} />
+        <Changes now={{ items: contents.items, inside: contents.inside, size: request.size, origin: request.origin, sender: userLabel(request.submitter), certificate: contents.certificate?.name ?? '', last: contents.lastSigned }} />
       {:else if asked && contents && contents.items.length > 0}
         <First />
       {/if}

@@ -21,6 +21,8 @@
   import Trouble from '../parts/Trouble.svelte';
   import type { PageProps } from '../pages.ts';
   import { t } from '../texts/index.ts';
+  import { userLabel } from '../lib/user.ts';
+  import UserName from '../parts/UserName.svelte';
 
   let { me, place }: PageProps = $props();
 
@@ -117,7 +119,7 @@
   const columns: Column[] = [
     { key: 'project', head: t.requests.project, text: (r) => r.projectName ?? '' },
     { key: 'policy', head: t.requests.policy, text: (r) => r.signingPolicyName ?? '' },
-    { key: 'by', head: t.requests.by, text: (r) => r.submitter?.name ?? '' },
+    { key: 'by', head: t.requests.by, text: (r) => userLabel(r.submitter) },
     { key: 'approvals', is: 'when', head: t.requests.approvals, text: (r) => (r.approvals && r.approvals.required > 0 ? `${approved(r.approvals)} / ${r.approvals.required}` : '') },
     { key: 'size', is: 'when', head: t.requests.size, text: (r) => size(r.size), value: (r) => r.size ?? '' },
     { key: 'sent', is: 'when', head: t.requests.sent(zone), text: (r) => when(r.submittedAt), value: (r) => new Date(r.submittedAt) },
@@ -218,7 +220,7 @@
       <Filter name="signingPolicySlug" label={t.requests.policy} any={t.requests.anyPolicy} options={[...new Map(ofProject.map((p) => [p.signingPolicySlug, { value: p.signingPolicySlug, text: p.signingPolicyName }])).values()]} {query} {choose} />
       {#if certificate}<Filter name="certificateSlug" label={t.requests.certificate} any={t.requests.anyCertificate} options={[{ value: certificate, text: certificate }]} {query} {choose} />{/if}
       <Filter name="status" label={t.requests.state} any={t.requests.anyState} options={Object.entries(t.requests.stateNames).map(([value, text]) => ({ value, text }))} {query} {choose} />
-      <Filter name="submitter" label={t.requests.by} any={t.requests.anybody} options={[{ value: 'me', text: t.request.you }, ...senders.map((s) => ({ value: s.slug, text: s.name }))]} {query} {choose} />
+      <Filter name="submitter" label={t.requests.by} any={t.requests.anybody} options={[{ value: 'me', text: t.request.you }, ...senders.map((s) => ({ value: s.slug, text: userLabel(s) }))]} {query} {choose} />
       <Filter name="days" label={t.requests.period} any={t.requests.periods[''] ?? ''} options={Object.entries(t.requests.periods).filter(([value]) => value !== '').map(([value, text]) => ({ value, text }))} {query} {choose} />
     </div>
   </details>
@@ -249,7 +251,7 @@
             <td class="pick">{#if asksMe(r, me.userId)}<input type="checkbox" value={r.signingRequestId} bind:group={picked} disabled={byCode(r)} title={byCode(r) ? t.requests.withCode : undefined} aria-label={t.requests.chooseOne(name)} />{/if}</td>
             <td class="first"><a class="name" href={pathOf(r.webLink)}><bdi>{name}</bdi></a> <span class="sub"><bdi>{visible(r.projectName)}</bdi></span></td>
             <td class="row"><State request={r} userId={me.userId} more /></td>
-            {#each visibleColumns as c (c.key)}<td class={c.is}><bdi>{visible(c.text(r))}</bdi></td>{/each}
+            {#each visibleColumns as c (c.key)}<td class={c.is}>{#if c.key === 'by'}<UserName user={r.submitter} />{:else}<bdi>{visible(c.text(r))}</bdi>{/if}</td>{/each}
           </tr>
         {/each}
       </tbody>

@@ -4,6 +4,7 @@
   import { when } from '../lib/format.ts';
   import { visible } from '../lib/text.js';
   import { t } from '../texts/index.ts';
+  import UserName from './UserName.svelte';
   let { decisions, quorum } = $props();
   const approvals = $derived(decisions.filter((d) => d.decision === 'approve').length);
 </script>
@@ -17,7 +18,7 @@
     <ul class="list">
       {#each decisions as d, i (i)}
         <li>
-          <bdi><strong>{visible(d.name)}</strong></bdi>
+          <UserName user={d} strong />
           {#if d.decision === 'approve'}<span class="tag good">{t.mailed.approved}</span>{:else}<span class="tag bad">{t.mailed.denied}</span>{/if}
           <span class="soft small"><time datetime={d.at}>{when(d.at)}</time></span>
           {#if d.comment}<p class="quote">{visible(d.comment)}</p>{/if}

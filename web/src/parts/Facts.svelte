@@ -5,6 +5,7 @@
   import { bytes, visible } from '../lib/text.js';
   import { t } from '../texts/index.ts';
   import Digest from './Digest.svelte';
+  import UserName from './UserName.svelte';
   let { shown } = $props();
   const policy = $derived(shown.signingPolicy ?? {});
 </script>
@@ -21,7 +22,7 @@
     <dt>{t.mailed.sha256}</dt>
     <dd><Digest value={shown.artifact?.sha256} /></dd>
     <dt>{t.mailed.requestedBy}</dt>
-    <dd><bdi>{visible(shown.requester?.name)}</bdi>{#if shown.requester?.isCi}&nbsp;{t.mailed.automated}{/if}</dd>
+    <dd><UserName user={shown.requester} /></dd>
     {#if shown.submittedAt}
       <dt>{t.mailed.submitted}</dt>
       <dd><time datetime={shown.submittedAt}>{when(shown.submittedAt)}</time></dd>

@@ -63,7 +63,7 @@
       <li class={tone}>
         <Icon name={icon} />
         <div>
-          <span><Say text={t.request.events[line.what] ?? line.what} who={line.by?.name ?? ''} /></span>
+          <span><Say text={t.request.events[line.what] ?? line.what} who={{ user: line.by }} /></span>
           <p class="small">{when(line.at)}{#if line.logIndex !== undefined}&nbsp;· {t.request.log(count(line.logIndex))}{/if}</p>
         </div>
       </li>

@@ -6,6 +6,7 @@
   import { visible } from '../lib/text.js';
   import { t } from '../texts/index.ts';
   import Icon from './Icon.svelte';
+  import { userLabel } from '../lib/user.ts';
 
   let { policy, me, chosen = $bindable() }: { policy: Policy; me: Me; chosen: string } = $props();
   const others = $derived(policy.approvers.filter((a) => a.userId !== me.userId));
@@ -13,7 +14,7 @@
   const meaning = $derived(
     [
       t.newRequest.purposes[policy.certificate?.purpose ?? ''],
-      policy.quorum === 0 ? t.newRequest.noApproval : t.newRequest.approvals(policy.quorum, visible(list(others.map((a) => a.name)))),
+      policy.quorum === 0 ? t.newRequest.noApproval : t.newRequest.approvals(policy.quorum, visible(list(others.map(userLabel)))),
       policy.quorum > 0 && others.length < policy.approvers.length && (enough ? t.newRequest.notYours : t.newRequest.tooFew),
     ].filter(Boolean),
   );

@@ -3,10 +3,11 @@
 <script lang="ts">
   import type { Approvals } from '../lib/client.ts';
   import { visible } from '../lib/text.js';
+  import UserName from './UserName.svelte';
 
   let { approvals }: { approvals: Approvals } = $props();
 </script>
 
 {#each approvals.given.filter((g) => g.comment) as one (one.approverId)}
-  <p class="quote small"><bdi>“{visible(one.comment)}”</bdi> <span class="soft"><bdi>{visible(one.name)}</bdi></span></p>
+  <p class="quote small"><bdi>“{visible(one.comment)}”</bdi> <span class="soft"><UserName user={one} /></span></p>
 {/each}

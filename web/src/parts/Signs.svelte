@@ -7,6 +7,7 @@
   import { visible } from '../lib/text.js';
   import { t } from '../texts/index.ts';
   import Icon from './Icon.svelte';
+  import { userLabel } from '../lib/user.ts';
 
   let { approvals, me, open = true }: { approvals: Approvals; me: Me; open?: boolean } = $props();
 
@@ -19,8 +20,8 @@
     const left = open ? missing(approvals) : 0;
     const all = approvals.asked ?? [];
     const here = all.filter((a) => !a.awayUntil).sort((a, b) => Number(b.userId === me.userId) - Number(a.userId === me.userId));
-    const names = here.map((a) => named(a.userId, a.name));
-    const away = all.filter((a) => a.awayUntil).map((a) => `${named(a.userId, a.name)}: ${t.request.awayUntil(date(a.awayUntil))}`);
+    const names = here.map((a) => named(a.userId, userLabel(a)));
+    const away = all.filter((a) => a.awayUntil).map((a) => `${named(a.userId, userLabel(a))}: ${t.request.awayUntil(date(a.awayUntil))}`);
     return Array.from({ length: left }, (_, i) => {
       if (names.length <= left) return { names: names[i] ?? '', under: i === left - 1 ? away.join(', ') : '' };
       const rest = list(names.slice(1), 'disjunction');
@@ -34,7 +35,7 @@
     {#each approvals.given as one (one.approverId)}
       {@const yes = one.decision === 'approve'}
       <li class={yes ? 'given' : 'denied'}>
-        <b><Icon name={yes ? 'sign' : 'denied'} /> <bdi>{named(one.approverId, one.name)}</bdi></b>{yes ? t.request.approvedAt(atTime(one.at)) : t.request.deniedAt(atTime(one.at))}
+        <b><Icon name={yes ? 'sign' : 'denied'} /> <bdi>{named(one.approverId, userLabel(one))}</bdi></b>{yes ? t.request.approvedAt(atTime(one.at)) : t.request.deniedAt(atTime(one.at))}
       </li>
     {/each}
     {#each lines as line, i (i)}

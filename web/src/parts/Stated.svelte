@@ -6,6 +6,7 @@
   import { t } from '../texts/index.ts';
   import Icon from './Icon.svelte';
   import Say from './Say.svelte';
+  import UserName from './UserName.svelte';
 
   /** Without 'submitter' and 'description' where they stand elsewhere. */
   let { request }: { request: Pick<Request, 'origin' | 'parameters' | 'submitter' | 'description'> } = $props();
@@ -34,7 +35,7 @@
 {#snippet sender()}
   {#if request.submitter}
     <dt>{t.origin.sender}</dt>
-    <dd><Say text={request.submitter.isCi ? t.origin.automated : '{name}'} name={request.submitter.name} /></dd>
+    <dd><UserName user={request.submitter} /></dd>
   {/if}
 {/snippet}
 {#snippet facts(all: [string, string][])}

@@ -59,6 +59,7 @@ export const en = {
   },
 
   /** The page that a mail opens for people without an account, and what it shows of a file. */
+  ciUser: 'CI user',
   mailed: {
     title: 'Sign {file}?',
     request: 'Signing request',
@@ -73,7 +74,6 @@ export const en = {
     size: 'Size',
     sha256: 'SHA-256',
     requestedBy: 'Requested by',
-    automated: '(automated)',
     submitted: 'Submitted',
     project: 'Project',
     policy: 'Policy',
@@ -529,7 +529,6 @@ export const en = {
     description: 'Description',
     sender: 'Sent by',
     system: 'Version control',
-    automated: '{name} (automated)',
     build: 'Built by',
     repository: 'Repository',
     commit: 'Source code',

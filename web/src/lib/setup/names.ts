@@ -1,6 +1,7 @@
 // People and groups by the short names that projects and signing policies have of them.
 // SPDX-License-Identifier: Apache-2.0
 import { Refusal, api, got, type Me } from '../client.ts';
+import { userLabel } from '../user.ts';
 
 export interface Named {
   slug: string;
@@ -29,9 +30,9 @@ export async function loadNames(me: Me): Promise<Names> {
     got(api.GET('/Api/v1/{organizationId}/Groups', params)).then((a) => a.groups, orNone([])),
     got(api.GET('/Api/v1/{organizationId}/SigningPolicies', params)).then((a) => a.signingPolicies),
   ]);
-  const all = new Map<string, Named>([[me.slug, { slug: me.slug, name: me.name ?? me.slug, kind: 'person' }]]);
-  for (const p of policies.flatMap((policy) => policy.submitters)) all.set(p.slug, { slug: p.slug, name: p.name, kind: 'person' });
-  for (const u of users ?? []) all.set(u.slug, { slug: u.slug, name: u.name ?? u.slug, kind: u.isCi ? 'server' : 'person', gone: u.disabled });
+  const all = new Map<string, Named>([[me.slug, { slug: me.slug, name: userLabel(me), kind: 'person' }]]);
+  for (const p of policies.flatMap((policy) => policy.submitters)) all.set(p.slug, { slug: p.slug, name: userLabel(p), kind: p.isCi ? 'server' : 'person' });
+  for (const u of users ?? []) all.set(u.slug, { slug: u.slug, name: userLabel(u), kind: u.isCi ? 'server' : 'person', gone: u.disabled });
   for (const g of groups) all.set(g.slug, { slug: g.slug, name: g.name, kind: 'group', members: g.members });
   return { all: [...all.values()].sort((a, b) => a.name.localeCompare(b.name)), complete: users !== null };
 }

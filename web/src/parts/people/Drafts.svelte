@@ -49,7 +49,7 @@
       {#each drafts as draft (draft.draftId)}
         <li>
           <div class="split">
-            <p><Say text={t.people.drafts.by} who={{ strong: draft.preparedBy.name }} what={what(draft)} time={atTime(draft.preparedAt)} /></p>
+            <p><Say text={t.people.drafts.by} who={{ user: draft.preparedBy, bold: true }} what={what(draft)} time={atTime(draft.preparedAt)} /></p>
             <button class="quiet" onclick={() => ask(draft)}>{t.people.drafts.discard}<span class="visually-hidden">{t.people.drafts.discardWhat(visible(what(draft)))}</span></button>
           </div>
           <Difference lines={wouldChange(draft)} />

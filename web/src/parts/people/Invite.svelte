@@ -8,10 +8,11 @@
   import { fill, t } from '../../texts/index.ts';
   import Field from '../Field.svelte';
   import Icon from '../Icon.svelte';
-  import { nameOf, proposeSlug, type Directory } from './directory.ts';
+  import { proposeSlug, type Directory } from './directory.ts';
   import { Attempt, isPending } from '../../lib/form.svelte.ts';
   import { givesRoles } from '../../lib/may.ts';
   import Roles from './Roles.svelte';
+  import { userLabel } from '../../lib/user.ts';
 
   interface Props {
     me: Me;
@@ -81,7 +82,7 @@
         <label for="{id}-who">{t.people.responsible}</label>
         <select id="{id}-who" required aria-describedby="{id}-who-hint" bind:value={responsible}>
           <option value="">{t.people.choose}</option>
-          {#each people as u (u.userId)}<option value={u.slug}>{visible(nameOf(u))}</option>{/each}
+          {#each people as u (u.userId)}<option value={u.slug}>{visible(userLabel(u))}</option>{/each}
         </select>
         <p class={attempt.wrong['responsible'] ? 'problem small' : 'hint'} id="{id}-who-hint">{attempt.wrong['responsible'] ?? t.people.responsibleHint}</p>
       </div>

@@ -3,7 +3,8 @@
 <script lang="ts">
   import { visible } from '../../lib/text.js';
   import { t } from '../../texts/index.ts';
-  import { nameOf, type User } from './directory.ts';
+  import { type User } from './directory.ts';
+  import { userLabel } from '../../lib/user.ts';
 
   interface Props {
     label: string;
@@ -17,7 +18,7 @@
   const id = $props.id();
   let next = $state('');
   const others = $derived(users.filter((u) => !members.includes(u.slug) && !u.disabled));
-  const name = (slug: string) => visible(users.find((u) => u.slug === slug)?.name || slug);
+  const name = (slug: string) => visible(userLabel(users.find((u) => u.slug === slug)) || slug);
 
   function add() {
     if (next !== '') members = [...members, next];
@@ -39,7 +40,7 @@
       <div class="beside">
         <select id="{id}-next" bind:value={next}>
           <option value="">{t.people.choose}</option>
-          {#each others as u (u.userId)}<option value={u.slug}>{visible(nameOf(u))}</option>{/each}
+          {#each others as u (u.userId)}<option value={u.slug}>{visible(userLabel(u))}</option>{/each}
         </select>
         <button type="button" onclick={add}>{t.people.add}</button>
       </div>

@@ -18,6 +18,7 @@
   import { changesPerson, givesRoles } from '../../lib/may.ts';
   import Roles from './Roles.svelte';
   import UserTokens from './UserTokens.svelte';
+  import { userLabel } from '../../lib/user.ts';
 
   interface Props {
     me: Me;
@@ -89,7 +90,7 @@
             <label for="{id}-who">{t.people.responsible}</label>
             <select id="{id}-who" required aria-describedby="{id}-who-hint" bind:value={draft.now.responsible}>
               {#if !people.some((u) => u.slug === draft.now.responsible)}<option value={draft.now.responsible}>{visible(responsible)}</option>{/if}
-              {#each people as u (u.userId)}<option value={u.slug}>{visible(nameOf(u))}</option>{/each}
+              {#each people as u (u.userId)}<option value={u.slug}>{visible(userLabel(u))}</option>{/each}
             </select>
             <p class={saving.wrong['responsible'] ? 'problem small' : 'hint'} id="{id}-who-hint">{saving.wrong['responsible'] ?? t.people.responsibleHint}</p>
           </div>

@@ -7,10 +7,11 @@
   import { who } from '../../lib/who.svelte.ts';
   import { t } from '../../texts/index.ts';
   import Field from '../Field.svelte';
-  import { nameOf, type User } from './directory.ts';
+  import { type User } from './directory.ts';
   import { Attempt, Edited, isPending } from '../../lib/form.svelte.ts';
   import Outcome from './Outcome.svelte';
   import { changesOrganization } from '../../lib/may.ts';
+  import { userLabel } from '../../lib/user.ts';
 
   type Organization = Schemas['Organization'];
   /** 'users': those who can be asked, as far as one sees them. */
@@ -61,7 +62,7 @@
         <select id="{id}-contact" aria-describedby="{id}-contact-hint" bind:value={draft.now.contact}>
           <option value="">{t.people.organization.nobody}</option>
           {#if contact && !people.some((u) => u.slug === contact)}<option value={contact}>{visible(contact)}</option>{/if}
-          {#each people as u (u.userId)}<option value={u.slug}>{visible(nameOf(u))}</option>{/each}
+          {#each people as u (u.userId)}<option value={u.slug}>{visible(userLabel(u))}</option>{/each}
         </select>
         <p class={attempt.wrong['contact'] ? 'problem small' : 'hint'} id="{id}-contact-hint">{attempt.wrong['contact'] ?? t.people.organization.contactHint}</p>
       </div>

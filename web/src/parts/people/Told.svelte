@@ -32,7 +32,7 @@
 
 <Say
   text={sentence ?? ''}
-  who={{ strong: change.by?.name ?? t.people.changes.nobody }}
+  who={change.by ? { user: change.by, bold: true } : { strong: t.people.changes.nobody }}
   what={to ? { href: to, text: change.slug } : { strong: change.slug }}
   project={change.project ?? ''}
 />

@@ -6,6 +6,7 @@
   import { saveSettings } from '../../lib/settings.ts';
   import { visible } from '../../lib/text.js';
   import { t } from '../../texts/index.ts';
+  import { userLabel } from '../../lib/user.ts';
 
   let { me = $bindable(), policies }: { me: Me; policies: Policy[] } = $props();
   const day = (iso: string | undefined) => (iso ? new Date(new Date(iso).getTime() - new Date(iso).getTimezoneOffset() * 60_000).toISOString().slice(0, 10) : '');
@@ -48,7 +49,7 @@
       <label for="substitute">{t.profile.substitute}</label>
       <select id="substitute" aria-describedby="substitute-hint" bind:value={substitute}>
         <option value="">{t.profile.nobody}</option>
-        {#each people as p (p.userId)}<option value={p.userId}>{visible(p.name)}</option>{/each}
+        {#each people as p (p.userId)}<option value={p.userId}>{visible(userLabel(p))}</option>{/each}
       </select>
       <p class="hint" id="substitute-hint">
         {#if substitute}{t.profile.substituteHint(names(covered))} {#if others.length > 0}{t.profile.notCovered(names(others))}{/if}{/if}

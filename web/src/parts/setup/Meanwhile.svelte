@@ -21,7 +21,7 @@
     <h2>{t.setup.meanwhile}</h2>
     <p>{t.setup.meanwhileText}</p>
     {#each changes as change (change.revision)}
-      <h3><Say text={t.setup.meanwhileWho} who={change.by?.name ?? ''} time={atTime(change.at)} /></h3>
+      <h3><Say text={t.setup.meanwhileWho} who={{ user: change.by }} time={atTime(change.at)} /></h3>
       {#if lines(change).length > 0}<Difference lines={lines(change)} />{/if}
       {#if change.fields.some((f) => f.field === 'xml')}<p class="small">{t.setup.meanwhileXml}</p>{/if}
     {/each}

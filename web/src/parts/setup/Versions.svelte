@@ -7,6 +7,7 @@
   import { t } from '../../texts/index.ts';
   import Icon from '../Icon.svelte';
   import Say from '../Say.svelte';
+  import { userLabel } from '../../lib/user.ts';
 
   interface Props {
     me: Me;
@@ -24,7 +25,7 @@
     const path = { organizationId: me.organizationId, kind: 'ArtifactConfigurations' as const, entityId: configuration.id };
     try {
       const page = await got(api.GET('/Api/v1/{organizationId}/{kind}/{entityId}/Activity', { params: { path, query: { limit: 100, ...(cursor && { cursor }) } } }));
-      const found = page.changes.flatMap((c) => c.fields.filter((f) => f.field === 'xml' && f.after).map((f) => ({ revision: c.revision, by: c.by?.name ?? '', at: c.at, xml: f.after ?? '' })));
+      const found = page.changes.flatMap((c) => c.fields.filter((f) => f.field === 'xml' && f.after).map((f) => ({ revision: c.revision, by: userLabel(c.by), at: c.at, xml: f.after ?? '' })));
       versions = cursor ? [...versions, ...found] : found;
       next = page.next ?? '';
     } catch (cause) {

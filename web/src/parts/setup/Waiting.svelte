@@ -24,7 +24,7 @@
 
 <div class="notice wait">
   <h2><Say text={draft.outdated ? t.setup.draft.outdated : t.setup.draft.title(draft.signaturesMissing)} name={list(draft.entities.map((e) => e.slug))} /></h2>
-  <p class="small"><Say text={t.setup.draft.by} who={draft.preparedBy.name} time={atTime(draft.preparedAt)} /> {draft.outdated ? t.setup.draft.outdatedText : t.setup.draft.text}</p>
+  <p class="small"><Say text={t.setup.draft.by} who={{ user: draft.preparedBy }} time={atTime(draft.preparedAt)} /> {draft.outdated ? t.setup.draft.outdatedText : t.setup.draft.text}</p>
   {#if lines.length > 0}<Difference {lines} />{/if}
   {#if !draft.outdated}<Command line="countersign policy sign --draft {draft.draftId}" />{/if}
   {#if saving.trouble}<p class="problem" role="alert">{saving.trouble}</p>{/if}

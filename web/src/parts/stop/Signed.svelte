@@ -13,6 +13,8 @@
   import Icon from '../Icon.svelte';
   import Loading from '../Loading.svelte';
   import Trouble from '../Trouble.svelte';
+  import { userLabel } from '../../lib/user.ts';
+  import UserName from '../UserName.svelte';
 
   interface Props {
     me: Me;
@@ -55,7 +57,7 @@
   $effect(() => void load(since));
   const choose = (event: Event & { currentTarget: HTMLInputElement }) => go(`${stopPage('key', certificate)}${event.currentTarget.value && `?since=${event.currentTarget.value}`}`, true);
 
-  const approvers = (r: Row) => (r.approvals?.given ?? []).filter((g) => g.decision === 'approve').map((g) => g.name);
+  const approvers = (r: Row) => (r.approvals?.given ?? []).filter((g) => g.decision === 'approve').map(userLabel);
 
   let written = $state(0);
   let note = $state('');
@@ -65,7 +67,7 @@
     try {
       const { rows, more } = await whole((cursor) => page(since, cursor, 100), (read) => (written = read));
       const heads = [words.signedFile, t.requests.project, t.requests.policy, words.signedSha, words.signedApproved, words.signedSent, words.signedAt('').replace(/ \(\)$/, ''), 'URL'];
-      const cells = rows.map((r) => [r.fileName ?? '', r.projectName ?? '', r.signingPolicyName ?? '', r.sha256 ?? '', approvers(r).join(', '), r.submitter?.name ?? '', new Date(r.finishedAt ?? ''), r.webLink]);
+      const cells = rows.map((r) => [r.fileName ?? '', r.projectName ?? '', r.signingPolicyName ?? '', r.sha256 ?? '', approvers(r).join(', '), userLabel(r.submitter), new Date(r.finishedAt ?? ''), r.webLink]);
       download(csv([heads, ...cells]), `signed-with-${certificate}.csv`);
       if (more) note = t.requests.csvMost(MOST);
     } catch (cause) {
@@ -115,7 +117,7 @@
               {/if}
             </td>
             <td class="row" data-label={words.signedApproved}><bdi>{visible(list(approvers(r))) || words.nobodyAsked}</bdi></td>
-            <td data-label={words.signedSent}><bdi>{visible(r.submitter?.name)}</bdi></td>
+            <td data-label={words.signedSent}><UserName user={r.submitter} /></td>
             <td class="when">{when(r.finishedAt)} {#if r.afterRevocation}<span class="tag">{words.signedLate}</span>{/if}</td>
           </tr>
         {/each}
