@@ -148,12 +148,24 @@ static const char *permitted_events(const Cs__Config__TrustedBuild *r, const str
     return r->event[0] != '\0' ? r->event : b->default_events;
 }
 
-enum build_part build_mismatch(const Cs__Config__TrustedBuild *r, const struct build *b)
+static bool repository_matches(const Cs__Config__TrustedBuild *r, const struct build *b)
 {
     const char *repository =
         r->restricted_repository[0] != '\0' ? r->restricted_repository : r->repository;
-    if ((strcmp(r->issuer, b->issuer) != 0 && CS_GUARD("build-issuer")) ||
-        (!fits(repository, b->repository, true) && CS_GUARD("build-repository")))
+    return (strcmp(r->issuer, b->issuer) == 0 || !CS_GUARD("build-issuer")) &&
+           (fits(repository, b->repository, true) || !CS_GUARD("build-repository"));
+}
+
+static bool workflow_matches(const Cs__Config__TrustedBuild *r, const struct build *b)
+{
+    return r->workflow[0] == '\0' || workflow_fits(r->workflow, b->workflow, b->workflow_prefix) ||
+           workflow_fits(r->workflow, b->job_workflow, b->workflow_prefix) ||
+           !CS_GUARD("build-workflow");
+}
+
+enum build_part build_mismatch(const Cs__Config__TrustedBuild *r, const struct build *b)
+{
+    if (!repository_matches(r, b))
         return BUILD_PART_REPOSITORY;
     if (r->repository_id[0] != '\0' && strcmp(r->repository_id, b->repository_id) != 0 &&
         CS_GUARD("build-repository"))
@@ -164,9 +176,7 @@ enum build_part build_mismatch(const Cs__Config__TrustedBuild *r, const struct b
     if (r->environment[0] != '\0' && !fits(r->environment, b->environment, false) &&
         CS_GUARD("build-environment"))
         return BUILD_PART_ENVIRONMENT;
-    if (r->workflow[0] != '\0' && !workflow_fits(r->workflow, b->workflow, b->workflow_prefix) &&
-        !workflow_fits(r->workflow, b->job_workflow, b->workflow_prefix) &&
-        CS_GUARD("build-workflow"))
+    if (!workflow_matches(r, b))
         return BUILD_PART_WORKFLOW;
     if (r->protected_[0] != '\0' && !b->ref_protected && CS_GUARD("build-protected"))
         return BUILD_PART_PROTECTED;
