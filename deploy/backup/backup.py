@@ -12,7 +12,11 @@ DIRECTORY is new, or empty. It appears when the backup is whole: while it is mad
   log/            the auditor's log directory; it verifies
   trust/          the directory of trust.registry: trust root, registry, keys of the services
   configuration/  the files of the daemons, to look at: restore leaves those of this machine alone
+  LEFT-OUT.txt    the HSM credentials that the backup does not contain
   about.json, SHA256SUMS (`sha256sum -c` reads it)
+
+A backup contains the services' private keys and the passwords in the daemons' files, because a restore needs them. It does not
+contain HSM credentials: PIN files, the passphrase of software keys, and the signers' PKCS #11 environment.
 
 Where everything is, the daemons' files say: gateway.yaml and auditor.yaml in --configuration. An option file of the MariaDB client
 says which server it is and who asks; it may have [client] with socket or host, user, password, ssl-ca.
@@ -42,6 +46,7 @@ DUMPED = b"-- Dump completed"  # the last line of a whole dump
 HEADS = ("checkpoint", "checkpoint.cosigned", "uses", "state")  # of a log: what the rest is copied for, the oldest first
 LOCK_S = 10  # how long a purge may take to end
 CHUNK = 1 << 20
+LEFT_OUT = "LEFT-OUT.txt"
 
 
 class Refused(Exception):
@@ -241,6 +246,144 @@ def numbers(text: str) -> list[int]:
     return [int(n) for n in re.findall(r"\d+", text)]
 
 
+# --- HSM credentials --------------------------------------------------------------------------------------------------------
+# A signer's options can be in any file: YAML of any name, an old copy of it, a systemd unit, an environment file. The signer may
+# also not be installed here. So the options are found by their text, and a doubtful case is left out.
+
+SECRET_FILE_OPTION = re.compile(r"""(pin_file|passphrase_file|environment_file)["']?(?:[ \t]*[:=]|(?= +/))""", re.IGNORECASE)
+ENVIRONMENT_OPTION = re.compile(r"""(?:pkcs11[._]environment["']?(?:[ \t]*[:=]|(?= +["']?\w+=))|(?<![\w.])environment["']?[ \t]*:)""", re.IGNORECASE)
+QUOTED = re.compile(r""""(?:[^"\\]|\\.)*"|'(?:[^']|'')*'""", re.DOTALL)
+PIN_NAME = re.compile(r"(^|[._-])pin($|[._-])", re.IGNORECASE)
+MIN_SEARCHED_PIN = 6  # a shorter PIN cannot be told from a port number
+
+
+def read_text(path: str) -> str:
+    """Returns the text of a small file, or "" for a large or unreadable one. Bytes that are not UTF-8 are preserved."""
+    try:
+        if not os.path.isfile(path) or os.path.getsize(path) > CHUNK:
+            return ""
+        with open(path, "rb") as f:
+            data = f.read()
+    except OSError:
+        return ""
+    if data.startswith((b"\xff\xfe", b"\xfe\xff")):
+        return data.decode("utf-16", "replace")
+    return data.decode("utf-8", "surrogateescape")
+
+
+def value_span(text: str, key: int, after: int, follow_alias: bool = True) -> tuple[int, int]:
+    """Returns where the value of the option at text[key:after] starts and ends. An alias leads to the value of its anchor."""
+    prefix = re.compile(r"(?:\s|#[^\n]*\n|[&!]\S*)*").match(text, after)
+    start = prefix.end() if prefix else after
+    alias = re.compile(r"\*([^\s,}]+)").match(text, start)
+    if alias and follow_alias and (anchor := re.search(rf"[^\s{{,]*[ \t]*&{re.escape(alias[1])}(?=\s)", text)):
+        return value_span(text, anchor.start(), anchor.end(), follow_alias=False)
+    column = len(re.split(r"\n", text[:key])[-1].rstrip("\"'"))
+    if "\n" in text[after:start] and start - text.rfind("\n", 0, start) - 1 <= column:
+        return after, after  # the value is empty, and the next option follows
+    if quoted := QUOTED.match(text, start):
+        return quoted.span()
+    in_braces = text.count("{", 0, key) > text.count("}", 0, key)
+    plain = re.compile(r"[^,}]*" if in_braces else rf"[^\r\n]*(?:(?:\r?\n)+ {{{column + 1},}}[^\r\n]*)*").match(text, start)
+    return start, plain.end() if plain else start
+
+
+def scalar(text: str) -> str:
+    """Returns a YAML value without its quotes, block indicator and comment."""
+    if QUOTED.fullmatch(text):
+        return text[1:-1]
+    return re.sub(r"^[|>][-+0-9]*|\s#[^\n]*", "", text).strip().strip("\"'")
+
+
+def is_path_setting(word: str) -> bool:
+    """Returns whether NAME=VALUE names an existing path, such as the module's configuration file. A path is not a secret."""
+    value = word.partition("=")[2]
+    return os.path.isabs(value) and os.path.exists(value)
+
+
+def environment_spans(text: str) -> list[tuple[int, int]]:
+    """Returns where the values of pkcs11.environment are, in order and without overlaps."""
+    spans: list[tuple[int, int]] = []
+    options = ENVIRONMENT_OPTION.finditer(text) if "pkcs11" in text.lower() else iter(())
+    for start, end in sorted({value_span(text, *option.span()) for option in options}):
+        if "=" in text[start:end] and (not spans or start >= spans[-1][1]):
+            spans.append((start, end))
+    return spans
+
+
+class Credentials:
+    """Finds the HSM credentials among the given files, and in the files that those name."""
+
+    def __init__(self, paths: list[str], configuration: str):
+        self.paths, self.configuration = paths, configuration
+        self.files: dict[str, str] = {}  # real path: why it is left out
+        self.contents: dict[str, str] = {}  # the same by content, to find copies
+        self.pins: set[str] = set()
+        for path in paths:
+            text = read_text(path)
+            for option in SECRET_FILE_OPTION.finditer(text):
+                line_start = text.rfind("\n", 0, option.start()) + 1
+                key = line_start + len(re.sub(r"[\w.]*$", "", text[line_start:option.start()]))
+                start, end = value_span(text, key, option.end())
+                self.add_named(path, scalar(text[start:end]), option[1].lower())
+            for start, end in environment_spans(text):
+                self.add_named_by_variables(scalar(text[start:end]))
+            if PIN_NAME.search(os.path.basename(path)) and len(text.strip().splitlines()) == 1:
+                self.add(path, "pin_file")
+
+    def add_named(self, option_file: str, value: str, option: str) -> None:
+        """Adds the file that an option names. The signer may run in another directory, or see this one under another path."""
+        for name in {value, *value.split()[:1]} - {""}:  # on a command line, more flags follow the value
+            found = [p for folder in (os.path.dirname(option_file), self.configuration, ".") if os.path.isfile(p := os.path.join(folder, name))]
+            for path in found or [p for p in self.paths if os.path.basename(p) == os.path.basename(name)]:
+                self.add(path, option)
+
+    def add_named_by_variables(self, variables: str) -> None:
+        """Adds the files that the module's variables name. Vendors keep passwords in such files."""
+        for word in filter(is_path_setting, variables.split()):
+            self.files.setdefault(os.path.realpath(word.partition("=")[2]), "the PKCS #11 module's environment names this file")
+
+    def add(self, path: str, option: str) -> None:
+        why = {"pin_file": "an HSM PIN", "passphrase_file": "the passphrase of software keys", "environment_file": "the PKCS #11 module's environment"}[option]
+        text = read_text(path).strip()
+        self.files[os.path.realpath(path)] = why
+        if text:
+            self.contents[text] = why
+        if option == "environment_file":
+            self.add_named_by_variables(text)
+        elif len(text) >= MIN_SEARCHED_PIN:
+            self.pins.add(text)
+
+    def reason_to_leave_out(self, path: str) -> str | None:
+        return self.files.get(os.path.realpath(path)) or self.contents.get(read_text(path).strip())
+
+    def redact(self, text: str) -> tuple[str, list[str]]:
+        """Returns the text without credentials, and what was removed."""
+        removed = []
+        for start, end in reversed(environment_spans(text)):
+            words = scalar(text[start:end]).split()
+            kept = [word for word in words if is_path_setting(word)]
+            if kept != words:
+                names = [name for word in words if word not in kept for name in re.findall(r"^([A-Za-z_]\w*)=", word)]
+                removed.append(f"{', '.join(names) or 'the value'} of pkcs11.environment")
+                text = text[:start] + json.dumps(" ".join(kept), ensure_ascii=False) + text[end:]
+        for pin in self.pins:
+            text, count = re.subn(rf"(?<![A-Za-z0-9]){re.escape(pin)}(?![A-Za-z0-9])", "REMOVED", text)
+            if count:
+                removed.append("a PIN or passphrase (now the word REMOVED)")
+        return text, removed
+
+
+def describe_left_out(left_out: list[str]) -> str:
+    if not left_out:
+        return "No HSM credentials were found in the configuration and trust directories, so no file was left out.\n"
+    return "".join([
+        "These HSM credentials are not in the backup:\n",
+        *(f"  {line}\n" for line in left_out),
+        "Keep them in a separate, safe place. After a restore on a new machine, put them back before you start a signer.\n",
+    ])
+
+
 # --- take -------------------------------------------------------------------------------------------------------------------
 
 
@@ -251,6 +394,7 @@ class Taking:
         self.i, self.to, self.previous = installation, to, previous
         self.sums: dict[str, str] = {}
         self.before = read_sums(previous) if previous else {}
+        self.left_out: list[str] = []
 
     def add(self, part: str, source: str, relative: str, again: bool = False) -> bool:
         """False when the file is not there any more."""
@@ -312,12 +456,33 @@ class Taking:
 
     def rest(self) -> None:
         """The keys' own counts of uses (PIN-FILE.uses) must never go back, nor what an audit has seen (root.pub.verified): they are in no backup."""
-        for part, source in (("trust", self.i.places["trust"]), ("configuration", self.i.configuration)):
-            for relative in files(source):
-                if not relative.endswith((".uses", ".verified")) and os.path.isfile(os.path.join(source, relative)):
-                    self.add(part, source, relative)
+        found = [(part, source, relative) for part, source in (("trust", self.i.places["trust"]), ("configuration", self.i.configuration))
+                 for relative in sorted(files(source)) if not relative.endswith((".uses", ".verified")) and os.path.isfile(os.path.join(source, relative))]
+        credentials = Credentials([os.path.join(source, relative) for _, source, relative in found], self.i.configuration)
+        for part, source, relative in found:
+            self.add_without_credentials(part, source, relative, credentials)
+
+    def add_without_credentials(self, part: str, source: str, relative: str, credentials: Credentials) -> None:
+        path, name = os.path.join(source, relative), os.path.join(part, relative)
+        if why := credentials.reason_to_leave_out(path):
+            self.left_out.append(f"{name}: left out ({why})")
+            return
+        text, removed = credentials.redact(read_text(path))
+        if not removed:
+            self.add(part, source, relative)
+            return
+        make_folders(source, os.path.join(self.to, part), relative)
+        self.write(name, text)
+        like(os.stat(path), os.path.join(self.to, name))
+        self.left_out.append(f"{name}: copied without {' and '.join(removed)}")
+
+    def write(self, name: str, text: str) -> None:
+        with open(os.path.join(self.to, name), "wb") as f:
+            f.write(text.encode("utf-8", "surrogateescape"))
+        self.sums[name] = digest_of(os.path.join(self.to, name))
 
     def finish(self) -> None:
+        self.write(LEFT_OUT, describe_left_out(self.left_out))
         about = {"format": str(FORMAT), "version": version(), "taken": datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds"), "database": self.i.database}
         with open(os.path.join(self.to, "about.json"), "w", encoding="utf-8") as f:
             json.dump(about, f, indent=2)
@@ -393,6 +558,8 @@ def take(i: Installation, target: str, previous: str | None) -> None:
                 step()
         t.rest()
         t.finish()
+    print(describe_left_out(t.left_out), end="")
+    print("The backup contains the services' private keys and passwords. Store it encrypted.")
     print(f"{target}: {len(t.sums)} files, whole")
 
 
@@ -535,6 +702,10 @@ def restore(i: Installation, backup: str, parts: list[str]) -> None:
     for part in wanted:
         getattr(r, part)()
         print(f"{part}: restored", flush=True)
+    if LEFT_OUT in r.sums:
+        print(read_text(os.path.join(backup, LEFT_OUT)), end="")
+    else:
+        print("An earlier version made this backup, so it may contain an HSM PIN in clear. If others could read it, change the PIN.")
 
 
 # --- the command line ---------------------------------------------------------------------------------------------------------

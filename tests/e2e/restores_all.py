@@ -54,6 +54,21 @@ def is_refused(*words, why, **more):
     check(why in said, f"countersign-backup {words} does not say {why!r}: {said}")
 
 
+def leaves_the_pin_out_of_a_backup():
+    """The PIN lies in the configuration directory. The backup does not contain it, and take and restore both say so."""
+    configuration, path, pin = f"{TMP}/configuration", f"{TMP}/without-pin", uuid.uuid4().hex
+    shutil.copytree(f"{RUN}/config", configuration)
+    with open(f"{configuration}/code", "w", encoding="utf-8") as f, open(f"{configuration}/signer-2.yaml", "w", encoding="utf-8") as signer:
+        f.write(f"{pin}\n")
+        signer.write(f"pkcs11.pin_file: {configuration}/code\npkcs11.environment: PASSWORD=x{pin}\n")
+    taken = backup("take", path, "--configuration", configuration)
+    found = subprocess.run(["grep", "-rlF", pin, path], check=False, capture_output=True, text=True)
+    check(found.returncode == 1, f"the PIN is readable in {found.stdout}{found.stderr}")
+    subprocess.run(["sha256sum", "--quiet", "-c", "SHA256SUMS"], check=True, cwd=path)
+    for said in (taken, backup("restore", path, "trust")):
+        check("configuration/code: left out" in said and "signer-2.yaml: copied without PASSWORD" in said and "put them back" in said, said)
+
+
 def meanwhile(commands):
     """A folder whose mariadb-dump first does something else."""
     folder = f"{TMP}/{uuid.uuid4().hex}"
