@@ -5,6 +5,7 @@ import io
 import json
 import pathlib
 import re
+import struct
 import subprocess
 import sys
 import uuid
@@ -226,6 +227,29 @@ def signs_what_is_in_an_installer():
     check("Only signatures are new" in told, told)
     other = signed_not(before, "my-product-v1.0.1.msi", [*extra, ("Parameters.version", "1.0.1")])
     check("product-version" in other, other)
+
+
+def burn_bundle():
+    """Returns a WiX Burn bundle: a program whose first section is .wixburn, followed by two containers."""
+    stub, containers = bytearray(unique_pe()), (b"MSCF engine" * 30, b"MSCF attached" * 30)
+    header = struct.unpack_from("<I", stub, 0x3C)[0]
+    section = header + 24 + struct.unpack_from("<H", stub, header + 20)[0]
+    stub[section:section + 8] = b".wixburn"
+    struct.pack_into("<II16s8I", stub, struct.unpack_from("<I", stub, section + 20)[0], 0x00F14300, 2, bytes(16), len(stub), 0, 0, 0, 1, 2, *map(len, containers))
+    return bytes(stub) + b"".join(containers)
+
+
+def rejects_burn_bundles_with_advice():
+    """A bundle is rejected with the commands that prepare it: alone, in an archive and in an installer."""
+    archive = io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as z:
+        z.writestr("tool.exe", burn_bundle())
+    inner = '<pe-file path="**/tool.exe"><authenticode-sign/></pe-file>'
+    for name, content, element in (("setup.exe", burn_bundle(), None), ("a.zip", archive.getvalue(), "zip-file"),
+                                   ("a.msi", made("a.msi", "wixl", "-o", "a.msi", "a.wxs", tool_exe=burn_bundle(), a_wxs=WXS.encode()), "msi-file")):
+        extra = configuration(f"burn-{element}", f"<{element}>{inner}</{element}>") if element else []
+        said = signed_not(content, name, extra)
+        check(all(words in said for words in ("Burn", "insignia -ib", "insignia -ab", "wix burn detach", "wix burn reattach setup.exe -engine engine.exe -o out.exe")), said)
 
 
 if __name__ == "__main__":

@@ -73,6 +73,8 @@ static enum cs_rc pe_inspect(const struct cs_part *f, const char *const *algorit
     for (size_t i = 0; i < n; i++)
         names[i] = algorithms[i];
     CS_TRY(pe_read_layout(f, &l, err));
+    if (n > 0) /* without a digest the file is only verified, not signed */
+        CS_TRY(pe_check_burn_bundle(f, &l, err));
     CS_TRY(pe_signer_algorithms(f, &l, names, &n_names, err));
     CS_TRY(passes_init(&h, !out->leave_out_sha256, err));
     CS_TRY(pe_image_begin(&h.image, names, n_names, err));

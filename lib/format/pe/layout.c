@@ -142,6 +142,8 @@ static enum cs_rc read_sections(const struct cs_part *f, uint64_t table, uint16_
         s->virtual_address = pe_u32(h + 12);
         s->raw_size = pe_u32(h + 16);
         s->raw_offset = pe_u32(h + 20);
+        if (l->burn_offset == 0 && s->raw_size != 0 && memcmp(h, ".wixburn", 8) == 0)
+            l->burn_offset = s->raw_offset;
         /* An unpadded last section may claim up to one alignment unit past the end; more is a lie.
          */
         if (s->raw_size != 0 &&

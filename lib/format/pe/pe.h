@@ -32,6 +32,7 @@ struct pe_layout {
     uint32_t resource_size;
     struct pe_section sections[PE_MAX_SECTIONS];
     size_t n_sections;
+    uint32_t burn_offset; /* of the data of the section .wixburn; 0: there is none */
 };
 
 /* Reads and checks the headers. Codes: pe.not_pe, pe.truncated, pe.section_out_of_range,
@@ -71,6 +72,11 @@ enum cs_rc pe_build_table(const struct cs_part *f, const struct pe_layout *l, bo
 enum cs_rc pe_settle_existing(const struct cs_part *f, const struct pe_layout *l,
                               struct cs_arena *a, struct cs_inspected *out,
                               struct cs_err *err) CS_MUST_CHECK;
+
+/* Returns CS_INVALID ("pe.burn_bundle") for a WiX Burn bundle that a signature would break: one
+ * with an attached container whose engine was not signed and reattached first. */
+enum cs_rc pe_check_burn_bundle(const struct cs_part *f, const struct pe_layout *l,
+                                struct cs_err *err) CS_MUST_CHECK;
 
 /* The digests of the content that Authenticode covers: all but the checksum, the certificate
  * table's directory entry and the table itself. Fed in file order. */

@@ -36,7 +36,7 @@ static const struct made_pe rows[] = {
      .wide = true,
      .sections_swapped = true,
      .gap = 0x200},
-    {.name = "WiX Burn bundle", .burn = true, .overlay = 9999},
+    {.name = "WiX Burn bundle without an attached container", .burn = true, .overlay = 9999},
 };
 enum { ROWS = sizeof(rows) / sizeof(rows[0]) };
 
@@ -154,7 +154,7 @@ static void every_byte_is_covered(void **state)
     }
 }
 
-/* Burn finds its attached container by what .wixburn says, counted from the stub: both stay. */
+/* A bundle with one container finds it directly after the stub, so it is signed as it is. */
 static void a_burn_bundle_keeps_its_container(void **state)
 {
     const struct ctx *c = *state;
@@ -190,6 +190,77 @@ static void assert_refused(const struct ctx *c, const struct cs_buf *file, const
     assert_string_equal(err.code, code);
     assert_non_null(strstr(err.details, "offset=0x"));
     cs_arena_free(a);
+}
+
+enum { BURN_ENGINE_CONTAINER = 1001, BURN_ATTACHED_CONTAINER = 5000 };
+
+static void put_u32(uint8_t *p, uint32_t v)
+{
+    for (unsigned i = 0; i < 4; i++)
+        p[i] = (uint8_t)(v >> 8 * i);
+}
+
+/* Builds the engine of a bundle with two containers, followed by 'attached' bytes of the second. */
+static void build_burn(uint32_t attached, struct cs_buf *out, struct made_layout *l)
+{
+    made_pe_build(&(struct made_pe){.burn = true, .overlay = BURN_ENGINE_CONTAINER + attached}, out,
+                  l);
+    put_u32(out->ptr + l->burn + 44, 2);
+    put_u32(out->ptr + l->burn + 48, BURN_ENGINE_CONTAINER);
+    put_u32(out->ptr + l->burn + 52, BURN_ATTACHED_CONTAINER);
+}
+
+static void sign_in_place(const struct ctx *c, struct cs_buf *file)
+{
+    struct made made;
+    struct cs_err err = {0};
+    path_in(c, "burn.exe", made.in);
+    path_in(c, "burn-signed.exe", made.out);
+    assert_ok(cs_file_write_atomic(made.in, file->ptr, file->len, 0600, &err), &err);
+    sign_file(c, made.in, made.out, &(struct job){0, "sha256", false}, &made.digest);
+    assert_osslsigncode(c, made.out, 0, 1);
+    file->len = 0;
+    assert_ok(cs_file_read(made.out, file, &err), &err);
+}
+
+static void rejects_burn_bundle_with_attached_container(void **state)
+{
+    const struct ctx *c = *state;
+    struct made_layout l;
+    struct cs_inspected seen = {0};
+    struct cs_err err = {0};
+    char path[300];
+    CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
+    CS_AUTO_BUF file = CS_BUF_INIT(1 << 20);
+    build_burn(BURN_ATTACHED_CONTAINER, &file, &l);
+    assert_refused(c, &file, "pe.burn_bundle");
+    /* A bundle that is only looked at, not signed, is accepted. */
+    path_in(c, "refused.exe", path);
+    CS_AUTO_FD fd = open(path, O_RDONLY);
+    assert_ok(cs_format_pe.inspect(CS_WHOLE(fd), NULL, 0, a, &seen, &err), &err);
+}
+
+static void signs_detached_burn_engine_and_reattached_bundle(void **state)
+{
+    static const uint8_t attached[BURN_ATTACHED_CONTAINER] = "MSCF attached";
+    const struct ctx *c = *state;
+    struct made_layout l;
+    struct cs_err err = {0};
+    CS_AUTO_BUF file = CS_BUF_INIT(1 << 20);
+    build_burn(0, &file, &l);
+    sign_in_place(c, &file);
+    sign_in_place(c, &file); /* now the engine has padding and a signature */
+    /* Reattaching moves the engine's checksum and certificate entry into .wixburn. */
+    uint8_t *checksum = file.ptr + l.header + 24 + 64;
+    uint8_t *entry = file.ptr + entry_of(&rows[0], &l);
+    memcpy(file.ptr + l.burn + 28, checksum, 4);
+    memcpy(file.ptr + l.burn + 32, entry, 8);
+    memset(checksum, 0, 4);
+    memset(entry, 0, 8);
+    assert_ok(cs_buf_add(&file, attached, sizeof(attached), &err), &err);
+    sign_in_place(c, &file);
+    const uint32_t engine_end = u32(file.ptr + l.burn + 32) + u32(file.ptr + l.burn + 36);
+    assert_memory_equal(file.ptr + engine_end, attached, sizeof(attached));
 }
 
 /* A bundle whose engine was signed and then got a container behind it, and anything else after the
@@ -237,6 +308,8 @@ int main(void)
         cmocka_unit_test(each_trap_is_signed_and_nothing_else_changes),
         cmocka_unit_test(every_byte_is_covered),
         cmocka_unit_test(a_burn_bundle_keeps_its_container),
+        cmocka_unit_test(rejects_burn_bundle_with_attached_container),
+        cmocka_unit_test(signs_detached_burn_engine_and_reattached_bundle),
         cmocka_unit_test(bytes_after_the_table_are_refused),
         cmocka_unit_test(mz_without_pe_is_refused),
         cmocka_unit_test(a_section_out_of_range_is_refused),
