@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_recovered.h"
 
+#include "audit_backdate.h"
 #include "base/guard.h"
 #include "base/mem.h"
 #include "base/str.h"
@@ -68,13 +69,37 @@ enum cs_rc audit_recovered_missing(struct audit_recovered *r, const struct audit
     return CS_OK;
 }
 
-/* The text under the note when a key that may sign this log signed it, too. */
-static enum cs_rc open_note(const struct audit_recovered *r, struct cs_bytes note,
+static bool revocation_is_logged(const struct audit_recovered *r, const struct cs_trust_key *signer)
+{
+    const struct audit_version *published = r->backdate == NULL ? NULL : r->backdate->published;
+    struct cs_trust_key k;
+    for (size_t i = 0; published != NULL && cs_trust_service_key_at(published->trust, i, &k); i++) {
+        if (k.revoked_at_ms != 0 &&
+            memcmp(k.public_key, signer->public_key, CS_ED25519_PUBLIC) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Returns the text of a note that an auditor's key signed while it was valid. A thief can forge the
+ * time, but not the place in the log: the note must also precede the registry that revokes the key.
+ */
+static enum cs_rc open_note(const struct audit_recovered *r, struct cs_bytes note, int64_t at_ms,
                             struct cs_bytes *text, struct cs_err *err)
 {
     struct cs_bytes lines;
-    return CS_GUARD("audit-recovered-signed") ? cs_proof_note(note, r->trust, text, err)
-                                              : cs_note_split(note, text, &lines, err);
+    struct cs_trust_key signer = {.role = CS_ROLE_NONE};
+    if (!CS_GUARD("audit-recovered-signed"))
+        return cs_note_split(note, text, &lines, err);
+    CS_TRY(cs_proof_note_signer(note, r->trust, text, &signer, err));
+    if (signer.revoked_at_ms == 0)
+        return CS_OK;
+    const bool too_late = (CS_GUARD("audit-recovered-time") && at_ms >= signer.revoked_at_ms) ||
+                          (CS_GUARD("audit-recovered-order") && revocation_is_logged(r, &signer));
+    if (!too_late && CS_GUARD("audit-recovered-before-revocation"))
+        return CS_OK;
+    return cs_err_code(err, CS_DENIED, "trust.revoked_key",
+                       "the auditor's key that signed it had been revoked");
 }
 
 static bool covers(const struct cs_recovered *k, const char *topic, int partition, int64_t first,
@@ -131,7 +156,7 @@ enum cs_rc audit_recovered_declare(struct audit_recovered *r, const char *code,
                                    struct cs_bytes note, int64_t at_ms, struct cs_err *err)
 {
     struct cs_bytes text;
-    CS_TRY(open_note(r, note, &text, err));
+    CS_TRY(open_note(r, note, at_ms, &text, err));
     if (strcmp(code, CS_MISSING) == 0)
         return declare_evidence(r, text, err);
     r->at_ms = at_ms > r->at_ms ? at_ms : r->at_ms;

@@ -7,12 +7,15 @@
 #include "audit_table.h"
 #include "trust/trust.h"
 
+struct audit_backdate;
 struct lost_range;
 
 struct audit_recovered {
     struct audit_report *report;
     const struct cs_trust *trust; /* whose auditors' keys count; borrowed, set before any leaf */
-    struct lost_range *ranges;    /* declared: offsets that Kafka lost */
+    const struct audit_backdate
+        *backdate;             /* knows the registry that the log has published so far */
+    struct lost_range *ranges; /* declared: offsets that Kafka lost */
     size_t n_ranges;
     struct audit_kept_place *padding; /* leaves that are only padding */
     size_t n_padding;
@@ -32,7 +35,8 @@ enum cs_rc audit_recovered_padding(struct audit_recovered *r, const struct audit
 enum cs_rc audit_recovered_missing(struct audit_recovered *r, const struct audit_place *where,
                                    const char *sha256, struct cs_err *err) CS_MUST_CHECK;
 /* The signed note of a declaration: offsets (CS_RECOVERED), or evidence (CS_MISSING). CS_DENIED
- * when no auditor's key signed it, CS_INVALID. */
+ * when no auditor's key signed it, or when the key was revoked by then; CS_INVALID. 'at_ms' is the
+ * time of the declaration. */
 enum cs_rc audit_recovered_declare(struct audit_recovered *r, const char *code,
                                    struct cs_bytes note, int64_t at_ms,
                                    struct cs_err *err) CS_MUST_CHECK;

@@ -75,8 +75,9 @@ static enum cs_rc declared(struct audit_refused *r, const struct audit_leaf *l,
                            const Cs__Audit__Quarantined *q, struct cs_err *err)
 {
     struct cs_err why = {0};
+    const int64_t at_ms = q->at_ms > l->entry->timestamp_ms ? q->at_ms : l->entry->timestamp_ms;
     const enum cs_rc rc = audit_recovered_declare(
-        &r->recovered, q->code, cs_bytes(q->value.data, q->value.len), q->at_ms, &why);
+        &r->recovered, q->code, cs_bytes(q->value.data, q->value.len), at_ms, &why);
     if (rc == CS_DENIED || rc == CS_INVALID)
         audit_finding(r->report, AUDIT_UNAUTHORIZED, &l->place, "audit.recovered",
                       "a declaration of lost records that cannot be believed: %.300s", why.msg);

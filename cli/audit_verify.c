@@ -245,6 +245,7 @@ static enum cs_rc second_reading(struct judge *j, struct audit_opened *o,
         return cs_err_code(err, CS_NOT_FOUND, "audit.no_registry",
                            "no registry that this root key signed was found");
     j->refused.recovered.trust = j->newest->trust;
+    j->refused.recovered.backdate = &j->backdate;
     j->uses.request = q->request;
     if (q->remember != NULL) {
         audit_uses_remember(&j->uses);

@@ -34,20 +34,39 @@ static enum cs_rc first_signer(struct cs_bytes note, char name[CS_NOTE_NAME], st
     return rc;
 }
 
-enum cs_rc cs_proof_note(struct cs_bytes note, const struct cs_trust *trust, struct cs_bytes *text,
-                         struct cs_err *err)
+static enum cs_rc not_signed(struct cs_err *err)
+{
+    return cs_err_code(err, CS_DENIED, "note.unsigned", "no auditor's key signed it");
+}
+
+enum cs_rc cs_proof_note_signer(struct cs_bytes note, const struct cs_trust *trust,
+                                struct cs_bytes *text, struct cs_trust_key *signer,
+                                struct cs_err *err)
 {
     char name[CS_NOTE_NAME];
     struct cs_trust_key known;
+    bool found = false;
     CS_TRY(first_signer(note, name, err));
     for (size_t i = 0; cs_trust_service_key_at(trust, i, &known); i++) {
         struct cs_note_key k;
-        if (cs_proof_signs_logs(&known) &&
-            cs_note_key_make(name, known.public_key, &k, NULL) == CS_OK &&
-            cs_note_open(note, &k, text, NULL) == CS_OK)
-            return CS_OK;
+        if (known.role != CS_ROLE_AUDITOR ||
+            cs_note_key_make(name, known.public_key, &k, NULL) != CS_OK ||
+            cs_note_open(note, &k, text, NULL) != CS_OK)
+            continue;
+        *signer = known;
+        found = true;
+        if (known.revoked_at_ms == 0) /* a note can have several signatures */
+            break;
     }
-    return cs_err_code(err, CS_DENIED, "note.unsigned", "no auditor's key signed it");
+    return found ? CS_OK : not_signed(err);
+}
+
+enum cs_rc cs_proof_note(struct cs_bytes note, const struct cs_trust *trust, struct cs_bytes *text,
+                         struct cs_err *err)
+{
+    struct cs_trust_key signer = {.role = CS_ROLE_NONE};
+    CS_TRY(cs_proof_note_signer(note, trust, text, &signer, err));
+    return cs_proof_signs_logs(&signer) ? CS_OK : not_signed(err);
 }
 
 enum cs_rc cs_proof_checkpoint(struct cs_bytes note, const struct cs_trust *trust,

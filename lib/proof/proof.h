@@ -52,6 +52,12 @@ bool cs_proof_signs_logs(const struct cs_trust_key *k);
 enum cs_rc cs_proof_note(struct cs_bytes note, const struct cs_trust *trust, struct cs_bytes *text,
                          struct cs_err *err) CS_MUST_CHECK;
 
+/* Like cs_proof_note, but it also accepts a revoked auditor's key, and returns the key in *signer.
+ * The caller must check that the note is older than the revocation. */
+enum cs_rc cs_proof_note_signer(struct cs_bytes note, const struct cs_trust *trust,
+                                struct cs_bytes *text, struct cs_trust_key *signer,
+                                struct cs_err *err) CS_MUST_CHECK;
+
 /* Is the leaf where the proof says, under this head? CS_DENIED ("tlog.proof"). */
 enum cs_rc cs_proof_leaf_check(const struct cs_proof_leaf *l, const struct cs_tlog_head *head,
                                struct cs_err *err) CS_MUST_CHECK;

@@ -1080,6 +1080,72 @@ static void a_revoked_key_cannot_sign_the_log(void **state)
     end(&v);
 }
 
+/* Returns a log that lost a record in a disaster; *lost is the record. */
+static struct story *story_with_loss(size_t *lost)
+{
+    struct story *s = good_story();
+    *lost = story_find(s, "cs.events.RequestStateChanged", 0);
+    story_lose(s, *lost);
+    return s;
+}
+
+static void accepts_declaration_and_checkpoint_from_before_the_revocation(void **state)
+{
+    size_t lost = 0;
+    struct said v;
+    struct cs_err err = {0};
+    char path[300];
+    char kept[300];
+    CS_AUTO(story) s = story_with_loss(&lost);
+    CS_AUTO_BUF checkpoint = CS_BUF_INIT(4096);
+    (void)state;
+    story_declare_lost(s, lost, STORY_AUDITOR);
+    story_declare_missing(s, s->blobs[1].name, STORY_AUDITOR);
+    begin(&v);
+    story_write(s, v.directory, 0);
+    assert_ok(cs_strf(path, sizeof(path), &err, "%s/log/checkpoint", v.directory), &err);
+    assert_ok(cs_strf(kept, sizeof(kept), &err, "%s/kept", v.directory), &err);
+    assert_ok(cs_file_read(path, &checkpoint, &err), &err);
+    assert_ok(cs_file_write_atomic(kept, checkpoint.ptr, checkpoint.len, 0600, &err), &err);
+    story_wait(s, 1000);
+    story_rotate(s, STORY_AUDITOR, true);
+    story_write(s, v.directory, 0);
+    verify(&v, NULL, kept);
+    assert_said(&v, AUDIT_PASS, NULL);
+    end(&v);
+}
+
+/* Revokes the auditor's key, which then declares a loss and dates it 'shift_ms' from now. */
+static void declare_with_revoked_key(bool published_first, int64_t shift_ms)
+{
+    size_t lost = 0;
+    CS_AUTO(story) s = story_with_loss(&lost);
+    story_wait(s, 10000);
+    story_rotate_unpublished(s, STORY_AUDITOR, true);
+    if (published_first)
+        story_publish_registry(s);
+    struct cs_signing_key *fresh = s->keys[STORY_AUDITOR];
+    s->keys[STORY_AUDITOR] = s->former[0].key;
+    s->now_ms += shift_ms;
+    story_declare_lost(s, lost, STORY_AUDITOR);
+    s->keys[STORY_AUDITOR] = fresh;
+    story_wait(s, 10000);
+    story_publish_registry(s);
+    told(s, AUDIT_UNAUTHORIZED, "audit.recovered");
+}
+
+static void rejects_declaration_from_after_the_revocation(void **state)
+{
+    (void)state;
+    declare_with_revoked_key(false, 5000);
+}
+
+static void rejects_backdated_declaration_of_a_revoked_key(void **state)
+{
+    (void)state;
+    declare_with_revoked_key(true, -5000);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -1092,6 +1158,9 @@ int main(void)
         cmocka_unit_test(each_dropped_record_is_missed),
         cmocka_unit_test(a_record_that_kafka_never_had_is_missed),
         cmocka_unit_test(declared_losses_are_named_and_no_findings),
+        cmocka_unit_test(accepts_declaration_and_checkpoint_from_before_the_revocation),
+        cmocka_unit_test(rejects_declaration_from_after_the_revocation),
+        cmocka_unit_test(rejects_backdated_declaration_of_a_revoked_key),
         cmocka_unit_test(a_use_that_was_declared_lost_leaves_no_hole),
         cmocka_unit_test(a_declared_loss_excuses_no_other_hole),
         cmocka_unit_test(evidence_that_was_declared_lost_is_named),
