@@ -36,8 +36,9 @@ struct cli_http {
     struct cli_session session; /* cookie "": none */
     struct cs_tls tls;
     char problem[CURL_ERROR_SIZE];
-    long within_s; /* 0: not said */
-    bool tells;    /* that it tries again */
+    long within_s;         /* 0: not said */
+    bool tells;            /* that it tries again */
+    int64_t wait_until_ms; /* 0: the command does not wait */
 };
 
 /* The token opens everything: it goes to nobody unknown, and in clear only with a warning. */
@@ -193,6 +194,11 @@ enum cs_rc cli_http_use_token(struct cli_http *h, const char *token, struct cs_e
     return cs_strf(h->token, sizeof(h->token), err, "%s", token);
 }
 
+void cli_http_wait_until(struct cli_http *h, int64_t deadline_ms)
+{
+    h->wait_until_ms = deadline_ms;
+}
+
 enum cs_rc cli_http_escape(const char *text, struct cs_buf *out, struct cs_err *err)
 {
     char *escaped = curl_easy_escape(NULL, text, 0);
@@ -240,6 +246,7 @@ struct sink {
     int64_t retry_after_s;
     const struct cli_request *request;
     int64_t patience_ms;
+    int64_t first_try_ms;
     int64_t until_ms;  /* no try begins after it */
     int64_t begun_ms;  /* this try */
     int64_t silent_ms; /* it is given up then, unless bytes move; 0: when libcurl thinks so */
@@ -448,7 +455,7 @@ static enum cs_rc perform(const struct cli_http *h, struct sink *s, const char *
     s->sent = s->sent || sent > 0;
     curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, &s->status);
     curl_easy_getinfo(s->curl, CURLINFO_RETRY_AFTER, &retry_after);
-    s->retry_after_s = retry_after;
+    s->retry_after_s = sooner(retry_after, INT32_MAX);
     if (rc == CURLE_OK && s->status == 416 && s->have > 0) {
         s->have = 0;
         return cs_err_set(err, CS_RETRY, "%s: the file changed while it was downloaded", url);
@@ -612,6 +619,50 @@ static enum cs_rc once_as_known(struct cli_http *h, const struct cli_request *r,
     return s->status == 401 && old && identity_drop(&h->identity) ? once(h, r, url, s, err) : CS_OK;
 }
 
+static bool may_retry(const struct sink *s, enum cs_rc rc, int64_t pause)
+{
+    const int64_t unavailable_ms = 1000LL * s->request->unavailable_s;
+    const int64_t next_try_ms = cs_monotonic_ms() + pause;
+    if (s->status == 503 && unavailable_ms > 0 && next_try_ms >= s->first_try_ms + unavailable_ms)
+        return false;
+    return worth_another(rc, s->status) && can_be_sent_again(s) && next_try_ms < s->until_ms;
+}
+
+static bool may_wait_for_rate_limit(const struct sink *s, enum cs_rc rc)
+{
+    const struct cli_request *r = s->request;
+    const bool reads = strcmp(r->method, "GET") == 0 || strcmp(r->method, "HEAD") == 0;
+    return rc == CS_OK && s->status == 429 && !r->returns_429 && can_be_sent_again(s) &&
+           (reads || (r->idempotency_key != NULL && s->retry_after_s > 0)) &&
+           CS_GUARD("cli-rate-limit");
+}
+
+/* Pauses after a 429. Returns false at once if the pause would end too late. */
+static bool wait_for_rate_limit(const struct cli_http *h, struct sink *s, int64_t pause)
+{
+    const int64_t deadline = later(s->until_ms, h->wait_until_ms);
+    if (cs_monotonic_ms() + pause >= deadline)
+        return false;
+    wait_ms(pause);
+    /* The pause must not use up the time for retries after other failures. */
+    s->until_ms = sooner(s->until_ms + pause, deadline);
+    return true;
+}
+
+/* Returns the result of the last try. Under a rate limit, a command that waits times out instead.
+ */
+static enum cs_rc final_result(const struct cli_http *h, enum cs_rc rc, bool limited,
+                               const struct cli_response *out, struct cs_err *err)
+{
+    CS_TRY(rc);
+    if (!limited || h->wait_until_ms == 0)
+        return judge(out, err);
+    wait_ms(later(h->wait_until_ms - cs_monotonic_ms(), 0));
+    return cs_err_code(err, CS_CONFLICT, CLI_TIMEOUT_CODE,
+                       "timed out while the gateway limited this token's calls (429); the request "
+                       "is not affected, so wait again or use a longer --timeout");
+}
+
 static enum cs_rc try_until(struct cli_http *h, const struct cli_request *r, const char *url,
                             struct cli_response *out, struct cs_err *err)
 {
@@ -622,6 +673,7 @@ static enum cs_rc try_until(struct cli_http *h, const struct cli_request *r, con
                         .etag = out->etag,
                         .request = r,
                         .patience_ms = patience,
+                        .first_try_ms = cs_monotonic_ms(),
                         .until_ms = cs_monotonic_ms() + patience};
     for (unsigned tries = 0;; tries++) {
         const curl_off_t before = sink.have;
@@ -634,9 +686,11 @@ static enum cs_rc try_until(struct cli_http *h, const struct cli_request *r, con
         }
         const int64_t pause = pause_ms(&sink, tries);
         take_cookie(h);
-        if (!worth_another(rc, sink.status) || !can_be_sent_again(&sink) ||
-            cs_monotonic_ms() + pause >= sink.until_ms)
-            return rc != CS_OK ? rc : judge(out, err);
+        const bool limited = may_wait_for_rate_limit(&sink, rc);
+        if (limited && wait_for_rate_limit(h, &sink, pause))
+            continue;
+        if (!may_retry(&sink, rc, pause))
+            return final_result(h, rc, limited, out, err);
         if (rc != CS_OK && sink.status == 0 && tries > 0)
             tell_again(h, &sink, err);
         wait_ms(pause);

@@ -52,6 +52,9 @@ enum cs_rc cli_http_open_anybody(const struct cli_args *a, struct cli_http **out
 /* From now on calls go with this token, which is copied: to try one out. CS_LIMIT. */
 enum cs_rc cli_http_use_token(struct cli_http *h, const char *token,
                               struct cs_err *err) CS_MUST_CHECK;
+/* Sets the deadline (monotonic) of a command that waits. From now on a 429 is retried until then,
+ * and the call fails with CLI_TIMEOUT_CODE if the rate limit lasts longer. */
+void cli_http_wait_until(struct cli_http *h, int64_t deadline_ms);
 /* Appends text as a part of a query. */
 enum cs_rc cli_http_escape(const char *text, struct cs_buf *out, struct cs_err *err) CS_MUST_CHECK;
 /* The cookie that the last answer set, as name=value; "" for none. */
@@ -76,9 +79,11 @@ struct cli_request {
     int out_fd; /* an empty file that the answer goes to; -1: into 'body' */
     cli_progress *progress;
     void *progress_ctx;
-    int timeout_s; /* since the last byte that got through, with all retries; 0: 120 */
-    int left_s;    /* of the caller's own time: retries take no longer; 0: it has no end */
-    int held_s;    /* how long the gateway is asked to hold its answer back */
+    int timeout_s;     /* since the last byte that got through, with all retries; 0: 120 */
+    int left_s;        /* of the caller's own time: retries take no longer; 0: it has no end */
+    int held_s;        /* how long the gateway is asked to hold its answer back */
+    int unavailable_s; /* a 503 is retried for this long at most; 0: like any other failure */
+    bool returns_429;  /* the caller waits for a rate limit itself */
 };
 enum { CLI_ETAG = 80 };
 struct cli_response {
@@ -90,7 +95,8 @@ struct cli_response {
 /* CS_OK for 2xx; else the problem's text: CS_DENIED for 401 and 403, CS_RETRY when unreachable or
  * 5xx to the end, CS_CONFLICT for 409, CS_INVALID for other 4xx, and when out_fd cannot be written
  * (which is not tried again). A download that was cut goes on where it was, if the server still has
- * the same file; else it begins anew. */
+ * the same file; else it begins anew. A 429 is retried after its Retry-After, within the call's
+ * time, if the call only reads or has an idempotency key. */
 enum cs_rc cli_http_call(struct cli_http *h, const struct cli_request *r, struct cli_response *out,
                          struct cs_err *err) CS_MUST_CHECK;
 /* The body as JSON; the caller decrefs. */

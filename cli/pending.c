@@ -44,6 +44,7 @@ enum cs_rc pending_wait(struct cli_http *h, const json_t *answer, long seconds, 
             "countersign: the gateway took %zu changes; they wait until Kafka answers it. Nothing "
             "has to be sent again\n",
             missing);
+    cli_http_wait_until(h, until);
     for (;;) {
         CS_TRY(count_missing(h, changes, &missing, err));
         if (missing == 0)

@@ -64,6 +64,7 @@ enum cs_rc resign_ask(struct resign_line *l, const struct cli_request *q, json_t
     const int64_t until = cs_monotonic_ms() + PATIENCE_MS;
     struct cli_request patient = *q;
     patient.timeout_s = TRY_S;
+    patient.returns_429 = true;
     for (;;) {
         struct cli_response answer = {0};
         const enum cs_rc rc = once(l, &patient, out, &answer, err);

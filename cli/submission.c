@@ -3,6 +3,7 @@
 #include "submission.h"
 
 #include "base/file.h"
+#include "base/guard.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"
@@ -25,6 +26,7 @@
 #include <unistd.h>
 
 enum { MAX_FIELDS = 160, MAX_CANCEL_S = 30 * 86400, MAX_AGAIN = 1000, PIECE = 1 << 20 };
+enum { LOOKUP_S = 10 };   /* long enough for a gateway that is starting */
 enum { MAX_ORIGIN = 64 }; /* lines that the gateway takes */
 
 /* --- the texts -------------------------------------------------------------------------------- */
@@ -210,29 +212,36 @@ static enum cs_rc add_query(char *path, size_t size, const char *name, const cha
     return rc;
 }
 
-/* What the gateway has under the key; NULL when it has nothing. */
+/* Returns what the gateway has under the key in *out, or NULL if it has nothing. Returns
+ * CS_NOT_FOUND if the gateway answers but cannot look, because its database is unavailable.
+ * Gateways of earlier versions say that with 503. */
 static enum cs_rc look_up(const struct submission *s, const char *key, json_t **out,
                           struct cs_err *err)
 {
     char path[768] = "/SigningRequests/Repeat";
-    json_t *j = NULL;
+    struct cli_response answer = {0};
     *out = NULL;
     CS_TRY(add_query(path, sizeof(path), "projectSlug", cli_value(s->a, "project"), err));
     CS_TRY(add_query(path, sizeof(path), "signingPolicySlug", cli_value(s->a, "policy"), err));
     CS_TRY(add_query(path, sizeof(path), "artifactConfigurationSlug",
                      cli_value(s->a, "configuration"), err));
-    const struct cli_request q = {
-        .method = "GET", .path = path, .idempotency_key = key, .out_fd = -1};
-    const enum cs_rc rc = cli_http_json(s->h, &q, &j, err);
+    const struct cli_request q = {.method = "GET",
+                                  .path = path,
+                                  .idempotency_key = key,
+                                  .out_fd = -1,
+                                  .unavailable_s = LOOKUP_S};
+    const enum cs_rc rc = cli_http_call(s->h, &q, &answer, err);
+    CS_AUTO(json_t) j = json_loadb((const char *)answer.body.ptr, answer.body.len, 0, NULL);
+    cs_buf_done(&answer.body);
+    if (CS_GUARD("cli-submit-without-lookup") &&
+        (answer.status == 503 || json_is_true(json_object_get(j, "unknown"))))
+        return CS_NOT_FOUND;
     if (rc == CS_RETRY || rc == CS_NOMEM)
         return rc;
     /* Whatever else is wrong, the submission is told; an older gateway does not know the question.
      */
-    if (rc == CS_OK && json_is_true(json_object_get(j, "found"))) {
-        *out = j;
-        return CS_OK;
-    }
-    json_decref(j);
+    if (rc == CS_OK && json_is_true(json_object_get(j, "found")))
+        *out = CS_STEAL(j);
     return CS_OK;
 }
 
@@ -258,13 +267,33 @@ static enum cs_rc send_file(const struct submission *s, const char *key, json_t 
     return cli_http_json(s->h, &q, out, err);
 }
 
+/* The random key only lets a retry after a timeout find the first request. */
+static enum cs_rc send_as_new(const struct submission *s, json_t **out, struct cs_err *err)
+{
+    char key[CS_UUID_TEXT];
+    cs_uuid_random(key);
+    return send_file(s, key, out, err);
+}
+
 /* Under one key of this build. CS_EXISTS: it is used up, by a request that does not count any more,
  * or by an attempt that sent another origin and died before it was answered. */
 static enum cs_rc find_or_send(const struct submission *s, const struct build *b, const char *key,
                                json_t **out, struct cs_err *err)
 {
     CS_AUTO(json_t) found = NULL;
-    CS_TRY(look_up(s, key, &found, err));
+    const enum cs_rc looked = look_up(s, key, &found, err);
+    /* The build's key may belong to a request that was denied. Under that key the gateway would
+     * accept the file and never sign it, which is worse than a duplicate. */
+    if (looked == CS_NOT_FOUND) {
+        if (!cli_wants_json(s->a))
+            fprintf(stderr,
+                    "countersign: warning: the gateway cannot check whether this build has "
+                    "submitted %s before; submitting it as a new request\n",
+                    s->file);
+        cs_err_clear(err);
+        return send_as_new(s, out, err);
+    }
+    CS_TRY(looked);
     if (found == NULL) {
         const enum cs_rc rc = send_file(s, key, out, err);
         return rc == CS_INVALID && strcmp(err->code, "idempotency.other_body") == 0 ? CS_EXISTS
@@ -318,7 +347,6 @@ static bool find_build(const struct submission *s, struct build *out)
 static enum cs_rc send_or_find(struct submission *s, json_t **out, struct cs_err *err)
 {
     struct build b;
-    char made[CS_UUID_TEXT];
     const char *key = cli_value(s->a, "idempotency-key");
     CS_TRY(make_fields(s->a, &s->fields, err));
     CS_TRY(add_origin(s->a, &s->fields, err));
@@ -329,8 +357,7 @@ static enum cs_rc send_or_find(struct submission *s, json_t **out, struct cs_err
         return send_file(s, key, out, err);
     if (find_build(s, &b))
         return send_in_build(s, &b, out, err);
-    cs_uuid_random(made); /* a retry after a timeout finds the first request */
-    return send_file(s, made, out, err);
+    return send_as_new(s, out, err);
 }
 
 enum cs_rc submission_send(const struct cli_args *a, struct cli_http *h, json_t **out,

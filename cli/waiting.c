@@ -106,6 +106,7 @@ enum cs_rc waiting_final(struct cli_http *h, const char *id, long seconds, bool 
     CS_CLEANUP(progress_end) struct progress p = {0};
     const int64_t until = cs_monotonic_ms() + (int64_t)seconds * 1000;
     char phase[PHASE] = "";
+    cli_http_wait_until(h, until);
     progress_begin(&p, "waiting", quiet);
     while (!json_is_true(json_object_get(last, "isFinalStatus"))) {
         json_t *j = NULL;

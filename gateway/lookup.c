@@ -1,6 +1,7 @@
 /* GET SigningRequests/Repeat: whether a submission is known under its Idempotency-Key, before its
  * file is sent. SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
+#include "base/guard.h"
 #include "codec/envelope.h"
 #include "identify.h"
 #include "repeats.h"
@@ -109,7 +110,10 @@ void repeat_end(struct call *c)
     if (err.rc == CS_OK)
         err.rc = find(c, db, r.request_id, &known, &f, &err);
     dbpool_give(c->g->db, db);
-    if (err.rc != CS_OK)
+    /* Submissions are accepted without the database, so this lookup must not stop them. */
+    if (err.rc == CS_RETRY && CS_GUARD("gateway-repeat-without-database"))
+        answer_json(c, 200, json_pack("{s:b,s:b}", "found", 0, "unknown", 1));
+    else if (err.rc != CS_OK)
         answer_error(c, &err);
     else if (known && (f.r == NULL || identify_covers(c, f.r->policy_id)))
         answer(c, r.request_id, &f, &now);

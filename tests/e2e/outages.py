@@ -8,6 +8,7 @@ import subprocess
 import time
 import uuid
 
+import repeats
 from world import *
 
 
@@ -57,6 +58,24 @@ def decides_around_a_database_outage():
         wait_final_soon(r)
         told(r, "alice approved")
         check(cli("audit", "show", r).stdout.count("alice approved") == 1, "a decision happened twice")
+
+
+def submits_in_a_build_without_the_database():
+    """A CI job submits while MariaDB is down. Its request is signed although the job's first request was canceled."""
+    job, arguments = repeats.build(), (repeats.file(unique_pe()), "--policy", "release-signing", "--timeout", "30")
+    first = repeats.in_build(job, *arguments)
+    cli("cancel", first)
+    wait_final(first, expect="Canceled")
+    stack("down", "mariadb")
+    try:
+        status, _, body = http("GET", f"{API}/SigningRequests/Repeat?projectSlug=hello&signingPolicySlug=test-signing", headers={"Idempotency-Key": "any"})
+        second = repeats.in_build(job, *arguments)
+    finally:
+        stack("up", "mariadb")
+    check(status == 200 and b'"unknown"' in body and second != first, f"{status} {body!r} {second}")
+    link = invitation(second, "alice@example.com", seconds=120)
+    wait_until("the approval", 60, lambda: decide(link.token, link.approve)[0] in (200, 202))
+    wait_final_soon(second)
 
 
 def wait_final_soon(request):

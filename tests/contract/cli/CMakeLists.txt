@@ -1,5 +1,5 @@
 # The command line itself, against a gateway that is played.
-foreach(part downloads profiles handover progress exits mistakes builds origins identities changes resigns)
+foreach(part downloads profiles handover progress exits mistakes builds origins identities changes resigns retries)
   add_test(NAME cli_${part} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/${part}.py $<TARGET_FILE:countersign>)
   set_tests_properties(cli_${part} PROPERTIES LABELS contract TIMEOUT 60)
 endforeach()
