@@ -6,6 +6,7 @@
 #include "base/guard.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
+#include "identify.h"
 
 #include "proto/store.pb-c.h"
 
@@ -52,8 +53,9 @@ static bool is_ours(struct call *c, struct cs_bytes envelope)
             k.role == CS_ROLE_GATEWAY && cs_envelope_check(&raw, k.public_key));
 }
 
-enum cs_rc awaited_get(struct call *c, const char *request_id, Cs__Commands__RequestSubmitted **out,
-                       struct cs_err *err)
+static enum cs_rc read_row(struct call *c, const char *request_id,
+                           Cs__Commands__RequestSubmitted **out, int64_t *expires_at_ms,
+                           struct cs_err *err)
 {
     struct cs_rows rows;
     ProtobufCMessage *m = NULL;
@@ -64,12 +66,6 @@ enum cs_rc awaited_get(struct call *c, const char *request_id, Cs__Commands__Req
                        v, 2, c->a, &rows, err));
     if (rows.rows == 0)
         return cs_err_set(err, CS_NOT_FOUND, "nobody waits for this file");
-    if (cs_cell_int(&rows, 0, 1) < 0)
-        return cs_err_code(err, CS_DENIED, "upload.canceled",
-                           "this request was canceled: submit it again");
-    if (cs_cell_int(&rows, 0, 1) < cs_now_ms())
-        return cs_err_code(err, CS_DENIED, "upload.expired",
-                           "this file was waited for until it was too late: submit it again");
     const struct cs_bytes envelope = cs_cell(&rows, 0, 0);
     if (!is_ours(c, envelope))
         return cs_err_set(err, CS_DENIED, "no gateway wrote this");
@@ -80,6 +76,50 @@ enum cs_rc awaited_get(struct call *c, const char *request_id, Cs__Commands__Req
         strcmp(w->request->request_id, request_id) != 0)
         return cs_err_set(err, CS_DENIED, "this is another submission");
     *out = w->request;
+    *expires_at_ms = cs_cell_int(&rows, 0, 1);
+    return CS_OK;
+}
+
+static enum cs_rc check_open(int64_t expires_at_ms, struct cs_err *err)
+{
+    if (expires_at_ms < 0)
+        return cs_err_code(err, CS_DENIED, "upload.canceled",
+                           "this request was canceled: submit it again");
+    if (expires_at_ms < cs_now_ms())
+        return cs_err_code(err, CS_DENIED, "upload.expired",
+                           "this file was waited for until it was too late: submit it again");
+    return CS_OK;
+}
+
+enum cs_rc awaited_get(struct call *c, const char *request_id, Cs__Commands__RequestSubmitted **out,
+                       struct cs_err *err)
+{
+    Cs__Commands__RequestSubmitted *m = NULL;
+    int64_t expires_at_ms = 0;
+    CS_TRY(read_row(c, request_id, &m, &expires_at_ms, err));
+    CS_TRY(check_open(expires_at_ms, err));
+    *out = m;
+    return CS_OK;
+}
+
+bool awaited_is_submitter(struct call *c, const Cs__Commands__RequestSubmitted *m)
+{
+    identify_for(c, m->policy_id);
+    return !CS_GUARD("gateway-upload-submitter") ||
+           (identify_covers(c, m->policy_id) && m->submitter != NULL &&
+            strcmp(m->submitter->user_id, c->who.user->id) == 0);
+}
+
+enum cs_rc awaited_get_own(struct call *c, const char *request_id,
+                           Cs__Commands__RequestSubmitted **out, struct cs_err *err)
+{
+    Cs__Commands__RequestSubmitted *m = NULL;
+    int64_t expires_at_ms = 0;
+    CS_TRY(read_row(c, request_id, &m, &expires_at_ms, err));
+    if (!awaited_is_submitter(c, m))
+        return cs_err_set(err, CS_DENIED, "another user submitted this request");
+    CS_TRY(check_open(expires_at_ms, err));
+    *out = m;
     return CS_OK;
 }
 

@@ -12,6 +12,12 @@ enum cs_rc awaited_put(struct call *c, struct cs_db *db, const Cs__Commands__Req
  * ("upload.expired", "upload.canceled", or no gateway wrote it). */
 enum cs_rc awaited_get(struct call *c, const char *request_id, Cs__Commands__RequestSubmitted **out,
                        struct cs_err *err) CS_MUST_CHECK;
+/* Like awaited_get, for the submitter only. Anyone else gets CS_DENIED without a code, whatever
+ * became of the submission. */
+enum cs_rc awaited_get_own(struct call *c, const char *request_id,
+                           Cs__Commands__RequestSubmitted **out, struct cs_err *err) CS_MUST_CHECK;
+/* Returns whether the caller submitted 'm', and uses a token that covers its signing policy. */
+bool awaited_is_submitter(struct call *c, const Cs__Commands__RequestSubmitted *m);
 /* Nobody waits for its file any longer. */
 enum cs_rc awaited_cancel(struct call *c, const char *request_id, struct cs_err *err) CS_MUST_CHECK;
 /* Its file is there. */

@@ -6,6 +6,7 @@
 #include "base/guard.h"
 #include "base/str.h"
 #include "core/authorize.h"
+#include "freeze.h"
 #include "identify.h"
 #include "news.h"
 #include "requests.h"
@@ -13,14 +14,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A stream ends after a while, and browsers come back: then it is asked again who they are. */
-enum { STREAM_MS = 10 * 60 * 1000, QUIET_MS = 15 * 1000, ROOM = 4096, ARENA = 1 << 20 };
+/* A stream ends after STREAM_MS, and browsers reconnect. The caller's credentials are checked again
+ * before each event, and every CHECK_MS while there is none. */
+enum {
+    STREAM_MS = 10 * 60 * 1000,
+    QUIET_MS = 15 * 1000,
+    CHECK_MS = 1000,
+    ROOM = 4096,
+    ARENA = 1 << 20
+};
 
 struct stream {
     struct call *c;
     struct news_place place;
     struct cs_arena *a; /* of one event */
     int64_t until_ms;
+    int64_t check_at_ms;
     bool begun;
     char text[ROOM]; /* what is to be sent */
     size_t len;
@@ -72,11 +81,31 @@ static void tell(struct stream *s, const struct news_item *one)
                   "signingPolicyId", one->policy, "at", answer_time(one->at_ms)));
 }
 
-static bool is_over(const struct stream *s)
+/* The stream shows what the roles allowed when it began, so it must end when one is taken away. */
+static bool has_lost_role(struct call *c)
 {
-    const Cs__Config__Token *t = s->c->who.token;
-    return cs_monotonic_ms() >= s->until_ms ||
-           (t != NULL && t->expires_at_ms != 0 && cs_now_ms() >= t->expires_at_ms);
+    struct view_entity user;
+    if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->who.user->id, false, c->a,
+                 &user, NULL) != CS_OK)
+        return true;
+    for (size_t i = 0; i < c->who.user->n_roles; i++) {
+        if (!authorize_has_role((const Cs__Config__User *)user.message, c->who.user->roles[i]))
+            return true;
+    }
+    return false;
+}
+
+static bool must_end(struct stream *s)
+{
+    struct call scratch = *s->c; /* the call's own arena would grow with each check */
+    scratch.a = s->a;
+    cs_arena_reset(s->a);
+    s->check_at_ms = cs_monotonic_ms() + CHECK_MS;
+    if (cs_monotonic_ms() >= s->until_ms)
+        return true;
+    return CS_GUARD("gateway-events-revoked") &&
+           (!identify_still_valid(s->c, s->a) || has_lost_role(&scratch) ||
+            freeze_of(&scratch, "token", s->c->who.key) != NULL);
 }
 
 /* The next thing to say; false at the end. */
@@ -89,25 +118,19 @@ static bool next(struct stream *s)
         say(s, NULL, NULL);
         return true;
     }
-    if (is_over(s)) /* however much happens */
-        return false;
-    for (int64_t left = QUIET_MS; left > 0; left = quiet_ms - cs_monotonic_ms()) {
-        switch (news_next(s->c->g->news, &s->place, (int)left, &one)) {
-        case NEWS_ONE:
-            if (is_over(s))
-                return false;
-            if (!may_see(s, &one))
-                continue;
+    while (cs_monotonic_ms() < quiet_ms) {
+        const enum news_answer got = news_next(s->c->g->news, &s->place, CHECK_MS, &one);
+        const bool visible = got == NEWS_ONE && may_see(s, &one);
+        const bool check = visible || got != NEWS_ONE || cs_monotonic_ms() >= s->check_at_ms;
+        if (got == NEWS_OVER || (check && must_end(s)))
+            return false;
+        if (visible) {
             tell(s, &one);
             return true;
-        case NEWS_MISSED: /* look at the lists again */
+        }
+        if (got == NEWS_MISSED) { /* look at the lists again */
             say(s, "missed", json_object());
             return true;
-        case NEWS_OVER:
-            return false;
-        case NEWS_NONE:
-        default:
-            break;
         }
     }
     say(s, NULL, NULL);

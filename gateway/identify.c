@@ -239,3 +239,31 @@ bool identify(struct call *c)
     }
     return c->known;
 }
+
+static bool build_still_valid(struct call *c)
+{
+    const struct trusted_build *b = c->who.build;
+    for (size_t i = 0; i < b->n; i++) {
+        struct view_entity user;
+        if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, b->users[i]->id, false, c->a,
+                     &user, NULL) != CS_OK ||
+            user.ends || ((const Cs__Config__User *)user.message)->disabled)
+            return false;
+    }
+    return b->expires_at_ms == 0 || cs_now_ms() < b->expires_at_ms;
+}
+
+bool identify_still_valid(const struct call *c, struct cs_arena *scratch)
+{
+    const Cs__Config__Token *token = NULL;
+    const Cs__Config__User *user = NULL;
+    struct call again = *c;
+    again.a = scratch;
+    if (c->who.build != NULL)
+        return build_still_valid(&again);
+    if (c->who.session != NULL)
+        return account_user(&again, c->who.user->id) != NULL && session_is_open(&again);
+    const char *header = http_header(c->http, "Authorization");
+    return header != NULL &&
+           find_token(&again, header + 7 + strspn(header + 7, " "), &token, &user);
+}

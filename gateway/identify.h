@@ -7,6 +7,9 @@
  * session cannot be looked up. A session that changes something has to prove that its own page
  * asks. */
 bool identify(struct call *c);
+/* Returns whether the token or session that identified the call is still valid, and its user still
+ * enabled. It does not answer the call, and allocates only in 'scratch'. */
+bool identify_still_valid(const struct call *c, struct cs_arena *scratch);
 /* False: the token that was sent is for other signing policies only. */
 bool identify_covers(const struct call *c, const char *policy_id);
 /* Before what the caller may do under a policy is asked: a build is the user that this policy's

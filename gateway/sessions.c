@@ -163,6 +163,15 @@ enum cs_rc session_find(struct call *c, const Cs__Accounts__Session **out, struc
     return CS_OK;
 }
 
+bool session_is_open(struct call *c)
+{
+    char name[SHA256_TEXT];
+    Cs__Accounts__Session *s = NULL;
+    struct cs_err err = {0};
+    name_of(c->cookie, name);
+    return read_session(c, name, &s, &err) == CS_OK;
+}
+
 const char *session_proof(struct call *c)
 {
     uint8_t mac[CS_SHA256_SIZE];

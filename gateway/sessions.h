@@ -20,6 +20,9 @@ enum cs_rc session_open(struct call *c, const struct opened *o, const Cs__Accoun
 /* By the call's cookie. CS_NOT_FOUND: there is none, or it has ended; CS_RETRY as above. */
 enum cs_rc session_find(struct call *c, const Cs__Accounts__Session **out,
                         struct cs_err *err) CS_MUST_CHECK;
+/* Returns whether the session that the call was identified by is still open. This does not count as
+ * activity. Returns false while Redis is unavailable. */
+bool session_is_open(struct call *c);
 /* Whether the call comes from a page of ours: it has the token that only those can read. */
 bool session_proved(struct call *c);
 /* The token, for a page that has the cookie. */

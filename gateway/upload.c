@@ -9,7 +9,6 @@
 #include "base/str.h"
 #include "core/part.h"
 #include "crypto/hash.h"
-#include "identify.h"
 #include "metrics.h"
 #include "quota.h"
 #include "remember.h"
@@ -93,35 +92,28 @@ static bool place_part(struct call *c, struct coming *u)
     return false;
 }
 
-/* Its file came before, in a call whose answer was lost. */
-static bool is_there(struct call *c)
+static bool was_submitted(struct call *c)
 {
     struct cs_rows rows;
+    struct found_request f;
     const struct cs_value v[] = {CS_VT(c->route.request), CS_VT(c->route.organization)};
-    struct found_request f = {0};
     if (cs_db_query(c->db,
                     "SELECT 1 FROM submissions WHERE request_id=? AND organization_id=? AND "
                     "acknowledged",
                     v, 2, c->a, &rows, NULL) == CS_OK &&
         rows.rows > 0)
         return true;
-    return request_read(c->db, c->route.request, c->route.organization, c->a, &f, NULL) == CS_OK &&
-           request_readable(c, &f);
+    return request_read(c->db, c->route.request, c->route.organization, c->a, &f, NULL) == CS_OK;
 }
 
-/* Whoever submitted it sends its file. One that arrived before is answered as it was. */
-static enum cs_rc find(struct call *c, struct coming *u, struct cs_err *err)
+/* The submitter may repeat an upload whose response was lost. Anyone else gets the response that
+ * an unknown id gets. Only the scheduler's record names the submitter, so request_find waits for
+ * it. */
+static void check_repeated_upload(struct call *c)
 {
-    CS_TRY(call_take_db(c, err));
-    const enum cs_rc rc = awaited_get(c, c->route.request, &u->m, err);
-    if (rc == CS_NOT_FOUND && is_there(c))
-        return CS_EXISTS;
-    CS_TRY(rc);
-    identify_for(c, u->m->policy_id);
-    if (!identify_covers(c, u->m->policy_id) || u->m->submitter == NULL ||
-        strcmp(u->m->submitter->user_id, c->who.user->id) != 0)
-        return cs_err_set(err, CS_DENIED, "somebody else submitted it");
-    return CS_OK;
+    struct found_request f;
+    if (!was_submitted(c) || (request_find(c, &f) && !awaited_is_submitter(c, f.request)))
+        answer_forbidden(c);
 }
 
 void upload_begin(struct call *c)
@@ -137,9 +129,13 @@ void upload_begin(struct call *c)
     u->limit = quota_file(c);
     c->upload = u;
     c->sink = &sink;
-    err.rc = find(c, u, &err);
+    err.rc = call_take_db(c, &err);
+    if (err.rc == CS_OK)
+        err.rc = awaited_get_own(c, c->route.request, &u->m, &err);
+    if (err.rc == CS_NOT_FOUND)
+        check_repeated_upload(c);
     call_release_db(c); /* an upload takes its time */
-    if (err.rc == CS_EXISTS)
+    if (err.rc == CS_NOT_FOUND)
         return; /* the same file once more: it is read, and nothing is done */
     if (err.rc == CS_OK)
         err.rc = cs_blob_continue(c->g->blobs, c->route.request, &u->draft, &u->size, &err);
