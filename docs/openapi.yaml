@@ -2694,7 +2694,7 @@ components:
         revision: {type: integer, minimum: 1}
         slug: {type: string, maxLength: 100}
         name: {type: string}
-        url: {type: string}
+        url: {type: string, description: "Global administrators get the full URL. Other users get its scheme and host, followed by `/[hidden]`. Sending that form back keeps the URL."}
         statuses: {type: array, items: {enum: [Completed, Failed, Denied, Canceled]}}
         projects: {type: array, maxItems: 256, items: {type: string}}
         disabled: {type: boolean}
@@ -3054,6 +3054,7 @@ components:
       required: [found]
       properties:
         found: {type: boolean}
+        unknown: {type: boolean, description: "True when the database is unavailable, so that the gateway cannot look. Submit anyway. Use a new key: this one may belong to a request that failed."}
         current: {type: boolean, description: "False when the same submission would come to something else now: this request failed, was denied or canceled, its signed file is gone, or policy, certificate or artifact configuration have changed."}
         signingRequestId: {$ref: "#/components/schemas/Id"}
         status: {$ref: "#/components/schemas/PublicStatus"}
@@ -3619,7 +3620,7 @@ components:
               id: {$ref: "#/components/schemas/Id"}
               revision: {type: integer, minimum: 1, description: One more than the entity has now.}
               deleted: {type: boolean}
-              body: {$ref: "#/components/schemas/Base64", description: "The serialized message of its kind; signed exactly as it is."}
+              body: {$ref: "#/components/schemas/Base64", description: "The serialized message of its kind; signed exactly as it is. The gateway seals the `url` of a webhook."}
               signatures: {$ref: "#/components/schemas/Signatures"}
         people:
           type: array

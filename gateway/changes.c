@@ -14,6 +14,7 @@
 #include "relay.h"
 #include "renames.h"
 #include "revocations.h"
+#include "webhook_urls.h"
 
 #include <string.h>
 
@@ -246,8 +247,14 @@ bool changes_make(struct call *c, struct changes *ch, bool *sent)
         answer_error(c, &err);
         return false;
     }
+    webhook_urls_drop_unchanged(c, ch);
     if (!permitted(c, ch))
         return false;
+    err.rc = webhook_urls_seal(c, ch, &err);
+    if (err.rc != CS_OK) {
+        answer_error(c, &err);
+        return false;
+    }
     const unsigned missing = ch->may_wait ? changes_unsigned(c, ch) : 0;
     if (missing > 0) {
         drafts_keep(c, ch, missing);

@@ -20,6 +20,7 @@
 #include "requests.h"
 #include "revocations.h"
 #include "signatures.h"
+#include "webhook_urls.h"
 
 #include <string.h>
 
@@ -54,7 +55,8 @@ static void send_all(struct call *c)
         return;
     }
     for (size_t i = 0; i < n; i++) {
-        CS_AUTO_STR body = cs_base64_encode(all[i].body.ptr, all[i].body.len);
+        const struct cs_bytes visible = webhook_urls_visible_body(c, &all[i]);
+        CS_AUTO_STR body = cs_base64_encode(visible.ptr, visible.len);
         if (body == NULL || all[i].kind == CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE)
             continue;
         json_t *one =

@@ -11,6 +11,7 @@
 #include "crypto/certificate.h"
 #include "entity.h"
 #include "history.h"
+#include "webhook_urls.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -103,7 +104,8 @@ static void put_details(struct call *c, json_t *j, const Cs__Config__Certificate
 static json_t *describe(const struct entity *e, const struct view_entity *is)
 {
     struct call *c = e->c;
-    const struct cs_build_head head = {.kind = e->kind->kind, .id = is->id, .body = is->body};
+    const struct cs_build_head head = {
+        .kind = e->kind->kind, .id = is->id, .body = webhook_urls_visible_body(c, is)};
     const char *project = entity_project(c, is);
     void *words = cs_arena_alloc(c->a, e->kind->size);
     struct building b = e->b;
@@ -288,9 +290,15 @@ static bool keeps_name(struct entity *e, const struct view_entity *is)
 static void change(struct entity *e, const struct view_entity *is)
 {
     struct cs_err err = {0};
-    const struct cs_build_head head = {.kind = e->kind->kind, .id = is->id, .body = is->body};
+    const struct cs_build_head head = {
+        .kind = e->kind->kind, .id = is->id, .body = webhook_urls_visible_body(e->c, is)};
     if (!history_matches(e->c, is) || !keeps_name(e, is))
         return;
+    /* The builder compares with this body to see whether anything changes. */
+    for (size_t i = 0; i < e->b.b.n_heads; i++) {
+        if (strcmp(e->b.b.heads[i].id, is->id) == 0)
+            e->b.b.heads[i].body = head.body;
+    }
     err.rc = cs_build_words(&e->b.b, &head, e->words, &err);
     if (err.rc != CS_OK)
         answer_error(e->c, &err);

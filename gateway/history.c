@@ -8,11 +8,13 @@
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "config/show.h"
+#include "config/webhook_url.h"
 #include "core/query.h"
 #include "entity.h"
 #include "evidence/evidence.h"
 #include "logged.h"
 #include "names.h"
+#include "webhook_urls.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -153,7 +155,24 @@ static const void *words_of(const struct history *h, const struct cs_kind *k, st
 {
     const struct cs_build_head head = {.kind = k->kind, .body = body};
     void *words = body.ptr == NULL ? NULL : cs_arena_alloc(h->c->a, k->size);
-    return words != NULL && cs_build_words(h->b, &head, words, NULL) == CS_OK ? words : NULL;
+    if (words == NULL || cs_build_words(h->b, &head, words, NULL) != CS_OK)
+        return NULL;
+    if (k->kind == CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK) { /* old revisions have it in clear */
+        struct cs_org_webhook *webhook = words;
+        webhook->url = cs_webhook_url_mask(webhook->url, h->c->a);
+    }
+    return words;
+}
+
+/* Reports a changed webhook URL without its values, like a changed token secret. */
+static void compare_webhook_urls(const struct history *h, struct cs_bytes before,
+                                 struct cs_bytes after, json_t *out)
+{
+    const int kind = CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK;
+    const Cs__Config__Webhook *old = (const Cs__Config__Webhook *)parsed(h, kind, before);
+    const Cs__Config__Webhook *new = (const Cs__Config__Webhook *)parsed(h, kind, after);
+    if (old != NULL && new != NULL && webhook_urls_differ_in_secret(h->c, old, new))
+        add_field(out, "url", NULL, NULL);
 }
 
 /* The revision before; nothing when there is none, or the entity was removed with it. */
@@ -190,6 +209,8 @@ static enum cs_rc fields_of(const struct history *h, const struct revision *r, j
         add_field(out, "name", names_text(h->c, r->change->rename->old_name),
                   names_text(h->c, r->change->rename->new_name));
     compare_hidden(r->kind, parsed(h, r->kind, before), parsed(h, r->kind, after), out);
+    if (r->kind == CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK)
+        compare_webhook_urls(h, before, after, out);
     return CS_OK;
 }
 

@@ -32,6 +32,7 @@
 #include "uses.h"
 #include "vault.h"
 #include "waves.h"
+#include "webhook_key/webhook_key.h"
 #include "words.h"
 
 #include <errno.h>
@@ -173,6 +174,8 @@ enum cs_rc wiring_publish_registry(struct gateway *g, struct cs_err *err)
         rc = returned_all(g, err);
     if (rc == CS_OK)
         rc = config_writer_registry(g->writer, db, err);
+    if (rc == CS_OK) /* now, so that a backup has the key of webhooks that are created after it */
+        cs_ignore(cs_webhook_key_create(db, NULL), "the first webhook creates it otherwise");
     if (rc == CS_OK)
         rc = outbox_send(db, g->publisher, 0, err);
     if (rc == CS_CONFLICT) /* another gateway brings it */

@@ -2,12 +2,15 @@
  * others from nothing. SPDX-License-Identifier: Apache-2.0 */
 #include "core/hooks.h"
 #include "base/clock.h"
+#include "base/guard.h"
 #include "base/log.h"
+#include "base/mem.h"
 #include "base/str.h"
 #include "codec/message.h"
 #include "hook_queue.h"
 #include "metrics.h"
 #include "progress.h"
+#include "webhook_key/webhook_key.h"
 
 #include <string.h>
 
@@ -26,6 +29,7 @@ enum {
 struct sending {
     enum { FREE, FLYING, ANSWERED } state;
     struct hook_delivery d;
+    char *url; /* owned while it is FLYING; the response may quote it */
     int64_t began_us;
     int64_t at_ms;
     struct cs_webhook_answer answer;
@@ -57,6 +61,7 @@ static size_t count(const struct work *w, const char *webhook_id, int state)
 struct receiver {
     const Cs__Config__Webhook *config;
     struct cs_err why; /* there is none */
+    const char *url;
     const char *authorization;
     const char *secret;
 };
@@ -103,7 +108,15 @@ static enum cs_rc read_receiver(struct work *w, const char *id, struct receiver 
     } else {
         cs_err_fill(&out->why, CS_NOT_FOUND, "webhook.gone", "there is no such webhook");
     }
-    return CS_OK;
+    if (out->config == NULL)
+        return CS_OK;
+    const enum cs_rc rc = cs_webhook_key_open_url(w->db, out->config, w->a, &out->url, &out->why);
+    if (rc != CS_OK)
+        out->config = NULL;
+    if (rc != CS_RETRY)
+        return CS_OK;
+    *err = out->why;
+    return rc;
 }
 
 /* --- on its way ---------------------------------------------------------------------------------
@@ -120,12 +133,17 @@ static enum cs_rc begin(struct work *w, const struct receiver *r, struct sending
     }
     CS_TRY(hook_body(s->d.organization_id, s->d.request_id, s->d.status, &body, err));
     hook_sign(r->secret, s->at_ms, cs_buf_view(&body), signature);
-    const struct cs_webhook h = {.url = r->config->url,
+    const struct cs_webhook h = {.url = r->url,
                                  .authorization = r->authorization,
                                  .delivery_id = s->d.id,
                                  .signature = signature,
                                  .json = cs_buf_view(&body)};
-    return cs_webhooks_begin(w->n->webhooks, &h, s, err);
+    CS_AUTO_STR url = cs_strdup(r->url);
+    if (url == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    CS_TRY(cs_webhooks_begin(w->n->webhooks, &h, s, err));
+    s->url = CS_STEAL(url);
+    return CS_OK;
 }
 
 /* What cannot even begin has its answer at once. */
@@ -255,6 +273,9 @@ static void take(struct work *w, int wait_ms)
     struct cs_webhook_answer answer;
     while (cs_webhooks_take(w->n->webhooks, wait_ms, &answer)) {
         struct sending *s = answer.ctx;
+        if (CS_GUARD("notifier-webhook-url-redacted"))
+            cs_webhook_url_redact(s->url, answer.text, answer.n);
+        cs_free(CS_STEAL(s->url));
         s->state = ANSWERED;
         s->answer = answer;
         cs_metric_since(&notifier_metrics[NOTIFIER_HOOK_SECONDS], CS_NO_LABEL, s->began_us);
@@ -343,6 +364,8 @@ void *hooks_run(void *arg)
         work(&w);
         finish(&w);
     }
+    for (size_t i = 0; i < CS_WEBHOOKS; i++)
+        cs_free(w.all[i].url);
     cs_db_close(w.db);
     cs_opener_free(w.opener);
     cs_arena_free(w.a);

@@ -17,3 +17,4 @@ cs_library(cs_entity SOURCES entity.c DEPS cs_proto)
 cs_library(cs_succession SOURCES succession.c DEPS cs_base cs_codec cs_crypto cs_proto)
 cs_library(cs_build SOURCES build.c build_entity.c build_people.c build_certificates.c build_projects.c build_trust.c build_webhooks.c token.c words.c
   DEPS cs_base cs_codec cs_crypto cs_model cs_address cs_config cs_certificate cs_entity cs_fields cs_succession cs_proto)
+cs_library(cs_webhook_url SOURCES webhook_url.c DEPS cs_base cs_codec cs_crypto cs_proto)

@@ -11,21 +11,21 @@
 static const char *const ends[] = {"Completed", "Failed", "Denied", "Canceled"};
 enum { ENDS = sizeof(ends) / sizeof(ends[0]) };
 
-/* Which address it leads to, the notifier judges each time that it sends something there. */
+/* Which address it leads to, the notifier judges each time that it sends something there.
+ * The messages do not quote the URL, because it can be a secret. */
 static enum cs_rc check_url(const char *what, const char *url, struct cs_err *err)
 {
     const char *host = strstr(url, "://");
     const bool https = cs_str_starts(url, "https://");
     if (!https && !cs_str_starts(url, "http://"))
-        return cs_err_set(err, CS_INVALID, "%s: '%.100s' is no address like https://example.com/x",
-                          what, url);
+        return cs_err_set(err, CS_INVALID, "%s: the URL must start with https://", what);
     host += 3;
     const size_t n = strcspn(host, "/?#");
     if (n == 0 || memchr(host, '@', n) != NULL || url[strcspn(url, " \t\r\n")] != '\0')
         return cs_err_set(err, CS_INVALID,
-                          "%s: '%.100s' names no host, or more than one may see: what the receiver "
-                          "wants to know goes into 'authorization'",
-                          what, url);
+                          "%s: the URL has no host, or contains a space or a user name; put "
+                          "credentials into 'authorization'",
+                          what);
     return CS_OK;
 }
 

@@ -124,7 +124,8 @@ static const struct cs_field webhook_fields[] = {
     {"slug", CS_FIELD_SLUG, REQUIRED, AT(cs_org_webhook, slug), 0, NULL, "Short name."},
     {"name", CS_FIELD_TEXT, REQUIRED, AT(cs_org_webhook, name), 0, NULL, "Shown to others."},
     {"url", CS_FIELD_TEXT, REQUIRED, AT(cs_org_webhook, url), 0, NULL,
-     "Gets a POST when a request ends: https."},
+     "The https URL that gets a POST when a request ends. Only global administrators can read "
+     "more than its scheme and host."},
     {"authorization", CS_FIELD_TEXT, SECRET, AT(cs_org_webhook, authorization), 0, NULL,
      "Sent as the header `Authorization`. It stays as it is where it is not said."},
     {"secret", CS_FIELD_TEXT, SECRET, AT(cs_org_webhook, secret), 0, NULL,

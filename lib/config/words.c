@@ -229,7 +229,7 @@ static enum cs_rc webhook(struct cs_build *b, const void *body, void *out, struc
     (void)err;
     h->slug = m->slug;
     h->name = m->name;
-    h->url = m->url;
+    h->url = m->sealed_url.len > 0 ? m->masked_url : m->url;
     h->disabled = m->disabled;
     for (size_t i = 0; i < m->n_statuses && i < CS_ORG_MAX; i++)
         h->statuses.list[h->statuses.n++] = m->statuses[i];

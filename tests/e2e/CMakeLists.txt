@@ -156,6 +156,8 @@ cs_scenarios(e2e renames.py LONG WEB shows_ci_badge_in_a_browser)
 cs_scenarios(e2e providers.py LONG WEB goes_on_after_the_provider_in_a_browser)
 cs_scenarios(e2e providers.py signs_in_with_a_provider assumes_verified_email_only_by_option decides_with_a_provider_alone binds_an_identity_by_invitation signs_the_command_line_in_with_a_browser)
 cs_scenarios(e2e deep.py signs_what_is_in_an_archive signs_beside_files refuses_what_does_not_fit)
+cs_scenarios(e2e access.py ends_event_streams_with_their_credentials hides_requests_from_other_uploaders)
+cs_scenarios(e2e installers.py rejects_burn_bundles_with_advice)
 cs_scenarios(e2e uploads.py submits_before_its_file resubmits_under_another_policy)
 cs_scenarios(e2e jenkins.py signs_with_the_library_of_jenkins builds_as_jenkins_does)
 cs_scenarios(e2e retrieval.py fetches_a_linked_file refuses_links_and_says_why loses_nothing_while_it_fetches)
@@ -247,6 +249,10 @@ cs_scenarios(e2e-outages webhooks.py
   tells_webhooks
   sends_webhooks_after_a_death
   sends_webhooks_nowhere_else)
+cs_scenarios(e2e-outages webhook_urls.py keeps_webhook_urls_secret)
+cs_scenarios(e2e-outages webhook_urls.py LONG delivers_and_seals_old_webhooks)
+cs_scenarios(e2e-outages restores_all.py leaves_the_pin_out_of_a_backup)
+cs_scenarios(e2e-outages run.py LONG submits_in_a_build_without_the_database)
 cs_scenarios(e2e-outages pipelines.py goes_on_by_a_webhook)
 cs_scenarios(e2e-outages two_organizations.py isolates_two_organizations)
 cs_scenarios(e2e-outages webhooks.py LONG

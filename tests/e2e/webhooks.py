@@ -44,6 +44,7 @@ class Receiver:
 
     def __init__(self, answer=lambda r, n: (200, {}, "thank you"), tls=True):
         self.answer, self.calls, self.connections, self.lock = answer, [], 0, threading.Lock()
+        self.paths = []
         self.going = threading.Event()  # lets calls go that 'answer' holds
         receiver = self
 
@@ -53,6 +54,7 @@ class Receiver:
             def do_POST(self):
                 body = self.rfile.read(int(self.headers["Content-Length"]))
                 with receiver.lock:
+                    receiver.paths.append(self.path)
                     receiver.calls.append((self.headers, body))
                     n = len(receiver.calls)
                 status, headers, text = receiver.answer(receiver, n)

@@ -20,6 +20,7 @@
 #include "renames.h"
 #include "revocations.h"
 #include "verdict.h"
+#include "webhook_key/webhook_key.h"
 
 #include "proto/envelope.pb-c.h"
 
@@ -102,6 +103,32 @@ void dbpool_release(struct dbpool *p, struct cs_db **db)
 {
     (void)p;
     (void)db;
+}
+
+/* The key of webhook URLs is all zeros here. */
+enum cs_rc cs_webhook_key_create(struct cs_db *db, struct cs_err *err)
+{
+    (void)db;
+    (void)err;
+    return CS_OK;
+}
+
+enum cs_rc cs_webhook_key_read(struct cs_db *db, struct cs_arena *a,
+                               uint8_t out[CS_WEBHOOK_KEY_BYTES], struct cs_err *err)
+{
+    (void)db;
+    (void)a;
+    (void)err;
+    memset(out, 0, CS_WEBHOOK_KEY_BYTES);
+    return CS_OK;
+}
+
+enum cs_rc cs_webhook_key_open_url(struct cs_db *db, const Cs__Config__Webhook *m,
+                                   struct cs_arena *a, const char **out, struct cs_err *err)
+{
+    static const uint8_t key[CS_WEBHOOK_KEY_BYTES];
+    (void)db;
+    return cs_webhook_url_open(key, m, a, out, err);
 }
 
 enum cs_rc call_take_db(struct call *c, struct cs_err *err)

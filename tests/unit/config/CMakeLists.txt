@@ -5,3 +5,4 @@ cs_test(test_organization SOURCES test_organization.c DEPS cs_organization cs_ha
 cs_test(test_show SOURCES test_show.c DEPS cs_organization cs_harness cs_base)
 cs_test(test_succession SOURCES test_succession.c DEPS cs_succession cs_harness cs_base)
 cs_test(test_certificate SOURCES test_certificate.c DEPS cs_certificate cs_harness cs_base)
+cs_test(test_webhook_url SOURCES test_webhook_url.c DEPS cs_webhook_url cs_harness cs_base)
