@@ -97,10 +97,8 @@ static bool was_submitted(struct call *c)
     struct cs_rows rows;
     struct found_request f;
     const struct cs_value v[] = {CS_VT(c->route.request), CS_VT(c->route.organization)};
-    if (cs_db_query(c->db,
-                    "SELECT 1 FROM submissions WHERE request_id=? AND organization_id=? AND "
-                    "acknowledged",
-                    v, 2, c->a, &rows, NULL) == CS_OK &&
+    if (cs_db_query(c->db, "SELECT 1 FROM submissions WHERE request_id=? AND organization_id=?", v,
+                    2, c->a, &rows, NULL) == CS_OK &&
         rows.rows > 0)
         return true;
     return request_read(c->db, c->route.request, c->route.organization, c->a, &f, NULL) == CS_OK;
