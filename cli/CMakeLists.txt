@@ -31,7 +31,7 @@ endif()
 # The audit's own code: a library, so that tests can call it.
 cs_library(cli_audit
   SOURCES audit_verify.c audit_open.c audit_log.c audit_ahead.c audit_trust.c audit_order.c audit_uses.c
-          audit_backdate.c audit_chain.c audit_policies.c audit_frozen.c audit_released.c audit_refused.c audit_recovered.c audit_wait.c audit_replay.c audit_tell.c audit_show.c
+          audit_backdate.c audit_chain.c audit_ownership.c audit_policies.c audit_frozen.c audit_released.c audit_refused.c audit_recovered.c audit_wait.c audit_replay.c audit_tell.c audit_show.c
           audit_list.c audit_pick.c audit_numbers.c audit_kept.c audit_config.c audit_changes.c audit_filter.c audit_csv.c
           audit_witness.c audit_ledger.c audit_state.c audit_memory.c audit_prove.c audit_check.c audit_report.c audit_table.c
   DEPS cs_base cs_codec cs_codec_json cs_entity cs_trust cs_tlog cs_evidence cs_signature cs_logsource cs_crypto cs_proof cli_words
@@ -52,7 +52,7 @@ cs_library(cli_resign
   DEPS cli_report cs_base cs_crypto
   PACKAGES PkgConfig::JANSSON)
 cs_program(countersign-admin
-  SOURCES main.c ${tables} trust.c trust_keys.c trust_people.c policy.c policy_check.c kafka.c config.c pending.c config_changes.c config_words.c configuration.c roots.c
+  SOURCES main.c ${tables} trust.c trust_assign.c trust_keys.c trust_people.c policy.c policy_check.c kafka.c config.c pending.c config_changes.c config_words.c configuration.c roots.c
           certificates.c events.c audit.c freeze.c resign.c resign_ask.c resign_choose.c resign_run.c top.c compare.c convert_script.c script_text.c
   DEPS cli_client cs_digest cli_audit cli_contents cli_keys cli_report cli_resign cli_scrape cs_base cs_codec cs_trust cs_crypto cs_model cs_address cs_organization cs_build cs_codec_json cs_kafka cs_curl cs_plan cs_format
   PACKAGES PkgConfig::CRYPTO PkgConfig::CURL PkgConfig::JANSSON

@@ -125,6 +125,7 @@ struct audit_weighed {
     uint64_t revision;
     int64_t authorized_ms;
     struct audit_under under;
+    struct audit_key_use key_use;
 };
 
 /* The event in the evidence must be in the log, byte for byte. */
@@ -305,6 +306,33 @@ static bool uses_differ(const struct basis *b, const struct cs_authorized *autho
     return false;
 }
 
+static bool predates_ownership(const ProtobufCBinaryData *envelope, struct cs_arena *a)
+{
+    const Cs__Common__Header *h = cs_envelope_header(cs_bytes(envelope->data, envelope->len), a);
+    return h != NULL && h->schema_version <= CS_SCHEMA_BEFORE_OWNERSHIP;
+}
+
+/* During a rolling upgrade, a new keyd signs what an older gateway and scheduler allowed. Both must
+ * be older, so that neither can turn its own violation into a warning. */
+static enum cs_rc describe_key_use(const struct basis *b, const struct cs_authorized *authorized,
+                                   struct audit_weighed *w, struct cs_arena *a,
+                                   struct cs_arena *keep, struct cs_err *err)
+{
+    const char *certificate = cs_arena_strdup(keep, cs_authorized_certificate_id(authorized));
+    w->key_use = (struct audit_key_use){
+        .access = {.organization_id = w->under.organization,
+                   .pool = b->e->pool,
+                   .spki_sha256 = b->first.key_spki_sha256,
+                   .certificate_id = certificate,
+                   .at_ms = w->authorized_ms},
+        .request_id = w->request,
+        .signed_at_ms = b->e->header->occurred_at_ms,
+        .before_ownership = b->e->header->schema_version <= CS_SCHEMA_BEFORE_OWNERSHIP ||
+                            (predates_ownership(&b->unpacked->request, a) &&
+                             predates_ownership(&b->unpacked->authorization, a))};
+    return certificate != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+}
+
 /* CS_DENIED: the chain does not hold. */
 static enum cs_rc verify_chain(const struct audit_chain *c, const struct audit_hand *hand,
                                struct basis *b, struct audit_weighed *w, struct cs_arena *keep,
@@ -330,6 +358,7 @@ static enum cs_rc verify_chain(const struct audit_chain *c, const struct audit_h
     w->policy = cs_arena_strdup(keep, cs_authorized_policy_id(authorized));
     if (w->policy == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
+    CS_TRY(describe_key_use(b, authorized, w, a, keep, err));
     return need_all(w, b->unpacked, a, keep, err);
 }
 
@@ -426,6 +455,8 @@ static enum cs_rc take_use(struct audit_chain *c, const struct audit_place *wher
     if (w->policy == NULL)
         return CS_OK; /* nobody asked for the chain */
     c->verified++;
+    if (c->ownership != NULL)
+        CS_TRY(audit_ownership_use(c->ownership, where, &w->key_use, err));
     const struct audit_rest r = {
         .where = where, .policy = w->policy, .revision = w->revision, .at_ms = w->authorized_ms};
     CS_TRY(audit_policies_rest(&c->policies, &r, err));

@@ -4,6 +4,7 @@
 #include "audit_ahead.h"
 #include "audit_frozen.h"
 #include "audit_ledger.h"
+#include "audit_ownership.h"
 #include "audit_policies.h"
 #include "audit_recovered.h"
 #include "audit_report.h"
@@ -21,6 +22,7 @@ struct audit_chain {
     const char *request;               /* the only one whose uses are judged; NULL: all */
     uint64_t verified;
     uint64_t pending;
+    struct audit_ownership *ownership; /* NULL: the input has no ownership records (a proof file) */
 };
 
 /* All borrowed. */

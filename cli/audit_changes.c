@@ -141,6 +141,33 @@ static void add_keys(json_t *j, const Cs__Trust__Registry *r)
     }
 }
 
+static void add_organizations(json_t *j, const char *name, char *const *ids, size_t n)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < n; i++)
+        json_array_append_new(list, json_string(ids[i]));
+    json_object_set_new(j, name, list);
+}
+
+static void add_ownership(json_t *j, const Cs__Trust__Registry *r)
+{
+    char name[AUDIT_CONFIG_NAME];
+    for (size_t i = 0; i < r->n_key_assignments; i++) {
+        const Cs__Trust__KeyAssignment *a = r->key_assignments[i];
+        char key[2 * 8 + 1];
+        cs_hex_encode(a->spki_sha256.data, a->spki_sha256.len < 8 ? a->spki_sha256.len : 8, key);
+        if (cs_strf(name, sizeof(name), NULL, "owners of key %s", key) == CS_OK)
+            add_organizations(j, name, a->organization_ids, a->n_organization_ids);
+        if (a->pool[0] != '\0' && cs_strf(name, sizeof(name), NULL, "pool of key %s", key) == CS_OK)
+            json_object_set_new(j, name, json_string(a->pool));
+    }
+    for (size_t i = 0; i < r->n_pool_restrictions; i++) {
+        const Cs__Trust__PoolRestriction *p = r->pool_restrictions[i];
+        if (cs_strf(name, sizeof(name), NULL, "users of pool %s", p->pool) == CS_OK)
+            add_organizations(j, name, p->organization_ids, p->n_organization_ids);
+    }
+}
+
 /* NULL: the root key did not sign it, or it cannot be read. */
 static json_t *registry_fields(const struct audit_config *c, struct cs_bytes envelope,
                                uint64_t *version)
@@ -161,6 +188,7 @@ static json_t *registry_fields(const struct audit_config *c, struct cs_bytes env
         add_floor(j, r->pool_floors[i]->pool, r->pool_floors[i]->floor);
     for (size_t i = 0; i < r->n_key_floors; i++)
         add_floor(j, r->key_floors[i]->label, r->key_floors[i]->floor);
+    add_ownership(j, r);
     return j;
 }
 

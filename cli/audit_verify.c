@@ -31,6 +31,7 @@ struct judge {
     struct audit_backdate backdate;
     struct audit_chain chain;
     struct audit_refused refused;
+    struct audit_ownership ownership;
     int64_t newest_ms;
 };
 
@@ -97,6 +98,7 @@ static enum cs_rc judge_leaf(void *self, const struct audit_leaf *l, struct cs_e
         CS_TRY(audit_chain_take(&j->chain, &l->place, &o->carried, NULL, err));
     }
     CS_TRY(judge_event(j, &l->place, &o->e, err));
+    CS_TRY(audit_ownership_event(&j->ownership, &l->place, &o->e, err));
     return audit_chain_take(&j->chain, &l->place, &o->e, o->use, err);
 }
 
@@ -122,7 +124,8 @@ static enum cs_rc judge_init(struct judge *j, struct audit_opened *o, struct aud
     j->chain.recovered = &j->refused.recovered;
     j->chain.frozen.recovered = &j->refused.recovered;
     j->uses.recovered = &j->refused.recovered;
-    return CS_OK;
+    j->chain.ownership = &j->ownership;
+    return audit_ownership_init(&j->ownership, report, &o->trust, err);
 }
 
 static enum cs_rc judge_end(struct judge *j, const char *request, struct cs_err *err)
@@ -142,6 +145,7 @@ static enum cs_rc judge_end(struct judge *j, const char *request, struct cs_err 
     audit_order_end(&j->order);
     CS_TRY(audit_uses_end(&j->uses, settled_ms, err));
     CS_TRY(audit_chain_end(&j->chain, settled_ms, err));
+    audit_ownership_end(&j->ownership, settled_ms);
     audit_refused_end(&j->refused);
     return CS_OK;
 }
@@ -151,6 +155,7 @@ static void judge_done(struct judge *j)
     audit_order_done(&j->order);
     audit_uses_done(&j->uses);
     audit_chain_done(&j->chain);
+    audit_ownership_done(&j->ownership);
     audit_refused_done(&j->refused);
 }
 
@@ -185,6 +190,7 @@ static void judge_state(struct judge *j, struct audit_opened *o, struct audit_st
     audit_order_state(&j->order, s);
     audit_refused_state(&j->refused, s);
     audit_backdate_state(&j->backdate, s);
+    audit_ownership_state(&j->ownership, s);
     audit_uses_state(&j->uses, s);
     audit_chain_state(&j->chain, s);
 }

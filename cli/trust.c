@@ -12,6 +12,7 @@
 #include "crypto/hash.h"
 #include "model/ids.h"
 #include "report.h"
+#include "trust/ownership.h"
 #include "trust_store.h"
 
 #include <stdio.h>
@@ -206,8 +207,8 @@ static enum cs_rc read_floor(const struct cli_args *args, Cs__Trust__Floor *f, s
     return CS_OK;
 }
 
-static enum cs_rc read_certificate(const char *path, struct cs_certificate_facts *out,
-                                   struct cs_err *err)
+enum cs_rc trust_read_certificate(const char *path, struct cs_certificate_facts *out,
+                                  struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(4 << 20);
     CS_AUTO_BUF file = CS_BUF_INIT(CS_CHAIN_MAX_FILE);
@@ -248,8 +249,27 @@ static enum cs_rc owner(const struct cli_args *args, const struct trust_store *s
     return cs_strf(out, CS_UUID_TEXT, err, "%s", known);
 }
 
-static enum cs_rc sign_floor(const struct cli_args *args, struct trust_store *s, const char *pool,
-                             const uint8_t spki_sha256[CS_SHA256_SIZE], struct cs_err *err)
+/* A floor never changes the owners of an assigned key. */
+static enum cs_rc floor_owner(const struct cli_args *args, const struct trust_store *s,
+                              const uint8_t spki_sha256[CS_SHA256_SIZE], char out[CS_UUID_TEXT],
+                              struct cs_err *err)
+{
+    const Cs__Trust__KeyAssignment *assigned =
+        cs_key_assignment(&s->registry, cs_bytes(spki_sha256, CS_SHA256_SIZE));
+    if (assigned == NULL || assigned->n_organization_ids == 0)
+        return owner(args, s, out, err);
+    const char *id = cli_value(args, "organization-id");
+    if (cli_value(args, "organization") == NULL && (id == NULL || id[0] == '\0'))
+        return cs_strf(out, CS_UUID_TEXT, err, "%s", assigned->organization_ids[0]);
+    CS_TRY(owner(args, s, out, err));
+    return cs_key_assigned_to(assigned, out)
+               ? CS_OK
+               : cli_wrong(err, "the key is assigned to other organizations: change its owners "
+                                "first with 'countersign trust assign'");
+}
+
+enum cs_rc trust_sign_floor(const struct cli_args *args, struct trust_store *s, const char *pool,
+                            const uint8_t spki_sha256[CS_SHA256_SIZE], struct cs_err *err)
 {
     const char *where = NULL;
     for (size_t i = 0; (where = cli_nth(args, "key", i)) != NULL; i++) {
@@ -277,12 +297,12 @@ static enum cs_rc set_floor(const struct cli_args *args, struct trust_store *s, 
     if (pool != NULL) {
         CS_TRY(trust_store_set_pool_floor(s, pool, &floor, err));
     } else {
-        CS_TRY(owner(args, s, organization, err));
-        CS_TRY(read_certificate(certificate, &facts, err));
+        CS_TRY(trust_read_certificate(certificate, &facts, err));
+        CS_TRY(floor_owner(args, s, facts.spki_sha256, organization, err));
         CS_TRY(trust_store_set_key_floor(s, facts.spki_sha256, organization, facts.subject, &floor,
                                          err));
     }
-    CS_TRY(sign_floor(args, s, pool, pool != NULL ? NULL : facts.spki_sha256, err));
+    CS_TRY(trust_sign_floor(args, s, pool, pool != NULL ? NULL : facts.spki_sha256, err));
     CS_TRY(trust_store_save(s, err));
     cli_say(args,
             "registry version %llu: floor of %s: quorum %u, %s, hashes %s, %u administrator "
@@ -360,6 +380,7 @@ static enum cs_rc show(const struct cli_args *args, struct trust_store *s, struc
         printf("floor of key   %s: ", r->key_floors[i]->label);
         show_floor(r->key_floors[i]->floor);
     }
+    trust_show_assignments(r);
     return CS_OK;
 }
 

@@ -6,6 +6,8 @@
 #include "tables/admin.h"
 #include "trust_store.h"
 
+struct cs_certificate_facts;
+
 enum { TRUST_PATH = 600 };
 
 /* Runs one command with a store; says what went wrong, or with --json what the registry is now. */
@@ -23,6 +25,16 @@ enum cs_rc trust_service_path(const struct trust_store *s, const char *role, con
 /* log.vkey: the auditor's key as verifiers of notes take it. */
 enum cs_rc trust_write_log_key(const struct trust_store *s, const uint8_t *public_key,
                                struct cs_err *err) CS_MUST_CHECK;
+
+/* Reads the leaf certificate of a PEM file. */
+enum cs_rc trust_read_certificate(const char *path, struct cs_certificate_facts *out,
+                                  struct cs_err *err) CS_MUST_CHECK;
+/* Signs the floor of the pool, or of the key if 'pool' is NULL, with each --key. */
+enum cs_rc trust_sign_floor(const struct cli_args *args, struct trust_store *s, const char *pool,
+                            const uint8_t spki_sha256[32], struct cs_err *err) CS_MUST_CHECK;
+
+/* trust_assign.c: prints the key assignments and pool restrictions for `trust show`. */
+void trust_show_assignments(const Cs__Trust__Registry *r);
 
 /* trust_keys.c */
 /* --from, or now; and what a command says that made a key count no longer. */

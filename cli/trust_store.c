@@ -8,6 +8,7 @@
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "trust/floors.h"
+#include "trust/ownership.h"
 
 #include <fcntl.h>
 #include <string.h>
@@ -398,11 +399,8 @@ static bool find_floor(struct trust_store *s, const char *pool, const uint8_t sp
             out->floor = r->pool_floors[i]->floor;
         }
     }
-    if (f != NULL) {
-        out->spki_sha256 = f->spki_sha256;
-        out->organization_id = f->organization_id;
+    if (f != NULL && cs_floor_change_set_key(out, r, f, s->arena, NULL) == CS_OK)
         out->floor = f->floor;
-    }
     return out->floor != NULL;
 }
 
@@ -415,7 +413,11 @@ enum cs_rc trust_store_sign_floor(struct trust_store *s, const char *pool,
     uint8_t sig[CS_ED25519_SIGNATURE];
     Cs__Trust__FloorSignature *one = cs_arena_alloc(s->arena, sizeof(*one));
     if (!find_floor(s, pool, spki_sha256, &c))
-        return cs_err_set(err, CS_NOT_FOUND, "there is no such floor");
+        return cs_err_set(
+            err, CS_NOT_FOUND,
+            "the key has no floor of its own, so no administrator needs to sign: omit --key");
+    if (c.floor->changed_in != s->registry.version + 1) /* those signed an earlier change */
+        c.floor->n_signatures = 0;
     void *list = grown(s, c.floor->signatures, c.floor->n_signatures, one);
     if (list == NULL)
         return full(err);
@@ -431,4 +433,55 @@ enum cs_rc trust_store_sign_floor(struct trust_store *s, const char *pool,
     c.floor->signatures = list;
     c.floor->n_signatures++;
     return CS_OK;
+}
+
+enum cs_rc trust_store_assign_key(struct trust_store *s, const Cs__Trust__KeyAssignment *entry,
+                                  struct cs_err *err)
+{
+    Cs__Trust__Registry *r = &s->registry;
+    const ProtobufCBinaryData *key = &entry->spki_sha256;
+    Cs__Trust__KeyAssignment *a = cs_key_assignment(r, cs_bytes(key->data, key->len));
+    if (a == NULL) {
+        a = cs_arena_alloc(s->arena, sizeof(*a));
+        void *list = grown(s, r->key_assignments, r->n_key_assignments, a);
+        if (list == NULL)
+            return full(err);
+        r->key_assignments = list;
+        r->n_key_assignments++;
+    }
+    *a = *entry;
+    a->spki_sha256.data = cs_arena_memdup(s->arena, key->data, key->len);
+    a->pool = cs_arena_strdup(s->arena, entry->pool);
+    a->label = cs_arena_strdup(s->arena, entry->label);
+    if (a->spki_sha256.data == NULL || a->pool == NULL || a->label == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    Cs__Trust__KeyFloor *f = key_floor(s, key->data);
+    if (f != NULL && !cs_key_assigned_to(a, f->organization_id))
+        f->organization_id = a->organization_ids[0];
+    return CS_OK;
+}
+
+enum cs_rc trust_store_restrict_pool(struct trust_store *s, const char *pool,
+                                     char **organization_ids, size_t n, struct cs_err *err)
+{
+    Cs__Trust__Registry *r = &s->registry;
+    size_t kept = 0;
+    for (size_t i = 0; i < r->n_pool_restrictions; i++) {
+        if (strcmp(r->pool_restrictions[i]->pool, pool) != 0)
+            r->pool_restrictions[kept++] = r->pool_restrictions[i];
+    }
+    r->n_pool_restrictions = kept;
+    if (n == 0)
+        return CS_OK;
+    Cs__Trust__PoolRestriction *p = cs_arena_alloc(s->arena, sizeof(*p));
+    void *list = grown(s, r->pool_restrictions, kept, p);
+    if (list == NULL)
+        return full(err);
+    cs__trust__pool_restriction__init(p);
+    p->pool = cs_arena_strdup(s->arena, pool);
+    p->organization_ids = organization_ids;
+    p->n_organization_ids = n;
+    r->pool_restrictions = list;
+    r->n_pool_restrictions++;
+    return p->pool != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }

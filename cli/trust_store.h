@@ -69,3 +69,13 @@ enum cs_rc trust_store_set_key_floor(struct trust_store *s, const uint8_t spki_s
 enum cs_rc trust_store_sign_floor(struct trust_store *s, const char *pool,
                                   const uint8_t spki_sha256[32], const struct cs_signing_key *key,
                                   struct cs_err *err) CS_MUST_CHECK;
+/* Replaces the assignment of a key, and moves the key's floor to the first owner if its
+ * organization is no longer an owner. The organization ids must be in the store's arena; the rest
+ * is copied. */
+enum cs_rc trust_store_assign_key(struct trust_store *s, const Cs__Trust__KeyAssignment *entry,
+                                  struct cs_err *err) CS_MUST_CHECK;
+/* Replaces the list of organizations that may use the pool; n = 0 removes the restriction. The ids
+ * must be in the store's arena. */
+enum cs_rc trust_store_restrict_pool(struct trust_store *s, const char *pool,
+                                     char **organization_ids, size_t n,
+                                     struct cs_err *err) CS_MUST_CHECK;

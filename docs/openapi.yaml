@@ -2743,6 +2743,7 @@ components:
         sha1: {type: string, description: What Windows calls the thumbprint.}
         keyType: {type: string, description: RSA-3072}
         problem: {type: string, description: Why nothing can be signed with it now.}
+        keyAlert: {type: string, description: "Present if the certificate can sign, but an operator should assign its key. The key has been shared with another organization, or used through a second signer pool, since before the upgrade."}
         usedBy:
           type: array
           items:
@@ -2820,11 +2821,11 @@ components:
       required: [label]
       properties:
         pool: {type: string, description: "`default` without it."}
-        label: {type: string, maxLength: 100, description: "By it the token knows the key, and certificates name it."}
+        label: {type: string, maxLength: 100, description: "Certificates name the key by this label. Each organization has its own labels."}
         type: {enum: [rsa-3072, rsa-4096, ec-p256, ec-p384], default: rsa-3072}
         subject: {type: string, maxLength: 1000, description: "Of the certificate: CN=Example,O=Example Org,C=AT. The label is its common name without it."}
         selfSigned: {type: boolean, description: "For tests: a certificate comes with the key, which nobody trusts who was not told to."}
-        existing: {type: boolean, description: "The token has the key already: only a new certificate request is wanted."}
+        existing: {type: boolean, description: "Create only a CSR, for a key that the organization already owns. Any other label fails with `keys.missing`."}
       additionalProperties: false
     PoolKey:
       type: object

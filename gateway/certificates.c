@@ -8,6 +8,7 @@
 #include "codec/field.h"
 #include "config/certificate.h"
 #include "crypto/certificate.h"
+#include "key_ownership.h"
 
 #include <string.h>
 
@@ -67,6 +68,18 @@ static enum cs_rc check_again(struct gateway *g, const Cs__Config__Certificate *
     return rc;
 }
 
+/* Returns false after it answered that the organization may not use the key. */
+static bool may_use_key(struct call *c, const Cs__Config__Certificate *m, const char *field)
+{
+    struct cs_err err = {0};
+    const char *alert = NULL;
+    if (!CS_GUARD("gateway-submission-owner") ||
+        key_ownership_check_certificate(c, m, &alert, &err) == CS_OK)
+        return true;
+    answer_problem(c, 400, err.code, field, "Certificate '%s' cannot sign. %s", m->slug, err.msg);
+    return false;
+}
+
 bool certificate_signs(struct call *c, const Cs__Config__SigningPolicy *p, bool hash,
                        const char *field)
 {
@@ -93,7 +106,7 @@ bool certificate_signs(struct call *c, const Cs__Config__SigningPolicy *p, bool 
     CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
     if (cs_trust_floor(trust, m->organization_id, m->pool, cs_field_bytes(&m->spki_sha256), &floor,
                        &err) == CS_OK)
-        return true;
+        return may_use_key(c, m, field);
     answer_problem(c, 400, err.code, field,
                    "nothing may be signed with certificate '%s': %s. If it is the right one for "
                    "the key '%s': countersign trust floor --certificate",

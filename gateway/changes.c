@@ -9,6 +9,7 @@
 #include "core/authorize.h"
 #include "drafts.h"
 #include "evidence/evidence.h"
+#include "key_ownership.h"
 #include "permits.h"
 #include "persons.h"
 #include "relay.h"
@@ -248,7 +249,7 @@ bool changes_make(struct call *c, struct changes *ch, bool *sent)
         return false;
     }
     webhook_urls_drop_unchanged(c, ch);
-    if (!permitted(c, ch))
+    if (!permitted(c, ch) || !key_ownership_check_changes(c, ch))
         return false;
     err.rc = webhook_urls_seal(c, ch, &err);
     if (err.rc != CS_OK) {

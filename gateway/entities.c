@@ -11,6 +11,7 @@
 #include "crypto/certificate.h"
 #include "entity.h"
 #include "history.h"
+#include "key_ownership.h"
 #include "webhook_urls.h"
 
 #include <stdlib.h>
@@ -96,8 +97,12 @@ static void put_details(struct call *c, json_t *j, const Cs__Config__Certificate
         answer_time(facts.not_after_ms), "keyType", facts.key_type, "usedBy", uses_of(c, m->id));
     put_hex(d, "sha256", facts.sha256, sizeof(facts.sha256));
     put_hex(d, "sha1", facts.sha1, sizeof(facts.sha1));
-    if (cs_certificate_check(m, cs_now_ms(), NULL, &err) != CS_OK)
+    const char *alert = NULL;
+    if (cs_certificate_check(m, cs_now_ms(), NULL, &err) != CS_OK ||
+        key_ownership_check_certificate(c, m, &alert, &err) != CS_OK)
         answer_set(d, "problem", err.msg);
+    if (alert != NULL)
+        answer_set(d, "keyAlert", alert);
     json_object_set_new(j, "details", d);
 }
 

@@ -14,6 +14,7 @@
 #include "crypto/chain.h"
 #include "dbpool.h"
 #include "publish/publish.h"
+#include "registry/key_owners.h"
 #include "service/service.h"
 #include "topics/watch.h"
 #include "trust/opener.h"
@@ -57,6 +58,8 @@ struct gateway {
     sem_t hashing;                      /* passwords that are looked at, each with 64 MiB */
     struct limiter *limiter;            /* calls per token */
     struct limiter *refusals;           /* recorded refusals per link or token */
+    pthread_mutex_t permitted_keys_lock;
+    struct cs_key_cache permitted_keys;
     struct cs_kafka_producer *producer;
     struct cs_publisher *publisher;
     struct view *view;

@@ -8,6 +8,7 @@
 #include "core/authorize.h"
 #include "crypto/request.h"
 #include "fields.h"
+#include "key_ownership.h"
 #include "pools.h"
 #include "requests.h"
 
@@ -233,11 +234,15 @@ static void ask(struct call *c)
     m.key_id = id;
     m.principal = &c->who.id;
     err.rc = read_one(c, id, &rows, &err); /* whether the database has room for it */
-    call_release_db(c);
     if (err.rc == CS_NOT_FOUND)
+        err.rc = key_ownership_fill_request(c, &m, &err);
+    call_release_db(c);
+    if (err.rc == CS_OK)
         err.rc = request_command(c->g, id, &m.base, &err);
     if (err.rc == CS_OK)
         answer_json(c, 202, answer_of(c, &m, cs_now_ms()));
+    else if (cs_key_is_refusal(err.code))
+        answer_problem(c, 400, err.code, "pool", "%s", err.msg);
     else
         answer_trouble(c, &err);
 }

@@ -119,6 +119,7 @@ enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_
     g->news = news_new();
     g->uses = uses_new();
     pthread_mutex_init(&g->chains_lock, NULL);
+    pthread_mutex_init(&g->permitted_keys_lock, NULL);
     g->waves = waves_new((int)cs_option_number(o, "hashes.gather"));
     if (g->remember == NULL || g->view == NULL || g->waiters == NULL || g->news == NULL ||
         g->uses == NULL || g->waves == NULL)

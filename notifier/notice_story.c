@@ -6,6 +6,7 @@
 #include "codec/message.h"
 #include "core/notices.h"
 #include "crypto/certificate.h"
+#include "key_alerts.h"
 #include "stops.h"
 #include "tlog/alarm.h"
 #include "watch.h"
@@ -115,6 +116,24 @@ static enum cs_rc expiring(struct reader *r, const struct delivery *d, struct st
                                                       .issuer = f->issuer,
                                                       .key_type = f->key_type,
                                                       .not_after_ms = f->not_after_ms};
+    return CS_OK;
+}
+
+static enum cs_rc key_owner(struct reader *r, const struct delivery *d, struct story *out,
+                            struct mail_notice *n, struct cs_err *err)
+{
+    const ProtobufCMessage *m = NULL;
+    struct notice_names policies;
+    CS_TRY(open_head(r, d->request_id, &cs__config__certificate__descriptor, &m, err));
+    const Cs__Config__Certificate *c = (const Cs__Config__Certificate *)m;
+    if (strcmp(c->organization_id, d->organization_id) != 0)
+        return cs_err_code(err, CS_DENIED, "notice.organization",
+                           "the certificate belongs to another organization");
+    CS_TRY(key_alerts_text(r, c, &n->message, err));
+    CS_TRY(notice_policies(r, d->organization_id, notice_uses_certificate, c->id, &policies, err));
+    n->list = policies.at;
+    n->n_list = policies.n;
+    out->mail.certificate.name = c->name;
     return CS_OK;
 }
 
@@ -242,6 +261,8 @@ enum cs_rc notice_read(struct reader *r, const struct delivery *d, const struct 
         CS_TRY(signins(r, d, n, err));
     else if (d->kind == MAIL_ALARM)
         CS_TRY(alarm(r, d, n, err));
+    else if (d->kind == MAIL_KEY_OWNER)
+        CS_TRY(key_owner(r, d, out, n, err));
     else if (d->kind == MAIL_STUCK)
         CS_TRY(stuck(r, d, out, n, err));
     else if (strcmp(asked->type->name, "cs.config.ConfigChanged") != 0)

@@ -14,6 +14,7 @@
 #include "core/notices.h"
 #include "core/wishes.h"
 #include "crypto/certificate.h"
+#include "key_alerts.h"
 #include "progress.h"
 #include "stops.h"
 #include "tlog/alarm.h"
@@ -146,6 +147,7 @@ static enum cs_rc certificates(struct watch *w, struct cs_err *err)
     for (size_t i = 0; i < rows.rows; i++)
         CS_TRY(one_certificate(w, cs_cell_text(&rows, i, 0), cs_cell(&rows, i, 1),
                                cs_cell(&rows, i, 2), err));
+    CS_TRY(key_alerts_queue(&w->r, err));
     w->certificates_ms = cs_monotonic_ms();
     return CS_OK;
 }

@@ -8,6 +8,7 @@
 #include "crypto/hash.h"
 #include "evidence.h"
 #include "evidence/evidence.h"
+#include "key_ownership.h"
 #include "restore.h"
 #include "waits.h"
 
@@ -71,7 +72,7 @@ static enum cs_rc certificate_signs(struct batch *b, struct request *q,
            cs_certificate_check(certificate, b->now_ms, &b->s->chains, &why) == CS_OK ||
            (q->r->is_hash && !cs_certificate_ended(&why));
     if (*out)
-        return CS_OK;
+        return key_ownership_check_certificate(b, q, certificate, out, err);
     return strcmp(why.code, "certificate.revoked") == 0
                ? revoked(b, q, certificate, &why, err)
                : batch_end(b, q, EV_FAIL, why.code, cs_arena_strdup(b->a, why.msg), err);
@@ -81,7 +82,9 @@ enum cs_rc approval_stands(struct batch *b, struct request *q, bool *out, struct
 {
     struct config_at c;
     struct cs_err why = {0};
-    *out = true;
+    CS_TRY(key_ownership_check_authorized(b, q, out, err));
+    if (!*out)
+        return CS_OK;
     const enum cs_rc rc =
         store_config(b, q->r->certificate_id, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, &c, err);
     if (rc == CS_NOT_FOUND) /* removed: what was authorized is signed */

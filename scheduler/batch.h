@@ -181,7 +181,8 @@ enum cs_rc approval_authorize(struct batch *b, struct request *q, struct cs_err 
 /* Whether that user was disabled, or forgotten: such a one is asked nothing and decides nothing. */
 enum cs_rc approval_is_gone(struct batch *b, const char *user_id, bool *out,
                             struct cs_err *err) CS_MUST_CHECK;
-/* Whether its certificate was not revoked since it was judged; false after the request failed. */
+/* Checks again that the certificate is not revoked and that the organization owns the key. Sets
+ * *out to false after it failed the request. */
 enum cs_rc approval_stands(struct batch *b, struct request *q, bool *out,
                            struct cs_err *err) CS_MUST_CHECK;
 /* Sends the invitations of an approver again under a new secret. */

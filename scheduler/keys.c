@@ -5,7 +5,9 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "base/uuid.h"
+#include "codec/envelope.h"
 #include "codec/message.h"
+#include "key_ownership.h"
 
 #include "proto/jobs.pb-c.h"
 #include "proto/results.pb-c.h"
@@ -13,7 +15,7 @@
 #include <string.h>
 
 /* The first version whose signers know such jobs: older ones hold them. */
-enum { KEYS = 3 };
+enum { KEYS = 3, KEY_OWNERSHIP = 7 };
 enum { FIRST_MS = 1000, LONGEST_MS = 60000, DUE = 50, LOOK_MS = 60000 };
 
 /* What its job says. Borrowed. */
@@ -44,6 +46,17 @@ static bool ready(struct batch *b)
     return s->has_keys;
 }
 
+/* An older keyd would ignore the request's ownership fields and use any key with that label. */
+static uint32_t reader_version(struct batch *b, struct cs_bytes request)
+{
+    ProtobufCMessage *stored = NULL;
+    if (cs_envelope_stored(request, &cs__commands__key_requested__descriptor, b->a, &stored,
+                           NULL) != CS_OK)
+        return KEY_OWNERSHIP;
+    const Cs__Commands__KeyRequested *m = (const Cs__Commands__KeyRequested *)stored;
+    return m->owned_keys_only || m->n_other_pool_keys > 0 ? KEY_OWNERSHIP : KEYS;
+}
+
 static enum cs_rc send(struct batch *b, const struct asked *k, struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
@@ -53,7 +66,7 @@ static enum cs_rc send(struct batch *b, const struct asked *k, struct cs_err *er
     if (job_id == NULL || topic == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_event_id_derive(k->key_id, "KeyJob", 1, job_id);
-    h.min_reader_version = KEYS;
+    h.min_reader_version = reader_version(b, k->request);
     m.header = &h;
     m.job_id = job_id;
     m.key_id = cs_field_text(k->key_id);
@@ -74,6 +87,24 @@ static bool well_formed(const Cs__Commands__KeyRequested *m)
     return cs_uuid_valid(m->key_id) && cs_uuid_valid(m->organization_id) &&
            cs_slug_valid(m->pool) && m->label[0] != '\0' &&
            strcmp(m->header->aggregate_id, m->key_id) == 0;
+}
+
+static enum cs_rc send_if_permitted(struct batch *b, const Cs__Commands__KeyRequested *m,
+                                    const struct asked *k, struct cs_err *err)
+{
+    struct cs_err why = {0};
+    const enum cs_rc rc = key_ownership_check_key_request(b, m, &why);
+    if (rc == CS_OK)
+        return send(b, k, err);
+    if (!cs_key_is_refusal(why.code)) {
+        *err = why;
+        return rc;
+    }
+    const struct cs_value v[] = {CS_VT(why.code), CS_VT(why.msg), CS_VT(k->key_id)};
+    return cs_db_exec(b->s->db,
+                      "UPDATE pool_keys SET state='failed', next_at_ms=NULL, code=?, message=? "
+                      "WHERE key_id=?",
+                      v, 3, NULL, err);
 }
 
 enum cs_rc keys_asked(struct batch *b, const struct cs_event *e, int partition, struct cs_err *err)
@@ -111,7 +142,7 @@ enum cs_rc keys_asked(struct batch *b, const struct cs_event *e, int partition, 
                       v, sizeof(v) / sizeof(v[0]), &new, err));
     cs_log_info("key.asked", CS_KS("key", k.key_id), CS_KS("pool", k.pool),
                 CS_KS("label", m->label));
-    return new == 0 || b->now_ms >= k.ends_at_ms ? CS_OK : send(b, &k, err);
+    return new == 0 || b->now_ms >= k.ends_at_ms ? CS_OK : send_if_permitted(b, m, &k, err);
 }
 
 /* --- answered -----------------------------------------------------------------------------------

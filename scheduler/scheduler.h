@@ -10,6 +10,7 @@
 #include "crypto/hash.h"
 #include "crypto/sign.h"
 #include "hold.h"
+#include "registry/key_owners.h"
 #include "service/service.h"
 #include "topics/watch.h"
 #include "trust/opener.h"
@@ -103,6 +104,7 @@ struct sched {
     uint64_t unbinding_logged;
     struct placed placed[PLACES]; /* policies' revisions that follow the one before */
     size_t next_placed;
+    struct cs_key_cache permitted_keys;
     pthread_t thread;
     bool running;
     atomic_bool stop;

@@ -22,7 +22,7 @@ cs_program(countersign-digest
   SOURCES digest_main.c child_io.c
   DEPS cs_base cs_codec cs_digest cs_sandbox)
 cs_program(countersign-keyd
-  SOURCES keyd_main.c keyd.c keyd_use.c keyd_make.c keyd_pin.c keyd_digest.c keyd_files.c keyd_lease.c keyd_limit.c keyd_tell.c module_environment.c second.c
+  SOURCES keyd_main.c keyd.c keyd_use.c keyd_make.c keyd_label.c keyd_pin.c keyd_digest.c keyd_files.c keyd_lease.c keyd_limit.c keyd_tell.c module_environment.c second.c
   DEPS cs_children cs_base cs_codec cs_trust cs_evidence cs_signature cs_pkcs11 cs_softkeys cs_sandbox cs_crypto
   PACKAGES PkgConfig::CRYPTO)
 cs_program(countersign-keys

@@ -111,12 +111,13 @@ static enum cs_rc check_key(const struct hand *h, const Cs__Jobs__InspectionJob 
     const struct keyd_question q = {
         .request_id = job->request_id,
         .job_id = job->job_id,
+        .organization_id = job->organization_id,
         .label = job->key_label,
         .spki_sha256 = cs_bytes(job->key_spki_sha256.data, job->key_spki_sha256.len)};
     if (!CS_GUARD("signer-inspection-key") || job->key_label[0] == '\0' ||
         keyd_client_look(h->w->keyd, &q, &why) == CS_OK)
         return CS_OK;
-    missing_key(h->w->missing, q.label, q.spki_sha256, &why);
+    missing_key(h->w->missing, q.organization_id, q.label, q.spki_sha256, &why);
     if (strcmp(why.code, "keyd.other_key") != 0 && strcmp(why.code, "keys.not_found") != 0)
         return CS_OK;
     *err = why;

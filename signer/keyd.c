@@ -438,7 +438,8 @@ static enum cs_rc dispatch(struct keyd *k, const Cs__Signer__KeydRequest *q, con
         return CS_OK;
     case CS__SIGNER__KEYD_REQUEST__KIND__LOOK:
         CS_TRY(keyd_pin_check(k, err));
-        return keyd_look(k, q->key_label, cs_field_bytes(&q->key_spki_sha256), err);
+        renew_trust(k);
+        return keyd_look(k, q, err);
     case CS__SIGNER__KEYD_REQUEST__KIND__CHECK:
         return check_request(k, q, fds, err);
     case CS__SIGNER__KEYD_REQUEST__KIND__MAKE:

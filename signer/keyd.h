@@ -221,7 +221,7 @@ struct keyd_one {
 struct keyd_one keyd_use_at(const struct keyd_use *u, size_t i);
 /* Whether the token has a key of that label with that public half; uses nothing. CS_DENIED
  * "keyd.other_key"; what the token says. */
-enum cs_rc keyd_look(struct keyd *k, const char *label, struct cs_bytes spki_sha256,
+enum cs_rc keyd_look(struct keyd *k, const Cs__Signer__KeydRequest *q,
                      struct cs_err *err) CS_MUST_CHECK;
 /* Uses the key once; nothing else in keyd does (lint key). Appends the i-th signature in the
  * encoding that the use asks for. CS_DENIED "keyd.other_key"; what the token says. */

@@ -744,6 +744,8 @@ static enum cs_rc look(struct keyd_client *c, const struct keyd_question *about,
     q.kind = CS__SIGNER__KEYD_REQUEST__KIND__LOOK;
     q.request_id = cs_field_text(about->request_id);
     q.job_id = cs_field_text(about->job_id);
+    if (about->organization_id != NULL)
+        q.organization_id = cs_field_text(about->organization_id);
     q.key_label = cs_field_text(about->label);
     q.key_spki_sha256 = cs_field_data(about->spki_sha256);
     const bool first = lock_for_first(&u);

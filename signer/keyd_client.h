@@ -100,6 +100,7 @@ enum cs_rc keyd_client_check(struct keyd_client *c, const struct keyd_job *job,
 struct keyd_question {
     const char *request_id; /* this and the job are for the log */
     const char *job_id;
+    const char *organization_id; /* whose label it is; may be NULL */
     const char *label;
     struct cs_bytes spki_sha256;
     bool anew; /* also when it was there before */

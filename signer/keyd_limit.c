@@ -160,12 +160,26 @@ static enum cs_rc never(const struct limit *want, struct cs_err *err)
                        want->n, want->what, want->per_hour);
 }
 
+/* Each owner of a key that the registry shares has its own allowance, so that none can use up
+ * another's. Any other key has one, or a compromised gateway could invent organizations for more.
+ */
+static void key_bucket_digest(const struct cs_authorized *use, char hex[2 * CS_SHA256_SIZE + 1])
+{
+    uint8_t digest[CS_SHA256_SIZE];
+    struct cs_bytes id = cs_authorized_key_spki_sha256(use);
+    if (cs_authorized_key_shared(use) && CS_GUARD("keyd-limit-per-owner")) {
+        const struct cs_bytes parts[] = {id, cs_bytes_str(cs_authorized_organization_id(use))};
+        cs_sha256_parts(parts, 2, digest);
+        id = cs_bytes(digest, sizeof(digest));
+    }
+    cs_hex_encode(id.ptr, id.len < CS_SHA256_SIZE ? id.len : CS_SHA256_SIZE, hex);
+}
+
 static enum cs_rc limits_of(const struct cs_authorized *use, size_t n, struct limit out[2],
                             struct cs_err *err)
 {
     char spki[2 * CS_SHA256_SIZE + 1];
-    const struct cs_bytes key = cs_authorized_key_spki_sha256(use);
-    cs_hex_encode(key.ptr, key.len < CS_SHA256_SIZE ? key.len : CS_SHA256_SIZE, spki);
+    key_bucket_digest(use, spki);
     out[0] = (struct limit){
         .what = "signing key", .n = n, .per_hour = cs_authorized_key_uses_per_hour(use)};
     out[1] = (struct limit){.what = "signing policy",

@@ -9,6 +9,8 @@
 #include "crypto/hash.h"
 #include "crypto/request.h"
 #include "keyd.h"
+#include "keyd_label.h"
+#include "trust/ownership.h"
 
 #include "proto/commands.pb-c.h"
 #include "proto/results.pb-c.h"
@@ -54,24 +56,75 @@ static enum cs_rc believe(struct keyd *k, const Cs__Signer__KeydRequest *q, stru
 /* --- the key ------------------------------------------------------------------------------------
  */
 
-static enum cs_rc missing(const struct words *w, struct cs_err *err)
+static struct cs_bytes digest_of(const struct cs_key *key)
 {
-    return cs_err_code(err, CS_NOT_FOUND, "keys.missing", "the token has no key labelled '%.100s'",
-                       w->m->label);
+    return cs_bytes(key->spki_sha256, sizeof(key->spki_sha256));
 }
 
-/* Another organisation's key is none that anybody hears of. A certificate of its own making would
- * stand beside the one that a key's floor protects. */
+static struct keyd_label label_of(const struct words *w)
+{
+    return (struct keyd_label){.organization_id = w->m->organization_id, .label = w->m->label};
+}
+
+static bool is_listed(const ProtobufCBinaryData *list, size_t n, const struct cs_key *key)
+{
+    for (size_t i = 0; i < n; i++) {
+        if (cs_bytes_eq(cs_field_bytes(&list[i]), digest_of(key)))
+            return true;
+    }
+    return false;
+}
+
+/* The registry decides for the keys that it knows, and the gateway's request for all others. */
+static bool is_own(const struct keyd *k, const struct words *w, const struct cs_key *key)
+{
+    const Cs__Commands__KeyRequested *m = w->m;
+    const enum cs_key_registered registered =
+        cs_key_registered(cs_trust_registry(k->trust), digest_of(key), m->organization_id);
+    if (registered != CS_KEY_UNREGISTERED)
+        return registered == CS_KEY_REGISTERED_OWN || !CS_GUARD("keyd-make-organization");
+    return !m->owned_keys_only || is_listed(m->owned_keys, m->n_owned_keys, key) ||
+           is_listed(m->other_pool_keys, m->n_other_pool_keys, key) ||
+           !CS_GUARD("keyd-make-owned-keys");
+}
+
+/* Sets *out to the key with that label in the token, or to NULL if the organization has none. */
+static enum cs_rc find_own(const struct keyd *k, const struct words *w, const char *token_label,
+                           const struct cs_key **out, struct cs_err *err)
+{
+    struct cs_err why = {0};
+    const struct cs_key *key = NULL;
+    const enum cs_rc rc = k->keys->find(k->keys->self, token_label, &key, &why);
+    const bool absent = rc == CS_NOT_FOUND || (rc == CS_UNSUPPORTED && w->m->owned_keys_only);
+    if (rc != CS_OK && !absent)
+        return cs_err_code(err, rc, why.code, "%s", why.msg);
+    *out = rc == CS_OK && is_own(k, w, key) ? key : NULL;
+    return CS_OK;
+}
+
+static enum cs_rc check_key_pool(const struct keyd *k, const struct words *w,
+                                 const struct cs_key *key, struct cs_err *err)
+{
+    const Cs__Trust__KeyAssignment *assigned =
+        cs_key_assignment(cs_trust_registry(k->trust), digest_of(key));
+    const bool other = assigned != NULL && assigned->pool[0] != '\0'
+                           ? strcmp(assigned->pool, k->o.pool) != 0
+                           : is_listed(w->m->other_pool_keys, w->m->n_other_pool_keys, key);
+    if (!other || !CS_GUARD("keyd-make-key-pool"))
+        return CS_OK;
+    return cs_err_code(err, CS_INVALID, CS_KEY_OTHER_POOL,
+                       "the key '%.100s' does not belong to the signer pool '%.100s': request its "
+                       "CSR from its own pool",
+                       w->m->label, k->o.pool);
+}
+
+/* A self-signed certificate would stand beside the one that the key's floor protects. */
 static enum cs_rc may_certify(const struct keyd *k, const struct words *w, const struct cs_key *key,
                               struct cs_err *err)
 {
     struct cs_floor f;
-    struct cs_err why = {0};
-    const struct cs_bytes spki = cs_bytes(key->spki_sha256, sizeof(key->spki_sha256));
-    const bool known =
-        cs_trust_floor(k->trust, w->m->organization_id, k->o.pool, spki, &f, &why) == CS_OK;
-    if (CS_GUARD("keyd-make-organization") && strcmp(why.code, "trust.other_organization") == 0)
-        return missing(w, err);
+    const bool known = cs_trust_floor(k->trust, w->m->organization_id, k->o.pool, digest_of(key),
+                                      &f, NULL) == CS_OK;
     if (!w->m->self_signed || !CS_GUARD("keyd-make-floor") ||
         (known && f.min_quorum == 0 && f.administrator_signatures == 0 &&
          f.min_assurance <= (int)CS__TRUST__ASSURANCE__ASSURANCE_SESSION))
@@ -82,27 +135,63 @@ static enum cs_rc may_certify(const struct keyd *k, const struct words *w, const
                        w->m->label);
 }
 
-static enum cs_rc find_existing(const struct keyd *k, const struct words *w,
+/* A foreign key gives the same error as a missing one. */
+static enum cs_rc find_existing(const struct keyd *k, const struct words *w, const char *suffixed,
                                 const struct cs_key **out, struct cs_err *err)
 {
-    const enum cs_rc rc = k->keys->find(k->keys->self, w->m->label, out, err);
-    if (rc == CS_NOT_FOUND)
-        return missing(w, err);
-    CS_TRY(rc);
+    CS_TRY(find_own(k, w, suffixed, out, err));
+    if (*out == NULL)
+        CS_TRY(find_own(k, w, w->m->label, out, err));
+    if (*out == NULL)
+        return cs_err_code(err, CS_NOT_FOUND, "keys.missing",
+                           "this organization has no key labeled '%.100s'. If the key was created "
+                           "directly in the HSM, ask an operator to assign it first: countersign "
+                           "trust assign --spki-sha256 DIGEST --organization SLUG",
+                           w->m->label);
+    CS_TRY(check_key_pool(k, w, *out, err));
     return may_certify(k, w, *out, err);
 }
 
-/* Asked again with the same words, the token answers with the same key; with other ones, it has a
- * key of that label already. */
+/* A repeated request gets the key that its first attempt created, under either label. */
+static enum cs_rc create_key(const struct keyd *k, const struct words *w, const char *suffixed,
+                             const struct cs_key **out, struct cs_err *err)
+{
+    const struct cs_keys *keys = k->keys;
+    const struct cs_key *own = NULL;
+    char id[2 * CS_SHA256_SIZE + 1];
+    struct cs_key_wanted wanted = {.label = w->m->label, .type = w->m->type, .id = id};
+    cs_hex_encode(w->sha256, sizeof(w->sha256), id);
+    CS_TRY(find_own(k, w, suffixed, &own, err));
+    if (own == NULL) {
+        const enum cs_rc rc = keys->make(keys->self, &wanted, out, err);
+        if (rc != CS_EXISTS || w->m->label_pending || !CS_GUARD("keyd-label-per-organization"))
+            return rc;
+        CS_TRY(find_own(k, w, w->m->label, &own, err));
+        if (own != NULL)
+            return rc;
+    }
+    wanted.label = suffixed;
+    return keys->make(keys->self, &wanted, out, err);
+}
+
 static enum cs_rc find_key(const struct keyd *k, const struct words *w, const struct cs_key **out,
                            struct cs_err *err)
 {
-    char id[2 * CS_SHA256_SIZE + 1];
+    char suffixed[KEYD_SUFFIXED_LABEL];
+    struct cs_err why = {0};
+    const struct keyd_label label = label_of(w);
+    if (cs_pool_check(cs_trust_registry(k->trust), k->o.pool, label.organization_id, &why) != CS_OK)
+        return cs_err_code(err, CS_INVALID, why.code, "%s", why.msg);
+    keyd_label_suffixed(&label, suffixed);
     if (w->m->existing)
-        return find_existing(k, w, out, err);
-    cs_hex_encode(w->sha256, sizeof(w->sha256), id);
-    const struct cs_key_wanted wanted = {.label = w->m->label, .type = w->m->type, .id = id};
-    return k->keys->make(k->keys->self, &wanted, out, err);
+        return find_existing(k, w, suffixed, out, err);
+    const enum cs_rc rc = create_key(k, w, suffixed, out, &why);
+    if (rc == CS_EXISTS)
+        return cs_err_code(err, rc, "keys.exists",
+                           "this organization already has a key labeled '%.100s': choose another "
+                           "label",
+                           label.label);
+    return rc == CS_OK ? CS_OK : cs_err_code(err, rc, why.code, "%s", why.msg);
 }
 
 /* --- the announcement ---------------------------------------------------------------------------
@@ -215,7 +304,8 @@ static enum cs_rc certify(struct keyd *k, const struct words *w, Cs__Results__Ke
     CS_AUTO_BUF certificate = CS_BUF_INIT(MOST_PEM);
     struct certifying c = {.k = k};
     char type[CS_KEY_TYPE];
-    CS_TRY(k->keys->find(k->keys->self, w->m->label, &c.key, err));
+    const struct keyd_label label = label_of(w);
+    CS_TRY(keyd_label_find(k, &label, cs_field_bytes(&m->key_spki_sha256), &c.key, err));
     if (!cs_bytes_eq(cs_bytes(c.key->spki_sha256, sizeof(c.key->spki_sha256)),
                      cs_field_bytes(&m->key_spki_sha256)))
         return cs_err_code(err, CS_RETRY, "keys.token", "the token has another key '%.100s' now",
@@ -250,6 +340,8 @@ static enum cs_rc tell(struct keyd *k, const struct words *w, const struct keyd_
     m.pool = cs_field_text(k->o.pool);
     m.label = w->m->label;
     m.subject = subject;
+    m.created = !w->m->existing;
+    m.requested_by_older = w->m->header->schema_version <= CS_SCHEMA_BEFORE_OWNERSHIP;
     m.key_spki_sha256 = cs_field_data(cs_bytes(s->spki_sha256, sizeof(s->spki_sha256)));
     m.first_use_number = s->use_number;
     m.uses = s->uses;

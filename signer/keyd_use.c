@@ -5,7 +5,9 @@
 #include "base/mem.h"
 #include "crypto/request.h"
 #include "keyd.h"
+#include "keyd_label.h"
 #include "signature/signature.h"
+#include "trust/ownership.h"
 
 #include "proto/common.pb-c.h"
 
@@ -158,12 +160,31 @@ static enum cs_rc is_the_key(struct keyd *k, const struct keyd_use *use, struct 
                    cs_authorized_key_spki_sha256(use->authorized), err);
 }
 
-enum cs_rc keyd_look(struct keyd *k, const char *label, struct cs_bytes spki_sha256,
-                     struct cs_err *err)
+enum cs_rc keyd_look(struct keyd *k, const Cs__Signer__KeydRequest *q, struct cs_err *err)
 {
     const struct cs_key *key = NULL;
-    CS_TRY(k->keys->find(k->keys->self, label, &key, err));
-    return compare(k, key, label, spki_sha256, err);
+    const struct keyd_label label = {.organization_id = q->organization_id, .label = q->key_label};
+    const struct cs_bytes spki_sha256 = cs_bytes(q->key_spki_sha256.data, q->key_spki_sha256.len);
+    CS_TRY(keyd_label_find(k, &label, spki_sha256, &key, err));
+    return compare(k, key, q->key_label, spki_sha256, err);
+}
+
+/* keyd knows only the owners that the registry names. The gateway and the scheduler check the
+ * other keys. */
+static enum cs_rc find_owned_key(const struct keyd *k, struct keyd_use *use, struct cs_err *err)
+{
+    const struct cs_authorized *a = use->authorized;
+    const struct cs_key_records none = {0};
+    const struct cs_key_access access = {.organization_id = cs_authorized_organization_id(a),
+                                         .pool = k->o.pool,
+                                         .spki_sha256 = cs_authorized_key_spki_sha256(a),
+                                         .certificate_id = cs_authorized_certificate_id(a)};
+    const struct keyd_label label = {.organization_id = access.organization_id,
+                                     .label = cs_authorized_key_label(a)};
+    struct cs_key_status status;
+    if (CS_GUARD("keyd-key-owner"))
+        CS_TRY(cs_key_check(cs_trust_registry(k->trust), &none, &access, &status, err));
+    return keyd_label_find(k, &label, access.spki_sha256, &use->key, err);
 }
 
 /* Not the verifier's question: it judges what was signed long ago, too. */
@@ -221,7 +242,7 @@ static enum cs_rc fill(struct keyd *k, const char *item_id, const struct keyd_fi
     CS_TRY(certificate_signs(k, authorized, err));
     if (hash == NULL)
         CS_TRY(look(k, files, use, err));
-    CS_TRY(k->keys->find(k->keys->self, cs_authorized_key_label(authorized), &use->key, err));
+    CS_TRY(find_owned_key(k, use, err));
     CS_TRY(is_the_key(k, use, err));
     if (hash != NULL)
         return raw_hash(hash, use->key, &use->of[0], err);

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/str.h"
+#include "base/uuid.h"
 #include "base/wait.h"
 #include "codec/field.h"
 
@@ -21,6 +22,7 @@ enum {
 };
 
 struct lost {
+    char organization_id[CS_UUID_TEXT];
     char label[LABEL];
     uint8_t spki[SPKI];
     bool token; /* the whole token is away or refuses its PIN */
@@ -66,21 +68,23 @@ static void tell_keys(struct missing *m)
 }
 
 /* This key; with the token's trouble, if there was any. */
-static void forget(struct missing *m, const char *label, bool token)
+static void forget(struct missing *m, const struct lost *key, bool token)
 {
     size_t kept = 0;
     for (size_t i = 0; i < m->n; i++) {
-        if (strcmp(m->keys[i].label, label) != 0 && !(token && m->keys[i].token))
+        const bool same = strcmp(m->keys[i].label, key->label) == 0 &&
+                          strcmp(m->keys[i].organization_id, key->organization_id) == 0;
+        if (!same && !(token && m->keys[i].token))
             m->keys[kept++] = m->keys[i];
     }
     m->n = kept;
 }
 
-static void found(struct missing *m, const char *label)
+static void found(struct missing *m, const struct lost *key)
 {
     pthread_mutex_lock(&m->lock);
     if (m->n > 0) {
-        forget(m, label, true);
+        forget(m, key, true);
         tell_keys(m);
     }
     pthread_mutex_unlock(&m->lock);
@@ -100,30 +104,33 @@ static bool is_of_keys(const struct cs_err *why, bool *token)
            strcmp(why->code, "keyd.other_key") == 0;
 }
 
-static void note(struct missing *m, const char *label, struct cs_bytes spki_sha256,
-                 int64_t wanted_ms, const struct cs_err *why)
+static void note(struct missing *m, const struct lost *key, const struct cs_err *why)
 {
-    struct lost lost = {.wanted_ms = wanted_ms};
-    if (!is_of_keys(why, &lost.token) || spki_sha256.len != SPKI ||
-        cs_strf(lost.label, sizeof(lost.label), NULL, "%s", label) != CS_OK)
+    struct lost lost = *key;
+    if (!is_of_keys(why, &lost.token))
         return;
-    memcpy(lost.spki, spki_sha256.ptr, SPKI);
     cs_str_cut(lost.why, sizeof(lost.why), why->msg);
     pthread_mutex_lock(&m->lock);
-    forget(m, label, false);
+    forget(m, key, false);
     if (m->n < KEYS)
         m->keys[m->n++] = lost;
     tell_keys(m);
     pthread_mutex_unlock(&m->lock);
 }
 
-void missing_key(struct missing *m, const char *label, struct cs_bytes spki_sha256,
-                 const struct cs_err *why)
+void missing_key(struct missing *m, const char *organization_id, const char *label,
+                 struct cs_bytes spki_sha256, const struct cs_err *why)
 {
+    struct lost key = {.wanted_ms = cs_monotonic_ms()};
+    if (spki_sha256.len != SPKI ||
+        cs_strf(key.label, sizeof(key.label), NULL, "%s", label) != CS_OK)
+        return;
+    memcpy(key.spki, spki_sha256.ptr, SPKI);
+    cs_str_cut(key.organization_id, sizeof(key.organization_id), organization_id);
     if (why == NULL)
-        found(m, label);
+        found(m, &key);
     else
-        note(m, label, spki_sha256, cs_monotonic_ms(), why);
+        note(m, &key, why);
 }
 
 static void note_timestamps(struct missing *m, int64_t since_ms, const char *why)
@@ -149,17 +156,18 @@ static void look_for(struct missing *m, const struct lost *lost)
     struct cs_err err = {0};
     const struct keyd_question q = {.request_id = "",
                                     .job_id = "",
+                                    .organization_id = lost->organization_id,
                                     .label = lost->label,
                                     .spki_sha256 = cs_bytes(lost->spki, SPKI),
                                     .anew = true};
     const bool wanted = cs_monotonic_ms() - lost->wanted_ms < WANTED_MS;
     if (wanted && keyd_client_look(m->w->keyd, &q, &err) != CS_OK) {
-        note(m, lost->label, q.spki_sha256, lost->wanted_ms, &err);
+        note(m, lost, &err);
         return;
     }
     cs_log_info(wanted ? "key.found" : "key.unwanted", CS_KS("key", lost->label));
     pthread_mutex_lock(&m->lock);
-    forget(m, lost->label, wanted);
+    forget(m, lost, wanted);
     tell_keys(m);
     pthread_mutex_unlock(&m->lock);
 }

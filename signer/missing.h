@@ -11,7 +11,7 @@ void missing_stop(struct missing *m);
 
 /* What a job met that wanted that key; other reasons than the key's or the token's are none of it.
  * NULL: it was used. */
-void missing_key(struct missing *m, const char *label, struct cs_bytes spki_sha256,
-                 const struct cs_err *why);
+void missing_key(struct missing *m, const char *organization_id, const char *label,
+                 struct cs_bytes spki_sha256, const struct cs_err *why);
 /* What the timestamp authorities said; NULL: one gave a good answer. */
 void missing_timestamp(struct missing *m, const struct cs_err *why);

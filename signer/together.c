@@ -205,7 +205,8 @@ static enum cs_rc use_key(struct signing *s, const struct together *t, struct cs
     const enum cs_rc rc = keyd_client_sign(s->h->w->keyd, &job, keep, &k, err);
     pthread_mutex_lock(&s->lock);
     cs_span_end(&span, rc == CS_OK ? NULL : err->code);
-    missing_key(s->h->w->missing, cs_authorized_key_label(s->authorized),
+    missing_key(s->h->w->missing, cs_authorized_organization_id(s->authorized),
+                cs_authorized_key_label(s->authorized),
                 cs_authorized_key_spki_sha256(s->authorized), rc == CS_OK ? NULL : err);
     cs_blob_abort(&k.room);
     return rc;

@@ -35,6 +35,8 @@ int trust_run_administrator_remove(const struct cli_args *args);
 int trust_run_revoke(const struct cli_args *args);
 int trust_run_rotate(const struct cli_args *args);
 int trust_run_floor(const struct cli_args *args);
+int trust_run_assign(const struct cli_args *args);
+int trust_run_restrict(const struct cli_args *args);
 int trust_run_show(const struct cli_args *args);
 int certificates_run_csr(const struct cli_args *args);
 int audit_run_verify(const struct cli_args *args);

@@ -95,6 +95,33 @@ static const struct cli_flag floor_flags[] = {
      "An administrator's own key: a file, or pkcs11:... Lowering a floor that asks for two takes "
      "both."},
     CLI_FLAGS_END};
+static const struct cli_flag assign_flags[] = {
+    TRUST_DIRECTORY_FLAG,
+    TRUST_JSON_FLAG,
+    TRUST_ROOT_FLAG,
+    {"certificate", CLI_VALUE, NULL, NULL, "PEM file with a certificate for the key."},
+    {"spki-sha256", CLI_VALUE, NULL, NULL,
+     "The key's SHA-256 as `countersign-keys list` prints it, for a key without a certificate."},
+    {"organization", CLI_LIST, NULL, NULL,
+     "Slug of an owner. Repeat the option to share the key. The list replaces all earlier owners."},
+    {"organization-id", CLI_LIST, NULL, NULL, "ID of an owner, instead of its slug."},
+    {"pool", CLI_VALUE, NULL, NULL,
+     "The only signer pool that may use the key. By default the key keeps its pool."},
+    {"key", CLI_LIST, NULL, NULL,
+     "An administrator's key: a file, or pkcs11:... If the key's floor requires two or more "
+     "administrators, that many must sign to add an owner."},
+    CLI_FLAGS_END};
+static const struct cli_flag restrict_flags[] = {
+    TRUST_DIRECTORY_FLAG,
+    TRUST_JSON_FLAG,
+    TRUST_ROOT_FLAG,
+    {"pool", CLI_VALUE, NULL, NULL, "The signer pool."},
+    {"organization", CLI_LIST, NULL, NULL,
+     "Slug of an organization that may use the pool. Repeat the option for each one. The list "
+     "replaces the earlier one."},
+    {"organization-id", CLI_LIST, NULL, NULL, "ID of an organization, instead of its slug."},
+    {"open", CLI_SWITCH, NULL, NULL, "Remove the restriction."},
+    CLI_FLAGS_END};
 static const struct cli_flag show_flags[] = {TRUST_DIRECTORY_FLAG, TRUST_JSON_FLAG, CLI_FLAGS_END};
 
 const struct cli_command cli_trust[] = {
@@ -115,6 +142,10 @@ const struct cli_command cli_trust[] = {
      trust_rotate_flags, CLI_ADMIN_RUN(trust_run_rotate)},
     {"trust floor", "Sets the least that a key, or every key of a pool, asks for.", CLI_ANY_WORDS,
      floor_flags, CLI_ADMIN_RUN(trust_run_floor)},
+    {"trust assign", "Assign a signing key to one or more organizations.", "", assign_flags,
+     CLI_ADMIN_RUN(trust_run_assign)},
+    {"trust restrict", "Restrict a signer pool to the listed organizations.", "", restrict_flags,
+     CLI_ADMIN_RUN(trust_run_restrict)},
     {"trust show", "Shows who is trusted with what.", CLI_ANY_WORDS, show_flags,
      CLI_ADMIN_RUN(trust_run_show)},
     {NULL, NULL, NULL, NULL, NULL}};

@@ -46,6 +46,7 @@ GRANT SELECT, INSERT, DELETE ON installation TO countersign_scheduler;
 
 GRANT SELECT ON config_revisions TO countersign_notifier;
 GRANT SELECT ON requests TO countersign_notifier;
+GRANT SELECT ON pool_keys TO countersign_notifier;
 GRANT SELECT ON users_private TO countersign_notifier;
 GRANT SELECT ON settings TO countersign_notifier;
 -- Who can sign in: the mail's link takes them there.

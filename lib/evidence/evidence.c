@@ -130,6 +130,16 @@ const char *cs_authorized_token_id(const struct cs_authorized *a)
     return a->c.request->submitter->token_id;
 }
 
+bool cs_authorized_key_shared(const struct cs_authorized *a)
+{
+    return a->c.floor.shared;
+}
+
+const char *cs_authorized_certificate_id(const struct cs_authorized *a)
+{
+    return a->c.certificate->id;
+}
+
 uint32_t cs_authorized_key_uses_per_hour(const struct cs_authorized *a)
 {
     return a->c.floor.uses_per_hour;

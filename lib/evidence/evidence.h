@@ -116,6 +116,10 @@ const char *cs_authorized_token_id(const struct cs_authorized *a);
  * policy allows; 0: no limit. */
 uint32_t cs_authorized_key_uses_per_hour(const struct cs_authorized *a);
 uint32_t cs_authorized_policy_signatures_per_hour(const struct cs_authorized *a);
+/* Returns whether the registry assigns the key to several organizations. */
+bool cs_authorized_key_shared(const struct cs_authorized *a);
+/* Returns the id of the certificate that the signing policy names. */
+const char *cs_authorized_certificate_id(const struct cs_authorized *a);
 struct cs_bytes cs_authorized_artifact_sha256(const struct cs_authorized *a);
 uint64_t cs_authorized_artifact_size(const struct cs_authorized *a);
 const char *cs_authorized_key_label(const struct cs_authorized *a);

@@ -6,6 +6,7 @@
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/message.h"
+#include "trust/ownership.h"
 
 #include <string.h>
 
@@ -19,6 +20,26 @@ enum cs_rc cs_floor_body(const Cs__Trust__FloorChange *c, struct cs_arena *a, st
     floor.n_signatures = 0;
     m.floor = &floor;
     return cs_message_pack(&m.base, a, out, err);
+}
+
+enum cs_rc cs_floor_change_set_key(Cs__Trust__FloorChange *c, const Cs__Trust__Registry *r,
+                                   const Cs__Trust__KeyFloor *key, struct cs_arena *a,
+                                   struct cs_err *err)
+{
+    const Cs__Trust__KeyAssignment *assigned =
+        cs_key_assignment(r, cs_field_bytes(&key->spki_sha256));
+    const size_t n = assigned == NULL ? 0 : assigned->n_organization_ids;
+    c->spki_sha256 = key->spki_sha256;
+    c->organization_id = key->organization_id;
+    c->n_shared_with = 0;
+    c->shared_with = cs_arena_alloc(a, (n + 1) * sizeof(*c->shared_with));
+    if (c->shared_with == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    for (size_t i = 0; i < n; i++) {
+        if (strcmp(assigned->organization_ids[i], key->organization_id) != 0)
+            c->shared_with[c->n_shared_with++] = assigned->organization_ids[i];
+    }
+    return CS_OK;
 }
 
 /* --- who signed it ------------------------------------------------------------------------------
@@ -142,6 +163,17 @@ static struct cs_floor of_pools(const Cs__Trust__Registry *r)
     return most;
 }
 
+/* Sharing a guarded key lets another organization's administrators write its policies. */
+static bool gains_owner(const struct step *s, const Cs__Trust__FloorChange *c)
+{
+    const struct cs_bytes key = cs_field_bytes(&c->spki_sha256);
+    for (size_t i = 0; i < c->n_shared_with; i++) {
+        if (cs_key_registered(s->then, key, c->shared_with[i]) != CS_KEY_REGISTERED_OWN)
+            return CS_GUARD("trust-share-signatures");
+    }
+    return false;
+}
+
 static enum cs_rc check_key(const struct step *s, const Cs__Trust__KeyFloor *now,
                             struct cs_err *err)
 {
@@ -149,11 +181,11 @@ static enum cs_rc check_key(const struct step *s, const Cs__Trust__KeyFloor *now
     const struct cs_floor before = then == NULL ? of_pools(s->then) : cs_floor_of(then->floor);
     const struct cs_floor after = cs_floor_of(now->floor);
     const bool moved = then != NULL && strcmp(then->organization_id, now->organization_id) != 0;
-    if (before.administrator_signatures < GUARDED || (!moved && !lower(&after, &before)))
-        return CS_OK;
     Cs__Trust__FloorChange c = change(s, now->floor);
-    c.spki_sha256 = now->spki_sha256;
-    c.organization_id = now->organization_id;
+    CS_TRY(cs_floor_change_set_key(&c, s->now, now, s->a, err));
+    if (before.administrator_signatures < GUARDED ||
+        (!moved && !gains_owner(s, &c) && !lower(&after, &before)))
+        return CS_OK;
     const unsigned have =
         signers(s, &c, then == NULL ? now->organization_id : then->organization_id);
     return have >= before.administrator_signatures

@@ -10,6 +10,7 @@
 #include "base/str.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
+#include "trust/ownership.h"
 
 #include "proto/trust.pb-c.h"
 
@@ -305,19 +306,24 @@ struct cs_floor cs_floor_of(const Cs__Trust__Floor *f)
 enum cs_rc cs_trust_floor(const struct cs_trust *t, const char *organization_id, const char *pool,
                           struct cs_bytes spki_sha256, struct cs_floor *out, struct cs_err *err)
 {
+    const Cs__Trust__KeyAssignment *assigned = cs_key_assignment(t->registry, spki_sha256);
+    const bool shared = assigned != NULL && assigned->n_organization_ids > 1;
     for (size_t i = 0; i < t->registry->n_key_floors; i++) {
         const Cs__Trust__KeyFloor *k = t->registry->key_floors[i];
         if (!cs_bytes_eq(cs_bytes(k->spki_sha256.data, k->spki_sha256.len), spki_sha256))
             continue;
-        if (CS_GUARD("floor-organization") && strcmp(k->organization_id, organization_id) != 0)
+        if (CS_GUARD("floor-organization") && strcmp(k->organization_id, organization_id) != 0 &&
+            !cs_key_assigned_to(assigned, organization_id))
             return cs_err_code(err, CS_DENIED, "trust.other_organization",
                                "signing key '%s' belongs to another organisation", k->label);
         *out = cs_floor_of(k->floor);
+        out->shared = shared;
         return CS_OK;
     }
     for (size_t i = 0; i < t->registry->n_pool_floors; i++) {
         if (strcmp(t->registry->pool_floors[i]->pool, pool) == 0) {
             *out = cs_floor_of(t->registry->pool_floors[i]->floor);
+            out->shared = shared;
             return CS_OK;
         }
     }

@@ -79,6 +79,7 @@ struct cs_floor {
     bool hash_signing_allowed;
     unsigned administrator_signatures;
     unsigned uses_per_hour; /* 0: no limit */
+    bool shared;            /* the registry assigns the key to several organizations */
 };
 
 /* An absent one demands everything rather than nothing. */

@@ -14,15 +14,16 @@
 #include <string.h>
 
 static const char *const names[] = {
-    [MAIL_APPROVAL] = "approval", [MAIL_REMINDER] = "reminder",
-    [MAIL_DECIDED] = "decided",   [MAIL_SIGNED] = "signed",
-    [MAIL_FAILED] = "failed",     [MAIL_EXPIRED] = "expired",
-    [MAIL_CANCELED] = "canceled", [MAIL_INVITED] = "invited",
-    [MAIL_RESET] = "reset",       [MAIL_HELD] = "held",
-    [MAIL_EXPIRING] = "expiring", [MAIL_ROLES] = "roles",
-    [MAIL_STUCK] = "stuck",       [MAIL_FROZEN] = "frozen",
-    [MAIL_THAWED] = "thawed",     [MAIL_QUARANTINED] = "quarantined",
-    [MAIL_SIGNINS] = "signins",   [MAIL_ALARM] = "alarm"};
+    [MAIL_APPROVAL] = "approval",  [MAIL_REMINDER] = "reminder",
+    [MAIL_DECIDED] = "decided",    [MAIL_SIGNED] = "signed",
+    [MAIL_FAILED] = "failed",      [MAIL_EXPIRED] = "expired",
+    [MAIL_CANCELED] = "canceled",  [MAIL_INVITED] = "invited",
+    [MAIL_RESET] = "reset",        [MAIL_HELD] = "held",
+    [MAIL_EXPIRING] = "expiring",  [MAIL_ROLES] = "roles",
+    [MAIL_STUCK] = "stuck",        [MAIL_FROZEN] = "frozen",
+    [MAIL_THAWED] = "thawed",      [MAIL_QUARANTINED] = "quarantined",
+    [MAIL_SIGNINS] = "signins",    [MAIL_ALARM] = "alarm",
+    [MAIL_KEY_OWNER] = "key-owner"};
 
 const char *mail_kind_name(enum mail_kind kind)
 {
@@ -374,16 +375,23 @@ static void alarm(struct document *d, const struct words *w)
     notice_alarm_raised(d, w->s);
 }
 
+static void key_owner(struct document *d, const struct words *w)
+{
+    greet(d, w);
+    notice_key_owner(d, w->s);
+}
+
 typedef void composer(struct document *d, const struct words *w);
-static composer *const composers[] = {[MAIL_APPROVAL] = approval, [MAIL_REMINDER] = reminder,
-                                      [MAIL_DECIDED] = decided,   [MAIL_SIGNED] = signed_mail,
-                                      [MAIL_FAILED] = failed,     [MAIL_EXPIRED] = expired,
-                                      [MAIL_CANCELED] = canceled, [MAIL_INVITED] = invited,
-                                      [MAIL_RESET] = reset,       [MAIL_HELD] = held,
-                                      [MAIL_EXPIRING] = expiring, [MAIL_ROLES] = roles,
-                                      [MAIL_STUCK] = stuck,       [MAIL_FROZEN] = frozen,
-                                      [MAIL_THAWED] = thawed,     [MAIL_QUARANTINED] = quarantined,
-                                      [MAIL_SIGNINS] = signins,   [MAIL_ALARM] = alarm};
+static composer *const composers[] = {[MAIL_APPROVAL] = approval,  [MAIL_REMINDER] = reminder,
+                                      [MAIL_DECIDED] = decided,    [MAIL_SIGNED] = signed_mail,
+                                      [MAIL_FAILED] = failed,      [MAIL_EXPIRED] = expired,
+                                      [MAIL_CANCELED] = canceled,  [MAIL_INVITED] = invited,
+                                      [MAIL_RESET] = reset,        [MAIL_HELD] = held,
+                                      [MAIL_EXPIRING] = expiring,  [MAIL_ROLES] = roles,
+                                      [MAIL_STUCK] = stuck,        [MAIL_FROZEN] = frozen,
+                                      [MAIL_THAWED] = thawed,      [MAIL_QUARANTINED] = quarantined,
+                                      [MAIL_SIGNINS] = signins,    [MAIL_ALARM] = alarm,
+                                      [MAIL_KEY_OWNER] = key_owner};
 
 static enum cs_rc check(const struct mail_order *o, const struct mail_story *s, struct cs_err *err)
 {

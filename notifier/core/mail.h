@@ -31,6 +31,7 @@ enum mail_kind {
     MAIL_QUARANTINED, /* a record that nobody can take */
     MAIL_SIGNINS,     /* somebody guesses passwords */
     MAIL_ALARM,       /* of an auditor */
+    MAIL_KEY_OWNER,   /* a certificate's key needs an assignment */
     MAIL_KINDS
 };
 /* "approval", ...: as in deliveries.kind and DeliveryReported.kind. */

@@ -47,7 +47,7 @@ bool notice_hears(const Cs__Config__User *u, enum mail_kind kind)
     if (kind == MAIL_SIGNINS)
         return has(u, CS_USER_ADMINISTRATOR);
     return (kind == MAIL_EXPIRING || kind == MAIL_STUCK || kind == MAIL_FROZEN ||
-            kind == MAIL_THAWED) &&
+            kind == MAIL_THAWED || kind == MAIL_KEY_OWNER) &&
            has(u, CS_CERTIFICATE_ADMINISTRATOR);
 }
 
@@ -245,4 +245,25 @@ void notice_alarm_raised(struct document *d, const struct mail_story *s)
     document_fact(d, "Code", n->code);
     document_add(d, BLOCK_FACT, "When", section_moment(d->arena, n->since_ms));
     document_add(d, BLOCK_SMALL, "You hear of each code once a day.", "");
+}
+
+void notice_key_owner(struct document *d, const struct mail_story *s)
+{
+    const char *name = clean(d, s->certificate.name, "(without a name)");
+    d->tone = TONE_BAD;
+    d->subject = cs_arena_printf(d->arena, "Key ownership: certificate %s needs attention", name);
+    d->title = d->subject;
+    d->preheader = document_clean(d->arena, s->notice->message, 150);
+    document_addf(d, BLOCK_PARAGRAPH,
+                  "A signing key belongs to one organization and one signer pool, unless an "
+                  "operator shares it. Countersign found this problem with the certificate %s:",
+                  name);
+    document_add(d, BLOCK_QUOTE, document_clean(d->arena, s->notice->message, 500), "");
+    document_add(d, BLOCK_SPACE, "", "");
+    document_add(d, BLOCK_HEADING, "Details", "");
+    document_fact(d, "Organization", s->organization);
+    document_fact(d, "Certificate", s->certificate.name);
+    list(d, "Signing policy", s->notice->list, s->notice->n_list);
+    document_add(d, BLOCK_SMALL, "This alert repeats every week until the problem is resolved.",
+                 "");
 }

@@ -39,3 +39,5 @@ void notice_quarantined_record(struct document *d, const struct mail_story *s);
 /* Without a person: nobody's account, or many. */
 void notice_signins(struct document *d, const struct mail_story *s);
 void notice_alarm_raised(struct document *d, const struct mail_story *s);
+/* Writes the mail about a certificate whose key needs an assignment. */
+void notice_key_owner(struct document *d, const struct mail_story *s);

@@ -265,6 +265,11 @@ cs_scenarios(e2e-outages webhooks.py LONG
   tells_of_quarantined_records
   tells_of_failed_signins
   tells_of_the_auditors_alarms)
+cs_scenarios(e2e ownership.py
+  rejects_another_organizations_key
+  shares_a_key_by_assignment)
+cs_scenarios(e2e-outages ownership.py LONG
+  restricts_a_pool)
 cs_scenarios(e2e-outages keys.py
   an_authority_certifies_a_key_that_was_asked_for
   a_death_makes_no_second_key

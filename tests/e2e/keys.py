@@ -161,7 +161,7 @@ def says_what_is_wrong_with_the_words():
     missing = settled(ask(new("nobody"), existing=True), "failed")
     check(missing["failure"]["code"] == "keys.missing", f"{missing}")
     p = cli("certificates", "csr", missing["label"], token=ADMIN, code=2)
-    check("was not made" in p.stderr and "no key labelled" in p.stderr, p.stderr)
+    check("was not made" in p.stderr and "no key labeled" in p.stderr, p.stderr)
     check(in_token() == there, "the token has other keys than before")
     status, _, body = http("GET", f"{API}/Keys", token=ADMIN)
     listed = [k["keyId"] for k in json.loads(body)["keys"]]

@@ -253,6 +253,9 @@ const stories = {
     await page.getByRole('radio', { name: /^Your own machines/ }).check();
     await page.getByLabel('Name', { exact: true }).fill(given.name);
     await visits.looked(page, 'request');
+    await page.getByLabel('Certificate as text').fill(await readFile(`${given.certificates}/test-rsa.pem`, 'utf8'));
+    await page.getByRole('button', { name: 'Use this certificate' }).click();
+    await page.getByRole('alert').filter({ hasText: `This certificate does not match the key ${given.name}` }).waitFor();
     await answered();
     await page.getByText(`${given.name} is there.`).waitFor();
 

@@ -138,6 +138,48 @@ static void refuses_a_key_that_is_not_the_certificates(void **state)
     is_refused(w, "keyd.other_key");
 }
 
+#define OTHER_ORGANIZATION "22222222-1111-8111-8111-111111111111"
+
+static void refuses_a_key_assigned_to_another_organization(void **state)
+{
+    struct world *w = *state;
+    story_assign_key(w->s, OTHER_ORGANIZATION, NULL);
+    tell(w);
+    world_start_keyd(w);
+    is_refused(w, "keys.not_owned");
+}
+
+/* The key's floor names only the first owner. */
+static void signs_for_each_owner_of_a_shared_key(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    w->s->owner = OTHER_ORGANIZATION;
+    story_assign_key(w->s, OTHER_ORGANIZATION, STORY_ORGANIZATION);
+    tell(w);
+    world_start_keyd(w);
+    assert_ok(use_key(w, &err), &err);
+    assert_true(w->kept);
+}
+
+static void reports_a_foreign_label_as_missing(void **state)
+{
+    struct world *w = *state;
+    struct cs_err missing = {0};
+    struct cs_err foreign = {0};
+    const struct keyd_question q = {.request_id = REQUEST,
+                                    .job_id = "",
+                                    .organization_id = STORY_ORGANIZATION,
+                                    .label = "theirs",
+                                    .spki_sha256 = cs_bytes(w->s->spki_sha256, 32)};
+    story_assign_key(w->s, STORY_ORGANIZATION, NULL);
+    world_start_keyd(w);
+    assert_rc(CS_NOT_FOUND, keyd_client_look(w->keyd, &q, &missing));
+    assert_ok(cs_softkeys_generate(w->soft, "theirs", "ec-p256", &foreign), &foreign);
+    assert_rc(CS_NOT_FOUND, keyd_client_look(w->keyd, &q, &foreign));
+    assert_string_equal(foreign.msg, missing.msg);
+}
+
 /* Configured by an older installation, or good when it was: its signature would verify nowhere. */
 static void signs_nothing_that_could_not_verify(void **state)
 {
@@ -408,6 +450,24 @@ static void signs_no_more_often_than_the_policy_allows(void **state)
     is_limited(w, "the signing policy may make 3 signatures an hour");
     start_keyd_again(w);
     is_limited(w, "the signing policy may make 3 signatures an hour");
+}
+
+static void counts_uses_of_a_shared_key_per_owner(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    char hex[2 * 32 + 1];
+    char exhausted[200];
+    story_assign_key(w->s, OTHER_ORGANIZATION, STORY_ORGANIZATION);
+    limited_world(w, 1, 0);
+    cs_hex_encode(w->s->spki_sha256, 32, hex);
+    assert_ok(cs_strf(exhausted, sizeof(exhausted), &err, "since 0 1\nkey:%s 0 %lld\n", hex,
+                      (long long)cs_now_ms()),
+              &err);
+    put_uses(w, exhausted);
+    world_start_keyd(w);
+    assert_ok(use_key(w, &err), &err);
+    is_limited(w, "the signing key may make 1 signatures an hour");
 }
 
 /* The root key's word about a key, whatever its policies say. */
@@ -821,6 +881,10 @@ int main(void)
         PROMISE(refuses_an_artifact_that_changed),
         PROMISE(refuses_a_digest_that_only_the_inspection_saw),
         PROMISE(refuses_a_key_that_is_not_the_certificates),
+        PROMISE(refuses_a_key_assigned_to_another_organization),
+        PROMISE(signs_for_each_owner_of_a_shared_key),
+        PROMISE(reports_a_foreign_label_as_missing),
+        PROMISE(counts_uses_of_a_shared_key_per_owner),
         PROMISE(signs_nothing_that_could_not_verify),
         PROMISE(says_whether_the_certificates_key_is_there),
         PROMISE(refuses_a_manifest_that_is_missing),

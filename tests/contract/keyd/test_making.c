@@ -264,6 +264,48 @@ static void another_organisations_key_is_not_there(void **state)
     assert_ok(make(w, asked(w, &m), &err), &err);
 }
 
+static void finds_only_the_keys_that_the_gateway_lists(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    ProtobufCBinaryData key = cs_field_data(cs_bytes(w->s->spki_sha256, 32));
+    Cs__Commands__KeyRequested m = words("story");
+    m.existing = m.owned_keys_only = true;
+    m.owned_keys = m.other_pool_keys = &key;
+    world_start_keyd(w);
+    is_refused(w, asked(w, &m), "keys.missing");
+    m.n_other_pool_keys = 1;
+    is_refused(w, asked(w, &m), "keys.other_pool");
+    m.n_other_pool_keys = 0;
+    m.n_owned_keys = 1;
+    assert_ok(make(w, asked(w, &m), &err), &err);
+    assert_false(((const Cs__Results__KeyMade *)said(w, 1, "cs.results.KeyMade"))->created);
+}
+
+static void creates_a_key_whose_label_another_organization_has(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    Cs__Commands__KeyRequested m = words("story");
+    m.owned_keys_only = m.label_pending = true;
+    world_start_keyd(w);
+    is_refused(w, asked(w, &m), "keys.exists");
+    m.label_pending = false;
+    const struct cs_bytes request = asked(w, &m);
+    assert_ok(make(w, request, &err), &err);
+    assert_ok(make(w, request, &err), &err); /* the job is delivered again */
+    assert_int_equal(keys_there(w), 2);
+    const Cs__Results__KeyMade *made =
+        (const Cs__Results__KeyMade *)said(w, 1, "cs.results.KeyMade");
+    assert_true(made->created);
+    assert_string_equal(made->label, "story");
+    assert_memory_not_equal(made->key_spki_sha256.data, w->s->spki_sha256, 32);
+    m.subject = cs_field_text("CN=Another request");
+    assert_rc(CS_EXISTS, make(w, asked(w, &m), &err));
+    assert_string_equal(err.msg, "this organization already has a key labeled 'story': choose "
+                                 "another label");
+}
+
 /* Whoever knows the id of an earlier request gets no other certificate out of its key. */
 static void other_words_under_the_same_id_are_another_key(void **state)
 {
@@ -306,6 +348,8 @@ int main(void)
                                        PROMISE(makes_none_that_was_asked_for_long_ago),
                                        PROMISE(a_protected_key_certifies_not_itself),
                                        PROMISE(another_organisations_key_is_not_there),
+                                       PROMISE(finds_only_the_keys_that_the_gateway_lists),
+                                       PROMISE(creates_a_key_whose_label_another_organization_has),
                                        PROMISE(other_words_under_the_same_id_are_another_key),
                                        PROMISE(signs_nothing_that_was_not_announced)};
     return cmocka_run_group_tests(tests, NULL, NULL);

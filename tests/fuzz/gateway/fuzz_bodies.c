@@ -15,6 +15,7 @@
 #include "freeze.h"
 #include "fuzz/fuzz.h"
 #include "invitation.h"
+#include "key_ownership.h"
 #include "persons.h"
 #include "relay.h"
 #include "renames.h"
@@ -436,6 +437,19 @@ enum cs_rc cs_trust_floor(const struct cs_trust *t, const char *organization_id,
                           struct cs_bytes spki_sha256, struct cs_floor *out, struct cs_err *err)
 {
     (void)t, (void)organization_id, (void)pool, (void)spki_sha256, (void)out;
+    return cs_err_set(err, CS_DENIED, "no registry");
+}
+
+bool key_ownership_check_changes(struct call *c, struct changes *ch)
+{
+    (void)c, (void)ch;
+    return true;
+}
+
+enum cs_rc key_ownership_check_certificate(struct call *c, const Cs__Config__Certificate *m,
+                                           const char **alert, struct cs_err *err)
+{
+    (void)c, (void)m, (void)alert;
     return cs_err_set(err, CS_DENIED, "no registry");
 }
 

@@ -1207,6 +1207,111 @@ static void another_pools_word_makes_no_key(void **state)
     assert_key(w, id, "asked", "");
 }
 
+/* --- key ownership ---------------------------------------------------------------------------- */
+
+#define OTHER_ORGANIZATION "22222222-1111-8111-8111-111111111111"
+
+static const uint8_t owned_key[CS_SHA256_SIZE] = {7};
+
+/* Registers a certificate of a current gateway, in an installation with two organizations. If
+ * 'creator' is not NULL, the revision carries keyd's record that it created the key. The table of
+ * keys stays empty, as it is after a restore. */
+static void register_owned_key(struct world *w, const char *creator)
+{
+    Cs__Common__Header h[2] = {CS__COMMON__HEADER__INIT, CS__COMMON__HEADER__INIT};
+    Cs__Results__KeyMade made = CS__RESULTS__KEY_MADE__INIT;
+    Cs__Config__Certificate c = CS__CONFIG__CERTIFICATE__INIT;
+    Cs__Config__ConfigChanged m = CS__CONFIG__CONFIG_CHANGED__INIT;
+    ProtobufCBinaryData leaf = cs_field_data(w->s->certificate_der);
+    struct cs_err err = {0};
+    w->s->schema_version = 7;
+    set_revision(w, CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION, ORGANIZATION, cs_bytes_str(""));
+    set_revision(w, CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION, OTHER_ORGANIZATION,
+                 cs_bytes_str(""));
+    made.header = &h[0];
+    made.organization_id = cs_field_text(creator != NULL ? creator : "");
+    made.key_spki_sha256 = c.spki_sha256 = cs_field_data(cs_bytes(owned_key, sizeof(owned_key)));
+    made.created = true;
+    ProtobufCBinaryData creation =
+        cs_field_data(story_emit(w->s, STORY_KEYD, "cs.results", &made.base, &h[0], CERTIFICATE));
+    c.id = m.entity_id = cs_field_text(CERTIFICATE);
+    c.organization_id = m.organization_id = cs_field_text(ORGANIZATION);
+    c.pool = cs_field_text("default");
+    c.chain = &leaf;
+    c.n_chain = 1;
+    m.header = &h[1];
+    m.kind = CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE;
+    m.revision = 1;
+    m.body = cs_field_data(pack(w, &c.base));
+    m.key_records = &creation;
+    m.n_key_records = creator != NULL;
+    const struct cs_value v[] = {
+        CS_VB(cs_field_bytes(&m.body)),
+        CS_VB(story_emit(w->s, STORY_GATEWAY, "cs.config", &m.base, &h[1], CERTIFICATE)),
+        CS_VT(CERTIFICATE)};
+    assert_ok(cs_db_exec(w->a.db,
+                         "UPDATE config_revisions SET body=?, envelope=? WHERE entity_id=?", v, 3,
+                         NULL, &err),
+              &err);
+}
+
+/* The other tests share the database, and expect one organization. */
+static int remove_organizations(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    assert_ok(cs_db_exec(w->a.db, "DELETE FROM config_revisions WHERE kind=1", NULL, 0, NULL, &err),
+              &err);
+    return world_close(state);
+}
+
+static void rejects_requests_for_a_key_that_the_organization_does_not_own(void **state)
+{
+    struct world *w = *state;
+    const char *const creators[] = {NULL, OTHER_ORGANIZATION};
+    set_policy(w, 0, 3600);
+    for (size_t i = 0; i < 4; i++) {
+        register_owned_key(w, creators[i / 2]);
+        cs_uuid_random(w->request);
+        submit(w, i % 2 == 0);
+        apply_last(w, &w->a);
+        assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_FAILED);
+        assert_string_equal(record(w)->failure->code, "keys.not_owned");
+    }
+    register_owned_key(w, ORGANIZATION);
+    cs_uuid_random(w->request);
+    submit(w, false);
+    apply_last(w, &w->a);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_INSPECTING);
+}
+
+static void rejects_a_csr_request_for_a_foreign_key(void **state)
+{
+    struct world *w = *state;
+    ProtobufCBinaryData key = cs_field_data(cs_bytes(owned_key, sizeof(owned_key)));
+    register_owned_key(w, OTHER_ORGANIZATION);
+    for (size_t lists_key = 0; lists_key < 2; lists_key++) {
+        Cs__Common__Header h = CS__COMMON__HEADER__INIT;
+        Cs__Commands__KeyRequested m = CS__COMMANDS__KEY_REQUESTED__INIT;
+        char id[CS_UUID_TEXT];
+        cs_uuid_random(id);
+        m.header = &h;
+        m.organization_id = cs_field_text(ORGANIZATION);
+        m.key_id = id;
+        m.pool = cs_field_text("default");
+        m.label = cs_field_text("theirs");
+        m.existing = true;
+        m.owned_keys_only = lists_key == 1;
+        m.owned_keys = &key;
+        m.n_owned_keys = lists_key;
+        w->s->now_ms = cs_now_ms();
+        story_emit(w->s, STORY_GATEWAY, "cs.commands", &m.base, &h, id);
+        apply_last(w, &w->a);
+        assert_key(w, id, "failed", "keys.not_owned");
+        assert_int_equal(key_jobs(w, id), 0);
+    }
+}
+
 /* --- jobs that wait for an operator -------------------------------------------------------------
  */
 
@@ -1949,6 +2054,11 @@ int main(int argc, char **argv)
         PROMISE(a_key_is_asked_for_until_it_is_there),
         PROMISE(a_key_that_comes_too_late_is_there),
         PROMISE(another_pools_word_makes_no_key),
+        cmocka_unit_test_setup_teardown(
+            rejects_requests_for_a_key_that_the_organization_does_not_own, world_open,
+            remove_organizations),
+        cmocka_unit_test_setup_teardown(rejects_a_csr_request_for_a_foreign_key, world_open,
+                                        remove_organizations),
         PROMISE(a_corrected_pin_reaches_the_pool),
         PROMISE(what_waits_for_an_operator_holds_no_place),
         PROMISE(one_is_tried_again_for_all),

@@ -30,3 +30,5 @@ cs_test(test_audit_tell SOURCES test_tell.c DEPS audit_story auditor_serve cli_a
 target_include_directories(test_audit_tell PRIVATE ${CMAKE_SOURCE_DIR}/auditor ${CMAKE_SOURCE_DIR}/cli)
 cs_test(test_auditor_alarm SOURCES test_alarm.c DEPS audit_story auditor_reconcile cs_proof fakes)
 target_include_directories(test_auditor_alarm PRIVATE ${CMAKE_SOURCE_DIR}/auditor)
+cs_test(test_audit_ownership SOURCES test_ownership.c DEPS audit_story cli_audit PACKAGES PkgConfig::JANSSON)
+target_include_directories(test_audit_ownership PRIVATE ${CMAKE_SOURCE_DIR}/auditor ${CMAKE_SOURCE_DIR}/cli)

@@ -130,6 +130,8 @@ static struct cs_bytes emit(struct story *s, enum story_role role, const char *t
         h->schema_version = 1;
     if (h->min_reader_version == 0)
         h->min_reader_version = 1;
+    if (s->schema_version != 0)
+        h->schema_version = s->schema_version;
     const struct cs_bytes e = seal(s, s->keys[role], m->descriptor->name, pack(s, m));
     if (send)
         append(s, topic, partition, key, e);
@@ -230,6 +232,9 @@ static void make_registry(struct story *s)
     Cs__Trust__PoolFloor *pools[] = {&pool, &other};
     Cs__Trust__KeyFloor own = CS__TRUST__KEY_FLOOR__INIT;
     Cs__Trust__KeyFloor *owns[] = {&own};
+    Cs__Trust__KeyAssignment assignment = CS__TRUST__KEY_ASSIGNMENT__INIT;
+    Cs__Trust__KeyAssignment *assignments[] = {&assignment};
+    char *owners[] = {cs_field_text(s->assigned[0]), cs_field_text(s->assigned[1])};
     for (size_t i = 0; i < 6; i++) {
         cs__trust__service_key__init(&keys[i]);
         keys[i].key_id = cs_field_text(cs_signing_key_id(s->keys[i]));
@@ -276,6 +281,11 @@ static void make_registry(struct story *s)
     own.floor = &floor;
     r.n_key_floors = s->owner != NULL;
     r.key_floors = owns;
+    assignment.spki_sha256 = own.spki_sha256;
+    assignment.organization_ids = owners;
+    assignment.n_organization_ids = s->assigned[1] == NULL ? 1 : 2;
+    r.n_key_assignments = s->assigned[0] != NULL;
+    r.key_assignments = assignments;
     s->registry = seal(s, s->root, "cs.trust.Registry", pack(s, &r.base));
 }
 
@@ -292,6 +302,13 @@ void story_new_registry(struct story *s)
 {
     make_registry(s);
     story_publish_registry(s);
+}
+
+void story_assign_key(struct story *s, const char *first, const char *second)
+{
+    s->assigned[0] = first;
+    s->assigned[1] = second;
+    story_new_registry(s);
 }
 
 void story_rotate_unpublished(struct story *s, enum story_role role, bool revoke)
@@ -453,6 +470,9 @@ void story_certify_key(struct story *s, const char *id, uint32_t uses)
     making.header = &h[1];
     made.header = &h[2];
     asked.key_id = making.key_id = made.key_id = cs_field_text(id);
+    asked.organization_id = made.organization_id =
+        cs_field_text(s->key_requester != NULL ? s->key_requester : ORGANIZATION);
+    made.created = s->schema_version >= 7;
     asked.label = made.label = cs_field_text("story");
     asked.pool = made.pool = cs_field_text("default");
     making.job_id = made.job_id = cs_field_text("job");

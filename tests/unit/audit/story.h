@@ -86,6 +86,9 @@ struct story {
                                 not guarded */
     const char *owner;       /* organisation whose key it is, as that registry says; NULL: it
                               * does not */
+    const char *assigned[2]; /* the key's owners in the next registry; NULL: no assignment */
+    const char *key_requester; /* for story_certify_key; NULL: STORY_ORGANIZATION */
+    uint32_t schema_version;   /* of the next events; 0: the first */
     uint64_t uses;
     uint64_t freezes; /* their newest revision */
     /* Signs an event; NULL: each one alone. The envelope lives in 'a'. */
@@ -136,6 +139,8 @@ void story_use_certificate(struct story *s, struct cs_bytes der, struct cs_bytes
 void story_publish_registry(struct story *s);
 /* The next version of it, published. */
 void story_new_registry(struct story *s);
+/* Publishes a registry that assigns the key to these organizations. 'second' may be NULL. */
+void story_assign_key(struct story *s, const char *first, const char *second);
 /* A new key for that role, within its boot; the former one ends, or is revoked, now. Published. */
 void story_rotate(struct story *s, enum story_role role, bool revoke);
 /* The same with a registry that is followed by another one before a gateway publishes it. */

@@ -59,7 +59,7 @@ static void administrators_who_are_there_hear_it(void **state)
         assert_true(notice_hears(&g, (enum mail_kind)kind));
         assert_int_equal(notice_hears(&c, (enum mail_kind)kind),
                          kind == MAIL_EXPIRING || kind == MAIL_STUCK || kind == MAIL_FROZEN ||
-                             kind == MAIL_THAWED);
+                             kind == MAIL_THAWED || kind == MAIL_KEY_OWNER);
         assert_int_equal(notice_hears(&o, (enum mail_kind)kind), kind == MAIL_SIGNINS);
         Cs__Config__User away[] = {g, g, g};
         away[0].is_ci = 1;

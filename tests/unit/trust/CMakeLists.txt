@@ -6,3 +6,4 @@ cs_test(test_opener SOURCES test_opener.c DEPS trust_registry cs_trust cs_codec 
 cs_test(test_administrators SOURCES test_administrators.c DEPS trust_registry cs_evidence cs_trust cs_codec cs_harness)
 cs_test(test_policy_show SOURCES test_policy_show.c DEPS cli_keys cs_codec cs_crypto cs_harness PACKAGES PkgConfig::JANSSON)
 target_include_directories(test_policy_show PRIVATE ${CMAKE_SOURCE_DIR}/cli)
+cs_test(test_ownership SOURCES test_ownership.c DEPS cs_trust cs_codec cs_proto cs_harness)

@@ -91,8 +91,7 @@ static void sign(struct next *n, uint64_t version, int first, int second)
     struct cs_bytes body;
     Cs__Trust__FloorChange c = CS__TRUST__FLOOR_CHANGE__INIT;
     c.environment = cs_field_text("unit");
-    c.spki_sha256 = n->key.spki_sha256;
-    c.organization_id = n->key.organization_id;
+    assert_ok(cs_floor_change_set_key(&c, &n->t->r, &n->key, n->t->a, &err), &err);
     c.floor = n->key.floor;
     c.floor->changed_in = version;
     c.floor->signatures = n->list;
@@ -176,6 +175,26 @@ static void no_way_around_it(void **state)
     follows(n, false, "floors are guarded no more");
 }
 
+static void sharing_a_guarded_key_needs_its_administrators(void **state)
+{
+    (void)state;
+    for (int signed_by_both = 0; signed_by_both < 2; signed_by_both++) {
+        struct next *n = begin(true);
+        char *owners[] = {cs_field_text("acme"), cs_field_text("other")};
+        Cs__Trust__KeyAssignment assignment = CS__TRUST__KEY_ASSIGNMENT__INIT;
+        Cs__Trust__KeyAssignment *list[] = {&assignment};
+        assignment.spki_sha256 = n->key.spki_sha256;
+        assignment.organization_ids = owners;
+        assignment.n_organization_ids = 2;
+        sign(n, 2, ADA, GRACE); /* these signatures do not cover the new owner */
+        n->t->r.key_assignments = list;
+        n->t->r.n_key_assignments = 1;
+        if (signed_by_both)
+            sign(n, 2, ADA, GRACE);
+        follows(n, signed_by_both, "the key is shared");
+    }
+}
+
 static void everything_else_is_the_root_keys(void **state)
 {
     (void)state;
@@ -196,6 +215,7 @@ int main(void)
         cmocka_unit_test(two_administrators_lower_a_floor),
         cmocka_unit_test(what_they_signed_is_that_floor),
         cmocka_unit_test(no_way_around_it),
+        cmocka_unit_test(sharing_a_guarded_key_needs_its_administrators),
         cmocka_unit_test(everything_else_is_the_root_keys),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -173,6 +173,7 @@
                 </td>
                 <td class="row">
                   <span class={['state', is.tone]}><Icon name={is.icon} /> {is.text}</span>{#if c.details?.problem && !c.revoked && is.tone === 'bad'}<span class="sub"><bdi>{visible(c.details.problem)}</bdi></span>{/if}
+                  {#if c.details?.keyAlert}<span class="sub problem"><bdi>{visible(c.details.keyAlert)}</bdi></span>{/if}
                   {#if c.revoked}<span class="sub"><Say text={words.revokedText} time={when(c.revoked)} reason={c.revocationReason ?? ''} /></span>{/if}
                   {#if stop}<span class="state wait"><Icon name="stop" /> {t.state.stopped}</span><span class="sub"><Say text={t.stop.who} name={stop.by} reason={stop.reason} /></span>{/if}
                   {#if stops(me)}
