@@ -387,6 +387,7 @@ static enum cs_rc recognize_log(struct auditor *a, struct cs_err *err)
 static enum cs_rc step(struct auditor *a, size_t *n, struct cs_err *err)
 {
     CS_TRY(renew_key(a, err));
+    CS_TRY(store_check_files(a->store, err));
     CS_TRY(recognize_log(a, err));
     enum cs_rc rc = follow_topics(a, err);
     if (a->consumer != NULL && rc != CS_FATAL)

@@ -3,6 +3,7 @@
 
 #include "base/arena.h"
 #include "base/file.h"
+#include "base/guard.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "codec/envelope.h"
@@ -22,8 +23,13 @@ struct places {
     atomic_ullong bytes; /* whole blocks, with the head */
     uint64_t bundles;    /* in the file, and in 'fresh' */
     struct cs_places_marks marks;
+    uint64_t last_at;    /* where the last block in 'fresh' will start in the file */
     struct cs_buf fresh; /* blocks that are not in the file yet */
     struct cs_arena *arena;
+    /* The file "places.synced" names a block that is on disk with all blocks before it, so that a
+     * start need not check them. It has this machine's byte order. */
+    char synced_path[512];
+    struct cs_places_block synced;
 };
 
 /* The file as it is now; it only grows while we run. */
@@ -36,11 +42,21 @@ static enum cs_rc view(const struct places *p, size_t bytes, struct cs_window *w
 static enum cs_rc begin_anew(struct places *p, struct cs_err *err)
 {
     p->bundles = 0;
+    p->synced = (struct cs_places_block){0};
+    unlink(p->synced_path);
     atomic_store(&p->bytes, CS_PLACES_HEAD_BYTES);
     if (ftruncate(p->fd, 0) != 0 ||
         pwrite(p->fd, CS_PLACES_HEAD, CS_PLACES_HEAD_BYTES, 0) != CS_PLACES_HEAD_BYTES)
         return cs_file_failed("places", "places", err);
     return CS_OK;
+}
+
+static void read_synced(struct places *p)
+{
+    CS_AUTO_BUF b = CS_BUF_INIT(512);
+    if (CS_GUARD("audit-places-bounded") && cs_file_read(p->synced_path, &b, NULL) == CS_OK &&
+        b.len == sizeof(p->synced))
+        memcpy(&p->synced, b.ptr, b.len);
 }
 
 /* Another log was here, or this one when it was longer: it may have grown otherwise since. */
@@ -52,7 +68,8 @@ static enum cs_rc read_file(struct places *p, uint64_t size, struct cs_err *err)
     if (all < 0)
         return cs_file_failed("places", "places", err);
     CS_TRY(view(p, (size_t)all, &w, err));
-    p->bundles = cs_places_whole(cs_bytes(w.p, w.n), &bytes);
+    read_synced(p);
+    p->bundles = cs_places_whole_from(cs_bytes(w.p, w.n), p->synced, &bytes);
     if (bytes == 0 || p->bundles > size / CS_TLOG_TILE)
         return begin_anew(p, err);
     atomic_store(&p->bytes, bytes);
@@ -62,13 +79,14 @@ static enum cs_rc read_file(struct places *p, uint64_t size, struct cs_err *err)
 enum cs_rc places_open(const char *directory, uint64_t size, struct places **out,
                        struct cs_err *err)
 {
-    char path[512];
+    char path[500];
     CS_TRY(cs_strf(path, sizeof(path), err, "%s/places", directory));
     struct places *p = cs_calloc(1, sizeof(*p));
     if (p == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     p->fresh = CS_BUF_INIT(FRESH_MAX);
     p->arena = cs_arena_new(ARENA);
+    cs_ignore(cs_strf(p->synced_path, sizeof(p->synced_path), NULL, "%s.synced", path), "it fits");
     p->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
     enum cs_rc rc = p->fd < 0 ? cs_file_failed("places", path, err) : read_file(p, size, err);
     if (rc == CS_OK && p->arena == NULL)
@@ -133,9 +151,19 @@ enum cs_rc places_note(struct places *p, const struct cs_record *r, uint64_t lea
         note_uses(p, r);
     if (leaf % CS_TLOG_TILE != CS_TLOG_TILE - 1)
         return CS_OK;
+    p->last_at = atomic_load(&p->bytes) + p->fresh.len;
     CS_TRY(cs_places_add(&p->fresh, p->bundles, &p->marks, err));
     p->bundles++;
     return CS_OK;
+}
+
+/* After a failure, the next start merely checks more blocks. */
+static void save_synced(struct places *p)
+{
+    const struct cs_places_block last = {.bundle = p->bundles - 1, .at = p->last_at};
+    if (last.bundle - p->synced.bundle >= PLACES_SYNC_BUNDLES && fdatasync(p->fd) == 0 &&
+        cs_file_write_atomic(p->synced_path, &last, sizeof(last), 0644, NULL) == CS_OK)
+        p->synced = last;
 }
 
 enum cs_rc places_commit(struct places *p, struct cs_err *err)
@@ -147,6 +175,7 @@ enum cs_rc places_commit(struct places *p, struct cs_err *err)
         return cs_file_failed("places", "places", err);
     atomic_store(&p->bytes, at + p->fresh.len);
     p->fresh.len = 0;
+    save_synced(p);
     return CS_OK;
 }
 

@@ -6,6 +6,9 @@
 
 struct places;
 
+/* The file is synced after this many bundles. A start checks only what was written since then. */
+enum { PLACES_SYNC_BUNDLES = 256 };
+
 /* Opens or begins directory/places. What is cut, or speaks of more than the log's 'size' leaves, is
  * left out: it is made again. */
 enum cs_rc places_open(const char *directory, uint64_t size, struct places **out,
@@ -17,7 +20,7 @@ uint64_t places_through(const struct places *p);
 /* A record that is that leaf; every one from places_through on, in order. */
 enum cs_rc places_note(struct places *p, const struct cs_record *r, uint64_t leaf,
                        struct cs_err *err) CS_MUST_CHECK;
-/* What was noted is in the log for good. Not fsynced: what a power cut takes is made again.
+/* What was noted is in the log for good. Rarely fsynced: what a power cut takes is made again.
  * CS_RETRY (I/O). */
 enum cs_rc places_commit(struct places *p, struct cs_err *err) CS_MUST_CHECK;
 

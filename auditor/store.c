@@ -33,6 +33,7 @@ struct store {
     struct cs_buf note; /* the checkpoint that was published last */
     uint64_t looked_at; /* which full tile 'row' holds, and one; 0: none */
     struct cs_hash row[CS_TLOG_TILE];
+    uint64_t unchecked; /* the files of the bundles below it were not checked since the start */
     atomic_ullong published;
 };
 
@@ -374,21 +375,41 @@ static enum cs_rc check_published(struct store *s, struct cs_err *err)
     return CS_OK;
 }
 
-/* A copy that was made while an auditor wrote may have the right edge and lack what is left of it.
- */
-static enum cs_rc check_whole(const struct store *s, struct cs_err *err)
+static enum cs_rc check_tile(const struct store *s, const struct cs_tlog_tile *t,
+                             struct cs_err *err)
 {
-    for (unsigned level = 0; level < CS_TLOG_LEVELS; level++) {
-        const uint64_t n = s->state.size >> (8 * level) >> 8;
-        for (uint64_t i = 0; i < n * (level == 0 ? 2 : 1); i++) {
-            char path[CS_TLOG_PATH];
-            const struct cs_tlog_tile t = {
-                .entries = i >= n, .level = level, .index = i % n, .width = CS_TLOG_TILE};
-            CS_TRY(cs_tlog_path(&t, path, err));
-            if (!files_exists(&s->files, path) && CS_GUARD("audit-tile-missing"))
-                return cs_err_code(err, CS_FATAL, "auditor.damaged",
-                                   "the log directory lacks %s: %s", path, remedy);
-        }
+    char path[CS_TLOG_PATH];
+    CS_TRY(cs_tlog_path(t, path, err));
+    if (!files_exists(&s->files, path) && CS_GUARD("audit-tile-missing"))
+        return cs_err_code(err, CS_FATAL, "auditor.damaged", "the log directory lacks %s: %s", path,
+                           remedy);
+    return CS_OK;
+}
+
+/* Checks the files of one full bundle, and the higher tiles that this bundle completes. */
+static enum cs_rc check_bundle_files(const struct store *s, uint64_t bundle, struct cs_err *err)
+{
+    struct cs_tlog_tile t = {.entries = true, .index = bundle, .width = CS_TLOG_TILE};
+    CS_TRY(check_tile(s, &t, err));
+    t.entries = false;
+    CS_TRY(check_tile(s, &t, err));
+    while (t.index % CS_TLOG_TILE == CS_TLOG_TILE - 1) {
+        t.level++;
+        t.index /= CS_TLOG_TILE;
+        CS_TRY(check_tile(s, &t, err));
+    }
+    return CS_OK;
+}
+
+/* A copy that was made while an auditor wrote may have the right edge and lack what is left of it.
+ * Such a copy lacks recent files, so the newest ones are checked first. */
+enum cs_rc store_check_files(struct store *s, struct cs_err *err)
+{
+    for (int i = 0; s->unchecked > 0; i++) {
+        if (i == STORE_CHECKED_AT_ONCE && CS_GUARD("audit-tiles-bounded"))
+            break;
+        CS_TRY(check_bundle_files(s, s->unchecked - 1, err));
+        s->unchecked--;
     }
     return CS_OK;
 }
@@ -412,7 +433,8 @@ static enum cs_rc load(struct store *s, const char *origin, struct cs_err *err)
                            "the log is '%s', log.origin says '%s'", s->state.origin, origin);
     CS_TRY(load_edge(s, err));
     CS_TRY(load_bundle(s, err));
-    CS_TRY(check_whole(s, err));
+    s->unchecked = s->state.size / CS_TLOG_TILE;
+    CS_TRY(store_check_files(s, err));
     return check_published(s, err);
 }
 

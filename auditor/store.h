@@ -17,6 +17,11 @@ struct store;
  * written. */
 enum cs_rc store_open(const char *directory, const char *origin, const struct cs_signing_key *key,
                       struct store **out, struct cs_err *err) CS_MUST_CHECK;
+/* Checks that the files of the next STORE_CHECKED_AT_ONCE full bundles exist, newest first.
+ * store_open makes the first call. Later calls continue down to the oldest bundle and then do
+ * nothing. Returns CS_FATAL ("auditor.damaged") for a missing file. */
+enum { STORE_CHECKED_AT_ONCE = 256 };
+enum cs_rc store_check_files(struct store *s, struct cs_err *err) CS_MUST_CHECK;
 /* What a directory that nobody believes yet says of itself; sizes are 0 where it says nothing. */
 struct store_claims {
     struct cs_tlog_head published; /* by "checkpoint" */

@@ -82,20 +82,32 @@ static bool has_head(struct cs_bytes file)
            memcmp(file.ptr, CS_PLACES_HEAD, CS_PLACES_HEAD_BYTES) == 0;
 }
 
-uint64_t cs_places_whole(struct cs_bytes file, size_t *bytes)
+/* Returns the number of the first block that is not intact; *bytes is where that block starts. */
+static uint64_t skip_intact(struct cs_bytes file, uint64_t n, size_t at, size_t *bytes)
 {
     struct cs_bytes marks;
-    uint64_t n = 0;
-    size_t at = CS_PLACES_HEAD_BYTES;
-    *bytes = 0;
-    if (!has_head(file))
-        return 0;
     for (*bytes = at; next_block(file, &at, &marks); n++) {
         if (get(marks.ptr - 4, 4) != check_of(n, marks))
             return n;
         *bytes = at;
     }
     return n;
+}
+
+uint64_t cs_places_whole(struct cs_bytes file, size_t *bytes)
+{
+    *bytes = 0;
+    return has_head(file) ? skip_intact(file, 0, CS_PLACES_HEAD_BYTES, bytes) : 0;
+}
+
+uint64_t cs_places_whole_from(struct cs_bytes file, struct cs_places_block from, size_t *bytes)
+{
+    if (has_head(file) && from.at >= CS_PLACES_HEAD_BYTES && from.at < file.len) {
+        const uint64_t n = skip_intact(file, from.bundle, (size_t)from.at, bytes);
+        if (n > from.bundle)
+            return n;
+    }
+    return cs_places_whole(file, bytes);
 }
 
 uint64_t cs_places_find(struct cs_bytes file, struct cs_bytes key,

@@ -28,6 +28,14 @@ enum cs_rc cs_places_add(struct cs_buf *out, uint64_t bundle, const struct cs_pl
 /* How many blocks, and bytes with the head, are whole: what stands behind them is to be made again.
  * Both 0 when it is no such file. Total on hostile input. */
 uint64_t cs_places_whole(struct cs_bytes file, size_t *bytes);
+/* A block's number and its position in the file. */
+struct cs_places_block {
+    uint64_t bundle;
+    uint64_t at;
+};
+/* Works like cs_places_whole, but trusts the blocks before 'from'. Checks the whole file if 'from'
+ * does not name an intact block. Total on hostile input. */
+uint64_t cs_places_whole_from(struct cs_bytes file, struct cs_places_block from, size_t *bytes);
 /* Tells each bundle that may hold records of the key, in order (one in millions does not), and
  * returns how many bundles the file speaks of. Stops at what is cut. Total on hostile input. */
 uint64_t cs_places_find(struct cs_bytes file, struct cs_bytes key,
