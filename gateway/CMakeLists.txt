@@ -18,7 +18,7 @@ cs_program(countersign-gateway
           isolation.c
           status.c queue.c list.c pending.c pages.c signed_with.c artifact.c receipt.c verdict.c action.c decide.c preview.c names.c contents.c inside.c items.c manifest.c policies.c keys.c public_key.c files.c purge.c retention.c quota.c
           github.c github_order.c github_api.c github_origin.c github_ref.c github_earlier.c github_answer.c
-          freeze.c frozen.c freeze_target.c signatures.c certificates.c outbox.c returned.c relay.c access.c revocations.c ticker.c
+          freeze.c frozen.c freeze_target.c signatures.c certificates.c outbox.c returned.c relay.c access.c revocations.c ticker.c clock_check.c
           identify.c builds.c vouch.c sessions.c accounts.c vault.c signin.c guesses.c guessed.c passwords.c second_factor.c links.c invite.c changes.c entities.c successors.c trial.c sample.c entity.c bodies.c drafts.c activity.c history.c pool_keys.c key_ownership.c pools.c deliveries.c permits.c permissions.c building.c projects.c users.c renames.c tokens.c me.c settings.c uses.c fields.c cookies.c providers.c journeys.c awaited.c upload.c resubmit.c timeline.c logged.c news.c events.c words.c
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_yaml.h
   DEPS cs_gateway_core cs_base cs_codec cs_survey cs_trust cs_evidence cs_crypto cs_model cs_address cs_publish cs_service cs_links cs_registry cs_topics cs_cluster cs_kafka

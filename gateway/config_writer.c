@@ -7,6 +7,7 @@
 #include "base/guard.h"
 #include "base/mem.h"
 #include "base/uuid.h"
+#include "cluster/database_clock.h"
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/message.h"
@@ -222,12 +223,26 @@ static enum cs_rc write_all(struct config_writer *w, struct cs_db *db,
     return CS_OK;
 }
 
+/* The time of a policy or a certificate is part of the evidence. Other changes, such as a freeze,
+ * must work even if a clock is wrong. */
+static bool becomes_evidence(const struct config_write *what)
+{
+    for (size_t i = 0; i < what->n; i++) {
+        if (what->changes[i]->kind == CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY ||
+            what->changes[i]->kind == CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE)
+            return true;
+    }
+    return false;
+}
+
 enum cs_rc config_writer_apply(struct config_writer *w, struct cs_db *db,
                                const struct config_write *what, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
+    if (becomes_evidence(what))
+        CS_TRY(cs_database_clock_check(db, err));
     pthread_mutex_lock(&w->lock);
     enum cs_rc rc = cs_db_begin(db, err);
     if (rc == CS_OK) {

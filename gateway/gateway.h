@@ -72,8 +72,11 @@ struct gateway {
     struct uses *uses; /* of API tokens */
     struct ticker *noting;
     struct ticker *succeeding;
-    struct samples *samples;       /* of the daemon */
-    struct retrievals *retrievals; /* of the daemon */
+    struct ticker *clock_checker;
+    atomic_llong database_clock_offset_ms; /* the database's time minus the monotonic time */
+    atomic_llong database_clock_until_ms;  /* monotonic: when that offset stops being used */
+    struct samples *samples;               /* of the daemon */
+    struct retrievals *retrievals;         /* of the daemon */
     struct config_writer *writer;
     struct relay *relay; /* of the daemon, as the next one; a command has neither */
     struct revocations *revocations;

@@ -10,6 +10,7 @@
 #include "base/str.h"
 #include "builds.h"
 #include "certificates.h"
+#include "clock_check.h"
 #include "codec/message.h"
 #include "core/authorize.h"
 #include "core/fingerprint.h"
@@ -375,6 +376,7 @@ enum cs_rc request_command_begin(struct gateway *g, const char *request_id, Prot
         h->event_id = event_id;
     h->aggregate_id = cs_field_text(request_id);
     const struct cs_publication e = {.topic = "cs.commands", .key = request_id, .message = m};
+    CS_TRY(clock_check(g, err));
     CS_FAILPOINT("gateway.command.before_publish");
     return cs_publish_begin(g->publisher, &e, out, err);
 }

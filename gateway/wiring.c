@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "builds.h"
+#include "clock_check.h"
 #include "cluster/cluster.h"
 #include "config_writer.h"
 #include "gateway.h"
@@ -244,6 +245,7 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
         return cs_err_set(err, CS_NOMEM, "no memory or thread for the keys of persons");
     if (check_registry(g, err) == CS_DENIED)
         return CS_DENIED;
+    CS_TRY(ticker_start(clock_check_tick, g, &g->clock_checker, err));
     CS_TRY(relay_start(g, &g->relay, err));
     CS_TRY(revocations_start(g, &g->revocations, err));
     if (pthread_create(&g->feed_thread, NULL, feed_run, g) != 0)
@@ -303,6 +305,7 @@ void gateway_stop(void *state)
     ticker_stop(g->wording);
     ticker_stop(g->noting);
     ticker_stop(g->succeeding);
+    ticker_stop(g->clock_checker);
     samples_close(g->samples);
     retrievals_close(g->retrievals);
     person_keys_free(g->keys);

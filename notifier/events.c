@@ -4,6 +4,7 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "choices.h"
+#include "cluster/database_clock.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "core/audience.h"
@@ -290,8 +291,10 @@ enum cs_rc events_apply(struct notifier *n, struct cs_db *db, const struct cs_ev
                         struct cs_arena *a, struct cs_err *err)
 {
     const char *type = e->type->name;
-    if (strcmp(type, "cs.events.InvitationsRequested") == 0)
+    if (strcmp(type, "cs.events.InvitationsRequested") == 0) {
+        CS_TRY(cs_database_clock_check(db, err)); /* an invitation's time is part of the evidence */
         return invitations_requested(n, e, a, err);
+    }
     if (strcmp(type, "cs.events.InvitationIssued") == 0) {
         const Cs__Events__InvitationIssued *m = (const Cs__Events__InvitationIssued *)e->message;
         const struct asked q = {n, db, e, m->request_id, m->organization_id};

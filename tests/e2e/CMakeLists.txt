@@ -220,8 +220,9 @@ cs_scenarios(e2e-outages run.py
   quickstart_forgets_another_installation
   measures_itself)
 cs_scenarios(e2e-outages hashes.py signs_a_hash_once_whose_job_came_twice signs_no_hash_again_that_a_dead_signer_answered)
-cs_scenarios(e2e-outages aging.py signer_reads_only_recent_leases lease_from_the_future_fails_no_request
-  wrong_signer_clock_fails_no_request retention_deletes_records)
+cs_scenarios(e2e-outages aging.py signer_reads_only_recent_leases wrong_signer_clock_fails_no_request retention_deletes_records)
+cs_scenarios(e2e-outages aging.py LONG lease_from_the_future_fails_no_request wrong_gateway_clock_fails_no_request
+  wrong_notifier_clock_fails_no_request)
 cs_scenarios(e2e-outages slow_hsm.py freeze_stops_an_archive_on_a_slow_hsm)
 cs_scenarios(e2e-outages slow_hsm.py LONG
   freeze_withholds_a_signature_that_returns_late

@@ -11,7 +11,7 @@ import uuid
 from collections.abc import Iterator
 from pathlib import Path
 
-from world import ENV, RUN, TMP, check, cli, decide, invitation, run_scenario, start, status_of, stop, submit, unique_pe, wait_final, wait_until, wait_workflow
+from world import API, ENV, RUN, TMP, check, cli, decide, http, invitation, post_file, ready, run_scenario, start, status_of, stop, submit, unique_pe, wait_final, wait_until, wait_workflow
 
 TOOLS = f"{os.environ['COUNTERSIGN_BUILD']}/tests-bin"
 KAFKA = ENV["COUNTERSIGN_KAFKA"]
@@ -103,6 +103,31 @@ def wrong_signer_clock_fails_no_request() -> None:
         check(not status["isFinalStatus"], f"the request did not wait: {status}")
         clock.write_text("0")
         wait_final(request, 120, expect="Completed")
+
+
+def wrong_gateway_clock_fails_no_request() -> None:
+    """The gateway asks the client to retry. It accepts no request and no policy with a wrong time."""
+    with adjustable_clock("gateway") as clock:
+        clock.write_text("+600")
+        wait_until("the gateway reports its clock", 30, lambda: b"ahead of the database" in ready("gateway")[2])
+        policy = {"project": "hello", "slug": "wrong-clock", "name": "Wrong clock", "certificate": "test-rsa", "quorum": 0, "submitters": ["ci"]}
+        for status, headers, body in (post_file(unique_pe()), http("POST", f"{API}/SigningPolicies", policy, token=ENV["COUNTERSIGN_ADMIN_TOKEN"])):
+            check(status == 503 and "Retry-After" in headers and b"clock" in body, f"{status} {body!r}")
+        clock.write_text("0")
+        wait_until("the gateway is ready", 60, lambda: ready("gateway")[0] == 200)
+        wait_final(submit(unique_pe()), expect="Completed")
+
+
+def wrong_notifier_clock_fails_no_request() -> None:
+    """The notifier creates no invitation until its clock is correct."""
+    with adjustable_clock("notifier") as clock:
+        clock.write_text("+600")
+        request = submit(unique_pe(), "release-signing")
+        wait_until("the notifier reports its clock", 60, lambda: b"ahead of the database" in ready("notifier")[2])
+        clock.write_text("0")
+        mail = invitation(request, "alice@example.com")
+        check(decide(mail.token, mail.approve)[0] in (200, 202), "the approval was refused")
+        wait_final(request, expect="Completed")
 
 
 def retention_deletes_records() -> None:
