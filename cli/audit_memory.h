@@ -1,5 +1,5 @@
 /* What an audit that found nothing wrong leaves beside the trust root: the log's tree as it was
- * then, and behind it what judging needs to go on. docs/audit.md says what that is worth.
+ * then, and behind it what judging needs to go on. See docs/explanation/audit-log.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "audit_state.h"

@@ -7,7 +7,7 @@
 #define CLI_VERSION "0.1.0"
 #define CLI_VERSION_DATE "2026-12-26"
 
-/* Documented in docs/cli.md; scripts rely on them. The audit commands have their own (0 to 4). */
+/* Scripts rely on these (docs/reference/cli.md). The audit commands have their own (0 to 4). */
 enum cli_exit {
     CLI_DONE = 0,
     CLI_FAILED = 2,

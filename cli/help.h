@@ -7,7 +7,7 @@
 
 void help_one(FILE *to, const struct cli_command *c);
 void help_all(FILE *to);
-/* docs/cli.md, on standard output. */
+/* docs/reference/cli.md, on standard output. */
 void help_markdown(void);
 
 /* What the reference page and the manual both say, with `code` as in Markdown. */

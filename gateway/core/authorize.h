@@ -1,5 +1,5 @@
 /* Every permission in one place: who may do what with what. Pure; the table is data, and
- * docs/permissions.md is printed from it. SPDX-License-Identifier: Apache-2.0 */
+ * docs/reference/permissions.md is printed from it. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "proto/config.pb-c.h"
 

@@ -16,7 +16,7 @@ enum cs_metric_kind {
 
 enum { CS_METRIC_LABELS = 2 };
 
-/* One family. Tables of them, ended by a NULL name, are what /metrics and docs/metrics.md list. */
+/* One metric family. Tables of them end with a NULL name; /metrics and the manual list them. */
 struct cs_metric {
     const char *name;
     enum cs_metric_kind kind;
@@ -48,6 +48,6 @@ void cs_metric_since(struct cs_metric *m, struct cs_labels labels, int64_t start
 /* All families of the tables (ended by NULL). */
 enum cs_rc cs_metrics_write(struct cs_metric *const tables[], struct cs_buf *out,
                             struct cs_err *err) CS_MUST_CHECK;
-/* Rows of docs/metrics.md. */
+/* Rows of docs/reference/metrics.md. */
 enum cs_rc cs_metrics_markdown(const char *daemon, struct cs_metric *const tables[],
                                struct cs_buf *out, struct cs_err *err) CS_MUST_CHECK;
