@@ -270,7 +270,9 @@ cs_scenarios(e2e ownership.py
   rejects_another_organizations_key
   shares_a_key_by_assignment)
 cs_scenarios(e2e-outages ownership.py LONG
-  restricts_a_pool)
+  restricts_a_pool
+  alerts_an_organization_that_lost_its_key
+  keeps_ownership_after_a_database_restore)
 cs_scenarios(e2e-outages keys.py
   an_authority_certifies_a_key_that_was_asked_for
   a_death_makes_no_second_key

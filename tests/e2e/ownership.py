@@ -7,7 +7,7 @@ from pathlib import Path
 
 from keys import keys_tool, openssl
 from organization import Organization, trust
-from world import ENV, TMP, check, cli, findings, multipart, run_scenario, unique_pe, wait_until
+from world import ENV, TMP, check, cli, findings, http, multipart, run_scenario, runbook, start, stop, unique_pe, wait_until
 
 CERTIFICATES = ENV["COUNTERSIGN_CERTIFICATES"]
 
@@ -73,6 +73,7 @@ def rejects_another_organizations_key():
 
     # A certificate for a different key is not the CA's answer, even if the organization owns that key.
     second = other.create_key(f"{label}-2")
+    other.allow_test_signing(second["certificate"])  # the gateway accepts any unused label for a key in the registry
     mismatch = f"This certificate does not match the key {label}"
     refusal = register(other, label, second["certificate"], expect=400)
     check(refusal["code"] == "certificate.other_key" and mismatch in refusal["errors"]["chain"][0], f"{refusal}")
@@ -83,7 +84,7 @@ def rejects_another_organizations_key():
         f"  certificates:\n    - {{slug: wrong, name: Wrong, key: {label}, chain: second.pem, purpose: test}}\n")
     applied = other.cli("config", "apply", f"{TMP}/organization.yaml", code=None)
     check(applied.returncode != 0 and mismatch in applied.stderr, applied.stdout + applied.stderr)
-    check(register(other, "test-rsa", second["certificate"], expect=400)["code"] == "certificate.other_key", "a certificate names a foreign label")
+    check(register(other, "test-rsa", own["certificate"], expect=400)["code"] == "certificate.other_key", "a certificate names a foreign label")
     check(register(other, label, own["certificate"], expect=400, pool="second")["code"] == "keys.other_pool", "a certificate names a second pool")
 
     register(other, label, own["certificate"])
@@ -140,6 +141,39 @@ def restricts_a_pool():
     finally:
         trust("restrict", "--pool", "default", "--open")
     signs_as(outsider, key["certificate"])
+
+
+def alerts_an_organization_that_lost_its_key():
+    """The notifier checks all certificates when it starts, and mails the administrators of one that cannot use its key."""
+    former = Organization.create()
+    key = former.create_key(f"key-{former.slug}")
+    register(former, key["label"], key["certificate"], slug=former.slug)
+    trust("assign", "--spki-sha256", key["spkiSha256"], "--organization", "hello")
+    stop("notifier")
+    start("notifier")
+    subject = f"Key ownership: certificate {former.slug} needs attention"
+
+    def alert():
+        messages = json.loads(http("GET", f"{ENV['COUNTERSIGN_MAIL_URL']}/api/email", token=None)[2])
+        return next((m for m in messages if subject in m["subject"]), None)
+    mail = wait_until("the alert is mailed", 120, alert)
+    check(mail["to"][0]["address"] == f"ada@{former.slug}.example" and "does not own" in " ".join(mail["text"].split()), f"{mail}")
+
+
+def keeps_ownership_after_a_database_restore():
+    """The key and its certificate are newer than the backup."""
+    acme, other, label = Organization.create(), Organization.create(), f"restored-{uuid.uuid4().hex[:6]}"
+    daemons = ("gateway", "scheduler", "notifier")
+    runbook("backup-and-restore", "backup", BACKUP=f"{TMP}/backup")
+    key = acme.create_key(label)
+    register(acme, label, key["certificate"])
+    for daemon in daemons:
+        stop(daemon)
+    runbook("backup-and-restore", "restore", BACKUP=f"{TMP}/backup")
+    for daemon in daemons:
+        start(daemon)
+    check(register(other, label, key["certificate"], expect=400)["code"] == "keys.not_owned", "another organization got the key")
+    register(acme, label, key["certificate"], slug="again")
 
 
 if __name__ == "__main__":
