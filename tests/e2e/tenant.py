@@ -78,7 +78,8 @@ class Tenant(Organization):
         self.ids["Sessions"] = self.browser.call("GET", "Sessions")["sessions"][0]["sessionId"]
 
     def _add_certificates(self):
-        self.key, strict = (self.create_key(self.shared.key_label + suffix + self.slug, subject=f"CN={self.slug}") for suffix in ("", "-strict"))
+        self.own_label = f"key-{uuid.uuid4().hex[:8]}"
+        self.key, strict = (self.create_key(label, subject=f"CN={self.slug}") for label in (self.shared.key_label, self.own_label))
         check(self.key["state"] == strict["state"] == "made", f"{self.slug} cannot use a key label that another organization uses: {self.key} {strict}")
         self.ids["Keys"] = self.key["keyId"]
         self.allow_test_signing(self.key["certificate"])

@@ -21,7 +21,7 @@ from issuer import github as github_claims
 from tenant import REPOSITORY, UUID, SharedValues, Tenant, searchable_text
 from tenant_routes import Call
 from webhooks import HERE, Receiver, notifier
-from world import DESCRIPTION, ENV, check, decide, findings, http, run_scenario, wait_until
+from world import DESCRIPTION, ENV, check, decide, findings, http, run_scenario, unique_pe, wait_until
 
 OPERATIONS = {operation["operationId"]: (method.upper(), path) for path, item in DESCRIPTION.document["paths"].items() for method, operation in item.items() if "operationId" in operation}
 USER, TOKEN, PROJECT, ARTIFACT_CONFIGURATION, SIGNING_POLICY, GROUP = 2, 3, 5, 6, 7, 9
@@ -150,6 +150,29 @@ class Scenario:
             body = encode((1, entity_id), (2, self.second.id), (3, self.second.ids["ci"]), (4, "copy"), (field, hashlib.sha256(self.first.ci_token.encode()).digest()))
             answer = self.configure(new_entity(TOKEN, entity_id, body))
             check(answer[0] == 400 and b"has this secret" in answer[1], f"a token with the hash of the first organization's token: {answer}")
+
+    def keeps_keys_apart(self):
+        """Both organizations have a key with the same label. The first also has a label that the second does not use."""
+        first, second, label = self.first, self.second, self.shared.key_label
+        check(first.key["spkiSha256"] != second.key["spkiSha256"], "the same label gives both organizations the same key")
+        check(second.create_key(label, existing=True, selfSigned=False)["spkiSha256"] == second.key["spkiSha256"], "a CSR for the shared label is for another key")
+        failures = [second.create_key(name, existing=True, selfSigned=False).get("failure", {}).get("code") for name in (first.own_label, f"{label}-unknown")]
+        check(failures == ["keys.missing"] * 2, f"a CSR for the first organization's label and for an unknown label: {failures}")
+        for name in (label, first.own_label):
+            status, _, body = second.request("POST", "Certificates", {"slug": "foreign", "name": "Foreign", "key": name, "chain": first.key["certificate"], "purpose": "test"})
+            check(status == 400 and json.loads(body)["code"] in ("keys.not_owned", "certificate.other_key"), f"the first organization's certificate under label {name}: {status} {body!r}")
+
+    def freezes_only_itself(self):
+        """The second organization freezes itself and the first organization's key. The first keeps signing."""
+        first, second = self.first, self.second
+        freezes = [second.call("POST", "Freezes", {"kind": "organization", "reason": "Stop everything"})]
+        status, _, body = second.request("POST", "Freezes", {"kind": "key", "target": first.key["spkiSha256"], "reason": "Not mine"})
+        if status < 300:  # The gateway may accept any digest, so that its answer does not reveal which keys exist.
+            freezes.append(json.loads(body))
+        first.wait_final(first.submit(unique_pe()))
+        check([freeze["id"] for freeze in first.call("GET", "Freezes")["freezes"]] == [first.ids["Freezes"]], "the first organization lists a freeze of the second")
+        for freeze in freezes:
+            second.request("POST", f"Freezes/{freeze['id']}/Thaw", {"reason": "Continue"})
 
     def keeps_trust_rules_apart(self):
         def call(repository, path):
@@ -320,6 +343,7 @@ def isolates_two_organizations():
         scenario.rejects_foreign_references_in_entities()
         scenario.rejects_foreign_entity_ids()
         scenario.rejects_a_copied_token_hash()
+        scenario.keeps_keys_apart()
         scenario.keeps_trust_rules_apart()
         scenario.keeps_approval_mails_apart()
         scenario.serves_only_own_data()
@@ -331,6 +355,7 @@ def isolates_two_organizations():
         scenario.limits_password_guesses_by_address()
         scenario.first_still_works()
         scenario.notifies_only_the_own_organization()
+        scenario.freezes_only_itself()
         uncalled = tenant_routes.BY_CREDENTIAL - {operation for operation, _ in DESCRIPTION.seen}
         check(not uncalled, f"the scenario does not call {sorted(uncalled)}")
     check(findings() == findings_before, f"the audit log has new findings: {findings() - findings_before}")
