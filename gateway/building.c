@@ -88,8 +88,7 @@ enum cs_rc building_begin(struct call *c, struct changes *ch, struct building *o
 {
     struct view_entity *all = NULL;
     size_t n = 0;
-    CS_TRY(view_list(c->g->view, c->route.organization, CS__CONFIG__ENTITY_KIND__ENTITY_UNSPECIFIED,
-                     c->a, &all, &n, err));
+    CS_TRY(view_list_editable(c->g->view, c->route.organization, c->a, &all, &n, err));
     *out = (struct building){.c = c,
                              .changes = ch,
                              .b = {.a = c->a,

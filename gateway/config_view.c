@@ -23,6 +23,7 @@ struct node {
     struct view_entity e;        /* body owned, message NULL */
     uint8_t token_sha256[2][32]; /* and the one before it was renewed; zeros: there was none */
     bool frozen;                 /* of a freeze: it was not thawed */
+    bool revoked;                /* of an API token */
     uint64_t foretold;           /* a revision that was heard of before cs.config had it; 0: none */
     bool ends;                   /* the entity, with that revision */
 };
@@ -173,6 +174,7 @@ static enum cs_rc fill(struct node *n, const Cs__Config__ConfigChanged *m, struc
     if (m->kind == CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN) {
         const Cs__Config__Token *t = (const Cs__Config__Token *)parsed;
         const ProtobufCBinaryData *const secrets[] = {&t->sha256, &t->former_sha256};
+        n->revoked = t->revoked;
         for (size_t i = 0; i < 2; i++) {
             if (secrets[i]->len == sizeof(n->token_sha256[i]))
                 memcpy(n->token_sha256[i], secrets[i]->data, secrets[i]->len);
@@ -439,27 +441,36 @@ enum cs_rc view_token(struct view *v, struct cs_bytes sha256, struct cs_arena *a
     return answer(rc, a, out, err);
 }
 
-static bool listed(const struct node *n, const char *organization, Cs__Config__EntityKind kind)
+struct filter {
+    const char *organization;
+    Cs__Config__EntityKind kind;
+    bool editable_only;
+};
+
+static bool listed(const struct node *n, const struct filter *f)
 {
-    return (organization == NULL || strcmp(n->e.organization, organization) == 0) &&
-           (kind == CS__CONFIG__ENTITY_KIND__ENTITY_UNSPECIFIED || kind == n->e.kind);
+    if (f->editable_only &&
+        (n->e.kind == CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE || (n->revoked && !n->e.deleted)))
+        return false;
+    return (f->organization == NULL || strcmp(n->e.organization, f->organization) == 0) &&
+           (f->kind == CS__CONFIG__ENTITY_KIND__ENTITY_UNSPECIFIED || f->kind == n->e.kind);
 }
 
-enum cs_rc view_list(struct view *v, const char *organization, Cs__Config__EntityKind kind,
-                     struct cs_arena *a, struct view_entity **out, size_t *n, struct cs_err *err)
+static enum cs_rc list_matching(struct view *v, const struct filter *f, struct cs_arena *a,
+                                struct view_entity **out, size_t *n, struct cs_err *err)
 {
     enum cs_rc rc = CS_OK;
     size_t count = 0;
     pthread_mutex_lock(&v->lock);
     for (size_t i = 0; i < BUCKETS; i++)
         for (const struct node *k = v->buckets[i]; k != NULL; k = k->next)
-            count += listed(k, organization, kind);
+            count += listed(k, f);
     *out = cs_arena_alloc(a, (count + 1) * sizeof(**out));
     *n = 0;
     rc = *out == NULL ? CS_NOMEM : CS_OK;
     for (size_t i = 0; i < BUCKETS && rc == CS_OK; i++) {
         for (const struct node *k = v->buckets[i]; k != NULL && rc == CS_OK; k = k->next) {
-            if (listed(k, organization, kind))
+            if (listed(k, f))
                 rc = copy_out(k, a, &(*out)[(*n)++]);
         }
     }
@@ -469,4 +480,18 @@ enum cs_rc view_list(struct view *v, const char *organization, Cs__Config__Entit
     for (size_t i = 0; i < *n; i++)
         CS_TRY(parse(&(*out)[i], a, err));
     return CS_OK;
+}
+
+enum cs_rc view_list(struct view *v, const char *organization, Cs__Config__EntityKind kind,
+                     struct cs_arena *a, struct view_entity **out, size_t *n, struct cs_err *err)
+{
+    const struct filter f = {.organization = organization, .kind = kind};
+    return list_matching(v, &f, a, out, n, err);
+}
+
+enum cs_rc view_list_editable(struct view *v, const char *organization, struct cs_arena *a,
+                              struct view_entity **out, size_t *n, struct cs_err *err)
+{
+    const struct filter f = {.organization = organization, .editable_only = true};
+    return list_matching(v, &f, a, out, n, err);
 }

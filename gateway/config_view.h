@@ -72,6 +72,11 @@ enum cs_rc view_token(struct view *v, struct cs_bytes sha256, struct cs_arena *a
 enum cs_rc view_list(struct view *v, const char *organization, Cs__Config__EntityKind kind,
                      struct cs_arena *a, struct view_entity **out, size_t *n,
                      struct cs_err *err) CS_MUST_CHECK;
+/* Lists an organization's entities like view_list, but without its freezes and revoked API tokens.
+ * Those accumulate without limit, and no other entity refers to them. */
+enum cs_rc view_list_editable(struct view *v, const char *organization, struct cs_arena *a,
+                              struct view_entity **out, size_t *n,
+                              struct cs_err *err) CS_MUST_CHECK;
 
 /* How many administrators' own keys must have signed a thaw of this. */
 unsigned view_thaw_signatures(struct view *v, const struct cs_trust *trust,

@@ -37,9 +37,9 @@ static json_t *policies_of(struct call *c, const Cs__Config__Token *t)
     return j;
 }
 
-static json_t *describe(struct call *c, const Cs__Config__Token *t)
+static json_t *describe(struct call *c, const Cs__Config__Token *t, const json_t *last_uses)
 {
-    const int64_t used = call_take_db(c, NULL) == CS_OK ? uses_last(c, t->id) : 0;
+    const int64_t used = json_integer_value(json_object_get(last_uses, t->id));
     json_t *j = json_pack("{s:s,s:s,s:s,s:b}", "tokenId", t->id, "name", t->name, "userId",
                           t->user_id, "revoked", t->revoked);
     if (t->expires_at_ms != 0)
@@ -65,13 +65,15 @@ static void list(struct call *c)
     const bool sees_all = authorize(c->who.user, ACTION_CHANGE_PEOPLE, &nothing) ||
                           authorize(c->who.user, ACTION_READ_PEOPLE, &nothing);
     json_t *tokens = json_array();
+    json_t *last_uses = call_take_db(c, NULL) == CS_OK ? uses_last(c) : NULL;
     err.rc = view_list(c->g->view, c->route.organization, CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN,
                        c->a, &all, &n, &err);
     for (size_t i = 0; i < n && err.rc == CS_OK; i++) {
         const Cs__Config__Token *t = (const Cs__Config__Token *)all[i].message;
         if (!all[i].deleted && (sees_all || strcmp(t->user_id, c->who.user->id) == 0))
-            json_array_append_new(tokens, describe(c, t));
+            json_array_append_new(tokens, describe(c, t, last_uses));
     }
+    json_decref(last_uses);
     if (err.rc == CS_OK) {
         answer_json(c, 200, json_pack("{s:o}", "tokens", tokens));
         return;

@@ -99,12 +99,19 @@ int64_t uses_write(void *gateway)
     return LATER_MS;
 }
 
-int64_t uses_last(struct call *c, const char *token_id)
+json_t *uses_last(struct call *c)
 {
     struct cs_rows rows;
-    const struct cs_value v[] = {CS_VT(token_id)};
-    if (cs_db_query(c->db, "SELECT at_ms FROM token_uses WHERE token_id=?", v, 1, c->a, &rows,
-                    NULL) != CS_OK)
-        return 0;
-    return rows.rows == 0 ? 0 : cs_cell_int(&rows, 0, 0);
+    const struct cs_value v[] = {CS_VT(c->route.organization),
+                                 CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN)};
+    if (cs_db_query(c->db,
+                    "SELECT u.token_id, u.at_ms FROM config_revisions r JOIN token_uses u ON "
+                    "u.token_id=r.entity_id WHERE r.organization_id=? AND r.kind=? AND r.is_head",
+                    v, 2, c->a, &rows, NULL) != CS_OK)
+        return NULL;
+    json_t *times = json_object();
+    for (size_t i = 0; i < rows.rows; i++)
+        json_object_set_new(times, cs_cell_text(&rows, i, 0),
+                            json_integer(cs_cell_int(&rows, i, 1)));
+    return times;
 }

@@ -3,6 +3,8 @@
 #pragma once
 #include "gateway.h"
 
+#include <jansson.h>
+
 struct uses;
 
 struct uses *uses_new(void);
@@ -11,5 +13,6 @@ void uses_free(struct uses *u);
 void uses_note(struct uses *u, const char *token_id);
 /* Writes what was noted. With ticker.h; ctx: the gateway. */
 int64_t uses_write(void *gateway);
-/* 0: never, or nobody knows. Needs c->db. */
-int64_t uses_last(struct call *c, const char *token_id);
+/* Returns a JSON object that maps the id of each of the organization's API tokens that was used to
+ * the time of its last use, or NULL if the query fails. It needs c->db. The caller releases it. */
+json_t *uses_last(struct call *c);

@@ -326,7 +326,7 @@ cs_scenarios(e2e freezes.py freeze_of_another_organization_has_no_effect)
 cs_scenarios(e2e-outages freezes.py waiting_request_stays_queued_during_a_retry)
 cs_installation(e2e-revocations --no-job)
 set_tests_properties(e2e-revocations_up e2e-revocations_down PROPERTIES LABELS "e2e;long")
-cs_scenarios(e2e-revocations freezes.py LONG many_revocations_stop_no_other_signing)
+cs_scenarios(e2e-revocations freezes.py LONG shared_key_is_frozen_separately many_revocations_stop_no_other_signing)
 set_tests_properties(e2e_many_revocations_stop_no_other_signing PROPERTIES TIMEOUT 1200)
 
 # Whatever anybody may ask, by somebody who may do everything.
