@@ -175,7 +175,9 @@ static void follow(struct leases *l)
 {
     while (!atomic_load(&l->stop)) {
         const size_t n = listen_until_due(l);
-        if (cs_monotonic_ms() >= l->due_ms)
+        /* A full batch means that more records wait, so an attempt would only cost a query. */
+        const bool replaying = n == RECORDS && !l->issuer.complete;
+        if (!replaying && cs_monotonic_ms() >= l->due_ms)
             issue(l, n > 0);
     }
 }
