@@ -78,6 +78,8 @@ void keyd_done(struct keyd *k)
 {
     for (size_t i = 0; i < KEYD_PENDING; i++)
         forget(&k->pending[i]);
+    cs_free(k->uses);
+    keyd_limits_done(&k->limits);
     keyd_seen_forget(&k->seen);
     cs_nursery_end(&k->digests);
     cs_opener_free(k->opener);
@@ -103,10 +105,15 @@ enum cs_rc keyd_next_uses(struct keyd *k, const struct cs_key *key, size_t n, ui
     size_t i = 0;
     while (i < k->n_uses && memcmp(k->uses[i].spki_sha256, key->spki_sha256, 32) != 0)
         i++;
-    if (i == KEYD_KEYS)
-        return cs_err_set(err, CS_LIMIT, "more than %d keys in one pool", KEYD_KEYS);
-    if (i == k->n_uses)
-        memcpy(k->uses[k->n_uses++].spki_sha256, key->spki_sha256, 32);
+    if (i == k->n_uses) {
+        struct keyd_use_count *more = cs_realloc(k->uses, i + 1, sizeof(*more));
+        if (more == NULL)
+            return cs_err_set(err, CS_NOMEM, "no memory to count the uses of another key");
+        k->uses = more;
+        k->n_uses++;
+        more[i].uses = 0;
+        memcpy(more[i].spki_sha256, key->spki_sha256, 32);
+    }
     *out = k->uses[i].uses + 1;
     k->uses[i].uses += n;
     return CS_OK;

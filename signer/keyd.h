@@ -14,13 +14,7 @@
 
 #include "proto/signer_internal.pb-c.h"
 
-enum {
-    KEYD_PENDING = 64,
-    KEYD_TOGETHER = 32,
-    KEYD_PARTITIONS = 64,
-    KEYD_KEYS = 64,
-    KEYD_MAKINGS = 8
-};
+enum { KEYD_PENDING = 64, KEYD_TOGETHER = 32, KEYD_PARTITIONS = 64, KEYD_MAKINGS = 8 };
 
 /* Paths and names, borrowed. */
 struct keyd_options {
@@ -98,10 +92,10 @@ struct keyd {
     char producer_id[80];
     char boot_id[CS_UUID_TEXT];
     uint64_t sequence[KEYD_PARTITIONS]; /* last number given, by partition of cs.results */
-    struct {
+    struct keyd_use_count {
         uint8_t spki_sha256[32];
         uint64_t uses;
-    } uses[KEYD_KEYS];
+    } * uses; /* one for each key that this process has used */
     size_t n_uses;
     struct keyd_pending pending[KEYD_PENDING];
     struct keyd_making makings[KEYD_MAKINGS];

@@ -6,6 +6,7 @@
 #include "base/file.h"
 #include "base/guard.h"
 #include "base/hex.h"
+#include "base/mem.h"
 #include "base/str.h"
 #include "crypto/hash.h"
 
@@ -16,7 +17,7 @@
 #include <string.h>
 #include <sys/file.h>
 
-enum { HOUR_MS = 3600 * 1000, MAX_FILE = 256 * 1024, MODE = 0600 };
+enum { HOUR_MS = 3600 * 1000, MAX_FILE = 64 << 20, MODE = 0600 };
 
 /* One limit that a use falls under. */
 struct limit {
@@ -26,12 +27,48 @@ struct limit {
     size_t n; /* that are wanted */
 };
 
-/* "id level filled_ms"; false for anything else, and for more than there is room for. */
+void keyd_limits_done(struct keyd_limits *l)
+{
+    cs_free(l->buckets);
+    l->buckets = NULL;
+    l->n = l->capacity = 0;
+}
+
+/* Makes room for one bucket per line of the file, and for the key and the policy of this use. */
+static enum cs_rc reserve_buckets(struct keyd_limits *l, const struct cs_buf *file,
+                                  struct cs_err *err)
+{
+    size_t needed = 3; /* the last line may lack its line feed */
+    for (size_t i = 0; i < file->len; i++)
+        needed += file->ptr[i] == '\n' ? 1 : 0;
+    if (needed <= l->capacity)
+        return CS_OK;
+    struct keyd_bucket *more = cs_realloc(l->buckets, needed, sizeof(*more));
+    if (more == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory for the hourly limits");
+    l->buckets = more;
+    l->capacity = needed;
+    return CS_OK;
+}
+
+/* A bucket that was not used for an hour is full, and bucket_of creates it full again. Dropping it
+ * keeps deleted policies from accumulating in the file. */
+static void drop_idle_buckets(struct keyd_limits *l, int64_t now_ms)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < l->n; i++) {
+        if (now_ms - l->buckets[i].filled_ms < HOUR_MS)
+            l->buckets[kept++] = l->buckets[i];
+    }
+    l->n = kept;
+}
+
+/* Parses "id level filled_ms" into the next bucket. Returns false for anything else. */
 static bool parse_bucket(struct keyd_limits *l, char *line, int64_t now_ms)
 {
     char *level = strchr(line, ' ');
     char *end = NULL;
-    if (level == NULL || l->n == KEYD_BUCKETS)
+    if (level == NULL)
         return false;
     *level++ = '\0';
     struct keyd_bucket *k = &l->buckets[l->n++];
@@ -93,9 +130,12 @@ static enum cs_rc load(struct keyd_limits *l, int64_t now_ms, struct cs_err *err
                            "%s cannot be read; the uses of limited keys are counted there",
                            l->file);
     CS_TRY(cs_buf_add(&b, "", 1, err));
+    CS_TRY(reserve_buckets(l, &b, err));
     l->n = 0;
-    if (parse(l, (char *)b.ptr, now_ms))
+    if (parse(l, (char *)b.ptr, now_ms)) {
+        drop_idle_buckets(l, now_ms);
         return CS_OK;
+    }
     l->n = 0;
     l->since_ms = now_ms;
     return save(l, err);
@@ -116,8 +156,6 @@ static struct keyd_bucket *bucket_of(struct keyd_limits *l, const struct limit *
         if (strcmp(l->buckets[i].id, want->id) == 0)
             return &l->buckets[i];
     }
-    if (l->n == KEYD_BUCKETS)
-        return NULL;
     struct keyd_bucket *k = &l->buckets[l->n++];
     *k = (struct keyd_bucket){.level = CS_GUARD("keyd-limit-start") ? 0 : want->per_hour,
                               .filled_ms = l->since_ms};
@@ -126,17 +164,13 @@ static struct keyd_bucket *bucket_of(struct keyd_limits *l, const struct limit *
 }
 
 /* The bucket, filled until now; NULL where there is no limit. */
-static enum cs_rc bucket(struct keyd_limits *l, const struct limit *want, int64_t now_ms,
-                         struct keyd_bucket **out, struct cs_err *err)
+static struct keyd_bucket *bucket(struct keyd_limits *l, const struct limit *want, int64_t now_ms)
 {
-    *out = NULL;
     if (want->per_hour == 0)
-        return CS_OK;
-    if ((*out = bucket_of(l, want)) == NULL)
-        return cs_err_code(err, CS_RETRY, "keys.limits",
-                           "more than %d keys and policies have limits", KEYD_BUCKETS);
-    fill(*out, want->per_hour, now_ms);
-    return CS_OK;
+        return NULL;
+    struct keyd_bucket *k = bucket_of(l, want);
+    fill(k, want->per_hour, now_ms);
+    return k;
 }
 
 static enum cs_rc refuse(const struct keyd_limits *l, const struct limit *want,
@@ -192,11 +226,9 @@ static enum cs_rc limits_of(const struct cs_authorized *use, size_t n, struct li
 static enum cs_rc take(struct keyd_limits *l, const struct limit limits[2], int64_t now_ms,
                        struct cs_err *err)
 {
-    struct keyd_bucket *key = NULL;
-    struct keyd_bucket *policy = NULL;
     CS_TRY(load(l, now_ms, err));
-    CS_TRY(bucket(l, &limits[0], now_ms, &key, err));
-    CS_TRY(bucket(l, &limits[1], now_ms, &policy, err));
+    struct keyd_bucket *key = bucket(l, &limits[0], now_ms);
+    struct keyd_bucket *policy = bucket(l, &limits[1], now_ms);
     if (CS_GUARD("keyd-key-limit") && key != NULL && key->level < (double)limits[0].n)
         return refuse(l, &limits[0], key, err);
     if (CS_GUARD("keyd-policy-limit") && policy != NULL && policy->level < (double)limits[1].n)

@@ -4,8 +4,6 @@
 #pragma once
 #include "evidence/evidence.h"
 
-enum { KEYD_BUCKETS = 1024 };
-
 struct keyd_bucket {
     char id[72];       /* "key:" or "policy:" and its digest or id */
     double level;      /* uses that are left */
@@ -15,9 +13,13 @@ struct keyd_bucket {
 struct keyd_limits {
     const char *file; /* borrowed */
     int64_t since_ms; /* what was used before is not known: all of it, for who has no bucket */
-    struct keyd_bucket buckets[KEYD_BUCKETS];
+    struct keyd_bucket *buckets; /* of the keys and policies that were used in the last hour */
     size_t n;
+    size_t capacity;
 };
+
+/* Frees the buckets. The file stays. */
+void keyd_limits_done(struct keyd_limits *l);
 
 /* Begins the file where there is none, or none that is whole. From then on each limit fills, from
  * nothing: a new installation signs as soon as it has waited for its first signature, an hour later

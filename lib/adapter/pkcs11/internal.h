@@ -6,8 +6,6 @@
 #include <openssl/evp.h>
 #include <p11-kit/pkcs11.h>
 
-enum { MAX_KEYS = 64 };
-
 struct token_key {
     struct cs_key key;
     CK_OBJECT_HANDLE handle;
@@ -26,8 +24,11 @@ struct cs_pkcs11 {
     CK_SESSION_HANDLE session;
     bool open;
     bool pin_refused; /* one wrong PIN is enough: a token locks after three */
-    struct token_key keys[MAX_KEYS];
+    /* The first n_keys slots hold the keys found in this session. A caller can still point to a key
+     * of a lost session, so slots are reused and freed only when the token is closed. */
+    struct token_key **keys;
     size_t n_keys;
+    size_t n_slots;
     struct cs_keys port;
 };
 

@@ -23,7 +23,7 @@ void cs_pkcs11_freep(struct cs_pkcs11 **t)
 static void forget_session(struct cs_pkcs11 *t)
 {
     for (size_t i = 0; i < t->n_keys; i++)
-        pkcs11_key_done(&t->keys[i]);
+        pkcs11_key_done(t->keys[i]);
     t->n_keys = 0;
     if (t->open)
         t->fn->C_CloseSession(t->session);
@@ -184,11 +184,24 @@ enum cs_rc pkcs11_session(struct cs_pkcs11 *t, struct cs_err *err)
     return rc;
 }
 
+static enum cs_rc add_slot(struct cs_pkcs11 *t, struct cs_err *err)
+{
+    struct token_key **more = cs_realloc(t->keys, t->n_slots + 1, sizeof(struct token_key *));
+    if (more == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    t->keys = more;
+    more[t->n_slots] = cs_calloc(1, sizeof(struct token_key));
+    if (more[t->n_slots] == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    t->n_slots++;
+    return CS_OK;
+}
+
 static enum cs_rc load_key(struct cs_pkcs11 *t, const char *label, struct cs_err *err)
 {
-    struct token_key *k = &t->keys[t->n_keys];
-    if (t->n_keys == MAX_KEYS)
-        return cs_err_set(err, CS_LIMIT, "more than %d keys in use", MAX_KEYS);
+    if (t->n_keys == t->n_slots)
+        CS_TRY(add_slot(t, err));
+    struct token_key *k = t->keys[t->n_keys];
     *k = (struct token_key){0};
     CS_TRY(pkcs11_private_key(t, label, &k->handle, err));
     CS_TRY(pkcs11_public_half(t, k, label, err));
@@ -208,13 +221,13 @@ static enum cs_rc find_key(void *self, const char *label, const struct cs_key **
     struct cs_pkcs11 *t = self;
     CS_TRY(pkcs11_session(t, err));
     for (size_t i = 0; i < t->n_keys; i++) {
-        if (strcmp(t->keys[i].label, label) == 0) {
-            *out = &t->keys[i].key;
+        if (strcmp(t->keys[i]->label, label) == 0) {
+            *out = &t->keys[i]->key;
             return CS_OK;
         }
     }
     CS_TRY(load_key(t, label, err));
-    *out = &t->keys[t->n_keys - 1].key;
+    *out = &t->keys[t->n_keys - 1]->key;
     return CS_OK;
 }
 
@@ -268,6 +281,9 @@ void cs_pkcs11_close(struct cs_pkcs11 *t)
         p11_kit_module_finalize(t->fn);
     if (t->fn != NULL)
         p11_kit_module_release(t->fn);
+    for (size_t i = 0; i < t->n_slots; i++)
+        cs_free(t->keys[i]);
+    cs_free(t->keys);
     cs_free(t->token_label);
     cs_free(t->pin_file);
     cs_free(t);

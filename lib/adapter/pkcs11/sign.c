@@ -135,8 +135,8 @@ static bool verifies(const struct token_key *k, const struct cs_sign_input *in, 
 static const struct token_key *own(const struct cs_pkcs11 *t, const struct cs_key *key)
 {
     for (size_t i = 0; i < t->n_keys; i++) {
-        if (&t->keys[i].key == key)
-            return &t->keys[i];
+        if (&t->keys[i]->key == key)
+            return t->keys[i];
     }
     return NULL;
 }

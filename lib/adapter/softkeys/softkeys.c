@@ -19,13 +19,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum {
-    MAX_KEYS = 64,
-    MAX_PATH = 1024,
-    MAX_PASSPHRASE = 512,
-    MAX_SIGNATURE = 1024,
-    MAX_PEM = 65536
-};
+enum { MAX_PATH = 1024, MAX_PASSPHRASE = 512, MAX_SIGNATURE = 1024, MAX_PEM = 65536 };
 #define ID_LINE "Made as: "
 
 struct soft_key {
@@ -39,8 +33,11 @@ struct cs_softkeys {
     char *directory;
     char *passphrase_file;
     bool refused; /* a wrong passphrase is not tried again until resume */
-    struct soft_key keys[MAX_KEYS];
+    /* The first n slots are in use. A caller can still point to a forgotten key, so slots are
+     * reused and freed only at close. */
+    struct soft_key **keys;
     size_t n;
+    size_t n_slots;
     struct cs_keys port;
 };
 
@@ -107,22 +104,35 @@ static enum cs_rc read_key(struct cs_softkeys *s, const char *path, const char *
                        "the passphrase does not open the key '%s'", label);
 }
 
+static enum cs_rc add_slot(struct cs_softkeys *s, struct cs_err *err)
+{
+    struct soft_key **more = cs_realloc(s->keys, s->n_slots + 1, sizeof(struct soft_key *));
+    if (more == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    s->keys = more;
+    more[s->n_slots] = cs_calloc(1, sizeof(struct soft_key));
+    if (more[s->n_slots] == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    s->n_slots++;
+    return CS_OK;
+}
+
 static enum cs_rc find_key(void *self, const char *label, const struct cs_key **out,
                            struct cs_err *err)
 {
     struct cs_softkeys *s = self;
     char path[MAX_PATH];
     for (size_t i = 0; i < s->n; i++) {
-        if (strcmp(s->keys[i].label, label) == 0) {
-            *out = &s->keys[i].key;
+        if (strcmp(s->keys[i]->label, label) == 0) {
+            *out = &s->keys[i]->key;
             return CS_OK;
         }
     }
     if (s->refused)
         return cs_err_code(err, CS_DENIED, "keys.pin_incorrect",
                            "the passphrase was refused before; correct it, then say resume");
-    if (s->n == MAX_KEYS)
-        return cs_err_set(err, CS_LIMIT, "more than %d keys", MAX_KEYS);
+    if (s->n == s->n_slots)
+        CS_TRY(add_slot(s, err));
     CS_TRY(path_of(s, label, path, err));
     struct soft_key k = {.label = NULL};
     CS_TRY(read_key(s, path, label, &k.pkey, err));
@@ -134,8 +144,8 @@ static enum cs_rc find_key(void *self, const char *label, const struct cs_key **
         cs_free(k.label);
         return rc;
     }
-    s->keys[s->n] = k;
-    *out = &s->keys[s->n++].key;
+    *s->keys[s->n] = k;
+    *out = &s->keys[s->n++]->key;
     return CS_OK;
 }
 
@@ -187,8 +197,8 @@ static enum cs_rc sign_digest(const struct soft_key *k, const struct cs_sign_inp
 static const struct soft_key *own(const struct cs_softkeys *s, const struct cs_key *key)
 {
     for (size_t i = 0; i < s->n; i++) {
-        if (&s->keys[i].key == key)
-            return &s->keys[i];
+        if (&s->keys[i]->key == key)
+            return s->keys[i];
     }
     return NULL;
 }
@@ -222,9 +232,9 @@ static void forget(void *self)
 {
     struct cs_softkeys *s = self;
     for (size_t i = 0; i < s->n; i++) {
-        EVP_PKEY_free(s->keys[i].pkey);
-        cs_free(s->keys[i].label);
-        cs_free(s->keys[i].spki);
+        EVP_PKEY_free(s->keys[i]->pkey);
+        cs_free(s->keys[i]->label);
+        cs_free(s->keys[i]->spki);
     }
     s->n = 0;
 }
@@ -234,6 +244,9 @@ void cs_softkeys_close(struct cs_softkeys *s)
     if (s == NULL)
         return;
     forget(s);
+    for (size_t i = 0; i < s->n_slots; i++)
+        cs_free(s->keys[i]);
+    cs_free(s->keys);
     cs_free(s->directory);
     cs_free(s->passphrase_file);
     cs_free(s);

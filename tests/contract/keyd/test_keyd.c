@@ -485,6 +485,30 @@ static void signs_no_more_often_than_the_floor_allows(void **state)
     is_limited(w, "the signing key may make 2 signatures an hour");
 }
 
+/* Other organizations' policies must not crowd this one out, and unused ones must not accumulate.
+ */
+static void signs_beside_thousands_of_other_limits(void **state)
+{
+    enum { OTHERS = 3000, HOUR_MS = 3600000 };
+    struct world *w = *state;
+    struct cs_err err = {0};
+    CS_AUTO_BUF file = CS_BUF_INIT(1 << 20);
+    CS_AUTO_BUF after = CS_BUF_INIT(1 << 20);
+    assert_ok(cs_buf_addf(&file, &err, "since 0 %d\n", OTHERS), &err);
+    for (int i = 0; i < OTHERS; i++) {
+        const long long used_ms = cs_now_ms() - (i % 2 == 0 ? 1000 : 2 * HOUR_MS);
+        assert_ok(cs_buf_addf(&file, &err, "policy:other-%d 0 %lld\n", i, used_ms), &err);
+    }
+    assert_ok(cs_buf_add(&file, "", 1, &err), &err);
+    limited_world(w, 0, 1);
+    put_uses(w, (const char *)file.ptr);
+    world_start_keyd(w);
+    assert_ok(use_key(w, &err), &err);
+    is_limited(w, "the signing policy may make 1 signatures an hour");
+    assert_ok(cs_file_read(w->paths[6], &after, &err), &err);
+    assert_memory_equal(after.ptr, "since 0 1501\n", 13);
+}
+
 /* Where it is not known what was used, everything may have been. */
 static void gains_nothing_by_a_lost_count(void **state)
 {
@@ -898,6 +922,7 @@ int main(void)
         PROMISE(signs_nothing_that_was_revoked),
         PROMISE(signs_no_more_often_than_the_policy_allows),
         PROMISE(signs_no_more_often_than_the_floor_allows),
+        PROMISE(signs_beside_thousands_of_other_limits),
         PROMISE(gains_nothing_by_a_lost_count),
         PROMISE(signs_on_a_new_installation),
         PROMISE(makes_others_while_one_is_kept),

@@ -105,6 +105,20 @@ static void makes_a_key_and_its_request(void **state)
     assert_memory_equal(facts.spki_sha256, made->key_spki_sha256.data, 32);
 }
 
+/* One organization's keys must not use up a table that the other organizations need. */
+static void creates_more_than_64_keys(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    world_start_keyd(w);
+    for (int i = 0; i < 66; i++) {
+        char label[16];
+        snprintf(label, sizeof(label), "key-%d", i);
+        Cs__Commands__KeyRequested m = words(label);
+        assert_ok(make(w, asked(w, &m), &err), &err);
+    }
+}
+
 /* A job that comes again, to this keyd or to the next one, makes no second key. */
 static void makes_it_once(void **state)
 {
@@ -340,6 +354,7 @@ int main(void)
 #define PROMISE(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
     const struct CMUnitTest tests[] = {PROMISE(makes_a_key_and_its_request),
                                        PROMISE(makes_it_once),
+                                       PROMISE(creates_more_than_64_keys),
                                        PROMISE(a_new_key_may_certify_itself),
                                        PROMISE(takes_no_label_twice),
                                        PROMISE(finds_no_key_that_is_not_there),

@@ -344,6 +344,33 @@ static void a_key_that_was_made_twice_is_taken_back(void **state)
     end(&b);
 }
 
+static void signs_with_more_than_64_keys(void **state)
+{
+    (void)state;
+    static const uint8_t digest[32] = {1};
+    const struct cs_sign_input in = {CS_SCHEME_ECDSA, "sha256", cs_bytes(digest, 32)};
+    const struct cs_key *keys[66];
+    struct cs_err err = {0};
+    struct backend b;
+    begin(&b, true);
+    for (size_t i = 0; i < 66; i++) {
+        char label[16];
+        snprintf(label, sizeof(label), "key-%zu", i);
+        assert_ok(generate(&b, label, "ec-p256", &err), &err);
+    }
+    for (size_t i = 0; i < 66; i++) {
+        char label[16];
+        snprintf(label, sizeof(label), "key-%zu", i);
+        assert_ok(b.keys->find(b.keys->self, label, &keys[i], &err), &err);
+    }
+    for (size_t i = 0; i < 66; i += 65) {
+        CS_AUTO_BUF sig = CS_BUF_INIT(1024);
+        assert_ok(b.keys->sign(b.keys->self, keys[i], &in, &sig, &err), &err);
+        assert_true(verifies(keys[i], &in, cs_buf_view(&sig)));
+    }
+    end(&b);
+}
+
 static void suite(bool token)
 {
     struct backend b;
@@ -373,6 +400,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(software_keys_keep_the_contract),
         cmocka_unit_test(a_token_keeps_the_contract),
+        cmocka_unit_test(signs_with_more_than_64_keys),
         cmocka_unit_test(a_key_that_was_made_twice_is_taken_back),
         cmocka_unit_test(a_bad_signature_never_leaves),
         cmocka_unit_test(what_a_new_session_may_cure_is_tried_again)};
