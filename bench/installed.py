@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 ROOT = str(Path(__file__).resolve().parent.parent)
-BUILD = os.environ.get("COUNTERSIGN_BUILD", f"{ROOT}/build/release")
+BUILD = os.environ.get("COUNTERSIGN_BUILD", f"{ROOT}/build/bench")
 GIVEN = os.environ.get("COUNTERSIGN_RUN")
 # Servers as for steady load, and a token that may call as often as the machine answers.
 SETTINGS = {"COUNTERSIGN_STACK_SIZE": "large", "COUNTERSIGN_LIMITS_REQUESTS_PER_MINUTE": "10000000"}
@@ -37,6 +37,14 @@ class Installation(NamedTuple):
 def env_of(path: str) -> dict[str, str]:
     out = subprocess.run(["bash", "-c", f". '{path}' && env -0"], capture_output=True, check=True).stdout
     return dict(kv.split("=", 1) for kv in out.decode().split("\0") if "=" in kv)
+
+
+def build() -> None:
+    """Builds the benchmarks, unless COUNTERSIGN_BUILD names an existing build."""
+    if "COUNTERSIGN_BUILD" not in os.environ:
+        for command in (["cmake", "--preset", "bench"], ["cmake", "--build", "--preset", "bench"]):
+            subprocess.run(command, cwd=ROOT, stdout=sys.stderr, check=True)
+        os.environ["COUNTERSIGN_BUILD"] = BUILD  # ./quickstart then starts these programs
 
 
 def quickstart(*words: str, env: dict[str, str] | None = None) -> None:
