@@ -1,4 +1,4 @@
-/* What is the same for every container; see container.h.
+/* Implements the unpacking limits and the entry access that all container formats share.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "format/container.h"
 
@@ -33,12 +33,12 @@ enum cs_rc cs_unpack_claim(struct cs_unpack *left, const char *path, uint64_t si
     return CS_OK;
 }
 
-static enum cs_rc take(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
+static enum cs_rc append_to_spool(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
 {
     return cs_spool_add(ctx, p, n, err);
 }
 
-static enum cs_rc leave(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
+static enum cs_rc discard(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
 {
     (void)ctx;
     (void)p;
@@ -52,12 +52,12 @@ enum cs_rc cs_entry_open(const struct cs_container *c, const struct cs_part *in,
                          struct cs_err *err)
 {
     const uint64_t from = room->end;
-    if (e->plain) { /* read once, for its checksum */
-        CS_TRY(c->read(in, e, leave, NULL, err));
+    if (e->plain) { /* read it once to verify the checksum */
+        CS_TRY(c->read(in, e, discard, NULL, err));
         *out = e->data;
         return CS_OK;
     }
-    CS_TRY(c->read(in, e, take, room, err));
+    CS_TRY(c->read(in, e, append_to_spool, room, err));
     *out = cs_spool_since(room, from);
     return CS_OK;
 }

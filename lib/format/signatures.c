@@ -1,4 +1,4 @@
-/* A signature and those nested in it, one by one; see signatures.h.
+/* Visits an existing signature and each signature nested in it; see signatures.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "signatures.h"
 
@@ -8,16 +8,16 @@
 #include <openssl/x509.h>
 #include <string.h>
 
-/* What is done with each. */
+/* The action to apply to each signature, and its arguments. */
 struct visitor {
-    void (*visit)(const struct visitor *v, PKCS7 *p7); /* NULL: what stands there is none */
+    void (*visit)(const struct visitor *v, PKCS7 *p7); /* p7 is NULL if it could not be parsed */
     struct signature_judge *judge;
     struct cs_inspected *out;
     const char **names;
     size_t *n;
 };
 
-static void visit_judge(const struct visitor *v, PKCS7 *p7)
+static void visit_validate(const struct visitor *v, PKCS7 *p7)
 {
     if (v->out->n_signers < CS_MAX_SIGNERS)
         signature_judge(v->judge, p7, &v->out->signers[v->out->n_signers++]);
@@ -35,7 +35,7 @@ static void visit_algorithm(const struct visitor *v, PKCS7 *p7)
         v->names[(*v->n)++] = name;
 }
 
-/* Signatures that were appended sit inside the primary's unsigned attributes. */
+/* Appended signatures are stored in the unsigned attributes of the primary signature. */
 static void visit_nested(const struct visitor *v, const PKCS7 *p7)
 {
     const STACK_OF(PKCS7_SIGNER_INFO) *sis = p7->d.sign->signer_info;
@@ -75,11 +75,10 @@ void signatures_algorithms(struct cs_bytes der, const char *names[CS_MAX_DIGESTS
 
 void signatures_judge(struct signature_judge *judge, struct cs_bytes der, struct cs_inspected *out)
 {
-    visit(&(struct visitor){.visit = visit_judge, .judge = judge, .out = out}, der);
+    visit(&(struct visitor){.visit = visit_validate, .judge = judge, .out = out}, der);
 }
 
-/* --- what becomes of them -----------------------------------------------------------------------
- */
+/* --- summary of the results ------------------------------------------------------------------- */
 
 size_t signatures_right(const struct cs_inspected *in)
 {

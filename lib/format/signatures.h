@@ -1,20 +1,25 @@
-/* Authenticode signatures that a file brought along, wherever its format keeps them: whose they
- * are, and what becomes of them. Inside lib/format only. SPDX-License-Identifier: Apache-2.0 */
+/* Validates the existing Authenticode signatures of a file, in any format, and describes what
+ * signing will do to them. Private to lib/format.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "format/format.h"
 
 struct signature_judge;
 
-/* Adds the algorithms that the file must be hashed with to judge this signature and what is nested
- * in it, as far as there is room. */
+/* Adds to 'names', which has *n elements, the hash algorithms needed to validate the signature
+ * 'der' and those nested in it. Skips duplicates and stops at CS_MAX_DIGESTS. */
 void signatures_algorithms(struct cs_bytes der, const char *names[CS_MAX_DIGESTS], size_t *n);
-/* Judges both; bytes that are no signature are told as one that is broken. */
+/* Validates the signature 'der' and those nested in it, and appends the results to out->signers.
+ * Sets out->more_signers if they do not fit. Bytes that cannot be parsed are reported as one broken
+ * signature. */
 void signatures_judge(struct signature_judge *judge, struct cs_bytes der, struct cs_inspected *out);
 
+/* Returns the number of valid signatures in in->signers. */
 size_t signatures_right(const struct cs_inspected *in);
-/* There are some, and none that a reader could take for one of this file: an unknown hash may be
- * right. */
+/* Returns true if the file has signatures and all are known to be invalid. A signature with an
+ * unknown hash algorithm may be valid, so it makes the result false. */
 bool signatures_all_broken(const struct cs_inspected *in);
-/* What becomes of them, in a sentence; 'where' the new one goes, for those that stay. NULL without
+/* Returns a sentence, allocated in 'a', that states whether the existing signatures are kept or
+ * replaced. If they are kept, 'where' completes "The new one ...". Returns NULL if out of
  * memory. */
 const char *signatures_say(struct cs_arena *a, const struct cs_inspected *in, const char *where);

@@ -1,4 +1,4 @@
-/* Inspection and assembly by what a format says of itself; see signed.h.
+/* Inspects and assembles files through the callbacks of a struct signed_format; see signed.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "signed.h"
 
@@ -23,7 +23,7 @@ static void hashes_done(struct signed_hashes *h)
     cs_free(h->lists);
 }
 
-static EVP_MD_CTX *begin(const char *algorithm)
+static EVP_MD_CTX *new_hash(const char *algorithm)
 {
     const EVP_MD *md = EVP_get_digestbyname(algorithm);
     EVP_MD_CTX *ctx = md == NULL ? NULL : EVP_MD_CTX_new();
@@ -37,10 +37,10 @@ static enum cs_rc hashes_begin(struct signed_hashes *h, bool file, const char *c
                                size_t n, struct cs_err *err)
 {
     h->lists = cs_calloc(n + 1, sizeof(*h->lists));
-    if (h->lists == NULL || (file && (h->file = begin("sha256")) == NULL))
+    if (h->lists == NULL || (file && (h->file = new_hash("sha256")) == NULL))
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (; h->n < n; h->n++) {
-        h->image[h->n] = begin(algorithms[h->n]);
+        h->image[h->n] = new_hash(algorithms[h->n]);
         if (h->image[h->n] == NULL)
             return cs_err_set(err, CS_INVALID, "no digest is called \"%.40s\"", algorithms[h->n]);
     }
@@ -85,8 +85,8 @@ enum cs_rc signed_next(const struct signed_hashes *h, const char *tag, struct cs
     return CS_OK;
 }
 
-static void end(const struct signed_hashes *h, const char *const *names,
-                struct cs_format_digest out[CS_MAX_DIGESTS])
+static void finish_digests(const struct signed_hashes *h, const char *const *names,
+                           struct cs_format_digest out[CS_MAX_DIGESTS])
 {
     for (size_t i = 0; i < h->n; i++) {
         unsigned len = 0;
@@ -103,9 +103,10 @@ static void end(const struct signed_hashes *h, const char *const *names,
 /* --- inspection ---------------------------------------------------------------------------------
  */
 
-/* Windows judges a file by its first signature, and looks for others in it. */
-static enum cs_rc settle(const struct signed_format *is, struct cs_arena *a,
-                         struct cs_inspected *out, struct cs_err *err)
+/* Decides whether existing signatures are kept. Windows validates a file by its first signature and
+ * looks for others inside it, so appending requires a valid first signature. */
+static enum cs_rc resolve_existing(const struct signed_format *is, struct cs_arena *a,
+                                   struct cs_inspected *out, struct cs_err *err)
 {
     out->existing = "";
     out->append = out->append && !signatures_all_broken(out);
@@ -125,20 +126,20 @@ static enum cs_rc settle(const struct signed_format *is, struct cs_arena *a,
     return out->existing != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-static void judge(const struct signed_format *is, struct cs_bytes signature,
-                  const char *const *names, const struct signed_hashes *h, struct cs_arena *a,
-                  struct cs_inspected *out)
+static void validate_existing(const struct signed_format *is, struct cs_bytes signature,
+                              const char *const *names, const struct signed_hashes *h,
+                              struct cs_arena *a, struct cs_inspected *out)
 {
     struct cs_format_digest digests[CS_MAX_DIGESTS] = {0};
-    end(h, names, digests);
+    finish_digests(h, names, digests);
     CS_CLEANUP(signature_judge_done)
-    struct signature_judge by = {.roots = out->roots,
-                                 .digests = digests,
-                                 .n_digests = h->n,
-                                 .arena = a,
-                                 .catalog = is->catalog};
+    struct signature_judge validator = {.roots = out->roots,
+                                        .digests = digests,
+                                        .n_digests = h->n,
+                                        .arena = a,
+                                        .catalog = is->catalog};
     if (signature.len > 0)
-        signatures_judge(&by, signature, out);
+        signatures_judge(&validator, signature, out);
     memcpy(out->digests, digests, out->n_digests * sizeof(digests[0]));
 }
 
@@ -165,10 +166,10 @@ enum cs_rc signed_inspect(const struct signed_question *q, struct cs_arena *a,
                                  .append = out->append};
     if (h.file != NULL)
         EVP_DigestFinal_ex(h.file, out->sha256, NULL);
-    judge(q->is, is.signature, names, &h, a, out);
+    validate_existing(q->is, is.signature, names, &h, a, out);
     if (q->is->describe != NULL)
         CS_TRY(q->is->describe(q->file, &is, a, out, err));
-    return settle(q->is, a, out, err);
+    return resolve_existing(q->is, a, out, err);
 }
 
 /* --- assembly -----------------------------------------------------------------------------------
@@ -182,7 +183,7 @@ static enum cs_rc digest_of(const struct signed_format *is, const struct cs_part
     CS_CLEANUP(hashes_done) struct signed_hashes h = {.n = 0};
     CS_TRY(hashes_begin(&h, false, &algorithm, 1, err));
     CS_TRY(is->hash(in, file, &h, err));
-    end(&h, &algorithm, digests);
+    finish_digests(&h, &algorithm, digests);
     *out = digests[0];
     return CS_OK;
 }
@@ -194,16 +195,16 @@ enum cs_rc signed_assemble(const struct signed_format *is, const struct cs_part 
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     struct signed_file file = {.own = NULL};
     struct cs_format_digest digest = {.algorithm = ""};
-    CS_AUTO_BUF made = CS_BUF_INIT(SIGNED_MAX);
+    CS_AUTO_BUF new_signature = CS_BUF_INIT(SIGNED_MAX);
     CS_AUTO_BUF both = CS_BUF_INIT(2 * SIGNED_MAX);
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(is->open(in, a, &file, err));
     if (signer->algorithm != NULL)
         CS_TRY(digest_of(is, in, &file, signer->algorithm, &digest, err));
-    CS_TRY(signer->sign(signer->ctx, &digest, &made, err));
+    CS_TRY(signer->sign(signer->ctx, &digest, &new_signature, err));
     if (!signer->append || file.signature.len == 0)
-        return is->write(in, &file, cs_buf_view(&made), out, err);
-    CS_TRY(cs_authenticode_nest(file.signature, cs_buf_view(&made), &both, err));
+        return is->write(in, &file, cs_buf_view(&new_signature), out, err);
+    CS_TRY(cs_authenticode_nest(file.signature, cs_buf_view(&new_signature), &both, err));
     return is->write(in, &file, cs_buf_view(&both), out, err);
 }

@@ -1,4 +1,5 @@
-/* Reads a cabinet's header and folders; see cab.h. SPDX-License-Identifier: Apache-2.0 */
+/* Parses and validates the header and folder table of a cabinet; see cab.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "cab.h"
 
 #include "base/guard.h"
@@ -6,15 +7,15 @@
 #include <string.h>
 
 enum {
-    FLAG_BEFORE = 1, /* the set goes on in another file */
-    FLAG_BEHIND = 2,
+    FLAG_PREV = 1, /* the set continues in another cabinet */
+    FLAG_NEXT = 2,
     FLAG_RESERVE = 4,
-    RESERVE = 4, /* sizes of the reserved areas */
-    NAMES_A_SIGNATURE = 20,
+    RESERVE = 4, /* length of the fields that hold the sizes of the reserved areas */
+    SIGNATURE_RESERVE = 20,
     MAX_PADDING = 7
 };
 
-static enum cs_rc bad(struct cs_err *err, const char *code, uint64_t at, const char *what)
+static enum cs_rc reject(struct cs_err *err, const char *code, uint64_t at, const char *what)
 {
     cs_err_code(err, CS_INVALID, code, "%s (offset %llu)", what, (unsigned long long)at);
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
@@ -25,32 +26,34 @@ static enum cs_rc read_header(const struct cs_part *f, struct cab_layout *l, str
     const uint8_t *h = l->header;
     if (f->size < CAB_HEADER || cs_part_read(f, l->header, CAB_HEADER, 0, NULL) != CS_OK ||
         memcmp(h, "MSCF", 4) != 0)
-        return bad(err, "cab.not_cab", 0, "it does not begin like a cabinet: MSCF is expected");
+        return reject(err, "cab.not_cab", 0, "it does not begin like a cabinet: MSCF is expected");
     l->end = cab_u32(h + 8);
     l->n_folders = cab_u16(h + 26);
     if (l->end > f->size || l->end < CAB_HEADER)
-        return bad(err, "cab.truncated", 8,
-                   "the cabinet says that it has more bytes than the file: it was cut off, or "
-                   "changed. Make it again");
-    if (CS_GUARD("cab-volumes") && (cab_u16(h + 30) & (FLAG_BEFORE | FLAG_BEHIND)) != 0)
-        return bad(err, "cab.volumes", 30,
-                   "it is a part of a set of several cabinets, and only a single one can be "
-                   "signed: pack the files into one");
+        return reject(err, "cab.truncated", 8,
+                      "the cabinet says that it has more bytes than the file: it was cut off, or "
+                      "changed. Make it again");
+    if (CS_GUARD("cab-volumes") && (cab_u16(h + 30) & (FLAG_PREV | FLAG_NEXT)) != 0)
+        return reject(err, "cab.volumes", 30,
+                      "it is a part of a set of several cabinets, and only a single one can be "
+                      "signed: pack the files into one");
     if ((cab_u16(h + 30) & ~(uint32_t)FLAG_RESERVE) != 0)
-        return bad(err, "cab.flags", 30, "it has flags that nobody knows: make it again");
+        return reject(err, "cab.flags", 30, "it has flags that nobody knows: make it again");
     return CS_OK;
 }
 
-/* What makers leave free for a signature is dropped; what somebody uses would be lost. */
+/* Signing replaces the reserved area. Some tools leave it zeroed for a signature; any other content
+ * would be lost, so it is rejected. */
 static enum cs_rc check_unused(const struct cs_part *f, uint32_t at, uint32_t n, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     CS_TRY(cs_part_window(&w, f, at, n, err));
     for (uint32_t i = 0; i < n; i++) {
         if (w.p[i] != 0)
-            return bad(err, "cab.reserve", at + i,
-                       "its header has a reserved area that is in use, and a signature would take "
-                       "its place: make it without one");
+            return reject(
+                err, "cab.reserve", at + i,
+                "its header has a reserved area that is in use, and a signature would take "
+                "its place: make it without one");
     }
     return CS_OK;
 }
@@ -58,7 +61,7 @@ static enum cs_rc check_unused(const struct cs_part *f, uint32_t at, uint32_t n,
 static enum cs_rc read_reserve(const struct cs_part *f, struct cab_layout *l, struct cs_err *err)
 {
     uint8_t sizes[RESERVE];
-    uint8_t area[NAMES_A_SIGNATURE];
+    uint8_t area[SIGNATURE_RESERVE];
     l->folders_at = CAB_HEADER;
     if ((cab_u16(l->header + 30) & FLAG_RESERVE) == 0)
         return CS_OK;
@@ -67,14 +70,15 @@ static enum cs_rc read_reserve(const struct cs_part *f, struct cab_layout *l, st
         CS_TRY(cs_part_read(f, sizes, sizeof(sizes), CAB_HEADER, err));
     const uint32_t n = l->end >= at ? cab_u16(sizes) : 0;
     if (l->end < at + n)
-        return bad(err, "cab.truncated", CAB_HEADER,
-                   "the reserved area of its header does not lie in it: make it again");
+        return reject(err, "cab.truncated", CAB_HEADER,
+                      "the reserved area of its header does not lie in it: make it again");
     l->folders_at = at + n;
     if (sizes[2] != 0 || sizes[3] != 0)
-        return bad(err, "cab.reserve", CAB_HEADER + 2,
-                   "its folders or blocks have reserved areas, which no signed cabinet has: make "
-                   "it without them");
-    if (n != NAMES_A_SIGNATURE)
+        return reject(
+            err, "cab.reserve", CAB_HEADER + 2,
+            "its folders or blocks have reserved areas, which no signed cabinet has: make "
+            "it without them");
+    if (n != SIGNATURE_RESERVE)
         return check_unused(f, at, n, err);
     CS_TRY(cs_part_read(f, area, sizeof(area), at, err));
     if (cab_u32(area) != 0x00100000)
@@ -92,15 +96,16 @@ static enum cs_rc check_end(const struct cs_part *f, const struct cab_layout *l,
     const uint64_t end = (uint64_t)l->end + l->signature_len;
     if (is_signed && (l->signature_at != l->end || l->signature_len == 0 ||
                       l->signature_len > SIGNED_MAX || end > f->size))
-        return bad(err, "cab.signature", CAB_HEADER + RESERVE + 4,
-                   "the signature that its header names does not stand behind the cabinet: it was "
-                   "cut off, or changed. Make it again");
+        return reject(
+            err, "cab.signature", CAB_HEADER + RESERVE + 4,
+            "the signature that its header names does not stand behind the cabinet: it was "
+            "cut off, or changed. Make it again");
     const uint64_t rest = f->size - end;
     if (rest > 0 && rest <= MAX_PADDING)
         CS_TRY(cs_part_read(f, padding, (size_t)rest, end, err));
     if (CS_GUARD("cab-trailing-data") && rest > 0 &&
         (!is_signed || rest > MAX_PADDING || memcmp(padding, zeros, (size_t)rest) != 0))
-        return bad(
+        return reject(
             err, "cab.trailing_data", end,
             "bytes follow the cabinet that belong to nothing: cut them off, or pack it anew");
     return CS_OK;
@@ -111,11 +116,11 @@ static enum cs_rc read_folders(const struct cs_part *f, struct cs_arena *a, stru
 {
     const uint32_t size = l->n_folders * CAB_FOLDER;
     const uint32_t files = cab_u32(l->header + 16);
-    const uint64_t behind = (uint64_t)l->folders_at + size;
-    if (behind > l->end || files < behind ||
+    const uint64_t folders_end = (uint64_t)l->folders_at + size;
+    if (folders_end > l->end || files < folders_end ||
         files + (uint64_t)cab_u16(l->header + 28) * (CAB_FILE + 1) > l->end)
-        return bad(err, "cab.truncated", 16,
-                   "its folders and files do not lie in it: make it again");
+        return reject(err, "cab.truncated", 16,
+                      "its folders and files do not lie in it: make it again");
     l->folders = cs_arena_alloc(a, size);
     if (l->folders == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -123,9 +128,9 @@ static enum cs_rc read_folders(const struct cs_part *f, struct cs_arena *a, stru
     for (unsigned i = 0; i < l->n_folders; i++) {
         const uint8_t *folder = l->folders + i * (size_t)CAB_FOLDER;
         const uint32_t data = cab_u32(folder);
-        if (data < behind || data + (uint64_t)cab_u16(folder + 4) * CAB_BLOCK > l->end)
-            return bad(err, "cab.truncated", l->folders_at + i * (uint64_t)CAB_FOLDER,
-                       "what is in one of its folders does not lie in it: make it again");
+        if (data < folders_end || data + (uint64_t)cab_u16(folder + 4) * CAB_BLOCK > l->end)
+            return reject(err, "cab.truncated", l->folders_at + i * (uint64_t)CAB_FOLDER,
+                          "what is in one of its folders does not lie in it: make it again");
     }
     return CS_OK;
 }

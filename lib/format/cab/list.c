@@ -1,5 +1,5 @@
-/* What is in a cabinet. Every byte must have a place: header, folders, files and blocks follow each
- * other without a gap, and so do the files in an unpacked folder.
+/* Lists the files in a cabinet. To rule out hidden data, the header, folder table, file table and
+ * blocks must follow each other without gaps, and so must the files in an unpacked folder.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cab.h"
 
@@ -13,7 +13,7 @@
 enum {
     NAME_MAX_BYTES = 256,
     IS_UTF8 = 0x80,
-    SPANS = 0xfffd /* and more: in other cabinets, too */
+    SPANS = 0xfffd /* folder indexes from here up mark files that span cabinets */
 };
 
 struct listing {
@@ -42,7 +42,7 @@ static enum cs_rc nomem(struct cs_err *err)
                        "what the cabinet says of its files needs too much memory");
 }
 
-static enum cs_rc bad(struct cs_err *err, const char *code, uint64_t at, const char *what)
+static enum cs_rc reject(struct cs_err *err, const char *code, uint64_t at, const char *what)
 {
     cs_err_code(err, CS_INVALID, code, "%s (offset %llu). Make the cabinet again", what,
                 (unsigned long long)at);
@@ -62,13 +62,13 @@ static enum cs_rc read_folder(const struct listing *l, const uint8_t *entry, str
                              .method = cab_u16(entry + 6)};
     for (uint32_t i = 0; i < f->blocks; i++) {
         if (end - f->end < CAB_BLOCK)
-            return bad(err, "cab.truncated", f->end, "a folder ends behind the cabinet");
+            return reject(err, "cab.truncated", f->end, "a folder ends behind the cabinet");
         CS_TRY(cs_part_read(l->in, head, sizeof(head), f->end, err));
         const uint32_t size = cab_u16(head + 6);
         if (cab_u16(head + 4) > end - f->end - CAB_BLOCK)
-            return bad(err, "cab.truncated", f->end, "a folder ends behind the cabinet");
+            return reject(err, "cab.truncated", f->end, "a folder ends behind the cabinet");
         if (size == 0 || size > CAB_PLAIN)
-            return bad(err, "cab.data", f->end, "a block has an impossible size");
+            return reject(err, "cab.data", f->end, "a block has an impossible size");
         f->end += CAB_BLOCK + cab_u16(head + 4);
         f->size += size;
     }
@@ -83,15 +83,15 @@ static enum cs_rc read_folders(struct listing *l, struct cs_err *err)
         struct cab_folder *f = &l->cabinet->folders[i];
         CS_TRY(read_folder(l, layout->folders + i * (size_t)CAB_FOLDER, f, err));
         if (CS_GUARD("cab-hidden") && f->blocks > 0 && f->at != at)
-            return bad(err, "cab.hidden", at, "bytes before a folder belong to nothing");
+            return reject(err, "cab.hidden", at, "bytes before a folder belong to nothing");
         at = f->blocks > 0 ? f->end : at;
     }
     if (CS_GUARD("cab-hidden") && at != layout->end)
-        return bad(err, "cab.hidden", at, "bytes behind its last folder belong to nothing");
+        return reject(err, "cab.hidden", at, "bytes behind its last folder belong to nothing");
     return CS_OK;
 }
 
-/* One memory for all folders that are packed with LZX. */
+/* Allocates one decoder, with the largest window needed, for all LZX folders. */
 static enum cs_rc prepare_lzx(struct listing *l, struct cs_err *err)
 {
     unsigned most = 0;
@@ -106,7 +106,7 @@ static enum cs_rc prepare_lzx(struct listing *l, struct cs_err *err)
 
 /* ---- files ---- */
 
-/* Windows-1252, which has no more of its own than these. */
+/* Converts Windows-1252 to UTF-8. The table holds the only range that differs from Latin-1. */
 static void from_1252(struct cs_bytes name, char *out)
 {
     static const uint16_t own[32] = {0x20ac, 0x81,   0x201a, 0x192,  0x201e, 0x2026, 0x2020, 0x2021,
@@ -141,7 +141,7 @@ static enum cs_rc read_name(struct listing *l, struct cs_bytes name, unsigned at
                   : CS_OK;
 }
 
-/* The file that is described at 'at', in the table; *at moves behind it. */
+/* Parses the file table entry at *at and advances *at past it. */
 static enum cs_rc read_file(struct listing *l, size_t i, size_t *at, struct cs_err *err)
 {
     struct cab_cabinet *c = l->cabinet;
@@ -152,13 +152,13 @@ static enum cs_rc read_file(struct listing *l, size_t i, size_t *at, struct cs_e
     const uint8_t *end =
         memchr(p + CAB_FILE, 0, most < NAME_MAX_BYTES ? most : (size_t)NAME_MAX_BYTES);
     if (most == 0 || end == NULL)
-        return bad(err, "cab.files", where, "a file's name does not end");
+        return reject(err, "cab.files", where, "a file's name does not end");
     const struct cs_bytes name = cs_bytes(p + CAB_FILE, (size_t)(end - p) - CAB_FILE);
     const unsigned number = cab_u16(p + 8);
     if (number >= SPANS)
-        return bad(err, "cab.volumes", where, "a file goes on in another cabinet");
+        return reject(err, "cab.volumes", where, "a file goes on in another cabinet");
     if (number >= c->layout.n_folders)
-        return bad(err, "cab.files", where, "a file is in a folder that is not there");
+        return reject(err, "cab.files", where, "a file is in a folder that is not there");
     CS_TRY(read_name(l, name, cab_u16(p + 14), err));
     l->places[i] = (struct cab_place){
         .cabinet = c, .folder = &c->folders[number], .offset = cab_u32(p + 4), .at = where};
@@ -186,7 +186,7 @@ static enum cs_rc read_files(struct listing *l, struct cs_err *err)
     return CS_OK;
 }
 
-static int by_place(const void *a, const void *b)
+static int by_position(const void *a, const void *b)
 {
     const struct cab_place *x = ((const struct cs_entry *)a)->own;
     const struct cab_place *y = ((const struct cs_entry *)b)->own;
@@ -197,7 +197,8 @@ static int by_place(const void *a, const void *b)
     return (x->at > y->at) - (x->at < y->at);
 }
 
-/* Files follow each other. Some makers keep one content of several files once. */
+/* Checks that the files cover the folder without gaps. Consecutive files may share exactly the same
+ * range, because some tools store identical content once. */
 static enum cs_rc check_folder(const struct listing *l, const struct cab_folder *f, size_t *i,
                                struct cs_err *err)
 {
@@ -210,21 +211,21 @@ static enum cs_rc check_folder(const struct listing *l, const struct cab_folder 
             break;
         const uint64_t end = place->offset + e->size;
         if (end > f->size)
-            return bad(err, "cab.files", place->at, "a file claims more than its folder has");
+            return reject(err, "cab.files", place->at, "a file claims more than its folder has");
         if (e->size == 0 || (place->offset == from && end == reached))
             continue;
         if (CS_GUARD("cab-files") && place->offset != reached)
-            return bad(err, "cab.hidden", place->at,
-                       "a file does not begin where the one before it ends");
+            return reject(err, "cab.hidden", place->at,
+                          "a file does not begin where the one before it ends");
         from = place->offset;
         reached = end;
     }
     if (CS_GUARD("cab-files") && reached != f->size)
-        return bad(err, "cab.hidden", f->at, "a folder has bytes that are of no file");
+        return reject(err, "cab.hidden", f->at, "a folder has bytes that are of no file");
     return CS_OK;
 }
 
-/* Held against the folders, and against what may be unpacked. */
+/* Checks the files against their folders and against the unpacking limits. */
 static enum cs_rc check_files(struct listing *l, struct cs_err *err)
 {
     size_t i = 0;
@@ -266,13 +267,13 @@ enum cs_rc cab_list(const struct cs_part *in, struct cs_unpack *left, struct cs_
         return nomem(err);
     if (CS_GUARD("cab-hidden") &&
         l.cabinet->table != layout->folders_at + layout->n_folders * CAB_FOLDER)
-        return bad(err, "cab.hidden", layout->folders_at,
-                   "bytes behind its folders belong to nothing");
+        return reject(err, "cab.hidden", layout->folders_at,
+                      "bytes behind its folders belong to nothing");
     CS_TRY(read_files(&l, err));
     CS_TRY(read_folders(&l, err));
     CS_TRY(prepare_lzx(&l, err));
     if (l.n > 0)
-        qsort(l.entries, l.n, sizeof(*l.entries), by_place);
+        qsort(l.entries, l.n, sizeof(*l.entries), by_position);
     CS_TRY(check_files(&l, err));
     CS_TRY(zip_names_differ(&l.names, err));
     *left = l.left;

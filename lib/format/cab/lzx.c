@@ -1,39 +1,41 @@
-/* Unpacks LZX, a block of the cabinet at a time, in the memory that it was given. Microsoft,
- * [MS-PATCH] 2 and "LZX data compression format". SPDX-License-Identifier: Apache-2.0 */
+/* Decompresses LZX one cabinet block at a time, without allocating while it decodes. See
+ * Microsoft's [MS-PATCH], section 2, and "LZX data compression format".
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "cab.h"
 
 #include <string.h>
 
 enum {
-    MIN_WINDOW = 15, /* bits */
+    MIN_WINDOW = 15, /* log2 of the window size */
     MAX_WINDOW = 21,
     LITERALS = 256,
     SLOTS = 50,
     MAINS = LITERALS + 8 * SLOTS,
     LENGTHS = 249,
-    LONGEST = 16, /* code, in bits */
-    QUICK = 10,   /* codes up to there are looked up */
+    LONGEST = 16, /* longest code, in bits */
+    QUICK = 10,   /* codes up to this length use the lookup table */
     FRAMES_WITH_CALLS = 32768
 };
 enum block_type { VERBATIM = 1, ALIGNED = 2, PLAIN = 3 };
 
 /* A canonical prefix code. */
 struct code {
-    uint16_t quick[1 << QUICK]; /* symbol and length; 0: a longer one */
+    uint16_t quick[1 << QUICK]; /* symbol << 4 | length; 0 for a longer code */
     uint16_t count[LONGEST + 1];
-    uint16_t symbols[MAINS]; /* by code */
+    uint16_t symbols[MAINS]; /* sorted by code */
 };
 
 struct cab_lzx {
     uint32_t window;
-    uint32_t at;   /* in the window */
-    uint64_t done; /* bytes of the folder */
+    uint32_t at;   /* write position in the window */
+    uint64_t done; /* bytes of the folder unpacked so far */
     uint32_t recent[3];
-    uint32_t left;  /* of a block, which may go on in the cabinet's next one */
-    uint32_t calls; /* as whom the packer knew the file's size when it changed x86 calls; 0: not */
+    uint32_t left; /* bytes left in the LZX block, which may span cabinet blocks */
+    /* file size that the compressor used to translate x86 calls; 0: no translation */
+    uint32_t calls;
     uint8_t type;
     bool begun;
-    bool odd; /* a plain block ends with a byte for nothing */
+    bool odd; /* the uncompressed block ends with a padding byte */
     unsigned mains;
     uint8_t main_lengths[MAINS];
     uint8_t length_lengths[LENGTHS];
@@ -64,18 +66,18 @@ void cab_lzx_begin(struct cab_lzx *z, unsigned method)
     *z = (struct cab_lzx){.window = 1U << bits, .mains = LITERALS + 8 * slots, .recent = {1, 1, 1}};
 }
 
-/* --- bits: words of 16, the highest bit first ---------------------------------------------------
- */
+/* --- bit reader: 16-bit words, most significant bit first ------------------------------------- */
 
 struct bits {
     const uint8_t *p;
     const uint8_t *end;
     uint64_t held;
-    unsigned n;       /* bits in 'held' */
-    unsigned missing; /* of them: behind the end, so they must stay there */
+    unsigned n; /* bits in 'held' */
+    /* how many of them are padding past the end of the input and must not be consumed */
+    unsigned missing;
 };
 
-/* Up to 32 bits that stay. */
+/* Returns the next n bits, at most 32, without consuming them. */
 static uint32_t peek(struct bits *b, unsigned n)
 {
     while (b->n < n) {
@@ -89,15 +91,15 @@ static uint32_t peek(struct bits *b, unsigned n)
     return (uint32_t)(b->held >> (b->n - n) & ((1ULL << n) - 1));
 }
 
-static uint32_t take(struct bits *b, unsigned n)
+static uint32_t read_bits(struct bits *b, unsigned n)
 {
     const uint32_t v = n == 0 ? 0 : peek(b, n);
     b->n -= n;
     return v;
 }
 
-/* Bytes follow: 1 to 16 bits are skipped. */
-static bool to_bytes(struct bits *b)
+/* Skips 1 to 16 bits to reach the word boundary where byte-aligned data starts. */
+static bool align_to_bytes(struct bits *b)
 {
     if (b->n == 0)
         peek(b, 1);
@@ -112,7 +114,7 @@ static bool to_bytes(struct bits *b)
 /* --- codes --------------------------------------------------------------------------------------
  */
 
-static bool make_code(struct code *c, const uint8_t *lengths, unsigned n)
+static bool build_code(struct code *c, const uint8_t *lengths, unsigned n)
 {
     uint16_t at[LONGEST + 2] = {0};
     uint32_t code = 0;
@@ -141,7 +143,7 @@ static bool make_code(struct code *c, const uint8_t *lengths, unsigned n)
     return true;
 }
 
-/* -1: no code begins like this. */
+/* Returns the next symbol, or -1 if no code matches. */
 static int decode(struct bits *b, const struct code *c)
 {
     const uint32_t v = peek(b, LONGEST);
@@ -164,24 +166,24 @@ static int decode(struct bits *b, const struct code *c)
     return -1;
 }
 
-/* Lengths are told by how they differ from those of the block before. */
+/* Code lengths are encoded as differences from those of the previous block. */
 static bool read_lengths(struct bits *b, uint8_t *lengths, unsigned from, unsigned to)
 {
     enum { KINDS = 20, ZEROS = 17, MORE_ZEROS = 18, SAME = 19 };
     static const struct {
         uint8_t least;
-        uint8_t more; /* bits */
+        uint8_t more; /* extra bits of the run length */
     } runs[] = {{4, 4}, {20, 5}, {4, 1}};
-    uint8_t own[KINDS];
+    uint8_t pretree[KINDS];
     struct code c;
     for (unsigned i = 0; i < KINDS; i++)
-        own[i] = (uint8_t)take(b, 4);
-    if (!make_code(&c, own, KINDS))
+        pretree[i] = (uint8_t)read_bits(b, 4);
+    if (!build_code(&c, pretree, KINDS))
         return false;
     while (from < to) {
         int kind = decode(b, &c);
         const unsigned n =
-            kind < ZEROS ? 1 : runs[kind - ZEROS].least + take(b, runs[kind - ZEROS].more);
+            kind < ZEROS ? 1 : runs[kind - ZEROS].least + read_bits(b, runs[kind - ZEROS].more);
         const bool zeros = kind == ZEROS || kind == MORE_ZEROS;
         if (kind == SAME)
             kind = decode(b, &c);
@@ -199,7 +201,7 @@ static bool read_lengths(struct bits *b, uint8_t *lengths, unsigned from, unsign
 
 static bool begin_plain(struct cab_lzx *z, struct bits *b)
 {
-    if (!to_bytes(b) || b->end - b->p < 12)
+    if (!align_to_bytes(b) || b->end - b->p < 12)
         return false;
     for (unsigned i = 0; i < 3; i++, b->p += 4)
         z->recent[i] = cab_u32(b->p);
@@ -210,20 +212,20 @@ static bool begin_plain(struct cab_lzx *z, struct bits *b)
 static bool begin_block(struct cab_lzx *z, struct bits *b)
 {
     uint8_t aligned[8];
-    z->type = (uint8_t)take(b, 3);
-    z->left = take(b, 24);
+    z->type = (uint8_t)read_bits(b, 3);
+    z->left = read_bits(b, 24);
     if (z->type == PLAIN)
         return begin_plain(z, b);
     if (z->type != VERBATIM && z->type != ALIGNED)
         return false;
     for (unsigned i = 0; z->type == ALIGNED && i < 8; i++)
-        aligned[i] = (uint8_t)take(b, 3);
-    return (z->type != ALIGNED || make_code(&z->aligned, aligned, 8)) &&
+        aligned[i] = (uint8_t)read_bits(b, 3);
+    return (z->type != ALIGNED || build_code(&z->aligned, aligned, 8)) &&
            read_lengths(b, z->main_lengths, 0, LITERALS) &&
            read_lengths(b, z->main_lengths, LITERALS, z->mains) &&
-           make_code(&z->main, z->main_lengths, z->mains) &&
+           build_code(&z->main, z->main_lengths, z->mains) &&
            read_lengths(b, z->length_lengths, 0, LENGTHS) &&
-           make_code(&z->length, z->length_lengths, LENGTHS);
+           build_code(&z->length, z->length_lengths, LENGTHS);
 }
 
 static uint32_t base_of(unsigned slot)
@@ -233,7 +235,7 @@ static uint32_t base_of(unsigned slot)
     return slot < 36 ? (2U + slot % 2) << (slot / 2 - 1) : (slot - 34U) << 17;
 }
 
-/* How far back a match is; 0: damaged. */
+/* Returns the distance of a match, or 0 if the data is damaged. */
 static uint32_t read_offset(struct cab_lzx *z, struct bits *b, unsigned slot)
 {
     uint32_t *r = z->recent;
@@ -246,13 +248,13 @@ static uint32_t read_offset(struct cab_lzx *z, struct bits *b, unsigned slot)
     const unsigned extra = slot < 4 ? 0 : slot < 36 ? slot / 2 - 1 : 17;
     uint32_t offset = base_of(slot) - 2;
     if (z->type == ALIGNED && extra >= 3) {
-        offset += take(b, extra - 3) << 3;
+        offset += read_bits(b, extra - 3) << 3;
         const int low = decode(b, &z->aligned);
         if (low < 0)
             return 0;
         offset += (uint32_t)low;
     } else {
-        offset += take(b, extra);
+        offset += read_bits(b, extra);
     }
     r[2] = r[1];
     r[1] = r[0];
@@ -260,8 +262,8 @@ static uint32_t read_offset(struct cab_lzx *z, struct bits *b, unsigned slot)
     return offset;
 }
 
-/* 'most' bytes may still come; how many did, 0: damaged. */
-static uint32_t put_match(struct cab_lzx *z, struct bits *b, unsigned symbol, uint32_t most)
+/* Copies a match of at most 'most' bytes. Returns its length, or 0 if the data is damaged. */
+static uint32_t copy_match(struct cab_lzx *z, struct bits *b, unsigned symbol, uint32_t most)
 {
     uint32_t n = symbol % 8 + 2;
     if (symbol % 8 == 7) {
@@ -288,7 +290,7 @@ static bool unpack_codes(struct cab_lzx *z, struct bits *b, uint32_t n)
         if (symbol < LITERALS)
             z->bytes[z->at++] = (uint8_t)symbol;
         else
-            some = put_match(z, b, (unsigned)symbol - LITERALS, n);
+            some = copy_match(z, b, (unsigned)symbol - LITERALS, n);
         if (some == 0)
             return false;
         z->done += some;
@@ -310,7 +312,8 @@ static bool unpack_plain(struct cab_lzx *z, struct bits *b, uint32_t n)
     return true;
 }
 
-/* x86 calls have absolute targets where that packs better. */
+/* The compressor makes the targets of x86 CALL instructions absolute, which compresses better. This
+ * makes them relative again. */
 static void restore_calls(const struct cab_lzx *z, uint8_t *out, size_t size)
 {
     const uint64_t begin = z->done - size;
@@ -334,8 +337,8 @@ bool cab_lzx_unpack(struct cab_lzx *z, struct cs_bytes in, uint8_t *out, size_t 
         z->at = 0;
     if (size > z->window - z->at)
         return false;
-    if (!z->begun && take(&b, 1) != 0)
-        z->calls = take(&b, 32);
+    if (!z->begun && read_bits(&b, 1) != 0)
+        z->calls = read_bits(&b, 32);
     z->begun = true;
     for (size_t left = size; left > 0;) {
         if (z->left == 0 && !begin_block(z, &b))

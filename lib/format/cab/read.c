@@ -1,4 +1,5 @@
-/* Unpacks what is in a cabinet, block by block, and never more than it claims. Microsoft, [MS-MCI].
+/* Unpacks cabinet files block by block, never yielding more than the declared size. MSZIP is
+ * specified in Microsoft's [MS-MCI].
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cab.h"
 
@@ -30,7 +31,7 @@ static enum cs_rc damaged(const struct cab_range *r, const char *what, struct cs
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", at);
 }
 
-/* While a file is read. */
+/* The decompressor and buffers for one read. */
 struct unpacking {
     z_stream z;
     uint8_t packed[1 << 16];
@@ -69,8 +70,8 @@ static enum cs_rc inflate_block(const struct cab_range *r, struct unpacking *u, 
                : CS_OK;
 }
 
-/* Remembers what the next block may refer to. */
-static void keep(struct cab_point *p, const uint8_t *plain, size_t n)
+/* Appends a block to the history that the next block may refer to. */
+static void append_history(struct cab_point *p, const uint8_t *plain, size_t n)
 {
     memmove(p->last, p->last + n, CAB_PLAIN - n);
     memcpy(p->last + CAB_PLAIN - n, plain, n);
@@ -109,16 +110,17 @@ static enum cs_rc next_block(const struct cab_range *r, struct unpacking *u, str
         return damaged(r, "a block has an impossible size", err);
     const enum cs_rc rc = unpack_block(r, u, n, size, err);
     if (rc != CS_OK) {
-        p->folder = NULL; /* nobody goes on from half a block */
+        p->folder = NULL; /* do not resume from a partly decoded block */
         return rc;
     }
-    keep(p, u->plain, size);
+    append_history(p, u->plain, size);
     p->next += CAB_BLOCK + n;
     return CS_OK;
 }
 
-/* Where to go on from: as far as possible, but not beyond the first byte. */
-static void begin(const struct cab_range *r)
+/* Resumes from a saved position that is not past the first requested byte, or else from the start
+ * of the folder. */
+static void seek_to_range(const struct cab_range *r)
 {
     struct cab_reader *reader = r->cabinet->reader;
     struct cab_point *p = &reader->now;
@@ -133,11 +135,11 @@ static void begin(const struct cab_range *r)
         cab_lzx_begin(reader->lzx, r->folder->method);
 }
 
-/* What of the last bytes is asked for. */
-static enum cs_rc give(const struct cab_range *r, uint64_t *done,
-                       enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n,
-                                          struct cs_err *err),
-                       void *ctx, struct cs_err *err)
+/* Passes the requested part of the history to the callback. */
+static enum cs_rc emit_range(const struct cab_range *r, uint64_t *done,
+                             enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n,
+                                                struct cs_err *err),
+                             void *ctx, struct cs_err *err)
 {
     const struct cab_point *p = &r->cabinet->reader->now;
     const uint64_t from = r->from + *done;
@@ -178,16 +180,16 @@ enum cs_rc cab_unpack(const struct cab_range *r,
     u->z = (z_stream){.zalloc = zip_alloc, .zfree = zip_free};
     if (inflateInit2(&u->z, -MAX_WBITS) != Z_OK)
         return cs_err_set(err, CS_NOMEM, "no memory to unpack");
-    begin(r);
+    seek_to_range(r);
     while (reader->now.reached <= r->from && reader->now.next < r->folder->end)
         CS_TRY(next_block(r, u, err));
     reader->mark = reader->now;
-    CS_TRY(give(r, &done, take, ctx, err));
+    CS_TRY(emit_range(r, &done, take, ctx, err));
     while (done < r->size) {
         if (reader->now.next >= r->folder->end)
             return damaged(r, "it ends before all of it came", err);
         CS_TRY(next_block(r, u, err));
-        CS_TRY(give(r, &done, take, ctx, err));
+        CS_TRY(emit_range(r, &done, take, ctx, err));
     }
     return CS_OK;
 }

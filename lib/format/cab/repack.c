@@ -1,5 +1,5 @@
-/* Writes a cabinet again with some files changed: folders without one are copied as they are, the
- * others become MSZIP. A signature is not of the new one, and left out.
+/* Writes a cabinet again with some files changed. Folders without a changed file are copied; the
+ * others are compressed with MSZIP. An existing signature would not match, so it is dropped.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cab.h"
 
@@ -12,27 +12,27 @@
 
 enum {
     CHUNK = 1 << 20,
-    LEVEL = 6,                    /* zlib's; the same bytes each time */
-    MOST_PACKED = CAB_PLAIN + 12, /* of a block, for those who unpack it */
+    LEVEL = 6,                    /* zlib level; fixed so that the output is reproducible */
+    MOST_PACKED = CAB_PLAIN + 12, /* largest packed block that readers accept */
     MOST_BLOCKS = 0xffff
 };
 
-/* A folder that is packed anew. */
+/* The compressor state of the folder that is being recompressed. */
 struct packing {
     z_stream z;
-    bool before; /* the block before it is known to whoever unpacks this one */
+    bool before; /* 'last' holds the previous block, which this one may refer to */
     uint8_t last[CAB_PLAIN];
     uint8_t plain[CAB_PLAIN];
     size_t n;
     uint8_t packed[2 * CAB_PLAIN];
-    uint64_t size; /* of all */
+    uint64_t size; /* unpacked bytes in the folder so far */
     uint32_t blocks;
 };
 
-/* The folder at hand. */
-struct doing {
+/* The progress within the current folder. */
+struct folder_progress {
     bool packing;
-    uint64_t kept; /* up to there it is as it was, until a file changes */
+    uint64_t kept; /* length of the unchanged data before the first changed file */
 };
 
 struct repack {
@@ -42,7 +42,7 @@ struct repack {
     const struct cs_repack *with;
     struct cs_spool *to;
     uint64_t base;
-    uint8_t *head; /* header, folders and files */
+    uint8_t *head; /* the new header, folder table and file table */
     uint32_t head_size;
     struct packing *packing;
     bool changed;
@@ -65,8 +65,8 @@ static enum cs_rc too_large(struct cs_err *err)
 
 /* ---- blocks ---- */
 
-/* As one that is not compressed, where that is shorter. */
-static size_t store(struct packing *p)
+/* Writes the data as a stored Deflate block, for when compression would exceed MOST_PACKED. */
+static size_t store_block(struct packing *p)
 {
     uint8_t *out = p->packed + 2;
     out[0] = 1;
@@ -93,7 +93,7 @@ static enum cs_rc put_block(struct repack *r, struct cs_err *err)
     p->z.next_out = p->packed + 2;
     p->z.avail_out = MOST_PACKED - 2;
     size_t n = 2;
-    n += deflate(&p->z, Z_FINISH) == Z_STREAM_END ? p->z.total_out : store(p);
+    n += deflate(&p->z, Z_FINISH) == Z_STREAM_END ? p->z.total_out : store_block(p);
     cab_put_u16(head + 4, (uint32_t)n);
     cab_put_u16(head + 6, (uint32_t)p->n);
     cab_put_u32(head, cab_checksum(head + 4, 4, cab_checksum(p->packed, n, 0)));
@@ -133,7 +133,7 @@ static enum cs_rc pack_part(struct repack *r, const struct cs_part *from, struct
     return CS_OK;
 }
 
-/* Bytes of the old folder. */
+/* Compresses a range of the old folder into the new one. */
 static enum cs_rc pack_old(struct repack *r, const struct cs_entry *e, uint64_t from, uint64_t size,
                            struct cs_err *err)
 {
@@ -167,8 +167,9 @@ static enum cs_rc begin_packing(struct repack *r, struct cs_err *err)
     return CS_OK;
 }
 
-/* How a file is described now; it is where the old header has it. */
-static void describe(struct repack *r, const struct cs_entry *e, uint64_t size, uint64_t offset)
+/* Updates the size and offset in a file's table entry. The table keeps its order. */
+static void update_file_entry(struct repack *r, const struct cs_entry *e, uint64_t size,
+                              uint64_t offset)
 {
     const struct cab_place *place = e->own;
     uint8_t *p = r->head + CAB_HEADER + r->old->layout.n_folders * (size_t)CAB_FOLDER +
@@ -177,8 +178,9 @@ static void describe(struct repack *r, const struct cs_entry *e, uint64_t size, 
     cab_put_u32(p + 4, (uint32_t)offset);
 }
 
-/* Packs the folder from the first changed file on; what is before it is packed as it was. */
-static enum cs_rc repack_file(struct repack *r, const struct cs_entry *e, struct doing *d,
+/* Starts to recompress the folder at its first changed file. The data before that file is then
+ * recompressed with its layout unchanged. */
+static enum cs_rc repack_file(struct repack *r, const struct cs_entry *e, struct folder_progress *d,
                               struct cs_err *err)
 {
     const struct cab_place *place = e->own;
@@ -198,19 +200,19 @@ static enum cs_rc repack_file(struct repack *r, const struct cs_entry *e, struct
     const uint64_t size = content.fd >= 0 ? content.size : e->size;
     if (offset + size > (uint64_t)MOST_BLOCKS * CAB_PLAIN)
         return too_large(err);
-    describe(r, e, size, offset);
+    update_file_entry(r, e, size, offset);
     return content.fd >= 0 ? pack_part(r, &content, err)
                            : pack_old(r, e, place->offset, e->size, err);
 }
 
-/* Its files are those from *i on. */
+/* Writes folder k, whose files start at index *i, and advances *i past them. */
 static enum cs_rc repack_folder(struct repack *r, unsigned k, size_t *i, struct cs_err *err)
 {
     const struct cab_folder *f = &r->old->folders[k];
     const struct cs_part blocks = cs_part_within(r->in, f->at, f->end - f->at);
     const uint64_t at = r->to->end - r->base;
     uint8_t *head = r->head + CAB_HEADER + k * (size_t)CAB_FOLDER;
-    struct doing d = {.kept = 0};
+    struct folder_progress d = {.kept = 0};
     if (at > UINT32_MAX)
         return too_large(err);
     for (; *i < r->entries->n; ++*i) {
@@ -231,8 +233,8 @@ static enum cs_rc repack_folder(struct repack *r, unsigned k, size_t *i, struct 
 
 /* ---- the cabinet ---- */
 
-/* As it is without a signature, and without room for one. */
-static enum cs_rc old_head(struct repack *r, struct cs_err *err)
+/* Copies the old header and tables, without the reserved area for a signature. */
+static enum cs_rc copy_old_head(struct repack *r, struct cs_err *err)
 {
     const struct cab_layout *l = &r->old->layout;
     const uint32_t folders = l->n_folders * CAB_FOLDER;
@@ -255,8 +257,8 @@ enum cs_rc cab_repack(const struct cs_part *in, const struct cs_entries *entries
     struct repack r = {
         .in = in, .entries = entries, .old = entries->own, .with = with, .to = to, .base = to->end};
     size_t i = 0;
-    CS_TRY(old_head(&r, err));
-    CS_TRY(cs_spool_add(to, r.head, r.head_size, err)); /* written again when all is known */
+    CS_TRY(copy_old_head(&r, err));
+    CS_TRY(cs_spool_add(to, r.head, r.head_size, err)); /* rewritten at the end */
     for (unsigned k = 0; k < r.old->layout.n_folders; k++)
         CS_TRY(repack_folder(&r, k, &i, err));
     const char *path = NULL;

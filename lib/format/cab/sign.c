@@ -1,5 +1,5 @@
-/* A cabinet's signature: what it is over, and where it stands. SPDX-License-Identifier: Apache-2.0
- */
+/* Computes the Authenticode digest of a cabinet and writes the signed cabinet.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "cab.h"
 
 #include <string.h>
@@ -7,7 +7,7 @@
 enum {
     AREA = CAB_SIGNED - CAB_HEADER,
     FLAG_RESERVE = 4,
-    MOST_SIGNATURE = 2 * SIGNED_MAX /* with another one in it */
+    MOST_SIGNATURE = 2 * SIGNED_MAX /* including a nested signature */
 };
 
 static enum cs_rc cab_open(const struct cs_part *f, struct cs_arena *a, struct signed_file *out,
@@ -17,7 +17,8 @@ static enum cs_rc cab_open(const struct cs_part *f, struct cs_arena *a, struct s
     if (l == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(cab_read_layout(f, a, l, err));
-    /* Windows may hash the number, or a zero: the tools that sign do not agree. */
+    /* Signing tools disagree on whether Windows hashes the cabinet's index in its set or a zero, so
+     * only index 0 is accepted. */
     if (cab_u16(l->header + 34) != 0)
         return cs_err_code(err, CS_INVALID, "cab.volumes",
                            "it has a number in a set of cabinets (offset 34), and only a single "
@@ -35,7 +36,8 @@ static enum cs_rc cab_open(const struct cs_part *f, struct cs_arena *a, struct s
     return CS_OK;
 }
 
-/* Everything behind the header moves by so much when it gets the area that names a signature. */
+/* Returns how far everything after the header moves when the header gains the reserved area that
+ * locates the signature. */
 static uint32_t shift_of(const struct cab_layout *l)
 {
     return CAB_SIGNED - l->folders_at;

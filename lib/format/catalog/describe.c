@@ -1,4 +1,5 @@
-/* What people want to know of a catalog; see catalog.h. SPDX-License-Identifier: Apache-2.0 */
+/* Counts the members of a catalog and detects their hash algorithms; see catalog.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "catalog.h"
 
 enum {
@@ -12,7 +13,7 @@ enum {
 
 struct members {
     uint64_t n;
-    bool sha1; /* old catalogs write its digits as text */
+    bool sha1; /* old catalogs store this hash as hexadecimal text */
     bool sha256;
 };
 
@@ -23,7 +24,7 @@ static enum cs_rc damaged(struct cs_err *err, uint64_t at)
                        (unsigned long long)at);
 }
 
-/* Behind usage, identifier, number, times and the subjects' algorithm. */
+/* The members follow the usage, identifier, sequence number, times and subject algorithm. */
 static bool find_members(const struct cs_part *f, struct catalog_span in, struct catalog_span *out)
 {
     unsigned sequences = 0;
@@ -40,8 +41,9 @@ static bool find_members(const struct cs_part *f, struct catalog_span in, struct
     return sequences >= 2;
 }
 
-/* One member: SEQUENCE { OCTET STRING id, ... }. How many bytes it has; 0: it is none. */
-static uint64_t look(struct cs_bytes in, uint64_t left, struct members *m)
+/* Parses one member, SEQUENCE { OCTET STRING id, ... }. Returns its size, or 0 if it is
+ * malformed. */
+static uint64_t parse_member(struct cs_bytes in, uint64_t left, struct members *m)
 {
     uint64_t n = 0;
     uint64_t id = 0;
@@ -56,8 +58,8 @@ static uint64_t look(struct cs_bytes in, uint64_t left, struct members *m)
     return head + n;
 }
 
-static enum cs_rc count(const struct cs_part *f, struct catalog_span in, struct members *m,
-                        struct cs_err *err)
+static enum cs_rc count_members(const struct cs_part *f, struct catalog_span in, struct members *m,
+                                struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     uint64_t from = in.at;
@@ -68,7 +70,7 @@ static enum cs_rc count(const struct cs_part *f, struct catalog_span in, struct 
             CS_TRY(cs_part_window(&w, f, from, left < CHUNK ? (size_t)left : CHUNK, err));
         }
         const size_t seen = (size_t)(in.at - from);
-        const uint64_t n = look(cs_bytes(w.p + seen, w.n - seen), left, m);
+        const uint64_t n = parse_member(cs_bytes(w.p + seen, w.n - seen), left, m);
         if (n == 0)
             return damaged(err, in.at);
         in.at += n;
@@ -84,7 +86,7 @@ enum cs_rc catalog_describe(const struct cs_part *f, const struct signed_file *i
     struct catalog_span in;
     if (!find_members(f, l->list, &in))
         return damaged(err, l->list.at);
-    CS_TRY(count(f, in, &m, err));
+    CS_TRY(count_members(f, in, &m, err));
     const char *n = cs_arena_printf(a, "%llu", (unsigned long long)m.n);
     if (n == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");

@@ -1,4 +1,4 @@
-/* Finds a catalog's list and what stands around it; see catalog.h.
+/* Locates the list of a catalog and the SignedData fields around it; see catalog.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "catalog.h"
 
@@ -10,10 +10,11 @@ enum { SEQUENCE = 0x30, SET = 0x31, INTEGER = 2, FIRST = 0xa0, SECOND = 0xa1, MA
 
 static const uint8_t signed_data[] = {6, 9, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 1, 7, 2};
 static const uint8_t trust_list[] = {6, 9, 0x2b, 6, 1, 4, 1, 0x82, 0x37, 0x0a, 1};
-/* What the list is for: szOID_CATALOG_LIST. Others say whose certificates Windows trusts. */
+/* The list's usage must be szOID_CATALOG_LIST. Trust lists with other usages define which
+ * certificates Windows trusts. */
 static const uint8_t usage[] = {0x30, 12, 6, 10, 0x2b, 6, 1, 4, 1, 0x82, 0x37, 12, 1, 1};
 
-static enum cs_rc bad(struct cs_err *err, const char *code, uint64_t at, const char *what)
+static enum cs_rc reject(struct cs_err *err, const char *code, uint64_t at, const char *what)
 {
     cs_err_code(err, CS_INVALID, code, "%s (offset %llu)", what, (unsigned long long)at);
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
@@ -56,8 +57,8 @@ bool catalog_take(const struct cs_part *f, struct catalog_span *in, unsigned tag
     return true;
 }
 
-/* The same, when it is all that is left. */
-static bool enter(const struct cs_part *f, struct catalog_span *in, unsigned tag)
+/* Narrows 'in' to the contents of its only element, which must have the given tag. */
+static bool enter_element(const struct cs_part *f, struct catalog_span *in, unsigned tag)
 {
     struct catalog_span value;
     if (!catalog_take(f, in, tag, &value) || in->at != in->end)
@@ -66,16 +67,17 @@ static bool enter(const struct cs_part *f, struct catalog_span *in, unsigned tag
     return true;
 }
 
-static bool begins(const struct cs_part *f, const struct catalog_span *in, const uint8_t *want,
-                   size_t n)
+static bool starts_with(const struct cs_part *f, const struct catalog_span *in, const uint8_t *want,
+                        size_t n)
 {
     uint8_t have[sizeof(usage)];
     return in->end - in->at >= n && cs_part_read(f, have, n, in->at, NULL) == CS_OK &&
            memcmp(have, want, n) == 0;
 }
 
-/* The file is one element. */
-static enum cs_rc read_outside(const struct cs_part *f, struct catalog_span *in, struct cs_err *err)
+/* Checks that the file is exactly one ContentInfo of type SignedData. */
+static enum cs_rc read_content_info(const struct cs_part *f, struct catalog_span *in,
+                                    struct cs_err *err)
 {
     uint8_t head[CATALOG_HEAD] = {0};
     uint64_t length = 0;
@@ -83,14 +85,14 @@ static enum cs_rc read_outside(const struct cs_part *f, struct catalog_span *in,
     CS_TRY(cs_part_read(f, head, n, 0, err));
     const size_t used = catalog_header(head, n, &length);
     *in = (struct catalog_span){.at = used, .end = used + length};
-    if (head[0] != SEQUENCE || used == 0 || !begins(f, in, signed_data, sizeof(signed_data)))
-        return bad(err, "catalog.not_catalog", 0,
-                   "it does not begin like a catalog: PKCS #7 signed data in DER is expected");
+    if (head[0] != SEQUENCE || used == 0 || !starts_with(f, in, signed_data, sizeof(signed_data)))
+        return reject(err, "catalog.not_catalog", 0,
+                      "it does not begin like a catalog: PKCS #7 signed data in DER is expected");
     if (in->end > f->size)
-        return bad(err, "catalog.truncated", 0,
-                   "the catalog says that it has more bytes than the file: it was cut off");
+        return reject(err, "catalog.truncated", 0,
+                      "the catalog says that it has more bytes than the file: it was cut off");
     if (CS_GUARD("catalog-trailing-data") && in->end < f->size)
-        return bad(
+        return reject(
             err, "catalog.trailing_data", in->end,
             "bytes follow the catalog that belong to nothing: cut them off, or make it anew");
     in->at += sizeof(signed_data);
@@ -105,12 +107,12 @@ static bool read_content(const struct cs_part *f, struct catalog_span *in, struc
         return false;
     l->head.end = l->content.at = in->at;
     if (!catalog_take(f, in, SEQUENCE, &l->list) ||
-        !begins(f, &l->list, trust_list, sizeof(trust_list)))
+        !starts_with(f, &l->list, trust_list, sizeof(trust_list)))
         return false;
     l->content.end = in->at;
     l->list.at += sizeof(trust_list);
-    return enter(f, &l->list, FIRST) && enter(f, &l->list, SEQUENCE) &&
-           (!CS_GUARD("catalog-usage") || begins(f, &l->list, usage, sizeof(usage)));
+    return enter_element(f, &l->list, FIRST) && enter_element(f, &l->list, SEQUENCE) &&
+           (!CS_GUARD("catalog-usage") || starts_with(f, &l->list, usage, sizeof(usage)));
 }
 
 static bool read_tail(const struct cs_part *f, struct catalog_span *in, struct catalog_layout *l)
@@ -121,7 +123,7 @@ static bool read_tail(const struct cs_part *f, struct catalog_span *in, struct c
         return false;
     if (catalog_next(f, in) == SECOND && !catalog_take(f, in, SECOND, &value))
         return false;
-    if (!enter(f, in, SET))
+    if (!enter_element(f, in, SET))
         return false;
     l->is_signed = in->at < in->end;
     return l->tail.end - l->tail.at + l->head.end - l->head.at <= SIGNED_MAX;
@@ -132,12 +134,14 @@ enum cs_rc catalog_read_layout(const struct cs_part *f, struct catalog_layout *o
 {
     struct catalog_span in;
     *out = (struct catalog_layout){.is_signed = false};
-    CS_TRY(read_outside(f, &in, err));
-    if (!enter(f, &in, FIRST) || !enter(f, &in, SEQUENCE) || !read_content(f, &in, out))
-        return bad(err, "catalog.not_catalog", in.at,
-                   "it is signed data, but no catalog: a list of files' hashes is expected in it");
+    CS_TRY(read_content_info(f, &in, err));
+    if (!enter_element(f, &in, FIRST) || !enter_element(f, &in, SEQUENCE) ||
+        !read_content(f, &in, out))
+        return reject(
+            err, "catalog.not_catalog", in.at,
+            "it is signed data, but no catalog: a list of files' hashes is expected in it");
     if (!read_tail(f, &in, out))
-        return bad(err, "catalog.signature", out->tail.at,
-                   "what follows its list is no signature, or one of more than 1 MiB");
+        return reject(err, "catalog.signature", out->tail.at,
+                      "what follows its list is no signature, or one of more than 1 MiB");
     return CS_OK;
 }

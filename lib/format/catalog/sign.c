@@ -1,12 +1,14 @@
-/* A catalog's signature. Outside of this file it has no content, as keyd makes it: the list is in
- * the catalog, however long it is. SPDX-License-Identifier: Apache-2.0 */
+/* Reads and writes the signature of a catalog. Outside this file, the signature is a SignedData
+ * without content, which is the form that keyd produces. The list can be very long, so it stays in
+ * the catalog file.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "catalog.h"
 
 #include <string.h>
 
 enum { LENGTH = 0x80 };
 
-/* ContentInfo of SignedData; what a SignedData says of a list that is not in it. */
+/* The OID of SignedData, and the inner ContentInfo of a trust list whose content is omitted. */
 static const uint8_t signed_data[] = {6, 9, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 1, 7, 2};
 static const uint8_t without_list[] = {0x30, 11, 6, 9, 0x2b, 6, 1, 4, 1, 0x82, 0x37, 0x0a, 1};
 
@@ -22,8 +24,8 @@ static size_t put_header(uint8_t tag, uint64_t length, uint8_t out[CATALOG_HEAD]
     return 2 + more;
 }
 
-/* What stands before the fields of a SignedData that are so long together. */
-static enum cs_rc put_outside(uint64_t length, struct cs_buf *out, struct cs_err *err)
+/* Appends the DER headers that precede SignedData fields with a total size of 'length'. */
+static enum cs_rc put_wrapper(uint64_t length, struct cs_buf *out, struct cs_err *err)
 {
     uint8_t inner[CATALOG_HEAD];
     uint8_t middle[CATALOG_HEAD];
@@ -43,14 +45,14 @@ static enum cs_rc read_signature(const struct cs_part *f, const struct catalog_l
     const size_t head = (size_t)(l->head.end - l->head.at);
     const size_t tail = (size_t)(l->tail.end - l->tail.at);
     const size_t n = head + sizeof(without_list) + tail;
-    CS_AUTO_BUF outside = CS_BUF_INIT(4 * CATALOG_HEAD + sizeof(signed_data));
-    CS_TRY(put_outside(n, &outside, err));
-    uint8_t *p = cs_arena_alloc(a, outside.len + n);
+    CS_AUTO_BUF wrapper = CS_BUF_INIT(4 * CATALOG_HEAD + sizeof(signed_data));
+    CS_TRY(put_wrapper(n, &wrapper, err));
+    uint8_t *p = cs_arena_alloc(a, wrapper.len + n);
     if (p == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    *out = cs_bytes(p, outside.len + n);
-    memcpy(p, outside.ptr, outside.len);
-    p += outside.len;
+    *out = cs_bytes(p, wrapper.len + n);
+    memcpy(p, wrapper.ptr, wrapper.len);
+    p += wrapper.len;
     CS_TRY(cs_part_read(f, p, head, l->head.at, err));
     memcpy(p + head, without_list, sizeof(without_list));
     return cs_part_read(f, p + head + sizeof(without_list), tail, l->tail.at, err);
@@ -76,8 +78,8 @@ static enum cs_rc catalog_hash(const struct cs_part *f, const struct signed_file
     return signed_feed(h, SIGNED_FILE, f, l->list.end, f->size, err);
 }
 
-/* Goes into the element that 'in' begins with, or behind it. */
-static bool step(struct cs_bytes *in, bool into)
+/* Moves 'in' into its first element, or past it. */
+static bool der_step(struct cs_bytes *in, bool into)
 {
     uint64_t length = 0;
     const size_t head = catalog_header(in->ptr, in->len, &length);
@@ -88,26 +90,26 @@ static bool step(struct cs_bytes *in, bool into)
     return true;
 }
 
-/* One step a letter: i into an element, b behind it. */
-static bool walk(struct cs_bytes *in, const char *way)
+/* Takes one step per letter of 'path': 'i' enters an element and 'b' skips one. */
+static bool der_walk(struct cs_bytes *in, const char *path)
 {
-    while (*way != '\0' && step(in, *way == 'i'))
-        way++;
-    return *way == '\0';
+    while (*path != '\0' && der_step(in, *path == 'i'))
+        path++;
+    return *path == '\0';
 }
 
-/* Its fields before and behind the content. */
-static bool split(struct cs_bytes signature, struct cs_bytes *head, struct cs_bytes *tail)
+/* Splits a SignedData into the fields before its content and the fields after it. */
+static bool split_signature(struct cs_bytes signature, struct cs_bytes *head, struct cs_bytes *tail)
 {
     struct cs_bytes in = signature;
-    if (!walk(&in, "ibii"))
+    if (!der_walk(&in, "ibii"))
         return false;
     *head = in;
-    if (!walk(&in, "bb"))
+    if (!der_walk(&in, "bb"))
         return false;
     head->len = (size_t)(in.ptr - head->ptr);
     *tail = in;
-    return walk(tail, "b");
+    return der_walk(tail, "b");
 }
 
 static enum cs_rc catalog_write(const struct cs_part *f, const struct signed_file *is,
@@ -117,15 +119,15 @@ static enum cs_rc catalog_write(const struct cs_part *f, const struct signed_fil
     const struct cs_part content = cs_part_within(f, l->content.at, l->content.end - l->content.at);
     struct cs_bytes head;
     struct cs_bytes tail;
-    CS_AUTO_BUF outside = CS_BUF_INIT(4 * CATALOG_HEAD + sizeof(signed_data));
-    if (!split(signature, &head, &tail))
+    CS_AUTO_BUF wrapper = CS_BUF_INIT(4 * CATALOG_HEAD + sizeof(signed_data));
+    if (!split_signature(signature, &head, &tail))
         return cs_err_code(err, CS_INVALID, "catalog.signature", "its new signature is none");
     const uint64_t n = head.len + content.size + tail.len;
-    if (n > UINT32_MAX - outside.max)
+    if (n > UINT32_MAX - wrapper.max)
         return cs_err_code(err, CS_INVALID, "catalog.too_large",
                            "with its signature the catalog would exceed 4 GiB");
-    CS_TRY(put_outside(n, &outside, err));
-    CS_TRY(cs_spool_add(out, outside.ptr, outside.len, err));
+    CS_TRY(put_wrapper(n, &wrapper, err));
+    CS_TRY(cs_spool_add(out, wrapper.ptr, wrapper.len, err));
     CS_TRY(cs_spool_add(out, head.ptr, head.len, err));
     CS_TRY(cs_spool_copy(out, &content, err));
     return cs_spool_add(out, tail.ptr, tail.len, err);

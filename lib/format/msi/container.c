@@ -1,4 +1,4 @@
-/* The cabinets in an installer: streams of its root.
+/* Lists and reads the embedded cabinets of an installer, which are streams in its root storage.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msi.h"
 
@@ -26,21 +26,21 @@ static bool is_cabinet(const struct cs_part *f, const struct msi_layout *l, uint
 
 /* --- names --- */
 
-static char letter(unsigned i)
+static char name_char(unsigned i)
 {
     static const char all[] = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz._";
     return all[i & 0x3f];
 }
 
-/* Windows Installer puts two letters into one, where it can. */
-static void write_name(const uint8_t *record, char *out)
+/* Windows Installer packs two characters of a stream name into one UTF-16 unit where it can. */
+static void decode_name(const uint8_t *record, char *out)
 {
     for (size_t i = 0; i < msi_name_len(record); i += 2) {
         const uint32_t c = msi_u16(record + i);
         if (c >= 0x3800 && c < 0x4840) {
-            *out++ = letter(c - 0x3800);
+            *out++ = name_char(c - 0x3800);
             if (c < 0x4800)
-                *out++ = letter((c - 0x3800) >> 6);
+                *out++ = name_char((c - 0x3800) >> 6);
         } else {
             out += cs_utf8_put(c == 0 || (c >= 0xd800 && c < 0xe000) ? 0xfffd : c, out);
         }
@@ -48,13 +48,13 @@ static void write_name(const uint8_t *record, char *out)
     *out = '\0';
 }
 
-static enum cs_rc name_it(const uint8_t *record, struct cs_arena *a, struct cs_entry *e,
-                          struct cs_err *err)
+static enum cs_rc set_entry_name(const uint8_t *record, struct cs_arena *a, struct cs_entry *e,
+                                 struct cs_err *err)
 {
     char name[2 * MSI_NAME];
     char path[ZIP_PATH_SIZE];
     bool folder = false;
-    write_name(record, name);
+    decode_name(record, name);
     CS_TRY(zip_path_of("msi.path", name, path, &folder, err));
     e->path = cs_arena_strdup(a, path);
     e->name = cs_bytes(record, msi_name_len(record));
@@ -63,9 +63,9 @@ static enum cs_rc name_it(const uint8_t *record, struct cs_arena *a, struct cs_e
 
 /* --- the container --- */
 
-static enum cs_rc put_together(const struct cs_part *f, const struct msi_layout *l,
-                               const struct msi_entry *e, struct cs_spool *room,
-                               struct cs_part *out, struct cs_err *err)
+static enum cs_rc join_runs(const struct cs_part *f, const struct msi_layout *l,
+                            const struct msi_entry *e, struct cs_spool *room, struct cs_part *out,
+                            struct cs_err *err)
 {
     const uint64_t from = room->end;
     const struct msi_run *r = &l->runs[e->runs];
@@ -103,9 +103,9 @@ enum cs_rc msi_list(const struct cs_part *in, struct cs_unpack *left, struct cs_
         if (!is_cabinet(in, l, l->order[root->children + i]))
             continue;
         *e = (struct cs_entry){.size = stream->size, .plain = true, .number = n++, .own = stream};
-        CS_TRY(name_it(stream->record, a, e, err));
+        CS_TRY(set_entry_name(stream->record, a, e, err));
         CS_TRY(cs_unpack_claim(left, e->path, e->size, e->size, err));
-        CS_TRY(put_together(in, l, stream, room, &e->data, err));
+        CS_TRY(join_runs(in, l, stream, room, &e->data, err));
     }
     *out = (struct cs_entries){.at = entries, .n = n, .own = l};
     return CS_OK;

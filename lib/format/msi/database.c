@@ -1,4 +1,4 @@
-/* Reads an installer's database; see database.h.
+/* Reads the string pool and tables of an installer; see database.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "database.h"
 
@@ -10,12 +10,12 @@
 enum {
     MAX_TEXTS = 16 << 20,
     MAX_TABLE = 4 << 20,
-    MOST_COLUMNS = 32,
+    MAX_COLUMNS = 32,
     IS_TEXT = 0x0800,
-    IS_OBJECT = 0x0900, /* a stream of its own */
+    IS_OBJECT = 0x0900, /* the value is stored in its own stream */
     MAY_BE_EMPTY = 0x1000
 };
-#define SHORT_TURNED 0x8000U /* small numbers have their top bit turned round, too */
+#define SHORT_SIGN_BIT 0x8000U /* short integers also have their top bit inverted */
 
 static enum cs_rc damaged(struct cs_err *err, const char *table, const char *what)
 {
@@ -24,8 +24,8 @@ static enum cs_rc damaged(struct cs_err *err, const char *table, const char *wha
                        what);
 }
 
-/* Two letters of a table's name stand in one of the file's. */
-static unsigned letter(char c)
+/* Returns the 6-bit code of a character. A stream name packs two of them into one UTF-16 unit. */
+static unsigned char_code(char c)
 {
     static const char all[] = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz._";
     return (unsigned)(strchr(all, c) - all);
@@ -36,8 +36,9 @@ static uint32_t find_table(const struct msi_layout *l, const char *name)
     uint8_t in_file[MSI_NAME] = {0x40, 0x48};
     size_t n = 2;
     for (; name[0] != '\0'; name += name[1] == '\0' ? 1 : 2) {
-        const unsigned c = name[1] == '\0' ? 0x4800 + letter(name[0])
-                                           : 0x3800 + letter(name[0]) + (letter(name[1]) << 6);
+        const unsigned c = name[1] == '\0'
+                               ? 0x4800 + char_code(name[0])
+                               : 0x3800 + char_code(name[0]) + (char_code(name[1]) << 6);
         in_file[n++] = (uint8_t)c;
         in_file[n++] = (uint8_t)(c >> 8);
     }
@@ -45,7 +46,7 @@ static uint32_t find_table(const struct msi_layout *l, const char *name)
     return i != MSI_NONE && l->entries[i].record[66] == MSI_STREAM ? i : MSI_NONE;
 }
 
-/* Empty if there is none. */
+/* Reads the stream of a table. Leaves 'out' empty if there is none. */
 static enum cs_rc read_stream(const struct msi_database *db, const char *name, struct cs_buf *out,
                               uint32_t *entry, struct cs_err *err)
 {
@@ -57,10 +58,10 @@ static enum cs_rc read_stream(const struct msi_database *db, const char *name, s
                : damaged(err, name, "is too large");
 }
 
-/* --- texts --- */
+/* --- string pool --- */
 
-/* A text of 64 KiB or more has two places for its size, but one number. */
-static enum cs_rc place_texts(struct msi_texts *t, const struct cs_buf *sizes, struct cs_err *err)
+/* A string of 64 KiB or more takes two slots in the size table, but has only one number. */
+static enum cs_rc index_strings(struct msi_texts *t, const struct cs_buf *sizes, struct cs_err *err)
 {
     const uint32_t places = (uint32_t)(sizes->len / 4);
     uint32_t end = 0;
@@ -81,7 +82,7 @@ static enum cs_rc place_texts(struct msi_texts *t, const struct cs_buf *sizes, s
     return CS_OK;
 }
 
-static enum cs_rc read_texts(struct msi_database *db, struct cs_err *err)
+static enum cs_rc read_string_pool(struct msi_database *db, struct cs_err *err)
 {
     struct msi_texts *t = &db->texts;
     CS_AUTO_BUF sizes = CS_BUF_INIT(MAX_TABLE);
@@ -92,7 +93,7 @@ static enum cs_rc read_texts(struct msi_database *db, struct cs_err *err)
         return CS_OK;
     t->page = msi_u32(sizes.ptr) & 0x7fffffffU;
     t->wide = (sizes.ptr[3] & 0x80) != 0 ? 3 : 2;
-    return place_texts(t, &sizes, err);
+    return index_strings(t, &sizes, err);
 }
 
 struct cs_bytes msi_database_text(const struct msi_database *db, uint32_t number)
@@ -111,7 +112,7 @@ enum cs_rc msi_database_open(const struct cs_part *f, const struct msi_layout *l
                                  .l = l,
                                  .texts = {.bytes = CS_BUF_INIT(MAX_TEXTS)},
                                  .columns = CS_BUF_INIT(MAX_TABLE)};
-    CS_TRY(read_texts(out, err));
+    CS_TRY(read_string_pool(out, err));
     if (out->texts.n == 0)
         return CS_OK;
     CS_TRY(read_stream(out, "_Columns", &out->columns, &entry, err));
@@ -162,13 +163,13 @@ static uint32_t width_of(const struct msi_database *db, uint32_t type)
     return (type & 0xff) <= 2 ? 2 : MSI_LONG;
 }
 
-/* The columns of one table, in their order. */
+/* The columns of one table, in order. */
 struct columns {
-    struct cs_bytes name[MOST_COLUMNS];
-    uint32_t wide[MOST_COLUMNS]; /* 0: there is none of that number */
+    struct cs_bytes name[MAX_COLUMNS];
+    uint32_t wide[MAX_COLUMNS]; /* width in bytes; 0 if the column does not exist */
 };
 
-/* The table of columns is one itself: a table's name, a number, the column's name, its type. */
+/* _Columns is itself a table, with the columns table name, column number, column name and type. */
 static enum cs_rc find_columns(const struct msi_database *db, const char *name, struct columns *out,
                                struct cs_err *err)
 {
@@ -180,23 +181,23 @@ static enum cs_rc find_columns(const struct msi_database *db, const char *name, 
     for (uint32_t i = 0; i < all.n; i++) {
         if (!cs_bytes_eq(msi_rows_text(db, &all, 0, i), cs_bytes_str(name)))
             continue;
-        const uint32_t number = (msi_rows_number(&all, 1, i) ^ SHORT_TURNED) - 1;
-        if (number >= MOST_COLUMNS || out->wide[number] != 0)
+        const uint32_t number = (msi_rows_number(&all, 1, i) ^ SHORT_SIGN_BIT) - 1;
+        if (number >= MAX_COLUMNS || out->wide[number] != 0)
             return damaged(err, name, "has columns that cannot be told apart");
         out->name[number] = msi_rows_text(db, &all, 2, i);
-        out->wide[number] = width_of(db, msi_rows_number(&all, 3, i) ^ SHORT_TURNED);
+        out->wide[number] = width_of(db, msi_rows_number(&all, 3, i) ^ SHORT_SIGN_BIT);
     }
     return CS_OK;
 }
 
-/* Bytes of a row; 0: there are no columns. */
-static enum cs_rc place_columns(const struct msi_database *db, const char *name,
-                                const char *const *wanted, struct msi_rows *t, uint32_t *row,
-                                struct cs_err *err)
+/* Locates the wanted columns and adds the width of a row to *row. */
+static enum cs_rc locate_columns(const struct msi_database *db, const char *name,
+                                 const char *const *wanted, struct msi_rows *t, uint32_t *row,
+                                 struct cs_err *err)
 {
     struct columns c = {.wide = {0}};
     CS_TRY(find_columns(db, name, &c, err));
-    for (size_t i = 0; i < MOST_COLUMNS && c.wide[i] != 0; i++) {
+    for (size_t i = 0; i < MAX_COLUMNS && c.wide[i] != 0; i++) {
         for (size_t k = 0; wanted[k] != NULL; k++) {
             if (cs_bytes_eq(c.name[i], cs_bytes_str(wanted[k]))) {
                 t->column[k].before = *row;
@@ -222,7 +223,7 @@ enum cs_rc msi_rows_read(const struct msi_database *db, const char *name, const 
     CS_TRY(read_stream(db, name, &out->bytes, &out->entry, err));
     if (out->bytes.len == 0)
         return CS_OK;
-    CS_TRY(place_columns(db, name, wanted, out, &row, err));
+    CS_TRY(locate_columns(db, name, wanted, out, &row, err));
     if (row == 0 || out->bytes.len % row != 0)
         return damaged(err, name, "has half a row");
     out->n = (uint32_t)(out->bytes.len / row);

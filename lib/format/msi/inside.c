@@ -1,5 +1,5 @@
-/* What people see in an installer: the files that it installs, in the folders where it installs
- * them. Its cabinets know them by keys of its tables.
+/* Lists the files of an installer under the paths where it installs them. The cabinets name files
+ * only by their keys in the File table.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "database.h"
 
@@ -10,26 +10,27 @@
 
 #include <string.h>
 
-enum { MOST_FOLDERS = 64 /* in each other */, PATCH = 0x86 /* begins the class id of one */ };
+/* MAX_DEPTH limits the nesting of folders. PATCH is the first byte of a patch's class ID. */
+enum { MAX_DEPTH = 64 /* in each other */, PATCH = 0x86 /* begins the class id of one */ };
 
-/* Columns, in the order of these lists. */
+/* The column indexes below refer to these lists. */
 static const char *const file_columns[] = {"File", "Component_", "FileName", NULL};
 static const char *const component_columns[] = {"Component", "Directory_", NULL};
 static const char *const folder_columns[] = {"Directory", "Directory_Parent", "DefaultDir", NULL};
 enum { FILE_COMPONENT = 1, FILE_NAME = 2, FOLDER = 1, PARENT = 1, FOLDER_NAME = 2 };
 
-struct looking {
+struct listing {
     struct msi_database db;
     struct msi_keyed files;
     struct msi_keyed components;
     struct msi_keyed folders;
-    bool *there; /* by row of 'files': a cabinet has it */
+    bool *there; /* by row of 'files': found in a cabinet */
     struct cs_arena *a;
-    char text[ZIP_PATH_SIZE]; /* a path that grows */
+    char text[ZIP_PATH_SIZE]; /* the path being built */
     size_t n;
 };
 
-static void looking_done(struct looking *l)
+static void listing_done(struct listing *l)
 {
     msi_database_done(&l->db);
     msi_keyed_done(&l->files);
@@ -40,7 +41,7 @@ static void looking_done(struct looking *l)
 
 /* --- paths --- */
 
-static enum cs_rc add_name(struct looking *l, struct cs_bytes name, struct cs_err *err)
+static enum cs_rc add_name(struct listing *l, struct cs_bytes name, struct cs_err *err)
 {
     const size_t between = l->n > 0 ? 1 : 0;
     char text[MSI_TEXT_SIZE];
@@ -54,20 +55,21 @@ static enum cs_rc add_name(struct looking *l, struct cs_bytes name, struct cs_er
     return CS_OK;
 }
 
-static enum cs_rc add_folder(struct looking *l, uint32_t row, struct cs_err *err)
+static enum cs_rc add_folder(struct listing *l, uint32_t row, struct cs_err *err)
 {
     const struct cs_bytes id = msi_keyed_text(&l->folders, 0, row);
     const struct cs_bytes names = msi_keyed_text(&l->folders, FOLDER_NAME, row);
-    if (cs_bytes_eq(id, cs_bytes_str("ProgramFilesFolder"))) /* as other tools show it */
+    if (cs_bytes_eq(id, cs_bytes_str("ProgramFilesFolder"))) /* as other tools display it */
         return add_name(l, cs_bytes_str("Program Files"), err);
     const struct cs_bytes name = msi_text_name(l->db.texts.page, names);
     return cs_bytes_eq(name, cs_bytes_str(".")) ? CS_OK : add_name(l, name, err);
 }
 
-/* From below the topmost folder, which is wherever the files come from. */
-static enum cs_rc add_folders(struct looking *l, struct cs_bytes id, struct cs_err *err)
+/* Appends the folders down to 'id'. The root is left out, because it represents the installation
+ * source. */
+static enum cs_rc add_folders(struct listing *l, struct cs_bytes id, struct cs_err *err)
 {
-    uint32_t up[MOST_FOLDERS];
+    uint32_t up[MAX_DEPTH];
     size_t n = 0;
     for (;;) {
         const uint32_t row = msi_keyed_find(&l->folders, id);
@@ -75,7 +77,7 @@ static enum cs_rc add_folders(struct looking *l, struct cs_bytes id, struct cs_e
             row == MSI_NONE ? cs_bytes(NULL, 0) : msi_keyed_text(&l->folders, PARENT, row);
         if (parent.len == 0 || cs_bytes_eq(parent, id))
             break;
-        if (n == MOST_FOLDERS)
+        if (n == MAX_DEPTH)
             return cs_err_code(err, CS_INVALID, "msi.tables",
                                "its table \"Directory\" goes in a circle: let the tool that made "
                                "it write it again");
@@ -87,7 +89,7 @@ static enum cs_rc add_folders(struct looking *l, struct cs_bytes id, struct cs_e
     return CS_OK;
 }
 
-static enum cs_rc path_of_row(struct looking *l, uint32_t row, struct cs_err *err)
+static enum cs_rc path_of_row(struct listing *l, uint32_t row, struct cs_err *err)
 {
     const struct cs_bytes names = msi_keyed_text(&l->files, FILE_NAME, row);
     const uint32_t component =
@@ -98,8 +100,8 @@ static enum cs_rc path_of_row(struct looking *l, uint32_t row, struct cs_err *er
     return add_name(l, msi_text_name(l->db.texts.page, names), err);
 }
 
-/* Files that no table knows, such as those of a patch, lie in their cabinet. */
-static enum cs_rc find_path(struct looking *l, const struct cs_entry *cabinet, struct cs_entry *e,
+/* A file that is not in the File table, such as a file of a patch, is listed under its cabinet. */
+static enum cs_rc find_path(struct listing *l, const struct cs_entry *cabinet, struct cs_entry *e,
                             struct cs_err *err)
 {
     char path[ZIP_PATH_SIZE];
@@ -126,11 +128,11 @@ static enum cs_rc find_path(struct looking *l, const struct cs_entry *cabinet, s
 
 /* --- all files --- */
 
-/* Also what is written when a file is signed: that is not found out later. */
-static enum cs_rc read_tables(struct looking *l, struct cs_err *err)
+/* Also reads the tables that signing updates, so that errors in them surface during inspection. */
+static enum cs_rc read_tables(struct listing *l, struct cs_err *err)
 {
-    CS_CLEANUP(msi_said_done) struct msi_said said = {.sizes = {.order = NULL}};
-    CS_TRY(msi_said_read(&l->db, &said, err));
+    CS_CLEANUP(msi_said_done) struct msi_said info = {.sizes = {.order = NULL}};
+    CS_TRY(msi_said_read(&l->db, &info, err));
     CS_TRY(msi_keyed_read(&l->db, "File", file_columns, false, &l->files, err));
     CS_TRY(msi_keyed_read(&l->db, "Component", component_columns, false, &l->components, err));
     CS_TRY(msi_keyed_read(&l->db, "Directory", folder_columns, false, &l->folders, err));
@@ -138,29 +140,30 @@ static enum cs_rc read_tables(struct looking *l, struct cs_err *err)
     return l->there != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-/* The files of each cabinet, as it lists them itself. */
+/* Lists each cabinet, with the names that the cabinet itself stores. */
 static enum cs_rc list_cabinets(const struct cs_entries *cabinets, struct cs_unpack *left,
                                 struct cs_arena *a, struct cs_inner *out, size_t *n,
                                 struct cs_err *err)
 {
-    struct cs_unpack own = *left;
-    own.keys = true;
+    struct cs_unpack limits = *left;
+    limits.keys = true;
     for (size_t i = 0; i < cabinets->n; i++) {
         const struct cs_entry *e = &cabinets->at[i];
         out[i] = (struct cs_inner){.entry = e, .format = &cs_format_cab};
         const enum cs_rc rc =
-            cs_format_cab.container->list(&e->data, &own, NULL, a, &out[i].files, err);
+            cs_format_cab.container->list(&e->data, &limits, NULL, a, &out[i].files, err);
         if (rc != CS_OK)
             cs_ignore(cs_err_wrap(err, "%.100s", e->path), "the class stays");
         CS_TRY(rc);
         *n += out[i].files.n;
     }
-    own.keys = left->keys;
-    *left = own;
+    limits.keys = left->keys;
+    *left = limits;
     return CS_OK;
 }
 
-static enum cs_rc say_beside(const struct looking *l, struct cs_inside *out, struct cs_err *err)
+static enum cs_rc report_external_files(const struct listing *l, struct cs_inside *out,
+                                        struct cs_err *err)
 {
     uint32_t n = 0;
     for (uint32_t i = 0; i < l->files.rows.n; i++)
@@ -178,7 +181,7 @@ enum cs_rc msi_inside(const struct cs_part *in, const struct cs_entries *entries
                       struct cs_unpack *left, struct cs_arena *a, struct cs_inside *out,
                       struct cs_err *err)
 {
-    CS_CLEANUP(looking_done) struct looking l = {.a = a};
+    CS_CLEANUP(listing_done) struct listing l = {.a = a};
     struct cs_inner *inner = cs_arena_alloc(a, (entries->n + 1) * sizeof(*inner));
     size_t n = 0;
     if (inner == NULL)
@@ -201,5 +204,5 @@ enum cs_rc msi_inside(const struct cs_part *in, const struct cs_entries *entries
         for (size_t k = 0; k < files->n; k++)
             CS_TRY(find_path(&l, inner[i].entry, all++, err));
     }
-    return say_beside(&l, out, err);
+    return report_external_files(&l, out, err);
 }

@@ -1,4 +1,4 @@
-/* Reads a compound file's directory: which streams stand where; see msi.h.
+/* Parses the directory of a compound file and locates its streams; see msi.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msi.h"
 
@@ -18,7 +18,7 @@ enum {
     SIZE = 120
 };
 
-/* While the directory is read. */
+/* The state while the directory is parsed. */
 struct reading {
     struct msi_sectors sectors;
     struct msi_layout *l;
@@ -52,13 +52,14 @@ static bool has_name(const uint8_t *record)
     return n >= 4 && n <= MSI_NAME && n % 2 == 0 && msi_u16(record + n - 2) == 0;
 }
 
-static uint32_t capital(uint32_t c)
+static uint32_t to_upper(uint32_t c)
 {
     return c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c;
 }
 
-/* Installers write the names of tables with letters from here on, which have no capitals. */
-static bool letter_of_windows(uint32_t c)
+/* Returns true for characters whose case mapping only Windows knows. Table names are encoded with
+ * characters from 0x3800 up, which have no case. */
+static bool has_unknown_case(uint32_t c)
 {
     return c >= 0x80 && c < 0x3800;
 }
@@ -70,11 +71,11 @@ int msi_compare_names(const uint8_t *a, const uint8_t *b, bool *sure)
     if (n != msi_name_len(b))
         return n < msi_name_len(b) ? -1 : 1;
     for (size_t i = 0; i < n; i += 2) {
-        const uint32_t x = capital(msi_u16(a + i));
-        const uint32_t y = capital(msi_u16(b + i));
+        const uint32_t x = to_upper(msi_u16(a + i));
+        const uint32_t y = to_upper(msi_u16(b + i));
         if (x == y)
             continue;
-        *sure = !letter_of_windows(x) && !letter_of_windows(y);
+        *sure = !has_unknown_case(x) && !has_unknown_case(y);
         return x < y ? -1 : 1;
     }
     return 0;
@@ -82,7 +83,7 @@ int msi_compare_names(const uint8_t *a, const uint8_t *b, bool *sure)
 
 /* --- the tree --- */
 
-static enum cs_rc enter(struct reading *r, uint32_t storage, uint32_t i, struct cs_err *err)
+static enum cs_rc visit_entry(struct reading *r, uint32_t storage, uint32_t i, struct cs_err *err)
 {
     struct msi_layout *l = r->l;
     if (i >= l->n || (CS_GUARD("msi-entry-twice") && l->entries[i].storage != MSI_NONE))
@@ -95,8 +96,8 @@ static enum cs_rc enter(struct reading *r, uint32_t storage, uint32_t i, struct 
     return e->depth <= MAX_DEPTH ? CS_OK : damaged(err, "too many storages are in one another");
 }
 
-/* Names have to be where they are looked for. */
-static enum cs_rc follow(struct reading *r, uint32_t storage, uint32_t i, struct cs_err *err)
+/* Windows searches the tree by name, so it would not find a child that is out of order. */
+static enum cs_rc append_child(struct reading *r, uint32_t storage, uint32_t i, struct cs_err *err)
 {
     struct msi_layout *l = r->l;
     struct msi_entry *in = &l->entries[storage];
@@ -121,11 +122,11 @@ static enum cs_rc read_storage(struct reading *r, uint32_t storage, struct cs_er
     r->l->entries[storage].children = r->n_order;
     while (i != MSI_NONE || top > 0) {
         for (; i != MSI_NONE; i = msi_u32(entries[i].record + LEFT)) {
-            CS_TRY(enter(r, storage, i, err));
+            CS_TRY(visit_entry(r, storage, i, err));
             r->stack[top++] = i;
         }
         i = r->stack[--top];
-        CS_TRY(follow(r, storage, i, err));
+        CS_TRY(append_child(r, storage, i, err));
         i = msi_u32(entries[i].record + RIGHT);
     }
     return CS_OK;
@@ -140,7 +141,7 @@ static int by_name(const void *a, const void *b, void *entries)
     return c != 0 ? c : msi_name_len(x) < msi_name_len(y) ? -1 : msi_name_len(x) > msi_name_len(y);
 }
 
-/* Storage by storage; those that are found on the way come behind. */
+/* Reads the storages breadth first, using 'order' as the queue. */
 static enum cs_rc read_tree(struct reading *r, struct cs_err *err)
 {
     struct msi_layout *l = r->l;
@@ -237,7 +238,8 @@ static enum cs_rc read_directory(struct reading *r, struct cs_arena *a, struct c
     return read_entries(r, chain, n, err);
 }
 
-/* Installers, merge modules, transforms and patches have ids that differ in the first byte. */
+/* The class IDs of installers, merge modules, transforms and patches differ only in the first
+ * byte. */
 static bool is_installer(const uint8_t *root)
 {
     static const uint8_t rest[] = {0x10, 0x0c, 0, 0, 0, 0, 0, 0xc0, 0, 0, 0, 0, 0, 0, 0x46};
@@ -245,9 +247,10 @@ static bool is_installer(const uint8_t *root)
            memcmp(root + MSI_STATE + 1, rest, sizeof(rest)) == 0;
 }
 
-/* The root's stream of that name, if it has one. Windows would take other letters for it, too. */
-static enum cs_rc find_own(const struct msi_layout *l, const char *name, uint32_t *out,
-                           struct cs_err *err)
+/* Finds the root's stream with this name, if any. Windows would also match the name in a different
+ * case, so such an entry is rejected. */
+static enum cs_rc find_signature_stream(const struct msi_layout *l, const char *name, uint32_t *out,
+                                        struct cs_err *err)
 {
     uint8_t want[MSI_RECORD] = {0};
     const size_t n = strlen(name);
@@ -279,8 +282,8 @@ enum cs_rc msi_read_layout(const struct cs_part *f, struct cs_arena *a, struct m
                        "too");
     CS_TRY(read_tree(&r, err));
     CS_TRY(read_streams(&r, a, err));
-    CS_TRY(find_own(out, "\5DigitalSignature", &out->signature, err));
-    return find_own(out, "\5MsiDigitalSignatureEx", &out->extended, err);
+    CS_TRY(find_signature_stream(out, "\5DigitalSignature", &out->signature, err));
+    return find_signature_stream(out, "\5MsiDigitalSignatureEx", &out->extended, err);
 }
 
 enum cs_rc msi_stream_read(const struct cs_part *f, const struct msi_layout *l,

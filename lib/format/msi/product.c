@@ -1,16 +1,17 @@
-/* What an installer says of its product: three rows of its table "Property". Display data: whatever
- * is broken ends the search quietly. SPDX-License-Identifier: Apache-2.0 */
+/* Reads the product's name, version and manufacturer from the Property table. They are only
+ * displayed, so malformed data is ignored.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "database.h"
 
 static const char *const columns[] = {"Property", "Value", NULL};
 
-/* And as programs call it. */
+/* Pairs of the name that PE version resources use and the MSI property. */
 static const struct cs_version_value values[] = {{"ProductName", "ProductName"},
                                                  {"ProductVersion", "ProductVersion"},
                                                  {"CompanyName", "Manufacturer"}};
 
-static void add(const struct msi_database *db, struct cs_bytes text, const char *name,
-                struct cs_arena *a, struct cs_inspected *out)
+static void add_property(const struct msi_database *db, struct cs_bytes text, const char *name,
+                         struct cs_arena *a, struct cs_inspected *out)
 {
     const char *value = text.len == 0 ? NULL : msi_text(a, db->texts.page, text);
     if (value != NULL && value[0] != '\0' && out->n_version < CS_MAX_VERSION_VALUES)
@@ -29,7 +30,7 @@ void msi_read_product(const struct cs_part *f, const struct msi_layout *l, struc
         const struct cs_bytes wanted = cs_bytes_str(values[i].value);
         for (uint32_t row = 0; row < rows.n; row++) {
             if (cs_bytes_eq(msi_rows_text(&db, &rows, 0, row), wanted))
-                add(&db, msi_rows_text(&db, &rows, 1, row), values[i].name, a, out);
+                add_property(&db, msi_rows_text(&db, &rows, 1, row), values[i].name, a, out);
         }
     }
 }

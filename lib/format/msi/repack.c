@@ -1,5 +1,5 @@
-/* Writes an installer again with other cabinets in it. Its tables say how large each file is, and
- * of some what their hash is: that follows. A signature is not of the new one, and left out.
+/* Writes an installer again with changed cabinets, and updates the file sizes and hashes in its
+ * tables. An existing signature would not match, so it is dropped.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "database.h"
 
@@ -9,13 +9,13 @@
 #include <string.h>
 
 enum { ARENA = 64 << 20, MD5 = 16 };
-#define TURNED 0x80000000U
+#define SIGN_BIT 0x80000000U
 
 struct repack {
-    struct msi_layout now;        /* as the old one, with the new sizes */
-    struct msi_content *contents; /* by entry */
+    struct msi_layout now;        /* the old layout with the new stream sizes */
+    struct msi_content *contents; /* indexed by directory entry */
     bool changed;
-    struct cs_arena *a; /* for one cabinet */
+    struct cs_arena *a; /* reset for each cabinet */
     struct msi_database db;
     struct msi_said said;
 };
@@ -34,26 +34,26 @@ static enum cs_rc nomem(struct cs_err *err)
     return cs_err_set(err, CS_NOMEM, "no memory to write an installer");
 }
 
-/* --- what the tables say of a file --- */
+/* --- file sizes and hashes in the tables --- */
 
-static void put_large(struct msi_rows *t, size_t column, uint32_t row, uint32_t v)
+static void put_long(struct msi_rows *t, size_t column, uint32_t row, uint32_t v)
 {
-    msi_put_u32(t->bytes.ptr + msi_rows_at(t, column, row), v ^ TURNED);
+    msi_put_u32(t->bytes.ptr + msi_rows_at(t, column, row), v ^ SIGN_BIT);
 }
 
-static void describe(struct repack *r, const struct cs_entry *e, const uint8_t md5[MD5])
+static void update_file_rows(struct repack *r, const struct cs_entry *e, const uint8_t md5[MD5])
 {
     const uint32_t file = msi_keyed_find(&r->said.sizes, e->name);
-    const uint32_t hash = msi_keyed_find(&r->said.hashes, e->name);
+    const uint32_t update_hash = msi_keyed_find(&r->said.hashes, e->name);
     if (file != MSI_NONE)
-        put_large(&r->said.sizes.rows, 1, file, (uint32_t)e->size);
-    for (uint32_t i = 0; hash != MSI_NONE && i < MSI_HASH_PARTS; i++)
-        put_large(&r->said.hashes.rows, i + 1, hash, msi_u32(md5 + (size_t)4 * i));
+        put_long(&r->said.sizes.rows, 1, file, (uint32_t)e->size);
+    for (uint32_t i = 0; update_hash != MSI_NONE && i < MSI_HASH_PARTS; i++)
+        put_long(&r->said.hashes.rows, i + 1, update_hash, msi_u32(md5 + (size_t)4 * i));
 }
 
 /* --- which files change --- */
 
-static enum cs_rc hash(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
+static enum cs_rc update_hash(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
 {
     return EVP_DigestUpdate(ctx, p, n) == 1 ? CS_OK : nomem(err);
 }
@@ -65,7 +65,7 @@ static enum cs_rc md5_of(const struct cs_part *cabinet, const struct cs_entry *e
     enum cs_rc rc =
         ctx != NULL && EVP_DigestInit_ex(ctx, EVP_md5(), NULL) == 1 ? CS_OK : nomem(err);
     if (rc == CS_OK)
-        rc = cab_read(cabinet, e, hash, ctx, err);
+        rc = cab_read(cabinet, e, update_hash, ctx, err);
     if (rc == CS_OK && EVP_DigestFinal_ex(ctx, out, NULL) != 1)
         rc = nomem(err);
     EVP_MD_CTX_free(ctx);
@@ -79,9 +79,9 @@ static enum cs_rc list_cabinet(const struct cs_part *f, struct cs_arena *a, stru
     return cab_list(f, &left, NULL, a, out, err);
 }
 
-/* What stays the same keeps what the tables said of it, even if that is wrong. */
-static enum cs_rc describe_cabinet(struct repack *r, const struct cs_part *before,
-                                   const struct cs_part *after, struct cs_err *err)
+/* Updates the rows of changed files. An unchanged file keeps its rows, even if they are wrong. */
+static enum cs_rc update_cabinet_rows(struct repack *r, const struct cs_part *before,
+                                      const struct cs_part *after, struct cs_err *err)
 {
     struct cs_entries old;
     struct cs_entries now;
@@ -98,15 +98,15 @@ static enum cs_rc describe_cabinet(struct repack *r, const struct cs_part *befor
         if (old.at[i].size == e->size)
             CS_TRY(md5_of(before, &old.at[i], md5[0], err));
         if (old.at[i].size != e->size || memcmp(md5[0], md5[1], MD5) != 0)
-            describe(r, e, md5[1]);
+            update_file_rows(r, e, md5[1]);
     }
     return CS_OK;
 }
 
 /* --- the new file --- */
 
-static enum cs_rc begin(struct repack *r, const struct cs_part *in, const struct msi_layout *old,
-                        struct cs_err *err)
+static enum cs_rc repack_init(struct repack *r, const struct cs_part *in,
+                              const struct msi_layout *old, struct cs_err *err)
 {
     r->now = *old;
     r->now.entries = cs_memdup(old->entries, old->n * sizeof(*old->entries));
@@ -120,8 +120,8 @@ static enum cs_rc begin(struct repack *r, const struct cs_part *in, const struct
     return msi_said_read(&r->db, &r->said, err);
 }
 
-static enum cs_rc take_cabinets(struct repack *r, const struct cs_entries *entries,
-                                const struct cs_repack *with, struct cs_err *err)
+static enum cs_rc replace_cabinets(struct repack *r, const struct cs_entries *entries,
+                                   const struct cs_repack *with, struct cs_err *err)
 {
     const struct msi_layout *old = entries->own;
     for (size_t i = 0; i < entries->n; i++) {
@@ -136,7 +136,7 @@ static enum cs_rc take_cabinets(struct repack *r, const struct cs_entries *entri
                                "\"%.100s\" would have 2 GiB or more, which Windows Installer does "
                                "not open: put the cabinet beside the installer",
                                e->path);
-        CS_TRY(describe_cabinet(r, &e->data, &content, err));
+        CS_TRY(update_cabinet_rows(r, &e->data, &content, err));
         r->contents[at].part = content;
         r->now.entries[at].size = (uint32_t)content.size;
         r->changed = true;
@@ -144,15 +144,15 @@ static enum cs_rc take_cabinets(struct repack *r, const struct cs_entries *entri
     return CS_OK;
 }
 
-static void take_table(struct repack *r, const struct msi_rows *t)
+static void replace_table(struct repack *r, const struct msi_rows *t)
 {
     if (t->n > 0)
         r->contents[t->entry].bytes = cs_buf_view(&t->bytes);
 }
 
-/* By the algorithm that it had. */
-static enum cs_rc extend(const struct repack *r, uint8_t out[EVP_MAX_MD_SIZE],
-                         struct cs_bytes *extended, struct cs_err *err)
+/* Recomputes the metadata digest. The size of the old digest identifies the algorithm. */
+static enum cs_rc update_extended(const struct repack *r, uint8_t out[EVP_MAX_MD_SIZE],
+                                  struct cs_bytes *extended, struct cs_err *err)
 {
     static const char *const algorithms[] = {"sha1", "sha384", "sha512"};
     const EVP_MD *md = EVP_sha256();
@@ -175,11 +175,11 @@ enum cs_rc msi_repack(const struct cs_part *in, const struct cs_entries *entries
 {
     CS_CLEANUP(repack_done) struct repack r = {.changed = false};
     uint8_t extended[EVP_MAX_MD_SIZE];
-    struct msi_new made = {.contents = NULL};
+    struct msi_new changes = {.contents = NULL};
     const char *path = NULL;
     struct cs_part added = {.fd = -1};
-    CS_TRY(begin(&r, in, entries->own, err));
-    CS_TRY(take_cabinets(&r, entries, with, err));
+    CS_TRY(repack_init(&r, in, entries->own, err));
+    CS_TRY(replace_cabinets(&r, entries, with, err));
     if (with->added != NULL)
         CS_TRY(with->added(with->ctx, 0, &path, &added, err));
     if (path != NULL)
@@ -187,9 +187,9 @@ enum cs_rc msi_repack(const struct cs_part *in, const struct cs_entries *entries
                            "\"%.200s\": no file can be added to an installer", path);
     if (!r.changed)
         return cs_spool_copy(to, in, err);
-    take_table(&r, &r.said.sizes.rows);
-    take_table(&r, &r.said.hashes.rows);
-    CS_TRY(extend(&r, extended, &made.extended, err));
-    made.contents = r.contents;
-    return msi_write(in, &r.now, &made, to, err);
+    replace_table(&r, &r.said.sizes.rows);
+    replace_table(&r, &r.said.hashes.rows);
+    CS_TRY(update_extended(&r, extended, &changes.extended, err));
+    changes.contents = r.contents;
+    return msi_write(in, &r.now, &changes, to, err);
 }

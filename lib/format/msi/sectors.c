@@ -1,4 +1,4 @@
-/* A compound file's sectors, and the chains in which they follow each other; see msi.h.
+/* Reads the allocation tables of a compound file and follows sector chains; see msi.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msi.h"
 
@@ -8,7 +8,7 @@
 #include <string.h>
 
 enum { MAX_RUNS = 8 << 20 /* bytes */ };
-#define TAKEN 0xfffffff0U /* somebody has the sector */
+#define TAKEN 0xfffffff0U /* marks a sector that is already in use */
 
 enum cs_rc msi_bad(struct cs_err *err, const char *code, uint64_t at, const char *what)
 {
@@ -33,7 +33,7 @@ static uint64_t offset_of(const struct msi_sectors *s, uint32_t sector)
     return ((uint64_t)sector + 1) << s->shift;
 }
 
-/* Reads a sector as numbers. */
+/* Reads a sector as an array of 32-bit integers. */
 static enum cs_rc read_numbers(const struct msi_sectors *s, uint32_t sector, uint32_t *out,
                                struct cs_err *err)
 {
@@ -48,12 +48,13 @@ static enum cs_rc read_numbers(const struct msi_sectors *s, uint32_t sector, uin
     return CS_OK;
 }
 
-/* A table's own sectors are nobody else's. */
-static enum cs_rc take_own(struct msi_sectors *s, const struct cs_buf *own, struct cs_err *err)
+/* Marks the FAT and DIFAT sectors as used, so that no chain can include them. */
+static enum cs_rc claim_fat_sectors(struct msi_sectors *s, const struct cs_buf *fat_sectors,
+                                    struct cs_err *err)
 {
-    for (size_t i = 0; i < own->len; i += sizeof(uint32_t)) {
+    for (size_t i = 0; i < fat_sectors->len; i += sizeof(uint32_t)) {
         uint32_t sector = 0;
-        memcpy(&sector, own->ptr + i, sizeof(sector));
+        memcpy(&sector, fat_sectors->ptr + i, sizeof(sector));
         if (sector >= s->large.n || s->large.next[sector] == TAKEN)
             return damaged(err, 76, "its table of sectors names one twice");
         s->large.next[sector] = TAKEN;
@@ -61,11 +62,11 @@ static enum cs_rc take_own(struct msi_sectors *s, const struct cs_buf *own, stru
     return CS_OK;
 }
 
-/* The header names the table's first sectors, and a list of lists the others. */
-static enum cs_rc read_table(struct msi_sectors *s, const uint8_t *header, uint32_t n,
-                             struct cs_err *err)
+/* The header lists the first FAT sectors, and the chain of DIFAT sectors lists the rest. */
+static enum cs_rc read_fat(struct msi_sectors *s, const uint8_t *header, uint32_t n,
+                           struct cs_err *err)
 {
-    CS_AUTO_BUF own = CS_BUF_INIT((size_t)8 * n + 8);
+    CS_AUTO_BUF fat_sectors = CS_BUF_INIT((size_t)8 * n + 8);
     uint32_t list[MSI_SMALL / 4];
     const uint32_t per = 1U << (s->shift - 2);
     uint32_t more = msi_u32(header + 68);
@@ -75,19 +76,19 @@ static enum cs_rc read_table(struct msi_sectors *s, const uint8_t *header, uint3
     for (uint32_t i = 0; i < n; i++) {
         const uint32_t in_list = i < MSI_FAT_IN_HEADER ? 0 : (i - MSI_FAT_IN_HEADER) % (per - 1);
         if (i >= MSI_FAT_IN_HEADER && in_list == 0) {
-            CS_TRY(cs_buf_add(&own, &more, sizeof(more), err));
+            CS_TRY(cs_buf_add(&fat_sectors, &more, sizeof(more), err));
             CS_TRY(read_numbers(s, more, list, err));
             more = list[per - 1];
         }
         const uint32_t at =
             i < MSI_FAT_IN_HEADER ? msi_u32(header + 76 + (size_t)4 * i) : list[in_list];
-        CS_TRY(cs_buf_add(&own, &at, sizeof(at), err));
+        CS_TRY(cs_buf_add(&fat_sectors, &at, sizeof(at), err));
         CS_TRY(read_numbers(s, at, s->large.next + (size_t)i * per, err));
     }
-    return take_own(s, &own, err);
+    return claim_fat_sectors(s, &fat_sectors, err);
 }
 
-static enum cs_rc read_small_table(struct msi_sectors *s, const uint8_t *header, struct cs_err *err)
+static enum cs_rc read_mini_fat(struct msi_sectors *s, const uint8_t *header, struct cs_err *err)
 {
     CS_CLEANUP(cs_free_voidp) uint32_t *chain = NULL;
     const uint32_t per = 1U << (s->shift - 2);
@@ -123,12 +124,13 @@ enum cs_rc msi_sectors_read(const struct cs_part *f, uint8_t header[MSI_HEADER],
     const uint32_t tables = msi_pieces(sectors * 4, 1U << out->shift);
     if (msi_u32(header + 44) < tables)
         return damaged(err, 44, "its table of sectors does not have all of them");
-    CS_TRY(read_table(out, header, tables, err));
-    return read_small_table(out, header, err);
+    CS_TRY(read_fat(out, header, tables, err));
+    return read_mini_fat(out, header, err);
 }
 
-/* The sector at *at, which is then the next one's number. */
-static bool take(struct msi_table *t, uint32_t *at, uint32_t *taken)
+/* Marks sector *at as used, stores it in *taken, and advances *at to its successor. Returns false
+ * if the sector is out of range or already used. */
+static bool claim_sector(struct msi_table *t, uint32_t *at, uint32_t *taken)
 {
     *taken = *at;
     if (*at >= t->n || (CS_GUARD("msi-taken-twice") && t->next[*at] == TAKEN))
@@ -144,7 +146,7 @@ enum cs_rc msi_sectors_chain(struct msi_sectors *s, uint32_t first, uint32_t **o
     CS_AUTO_BUF all = CS_BUF_INIT((size_t)s->large.n * sizeof(uint32_t) + 1);
     uint32_t sector = 0;
     while (first != MSI_END) {
-        if (!take(&s->large, &first, &sector))
+        if (!claim_sector(&s->large, &first, &sector))
             return damaged(err, offset_of(s, sector), "its parts do not follow each other");
         CS_TRY(cs_buf_add(&all, &sector, sizeof(sector), err));
     }
@@ -157,7 +159,7 @@ enum cs_rc msi_sectors_chain(struct msi_sectors *s, uint32_t first, uint32_t **o
     return CS_OK;
 }
 
-/* Where a small sector stands in the file; 0: nowhere. */
+/* Returns the file offset of a mini sector, or 0 if it is outside the mini stream. */
 static uint64_t small_offset(const struct msi_sectors *s, uint32_t sector)
 {
     const uint64_t at = (uint64_t)sector * MSI_UNIT;
@@ -183,12 +185,12 @@ static enum cs_rc add_run(struct cs_buf *runs, size_t from, struct msi_run r, st
     return cs_buf_add(runs, &r, sizeof(r), err);
 }
 
-/* The next sector of a stream; *first moves on. */
+/* Locates the next sector of a stream and advances *first. */
 static enum cs_rc next_run(struct msi_sectors *s, bool small, uint32_t *first, struct msi_run *r,
                            struct cs_err *err)
 {
     uint32_t sector = 0;
-    if (!take(small ? &s->small : &s->large, first, &sector))
+    if (!claim_sector(small ? &s->small : &s->large, first, &sector))
         return damaged(err, small ? 60 : offset_of(s, sector),
                        "a stream of it ends too early, or has another one's bytes");
     const uint64_t at = small ? small_offset(s, sector) : offset_of(s, sector);

@@ -1,4 +1,4 @@
-/* The signature of a Windows Installer file: what it is over, and where it stands.
+/* Computes the Authenticode digest of a Windows Installer file and writes the signed file.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msi.h"
 
@@ -32,7 +32,7 @@ static bool is_signature(const struct msi_layout *l, uint32_t i)
     return i == l->signature || i == l->extended;
 }
 
-static void put_names(const struct msi_layout *l, uint32_t i, EVP_MD_CTX *ctx)
+static void hash_metadata(const struct msi_layout *l, uint32_t i, EVP_MD_CTX *ctx)
 {
     const struct msi_entry *e = &l->entries[i];
     const uint8_t *r = e->record;
@@ -44,12 +44,12 @@ static void put_names(const struct msi_layout *l, uint32_t i, EVP_MD_CTX *ctx)
         EVP_DigestUpdate(ctx, size, sizeof(size));
     else
         EVP_DigestUpdate(ctx, r + MSI_STATE, MSI_CLASS_ID);
-    /* state bits; the root's times change whenever somebody writes it */
+    /* State bits and times. The root's times are left out, because every write changes them. */
     EVP_DigestUpdate(ctx, r + MSI_STATE + MSI_CLASS_ID,
                      i == 0 ? 4 : MSI_STATE_BYTES - MSI_CLASS_ID);
     for (uint32_t k = 0; k < e->n_children; k++) {
         if (!is_signature(l, l->order[e->children + k]))
-            put_names(l, l->order[e->children + k], ctx);
+            hash_metadata(l, l->order[e->children + k], ctx);
     }
 }
 
@@ -58,15 +58,15 @@ bool msi_extended(const struct msi_layout *l, const EVP_MD *md, uint8_t out[EVP_
     EVP_MD_CTX *ctx = EVP_MD_CTX_new();
     const bool ok = ctx != NULL && EVP_DigestInit_ex(ctx, md, NULL) == 1;
     if (ok) {
-        put_names(l, 0, ctx);
+        hash_metadata(l, 0, ctx);
         EVP_DigestFinal_ex(ctx, out, NULL);
     }
     EVP_MD_CTX_free(ctx);
     return ok;
 }
 
-static enum cs_rc put_storage(const struct cs_part *f, const struct msi_layout *l, uint32_t i,
-                              const struct signed_hashes *h, struct cs_err *err)
+static enum cs_rc hash_storage(const struct cs_part *f, const struct msi_layout *l, uint32_t i,
+                               const struct signed_hashes *h, struct cs_err *err)
 {
     const struct msi_entry *e = &l->entries[i];
     for (uint32_t k = 0; k < e->n_runs; k++) {
@@ -75,7 +75,7 @@ static enum cs_rc put_storage(const struct cs_part *f, const struct msi_layout *
     }
     for (uint32_t k = 0; k < e->n_children; k++) {
         if (!is_signature(l, l->order[e->children + k]))
-            CS_TRY(put_storage(f, l, l->order[e->children + k], h, err));
+            CS_TRY(hash_storage(f, l, l->order[e->children + k], h, err));
     }
     if (e->record[66] != MSI_STREAM)
         signed_put(h, SIGNED_IMAGE, e->record + MSI_STATE, MSI_CLASS_ID);
@@ -94,12 +94,12 @@ static enum cs_rc msi_hash(const struct cs_part *f, const struct signed_file *is
         EVP_DigestUpdate(h->image[i], names, (size_t)EVP_MD_get_size(md));
     }
     CS_TRY(signed_feed(h, SIGNED_FILE, f, 0, f->size, err));
-    return put_storage(f, l, 0, h, err);
+    return hash_storage(f, l, 0, h, err);
 }
 
 /* --- the new file --- */
 
-/* The digest of its names is taken with the first signature's algorithm. */
+/* The metadata digest uses the algorithm of the first signature. */
 static enum cs_rc msi_sign(const struct cs_part *f, const struct signed_file *is,
                            struct cs_bytes signature, struct cs_spool *out, struct cs_err *err)
 {
@@ -118,7 +118,7 @@ static enum cs_rc msi_sign(const struct cs_part *f, const struct signed_file *is
     return msi_write(f, l, &with, out, err);
 }
 
-/* All signatures share the digest of names. */
+/* All signatures share one metadata digest, so an appended signature must use its algorithm. */
 static enum cs_rc msi_describe(const struct cs_part *f, const struct signed_file *is,
                                struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
 {

@@ -1,12 +1,13 @@
-/* The summary that every installer has, merge modules and patches too: what it is about, and whose
- * it is. Display data: whatever is broken ends the search quietly. Microsoft, [MS-OLEPS].
+/* Reads the subject and author from the summary stream that every installer, merge module and patch
+ * has (Microsoft, [MS-OLEPS]). They are only displayed, so malformed data is ignored.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msi.h"
 
 enum { MAX_SUMMARY = 1 << 20, HEAD = 48, SUBJECT = 3, AUTHOR = 4, PAGE = 1, NUMBER = 2, TEXT = 30 };
 
-/* Where the value of this kind stands; 0: there is none. 'from' is where the properties begin. */
-static size_t find(const struct cs_buf *b, size_t from, uint32_t property, uint32_t kind)
+/* Returns the offset of the value of 'property' if it has type 'kind', or else 0. The property set
+ * starts at 'from'. */
+static size_t find_property(const struct cs_buf *b, size_t from, uint32_t property, uint32_t kind)
 {
     const size_t n = msi_u32(b->ptr + from + 4);
     for (size_t i = 0; i < n && from + 16 + 8 * i <= b->len; i++) {
@@ -18,8 +19,8 @@ static size_t find(const struct cs_buf *b, size_t from, uint32_t property, uint3
     return 0;
 }
 
-static void add(const struct cs_buf *b, size_t at, uint32_t page, struct cs_version_value value,
-                struct cs_arena *a, struct cs_inspected *out)
+static void add_string(const struct cs_buf *b, size_t at, uint32_t page,
+                       struct cs_version_value value, struct cs_arena *a, struct cs_inspected *out)
 {
     const size_t n = at == 0 ? 0 : msi_u32(b->ptr + at);
     if (n == 0 || n > b->len - at - 4)
@@ -41,9 +42,10 @@ void msi_read_summary(const struct cs_part *f, const struct msi_layout *l, struc
     const size_t from = msi_u32(b.ptr + 44);
     if (from + 8 > b.len)
         return;
-    const size_t page = find(&b, from, PAGE, NUMBER);
-    const uint32_t of = page == 0 ? 0 : msi_u16(b.ptr + page);
-    add(&b, find(&b, from, SUBJECT, TEXT), of, (struct cs_version_value){.name = "Subject"}, a,
-        out);
-    add(&b, find(&b, from, AUTHOR, TEXT), of, (struct cs_version_value){.name = "Author"}, a, out);
+    const size_t page = find_property(&b, from, PAGE, NUMBER);
+    const uint32_t code_page = page == 0 ? 0 : msi_u16(b.ptr + page);
+    add_string(&b, find_property(&b, from, SUBJECT, TEXT), code_page,
+               (struct cs_version_value){.name = "Subject"}, a, out);
+    add_string(&b, find_property(&b, from, AUTHOR, TEXT), code_page,
+               (struct cs_version_value){.name = "Author"}, a, out);
 }

@@ -1,13 +1,13 @@
-/* Text of an installer as people read it; see msi.h.
+/* Converts the strings of an installer to UTF-8 for display; see msi.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msi.h"
 
 #include "base/str.h"
 
-enum { UTF8 = 65001, EUROPE = 1252 };
+enum { UTF8 = 65001, CP1252 = 1252 };
 
-/* Of the pages with one byte a letter the one that Europe and America have; what stands in others
- * and is not ASCII is shown as a question. */
+/* Windows-1252 is the only single-byte code page that is decoded. Non-ASCII bytes of other code
+ * pages become U+FFFD. */
 static uint32_t code_point(uint32_t page, uint8_t c)
 {
     static const uint16_t windows[] = {
@@ -16,42 +16,43 @@ static uint32_t code_point(uint32_t page, uint8_t c)
         0x2013, 0x2014, 0x02dc, 0x2122, 0x0161, 0x203a, 0x0153, 0xfffd, 0x017e, 0x0178};
     if (c < 0x80)
         return c;
-    if (page != EUROPE)
+    if (page != CP1252)
         return 0xfffd;
     return c < 0xa0 ? windows[c - 0x80] : c;
 }
 
-/* In the pages of China, Japan and Korea a second byte follows, which may look like any letter. */
-static bool is_first_half(uint32_t page, uint8_t c)
+/* In the Chinese, Japanese and Korean code pages, a lead byte is followed by a second byte that can
+ * look like ASCII. */
+static bool is_lead_byte(uint32_t page, uint8_t c)
 {
     if (page == 932)
         return (c > 0x80 && c < 0xa0) || c >= 0xe0;
     return (page == 936 || page == 949 || page == 950) && c > 0x80;
 }
 
-static size_t next_letter(uint32_t page, struct cs_bytes text, uint32_t *c)
+static size_t next_char(uint32_t page, struct cs_bytes text, uint32_t *c)
 {
     if (page == UTF8)
         return cs_utf8_next((const char *)text.ptr, text.len, c);
     *c = code_point(page, text.ptr[0]);
-    return text.len > 1 && is_first_half(page, text.ptr[0]) ? 2 : 1;
+    return text.len > 1 && is_lead_byte(page, text.ptr[0]) ? 2 : 1;
 }
 
-/* Some tools name another page than they write. */
-static uint32_t real_page(uint32_t page, struct cs_bytes text)
+/* Some tools declare one code page and write another. */
+static uint32_t detect_code_page(uint32_t page, struct cs_bytes text)
 {
     if (cs_utf8_valid((const char *)text.ptr, text.len))
         return UTF8;
-    return page == 0 || page == UTF8 ? EUROPE : page;
+    return page == 0 || page == UTF8 ? CP1252 : page;
 }
 
 size_t msi_text_put(uint32_t page, struct cs_bytes text, char out[MSI_TEXT_SIZE])
 {
     size_t n = 0;
-    page = real_page(page, text);
+    page = detect_code_page(page, text);
     for (size_t i = 0; text.len > 0 && i < MSI_TEXT; i++) {
         uint32_t c = 0;
-        const size_t used = next_letter(page, text, &c);
+        const size_t used = next_char(page, text, &c);
         if (c >= 0x20 && c != 0x7f)
             n += cs_utf8_put(c, out + n);
         text = cs_bytes(text.ptr + used, text.len - used);
@@ -70,10 +71,10 @@ struct cs_bytes msi_text_name(uint32_t page, struct cs_bytes names)
 {
     size_t from = 0;
     size_t at = 0;
-    page = real_page(page, names);
+    page = detect_code_page(page, names);
     while (at < names.len && names.ptr[at] != ':') {
         uint32_t c = 0;
-        const size_t used = next_letter(page, cs_bytes(names.ptr + at, names.len - at), &c);
+        const size_t used = next_char(page, cs_bytes(names.ptr + at, names.len - at), &c);
         if (names.ptr[at] == '|')
             from = at + 1;
         at += used;

@@ -1,5 +1,5 @@
-/* Writes a compound file anew: all that is in it, and nothing else, one thing behind the other; see
- * msi.h. What nobody can see, such as room that is free, does not get into the new file.
+/* Writes a new compound file with all streams laid out sequentially; see msi.h. Data that readers
+ * cannot see, such as free sectors, is not copied.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msi.h"
 
@@ -8,14 +8,15 @@
 #include <string.h>
 
 enum { BUFFER = 1 << 16, LEFT = 68, RIGHT = 72, CHILD = 76, START = 116, SIZE = 120, BLACK = 1 };
-#define MSI_OF_TABLE 0xfffffffdU /* a sector that is a part of the table */
-#define MSI_OF_LIST 0xfffffffcU  /* or of the list of those */
+#define FAT_SECTOR 0xfffffffdU   /* marks a FAT sector */
+#define DIFAT_SECTOR 0xfffffffcU /* marks a DIFAT sector */
 
-/* How many sectors each part takes; they stand in this order, behind the streams. */
+/* The number of sectors in each region, in file order: regular streams, mini stream, mini FAT,
+ * directory, FAT and DIFAT. */
 struct parts {
     uint32_t streams;
-    uint32_t small; /* bytes of the small streams, each a multiple of a unit */
-    uint32_t room;  /* for these */
+    uint32_t small; /* size of the mini stream in bytes, a multiple of MSI_UNIT */
+    uint32_t room;  /* size of the mini stream in sectors */
     uint32_t small_table;
     uint32_t directory;
     uint32_t table;
@@ -27,13 +28,13 @@ struct writing {
     const struct msi_layout *l;
     const struct msi_new *with;
     struct cs_spool *out;
-    uint64_t from;    /* where the new file begins there */
+    uint64_t from;    /* offset of the new file in 'out' */
     uint8_t *records; /* the new directory */
     uint32_t n;
-    uint32_t signature; /* its entry there */
-    uint32_t sector;    /* bytes of one */
+    uint32_t signature; /* index of the signature in 'records' */
+    uint32_t sector;    /* sector size in bytes */
     struct parts parts;
-    struct cs_buf buffer; /* numbers that are not in 'out' yet */
+    struct cs_buf buffer; /* bytes not yet written to 'out' */
 };
 
 static void writing_done(struct writing *w)
@@ -49,7 +50,7 @@ static uint8_t *record(const struct writing *w, uint32_t i)
     return w->records + (size_t)i * MSI_RECORD;
 }
 
-static void clear(uint8_t *r)
+static void clear_record(uint8_t *r)
 {
     memset(r, 0, MSI_RECORD);
     memset(r + LEFT, 0xff, 3 * sizeof(uint32_t));
@@ -65,7 +66,7 @@ static uint8_t *link_to(const struct writing *w, uint32_t i)
     return link;
 }
 
-/* Takes it out of the directory. What was below it stays in order. */
+/* Removes entry i from the directory tree and keeps its subtrees in order. */
 static void drop_signature(struct writing *w, uint32_t i)
 {
     uint8_t *r = record(w, i);
@@ -76,11 +77,12 @@ static void drop_signature(struct writing *w, uint32_t i)
     while (msi_u32(link) != MSI_NONE)
         link = record(w, msi_u32(link)) + RIGHT;
     msi_put_u32(link, right);
-    clear(r);
+    clear_record(r);
     w->signature = MSI_NONE;
 }
 
-/* One of its own for the signature, in a place that is free, and where Windows looks for it. */
+/* Creates the signature's entry in a free slot and links it into the tree where Windows searches
+ * for it. */
 static void add_signature(struct writing *w)
 {
     static const char name[] = "\5DigitalSignature";
@@ -117,12 +119,12 @@ static enum cs_rc make_directory(struct writing *w, struct cs_err *err)
     for (uint32_t i = 0; i < w->n; i++) {
         uint8_t *r = record(w, i);
         if (i >= l->n || l->entries[i].storage == MSI_NONE) {
-            clear(r);
+            clear_record(r);
             continue;
         }
         memcpy(r, l->entries[i].record, MSI_RECORD);
         memset(r + msi_name_len(r), 0, MSI_NAME - msi_name_len(r));
-        r[67] = BLACK; /* a tree of one colour is any tree */
+        r[67] = BLACK; /* an all-black tree may have any shape */
         if (r[66] == MSI_STREAM)
             msi_put_u32(r + CHILD, MSI_NONE);
     }
@@ -135,9 +137,9 @@ static enum cs_rc make_directory(struct writing *w, struct cs_err *err)
     return CS_OK;
 }
 
-/* --- where everything comes to stand --- */
+/* --- sector allocation --- */
 
-static bool own(const struct writing *w, uint32_t i, struct cs_bytes *out)
+static bool signature_content(const struct writing *w, uint32_t i, struct cs_bytes *out)
 {
     *out = i == w->signature ? w->with->signature : w->with->extended;
     return i == w->signature || (i == w->l->extended && out->len > 0);
@@ -146,7 +148,7 @@ static bool own(const struct writing *w, uint32_t i, struct cs_bytes *out)
 static uint32_t size_of(const struct writing *w, uint32_t i)
 {
     struct cs_bytes b;
-    if (own(w, i, &b))
+    if (signature_content(w, i, &b))
         return (uint32_t)b.len;
     return i < w->l->n && record(w, i)[66] == MSI_STREAM ? w->l->entries[i].size : 0;
 }
@@ -156,7 +158,7 @@ static bool is_small(uint32_t size)
     return size > 0 && size < MSI_SMALL;
 }
 
-static void place(struct writing *w)
+static void allocate_sectors(struct writing *w)
 {
     struct parts *p = &w->parts;
     for (uint32_t i = 1; i < w->n; i++) {
@@ -184,28 +186,28 @@ static void place(struct writing *w)
     p->directory = msi_pieces((uint64_t)w->n * MSI_RECORD, w->sector);
 }
 
-static uint64_t all(const struct parts *p)
+static uint64_t total_sectors(const struct parts *p)
 {
     return (uint64_t)p->streams + p->room + p->small_table + p->directory + p->table + p->list;
 }
 
-/* The table has a place for each sector, its own ones too. */
-static enum cs_rc place_table(struct writing *w, struct cs_err *err)
+/* Sizes the FAT and DIFAT. The FAT has a slot for every sector, including its own. */
+static enum cs_rc allocate_fat(struct writing *w, struct cs_err *err)
 {
     struct parts *p = &w->parts;
-    while ((uint64_t)p->table * w->sector < 4 * all(p)) {
+    while ((uint64_t)p->table * w->sector < 4 * total_sectors(p)) {
         p->table++;
         const uint32_t rest = p->table > MSI_FAT_IN_HEADER ? p->table - MSI_FAT_IN_HEADER : 0;
         p->list = msi_pieces(rest, w->sector / 4 - 1);
     }
-    return (all(p) + 1) * w->sector <= MSI_MAX_FILE
+    return (total_sectors(p) + 1) * w->sector <= MSI_MAX_FILE
                ? CS_OK
                : cs_err_code(err, CS_INVALID, "msi.too_large",
                              "with what is new in it it would have 2 GiB or more, which Windows "
                              "Installer does not open: put its cabinets beside it");
 }
 
-/* --- bytes --- */
+/* --- output --- */
 
 static enum cs_rc flush(struct writing *w, struct cs_err *err)
 {
@@ -214,7 +216,7 @@ static enum cs_rc flush(struct writing *w, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc put(struct writing *w, const void *p, size_t n, struct cs_err *err)
+static enum cs_rc write_bytes(struct writing *w, const void *p, size_t n, struct cs_err *err)
 {
     if (w->buffer.len + n > BUFFER)
         CS_TRY(flush(w, err));
@@ -225,15 +227,15 @@ static enum cs_rc put_number(struct writing *w, uint32_t v, struct cs_err *err)
 {
     uint8_t bytes[4];
     msi_put_u32(bytes, v);
-    return put(w, bytes, sizeof(bytes), err);
+    return write_bytes(w, bytes, sizeof(bytes), err);
 }
 
-static enum cs_rc fill(struct writing *w, uint32_t unit, uint8_t with, struct cs_err *err)
+static enum cs_rc pad_to(struct writing *w, uint32_t unit, uint8_t with, struct cs_err *err)
 {
     uint8_t bytes[MSI_SMALL];
     const uint64_t at = w->out->end - w->from + w->buffer.len;
     memset(bytes, with, sizeof(bytes));
-    return put(w, bytes, (unit - at % unit) % unit, err);
+    return write_bytes(w, bytes, (unit - at % unit) % unit, err);
 }
 
 static enum cs_rc put_stream(struct writing *w, uint32_t i, struct cs_err *err)
@@ -242,10 +244,10 @@ static enum cs_rc put_stream(struct writing *w, uint32_t i, struct cs_err *err)
     const struct msi_content *c =
         w->with->contents == NULL || i >= l->n ? NULL : &w->with->contents[i];
     struct cs_bytes b;
-    if (own(w, i, &b))
-        return put(w, b.ptr, b.len, err);
+    if (signature_content(w, i, &b))
+        return write_bytes(w, b.ptr, b.len, err);
     if (c != NULL && c->bytes.len > 0)
-        return put(w, c->bytes.ptr, c->bytes.len, err);
+        return write_bytes(w, c->bytes.ptr, c->bytes.len, err);
     CS_TRY(flush(w, err));
     if (c != NULL && c->part.fd >= 0)
         return cs_spool_copy(w->out, &c->part, err);
@@ -264,14 +266,14 @@ static enum cs_rc put_streams(struct writing *w, bool small, struct cs_err *err)
         if (size == 0 || is_small(size) != small)
             continue;
         CS_TRY(put_stream(w, i, err));
-        CS_TRY(fill(w, small ? MSI_UNIT : w->sector, 0, err));
+        CS_TRY(pad_to(w, small ? MSI_UNIT : w->sector, 0, err));
     }
-    return fill(w, w->sector, 0, err);
+    return pad_to(w, w->sector, 0, err);
 }
 
 /* --- tables --- */
 
-/* Says of n sectors that each is followed by the next one. */
+/* Writes a chain of n consecutive sectors that starts at *at, and advances *at. */
 static enum cs_rc put_chain(struct writing *w, uint32_t *at, uint32_t n, struct cs_err *err)
 {
     for (uint32_t i = 0; i < n; i++)
@@ -280,7 +282,7 @@ static enum cs_rc put_chain(struct writing *w, uint32_t *at, uint32_t n, struct 
     return CS_OK;
 }
 
-static enum cs_rc put_same(struct writing *w, uint32_t v, uint32_t n, struct cs_err *err)
+static enum cs_rc put_repeated(struct writing *w, uint32_t v, uint32_t n, struct cs_err *err)
 {
     for (uint32_t i = 0; i < n; i++)
         CS_TRY(put_number(w, v, err));
@@ -297,7 +299,7 @@ static enum cs_rc put_chains(struct writing *w, bool small, uint32_t *at, struct
     return CS_OK;
 }
 
-static enum cs_rc put_table(struct writing *w, struct cs_err *err)
+static enum cs_rc put_fat(struct writing *w, struct cs_err *err)
 {
     const struct parts *p = &w->parts;
     uint32_t at = 0;
@@ -305,17 +307,17 @@ static enum cs_rc put_table(struct writing *w, struct cs_err *err)
     CS_TRY(put_chain(w, &at, p->room, err));
     CS_TRY(put_chain(w, &at, p->small_table, err));
     CS_TRY(put_chain(w, &at, p->directory, err));
-    CS_TRY(put_same(w, MSI_OF_TABLE, p->table, err));
-    CS_TRY(put_same(w, MSI_OF_LIST, p->list, err));
-    return fill(w, w->sector, 0xff, err);
+    CS_TRY(put_repeated(w, FAT_SECTOR, p->table, err));
+    CS_TRY(put_repeated(w, DIFAT_SECTOR, p->list, err));
+    return pad_to(w, w->sector, 0xff, err);
 }
 
-/* Which sectors the table has that the header has no room for. */
-static enum cs_rc put_list(struct writing *w, struct cs_err *err)
+/* Writes the DIFAT, which lists the FAT sectors that do not fit in the header. */
+static enum cs_rc put_difat(struct writing *w, struct cs_err *err)
 {
     const struct parts *p = &w->parts;
     const uint32_t per = w->sector / 4 - 1;
-    const uint32_t table = (uint32_t)all(p) - p->list - p->table;
+    const uint32_t table = (uint32_t)total_sectors(p) - p->list - p->table;
     for (uint32_t i = 0; i < p->list; i++) {
         for (uint32_t k = 0; k < per; k++) {
             const uint32_t number = MSI_FAT_IN_HEADER + i * per + k;
@@ -347,8 +349,8 @@ static enum cs_rc put_header(struct writing *w, struct cs_err *err)
     msi_put_u32(h + 72, p->list);
     for (uint32_t i = 0; i < MSI_FAT_IN_HEADER; i++)
         msi_put_u32(h + 76 + (size_t)4 * i, i < p->table ? table + i : MSI_NONE);
-    CS_TRY(put(w, h, sizeof(h), err));
-    return fill(w, w->sector, 0, err);
+    CS_TRY(write_bytes(w, h, sizeof(h), err));
+    return pad_to(w, w->sector, 0, err);
 }
 
 enum cs_rc msi_write(const struct cs_part *f, const struct msi_layout *l,
@@ -364,15 +366,15 @@ enum cs_rc msi_write(const struct cs_part *f, const struct msi_layout *l,
                         .buffer = CS_BUF_INIT(BUFFER)};
     uint32_t small = 0;
     CS_TRY(make_directory(&w, err));
-    place(&w);
-    CS_TRY(place_table(&w, err));
+    allocate_sectors(&w);
+    CS_TRY(allocate_fat(&w, err));
     CS_TRY(put_header(&w, err));
     CS_TRY(put_streams(&w, false, err));
     CS_TRY(put_streams(&w, true, err));
     CS_TRY(put_chains(&w, true, &small, err));
-    CS_TRY(fill(&w, w.sector, 0xff, err));
-    CS_TRY(put(&w, w.records, (size_t)w.n * MSI_RECORD, err));
-    CS_TRY(put_table(&w, err));
-    CS_TRY(put_list(&w, err));
+    CS_TRY(pad_to(&w, w.sector, 0xff, err));
+    CS_TRY(write_bytes(&w, w.records, (size_t)w.n * MSI_RECORD, err));
+    CS_TRY(put_fat(&w, err));
+    CS_TRY(put_difat(&w, err));
     return flush(&w, err);
 }

@@ -1,4 +1,5 @@
-/* What a package says of itself. SPDX-License-Identifier: Apache-2.0 */
+/* Reads the identity of an app package and checks that it can be signed as requested.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "msix.h"
 
 #include "base/guard.h"
@@ -6,7 +7,7 @@
 
 #include <string.h>
 
-enum { ROOT_MAX = 4096 /* bytes in which the block map's first tag ends */ };
+enum { ROOT_MAX = 4096 /* the block map's root tag must end within this many bytes */ };
 
 static const char *architecture(const char *name)
 {
@@ -22,7 +23,7 @@ static const char *architecture(const char *name)
 static enum cs_rc read_manifest(const struct cs_part *f, const struct msix_package *p,
                                 struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
 {
-    static const char *const told[][2] = {
+    static const char *const fields[][2] = {
         {"ProductName", "Name"}, {"ProductVersion", "Version"}, {"Publisher", "Publisher"}};
     struct cs_bytes text;
     struct msix_tag tag = {.name = NULL};
@@ -32,10 +33,10 @@ static enum cs_rc read_manifest(const struct cs_part *f, const struct msix_packa
     while (!found && cs_utf8_valid(tags.at, strlen(tags.at)) && msix_tag_next(&tags, &tag))
         found = tag.depth == 1 && msix_tag_is(&tag, "Identity");
     for (size_t i = 0; i < 3 && found; i++) {
-        const char *value = msix_attribute(&tag, told[i][1], a);
+        const char *value = msix_attribute(&tag, fields[i][1], a);
         found = value != NULL;
         out->version[out->n_version++] =
-            (struct cs_version_value){.name = told[i][0], .value = value};
+            (struct cs_version_value){.name = fields[i][0], .value = value};
     }
     if (!found)
         return cs_err_code(err, CS_INVALID, "msix.manifest",
@@ -65,7 +66,7 @@ static enum cs_rc hash_method(const struct cs_part *f, const struct msix_package
     return CS_OK;
 }
 
-/* Windows takes a signature only if it has the hash of the block map. */
+/* Windows accepts a signature only if it uses the same hash algorithm as the block map. */
 static enum cs_rc check_hash(const struct cs_part *f, const struct msix_package *p,
                              struct cs_arena *a, const struct cs_inspected *out, struct cs_err *err)
 {

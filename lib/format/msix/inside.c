@@ -1,5 +1,6 @@
-/* What is in a package: the archive's entries under the names that people know, which are written
- * with %20 and the like there. SPDX-License-Identifier: Apache-2.0 */
+/* Lists the files of an app package under their real names, which the ZIP archive stores
+ * percent-encoded.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "msix.h"
 
 #include "base/guard.h"
@@ -14,7 +15,7 @@ static enum cs_rc nomem(struct cs_err *err)
                        "what the package says of its files needs too much memory");
 }
 
-static int digit(char c)
+static int hex_digit(char c)
 {
     const char small = (char)(c | 0x20);
     if (c >= '0' && c <= '9')
@@ -22,16 +23,16 @@ static int digit(char c)
     return small >= 'a' && small <= 'f' ? small - 'a' + 10 : -1;
 }
 
-/* What "%20" stands for; '\0': nothing, or what would make another path of it. */
+/* Decodes one escape such as "%20". Returns '\0' if it is invalid or encodes a path separator. */
 static char decode_one(const char *at)
 {
-    const int high = digit(at[1]);
-    const int low = high < 0 ? -1 : digit(at[2]);
+    const int high = hex_digit(at[1]);
+    const int low = high < 0 ? -1 : hex_digit(at[2]);
     const char c = (char)(low < 0 ? 0 : high << 4 | low);
     return c == '/' || c == '\\' ? '\0' : c;
 }
 
-static bool decode(const char *from, char *to)
+static bool percent_decode(const char *from, char *to)
 {
     for (; *from != '\0'; to++) {
         const bool coded = *from == '%';
@@ -50,7 +51,7 @@ static enum cs_rc read_path(const struct cs_entry *e, struct zip_names *names, s
     char plain[ZIP_PATH_SIZE];
     char path[ZIP_PATH_SIZE];
     bool folder = false;
-    if (!decode(e->path, plain) || !cs_utf8_valid(plain, strlen(plain)))
+    if (!percent_decode(e->path, plain) || !cs_utf8_valid(plain, strlen(plain)))
         return cs_err_code(err, CS_INVALID, "msix.name",
                            "entry \"%s\" of the package has a name that stands for none: pack it "
                            "anew with makeappx",
@@ -92,7 +93,7 @@ const struct cs_entry *msix_find(const struct msix_inside *m, const char *path)
     return found == NULL ? NULL : *found;
 }
 
-/* The entries of the archive without those that nobody sees. */
+/* Lists the archive's entries, except for the signature and the code integrity catalog. */
 static enum cs_rc list_files(struct msix_inside *m, struct zip_names *names, struct cs_entry *files,
                              struct cs_arena *a, struct cs_err *err)
 {
@@ -119,7 +120,8 @@ bool msix_follows(const struct msix_package *p, const struct cs_entry *e)
            (p->bundle && e == p->manifest);
 }
 
-/* They are written when it is known what has become of the files. */
+/* Repacking writes the entries in one pass, so derived parts must come after the files that they
+ * describe. */
 static enum cs_rc check_order(const struct msix_inside *m, struct cs_err *err)
 {
     const struct msix_package *p = &m->package;
@@ -141,8 +143,9 @@ static enum cs_rc check_order(const struct msix_inside *m, struct cs_err *err)
                        zip_show(cs_bytes_str(late->path)).text, part->path);
 }
 
-static enum cs_rc list(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
-                       struct cs_arena *a, struct cs_entries *out, struct cs_err *err)
+static enum cs_rc list_package(const struct cs_part *in, struct cs_unpack *left,
+                               struct cs_spool *room, struct cs_arena *a, struct cs_entries *out,
+                               struct cs_err *err)
 {
     CS_CLEANUP(zip_names_done) struct zip_names names = {.code = "msix.name"};
     struct cs_unpack after = *left;
@@ -164,7 +167,7 @@ static enum cs_rc list(const struct cs_part *in, struct cs_unpack *left, struct 
     return CS_OK;
 }
 
-const struct cs_container msix_container = {.list = list,
+const struct cs_container msix_container = {.list = list_package,
                                             .read = zip_read,
                                             .repack = msix_repack,
                                             .closed = "no file can be added to an app package"};

@@ -1,4 +1,4 @@
-/* Reads a package so far as signing needs it: which entries matter, and what changes in them.
+/* Finds the metadata entries of an app package and computes the edits that signing makes to them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msix.h"
 
@@ -18,28 +18,28 @@ static enum cs_rc nomem(struct cs_err *err)
     return cs_err_code(err, CS_LIMIT, "parser.memory", "the package needs too much memory");
 }
 
-static uint64_t place(const struct cs_entry *e)
+static uint64_t local_offset(const struct cs_entry *e)
 {
     return ((const struct zip_place *)e->own)->local;
 }
 
-static enum cs_rc bad(struct cs_err *err, const char *code, const struct cs_entry *e,
-                      const char *what)
+static enum cs_rc reject(struct cs_err *err, const char *code, const struct cs_entry *e,
+                         const char *what)
 {
-    const unsigned long long at = place(e);
+    const unsigned long long at = local_offset(e);
     cs_err_code(err, CS_INVALID, code, "%s: %s (offset %llu)", e->path, what, at);
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", at);
 }
 
-struct taking {
+struct head_buffer {
     uint8_t *p;
     size_t n;
     size_t max;
 };
 
-static enum cs_rc take(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
+static enum cs_rc collect_head(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
 {
-    struct taking *t = ctx;
+    struct head_buffer *t = ctx;
     const size_t more = n < t->max - t->n ? n : t->max - t->n;
     (void)err;
     memcpy(t->p + t->n, p, more);
@@ -50,11 +50,11 @@ static enum cs_rc take(void *ctx, const uint8_t *p, size_t n, struct cs_err *err
 enum cs_rc msix_head(const struct cs_part *f, const struct cs_entry *e, size_t max,
                      struct cs_arena *a, struct cs_bytes *out, struct cs_err *err)
 {
-    struct taking t = {.max = e->size < max ? (size_t)e->size : max};
+    struct head_buffer t = {.max = e->size < max ? (size_t)e->size : max};
     t.p = cs_arena_alloc(a, t.max + 1);
     if (t.p == NULL)
         return nomem(err);
-    CS_TRY(zip_read(f, e, take, &t, err));
+    CS_TRY(zip_read(f, e, collect_head, &t, err));
     *out = cs_bytes(t.p, t.n);
     return CS_OK;
 }
@@ -67,10 +67,9 @@ enum cs_rc msix_text(const struct cs_part *f, const struct cs_entry *e, struct c
     return msix_head(f, e, MSIX_TEXT_MAX, a, out, err);
 }
 
-/* --- its parts ----------------------------------------------------------------------------------
- */
+/* --- metadata entries ------------------------------------------------------------------------- */
 
-/* Windows finds them whatever their letters are: then there would be two. */
+/* Windows matches these names in any case, so a different spelling could act as a second copy. */
 enum cs_rc msix_parts(struct msix_package *p, struct cs_err *err)
 {
     const struct cs_entry *bundle = NULL;
@@ -89,9 +88,9 @@ enum cs_rc msix_parts(struct msix_package *p, struct cs_err *err)
         if (!cs_str_eq_nocase(e->path, name))
             continue;
         if (!cs_bytes_eq(e->name, cs_bytes_str(name)) || e->folder || e->link)
-            return bad(err, "msix.name", e,
-                       "it is written in another way than packages have it: pack it anew with "
-                       "makeappx");
+            return reject(err, "msix.name", e,
+                          "it is written in another way than packages have it: pack it anew with "
+                          "makeappx");
         *parts[i % (sizeof(parts) / sizeof(parts[0]))].at = e;
     }
     p->bundle = bundle != NULL;
@@ -106,12 +105,12 @@ enum cs_rc msix_parts(struct msix_package *p, struct cs_err *err)
                                            : "AppxManifest.xml");
 }
 
-/* --- what changes -------------------------------------------------------------------------------
- */
+/* --- edits for signing ------------------------------------------------------------------------ */
 
-/* Whatever zlib is there: blocks that are only stored look the same everywhere, and what is to be
- * signed is known before anybody signs. */
-static enum cs_rc pack(struct cs_bytes text, bool plain, struct cs_buf *out, struct cs_err *err)
+/* Encodes 'text' as stored Deflate blocks unless the entry is uncompressed. Stored blocks do not
+ * depend on the zlib version, so the digest computed during inspection still holds at signing. */
+static enum cs_rc encode_entry(struct cs_bytes text, bool plain, struct cs_buf *out,
+                               struct cs_err *err)
 {
     size_t at = 0;
     if (plain)
@@ -128,14 +127,14 @@ static enum cs_rc pack(struct cs_bytes text, bool plain, struct cs_buf *out, str
     return CS_OK;
 }
 
-static enum cs_rc keep(struct cs_arena *a, const struct cs_buf *b, struct cs_bytes *out,
-                       struct cs_err *err)
+static enum cs_rc copy_to_arena(struct cs_arena *a, const struct cs_buf *b, struct cs_bytes *out,
+                                struct cs_err *err)
 {
     *out = cs_bytes(cs_arena_memdup(a, b->ptr, b->len), b->len);
     return out->ptr == NULL ? nomem(err) : CS_OK;
 }
 
-static void cut(struct msix_package *p, struct msix_cut c)
+static void add_cut(struct msix_package *p, struct msix_cut c)
 {
     size_t i = p->n_cuts++;
     for (; i > 0 && p->cuts[i - 1].from > c.from; i--)
@@ -143,27 +142,27 @@ static void cut(struct msix_package *p, struct msix_cut c)
     p->cuts[i] = c;
 }
 
-/* Cuts an entry's record in the directory; with 'v', another one takes its place. */
+/* Removes an entry's central directory header or, if 'v' is given, replaces it. */
 static enum cs_rc cut_record(const struct cs_part *f, struct msix_package *p,
                              const struct cs_entry *e, const struct zip_values *v,
                              struct cs_arena *a, struct cs_err *err)
 {
     const struct zip_place *own = e->own;
-    CS_CLEANUP(zip_look_done) struct zip_look look = {.in = f};
+    CS_CLEANUP(zip_look_done) struct zip_look reader = {.in = f};
     CS_AUTO_BUF b = CS_BUF_INIT(ENTRY_MAX);
     struct zip_header h;
     struct cs_bytes now = {0};
-    CS_TRY(zip_header_read(&look, true, own->central, p->end.records, &h, err));
+    CS_TRY(zip_header_read(&reader, true, own->central, p->end.records, &h, err));
     const uint64_t to = own->central + h.all.len;
     if (v != NULL) {
         CS_TRY(zip_header_change(&h, v, &b, err));
-        CS_TRY(keep(a, &b, &now, err));
+        CS_TRY(copy_to_arena(a, &b, &now, err));
     }
-    cut(p, (struct msix_cut){.from = own->central, .to = to, .now = now});
+    add_cut(p, (struct msix_cut){.from = own->central, .to = to, .now = now});
     return CS_OK;
 }
 
-/* The end tag of the root, which nothing follows but white space; NULL: another one. */
+/* Returns the closing </Types> tag, or NULL if it is missing or more than white space follows. */
 static const char *root_end(const char *text)
 {
     const char *found = NULL;
@@ -172,8 +171,8 @@ static const char *root_end(const char *text)
     return found != NULL && found[8 + strspn(found + 8, " \t\r\n")] == '\0' ? found : NULL;
 }
 
-static enum cs_rc change_types(const struct cs_part *f, struct msix_package *p, struct cs_arena *a,
-                               struct cs_err *err)
+static enum cs_rc add_signature_type(const struct cs_part *f, struct msix_package *p,
+                                     struct cs_arena *a, struct cs_err *err)
 {
     const struct zip_place *own = p->types->own;
     CS_AUTO_BUF text = CS_BUF_INIT(MSIX_TEXT_MAX);
@@ -184,24 +183,24 @@ static enum cs_rc change_types(const struct cs_part *f, struct msix_package *p, 
     const char *end = root_end(old);
     const size_t after = p->signature == NULL ? 0 : 1;
     if (end == NULL || strlen(old) != p->text.len)
-        return bad(err, "msix.content_types", p->types,
-                   "the signature cannot be entered, for it does not end with </Types>: pack it "
-                   "anew with makeappx");
+        return reject(err, "msix.content_types", p->types,
+                      "the signature cannot be entered, for it does not end with </Types>: pack it "
+                      "anew with makeappx");
     if (p->types->number + 1 + after != p->entries.n)
-        return bad(err, "msix.content_types", p->types,
-                   "it has to be the last file of the package: pack it anew with makeappx");
+        return reject(err, "msix.content_types", p->types,
+                      "it has to be the last file of the package: pack it anew with makeappx");
     CS_TRY(cs_buf_add(&text, old, (size_t)(end - old), err));
     CS_TRY(cs_buf_add_str(&text, signature_type, err));
     CS_TRY(cs_buf_add_str(&text, end, err));
-    CS_TRY(keep(a, &text, &p->text, err));
-    CS_TRY(pack(p->text, p->types->plain, &packed, err));
+    CS_TRY(copy_to_arena(a, &text, &p->text, err));
+    CS_TRY(encode_entry(p->text, p->types->plain, &packed, err));
     const struct zip_values v = {.crc = (uint32_t)crc32_z(0, p->text.ptr, p->text.len),
                                  .packed = packed.len,
                                  .size = p->text.len,
                                  .local = own->local};
     CS_TRY(zip_entry_change(f, p->types, &v, cs_buf_view(&packed), &entry, err));
-    CS_TRY(keep(a, &entry, &now, err));
-    cut(p, (struct msix_cut){.from = own->local, .to = own->end, .now = now});
+    CS_TRY(copy_to_arena(a, &entry, &now, err));
+    add_cut(p, (struct msix_cut){.from = own->local, .to = own->end, .now = now});
     return cut_record(f, p, p->types, &v, a, err);
 }
 
@@ -210,12 +209,12 @@ static enum cs_rc cut_signature(const struct cs_part *f, struct msix_package *p,
 {
     const struct zip_place *own = p->signature->own;
     if (CS_GUARD("msix-behind-signature") && p->signature->number + 1 != p->entries.n)
-        return bad(err, "msix.signature", p->signature,
-                   "other files follow the signature, which it is not over: pack it anew with "
-                   "makeappx");
+        return reject(err, "msix.signature", p->signature,
+                      "other files follow the signature, which it is not over: pack it anew with "
+                      "makeappx");
     if (p->signature->size <= MSIX_MAGIC || p->signature->size > SIGNED_MAX)
-        return bad(err, "msix.signature", p->signature, "this is no signature: remove it");
-    cut(p, (struct msix_cut){.from = own->local, .to = own->end});
+        return reject(err, "msix.signature", p->signature, "this is no signature: remove it");
+    add_cut(p, (struct msix_cut){.from = own->local, .to = own->end});
     return cut_record(f, p, p->signature, NULL, a, err);
 }
 
@@ -232,5 +231,5 @@ enum cs_rc msix_open(const struct cs_part *f, struct cs_arena *a, struct msix_pa
         CS_TRY(cut_signature(f, out, a, err));
     if (strstr((const char *)out->text.ptr, "PartName=\"/AppxSignature.p7x\"") != NULL)
         return CS_OK;
-    return change_types(f, out, a, err);
+    return add_signature_type(f, out, a, err);
 }

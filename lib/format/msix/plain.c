@@ -1,5 +1,5 @@
-/* Tags of parts that are changed in place: what nobody changes stays as it is written, so they are
- * found in the text, by rules that lib/digest/RULES.md has, too.
+/* Finds tags in XML parts that are edited in place. Unchanged text must keep its exact bytes, so
+ * this is a text search rather than a parser. lib/digest/RULES.md specifies the same rules.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msix.h"
 
@@ -43,20 +43,20 @@ struct cs_bytes msix_plain_value(struct cs_bytes tag, const char *name)
     return (struct cs_bytes){0};
 }
 
-static uint32_t digit(uint8_t c)
+static uint32_t hex_digit(uint8_t c)
 {
     static const char digits[] = "0123456789abcdef";
     const char *at = c == '\0' ? NULL : strchr(digits, c >= 'A' && c <= 'F' ? c | 0x20 : c);
     return at == NULL ? 16 : (uint32_t)(at - digits);
 }
 
-/* "228", "xe4"; 0: no character. */
-static uint32_t character(struct cs_bytes number)
+/* Decodes a character reference such as "228" or "xe4". Returns 0 if it is invalid. */
+static uint32_t decode_char_ref(struct cs_bytes number)
 {
     const uint32_t base = number.len > 0 && number.ptr[0] == 'x' ? 16 : 10;
     uint32_t c = 0;
     for (size_t i = base == 16; i < number.len; i++) {
-        const uint32_t value = digit(number.ptr[i]);
+        const uint32_t value = hex_digit(number.ptr[i]);
         if (value >= base || c > 0x10ffff)
             return 0;
         c = c * base + value;
@@ -64,8 +64,8 @@ static uint32_t character(struct cs_bytes number)
     return c > 0x10ffff || (c >= 0xd800 && c < 0xe000) ? 0 : c;
 }
 
-/* What stands between '&' and ';': "amp", "#228"; 0: nothing that is known. */
-static uint32_t entity(struct cs_bytes e)
+/* Decodes the text between '&' and ';', such as "amp" or "#228". Returns 0 if it is unknown. */
+static uint32_t decode_entity(struct cs_bytes e)
 {
     static const struct {
         const char *name;
@@ -75,19 +75,19 @@ static uint32_t entity(struct cs_bytes e)
         if (cs_bytes_eq(e, cs_bytes_str(known[i].name)))
             return (uint32_t)known[i].is;
     }
-    return e.len > 1 && e.ptr[0] == '#' ? character(cs_bytes(e.ptr + 1, e.len - 1)) : 0;
+    return e.len > 1 && e.ptr[0] == '#' ? decode_char_ref(cs_bytes(e.ptr + 1, e.len - 1)) : 0;
 }
 
 enum cs_rc msix_plain_path(struct cs_bytes value, struct cs_buf *out, struct cs_err *err)
 {
-    enum { LONGEST = 10 }; /* of an entity */
+    enum { LONGEST = 10 }; /* longest entity, in bytes */
     char c[5];
     out->len = 0;
     for (size_t i = 0; i < value.len; i++) {
         const uint8_t *p = value.ptr + i;
         const size_t left = value.len - i - 1;
         const uint8_t *end = *p == '&' ? memchr(p + 1, ';', left < LONGEST ? left : LONGEST) : NULL;
-        const uint32_t is = end == NULL ? 0 : entity(cs_bytes(p + 1, (size_t)(end - p) - 1));
+        const uint32_t is = end == NULL ? 0 : decode_entity(cs_bytes(p + 1, (size_t)(end - p) - 1));
         if (is == 0) {
             CS_TRY(cs_buf_add(out, *p == '\\' ? (const uint8_t *)"/" : p, 1, err));
             continue;

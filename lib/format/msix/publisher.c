@@ -1,5 +1,6 @@
-/* Names as Windows writes them: the most specific part first, "S" for a state, quotes around what
- * has separators in it. Microsoft, "CertNameToStr" and the package manifest's schema.
+/* Formats and compares distinguished names in Windows' notation: the most specific attribute first,
+ * "S" for the state, and quotes around values that contain separators. See Microsoft's
+ * "CertNameToStr" and the package manifest schema.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "publisher.h"
 
@@ -20,7 +21,7 @@ static const struct key {
             {"C", "2.5.4.6"},
             {"L", "2.5.4.7"},
             {"S", "2.5.4.8"},
-            {"ST", "2.5.4.8"}, /* as others write it; the first name of each is Windows' own */
+            {"ST", "2.5.4.8"}, /* alias; Windows uses the first name listed for an OID */
             {"STREET", "2.5.4.9"},
             {"O", "2.5.4.10"},
             {"OU", "2.5.4.11"},
@@ -102,10 +103,10 @@ enum cs_rc cs_msix_subject(struct cs_bytes certificate, struct cs_buf *out, stru
 /* --- comparing ----------------------------------------------------------------------------------
  */
 
-/* One "key=value" and the separator behind it. */
+/* One "key=value" pair and the separator after it. */
 struct part {
     struct cs_bytes key;
-    char separator; /* 0: the last one */
+    char separator; /* 0 after the last pair */
     struct cs_buf value;
 };
 
@@ -121,7 +122,7 @@ static const char *oid_of(struct cs_bytes key, char oid[KEY_MAX])
     return strncmp(oid, "OID.", 4) == 0 ? oid + 4 : oid;
 }
 
-static const char *quoted(const char *at, struct cs_buf *out)
+static const char *parse_quoted(const char *at, struct cs_buf *out)
 {
     for (at++; *at != '\0' && (at[0] != '"' || at[1] == '"'); at++) {
         at += *at == '"';
@@ -131,7 +132,7 @@ static const char *quoted(const char *at, struct cs_buf *out)
     return *at == '"' ? at + 1 : NULL;
 }
 
-/* Moves *at behind the part; false: there is none. */
+/* Parses one pair and advances *at past it. Returns false if there is no valid pair. */
 static bool next_part(const char **at, struct part *out)
 {
     const char *key = *at + strspn(*at, " ");
@@ -144,7 +145,8 @@ static bool next_part(const char **at, struct part *out)
     out->key = cs_bytes(key, length);
     out->value.len = 0;
     const char *value = equals + 1 + strspn(equals + 1, " ");
-    const char *end = *value == '"' ? quoted(value, &out->value) : value + strcspn(value, ",+;");
+    const char *end =
+        *value == '"' ? parse_quoted(value, &out->value) : value + strcspn(value, ",+;");
     if (end == NULL)
         return false;
     size_t n = *value == '"' ? 0 : (size_t)(end - value);

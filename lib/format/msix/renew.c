@@ -1,13 +1,14 @@
-/* What a package says of files that have changed: their blocks in AppxBlockMap.xml, and where
- * packages stand in a bundle. All else in these texts stays as it is.
+/* Updates the metadata of changed files: their blocks in AppxBlockMap.xml, and the positions of
+ * packages in a bundle's manifest. All other text is preserved.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msix.h"
 
 #include <string.h>
 
-enum { PATH_MAX_BYTES = ZIP_PATH_SIZE, COUNTED = 4 /* bytes before a block's hash */ };
+enum { PATH_MAX_BYTES = ZIP_PATH_SIZE, LENGTH_BYTES = 4 /* bytes of length before a block hash */ };
 static const char file_end[] = "</File>";
-/* Whoever declares it has the hash of each file of several blocks behind them. */
+/* A block map that declares this namespace has a whole-file hash after the blocks of each file with
+ * more than one block. */
 static const char with_hashes[] = "xmlns:b4=\"http://schemas.microsoft.com/appx/2021/blockmap\"";
 
 /* --- the block map ------------------------------------------------------------------------------
@@ -23,10 +24,10 @@ static enum cs_rc add_hash(struct cs_buf *out, const uint8_t *hash, size_t n, st
 static enum cs_rc add_block(const struct msix_renewal *r, size_t i, struct cs_buf *out,
                             struct cs_err *err)
 {
-    const uint8_t *b = r->blocks.ptr + i * (COUNTED + r->hash_size);
+    const uint8_t *b = r->blocks.ptr + i * (LENGTH_BYTES + r->hash_size);
     const unsigned packed = zip_32(b);
     CS_TRY(cs_buf_add_str(out, "<Block", err));
-    CS_TRY(add_hash(out, b + COUNTED, r->hash_size, err));
+    CS_TRY(add_hash(out, b + LENGTH_BYTES, r->hash_size, err));
     return packed == 0 ? cs_buf_add_str(out, "/>", err)
                        : cs_buf_addf(out, err, " Size=\"%u\"/>", packed);
 }
@@ -49,29 +50,29 @@ static enum cs_rc add_file(const struct msix_renewal *r, const struct msix_renew
     return cs_buf_add_str(out, file_end, err);
 }
 
-/* NULL: the package has no such file. */
-static struct msix_renewed *find(const struct msix_renewal *r, const char *path)
+/* Returns the state of the file with this path, or NULL if the package has no such file. */
+static struct msix_renewed *find_file(const struct msix_renewal *r, const char *path)
 {
     const struct cs_entry *e = msix_find(r->inside, path);
     return e == NULL ? NULL : &r->files[((const struct zip_place *)e->own)->number];
 }
 
-static enum cs_rc no_blocks(const char *path, const char *what, struct cs_err *err)
+static enum cs_rc block_map_error(const char *path, const char *what, struct cs_err *err)
 {
     return cs_err_code(err, CS_INVALID, "msix.block_map",
                        "AppxBlockMap.xml has %s \"%s\": pack it anew with makeappx", what,
                        zip_show(cs_bytes_str(path)).text);
 }
 
-/* A bundle's block map need not have its packages: their manifests and signatures stand for them.
- */
-static enum cs_rc check_told(const struct msix_renewal *r, struct cs_err *err)
+/* Checks that the block map has every changed file. A bundle's block map may omit its packages,
+ * because their own manifests and signatures cover them. */
+static enum cs_rc check_all_mapped(const struct msix_renewal *r, struct cs_err *err)
 {
     const struct msix_inside *in = r->inside;
     for (size_t i = 0; i < in->package.entries.n; i++) {
         const struct cs_entry *e = in->listed[i];
         if (r->files[i].changed && !r->files[i].told && (!in->package.bundle || e->fixed))
-            return no_blocks(e->path, "nothing about", err);
+            return block_map_error(e->path, "nothing about", err);
     }
     return CS_OK;
 }
@@ -87,34 +88,35 @@ enum cs_rc msix_renew_blocks(struct msix_renewal *r, struct cs_bytes text, struc
                         memmem(tag.ptr, tag.len, with_hashes, sizeof(with_hashes) - 1) != NULL;
     while (msix_plain_next(text, &at, "File", &tag)) {
         const struct cs_bytes name = msix_plain_value(tag, "Name");
-        const bool alone = tag.ptr[tag.len - 2] == '/';
+        const bool self_closing = tag.ptr[tag.len - 2] == '/';
         const uint8_t *end =
-            alone ? NULL : memmem(text.ptr + at, text.len - at, file_end, sizeof(file_end) - 1);
+            self_closing ? NULL
+                         : memmem(text.ptr + at, text.len - at, file_end, sizeof(file_end) - 1);
         CS_TRY(msix_plain_path(name, &path, err));
         const char *is = (const char *)path.ptr;
-        struct msix_renewed *f = find(r, is);
-        if (!alone && end == NULL)
-            return no_blocks(is, "no end of what it says about", err);
-        at = alone ? at : (size_t)(end - text.ptr) + sizeof(file_end) - 1;
+        struct msix_renewed *f = find_file(r, is);
+        if (!self_closing && end == NULL)
+            return block_map_error(is, "no end of what it says about", err);
+        at = self_closing ? at : (size_t)(end - text.ptr) + sizeof(file_end) - 1;
         if (f == NULL || !f->changed)
             continue;
         if (f->told)
-            return no_blocks(is, "several entries for", err);
+            return block_map_error(is, "several entries for", err);
         f->told = true;
         CS_TRY(cs_buf_add(out, text.ptr + done, (size_t)(tag.ptr - text.ptr) - done, err));
         CS_TRY(add_file(r, f, name, hashes, out, err));
         done = at;
     }
-    CS_TRY(check_told(r, err));
+    CS_TRY(check_all_mapped(r, err));
     return cs_buf_add(out, text.ptr + done, text.len - done, err);
 }
 
 /* --- a bundle's manifest ------------------------------------------------------------------------
  */
 
-/* Up to the attribute's value, and that anew. */
-static enum cs_rc set(struct cs_bytes text, size_t *done, struct cs_bytes value, uint64_t v,
-                      struct cs_buf *out, struct cs_err *err)
+/* Copies the text up to an attribute's value, then writes 'v' in place of the value. */
+static enum cs_rc replace_number(struct cs_bytes text, size_t *done, struct cs_bytes value,
+                                 uint64_t v, struct cs_buf *out, struct cs_err *err)
 {
     const size_t at = (size_t)(value.ptr - text.ptr);
     CS_TRY(cs_buf_add(out, text.ptr + *done, at - *done, err));
@@ -130,7 +132,7 @@ static bool is_number(struct cs_bytes value)
     return i > 0 && i == value.len;
 }
 
-static enum cs_rc no_place(const char *path, struct cs_err *err)
+static enum cs_rc manifest_error(const char *path, struct cs_err *err)
 {
     return cs_err_code(err, CS_INVALID, "msix.manifest",
                        "the bundle's manifest does not say where %s%s is: pack it anew with "
@@ -149,14 +151,17 @@ enum cs_rc msix_renew_bundle(const struct msix_renewal *r, struct cs_bytes text,
         const struct cs_bytes offset = msix_plain_value(tag, "Offset");
         const struct cs_bytes size = msix_plain_value(tag, "Size");
         CS_TRY(msix_plain_path(msix_plain_value(tag, "FileName"), &path, err));
-        const struct msix_renewed *f = find(r, (const char *)path.ptr);
+        const struct msix_renewed *f = find_file(r, (const char *)path.ptr);
         if (f == NULL)
-            continue; /* it is delivered beside the bundle */
+            continue; /* the package is delivered outside the bundle */
         if (!is_number(offset) || !is_number(size))
-            return no_place((const char *)path.ptr, err);
+            return manifest_error((const char *)path.ptr, err);
         const bool first = offset.ptr < size.ptr;
-        CS_TRY(set(text, &done, first ? offset : size, first ? f->data : f->packed, out, err));
-        CS_TRY(set(text, &done, first ? size : offset, first ? f->packed : f->data, out, err));
+        CS_TRY(replace_number(text, &done, first ? offset : size, first ? f->data : f->packed, out,
+                              err));
+        CS_TRY(replace_number(text, &done, first ? size : offset, first ? f->packed : f->data, out,
+                              err));
     }
-    return done == 0 ? no_place("", err) : cs_buf_add(out, text.ptr + done, text.len - done, err);
+    return done == 0 ? manifest_error("", err)
+                     : cs_buf_add(out, text.ptr + done, text.len - done, err);
 }

@@ -1,6 +1,7 @@
-/* Writes a package again with some of its files changed: in blocks, as Windows reads them, with
- * what the package says of them renewed. What was over the old files goes: the signature, and the
- * catalog of hashes. SPDX-License-Identifier: Apache-2.0 */
+/* Writes an app package again with some files changed. New content is written in the blocks that
+ * Windows reads, and the metadata is updated. The signature and the code integrity catalog covered
+ * the old files, so they are dropped.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "msix.h"
 
 #include "base/guard.h"
@@ -8,7 +9,8 @@
 
 #include <string.h>
 
-enum { ROOT_MAX = 4096, BLOCKS_MAX = 64 << 20, COUNTED = 4 /* bytes before a block's hash */ };
+/* LENGTH_BYTES is the size of the packed length that precedes each block's hash. */
+enum { ROOT_MAX = 4096, BLOCKS_MAX = 64 << 20, LENGTH_BYTES = 4 };
 #define SIGNATURE "PartName=\"/AppxSignature.p7x\""
 #define INTEGRITY "PartName=\"/AppxMetadata/CodeIntegrity.cat\""
 
@@ -17,10 +19,10 @@ struct repack {
     const struct cs_repack *with;
     struct msix_renewal renewal;
     const struct msix_package *package;
-    struct msix_renewed *file; /* whose blocks come; NULL: nobody wants them */
+    struct msix_renewed *file; /* the file being written; NULL if its block hashes are not needed */
     const EVP_MD *md;
-    EVP_MD_CTX *whole;  /* of that file */
-    struct cs_buf text; /* of the part that is written */
+    EVP_MD_CTX *whole;  /* hash of that whole file */
+    struct cs_buf text; /* new content of the metadata part being written */
     bool changed;
 };
 
@@ -32,10 +34,9 @@ static void repack_done(struct repack *r)
     EVP_MD_CTX_free(r->whole);
 }
 
-/* --- parts of the package's own -----------------------------------------------------------------
- */
+/* --- metadata parts --------------------------------------------------------------------------- */
 
-static enum cs_rc take(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
+static enum cs_rc append_to_buf(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
 {
     return cs_buf_add(ctx, p, n, err);
 }
@@ -48,10 +49,11 @@ static enum cs_rc read_part(const struct repack *r, const struct cs_entry *e, st
                            "%s has more than %zu MiB: make several packages of it", e->path,
                            out->max >> 20);
     CS_TRY(cs_buf_reserve(out, (size_t)e->size + 1, err));
-    return zip_read(r->in, e, take, out, err);
+    return zip_read(r->in, e, append_to_buf, out, err);
 }
 
-/* Where the text has the type of the catalog of hashes; len 0: nowhere. */
+/* Returns the tag that declares the content type of CodeIntegrity.cat; len is 0 if there is
+ * none. */
 static struct cs_bytes find_type(struct cs_bytes text)
 {
     const uint8_t *named = memmem(text.ptr, text.len, INTEGRITY, sizeof(INTEGRITY) - 1);
@@ -61,8 +63,8 @@ static struct cs_bytes find_type(struct cs_bytes text)
     return cs_bytes(from, to == NULL ? 0 : (size_t)(to - from) + 1);
 }
 
-/* Without that type: the catalog goes. */
-static enum cs_rc renew_types(struct cs_bytes text, struct cs_buf *out, struct cs_err *err)
+/* Removes that tag, because the catalog is dropped. Leaves 'out' empty if there is no such tag. */
+static enum cs_rc update_types(struct cs_bytes text, struct cs_buf *out, struct cs_err *err)
 {
     const struct cs_bytes type = find_type(text);
     if (type.len == 0)
@@ -81,13 +83,13 @@ static enum cs_rc renew_types(struct cs_bytes text, struct cs_buf *out, struct c
                              "CodeIntegrity.cat is: pack it anew with makeappx");
 }
 
-static enum cs_rc renew_part(struct repack *r, const struct cs_entry *e, struct cs_err *err)
+static enum cs_rc regenerate_part(struct repack *r, const struct cs_entry *e, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(e == r->package->blocks ? MSIX_BLOCKS_MAX : MSIX_TEXT_MAX);
     r->text.len = 0;
     CS_TRY(read_part(r, e, &text, err));
     if (e == r->package->types)
-        return renew_types(cs_buf_view(&text), &r->text, err);
+        return update_types(cs_buf_view(&text), &r->text, err);
     return e == r->package->blocks
                ? msix_renew_blocks(&r->renewal, cs_buf_view(&text), &r->text, err)
                : msix_renew_bundle(&r->renewal, cs_buf_view(&text), &r->text, err);
@@ -102,29 +104,29 @@ static enum cs_rc begin_file(struct repack *r, const struct cs_entry *e, uint64_
     struct msix_renewed *f = &r->renewal.files[e->number];
     f->changed = true;
     f->size = size;
-    f->block = r->renewal.blocks.len / (COUNTED + r->renewal.hash_size);
+    f->block = r->renewal.blocks.len / (LENGTH_BYTES + r->renewal.hash_size);
     r->file = f;
     return EVP_DigestInit_ex(r->whole, r->md, NULL) == 1 ? CS_OK
                                                          : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-/* Parts that follow from the files: they are renewed, or go, once one has changed. */
-static enum cs_rc own_part(struct repack *r, const struct cs_entry *e, struct zip_content *out,
-                           struct cs_err *err)
+/* Regenerates or drops a derived part once any file has changed. */
+static enum cs_rc update_derived_part(struct repack *r, const struct cs_entry *e,
+                                      struct zip_content *out, struct cs_err *err)
 {
     const struct msix_package *p = r->package;
     out->gone = r->changed && (e == p->signature || e == p->integrity);
     if (out->gone || !r->changed || e == p->signature || e == p->integrity)
         return CS_OK;
-    CS_TRY(renew_part(r, e, err));
-    if (r->text.len == 0) /* there was no type for the catalog */
+    CS_TRY(regenerate_part(r, e, err));
+    if (r->text.len == 0) /* no content type to remove */
         return CS_OK;
     out->text = cs_buf_view(&r->text);
     return e == p->manifest ? begin_file(r, e, r->text.len, err) : CS_OK;
 }
 
-static enum cs_rc content(void *ctx, const struct cs_entry *e, struct zip_content *out,
-                          struct cs_err *err)
+static enum cs_rc on_content(void *ctx, const struct cs_entry *e, struct zip_content *out,
+                             struct cs_err *err)
 {
     struct repack *r = ctx;
     const struct cs_entry *file = r->renewal.inside->listed[e->number];
@@ -136,29 +138,29 @@ static enum cs_rc content(void *ctx, const struct cs_entry *e, struct zip_conten
                            "%s is a part of the package itself, which cannot be signed or changed",
                            file->path);
     if (msix_follows(r->package, e))
-        return own_part(r, e, out, err);
+        return update_derived_part(r, e, out, err);
     if (out->part.fd < 0)
         return CS_OK;
     r->changed = true;
     return begin_file(r, e, out->part.size, err);
 }
 
-static enum cs_rc block(void *ctx, struct cs_bytes plain, size_t packed, struct cs_err *err)
+static enum cs_rc on_block(void *ctx, struct cs_bytes plain, size_t packed, struct cs_err *err)
 {
     struct repack *r = ctx;
     struct cs_buf *blocks = &r->renewal.blocks;
-    uint8_t b[COUNTED + EVP_MAX_MD_SIZE];
+    uint8_t b[LENGTH_BYTES + EVP_MAX_MD_SIZE];
     if (r->file == NULL)
         return CS_OK;
-    zip_put(b, COUNTED, packed);
+    zip_put(b, LENGTH_BYTES, packed);
     r->file->n++;
-    if (EVP_Digest(plain.ptr, plain.len, b + COUNTED, NULL, r->md, NULL) != 1 ||
+    if (EVP_Digest(plain.ptr, plain.len, b + LENGTH_BYTES, NULL, r->md, NULL) != 1 ||
         EVP_DigestUpdate(r->whole, plain.ptr, plain.len) != 1)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    return cs_buf_add(blocks, b, COUNTED + r->renewal.hash_size, err);
+    return cs_buf_add(blocks, b, LENGTH_BYTES + r->renewal.hash_size, err);
 }
 
-static void written(void *ctx, const struct cs_entry *e, const struct zip_written *w)
+static void on_written(void *ctx, const struct cs_entry *e, const struct zip_written *w)
 {
     struct repack *r = ctx;
     struct msix_renewed *f = &r->renewal.files[e->number];
@@ -169,7 +171,7 @@ static void written(void *ctx, const struct cs_entry *e, const struct zip_writte
         EVP_DigestFinal_ex(r->whole, f->hash, NULL);
 }
 
-static enum cs_rc nothing_added(const struct cs_repack *with, struct cs_err *err)
+static enum cs_rc reject_added_files(const struct cs_repack *with, struct cs_err *err)
 {
     const char *path = NULL;
     struct cs_part part = {.fd = -1};
@@ -180,7 +182,7 @@ static enum cs_rc nothing_added(const struct cs_repack *with, struct cs_err *err
                                       "\"%.200s\": no file can be added to an app package", path);
 }
 
-/* The part of the block map's first tag behind '#' says it. */
+/* The hash algorithm is the text after '#' in the HashMethod of the block map's root tag. */
 static enum cs_rc find_hash(struct repack *r, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(2 * ROOT_MAX);
@@ -221,10 +223,10 @@ enum cs_rc msix_repack(const struct cs_part *in, const struct cs_entries *entrie
                        .whole = EVP_MD_CTX_new(),
                        .text = CS_BUF_INIT(2 * MSIX_BLOCKS_MAX)};
     const struct zip_rules rules = {
-        .ctx = &r, .content = content, .block = block, .written = written};
+        .ctx = &r, .content = on_content, .block = on_block, .written = on_written};
     if (r.renewal.files == NULL || r.whole == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory to write a package");
     CS_TRY(find_hash(&r, err));
-    CS_TRY(nothing_added(with, err));
+    CS_TRY(reject_added_files(with, err));
     return zip_repack_by(in, all, &rules, to, err);
 }

@@ -1,4 +1,5 @@
-/* A package's signature: the hashes that it is over, and where it stands.
+/* Computes the list of hashes that an app package's signature covers, and writes the signed
+ * package.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msix.h"
 
@@ -8,7 +9,7 @@
 enum {
     ENDS = ZIP64_END_SIZE + ZIP64_LOCATOR_SIZE + ZIP_END_SIZE,
     VERSION = 20,
-    SMALL = 0xffff /* entries that an archive without zip64 has at most */
+    SMALL = 0xffff /* entry limit of an archive without ZIP64 */
 };
 #define SIGNATURE_NAME "AppxSignature.p7x"
 
@@ -31,16 +32,16 @@ static enum cs_rc package_open(const struct cs_part *f, struct cs_arena *a, stru
     return CS_OK;
 }
 
-/* Where the package goes as it is signed: into hashes, which see also what stands there now; or
- * into a file. */
-struct going {
+/* The destination of the edited package: a file, or the hashes. The whole-file hash receives the
+ * original bytes instead of the edits. */
+struct sink {
     const struct cs_part *f;
     const struct signed_hashes *h;
-    struct cs_spool *to; /* NULL: hashes */
-    uint64_t n;          /* bytes */
+    struct cs_spool *to; /* NULL to hash instead of writing */
+    uint64_t n;          /* bytes emitted so far */
 };
 
-static enum cs_rc add(struct going *g, const void *p, size_t n, struct cs_err *err)
+static enum cs_rc emit_bytes(struct sink *g, const void *p, size_t n, struct cs_err *err)
 {
     g->n += n;
     if (g->to != NULL)
@@ -49,7 +50,7 @@ static enum cs_rc add(struct going *g, const void *p, size_t n, struct cs_err *e
     return CS_OK;
 }
 
-static enum cs_rc copy(struct going *g, uint64_t from, uint64_t to, struct cs_err *err)
+static enum cs_rc emit_original(struct sink *g, uint64_t from, uint64_t to, struct cs_err *err)
 {
     const struct cs_part part = cs_part_within(g->f, from, to - from);
     g->n += to - from;
@@ -57,26 +58,27 @@ static enum cs_rc copy(struct going *g, uint64_t from, uint64_t to, struct cs_er
                          : signed_feed(g->h, SIGNED_BOTH, g->f, from, to, err);
 }
 
-static enum cs_rc go(struct going *g, const struct msix_package *p, uint64_t from, uint64_t to,
-                     struct cs_err *err)
+/* Emits the bytes [from, to) of the file, with the package's edits applied. */
+static enum cs_rc emit_edited(struct sink *g, const struct msix_package *p, uint64_t from,
+                              uint64_t to, struct cs_err *err)
 {
     for (size_t i = 0; i < p->n_cuts; i++) {
         const struct msix_cut *c = &p->cuts[i];
         if (c->from < from || c->from >= to)
             continue;
-        CS_TRY(copy(g, from, c->from, err));
-        CS_TRY(add(g, c->now.ptr, c->now.len, err));
+        CS_TRY(emit_original(g, from, c->from, err));
+        CS_TRY(emit_bytes(g, c->now.ptr, c->now.len, err));
         if (g->to == NULL)
             CS_TRY(signed_feed(g->h, SIGNED_FILE, g->f, c->from, c->to, err));
         from = c->to;
     }
-    return copy(g, from, to, err);
+    return emit_original(g, from, to, err);
 }
 
-/* The records that end the archive; with zip64, the old one refers to it for everything, as all who
- * sign packages have it. */
-static enum cs_rc add_ends(struct going *g, const struct msix_package *p, const struct zip_end *now,
-                           struct cs_err *err)
+/* Emits the end records. With ZIP64, the classic record defers all its values to the ZIP64 record,
+ * as all package signing tools write it. */
+static enum cs_rc emit_end_records(struct sink *g, const struct msix_package *p,
+                                   const struct zip_end *now, struct cs_err *err)
 {
     const uint64_t size = now->records - now->directory;
     const bool wide = zip_end_is_wide(&p->end);
@@ -104,15 +106,15 @@ static enum cs_rc add_ends(struct going *g, const struct msix_package *p, const 
     zip_put(old + 16, 4, wide ? ZIP_ELSEWHERE : now->directory);
     const size_t more = (size_t)(g->f->size - p->end.at) - ZIP_END_SIZE;
     zip_put(old + 20, 2, more);
-    CS_TRY(add(g, wide ? b : old, wide ? ENDS : ZIP_END_SIZE, err));
-    return add(g, comment, more, err);
+    CS_TRY(emit_bytes(g, wide ? b : old, wide ? ENDS : ZIP_END_SIZE, err));
+    return emit_bytes(g, comment, more, err);
 }
 
 struct part {
     const struct signed_hashes *h;
 };
 
-static enum cs_rc put_plain(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
+static enum cs_rc hash_bytes(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
 {
     (void)err;
     signed_put(((const struct part *)ctx)->h, SIGNED_IMAGE, p, n);
@@ -123,28 +125,29 @@ static enum cs_rc package_hash(const struct cs_part *f, const struct signed_file
                                const struct signed_hashes *h, struct cs_err *err)
 {
     const struct msix_package *p = is->own;
-    struct going g = {.f = f, .h = h};
+    struct sink g = {.f = f, .h = h};
     struct part part = {.h = h};
     struct zip_end now = {.entries = p->entries.n - (p->signature != NULL)};
-    CS_TRY(go(&g, p, 0, p->end.directory, err));
+    CS_TRY(emit_edited(&g, p, 0, p->end.directory, err));
     CS_TRY(signed_next(h, "APPXAXPC", err));
     now.directory = g.n;
-    CS_TRY(go(&g, p, p->end.directory, p->end.records, err));
+    CS_TRY(emit_edited(&g, p, p->end.directory, p->end.records, err));
     now.records = g.n;
-    CS_TRY(add_ends(&g, p, &now, err));
+    CS_TRY(emit_end_records(&g, p, &now, err));
     CS_TRY(signed_next(h, "AXCD", err));
     CS_TRY(signed_feed(h, SIGNED_FILE, f, p->end.records, f->size, err));
     signed_put(h, SIGNED_IMAGE, p->text.ptr, p->text.len);
     CS_TRY(signed_next(h, "AXCT", err));
-    CS_TRY(zip_read(f, p->blocks, put_plain, &part, err));
+    CS_TRY(zip_read(f, p->blocks, hash_bytes, &part, err));
     CS_TRY(signed_next(h, "AXBM", err));
     if (p->integrity == NULL)
         return CS_OK;
-    CS_TRY(zip_read(f, p->integrity, put_plain, &part, err));
+    CS_TRY(zip_read(f, p->integrity, hash_bytes, &part, err));
     return signed_next(h, "AXCI", err);
 }
 
-/* Both of its headers, stored as it is; of the time of [Content_Types].xml. */
+/* Builds the local and central headers of the signature entry, which is stored uncompressed and has
+ * the modification time of [Content_Types].xml. */
 static enum cs_rc signature_headers(const struct cs_part *f, const struct msix_package *p,
                                     const struct zip_values *v, struct cs_buf *local,
                                     struct cs_buf *central, struct cs_err *err)
@@ -179,26 +182,26 @@ static enum cs_rc package_write(const struct cs_part *f, const struct signed_fil
                                 struct cs_bytes signature, struct cs_spool *out, struct cs_err *err)
 {
     const struct msix_package *p = is->own;
-    struct going g = {.f = f, .to = out};
+    struct sink g = {.f = f, .to = out};
     struct zip_end now = {.entries = p->entries.n + (p->signature == NULL)};
     CS_AUTO_BUF local = CS_BUF_INIT(1024);
     CS_AUTO_BUF central = CS_BUF_INIT(1024);
     const uLong magic = crc32(0, (const uint8_t *)"PKCX", MSIX_MAGIC);
     const size_t n = MSIX_MAGIC + signature.len;
-    CS_TRY(go(&g, p, 0, p->end.directory, err));
+    CS_TRY(emit_edited(&g, p, 0, p->end.directory, err));
     const struct zip_values v = {.crc = (uint32_t)crc32_z(magic, signature.ptr, signature.len),
                                  .packed = n,
                                  .size = n,
                                  .local = g.n};
     CS_TRY(signature_headers(f, p, &v, &local, &central, err));
-    CS_TRY(add(&g, local.ptr, local.len, err));
-    CS_TRY(add(&g, "PKCX", MSIX_MAGIC, err));
-    CS_TRY(add(&g, signature.ptr, signature.len, err));
+    CS_TRY(emit_bytes(&g, local.ptr, local.len, err));
+    CS_TRY(emit_bytes(&g, "PKCX", MSIX_MAGIC, err));
+    CS_TRY(emit_bytes(&g, signature.ptr, signature.len, err));
     now.directory = g.n;
-    CS_TRY(go(&g, p, p->end.directory, p->end.records, err));
-    CS_TRY(add(&g, central.ptr, central.len, err));
+    CS_TRY(emit_edited(&g, p, p->end.directory, p->end.records, err));
+    CS_TRY(emit_bytes(&g, central.ptr, central.len, err));
     now.records = g.n;
-    return add_ends(&g, p, &now, err);
+    return emit_end_records(&g, p, &now, err);
 }
 
 static const struct signed_format package = {.code = "msix",

@@ -1,4 +1,5 @@
-/* Finds elements and attributes in the XML that packages have: no document type, UTF-8.
+/* Scans the XML of app packages for elements and attributes. The XML must be UTF-8 and have no
+ * DOCTYPE.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msix.h"
 
@@ -9,25 +10,25 @@
 
 static const char space[] = " \t\r\n";
 
-/* Behind the next 'end', or NULL. */
-static const char *behind(const char *at, const char *end)
+/* Returns the position after the next occurrence of 'end', or NULL. */
+static const char *skip_past(const char *at, const char *end)
 {
     const char *found = strstr(at, end);
     return found == NULL ? NULL : found + strlen(end);
 }
 
-/* Behind a comment, an instruction or plain characters; NULL: it does not end, or is a document
- * type, which could define what follows. */
-static const char *skip(const char *at)
+/* Skips a comment, processing instruction or CDATA section. Returns NULL if it is unterminated or
+ * is a DOCTYPE, which could change the meaning of what follows. */
+static const char *skip_markup(const char *at)
 {
     if (strncmp(at, "<!--", 4) == 0)
-        return behind(at + 4, "-->");
+        return skip_past(at + 4, "-->");
     if (strncmp(at, "<![CDATA[", 9) == 0)
-        return behind(at + 9, "]]>");
-    return at[1] == '?' ? behind(at + 2, "?>") : NULL;
+        return skip_past(at + 9, "]]>");
+    return at[1] == '?' ? skip_past(at + 2, "?>") : NULL;
 }
 
-/* The '>' of a tag: not one in an attribute. */
+/* Returns the '>' that closes a tag, ignoring any in quoted values, or NULL. */
 static const char *tag_end(const char *at)
 {
     for (at += strcspn(at, "<>\"'"); *at == '"' || *at == '\''; at += strcspn(at, "<>\"'")) {
@@ -64,12 +65,12 @@ static void read_tag(struct msix_tags *t, const char *end, struct msix_tag *out)
         !cs_bytes_eq(t->prefix, cs_bytes(name, prefix)) || (t->depth > 0 && has_namespace(out));
 }
 
-/* Moves behind what begins here; *out is a start tag if 'true' comes back. */
-static bool step(struct msix_tags *t, struct msix_tag *out)
+/* Advances past the markup at t->at. Returns true and fills *out if it is a start tag. */
+static bool scan_markup(struct msix_tags *t, struct msix_tag *out)
 {
     const char kind = t->at[1];
     const bool other = kind == '!' || kind == '?';
-    const char *end = other ? skip(t->at) : tag_end(t->at + 1);
+    const char *end = other ? skip_markup(t->at) : tag_end(t->at + 1);
     t->over = end == NULL || (kind == '/' && t->depth == 0);
     if (t->over || other) {
         t->at = end;
@@ -87,7 +88,7 @@ static bool step(struct msix_tags *t, struct msix_tag *out)
 bool msix_tag_next(struct msix_tags *t, struct msix_tag *out)
 {
     while (!t->over && (t->at = strchr(t->at, '<')) != NULL) {
-        if (step(t, out))
+        if (scan_markup(t, out))
             return true;
     }
     t->over = true;
@@ -100,8 +101,8 @@ bool msix_tag_is(const struct msix_tag *t, const char *name)
     return !t->foreign && (size_t)(t->from - t->name) == n && memcmp(t->name, name, n) == 0;
 }
 
-/* What "&...;" stands for; 0: it is unknown. *at moves behind it. */
-static uint32_t entity(const char **at)
+/* Decodes the entity at *at and advances past it. Returns 0 if it is unknown. */
+static uint32_t decode_entity(const char **at)
 {
     static const struct {
         const char *text;
@@ -119,19 +120,19 @@ static uint32_t entity(const char **at)
     const char *digits = *at + (hex ? 3 : 2);
     char *end = NULL;
     const unsigned long c = strtoul(digits, &end, hex ? 16 : 10);
-    const bool right = strspn(digits, "0123456789abcdefABCDEF") == (size_t)(end - digits) &&
+    const bool valid = strspn(digits, "0123456789abcdefABCDEF") == (size_t)(end - digits) &&
                        end > digits && *end == ';' && c >= ' ' && c < 0x110000 &&
                        (c < 0xd800 || c > 0xdfff);
-    *at = right ? end + 1 : *at;
-    return right ? (uint32_t)c : 0;
+    *at = valid ? end + 1 : *at;
+    return valid ? (uint32_t)c : 0;
 }
 
-static const char *value(const char *from, const char *to, struct cs_arena *a)
+static const char *decode_value(const char *from, const char *to, struct cs_arena *a)
 {
     char *out = cs_arena_alloc(a, (size_t)(to - from) + 5);
     char *end = out;
     while (out != NULL && from < to) {
-        const uint32_t c = *from == '&' ? entity(&from) : 0;
+        const uint32_t c = *from == '&' ? decode_entity(&from) : 0;
         if (*from == '&' && c == 0)
             return NULL;
         if (c != 0)
@@ -154,7 +155,7 @@ const char *msix_attribute(const struct msix_tag *t, const char *name, struct cs
         if (end == NULL || end > t->to)
             return NULL;
         if (length == n && memcmp(at, name, n) == 0)
-            return value(quote + 1, end, a);
+            return decode_value(quote + 1, end, a);
         at = end + 1 + strspn(end + 1, space);
     }
     return NULL;

@@ -1,14 +1,14 @@
-/* What becomes of the signatures that a PE file has when it is signed: settled while it is
- * inspected, before anybody is asked.
+/* Decides whether the existing signatures of a PE file are kept or replaced. This runs during
+ * inspection, so that a file that cannot be signed is rejected before approvers are asked.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pe.h"
 
 #include "base/guard.h"
 #include "format/signatures.h"
 
-enum { ROOM = 1 << 20 }; /* for the new signature with its certificates and timestamp */
+enum { ROOM = 1 << 20 }; /* space for the new signature, its certificates and its timestamp */
 
-static enum cs_rc trailing(const struct pe_layout *l, struct cs_err *err)
+static enum cs_rc reject_trailing_data(const struct pe_layout *l, struct cs_err *err)
 {
     const uint64_t end = (uint64_t)l->table_offset + l->table_size;
     cs_err_code(err, CS_INVALID, "pe.trailing_data",
@@ -32,7 +32,7 @@ static enum cs_rc check_room(const struct pe_layout *l, uint32_t kept, struct cs
     return cs_err_detail(err, CS_INVALID, "size=%llu", (unsigned long long)l->size);
 }
 
-static enum cs_rc cannot(struct cs_err *err, const char *why)
+static enum cs_rc reject_append(struct cs_err *err, const char *why)
 {
     return cs_err_code(err, CS_INVALID, "pe.cannot_append",
                        "no signature can be added to those that the file has: %s. Sign it without "
@@ -40,18 +40,19 @@ static enum cs_rc cannot(struct cs_err *err, const char *why)
                        why);
 }
 
-/* Windows judges a file by its first signature, firmware takes any that it trusts. The table is
- * built as it will be, to see that it can. */
+/* Windows validates a file by its first signature, whereas firmware accepts any signature that it
+ * trusts. The table is built once with a placeholder, to find out now whether appending will
+ * work. */
 static enum cs_rc check_append(const struct cs_part *f, const struct pe_layout *l,
                                const struct cs_inspected *in, struct cs_err *err)
 {
-    static const uint8_t stand_in[] = {0x30, 0};
+    static const uint8_t placeholder[] = {0x30, 0};
     CS_AUTO_BUF table = CS_BUF_INIT(2 * PE_MAX_CERTIFICATES);
     if (in->more_signers)
-        return cannot(err, "they are more than those who approve can be shown");
+        return reject_append(err, "they are more than those who approve can be shown");
     if (CS_GUARD("pe-append-to-broken") && !l->efi && in->n_signers > 0 && !in->signers[0].valid)
-        return cannot(err, "the first one, by which Windows judges the file, is not right");
-    return pe_build_table(f, l, true, cs_bytes(stand_in, sizeof(stand_in)), &table, err);
+        return reject_append(err, "the first one, by which Windows judges the file, is not right");
+    return pe_build_table(f, l, true, cs_bytes(placeholder, sizeof(placeholder)), &table, err);
 }
 
 enum cs_rc pe_settle_existing(const struct cs_part *f, const struct pe_layout *l,
@@ -60,7 +61,7 @@ enum cs_rc pe_settle_existing(const struct cs_part *f, const struct pe_layout *l
     out->existing = "";
     if (l->left_over) {
         if (CS_GUARD("pe-trailing-data") && signatures_right(out) > 0)
-            return trailing(l, err);
+            return reject_trailing_data(l, err);
         out->append = false;
         out->existing = "A broken signature is replaced: the file was changed after it was signed.";
         return check_room(l, 0, err);

@@ -1,5 +1,5 @@
-/* The digest of a PE file as Authenticode defines it, fed chunk by chunk.
- * Microsoft, "Windows Authenticode Portable Executable Signature Format".
+/* Computes the Authenticode digest of a PE file incrementally. See Microsoft's "Windows
+ * Authenticode Portable Executable Signature Format".
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pe.h"
 
@@ -28,23 +28,23 @@ static void update(struct pe_image *im, const uint8_t *p, size_t n)
         EVP_DigestUpdate(im->md[i], p, n);
 }
 
-/* The digests so far; hashing goes on. */
-static void look(struct pe_image *im)
+/* Saves the current digests in im->before without ending the hashes. */
+static void snapshot_digests(struct pe_image *im)
 {
     EVP_MD_CTX *copy = EVP_MD_CTX_new();
     for (size_t i = 0; copy != NULL && i < im->n; i++) {
         unsigned n = 0;
         struct cs_format_digest *d = &im->before[i];
         if (EVP_MD_CTX_copy_ex(copy, im->md[i]) != 1 || EVP_DigestFinal_ex(copy, d->bytes, &n) != 1)
-            n = 0; /* no signature has a digest of no bytes */
+            n = 0; /* an empty digest matches no signature */
         d->algorithm = im->algorithms[i];
         d->len = n;
     }
     EVP_MD_CTX_free(copy);
 }
 
-static void feed(struct pe_image *im, const struct pe_layout *l, const uint8_t *p, uint64_t offset,
-                 size_t n)
+static void hash_covered_bytes(struct pe_image *im, const struct pe_layout *l, const uint8_t *p,
+                               uint64_t offset, size_t n)
 {
     const struct {
         uint64_t from;
@@ -72,16 +72,17 @@ void pe_image_feed(struct pe_image *im, const struct pe_layout *l, const uint8_t
     size_t first = 0;
     if (table != 0 && table > offset && table <= offset + n) {
         first = (size_t)(table - offset);
-        feed(im, l, p, offset, first);
-        look(im);
+        hash_covered_bytes(im, l, p, offset, first);
+        snapshot_digests(im);
     }
-    feed(im, l, p + first, offset + first, n - first);
+    hash_covered_bytes(im, l, p + first, offset + first, n - first);
 }
 
 void pe_image_end(struct pe_image *im, const struct pe_layout *l, struct cs_format_digest *out)
 {
     static const uint8_t zeros[8];
-    /* The new table starts 8-aligned: what fills the gap is written, so it is hashed. */
+    /* The new table starts at a multiple of 8. The padding before it is written, so it is
+     * hashed. */
     update(im, zeros, (size_t)(-l->content_end & 7U));
     for (size_t i = 0; i < im->n; i++) {
         unsigned n = 0;

@@ -1,5 +1,5 @@
-/* The certificate table that a new file gets, and what of the old one stays in it.
- * Microsoft, "PE Format", "The Attribute Certificate Table"; UEFI 2.10, 32.5.3.3.
+/* Builds the certificate table of a signed PE file, keeping old entries when appending. See
+ * Microsoft's "PE Format", "The Attribute Certificate Table", and UEFI 2.10, 32.5.3.3.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pe.h"
 
@@ -11,16 +11,16 @@
 
 enum { ENTRY_HEAD = 8, MAX_ENTRIES = 100, TYPE_PKCS = 2, REVISION_1 = 0x0100, REVISION_2 = 0x0200 };
 
-/* A WIN_CERTIFICATE; its whole length is a multiple of 8 only where the padding counts as its own.
- */
+/* A WIN_CERTIFICATE. Its length may or may not include the padding to a multiple of 8. */
 struct entry {
-    size_t at; /* in the table */
+    size_t at; /* offset in the table */
     struct cs_bytes whole;
     struct cs_bytes content;
     bool pkcs;
 };
 
-static enum cs_rc cannot(struct cs_err *err, const struct pe_layout *l, size_t at, const char *why)
+static enum cs_rc reject_append(struct cs_err *err, const struct pe_layout *l, size_t at,
+                                const char *why)
 {
     cs_err_code(err, CS_INVALID, "pe.cannot_append",
                 "no signature can be added to those that the file has: %s. Sign it without "
@@ -39,8 +39,8 @@ static bool all_zero(struct cs_bytes b)
     return true;
 }
 
-/* Whether nothing but padding follows the signature's DER: bytes there belong to no signature, and
- * Windows can be told to refuse them (Microsoft Security Advisory 2915720). */
+/* Returns true if only padding follows the signature's DER. No signature covers other bytes there,
+ * and Windows can be configured to reject them (Microsoft Security Advisory 2915720). */
 static bool only_der(struct cs_bytes content)
 {
     const unsigned char *p = content.ptr;
@@ -55,7 +55,7 @@ static bool only_der(struct cs_bytes content)
     return all_zero(cs_bytes(content.ptr + used, content.len - used));
 }
 
-/* The entry at 'at'; false where none is. */
+/* Parses the entry at offset 'at'. Returns false if there is no valid entry. */
 static bool read_entry(struct cs_bytes table, size_t at, struct entry *out)
 {
     if (table.len - at < ENTRY_HEAD)
@@ -93,14 +93,14 @@ static enum cs_rc put_nested(const struct pe_layout *l, const struct entry *prim
     CS_AUTO_BUF both = CS_BUF_INIT(2 * PE_MAX_CERTIFICATES);
     const enum cs_rc rc = cs_authenticode_nest(primary->content, signature, &both, err);
     if (rc == CS_INVALID)
-        return cannot(err, l, primary->at, "the first one has no place for another");
+        return reject_append(err, l, primary->at, "the first one has no place for another");
     CS_TRY(rc);
     return put_signature(cs_buf_view(&both), out, err);
 }
 
-/* The old entries, each byte for byte, but for the one that the new signature is nested in. */
-static enum cs_rc add_to(const struct pe_layout *l, struct cs_bytes table,
-                         struct cs_bytes signature, struct cs_buf *out, struct cs_err *err)
+/* Copies the old entries byte for byte, except the one that the new signature is nested in. */
+static enum cs_rc append_to_table(const struct pe_layout *l, struct cs_bytes table,
+                                  struct cs_bytes signature, struct cs_buf *out, struct cs_err *err)
 {
     struct entry e;
     bool done = false;
@@ -108,9 +108,9 @@ static enum cs_rc add_to(const struct pe_layout *l, struct cs_bytes table,
     for (int n = 0; at < table.len && read_entry(table, at, &e);
          at += (e.whole.len + 7) & ~(size_t)7) {
         if (++n > MAX_ENTRIES)
-            return cannot(err, l, at, "the certificate table has more than 100 entries");
+            return reject_append(err, l, at, "the certificate table has more than 100 entries");
         if (e.pkcs && !only_der(e.content))
-            return cannot(err, l, at, "one of them has bytes behind it that belong to none");
+            return reject_append(err, l, at, "one of them has bytes behind it that belong to none");
         if (e.pkcs && !l->efi && !done) {
             CS_TRY(put_nested(l, &e, signature, out, err));
             done = true;
@@ -120,7 +120,7 @@ static enum cs_rc add_to(const struct pe_layout *l, struct cs_bytes table,
         }
     }
     if (at < table.len && !all_zero(cs_bytes(table.ptr + at, table.len - at)))
-        return cannot(err, l, at, "the certificate table has bytes that are no signature");
+        return reject_append(err, l, at, "the certificate table has bytes that are no signature");
     return done ? CS_OK : put_signature(signature, out, err);
 }
 
@@ -131,9 +131,9 @@ enum cs_rc pe_build_table(const struct cs_part *f, const struct pe_layout *l, bo
     if (!append || l->left_over || l->table_offset == 0)
         return put_signature(signature, out, err);
     if (l->table_offset % 8 != 0)
-        return cannot(err, l, 0, "they stand at an offset that is no multiple of 8");
+        return reject_append(err, l, 0, "they stand at an offset that is no multiple of 8");
     CS_TRY(cs_buf_reserve(&old, l->table_size, err));
     CS_TRY(cs_part_read(f, old.ptr, l->table_size, l->table_offset, err));
     old.len = l->table_size;
-    return add_to(l, cs_buf_view(&old), signature, out, err);
+    return append_to_table(l, cs_buf_view(&old), signature, out, err);
 }

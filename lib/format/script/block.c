@@ -1,4 +1,4 @@
-/* Where a signature stands in a script, and how it is written; see script.h.
+/* Finds, decodes and writes the signature block of a script; see script.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "script.h"
 
@@ -17,17 +17,17 @@ static enum cs_rc damaged(struct cs_err *err, const char *what)
                        what);
 }
 
-/* Passes what stands at *at, with the line's end. */
-static bool pass_line(const struct script_text *t, size_t *at, const char *words)
+/* Advances *at past 'expected' and a CR LF. Returns false if the text differs. */
+static bool skip_line(const struct script_text *t, size_t *at, const char *expected)
 {
-    const size_t end = *at + strlen(words);
-    if (!script_says(t, *at, words) || !script_says(t, end, "\r\n"))
+    const size_t end = *at + strlen(expected);
+    if (!script_says(t, *at, expected) || !script_says(t, end, "\r\n"))
         return false;
     *at = end + 2;
     return true;
 }
 
-/* Adds a line's base64 to 'out'. */
+/* Appends the base64 text of one line to 'out'. */
 static enum cs_rc read_line(const struct cs_script_kind *k, const struct script_text *t, size_t *at,
                             struct cs_buf *out, struct cs_err *err)
 {
@@ -39,18 +39,18 @@ static enum cs_rc read_line(const struct cs_script_kind *k, const struct script_
         CS_TRY(cs_buf_add(out, &c, 1, err));
     }
     *at = i;
-    return pass_line(t, at, k->behind) ? CS_OK : damaged(err, "one of its lines ends too late");
+    return skip_line(t, at, k->behind) ? CS_OK : damaged(err, "one of its lines ends too late");
 }
 
-/* Its first line begins at 'at'. */
+/* Parses the block whose first line starts at 'at'. */
 static enum cs_rc read_block(const struct cs_script_kind *k, const struct script_text *t, size_t at,
                              struct script_place *out, struct cs_buf *der, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(MOST_TEXT);
-    if (at < 2 || !script_says(t, at - 2, "\r\n") || !pass_line(t, &at, k->begin))
+    if (at < 2 || !script_says(t, at - 2, "\r\n") || !skip_line(t, &at, k->begin))
         return damaged(err, "it does not begin on a line of its own, behind the script");
     out->from = at - strlen(k->begin) - 4;
-    while (!pass_line(t, &at, k->end))
+    while (!skip_line(t, &at, k->end))
         CS_TRY(read_line(k, t, &at, &text, err));
     out->to = at;
     if (at != (k->holder == NULL ? t->n : script_find_last(t, k->holder)))
@@ -63,7 +63,8 @@ static enum cs_rc read_block(const struct cs_script_kind *k, const struct script
 enum cs_rc script_signature_read(const struct cs_script_kind *k, const struct script_text *t,
                                  struct script_place *out, struct cs_buf *der, struct cs_err *err)
 {
-    /* Some readers look for it at the beginning of a line; in XML it is an element anywhere. */
+    /* Some readers look for the marker at the start of a line. In a .wsf file it is an XML element,
+     * which may be anywhere. */
     size_t at = script_find(t, 0, k->begin);
     while (k->holder == NULL && at < t->n && at > 0 && script_unit(t, at - 1) != '\n')
         at = script_find(t, at + 1, k->begin);

@@ -1,5 +1,6 @@
-/* The table of scripts, and which file is which; see kind.h. The words are those that signtool and
- * Set-AuthenticodeSignature write. SPDX-License-Identifier: Apache-2.0 */
+/* Maps file extensions to script types; see kind.h. The markers are those that signtool and
+ * Set-AuthenticodeSignature write.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "kind.h"
 
 #include "base/str.h"
@@ -34,8 +35,8 @@ static const struct {
              {".wsf", "windows-script-file", CS_SCRIPT_WSF}};
 enum { NAMES = sizeof(names) / sizeof(names[0]) };
 
-/* Its place in 'names'; NAMES: it has none. */
-static size_t find(const char *file_name)
+/* Returns the index of the file's extension in 'names', or NAMES if it is not there. */
+static size_t find_extension(const char *file_name)
 {
     const char *extension = strrchr(file_name, '.');
     size_t i = extension == NULL ? NAMES : 0;
@@ -46,13 +47,13 @@ static size_t find(const char *file_name)
 
 const struct cs_script_kind *cs_script_kind_of(const char *file_name)
 {
-    const size_t i = find(file_name);
+    const size_t i = find_extension(file_name);
     return i < NAMES ? &cs_script_kinds[names[i].kind] : NULL;
 }
 
 const char *cs_format_name(const char *element, const char *file_name)
 {
-    const size_t i = find(file_name);
+    const size_t i = find_extension(file_name);
     if (strcmp(element, "powershell-file") != 0 && strcmp(element, "windows-script-file") != 0)
         return element;
     return i < NAMES && strcmp(names[i].element, element) == 0 ? cs_script_kinds[names[i].kind].name

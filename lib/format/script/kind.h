@@ -1,18 +1,23 @@
-/* The kinds of scripts that Windows knows signatures of, and how one stands in each.
+/* Describes the script types that Windows can verify, and the syntax of each type's signature
+ * block.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 
+/* The signature syntax of one script type. */
 struct cs_script_kind {
-    const char *name;  /* of the format: "ps1-file" */
-    const char *begin; /* the signature's first line, and its last one */
+    const char *name;  /* format name, such as "ps1-file" */
+    const char *begin; /* first line of the block; 'end' is the last */
     const char *end;
-    const char *before; /* what is around each line of base64 */
+    const char *before; /* prefix of each base64 line; 'behind' is the suffix */
     const char *behind;
-    const char *holder; /* it stands before the last one of these; NULL: it ends the file */
-    bool host;          /* Windows Script Host reads it, not PowerShell */
+    /* the block precedes the last occurrence of this text; NULL if the block ends the file */
+    const char *holder;
+    bool host; /* run by Windows Script Host, not PowerShell */
 };
+/* The script types. */
 enum cs_script { CS_SCRIPT_PS1, CS_SCRIPT_PS1XML, CS_SCRIPT_VBS, CS_SCRIPT_JS, CS_SCRIPT_WSF };
+/* The syntax of each type, indexed by enum cs_script. */
 extern const struct cs_script_kind cs_script_kinds[];
-/* By the file's name; NULL: none of them. */
+/* Returns the script type for the extension of 'file_name', ignoring case, or NULL. */
 const struct cs_script_kind *cs_script_kind_of(const char *file_name);

@@ -1,5 +1,6 @@
-/* What a script's signature is over: its text in UTF-16, wherever it runs. The digests are those of
- * PowerShell and signtool. SPDX-License-Identifier: Apache-2.0 */
+/* Hashes and signs scripts. The digest covers the text converted to UTF-16, independent of the
+ * machine, and matches those of PowerShell and signtool.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "script.h"
 
 #include "base/str.h"
@@ -38,11 +39,11 @@ static enum cs_rc open_as(enum cs_script kind, const struct cs_part *f, struct c
 
 struct units {
     uint8_t at[2 * UNITS];
-    size_t n; /* bytes */
+    size_t n; /* bytes used in 'at' */
     uint32_t all;
 };
 
-static void put_unit(const struct signed_hashes *h, struct units *u, uint32_t unit)
+static void hash_unit(const struct signed_hashes *h, struct units *u, uint32_t unit)
 {
     u->at[u->n++] = (uint8_t)unit;
     u->at[u->n++] = (uint8_t)(unit >> 8);
@@ -53,8 +54,8 @@ static void put_unit(const struct signed_hashes *h, struct units *u, uint32_t un
     }
 }
 
-static void put_text(const struct signed_hashes *h, struct units *u, const struct script_text *t,
-                     size_t from, size_t to)
+static void hash_text(const struct signed_hashes *h, struct units *u, const struct script_text *t,
+                      size_t from, size_t to)
 {
     while (from < to) {
         uint32_t cp = script_unit(t, from);
@@ -62,14 +63,14 @@ static void put_text(const struct signed_hashes *h, struct units *u, const struc
         if (t->width == 1 && cp >= 0x80)
             n = cs_utf8_next((const char *)t->p + from, to - from, &cp);
         if (cp > 0xffff)
-            put_unit(h, u, 0xd800 + ((cp - 0x10000) >> 10));
-        put_unit(h, u, cp > 0xffff ? 0xdc00 + (cp & 0x3ff) : cp);
+            hash_unit(h, u, 0xd800 + ((cp - 0x10000) >> 10));
+        hash_unit(h, u, cp > 0xffff ? 0xdc00 + (cp & 0x3ff) : cp);
         from += n;
     }
 }
 
-static enum cs_rc hash(const struct cs_part *f, const struct signed_file *is,
-                       const struct signed_hashes *h, struct cs_err *err)
+static enum cs_rc hash_script(const struct cs_part *f, const struct signed_file *is,
+                              const struct signed_hashes *h, struct cs_err *err)
 {
     const struct script *s = is->own;
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
@@ -77,13 +78,13 @@ static enum cs_rc hash(const struct cs_part *f, const struct signed_file *is,
     struct units u = {.n = 0};
     CS_TRY(script_text_open(f, &w, &t, err));
     if (t.mark > 0 && !s->kind->host)
-        put_unit(h, &u, 0xfeff);
-    put_text(h, &u, &t, 0, s->signature.from);
+        hash_unit(h, &u, 0xfeff);
+    hash_text(h, &u, &t, 0, s->signature.from);
     const uint32_t place = u.all;
-    put_text(h, &u, &t, s->signature.to, t.n);
+    hash_text(h, &u, &t, s->signature.to, t.n);
     if (s->kind->host) {
-        put_unit(h, &u, place);
-        put_unit(h, &u, place >> 16);
+        hash_unit(h, &u, place);
+        hash_unit(h, &u, place >> 16);
     }
     signed_put(h, SIGNED_IMAGE, u.at, u.n);
     return signed_feed(h, SIGNED_FILE, f, 0, f->size, err);
@@ -107,7 +108,8 @@ static enum cs_rc write_signed(const struct cs_part *f, const struct signed_file
 
 /* ---- formats ---- */
 
-/* The interfaces tell a function nothing of the format that it is called for: each has its own. */
+/* The callbacks get no argument that identifies the format, so each script type needs its own
+ * set. */
 #define SCRIPT(id, script_kind, script_name)                                                       \
     static enum cs_rc id##_open(const struct cs_part *f, struct cs_arena *a,                       \
                                 struct signed_file *out, struct cs_err *err)                       \
@@ -115,7 +117,7 @@ static enum cs_rc write_signed(const struct cs_part *f, const struct signed_file
         return open_as(script_kind, f, a, out, err);                                               \
     }                                                                                              \
     static const struct signed_format id = {                                                       \
-        .code = "script", .open = id##_open, .hash = hash, .write = write_signed};                 \
+        .code = "script", .open = id##_open, .hash = hash_script, .write = write_signed};          \
     static enum cs_rc id##_inspect(const struct cs_part *f, const char *const *algorithms,         \
                                    size_t n, struct cs_arena *a, struct cs_inspected *out,         \
                                    struct cs_err *err)                                             \

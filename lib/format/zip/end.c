@@ -1,4 +1,5 @@
-/* Finds an archive's end records, and with them the central directory. APPNOTE 4.3.14 to 4.3.16.
+/* Finds the end records of an archive, which locate its central directory. See APPNOTE 4.3.14 to
+ * 4.3.16.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
@@ -6,9 +7,9 @@
 
 enum { COMMENT_MAX = 65535, LONGEST_END = ZIP_END_SIZE + COMMENT_MAX };
 
-/* How many bytes follow the end record at p, which n bytes are left from, and its comment; or how
- * many its comment lacks. */
-static int64_t behind(const uint8_t *p, size_t n)
+/* Returns how many of the n bytes at 'p' follow the end record and its comment. The result is
+ * negative if the comment is truncated. */
+static int64_t trailing_bytes(const uint8_t *p, size_t n)
 {
     return (int64_t)n - ZIP_END_SIZE - zip_16(p + 20);
 }
@@ -20,9 +21,9 @@ static bool all_zero(const uint8_t *p, size_t n)
     return n == 0;
 }
 
-static enum cs_rc not_at_the_end(const uint8_t *p, size_t n, uint64_t at, struct cs_err *err)
+static enum cs_rc reject_bad_end(const uint8_t *p, size_t n, uint64_t at, struct cs_err *err)
 {
-    const int64_t more = behind(p, n);
+    const int64_t more = trailing_bytes(p, n);
     if (more < 0)
         return cs_err_code(err, CS_INVALID, "zip.end",
                            "the archive was cut off: its comment lacks %lld bytes",
@@ -37,8 +38,8 @@ static enum cs_rc not_at_the_end(const uint8_t *p, size_t n, uint64_t at, struct
                          (unsigned long long)(at + n - (size_t)more));
 }
 
-/* The end record in the last n bytes of the file, which begin at 'from'. Readers look for it in
- * different ways, so there must be one candidate only. */
+/* Finds the end record in the last n bytes of the file, which start at offset 'from'. Readers
+ * search for it in different ways, so there must be only one candidate. */
 static enum cs_rc find_record(const uint8_t *p, size_t n, uint64_t from, size_t *out,
                               struct cs_err *err)
 {
@@ -50,7 +51,7 @@ static enum cs_rc find_record(const uint8_t *p, size_t n, uint64_t from, size_t 
             continue;
         if (last == n)
             last = i;
-        if (behind(p + i, n - i) == 0) {
+        if (trailing_bytes(p + i, n - i) == 0) {
             fitting = i;
             fit++;
         }
@@ -59,7 +60,7 @@ static enum cs_rc find_record(const uint8_t *p, size_t n, uint64_t from, size_t 
         return cs_err_code(err, CS_INVALID, "zip.not_zip",
                            "this is no ZIP archive, or it was cut off: it has no end record");
     if (fit == 0)
-        return not_at_the_end(p + last, n - last, from + last, err);
+        return reject_bad_end(p + last, n - last, from + last, err);
     if (CS_GUARD("zip-one-end") && (fit > 1 || fitting != last))
         return cs_err_code(err, CS_INVALID, "zip.end",
                            "the archive has a second end record inside its comment, at offset "
@@ -69,7 +70,7 @@ static enum cs_rc find_record(const uint8_t *p, size_t n, uint64_t from, size_t 
     return CS_OK;
 }
 
-static enum cs_rc one_disk(bool is, struct cs_err *err)
+static enum cs_rc require_one_disk(bool is, struct cs_err *err)
 {
     if (is)
         return CS_OK;
@@ -77,13 +78,13 @@ static enum cs_rc one_disk(bool is, struct cs_err *err)
                        "this is a part of an archive that was split: submit it as one file");
 }
 
-/* A field of the ordinary end record: the same value, or the mark that it is in zip64's. */
-static bool agrees(const uint8_t *p, unsigned bytes, uint64_t v)
+/* Returns true if a field of the classic end record holds 'v' or defers to the ZIP64 record. */
+static bool field_matches(const uint8_t *p, unsigned bytes, uint64_t v)
 {
     return zip_number(p, bytes) == v || zip_number(p, bytes) == (1ULL << 8 * bytes) - 1;
 }
 
-static enum cs_rc wide_differs(uint64_t at, struct cs_err *err)
+static enum cs_rc reject_zip64_end(uint64_t at, struct cs_err *err)
 {
     cs_err_code(err, CS_INVALID, "zip.end",
                 "the archive's zip64 end record at offset %llu does not fit the rest: write the "
@@ -92,9 +93,9 @@ static enum cs_rc wide_differs(uint64_t at, struct cs_err *err)
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
 }
 
-/* Zip64's record and its locator stand right before the ordinary one, p. */
-static enum cs_rc read_wide(const struct cs_part *in, const uint8_t *p, struct zip_end *end,
-                            uint64_t *size, struct cs_err *err)
+/* Reads the ZIP64 end record and locator, if any, which directly precede the classic record 'p'. */
+static enum cs_rc read_zip64_end(const struct cs_part *in, const uint8_t *p, struct zip_end *end,
+                                 uint64_t *size, struct cs_err *err)
 {
     enum { BOTH = ZIP64_END_SIZE + ZIP64_LOCATOR_SIZE };
     uint8_t b[BOTH];
@@ -106,27 +107,28 @@ static enum cs_rc read_wide(const struct cs_part *in, const uint8_t *p, struct z
     if (zip_32(locator) != ZIP64_LOCATOR)
         return CS_OK;
     if (end->at < BOTH)
-        return wide_differs(end->at - ZIP64_LOCATOR_SIZE, err);
+        return reject_zip64_end(end->at - ZIP64_LOCATOR_SIZE, err);
     const uint64_t at = end->at - BOTH;
     CS_TRY(cs_part_read(in, b, ZIP64_END_SIZE, at, err));
     if (zip_32(b) != ZIP64_END || zip_number(b + 4, 8) != ZIP64_END_SIZE - 12)
-        return wide_differs(at, err);
-    CS_TRY(one_disk(zip_32(locator + 4) == 0 && zip_32(locator + 16) <= 1 && zip_32(b + 16) == 0 &&
-                        zip_32(b + 20) == 0 && zip_number(b + 24, 8) == zip_number(b + 32, 8),
-                    err));
+        return reject_zip64_end(at, err);
+    CS_TRY(require_one_disk(zip_32(locator + 4) == 0 && zip_32(locator + 16) <= 1 &&
+                                zip_32(b + 16) == 0 && zip_32(b + 20) == 0 &&
+                                zip_number(b + 24, 8) == zip_number(b + 32, 8),
+                            err));
     end->entries = zip_number(b + 32, 8);
     *size = zip_number(b + 40, 8);
     end->directory = zip_number(b + 48, 8);
     end->records = at;
-    const uint64_t said = zip_number(locator + 8, 8);
-    return agrees(p + 10, 2, end->entries) && agrees(p + 12, 4, *size) &&
-                   agrees(p + 16, 4, end->directory) &&
-                   (said == at || said == end->directory + *size) /* something is in front */
+    const uint64_t declared = zip_number(locator + 8, 8);
+    return field_matches(p + 10, 2, end->entries) && field_matches(p + 12, 4, *size) &&
+                   field_matches(p + 16, 4, end->directory) &&
+                   (declared == at || declared == end->directory + *size) /* data was prepended */
                ? CS_OK
-               : wide_differs(at, err);
+               : reject_zip64_end(at, err);
 }
 
-static enum cs_rc hidden(uint64_t n, uint64_t at, const char *where, struct cs_err *err)
+static enum cs_rc reject_hidden(uint64_t n, uint64_t at, const char *where, struct cs_err *err)
 {
     cs_err_code(err, CS_INVALID, "zip.hidden",
                 "%llu bytes that belong to no entry stand %s, at offset %llu: submit the archive "
@@ -135,10 +137,10 @@ static enum cs_rc hidden(uint64_t n, uint64_t at, const char *where, struct cs_e
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
 }
 
-/* The central directory ends where the end records begin. If not, something was put in front of the
- * archive, or between the two. */
-static enum cs_rc check_place(const struct cs_part *in, const struct zip_end *end, uint64_t size,
-                              struct cs_err *err)
+/* The central directory must end where the end records begin. Otherwise, data was inserted before
+ * the archive or between the two. */
+static enum cs_rc check_gap(const struct cs_part *in, const struct zip_end *end, uint64_t size,
+                            struct cs_err *err)
 {
     uint8_t mark[4] = {0};
     if (size > end->records || end->directory > end->records - size ||
@@ -153,8 +155,9 @@ static enum cs_rc check_place(const struct cs_part *in, const struct zip_end *en
     if (size >= sizeof(mark))
         CS_TRY(cs_part_read(in, mark, sizeof(mark), end->directory, err));
     if (zip_32(mark) == ZIP_CENTRAL)
-        return hidden(more, end->directory + size, "behind the central directory", err);
-    return hidden(more, 0, "in front of the archive (is it a program that unpacks itself?)", err);
+        return reject_hidden(more, end->directory + size, "behind the central directory", err);
+    return reject_hidden(more, 0, "in front of the archive (is it a program that unpacks itself?)",
+                         err);
 }
 
 enum cs_rc zip_end_find(const struct cs_part *in, struct zip_end *out, struct cs_err *err)
@@ -171,12 +174,12 @@ enum cs_rc zip_end_find(const struct cs_part *in, struct zip_end *out, struct cs
     struct zip_end end = {.entries = zip_16(p + 10), .directory = zip_32(p + 16)};
     uint64_t size = zip_32(p + 12);
     end.at = end.records = in->size - n + i;
-    CS_TRY(one_disk((zip_16(p + 4) == 0 && zip_16(p + 6) == 0) ||
-                        (zip_16(p + 4) == 0xffff && zip_16(p + 6) == 0xffff),
-                    err));
-    CS_TRY(read_wide(in, p, &end, &size, err));
-    CS_TRY(one_disk(zip_16(p + 8) == zip_16(p + 10), err));
-    CS_TRY(check_place(in, &end, size, err));
+    CS_TRY(require_one_disk((zip_16(p + 4) == 0 && zip_16(p + 6) == 0) ||
+                                (zip_16(p + 4) == 0xffff && zip_16(p + 6) == 0xffff),
+                            err));
+    CS_TRY(read_zip64_end(in, p, &end, &size, err));
+    CS_TRY(require_one_disk(zip_16(p + 8) == zip_16(p + 10), err));
+    CS_TRY(check_gap(in, &end, size, err));
     *out = end;
     return CS_OK;
 }

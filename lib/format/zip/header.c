@@ -1,5 +1,5 @@
-/* Headers of entries: reads them, and writes them again with other values. APPNOTE 4.3.7, 4.3.12,
- * 4.5. SPDX-License-Identifier: Apache-2.0 */
+/* Parses entry headers and rewrites them with new values. See APPNOTE 4.3.7, 4.3.12 and 4.5.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
 #include "base/mem.h"
@@ -14,9 +14,10 @@ void zip_look_done(struct zip_look *l)
     *l = (struct zip_look){0};
 }
 
-/* n bytes (up to LONGEST) at 'at', which lie in the file; valid until the next call. */
-static enum cs_rc look(struct zip_look *l, uint64_t at, size_t n, const uint8_t **out,
-                       struct cs_err *err)
+/* Points *out to the n bytes (at most LONGEST) at offset 'at', which must lie within the file. The
+ * pointer is valid until the next call. */
+static enum cs_rc read_buffered(struct zip_look *l, uint64_t at, size_t n, const uint8_t **out,
+                                struct cs_err *err)
 {
     if (l->p == NULL && (l->p = cs_calloc(1, LONGEST)) == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory to read an archive");
@@ -32,8 +33,8 @@ static enum cs_rc look(struct zip_look *l, uint64_t at, size_t n, const uint8_t 
     return CS_OK;
 }
 
-static enum cs_rc bad(const struct zip_header *h, const char *code, const char *what,
-                      struct cs_err *err)
+static enum cs_rc reject(const struct zip_header *h, const char *code, const char *what,
+                         struct cs_err *err)
 {
     cs_err_code(err, CS_INVALID, code, "%s \"%s\", offset %llu: %s",
                 h->central ? "entry" : "local header of", zip_show(h->name).text,
@@ -41,7 +42,7 @@ static enum cs_rc bad(const struct zip_header *h, const char *code, const char *
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)h->at);
 }
 
-/* The extra fields that matter here. */
+/* Returns the member for an extra field that we interpret, or NULL. */
 static struct cs_bytes *known_field(struct zip_header *h, unsigned id)
 {
     return id == EXTRA_ZIP64 ? &h->zip64 : id == EXTRA_UTF8 ? &h->utf8 : NULL;
@@ -54,7 +55,7 @@ static bool all_zero(const uint8_t *p, size_t n)
     return n == 0;
 }
 
-/* Extra fields follow each other, with zeros behind them where zipalign padded an entry. */
+/* Zeros may follow the extra fields, because zipalign pads entries that way. */
 static enum cs_rc read_extra(struct zip_header *h, struct cs_err *err)
 {
     const uint8_t *p = h->extra.ptr;
@@ -63,7 +64,7 @@ static enum cs_rc read_extra(struct zip_header *h, struct cs_err *err)
         const size_t length = zip_16(p + 2);
         struct cs_bytes *field = known_field(h, zip_16(p));
         if (field != NULL && field->ptr != NULL)
-            return bad(h, "zip.extra", "it has the same extra field twice. Write it again", err);
+            return reject(h, "zip.extra", "it has the same extra field twice. Write it again", err);
         if (field != NULL)
             *field = cs_bytes(p + 4, length);
         p += 4 + length;
@@ -71,12 +72,13 @@ static enum cs_rc read_extra(struct zip_header *h, struct cs_err *err)
     }
     return all_zero(p, n)
                ? CS_OK
-               : bad(h, "zip.extra", "its extra fields are damaged. Write it again", err);
+               : reject(h, "zip.extra", "its extra fields are damaged. Write it again", err);
 }
 
-/* Values of the zip64 field, in their order: those that ordinary fields refer to. Python up to
- * 3.11.3 writes all of them, and the ordinary ones as well: then they are the same. */
-static size_t take_wide(struct zip_header *h, uint64_t *const values[], size_t n)
+/* Reads, in order, the ZIP64 values that the classic fields defer to. Python up to 3.11.3 writes
+ * all values in both places; they must then agree. Returns the bytes consumed, or SIZE_MAX on a
+ * mismatch. */
+static size_t read_zip64_values(struct zip_header *h, uint64_t *const values[], size_t n)
 {
     const size_t whole = h->zip64.len / 8;
     size_t referred = 0;
@@ -104,16 +106,16 @@ static enum cs_rc read_sizes(struct zip_header *h, struct cs_err *err)
     h->packed = zip_32(common + ZIP_PACKED);
     h->local = h->central ? zip_32(h->all.ptr + ZIP_OFFSET) : 0;
     if (h->zip64.ptr != NULL) {
-        size_t taken = take_wide(h, values, h->central ? 3 : 2);
+        size_t taken = read_zip64_values(h, values, h->central ? 3 : 2);
         if (h->central && h->zip64.len % 8 == 4 && taken == h->zip64.len - 4) {
             disk = zip_32(h->zip64.ptr + taken);
             taken += 4;
         }
         if (taken != h->zip64.len)
-            return bad(h, "zip.extra", "its zip64 field does not fit its sizes. Write it again",
-                       err);
+            return reject(h, "zip.extra", "its zip64 field does not fit its sizes. Write it again",
+                          err);
     }
-    return disk == 0 ? CS_OK : bad(h, "zip.disks", "it is in another part of the archive", err);
+    return disk == 0 ? CS_OK : reject(h, "zip.disks", "it is in another part of the archive", err);
 }
 
 static enum cs_rc no_header(bool central, uint64_t at, struct cs_err *err)
@@ -132,14 +134,14 @@ enum cs_rc zip_header_read(struct zip_look *l, bool central, uint64_t at, uint64
     const uint8_t *p = NULL;
     if (end < at || end - at < fixed)
         return no_header(central, at, err);
-    CS_TRY(look(l, at, fixed, &p, err));
+    CS_TRY(read_buffered(l, at, fixed, &p, err));
     const uint8_t *common = p + zip_common(central);
     const size_t name = zip_16(common + ZIP_NAME_LENGTH);
     const size_t extra = zip_16(common + ZIP_EXTRA_LENGTH);
     const size_t all = fixed + name + extra + (central ? zip_16(p + ZIP_COMMENT_LENGTH) : 0U);
     if (zip_32(p) != (central ? ZIP_CENTRAL : ZIP_LOCAL) || end - at < all)
         return no_header(central, at, err);
-    CS_TRY(look(l, at, all, &p, err));
+    CS_TRY(read_buffered(l, at, all, &p, err));
     common = p + zip_common(central);
     *out = (struct zip_header){.central = central,
                                .at = at,
@@ -153,17 +155,17 @@ enum cs_rc zip_header_read(struct zip_look *l, bool central, uint64_t at, uint64
     return read_sizes(out, err);
 }
 
-/* Where the values of a new header go. */
-struct moved {
+/* The parts of a header that are being rewritten. */
+struct new_header {
     uint8_t fixed[ZIP_CENTRAL_SIZE];
-    uint8_t wide[4 + 28]; /* the zip64 field */
-    size_t n;             /* of its values */
-    bool had;             /* the old header had one */
-    size_t repeated;      /* bytes of values that stand in it whatever they are */
+    uint8_t wide[4 + 28]; /* the ZIP64 extra field */
+    size_t n;             /* bytes of values in it */
+    bool had;             /* the old header had a ZIP64 field */
+    size_t repeated;      /* bytes of values that go into it even if they fit in 32 bits */
 };
 
-/* Sets an ordinary field of 32 bits, or refers from it to the zip64 field. */
-static void set(struct moved *m, size_t field, uint64_t v, bool wide)
+/* Sets a classic 32-bit field, or defers it to the ZIP64 field. */
+static void set_field(struct new_header *m, size_t field, uint64_t v, bool wide)
 {
     const uint32_t old = zip_32(m->fixed + field);
     const bool refers =
@@ -181,19 +183,19 @@ enum cs_rc zip_header_change(const struct zip_header *h, const struct zip_values
     const size_t fixed = h->central ? ZIP_CENTRAL_SIZE : ZIP_LOCAL_SIZE;
     const size_t common = zip_common(h->central);
     const uint8_t *extra = h->extra.ptr;
-    struct moved m = {.had = h->zip64.ptr != NULL,
-                      .repeated = h->repeats ? h->zip64.len / 8 * 8 : 0};
+    struct new_header m = {.had = h->zip64.ptr != NULL,
+                           .repeated = h->repeats ? h->zip64.len / 8 * 8 : 0};
     memcpy(m.fixed, h->all.ptr, fixed);
     zip_put(m.fixed + common + ZIP_CRC, 4, v->crc);
-    set(&m, common + ZIP_SIZE, v->size, v->wide);
-    set(&m, common + ZIP_PACKED, v->packed, v->wide);
+    set_field(&m, common + ZIP_SIZE, v->size, v->wide);
+    set_field(&m, common + ZIP_PACKED, v->packed, v->wide);
     if (h->central)
-        set(&m, ZIP_OFFSET, v->local, false);
-    if (m.had && h->zip64.len % 8 == 4) { /* the disk, which is the first */
+        set_field(&m, ZIP_OFFSET, v->local, false);
+    if (m.had && h->zip64.len % 8 == 4) { /* the disk number, which is always 0 */
         zip_put(m.wide + 4 + m.n, 4, 0);
         m.n += 4;
     }
-    /* The field takes the place of the old one; a new one stands first. */
+    /* The ZIP64 field replaces the old one in place, or else becomes the first extra field. */
     const size_t before = m.had ? (size_t)(h->zip64.ptr - 4 - extra) : 0;
     const size_t after = before + (m.had ? 4 + h->zip64.len : 0);
     const size_t written = m.had || m.n > 0 ? 4 + m.n : 0;
@@ -211,6 +213,6 @@ enum cs_rc zip_header_change(const struct zip_header *h, const struct zip_values
     CS_TRY(cs_buf_add(out, h->name.ptr, h->name.len, err));
     CS_TRY(cs_buf_add(out, extra, before, err));
     CS_TRY(cs_buf_add(out, m.wide, written, err));
-    const uint8_t *rest = extra + after; /* with the comment behind it */
+    const uint8_t *rest = extra + after; /* includes the comment */
     return cs_buf_add(out, rest, (size_t)(h->all.ptr + h->all.len - rest), err);
 }

@@ -1,5 +1,6 @@
-/* What is in an archive. Every byte must have a place: end records, central directory and each
- * entry's header, data and descriptor follow each other without a gap and say the same.
+/* Lists the entries of an archive. To rule out hidden data, each entry's header, data and
+ * descriptor, the central directory and the end records must follow each other without gaps and
+ * agree with each other.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
@@ -10,9 +11,9 @@
 #include <string.h>
 
 enum { CENTRAL_AHEAD = 1 << 16, LOCAL_AHEAD = 256, LINK_MAX = 4096 };
-enum { TYPE_MASK = 0xf000, TYPE_LINK = 0xa000 }; /* of a Unix mode */
+enum { TYPE_MASK = 0xf000, TYPE_LINK = 0xa000 }; /* file type in a Unix mode */
 
-/* One archive as it is read. */
+/* The state while one archive is listed. */
 struct listing {
     const struct cs_part *in;
     struct cs_arena *arena;
@@ -38,8 +39,8 @@ static enum cs_rc nomem(struct cs_err *err)
                        "what the archive says of its entries needs too much memory");
 }
 
-static enum cs_rc bad(const char *code, const char *path, uint64_t at, const char *what,
-                      struct cs_err *err)
+static enum cs_rc reject(const char *code, const char *path, uint64_t at, const char *what,
+                         struct cs_err *err)
 {
     cs_err_code(err, CS_INVALID, code, "entry \"%s\", offset %llu: %s",
                 zip_show(cs_bytes_str(path)).text, (unsigned long long)at, what);
@@ -79,15 +80,15 @@ static const char *method_name(unsigned method)
     return "an unknown method";
 }
 
-/* What we can read: neither encrypted nor packed by something rare. */
+/* Accepts only unencrypted entries that are stored or compressed with Deflate. */
 static enum cs_rc check_method(const struct zip_header *h, const char *path, struct cs_err *err)
 {
     enum { STRONG = 0x40, MASKED = 0x2000, AES = 99 };
     if ((h->flags & (ZIP_ENCRYPTED | STRONG | MASKED)) != 0 || h->method == AES)
-        return bad("zip.encrypted", path, h->at,
-                   "it is encrypted. Make the archive without a password", err);
+        return reject("zip.encrypted", path, h->at,
+                      "it is encrypted. Make the archive without a password", err);
     if ((h->flags & ZIP_PATCHED) != 0)
-        return bad("zip.method", path, h->at, "it is a patch, not a file", err);
+        return reject("zip.method", path, h->at, "it is a patch, not a file", err);
     if (h->method == ZIP_STORED || h->method == ZIP_DEFLATED)
         return CS_OK;
     cs_err_code(err, CS_INVALID, "zip.method",
@@ -102,9 +103,9 @@ static enum cs_rc check_sizes(const struct zip_header *h, const struct cs_entry 
                               struct cs_err *err)
 {
     if (h->method == ZIP_STORED && h->packed != h->size)
-        return bad("zip.size", e->path, h->at, "it is stored as it is, but has two sizes", err);
+        return reject("zip.size", e->path, h->at, "it is stored as it is, but has two sizes", err);
     if (e->folder && h->size != 0)
-        return bad("zip.path", e->path, h->at, "it is a folder, but has content", err);
+        return reject("zip.path", e->path, h->at, "it is a folder, but has content", err);
     return CS_OK;
 }
 
@@ -116,7 +117,7 @@ static enum cs_rc add_names(struct listing *l, const char *path, size_t i, struc
     return zip_names_add(&l->names, l->path.other, i, l->path.folder, err);
 }
 
-/* The i-th entry of the central directory. */
+/* Parses entry i of the central directory and advances *at past it. */
 static enum cs_rc read_entry(struct listing *l, size_t i, uint64_t *at, struct cs_err *err)
 {
     struct zip_header h;
@@ -165,17 +166,18 @@ static struct zip_place *place_of(const struct listing *l, const struct cs_entry
     return l->archive.places + (own - l->archive.places);
 }
 
-static int by_place(const void *a, const void *b)
+static int by_offset(const void *a, const void *b)
 {
     const struct zip_place *one = *(const struct zip_place *const *)a;
     const struct zip_place *other = *(const struct zip_place *const *)b;
     if (one->local != other->local)
         return one->local < other->local ? -1 : 1;
-    /* Of two that claim one header the later is held against it first: it is the intruder. */
+    /* If two entries claim one local header, the later one is the likely intruder, so it is checked
+     * first. */
     return (one->central < other->central) - (one->central > other->central);
 }
 
-/* Entries in the order of the file, which the central directory need not have. */
+/* Sorts the entries into file order, which may differ from the central directory's order. */
 static enum cs_rc sort_entries(struct listing *l, struct cs_err *err)
 {
     const size_t n = (size_t)l->archive.end.entries;
@@ -186,7 +188,7 @@ static enum cs_rc sort_entries(struct listing *l, struct cs_err *err)
     for (size_t i = 0; i < n; i++)
         places[i] = &l->archive.places[i];
     if (n > 0)
-        qsort(places, n, sizeof(*places), by_place);
+        qsort(places, n, sizeof(*places), by_offset);
     for (size_t i = 0; i < n; i++) {
         struct zip_place *place = places[i];
         sorted[i] = l->entries[place - l->archive.places];
@@ -197,15 +199,16 @@ static enum cs_rc sort_entries(struct listing *l, struct cs_err *err)
     return CS_OK;
 }
 
-/* With a descriptor behind the data, the local header may leave out what that says. */
-static bool same(uint64_t local, uint64_t central, bool described)
+/* If a data descriptor follows the data, the local header may omit the values that it holds. */
+static bool value_matches(uint64_t local, uint64_t central, bool described)
 {
     return local == central || (described && (local == 0 || local == ZIP_ELSEWHERE));
 }
 
-/* Readers that go from front to back believe the local header, others the central one. */
-static enum cs_rc check_same(struct listing *l, const struct cs_entry *e,
-                             const struct zip_header *h, struct cs_err *err)
+/* Streaming readers trust the local header and other readers the central one, so they must
+ * agree. */
+static enum cs_rc check_headers_agree(struct listing *l, const struct cs_entry *e,
+                                      const struct zip_header *h, struct cs_err *err)
 {
     const struct zip_place *place = e->own;
     struct zip_header c;
@@ -218,9 +221,10 @@ static enum cs_rc check_same(struct listing *l, const struct cs_entry *e,
         what = "flags";
     else if (h->method != c.method)
         what = "method";
-    else if (!same(h->size, c.size, described) || !same(h->packed, c.packed, described))
+    else if (!value_matches(h->size, c.size, described) ||
+             !value_matches(h->packed, c.packed, described))
         what = "size";
-    else if (!same(h->crc, c.crc, described))
+    else if (!value_matches(h->crc, c.crc, described))
         what = "checksum";
     if (what == NULL && h->utf8.ptr != NULL) {
         CS_TRY(zip_path_read(h, c.all.ptr[ZIP_MADE_BY + 1], &l->path, err));
@@ -236,8 +240,9 @@ static enum cs_rc check_same(struct listing *l, const struct cs_entry *e,
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)h->at);
 }
 
-/* The length of the descriptor that stands at 'at', 'room' bytes before the next thing: with or
- * without a mark, with sizes of 4 or 8 bytes. 0: there is none that is right. */
+/* Finds the length of the data descriptor at 'at', which has 'room' bytes available. It may or may
+ * not have a magic number, and has 4-byte or 8-byte sizes. *out is 0 if no form matches the
+ * entry. */
 static enum cs_rc descriptor_length(const struct cs_part *in, const struct cs_entry *e, uint64_t at,
                                     uint64_t room, size_t *out, struct cs_err *err)
 {
@@ -263,14 +268,14 @@ static enum cs_rc descriptor_length(const struct cs_part *in, const struct cs_en
     return CS_OK;
 }
 
-static enum cs_rc overlap(const struct cs_entry *e, uint64_t at, struct cs_err *err)
+static enum cs_rc reject_overlap(const struct cs_entry *e, uint64_t at, struct cs_err *err)
 {
-    return bad("zip.overlap", e->path, at,
-               "it reaches into what follows it. Such an archive unpacks to far more than it holds",
-               err);
+    return reject(
+        "zip.overlap", e->path, at,
+        "it reaches into what follows it. Such an archive unpacks to far more than it holds", err);
 }
 
-/* An entry and what is its own, up to 'next', where something else begins. */
+/* Validates an entry's local header, data range and descriptor, which must end by offset 'next'. */
 static enum cs_rc check_entry(struct listing *l, struct cs_entry *e, uint64_t next,
                               struct cs_err *err)
 {
@@ -278,26 +283,26 @@ static enum cs_rc check_entry(struct listing *l, struct cs_entry *e, uint64_t ne
     struct zip_header h;
     size_t descriptor = 0;
     CS_TRY(zip_header_read(&l->local, false, place->local, l->archive.end.directory, &h, err));
-    CS_TRY(check_same(l, e, &h, err));
+    CS_TRY(check_headers_agree(l, e, &h, err));
     const uint64_t data = place->local + h.all.len;
     if (CS_GUARD("zip-overlap") && (data > next || e->data.size > next - data))
-        return overlap(e, place->local, err);
+        return reject_overlap(e, place->local, err);
     e->data = cs_part_within(l->in, data, e->data.size);
     place->end = data + e->data.size;
     if ((h.flags & ZIP_DESCRIBED) != 0 && place->end <= next) {
         CS_TRY(descriptor_length(l->in, e, place->end, next - place->end, &descriptor, err));
         if (CS_GUARD("zip-descriptor") && descriptor == 0)
-            return bad("zip.descriptor", e->path, place->end,
-                       "the sizes and checksum behind its data are missing or differ from the "
-                       "central directory. Write the archive again",
-                       err);
+            return reject("zip.descriptor", e->path, place->end,
+                          "the sizes and checksum behind its data are missing or differ from the "
+                          "central directory. Write the archive again",
+                          err);
     }
     place->end += descriptor;
     return CS_OK;
 }
 
-static enum cs_rc hidden(const struct cs_entry *before, uint64_t from, uint64_t to,
-                         struct cs_err *err)
+static enum cs_rc reject_hidden(const struct cs_entry *before, uint64_t from, uint64_t to,
+                                struct cs_err *err)
 {
     cs_err_code(
         err, CS_INVALID, "zip.hidden",
@@ -310,8 +315,8 @@ static enum cs_rc hidden(const struct cs_entry *before, uint64_t from, uint64_t 
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)from);
 }
 
-/* From the first byte to the central directory. */
-static enum cs_rc walk(struct listing *l, struct cs_err *err)
+/* Checks every entry, and that no gap exists from the first byte to the central directory. */
+static enum cs_rc check_layout(struct listing *l, struct cs_err *err)
 {
     const size_t n = (size_t)l->archive.end.entries;
     uint64_t at = 0;
@@ -320,7 +325,7 @@ static enum cs_rc walk(struct listing *l, struct cs_err *err)
         const struct zip_place *after = i + 1 < n ? l->entries[i + 1].own : NULL;
         const uint64_t begin = place == NULL ? l->archive.end.directory : place->local;
         if (CS_GUARD("zip-hidden") && begin > at && begin <= l->archive.end.directory)
-            return hidden(i == 0 ? NULL : &l->entries[i - 1], at, begin, err);
+            return reject_hidden(i == 0 ? NULL : &l->entries[i - 1], at, begin, err);
         if (place == NULL)
             break;
         CS_TRY(check_entry(l, &l->entries[i],
@@ -345,8 +350,8 @@ static enum cs_rc add_text(void *ctx, const uint8_t *p, size_t n, struct cs_err 
     return CS_OK;
 }
 
-/* Whether a link at 'path' stays inside. ".." may only stand first: behind a folder's name it would
- * lead anywhere, if that folder is a link, too. */
+/* Returns true if a link at 'path' stays inside the archive. ".." is allowed only at the start of
+ * the target: after a folder name it could lead anywhere, if that folder is also a link. */
 static bool stays_inside(const char *path, const char *target)
 {
     size_t depth = 0;
@@ -366,7 +371,7 @@ static bool stays_inside(const char *path, const char *target)
     return true;
 }
 
-/* A link is content like a file: what it holds is where it points. */
+/* A symbolic link is stored like a file whose content is the target. */
 static enum cs_rc check_links(const struct listing *l, struct cs_err *err)
 {
     struct target t;
@@ -376,15 +381,15 @@ static enum cs_rc check_links(const struct listing *l, struct cs_err *err)
         if (!e->link)
             continue;
         if (e->size > LINK_MAX)
-            return bad("zip.link", e->path, place->local, "it is a link to an impossible path",
-                       err);
+            return reject("zip.link", e->path, place->local, "it is a link to an impossible path",
+                          err);
         t = (struct target){.n = 0};
         CS_TRY(zip_read(l->in, e, add_text, &t, err));
         if (CS_GUARD("zip-link") && !stays_inside(e->path, t.text))
-            return bad("zip.link", e->path, place->local,
-                       "it is a link that leads out of the folder that the archive is unpacked "
-                       "into. Remove it, or put the file there (zip without -y)",
-                       err);
+            return reject("zip.link", e->path, place->local,
+                          "it is a link that leads out of the folder that the archive is unpacked "
+                          "into. Remove it, or put the file there (zip without -y)",
+                          err);
     }
     return CS_OK;
 }
@@ -409,7 +414,7 @@ enum cs_rc zip_list(const struct cs_part *in, struct cs_unpack *left, struct cs_
         return nomem(err);
     CS_TRY(read_directory(&l, err));
     CS_TRY(sort_entries(&l, err));
-    CS_TRY(walk(&l, err));
+    CS_TRY(check_layout(&l, err));
     CS_TRY(zip_names_differ(&l.names, err));
     CS_TRY(check_links(&l, err));
     *own = l.archive;

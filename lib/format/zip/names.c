@@ -1,5 +1,5 @@
-/* Holds an archive's names against each other, as systems do that do not tell capitals from small
- * letters. SPDX-License-Identifier: Apache-2.0 */
+/* Detects names in a container that collide on case-insensitive file systems.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
 #include "base/fold.h"
@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { KEYS_MAX = 32 << 20, SEPARATOR = 1 /* before every character that a name may have */ };
+enum { KEYS_MAX = 32 << 20, SEPARATOR = 1 /* sorts before any character of a name */ };
 
 struct zip_key {
     const char *path;
@@ -26,11 +26,11 @@ void zip_names_done(struct zip_names *names)
     *names = (struct zip_names){0};
 }
 
-/* Windows drops dots and spaces at the end of a name. */
+/* Folds case, and strips the trailing dots and spaces that Windows drops from each component. */
 static void fold(const char *path, char *out)
 {
     const char *end = path + strlen(path);
-    char *kept = out; /* behind what is neither */
+    char *kept = out; /* end of the last character that is not a dot or space */
     while (path < end) {
         const uint32_t c = cs_fold_next(&path, end);
         if (c >= CS_FOLD_BYTE)
@@ -85,8 +85,8 @@ static int by_name(const void *a, const void *b)
     return order != 0 ? order : (one->entry > other->entry) - (one->entry < other->entry);
 }
 
-static enum cs_rc clash(const struct zip_names *names, size_t i, const char *why,
-                        struct cs_err *err)
+static enum cs_rc reject_collision(const struct zip_names *names, size_t i, const char *why,
+                                   struct cs_err *err)
 {
     const struct zip_key *a = names->at[i - 1];
     const struct zip_key *b = names->at[i];
@@ -107,9 +107,11 @@ enum cs_rc zip_names_differ(struct zip_names *names, struct cs_err *err)
         if (strncmp(a->folded, b->folded, n) != 0 || a->entry == b->entry)
             continue;
         if (CS_GUARD("zip-duplicate") && b->folded[n] == '\0')
-            return clash(names, i, "they have one name, at least on Windows and macOS", err);
+            return reject_collision(names, i, "they have one name, at least on Windows and macOS",
+                                    err);
         if (CS_GUARD("zip-file-and-folder") && b->folded[n] == SEPARATOR && !a->folder)
-            return clash(names, i, "one is a file, and the other in a folder of that name", err);
+            return reject_collision(names, i,
+                                    "one is a file, and the other in a folder of that name", err);
     }
     return CS_OK;
 }

@@ -1,5 +1,6 @@
-/* What an entry is called: code pages, folders, and names that lead elsewhere. APPNOTE appendix D;
- * Info-ZIP's Unicode path field (0x7075). SPDX-License-Identifier: Apache-2.0 */
+/* Decodes and normalizes entry names, and rejects those that escape the archive. See APPNOTE
+ * appendix D and Info-ZIP's Unicode path field (0x7075).
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
 #include "base/guard.h"
@@ -31,7 +32,8 @@ struct zip_shown zip_show(struct cs_bytes name)
     return s;
 }
 
-static enum cs_rc bad(const char *code, struct cs_bytes name, const char *what, struct cs_err *err)
+static enum cs_rc reject(const char *code, struct cs_bytes name, const char *what,
+                         struct cs_err *err)
 {
     return cs_err_code(err, CS_INVALID, code, "entry \"%s\" %s", zip_show(name).text, what);
 }
@@ -50,7 +52,7 @@ static void from_437(struct cs_bytes name, char *out)
     *out = '\0';
 }
 
-static void as_it_is(struct cs_bytes name, char *out)
+static void copy_name(struct cs_bytes name, char *out)
 {
     memcpy(out, name.ptr, name.len);
     out[name.len] = '\0';
@@ -78,21 +80,22 @@ static bool is_absolute(const char *text)
     return is_slash(text[0]) || (drive >= 'a' && drive <= 'z' && text[1] == ':');
 }
 
-/* "..", and what Windows takes for it or for nothing, as it drops dots and spaces at the end. */
-static bool leads_out(const char *part, size_t n)
+/* Matches any component made of dots and spaces. Windows drops those at the end of a name, so it
+ * may treat the component as ".." or as empty. */
+static bool may_escape(const char *part, size_t n)
 {
     return strspn(part, ". ") >= n;
 }
 
-/* The parts of a path but "." and empty ones, with '/' between them; *folder: nothing follows the
- * last separator. */
-static bool join(const char *text, char *out, bool *folder)
+/* Joins the components with '/', omitting "." and empty ones. Sets *folder if no name follows the
+ * last separator. Returns false if a component could escape the root. */
+static bool join_components(const char *text, char *out, bool *folder)
 {
     const char *begin = out;
     for (const char *s = text; *s != '\0';) {
-        const size_t n = strcspn(s, "/\\"); /* old .NET wrote '\\' */
+        const size_t n = strcspn(s, "/\\"); /* old .NET versions wrote '\\' */
         const bool none = n == 0 || (n == 1 && *s == '.');
-        if (CS_GUARD("zip-traversal") && !none && leads_out(s, n))
+        if (CS_GUARD("zip-traversal") && !none && may_escape(s, n))
             return false;
         if (!none && out > begin)
             *out++ = '/';
@@ -102,7 +105,7 @@ static bool join(const char *text, char *out, bool *folder)
         s += n + (s[n] != '\0');
     }
     if (out == begin)
-        *out++ = '.'; /* the folder that is everything's */
+        *out++ = '.'; /* the root folder */
     *out = '\0';
     return true;
 }
@@ -114,20 +117,21 @@ enum cs_rc zip_path_of(const char *code, const char *text, char *path, bool *fol
     if (name.len == 0)
         return cs_err_code(err, CS_INVALID, code, "an entry of the archive has no name");
     if (CS_GUARD("zip-controls") && has_controls(text))
-        return bad(code, name, "has control characters in its name: rename it", err);
+        return reject(code, name, "has control characters in its name: rename it", err);
     if (CS_GUARD("zip-absolute") && is_absolute(text))
-        return bad(code, name,
-                   "has an absolute path: make the archive from inside the folder that it is of",
-                   err);
-    return join(text, path, folder)
+        return reject(code, name,
+                      "has an absolute path: make the archive from inside the folder that it is of",
+                      err);
+    return join_components(text, path, folder)
                ? CS_OK
-               : bad(code, name,
-                     "leads out of the folder that the archive is unpacked into: rename it", err);
+               : reject(code, name,
+                        "leads out of the folder that the archive is unpacked into: rename it",
+                        err);
 }
 
-/* The name in UTF-8 that Info-ZIP adds, if it is of this name: others forget it when they rename.
- */
-static struct cs_bytes added_name(const struct zip_header *h)
+/* Returns Info-ZIP's UTF-8 name if its checksum matches the stored name. Other tools leave a stale
+ * field behind when they rename an entry. */
+static struct cs_bytes unicode_name(const struct zip_header *h)
 {
     const struct cs_bytes f = h->utf8;
     if (f.len <= 5 || f.ptr[0] != 1 || f.len - 5 > ZIP_NAME_MAX ||
@@ -146,28 +150,29 @@ enum cs_rc zip_path_read(const struct zip_header *h, unsigned host, struct zip_p
 {
     char text[ZIP_PATH_SIZE];
     bool folder = false;
-    const struct cs_bytes added = added_name(h);
+    const struct cs_bytes added = unicode_name(h);
     const bool marked = (h->flags & ZIP_UTF8) != 0;
     if (h->name.len > ZIP_NAME_MAX)
-        return bad("zip.name", h->name, "has a name of more than 4,096 bytes", err);
+        return reject("zip.name", h->name, "has a name of more than 4,096 bytes", err);
     if ((marked && !is_utf8(h->name)) || (added.len > 0 && !is_utf8(added)))
-        return bad("zip.name", h->name, "says that its name is UTF-8, which it is not: rename it",
-                   err);
+        return reject("zip.name", h->name,
+                      "says that its name is UTF-8, which it is not: rename it", err);
     if (marked || (host != ZIP_HOST_DOS && host != ZIP_HOST_OS2 && is_utf8(h->name)))
-        as_it_is(h->name, text);
+        copy_name(h->name, text);
     else
         from_437(h->name, text);
     if (memchr(h->name.ptr, 0, h->name.len) != NULL)
-        return bad("zip.path", h->name, "has control characters in its name: rename it", err);
+        return reject("zip.path", h->name, "has control characters in its name: rename it", err);
     CS_TRY(zip_path_of("zip.path", text, out->other, &out->folder, err));
     if (added.len == 0) {
         memcpy(out->path, out->other, strlen(out->other) + 1);
         return CS_OK;
     }
-    as_it_is(added, text);
+    copy_name(added, text);
     CS_TRY(zip_path_of("zip.path", text, out->path, &folder, err));
     if (folder != out->folder)
-        return bad("zip.name", h->name, "has two names, of a file and of a folder: rename it", err);
+        return reject("zip.name", h->name, "has two names, of a file and of a folder: rename it",
+                      err);
     return CS_OK;
 }
 
@@ -177,9 +182,9 @@ enum cs_rc zip_path_check(const char *path, struct cs_err *err)
     bool folder = false;
     const struct cs_bytes name = cs_bytes_str(path);
     if (name.len > ZIP_NAME_MAX || !is_utf8(name))
-        return bad("zip.name", name, "cannot be added: its name is too long, or not UTF-8", err);
+        return reject("zip.name", name, "cannot be added: its name is too long, or not UTF-8", err);
     CS_TRY(zip_path_of("zip.path", path, same, &folder, err));
     return !folder && strcmp(path, same) == 0
                ? CS_OK
-               : bad("zip.path", name, "cannot be added: its path is not that of a file", err);
+               : reject("zip.path", name, "cannot be added: its path is not that of a file", err);
 }

@@ -1,4 +1,4 @@
-/* Takes an entry's bytes out of an archive: never more than it claims, and all that it claims.
+/* Unpacks a ZIP entry and verifies that it has exactly the declared size and checksum.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
@@ -40,7 +40,7 @@ static enum cs_rc damaged(const struct reading *r, const char *what, struct cs_e
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", at);
 }
 
-static enum cs_rc give(struct reading *r, const uint8_t *p, size_t n, struct cs_err *err)
+static enum cs_rc emit_bytes(struct reading *r, const uint8_t *p, size_t n, struct cs_err *err)
 {
     if (CS_GUARD("zip-claim") && n > r->e->size - r->n)
         return damaged(r, "it unpacks to more than it claims", err);
@@ -59,14 +59,14 @@ static enum cs_rc check_end(const struct reading *r, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc copy(struct reading *r, struct cs_err *err)
+static enum cs_rc read_stored(struct reading *r, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     const struct cs_part *f = &r->e->data;
     for (uint64_t at = 0; at < f->size; at += w.n) {
         const size_t n = f->size - at < CHUNK ? (size_t)(f->size - at) : CHUNK;
         CS_TRY(cs_part_window(&w, f, at, n, err));
-        CS_TRY(give(r, w.p, n, err));
+        CS_TRY(emit_bytes(r, w.p, n, err));
     }
     return CS_OK;
 }
@@ -76,7 +76,7 @@ static void inflate_done(z_stream *z)
     inflateEnd(z);
 }
 
-/* All that comes out of the input that z has. */
+/* Inflates all the input that 'z' currently has. */
 static enum cs_rc unpack_some(z_stream *z, struct reading *r, bool *end, struct cs_err *err)
 {
     uint8_t out[PLAIN];
@@ -88,13 +88,13 @@ static enum cs_rc unpack_some(z_stream *z, struct reading *r, bool *end, struct 
             return cs_err_set(err, CS_NOMEM, "no memory to unpack");
         if (rc != Z_OK && rc != Z_STREAM_END && rc != Z_BUF_ERROR)
             return damaged(r, "its compressed data is damaged", err);
-        CS_TRY(give(r, out, sizeof(out) - z->avail_out, err));
+        CS_TRY(emit_bytes(r, out, sizeof(out) - z->avail_out, err));
         *end = rc == Z_STREAM_END;
     } while (!*end && z->avail_out == 0);
     return CS_OK;
 }
 
-static enum cs_rc unpack(struct reading *r, struct cs_err *err)
+static enum cs_rc read_deflated(struct reading *r, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     CS_CLEANUP(inflate_done) z_stream z = {.zalloc = zip_alloc, .zfree = zip_free};
@@ -122,6 +122,6 @@ enum cs_rc zip_read(const struct cs_part *in, const struct cs_entry *e,
                     void *ctx, struct cs_err *err)
 {
     struct reading r = {.in = in, .e = e, .take = take, .ctx = ctx, .crc = crc32(0, NULL, 0)};
-    CS_TRY(e->plain ? copy(&r, err) : unpack(&r, err));
+    CS_TRY(e->plain ? read_stored(&r, err) : read_deflated(&r, err));
     return check_end(&r, err);
 }

@@ -1,5 +1,6 @@
-/* Writes an archive again. What nobody changed keeps its bytes, from its local header to its
- * descriptor; a changed file keeps its header fields and its method; offsets follow.
+/* Writes an archive again. An unchanged entry keeps its bytes, from its local header through its
+ * descriptor. A changed entry keeps its other header fields and its compression method. Offsets are
+ * updated to match.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
@@ -13,18 +14,18 @@
 enum {
     CHUNK = 1 << 20,
     PACKED = 1 << 16,
-    BLOCK = 1 << 16,       /* that can be unpacked by itself */
-    BLOCK_MOST = 72 << 10, /* what it is packed to, whatever is in it */
-    LEVEL = 6,             /* zlib's; the same bytes each time */
+    BLOCK = 1 << 16,       /* size of an independently compressed block */
+    BLOCK_MOST = 72 << 10, /* upper bound of its compressed size */
+    LEVEL = 6,             /* zlib level; fixed so that the output is reproducible */
     HEADER_MAX = ZIP_CENTRAL_SIZE + 3 * 65535,
-    ADDED_MAX = 64 << 20, /* what the central directory says of added files */
+    ADDED_MAX = 64 << 20, /* limit for the central headers of added files */
     CENTRAL_AHEAD = 1 << 16,
-    VERSION = 20 /* that Deflate needs */
+    VERSION = 20 /* "version needed to extract" for Deflate */
 };
 
-/* What became of an entry. */
-struct made {
-    uint64_t at; /* its local header, in the new archive */
+/* The state of an entry in the new archive. */
+struct new_entry {
+    uint64_t at; /* offset of its local header */
     bool changed;
     bool gone;
     uint32_t crc;
@@ -36,13 +37,13 @@ struct repack {
     const struct cs_part *in;
     const struct cs_entries *entries;
     const struct zip_archive *archive;
-    const struct zip_rules *rules; /* NULL: none but the archive's */
+    const struct zip_rules *rules; /* NULL for a plain ZIP archive */
     struct cs_spool *to;
-    uint64_t base;      /* where the new archive begins in 'to' */
-    struct cs_part old; /* a stretch of the old archive that is still to be copied */
-    struct made *made;  /* by cs_entry.number */
+    uint64_t base;          /* where the new archive begins in 'to' */
+    struct cs_part old;     /* range of the old archive that is waiting to be copied */
+    struct new_entry *made; /* indexed by cs_entry.number */
     struct zip_look look;
-    z_stream packer; /* the same for all: to make one takes longer than to pack a small file */
+    z_stream packer; /* reused, because creating one takes longer than compressing a small file */
     struct cs_buf header;
     struct zip_names names;
     struct cs_buf added; /* central headers of added files */
@@ -60,8 +61,8 @@ static void repack_done(struct repack *r)
     cs_buf_done(&r->added);
 }
 
-/* Where the next byte will stand in the new archive. */
-static uint64_t here(const struct repack *r)
+/* Returns the offset in the new archive of the next byte to be written. */
+static uint64_t output_offset(const struct repack *r)
 {
     return r->to->end - r->base + r->old.size;
 }
@@ -78,9 +79,9 @@ static uint64_t size_of(const struct zip_content *c)
     return c->text.ptr != NULL ? c->text.len : c->part.size;
 }
 
-/* The next stretch of new content, which begins at 'at'. */
-static enum cs_rc look_at(const struct zip_content *c, uint64_t at, struct cs_window *w,
-                          struct cs_bytes *out, struct cs_err *err)
+/* Points *out to the chunk of new content that starts at 'at'. */
+static enum cs_rc read_chunk(const struct zip_content *c, uint64_t at, struct cs_window *w,
+                             struct cs_bytes *out, struct cs_err *err)
 {
     const uint64_t left = size_of(c) - at;
     const size_t n = left < CHUNK ? (size_t)left : CHUNK;
@@ -90,8 +91,8 @@ static enum cs_rc look_at(const struct zip_content *c, uint64_t at, struct cs_wi
     return CS_OK;
 }
 
-static enum cs_rc tell_block(const struct repack *r, struct cs_bytes plain, size_t packed,
-                             struct cs_err *err)
+static enum cs_rc report_block(const struct repack *r, struct cs_bytes plain, size_t packed,
+                               struct cs_err *err)
 {
     return r->rules == NULL ? CS_OK : r->rules->block(r->rules->ctx, plain, packed, err);
 }
@@ -100,7 +101,7 @@ static enum cs_rc store(struct repack *r, struct cs_bytes some, struct cs_err *e
 {
     for (size_t at = 0; at < some.len; at += BLOCK) {
         const size_t n = some.len - at < BLOCK ? some.len - at : BLOCK;
-        CS_TRY(tell_block(r, cs_bytes(some.ptr + at, n), 0, err));
+        CS_TRY(report_block(r, cs_bytes(some.ptr + at, n), 0, err));
     }
     return cs_spool_add(r->to, some.ptr, some.len, err);
 }
@@ -129,7 +130,7 @@ static enum cs_rc pack_block(struct repack *r, struct cs_bytes plain, struct cs_
     if (deflate(z, Z_FULL_FLUSH) != Z_OK || z->avail_in > 0 || z->avail_out == 0)
         return cs_err_set(err, CS_FATAL, "deflate failed");
     const size_t n = sizeof(out) - z->avail_out;
-    CS_TRY(tell_block(r, plain, n, err));
+    CS_TRY(report_block(r, plain, n, err));
     return cs_spool_add(r->to, out, n, err);
 }
 
@@ -155,14 +156,14 @@ static enum cs_rc begin_packing(z_stream *z, struct cs_err *err)
 }
 
 static enum cs_rc add_bytes(struct repack *r, bool stored, const struct zip_content *from,
-                            struct made *m, struct cs_err *err)
+                            struct new_entry *m, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     struct cs_bytes some;
     if (!stored)
         CS_TRY(begin_packing(&r->packer, err));
     for (uint64_t at = 0; at < m->size; at += some.len) {
-        CS_TRY(look_at(from, at, &w, &some, err));
+        CS_TRY(read_chunk(from, at, &w, &some, err));
         m->crc = (uint32_t)crc32_z(m->crc, some.ptr, some.len);
         CS_TRY(stored ? store(r, some, err) : pack(r, some, err));
     }
@@ -172,32 +173,34 @@ static enum cs_rc add_bytes(struct repack *r, bool stored, const struct zip_cont
     return pack_some(&r->packer, Z_FINISH, r->to, err);
 }
 
-/* Whether sizes of 32 bits might not do, however badly it packs. */
+/* Returns true if the size could overflow 32 bits at the worst compression ratio. */
 static bool is_wide(uint64_t size)
 {
     return size + (size >> 10) + 64 >= ZIP_ELSEWHERE;
 }
 
-/* What a local header says: with a descriptor, what it left out stays out. */
-static uint64_t kept(uint64_t old, uint64_t v, bool described)
+/* Returns the value for a local header. A value that the old header left to the data descriptor
+ * stays omitted. */
+static uint64_t local_value(uint64_t old, uint64_t v, bool described)
 {
     return described && (old == 0 || old == ZIP_ELSEWHERE) ? 0 : v;
 }
 
-static enum cs_rc local_header(const struct zip_header *h, const struct made *m, struct cs_buf *out,
-                               struct cs_err *err)
+static enum cs_rc local_header(const struct zip_header *h, const struct new_entry *m,
+                               struct cs_buf *out, struct cs_err *err)
 {
     const bool described = (h->flags & ZIP_DESCRIBED) != 0;
-    const struct zip_values v = {.crc = (uint32_t)kept(h->crc, m->crc, described),
-                                 .packed = kept(h->packed, m->packed, described),
-                                 .size = kept(h->size, m->size, described),
+    const struct zip_values v = {.crc = (uint32_t)local_value(h->crc, m->crc, described),
+                                 .packed = local_value(h->packed, m->packed, described),
+                                 .size = local_value(h->size, m->size, described),
                                  .wide = is_wide(m->size)};
     out->len = 0;
     return zip_header_change(h, &v, out, err);
 }
 
-/* In the form that the old one had; sizes of 8 bytes where the header says zip64. Its length. */
-static size_t descriptor(uint8_t b[24], size_t old, const struct made *m)
+/* Builds a data descriptor in the form of the old one, which had 'old' bytes, and returns its
+ * length. The sizes have 8 bytes if the header needs ZIP64. */
+static size_t build_descriptor(uint8_t b[24], size_t old, const struct new_entry *m)
 {
     uint8_t *p = b + (old == 16 || old == 24 ? 4 : 0);
     const unsigned size = old > 16 || is_wide(m->size) ? 8 : 4;
@@ -214,7 +217,7 @@ enum cs_rc zip_entry_change(const struct cs_part *in, const struct cs_entry *e,
 {
     const struct zip_place *place = e->own;
     const uint64_t behind = e->data.at - in->at + e->data.size;
-    const struct made m = {.crc = v->crc, .packed = v->packed, .size = v->size};
+    const struct new_entry m = {.crc = v->crc, .packed = v->packed, .size = v->size};
     CS_CLEANUP(zip_look_done) struct zip_look look = {.in = in};
     struct zip_header h;
     uint8_t b[24] = {0};
@@ -223,15 +226,15 @@ enum cs_rc zip_entry_change(const struct cs_part *in, const struct cs_entry *e,
     CS_TRY(cs_buf_add(out, packed.ptr, packed.len, err));
     if (place->end == behind)
         return CS_OK;
-    return cs_buf_add(out, b, descriptor(b, (size_t)(place->end - behind), &m), err);
+    return cs_buf_add(out, b, build_descriptor(b, (size_t)(place->end - behind), &m), err);
 }
 
-/* Header and data; the header is written again when crc and sizes are known. */
+/* Writes the local header and the data, then rewrites the header with the CRC and sizes. */
 static enum cs_rc add_file(struct repack *r, const struct zip_header *h,
-                           const struct zip_content *from, struct made *m, struct cs_err *err)
+                           const struct zip_content *from, struct new_entry *m, struct cs_err *err)
 {
     const uint64_t at = r->to->end;
-    *m = (struct made){.at = at - r->base, .changed = true, .size = size_of(from)};
+    *m = (struct new_entry){.at = at - r->base, .changed = true, .size = size_of(from)};
     CS_TRY(local_header(h, m, &r->header, err));
     CS_TRY(cs_spool_add(r->to, r->header.ptr, r->header.len, err));
     const uint64_t data = r->to->end;
@@ -241,11 +244,11 @@ static enum cs_rc add_file(struct repack *r, const struct zip_header *h,
     return cs_spool_put(r->to, at, r->header.ptr, r->header.len, err);
 }
 
-static enum cs_rc change(struct repack *r, const struct cs_entry *e, const struct zip_content *from,
-                         struct cs_err *err)
+static enum cs_rc replace_entry(struct repack *r, const struct cs_entry *e,
+                                const struct zip_content *from, struct cs_err *err)
 {
     const struct zip_place *place = e->own;
-    struct made *m = &r->made[e->number];
+    struct new_entry *m = &r->made[e->number];
     struct zip_header h;
     if (e->folder || e->link)
         return cs_err_set(err, CS_FATAL, "new content for \"%.100s\", which is no file", e->path);
@@ -255,17 +258,17 @@ static enum cs_rc change(struct repack *r, const struct cs_entry *e, const struc
     const uint64_t data_end = e->data.at - r->in->at + e->data.size;
     if (place->end > data_end) {
         uint8_t b[24] = {0};
-        const size_t n = descriptor(b, (size_t)(place->end - data_end), m);
+        const size_t n = build_descriptor(b, (size_t)(place->end - data_end), m);
         CS_TRY(cs_spool_add(r->to, b, n, err));
     }
     r->old = cs_part_within(r->in, place->end, 0);
     return CS_OK;
 }
 
-static void tell_written(const struct repack *r, const struct cs_entry *e)
+static void report_written(const struct repack *r, const struct cs_entry *e)
 {
     const struct zip_place *place = e->own;
-    const struct made *m = &r->made[e->number];
+    const struct new_entry *m = &r->made[e->number];
     const size_t header =
         m->changed ? r->header.len : (size_t)(e->data.at - r->in->at - place->local);
     const struct zip_written w = {
@@ -274,7 +277,7 @@ static void tell_written(const struct repack *r, const struct cs_entry *e)
         r->rules->written(r->rules->ctx, e, &w);
 }
 
-static enum cs_rc leave_out(struct repack *r, const struct cs_entry *e, struct cs_err *err)
+static enum cs_rc remove_entry(struct repack *r, const struct cs_entry *e, struct cs_err *err)
 {
     const struct zip_place *place = e->own;
     CS_TRY(copy_old(r, err));
@@ -284,47 +287,49 @@ static enum cs_rc leave_out(struct repack *r, const struct cs_entry *e, struct c
     return CS_OK;
 }
 
-static enum cs_rc ask(const struct repack *r, const struct cs_repack *with,
-                      const struct cs_entry *e, struct zip_content *out, struct cs_err *err)
+static enum cs_rc get_content(const struct repack *r, const struct cs_repack *with,
+                              const struct cs_entry *e, struct zip_content *out, struct cs_err *err)
 {
     return r->rules == NULL ? with->content(with->ctx, e, &out->part, err)
                             : r->rules->content(r->rules->ctx, e, out, err);
 }
 
-static enum cs_rc old_entries(struct repack *r, const struct cs_repack *with, struct cs_err *err)
+static enum cs_rc write_old_entries(struct repack *r, const struct cs_repack *with,
+                                    struct cs_err *err)
 {
     for (size_t i = 0; i < r->entries->n; i++) {
         const struct cs_entry *e = &r->entries->at[i];
         const struct zip_place *place = e->own;
         struct zip_content content = {.part.fd = -1};
-        CS_TRY(ask(r, with, e, &content, err));
+        CS_TRY(get_content(r, with, e, &content, err));
         if (content.gone) {
-            CS_TRY(leave_out(r, e, err));
+            CS_TRY(remove_entry(r, e, err));
             continue;
         }
         if (content.part.fd >= 0 || content.text.ptr != NULL) {
-            CS_TRY(change(r, e, &content, err));
+            CS_TRY(replace_entry(r, e, &content, err));
         } else {
-            r->made[i].at = here(r);
+            r->made[i].at = output_offset(r);
             r->old.size += place->end - place->local;
         }
-        tell_written(r, e);
+        report_written(r, e);
     }
     return copy_old(r, err);
 }
 
-/* What the central directory says of an added file: it has the time of the last one that is there.
- * Made by Unix, whatever the others are: unzip garbles UTF-8 that DOS made. */
-static enum cs_rc neighbour(struct repack *r, uint8_t like[ZIP_CENTRAL_SIZE], struct cs_err *err)
+/* Builds the template central header for added files, with the time of the last existing file. The
+ * host is always Unix, because unzip garbles UTF-8 names in entries made on DOS. */
+static enum cs_rc build_template(struct repack *r, uint8_t model[ZIP_CENTRAL_SIZE],
+                                 struct cs_err *err)
 {
-    uint8_t *common = like + zip_common(true);
+    uint8_t *common = model + zip_common(true);
     struct zip_header h;
-    zip_put(like, 4, ZIP_CENTRAL);
-    zip_put(like + ZIP_MADE_BY, 2, ZIP_HOST_UNIX << 8 | VERSION);
+    zip_put(model, 4, ZIP_CENTRAL);
+    zip_put(model + ZIP_MADE_BY, 2, ZIP_HOST_UNIX << 8 | VERSION);
     zip_put(common + ZIP_NEEDED, 2, VERSION);
     zip_put(common + ZIP_METHOD, 2, ZIP_DEFLATED);
     zip_put(common + ZIP_TIME + 2, 2, 0x21); /* 1980-01-01 */
-    zip_put(like + ZIP_ATTRIBUTES, 4, 0100644U << 16);
+    zip_put(model + ZIP_ATTRIBUTES, 4, 0100644U << 16);
     for (size_t i = r->entries->n; i-- > 0;) {
         const struct zip_place *place = r->entries->at[i].own;
         if (r->entries->at[i].folder || r->entries->at[i].link)
@@ -343,17 +348,17 @@ static bool is_ascii(const char *s)
     return *s == '\0';
 }
 
-/* A header without sizes, in 'raw'. */
+/* Builds a header without sizes in 'raw'. */
 static struct zip_header new_header(uint8_t raw[ZIP_CENTRAL_SIZE + ZIP_NAME_MAX], bool central,
-                                    const uint8_t like[ZIP_CENTRAL_SIZE], const char *path)
+                                    const uint8_t model[ZIP_CENTRAL_SIZE], const char *path)
 {
     const size_t fixed = central ? ZIP_CENTRAL_SIZE : ZIP_LOCAL_SIZE;
     const struct cs_bytes name = cs_bytes_str(path);
     uint8_t *common = raw + zip_common(central);
-    memcpy(raw, like, ZIP_CENTRAL_SIZE);
+    memcpy(raw, model, ZIP_CENTRAL_SIZE);
     if (!central)
         zip_put(raw, 4, ZIP_LOCAL);
-    memcpy(common, like + zip_common(true), ZIP_LOCAL_SIZE - 4);
+    memcpy(common, model + zip_common(true), ZIP_LOCAL_SIZE - 4);
     zip_put(common + ZIP_FLAGS, 2, is_ascii(path) ? 0 : ZIP_UTF8);
     zip_put(common + ZIP_NAME_LENGTH, 2, name.len);
     memcpy(raw + fixed, name.ptr, name.len);
@@ -364,26 +369,27 @@ static struct zip_header new_header(uint8_t raw[ZIP_CENTRAL_SIZE + ZIP_NAME_MAX]
                                .extra = cs_bytes(raw + fixed + name.len, 0)};
 }
 
-static enum cs_rc add_new(struct repack *r, const uint8_t like[ZIP_CENTRAL_SIZE], const char *path,
+static enum cs_rc add_new(struct repack *r, const uint8_t model[ZIP_CENTRAL_SIZE], const char *path,
                           const struct cs_part *part, struct cs_err *err)
 {
     const struct zip_content from = {.part = *part};
     uint8_t raw[ZIP_CENTRAL_SIZE + ZIP_NAME_MAX];
-    struct made m;
-    struct zip_header h = new_header(raw, false, like, path);
+    struct new_entry m;
+    struct zip_header h = new_header(raw, false, model, path);
     CS_TRY(add_file(r, &h, &from, &m, err));
     const struct zip_values v = {.crc = m.crc, .packed = m.packed, .size = m.size, .local = m.at};
-    h = new_header(raw, true, like, path);
+    h = new_header(raw, true, model, path);
     return zip_header_change(&h, &v, &r->added, err);
 }
 
-static enum cs_rc added_files(struct repack *r, const struct cs_repack *with, struct cs_err *err)
+static enum cs_rc write_added_files(struct repack *r, const struct cs_repack *with,
+                                    struct cs_err *err)
 {
-    uint8_t like[ZIP_CENTRAL_SIZE] = {0};
+    uint8_t model[ZIP_CENTRAL_SIZE] = {0};
     const size_t n = r->entries->n;
     if (with == NULL || with->added == NULL)
         return CS_OK;
-    CS_TRY(neighbour(r, like, err));
+    CS_TRY(build_template(r, model, err));
     for (;; r->n_added++) {
         const char *path = NULL;
         struct cs_part from = {.fd = -1};
@@ -392,21 +398,21 @@ static enum cs_rc added_files(struct repack *r, const struct cs_repack *with, st
             break;
         CS_TRY(zip_path_check(path, err));
         CS_TRY(zip_names_add(&r->names, path, n + r->n_added, false, err));
-        CS_TRY(add_new(r, like, path, &from, err));
+        CS_TRY(add_new(r, model, path, &from, err));
     }
     for (size_t i = 0; r->n_added > 0 && i < n; i++)
         CS_TRY(zip_names_add(&r->names, r->entries->at[i].path, i, r->entries->at[i].folder, err));
     return zip_names_differ(&r->names, err);
 }
 
-/* In its old order, with the new offsets. */
-static enum cs_rc directory(struct repack *r, struct cs_err *err)
+/* Writes the central directory in its old order, with the new offsets. */
+static enum cs_rc write_directory(struct repack *r, struct cs_err *err)
 {
     struct zip_header h;
     r->header.len = 0;
     for (size_t i = 0; i < r->entries->n; i++) {
         const struct zip_place *place = &r->archive->places[i];
-        const struct made *m = &r->made[place->number];
+        const struct new_entry *m = &r->made[place->number];
         CS_TRY(zip_header_read(&r->look, true, place->central, r->archive->end.records, &h, err));
         const struct zip_values v = {.crc = m->changed ? m->crc : h.crc,
                                      .packed = m->changed ? m->packed : h.packed,
@@ -422,7 +428,7 @@ static enum cs_rc directory(struct repack *r, struct cs_err *err)
     return cs_spool_add(r->to, r->added.ptr, r->added.len, err);
 }
 
-/* A field of the ordinary end record; false: the value needs zip64's. */
+/* Sets a field of the classic end record. Returns false if the value needs ZIP64. */
 static bool set_end(uint8_t *p, unsigned bytes, uint64_t v, bool wide)
 {
     const uint64_t elsewhere = (1ULL << 8 * bytes) - 1;
@@ -433,8 +439,8 @@ static bool set_end(uint8_t *p, unsigned bytes, uint64_t v, bool wide)
     return fits;
 }
 
-/* Zip64's record and its locator, for an archive that begins to need them. */
-static void new_wide(uint8_t b[ZIP64_END_SIZE + ZIP64_LOCATOR_SIZE])
+/* Initializes the ZIP64 end record and locator for an archive that did not have them. */
+static void init_zip64_end(uint8_t b[ZIP64_END_SIZE + ZIP64_LOCATOR_SIZE])
 {
     zip_put(b, 4, ZIP64_END);
     zip_put(b + 4, 8, ZIP64_END_SIZE - 12);
@@ -444,10 +450,10 @@ static void new_wide(uint8_t b[ZIP64_END_SIZE + ZIP64_LOCATOR_SIZE])
     zip_put(b + ZIP64_END_SIZE + 16, 4, 1);
 }
 
-static enum cs_rc end_records(struct repack *r, uint64_t from, struct cs_err *err)
+static enum cs_rc write_end_records(struct repack *r, uint64_t from, struct cs_err *err)
 {
     const struct zip_end *old = &r->archive->end;
-    const uint64_t at = here(r);
+    const uint64_t at = output_offset(r);
     const uint64_t n = r->entries->n - r->n_gone + r->n_added;
     const bool wide = zip_end_is_wide(old);
     uint8_t b[ZIP64_END_SIZE + ZIP64_LOCATOR_SIZE] = {0};
@@ -460,7 +466,7 @@ static enum cs_rc end_records(struct repack *r, uint64_t from, struct cs_err *er
     if (wide)
         CS_TRY(cs_part_read(r->in, b, sizeof(b), old->records, err));
     else
-        new_wide(b);
+        init_zip64_end(b);
     zip_put(b + 24, 8, n);
     zip_put(b + 32, 8, n);
     zip_put(b + 40, 8, at - from);
@@ -473,7 +479,7 @@ static enum cs_rc end_records(struct repack *r, uint64_t from, struct cs_err *er
     return cs_spool_copy(r->to, &comment, err);
 }
 
-/* One of 'with' and 'rules' is there. */
+/* Exactly one of 'with' and 'rules' is non-NULL. */
 static enum cs_rc repack(const struct cs_part *in, const struct cs_entries *entries,
                          const struct cs_repack *with, const struct zip_rules *rules,
                          struct cs_spool *to, struct cs_err *err)
@@ -493,11 +499,11 @@ static enum cs_rc repack(const struct cs_part *in, const struct cs_entries *entr
                        .added = CS_BUF_INIT(ADDED_MAX)};
     if (r.made == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory to write an archive");
-    CS_TRY(old_entries(&r, with, err));
-    CS_TRY(added_files(&r, with, err));
-    const uint64_t from = here(&r);
-    CS_TRY(directory(&r, err));
-    return end_records(&r, from, err);
+    CS_TRY(write_old_entries(&r, with, err));
+    CS_TRY(write_added_files(&r, with, err));
+    const uint64_t from = output_offset(&r);
+    CS_TRY(write_directory(&r, err));
+    return write_end_records(&r, from, err);
 }
 
 enum cs_rc zip_repack(const struct cs_part *in, const struct cs_entries *entries,

@@ -1,4 +1,4 @@
-/* The archive as a format: nothing is signed in it but what it holds.
+/* Defines the ZIP format. An archive has no signature of its own; only the files in it are signed.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 #include "format/format.h"

@@ -1,17 +1,23 @@
-/* ZIP archives: what the files of this folder share. PKWARE APPNOTE 6.3.10; Info-ZIP's extra
- * fields. Inside lib/format/zip only. SPDX-License-Identifier: Apache-2.0 */
+/* Declares the parser and writer for ZIP archives (PKWARE APPNOTE 6.3.10 and Info-ZIP's extra
+ * fields). Private to lib/format: MSIX builds on it, and CAB and MSI use its path checks.
+ *
+ * The parser is strict, because approvers must see the same files that any other tool would
+ * extract. It rejects archives that readers could interpret differently, and bytes that belong to
+ * no entry. The writer preserves the bytes of unchanged entries. In names, "wide" means ZIP64.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "format/container.h"
 
+/* The sizes of the fixed parts of records, in bytes. */
 enum {
     ZIP_LOCAL_SIZE = 30,
     ZIP_CENTRAL_SIZE = 46,
     ZIP_END_SIZE = 22,
     ZIP64_END_SIZE = 56,
     ZIP64_LOCATOR_SIZE = 20,
-    ZIP_WIDE = 45 /* version needed of whoever reads zip64 */
+    ZIP_WIDE = 45 /* "version needed to extract" for ZIP64 */
 };
-/* What records begin with. */
+/* The magic numbers that records start with. */
 enum {
     ZIP_CENTRAL = 0x02014b50,
     ZIP_LOCAL = 0x04034b50,
@@ -20,12 +26,16 @@ enum {
     ZIP64_LOCATOR = 0x07064b50,
     ZIP_DESCRIPTOR = 0x08074b50
 };
-/* In a field of 32 bits: the value is in the zip64 extra field. */
+/* In a 32-bit field, this means that the value is in the ZIP64 extra field. */
 #define ZIP_ELSEWHERE 0xffffffffU
+/* General purpose flags. ZIP_DESCRIBED means that a data descriptor follows the data. */
 enum zip_flag { ZIP_ENCRYPTED = 1, ZIP_DESCRIBED = 8, ZIP_PATCHED = 0x20, ZIP_UTF8 = 0x800 };
+/* The supported compression methods. */
 enum zip_method { ZIP_STORED = 0, ZIP_DEFLATED = 8 };
+/* Host systems in the "version made by" field. */
 enum zip_host { ZIP_HOST_DOS = 0, ZIP_HOST_UNIX = 3, ZIP_HOST_OS2 = 6 };
 
+/* These helpers read and write little-endian integers. */
 static inline uint64_t zip_number(const uint8_t *p, unsigned bytes)
 {
     uint64_t v = 0;
@@ -47,69 +57,76 @@ static inline void zip_put(uint8_t *p, unsigned bytes, uint64_t v)
         p[i] = (uint8_t)(v >> 8 * i);
 }
 
-/* Where the end records say that everything is. The central directory ends where they begin. */
+/* The values and offsets of the end records. The central directory ends where they begin. */
 struct zip_end {
     uint64_t entries;
     uint64_t directory;
-    uint64_t records; /* the first end record: zip64's, if there is one */
-    uint64_t at;      /* the end record that every archive has */
+    uint64_t records; /* offset of the first end record, which is the ZIP64 one if present */
+    uint64_t at;      /* offset of the classic end record, which every archive has */
 };
+/* Returns true if the archive has a ZIP64 end record. */
 static inline bool zip_end_is_wide(const struct zip_end *e)
 {
     return e->records < e->at;
 }
-/* CS_INVALID: zip.not_zip, zip.end, zip.hidden, zip.disks. */
+/* Finds and validates the end records of 'in'. Returns CS_INVALID with zip.not_zip, zip.end,
+ * zip.hidden or zip.disks. */
 enum cs_rc zip_end_find(const struct cs_part *in, struct zip_end *out,
                         struct cs_err *err) CS_MUST_CHECK;
 
-/* Reads small pieces that follow each other, a stretch at a time. Zero it; CS_CLEANUP. */
+/* A read-ahead buffer for consecutive small reads. Set 'in' and optionally 'ahead', zero the rest,
+ * and release it with zip_reader_done(). */
 struct zip_look {
     const struct cs_part *in;
-    size_t ahead; /* at least so much is read at a time */
+    size_t ahead; /* minimum number of bytes to read at a time */
     uint8_t *p;
     uint64_t at;
     size_t n;
 };
+/* Frees the buffer and zeroes the reader. */
 void zip_look_done(struct zip_look *l);
 
-/* A local header, or one of the central directory: they share most fields. Points into the look
- * that it was read by, until that reads on. */
+/* A local or central directory header; the two share most fields. The byte ranges point into the
+ * zip_reader and are valid until its next read. */
 struct zip_header {
     bool central;
-    uint64_t at;         /* where it stands */
-    struct cs_bytes all; /* with name, extra fields and comment */
+    uint64_t at;         /* offset of the header */
+    struct cs_bytes all; /* the whole header, with name, extra fields and comment */
     uint16_t flags;
     uint16_t method;
     uint32_t crc;
     uint64_t packed;
     uint64_t size;
-    uint64_t local; /* central: where the local header stands */
+    uint64_t local; /* central only: offset of the local header */
     struct cs_bytes name;
     struct cs_bytes extra;
-    struct cs_bytes zip64; /* inside 'extra', without id and length; ptr NULL: none */
-    bool repeats;          /* 'zip64' has values that ordinary fields have, too */
-    struct cs_bytes utf8;  /* Info-ZIP's Unicode path, the same */
+    /* data of the ZIP64 extra field, without ID and length; ptr is NULL if absent */
+    struct cs_bytes zip64;
+    bool repeats;         /* 'zip64' repeats values that the classic fields also hold */
+    struct cs_bytes utf8; /* data of Info-ZIP's Unicode path field, likewise */
 };
-/* What stands at 'at' and ends before 'end'. zip.directory, zip.local, zip.extra. */
+/* Parses the central or local header at offset 'at', which must not extend past 'end'. Returns
+ * CS_INVALID with zip.directory, zip.local, zip.extra or zip.disks. */
 enum cs_rc zip_header_read(struct zip_look *l, bool central, uint64_t at, uint64_t end,
                            struct zip_header *out, struct cs_err *err) CS_MUST_CHECK;
-/* The fields that both kinds have, from "version needed" on, and where they lie in them. */
+/* Offsets of the fields that both headers have, relative to "version needed to extract". */
 enum zip_field {
     ZIP_NEEDED = 0,
     ZIP_FLAGS = 2,
     ZIP_METHOD = 4,
-    ZIP_TIME = 6, /* and date */
+    ZIP_TIME = 6, /* time and date */
     ZIP_CRC = 10,
     ZIP_PACKED = 14,
     ZIP_SIZE = 18,
     ZIP_NAME_LENGTH = 22,
     ZIP_EXTRA_LENGTH = 24
 };
+/* Returns the offset of those shared fields in a central or local header. */
 static inline size_t zip_common(bool central)
 {
     return central ? 6 : 4;
 }
-/* Central headers only, from their beginning. */
+/* Offsets of the fields that only central headers have, from the start of the header. */
 enum zip_central_field {
     ZIP_MADE_BY = 4,
     ZIP_COMMENT_LENGTH = 32,
@@ -118,9 +135,8 @@ enum zip_central_field {
     ZIP_OFFSET = 42
 };
 
-/* The same header with other values, appended to 'out'. 'wide': its sizes stand in a zip64 field,
- * whatever they are; what does not fit otherwise stands there anyway. Values that are the old ones
- * give the old bytes. */
+/* New values for a header. 'wide' forces the sizes into a ZIP64 field; a value that does not fit in
+ * 32 bits goes there regardless. */
 struct zip_values {
     uint32_t crc;
     uint64_t packed;
@@ -128,70 +144,80 @@ struct zip_values {
     uint64_t local;
     bool wide;
 };
+/* Appends header 'h' with the values 'v' to 'out'. Unchanged values produce the original bytes.
+ * Returns CS_LIMIT ("zip.extra") if the extra fields would become too long. */
 enum cs_rc zip_header_change(const struct zip_header *h, const struct zip_values *v,
                              struct cs_buf *out, struct cs_err *err) CS_MUST_CHECK;
 
-/* In 'out', from local header to descriptor: the entry with these packed bytes. It keeps its form.
- */
+/* Replaces the contents of 'out' with entry 'e', from its local header through its data descriptor,
+ * using the values 'v' and the data 'packed'. The header and descriptor keep their form. */
 enum cs_rc zip_entry_change(const struct cs_part *in, const struct cs_entry *e,
                             const struct zip_values *v, struct cs_bytes packed, struct cs_buf *out,
                             struct cs_err *err) CS_MUST_CHECK;
 
-/* A name in a message: what is hidden is written out, what is long is cut. */
+/* An entry name that is safe to put in a message. */
 struct zip_shown {
     char text[120];
 };
+/* Returns 'name' with invisible characters escaped, truncated if it is long. */
 struct zip_shown zip_show(struct cs_bytes name);
 
+/* The longest stored name, and the buffer size for its UTF-8 form. */
 enum { ZIP_NAME_MAX = 4096, ZIP_PATH_SIZE = 3 * ZIP_NAME_MAX + 1 };
-/* How an entry is called. */
+/* The decoded name of an entry. */
 struct zip_path {
-    char path[ZIP_PATH_SIZE];  /* as cs_entry has it */
-    char other[ZIP_PATH_SIZE]; /* what readers see who do not know the Unicode path field */
+    char path[ZIP_PATH_SIZE];  /* normalized, as in cs_entry.path */
+    char other[ZIP_PATH_SIZE]; /* the path for readers that ignore the Unicode path field */
     bool folder;
 };
-/* 'host': who made the entry, from its central header. zip.name, zip.path. */
+/* Decodes and validates the name in 'h'. 'host' is the enum zip_host from the entry's central
+ * header. Returns CS_INVALID with zip.name or zip.path. */
 enum cs_rc zip_path_read(const struct zip_header *h, unsigned host, struct zip_path *out,
                          struct cs_err *err) CS_MUST_CHECK;
-/* A name in UTF-8 as cs_entry has it, in ZIP_PATH_SIZE bytes; 'code' for whatever is not right.
- * Also for other containers. */
+/* Normalizes the UTF-8 name 'text' into 'path' (ZIP_PATH_SIZE bytes), as in cs_entry.path, and sets
+ * *folder if it names a folder. Returns CS_INVALID with 'code' if the name is empty or absolute,
+ * has control characters, or escapes the root. Other container formats use it too. */
 enum cs_rc zip_path_of(const char *code, const char *text, char *path, bool *folder,
                        struct cs_err *err) CS_MUST_CHECK;
-/* Checks a path of ours as if an archive had it. */
+/* Checks that the path of a file to be added is valid and already normalized. Returns CS_INVALID
+ * with zip.name or zip.path. */
 enum cs_rc zip_path_check(const char *path, struct cs_err *err) CS_MUST_CHECK;
 
-/* All names of an archive, or another container, to be held against each other. Zero it;
- * CS_CLEANUP. */
+/* Collects the names in a container to detect collisions. Zero it, optionally set 'code' and
+ * 'keys', and release it with zip_names_done(). */
 struct zip_names {
-    const char *code; /* when they clash; NULL: zip.duplicate */
-    bool keys;        /* capitals and small letters are not alike */
+    const char *code; /* error code for a collision; NULL means zip.duplicate */
+    bool keys;        /* compare names exactly, without case folding */
     struct cs_arena *arena;
     struct zip_key **at;
     size_t n;
     size_t room;
 };
+/* Frees the collected names. */
 void zip_names_done(struct zip_names *names);
-/* An entry may have several names. */
+/* Adds a copy of 'path' as a name of the entry with index 'entry'. An entry may have several names.
+ * Returns CS_LIMIT ("parser.memory") if the names need too much memory. */
 enum cs_rc zip_names_add(struct zip_names *names, const char *path, size_t entry, bool folder,
                          struct cs_err *err) CS_MUST_CHECK;
-/* No two entries are the same file on any system, and no file is a folder: zip.duplicate. */
+/* Checks that no two entries would be the same file on any operating system, and that no file is
+ * also used as a folder. Returns CS_INVALID with names->code or zip.duplicate. */
 enum cs_rc zip_names_differ(struct zip_names *names, struct cs_err *err) CS_MUST_CHECK;
 
-/* What the container remembers of an entry: cs_entry.own. */
+/* The private data of one entry (cs_entry.own). */
 struct zip_place {
-    uint64_t central; /* its header in the central directory */
-    uint64_t local;   /* its local header; data and descriptor follow */
-    uint64_t end;     /* of them */
+    uint64_t central; /* offset of its central directory header */
+    uint64_t local;   /* offset of its local header; data and descriptor follow */
+    uint64_t end;     /* end of the data and descriptor */
     size_t number;    /* cs_entry.number */
     uint32_t crc;
 };
-/* cs_entries.own. */
+/* The private data of a listed archive (cs_entries.own). */
 struct zip_archive {
     struct zip_end end;
     struct zip_place *places; /* in the order of the central directory */
 };
 
-/* The functions of the container; contracts in container.h. */
+/* These three functions implement struct cs_container; see container.h. */
 enum cs_rc zip_list(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
                     struct cs_arena *a, struct cs_entries *out, struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc zip_read(const struct cs_part *in, const struct cs_entry *e,
@@ -201,35 +227,35 @@ enum cs_rc zip_repack(const struct cs_part *in, const struct cs_entries *entries
                       const struct cs_repack *with, struct cs_spool *to,
                       struct cs_err *err) CS_MUST_CHECK;
 
-/* What an entry gets instead of what it had. */
+/* The replacement content of an entry. If no member supplies any, the entry is kept. */
 struct zip_content {
-    struct cs_part part;  /* fd -1: none */
-    struct cs_bytes text; /* the same in memory; ptr NULL: none */
-    bool gone;            /* the entry is left out */
+    struct cs_part part;  /* content in a file; fd is -1 if unused */
+    struct cs_bytes text; /* content in memory; ptr is NULL if unused */
+    bool gone;            /* remove the entry */
 };
-/* Where an entry stands in the new archive. */
+/* The position of an entry in the new archive. */
 struct zip_written {
     size_t header; /* length of its local header */
-    uint64_t data; /* behind that: its stored bytes */
+    uint64_t data; /* offset of its stored bytes, after that header */
     uint64_t packed;
 };
-/* For formats that are archives with rules of their own. */
+/* Repacking callbacks for formats that are built on ZIP. All three are required. */
 struct zip_rules {
     void *ctx;
-    /* Asked for every entry in its turn; what it gives must stay until the next question. */
+    /* Called for each entry in order. The content in *out must stay valid until the next call. */
     enum cs_rc (*content)(void *ctx, const struct cs_entry *e, struct zip_content *out,
                           struct cs_err *err);
-    /* Told of each 64 KiB of new content, and of the rest. Such a block can be unpacked by itself,
-     * from 'packed' bytes; 0: it is stored. */
+    /* Called for each 64 KiB block of new content, and for the remainder. Each block is compressed
+     * to 'packed' bytes that can be unpacked independently; 'packed' is 0 in a stored entry. */
     enum cs_rc (*block)(void *ctx, struct cs_bytes plain, size_t packed, struct cs_err *err);
-    /* Told of every entry that stays. */
+    /* Called with the new position of each entry that is not removed. */
     void (*written)(void *ctx, const struct cs_entry *e, const struct zip_written *w);
 };
-/* zip_repack by such rules. */
+/* Works like zip_repack(), but is driven by 'rules' and cannot add files. */
 enum cs_rc zip_repack_by(const struct cs_part *in, const struct cs_entries *entries,
                          const struct zip_rules *rules, struct cs_spool *to,
                          struct cs_err *err) CS_MUST_CHECK;
 
-/* zlib's allocations, as ours. */
+/* Allocation callbacks that make zlib use cs_calloc() and cs_free(). */
 void *zip_alloc(void *ctx, unsigned items, unsigned size);
 void zip_free(void *ctx, void *p);

@@ -1,4 +1,4 @@
-/* Synthetic PE files; see made_pe.h.
+/* Builds synthetic PE files; see made_pe.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "made_pe.h"
 
@@ -23,7 +23,7 @@ static void put(uint8_t *p, uint64_t v, unsigned n)
         p[i] = (uint8_t)(v >> (8 * i));
 }
 
-/* No byte is 0, so that whoever leaves some out of a digest is found out. */
+/* Fills with nonzero bytes, so that a digest that omits any of them is detected. */
 static void fill(uint8_t *p, size_t n, unsigned seed)
 {
     for (size_t i = 0; i < n; i++)
@@ -69,7 +69,7 @@ static void put_sections(uint8_t *table, const struct made_pe *m, uint32_t first
     }
 }
 
-/* BURN_SECTION_HEADER of WiX 3: what says where the attached container is. */
+/* Writes the BURN_SECTION_HEADER of WiX 3, which locates the attached container. */
 static void put_burn(uint8_t *p, uint32_t stub_size, uint32_t container)
 {
     memset(p, 0, BURN_BYTES);

@@ -1,4 +1,4 @@
-/* Synthetic ZIP archives; see made_zip.h.
+/* Builds synthetic ZIP archives; see made_zip.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "made_zip.h"
 
@@ -32,7 +32,7 @@ struct packed {
     size_t n;
     size_t size;
     uint32_t crc;
-    uint32_t at; /* the local header */
+    uint32_t at; /* offset of the local header */
 };
 
 static void pack(const struct made_entry *e, struct packed *p)
@@ -58,7 +58,7 @@ static void pack(const struct made_entry *e, struct packed *p)
     p->n += e->behind.len;
 }
 
-/* Version needed to extra length: what both headers have. */
+/* Writes the fields that both headers share, from "version needed" to the extra field length. */
 static void common(struct cs_buf *out, const struct made_entry *e, const struct packed *p,
                    bool central)
 {

@@ -1,8 +1,8 @@
-/* What tests ask about packages:
- *   msix_tool subject CERT              as a manifest has to have it
- *   msix_tool publisher CERT PUBLISHER  whether that will do
- *   msix_tool verify CERT SIGNED SUBMITTED   whether the signature is all that is new, with SHA-256
- * CERT is DER. SPDX-License-Identifier: Apache-2.0 */
+/* Runs app package checks for the Python tests. CERT is a DER certificate.
+ *   msix_tool subject CERT                  print the subject as a manifest must have it
+ *   msix_tool publisher CERT PUBLISHER      check that PUBLISHER matches the subject
+ *   msix_tool verify CERT SIGNED SUBMITTED  check that only a SHA-256 signature was added
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "digest/digest.h"
 #include "format/msix/publisher.h"

@@ -1,8 +1,9 @@
-/* Signs files of any format as the signer does, for tests whose judges are other programs:
- *   sign_tool inspect FORMAT FILE HASH            what is known of it
- *   sign_tool sign FORMAT IN OUT KEY CERT HASH [append]   and the second implementation's verdict
- *   sign_tool judge FORMAT IN OUT CERT HASH       that verdict of a file that somebody else signed
- * KEY and CERT are PEM and DER. SPDX-License-Identifier: Apache-2.0 */
+/* Signs files of any format as the signer does, for tests that verify them with other programs.
+ *   sign_tool inspect FORMAT FILE HASH                   print the inspection result
+ *   sign_tool sign FORMAT IN OUT KEY CERT HASH [append]  sign, then run the independent verifier
+ *   sign_tool judge FORMAT IN OUT CERT HASH              run that verifier on another tool's output
+ * KEY is PEM and CERT is DER.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "base/hex.h"
 #include "digest/digest.h"
@@ -13,7 +14,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-enum { INSPECT = 5, JUDGE = 7, SIGN = 8, ROOM = 1 << 20 };
+enum { INSPECT = 5, VERIFY = 7, SIGN = 8, ROOM = 1 << 20 };
 
 static enum cs_rc inspect(const char *format, const struct cs_part *f, const char *hash,
                           struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
@@ -24,7 +25,7 @@ static enum cs_rc inspect(const char *format, const struct cs_part *f, const cha
     return is->inspect(f, &hash, 1, a, out, err);
 }
 
-/* Scripts are told by their elements: their names say the rest. */
+/* A script is given by its configuration element; its file name selects the format. */
 static const char *format_of(char **argv)
 {
     const char *format = cs_format_name(argv[2], argv[3]);
@@ -45,9 +46,9 @@ static void print(const struct cs_inspected *in)
         printf("version %s=%s\n", in->version[i].name, in->version[i].value);
 }
 
-/* What keyd's child would say of it. */
-static enum cs_rc judge(const struct signature_maker *m, const struct cs_part *before,
-                        const struct cs_part *after, bool append, struct cs_err *err)
+/* Runs the independent verifier, as keyd's child process would. */
+static enum cs_rc verify(const struct signature_maker *m, const struct cs_part *before,
+                         const struct cs_part *after, bool append, struct cs_err *err)
 {
     const struct cs_second_item item = {.format = m->format};
     const struct cs_second_signature s = {.directive = "authenticode-sign",
@@ -61,7 +62,7 @@ static enum cs_rc judge(const struct signature_maker *m, const struct cs_part *b
     return cs_second_verify(after, before, &claim, &(struct cs_spool){.fd = room}, NULL, err);
 }
 
-static enum cs_rc judge_other(char **argv, struct cs_arena *a, struct cs_err *err)
+static enum cs_rc verify_foreign(char **argv, struct cs_arena *a, struct cs_err *err)
 {
     CS_AUTO_BUF leaf = CS_BUF_INIT(ROOM);
     CS_AUTO_FD before = open(argv[3], O_RDONLY | O_CLOEXEC);
@@ -72,7 +73,7 @@ static enum cs_rc judge_other(char **argv, struct cs_arena *a, struct cs_err *er
     CS_TRY(inspect(m.format, CS_WHOLE(after), m.hash, a, &seen, err));
     m.leaf = cs_buf_view(&leaf);
     m.digest = seen.digests[0];
-    return judge(&m, CS_WHOLE(before), CS_WHOLE(after), false, err);
+    return verify(&m, CS_WHOLE(before), CS_WHOLE(after), false, err);
 }
 
 static enum cs_rc sign(char **argv, bool append, struct cs_arena *a, struct cs_err *err)
@@ -93,7 +94,7 @@ static enum cs_rc sign(char **argv, bool append, struct cs_arena *a, struct cs_e
     if (rc == CS_OK && (m.digest.len != seen.digests[0].len ||
                         memcmp(m.digest.bytes, seen.digests[0].bytes, m.digest.len) != 0))
         rc = cs_err_code(err, CS_INVALID, "tool.digest", "inspection said another digest");
-    return rc == CS_OK ? judge(&m, CS_WHOLE(in), CS_WHOLE(out), seen.append, err) : rc;
+    return rc == CS_OK ? verify(&m, CS_WHOLE(in), CS_WHOLE(out), seen.append, err) : rc;
 }
 
 static enum cs_rc run(int argc, char **argv, struct cs_err *err)
@@ -106,8 +107,8 @@ static enum cs_rc run(int argc, char **argv, struct cs_err *err)
         print(&seen);
         return CS_OK;
     }
-    if (argc == JUDGE && strcmp(argv[1], "judge") == 0)
-        return judge_other(argv, a, err);
+    if (argc == VERIFY && strcmp(argv[1], "judge") == 0)
+        return verify_foreign(argv, a, err);
     if (argc >= SIGN && strcmp(argv[1], "sign") == 0)
         return sign(argv, argc > SIGN && strcmp(argv[SIGN], "append") == 0, a, err);
     return cs_err_code(err, CS_INVALID, "tool.usage", "read the head of sign_tool.c");

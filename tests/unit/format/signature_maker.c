@@ -1,4 +1,4 @@
-/* Authenticode signatures by a key in a file; see signature_maker.h.
+/* Creates Authenticode signatures with a key from a file; see signature_maker.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "signature_maker.h"
 
@@ -26,15 +26,15 @@ enum cs_rc signature_make(void *ctx, const struct cs_format_digest *digest, stru
     size_t n = sizeof(value);
     CS_AUTO_BUF signed_bytes = CS_BUF_INIT(ROOM);
     m->digest = *digest;
-    const struct cs_authenticode says = {.type = cs_authenticode_type(m->format, m->name),
-                                         .hash = m->hash,
-                                         .digest = cs_bytes(digest->bytes, digest->len),
-                                         .description = "A test",
-                                         .description_url = "https://example.org/",
-                                         .signing_time_ms = 1790000000000,
-                                         .chain = &m->leaf,
-                                         .n_chain = 1};
-    CS_TRY(cs_authenticode_attributes(&says, &signed_bytes, err));
+    const struct cs_authenticode params = {.type = cs_authenticode_type(m->format, m->name),
+                                           .hash = m->hash,
+                                           .digest = cs_bytes(digest->bytes, digest->len),
+                                           .description = "A test",
+                                           .description_url = "https://example.org/",
+                                           .signing_time_ms = 1790000000000,
+                                           .chain = &m->leaf,
+                                           .n_chain = 1};
+    CS_TRY(cs_authenticode_attributes(&params, &signed_bytes, err));
     EVP_MD_CTX *md = EVP_MD_CTX_new();
     const bool ok =
         EVP_DigestSignInit(md, NULL, EVP_get_digestbyname(m->hash), NULL, m->key) == 1 &&
@@ -42,5 +42,5 @@ enum cs_rc signature_make(void *ctx, const struct cs_format_digest *digest, stru
     EVP_MD_CTX_free(md);
     if (!ok)
         return cs_err_set(err, CS_INVALID, "the key does not sign");
-    return cs_authenticode_build(&says, cs_bytes(value, n), cs_bytes(NULL, 0), out, err);
+    return cs_authenticode_build(&params, cs_bytes(value, n), cs_bytes(NULL, 0), out, err);
 }

@@ -1,4 +1,4 @@
-/* Helpers of the PE tests; see signing.h.
+/* Implements the signing helpers of the PE tests; see signing.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "signing.h"
 

@@ -1,6 +1,7 @@
-/* What becomes of the signatures that a PE file has when it is signed once more: osslsigncode
- * judges for Windows, sbverify for firmware. Both also make the files. SPDX-License-Identifier:
- * Apache-2.0 */
+/* Tests what happens to the existing signatures of a PE file when it is signed again. osslsigncode
+ * stands in for Windows, and sbsign and sbverify for firmware; they both sign the inputs and verify
+ * the outputs.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "made_pe.h"
 #include "signing.h"
@@ -63,8 +64,8 @@ static struct cs_bytes table_of(const struct cs_buf *b)
     return cs_bytes(b->ptr + at, b->len - at);
 }
 
-/* Firmware wants the rounded lengths to add up to the table's (PE Format, "The Attribute
- * Certificate Table"). Returns how many entries there are. */
+/* Returns the number of entries. Firmware requires their padded lengths to add up to the table's
+ * length (PE Format, "The Attribute Certificate Table"). */
 static size_t entries_of(struct cs_bytes table)
 {
     size_t n = 0;
@@ -77,7 +78,7 @@ static size_t entries_of(struct cs_bytes table)
     return n;
 }
 
-/* Signs as the signer does, with the second implementation's check of what was lost. */
+/* Signs as the signer does, including the independent verifier's check for lost signatures. */
 static void countersign(const struct ctx *c, const char *in, const char *out, int key, bool append)
 {
     char from[300];
@@ -95,7 +96,7 @@ static void osslsigncode_sign(const struct ctx *c, const char *in, const char *o
     char to[300];
     char key[300];
     char pem[300];
-    CS_AUTO_BUF said = CS_BUF_INIT(1 << 20);
+    CS_AUTO_BUF output = CS_BUF_INIT(1 << 20);
     path_in(c, in, from);
     path_in(c, out, to);
     path_in(c, "rsa.key", key);
@@ -115,8 +116,8 @@ static void osslsigncode_sign(const struct ctx *c, const char *in, const char *o
                                 to,
                                 nest ? "-nest" : NULL,
                                 NULL};
-    if (harness_run(argv, &said) != 0)
-        fail_msg("osslsigncode: %s", cs_buf_cstr(&said));
+    if (harness_run(argv, &output) != 0)
+        fail_msg("osslsigncode: %s", cs_buf_cstr(&output));
 }
 
 static void sbsign(const struct ctx *c, const char *name)
@@ -124,26 +125,26 @@ static void sbsign(const struct ctx *c, const char *name)
     char path[300];
     char key[300];
     char pem[300];
-    CS_AUTO_BUF said = CS_BUF_INIT(1 << 20);
+    CS_AUTO_BUF output = CS_BUF_INIT(1 << 20);
     path_in(c, name, path);
     path_in(c, "rsa.key", key);
     path_in(c, "rsa.pem", pem);
     const char *const argv[] = {"sbsign",   "--key", key,  "--cert", pem,
                                 "--output", path,    path, NULL};
-    if (harness_run(argv, &said) != 0)
-        fail_msg("sbsign: %s", cs_buf_cstr(&said));
+    if (harness_run(argv, &output) != 0)
+        fail_msg("sbsign: %s", cs_buf_cstr(&output));
 }
 
 static void assert_sbverify(const struct ctx *c, const char *name, int key)
 {
     char path[300];
     char pem[300];
-    CS_AUTO_BUF said = CS_BUF_INIT(1 << 20);
+    CS_AUTO_BUF output = CS_BUF_INIT(1 << 20);
     path_in(c, name, path);
     path_in(c, key == RSA ? "rsa.pem" : "ec.pem", pem);
     const char *const argv[] = {"sbverify", "--cert", pem, path, NULL};
-    const int status = harness_run(argv, &said);
-    const char *text = cs_buf_cstr(&said);
+    const int status = harness_run(argv, &output);
+    const char *text = cs_buf_cstr(&output);
     if (status != 0 || strstr(text, "Signature verification OK") == NULL)
         fail_msg("sbverify (%d) with %s: %s", status, pem, text);
 }
@@ -187,8 +188,8 @@ static void assert_refused(const struct ctx *c, const char *name, const char *co
     cs_arena_free(a);
 }
 
-/* However many signatures firmware finds, it finds one more, and those before it unchanged. */
-static void firmware_finds_each_signature(void **state)
+/* Appending to an EFI file adds one table entry and leaves the earlier ones unchanged. */
+static void appends_table_entry_to_efi_file(void **state)
 {
     const struct ctx *c = *state;
     CS_AUTO_BUF before = CS_BUF_INIT(MAX_FILE);
@@ -214,7 +215,7 @@ static void firmware_finds_each_signature(void **state)
     assert_existing(c, "b.efi", false, 4, true, "are replaced");
 }
 
-static void windows_finds_each_signature(void **state)
+static void nests_signature_in_windows_file(void **state)
 {
     const struct ctx *c = *state;
     char path[300];
@@ -232,8 +233,8 @@ static void windows_finds_each_signature(void **state)
     assert_osslsigncode(c, path, RSA, 1);
 }
 
-/* A table as other tools leave it: an entry of another type and of the old revision, with an odd
- * length, a second signature, zeros behind. */
+/* Extends the table as other tools may: with an odd-length entry of another type and the old
+ * revision, a second signature, and trailing zeros. */
 static void add_entries(struct cs_buf *b, struct cs_bytes second)
 {
     static const uint8_t other[24] = {13, 0, 0, 0, 0, 1, 0xf1, 0x0e, 'o', 't', 'h', 'e', 'r'};
@@ -247,7 +248,7 @@ static void add_entries(struct cs_buf *b, struct cs_bytes second)
 }
 
 /* Only the entry that the new signature is nested in may change. */
-static void entries_of_any_kind_stay(void **state)
+static void preserves_other_table_entries(void **state)
 {
     const struct ctx *c = *state;
     for (int i = 0; i < 2; i++) {
@@ -271,11 +272,12 @@ static void entries_of_any_kind_stay(void **state)
             assert_memory_equal(new.ptr, old.ptr, old.len - 8);
         assert_existing(c, "c.exe", true, 3, true, "stay");
     }
-    assert_sbverify(c, "c.exe", RSA); /* sbverify reads no further than to the other type */
+    assert_sbverify(c, "c.exe", RSA); /* sbverify stops at the entry of another type */
 }
 
-/* Directories that a tool forgot when it changed a signed file. */
-static void what_is_left_of_a_signature_is_replaced(void **state)
+/* Covers stale certificate table entries, which a tool left behind when it changed a signed
+ * file. */
+static void replaces_stale_signature(void **state)
 {
     const struct ctx *c = *state;
     CS_AUTO_BUF b = CS_BUF_INIT(MAX_FILE);
@@ -291,11 +293,11 @@ static void what_is_left_of_a_signature_is_replaced(void **state)
         if (i < 1)
             assert_ok(cs_buf_add(&b, "appended", 7, &err), &err);
         if (i == 2)
-            b.len -= 100; /* cut off in the signature */
+            b.len -= 100; /* truncated within the signature */
         if (i == 3)
             b.len = at;
         if (i == 4)
-            put32(b.ptr + ENTRY, 0x500); /* into a section */
+            put32(b.ptr + ENTRY, 0x500); /* points into a section */
         if (i == 5)
             memset(b.ptr + at, 0, b.len - at);
         save(c, "changed.exe", &b);
@@ -313,8 +315,9 @@ static void what_is_left_of_a_signature_is_replaced(void **state)
     }
 }
 
-/* Nobody is asked to approve what could not be signed. */
-static void what_takes_no_other_is_refused(void **state)
+/* Inspection must reject these files, so that approvers are not asked about a file that cannot be
+ * signed. */
+static void rejects_append_to_damaged_table(void **state)
 {
     const struct ctx *c = *state;
     struct cs_err err = {0};
@@ -325,19 +328,19 @@ static void what_takes_no_other_is_refused(void **state)
     const uint32_t at = u32(b.ptr + ENTRY);
     const uint32_t length = u32(b.ptr + at);
 
-    put32(b.ptr + at, length + 8); /* behind the signature, in its own entry */
+    put32(b.ptr + at, length + 8); /* data after the signature, within its entry */
     assert_ok(cs_buf_add(&b, "hidden..", 8, &err), &err);
     put32(b.ptr + ENTRY + 4, b.len - at);
     save(c, "hidden.exe", &b);
     assert_refused(c, "hidden.exe", "pe.cannot_append");
 
-    load(c, "signed.exe", &b); /* and behind all entries */
+    load(c, "signed.exe", &b); /* data after all entries */
     assert_ok(cs_buf_add(&b, "\0\0\0\0hidden......", 16, &err), &err);
     put32(b.ptr + ENTRY + 4, b.len - at);
     save(c, "hidden.exe", &b);
     assert_refused(c, "hidden.exe", "pe.cannot_append");
 
-    load(c, "signed.exe", &b); /* the first one broken, the second one right */
+    load(c, "signed.exe", &b); /* first signature broken, second valid */
     add_entries(&b, table_of(&b));
     b.ptr[at + length - 30] ^= 1;
     save(c, "half.exe", &b);
@@ -345,8 +348,8 @@ static void what_takes_no_other_is_refused(void **state)
     countersign(c, "half.exe", "again.exe", RSA, false);
 }
 
-static enum cs_rc second_opinion(const struct ctx *c, const char *before, const char *after,
-                                 struct cs_err *err)
+static enum cs_rc verify_independently(const struct ctx *c, const char *before, const char *after,
+                                       struct cs_err *err)
 {
     char path[300];
     struct cs_second_digest d;
@@ -363,8 +366,9 @@ static enum cs_rc second_opinion(const struct ctx *c, const char *before, const 
     return cs_second_pe_verify(CS_WHOLE(fd), &want, NULL, err);
 }
 
-/* A writer that loses a signature, or puts one where nobody looks, is found out. */
-static void the_second_implementation_counts(void **state)
+/* The independent verifier detects a lost signature, and one placed where the loader does not
+ * search. */
+static void verifier_detects_lost_signature(void **state)
 {
     const struct ctx *c = *state;
     struct cs_err err = {0};
@@ -373,29 +377,29 @@ static void the_second_implementation_counts(void **state)
     sbsign(c, "a.efi");
     sbsign(c, "a.efi");
     countersign(c, "a.efi", "b.efi", EC, true);
-    assert_ok(second_opinion(c, "a.efi", "b.efi", &err), &err);
+    assert_ok(verify_independently(c, "a.efi", "b.efi", &err), &err);
     countersign(c, "a.efi", "lost.efi", EC, false);
-    assert_rc(CS_DENIED, second_opinion(c, "a.efi", "lost.efi", &err));
+    assert_rc(CS_DENIED, verify_independently(c, "a.efi", "lost.efi", &err));
     assert_string_equal(err.code, "digest.lost");
-    assert_rc(CS_DENIED, second_opinion(c, "b.efi", "b.efi", &err)); /* nothing is new */
+    assert_rc(CS_DENIED, verify_independently(c, "b.efi", "b.efi", &err)); /* no new signature */
     assert_string_equal(err.code, "digest.signature");
 
     make(c, &windows, "a.exe");
     countersign(c, "a.exe", "one.exe", RSA, false);
     countersign(c, "one.exe", "two.exe", EC, true);
-    assert_ok(second_opinion(c, "one.exe", "two.exe", &err), &err);
+    assert_ok(verify_independently(c, "one.exe", "two.exe", &err), &err);
     const char *const both[] = {"one.exe", "two.exe"};
-    for (int i = 0; i < 2; i++) { /* the same bytes, but now firmware would have to find it */
+    for (int i = 0; i < 2; i++) { /* make it an EFI file; firmware ignores nested signatures */
         load(c, both[i], &b);
         b.ptr[0x80 + 24 + 68] = 10;
         save(c, both[i], &b);
     }
-    assert_rc(CS_DENIED, second_opinion(c, "one.exe", "two.exe", &err));
+    assert_rc(CS_DENIED, verify_independently(c, "one.exe", "two.exe", &err));
     assert_string_equal(err.code, "digest.signature");
 }
 
-/* Any order of signers, kinds and files: what was there is there afterwards. CS_TEST_SEED chooses
- * others. */
+/* Existing signatures survive a random sequence of keys, options and file types. Set CS_TEST_SEED
+ * for another sequence. */
 static void signatures_survive_in_any_order(void **state)
 {
     const struct ctx *c = *state;
@@ -426,12 +430,12 @@ static void signatures_survive_in_any_order(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(firmware_finds_each_signature),
-        cmocka_unit_test(windows_finds_each_signature),
-        cmocka_unit_test(entries_of_any_kind_stay),
-        cmocka_unit_test(what_is_left_of_a_signature_is_replaced),
-        cmocka_unit_test(what_takes_no_other_is_refused),
-        cmocka_unit_test(the_second_implementation_counts),
+        cmocka_unit_test(appends_table_entry_to_efi_file),
+        cmocka_unit_test(nests_signature_in_windows_file),
+        cmocka_unit_test(preserves_other_table_entries),
+        cmocka_unit_test(replaces_stale_signature),
+        cmocka_unit_test(rejects_append_to_damaged_table),
+        cmocka_unit_test(verifier_detects_lost_signature),
         cmocka_unit_test(signatures_survive_in_any_order),
     };
     return cmocka_run_group_tests(tests, signing_setup, signing_teardown);

@@ -1,5 +1,5 @@
-/* The traps that other signers fell into: each row is a made-up PE file that has to come out
- * signed, with nothing else changed, or has to be refused. osslsigncode judges.
+/* Tests irregular PE files that other signing tools have mishandled. Each synthetic file must
+ * either be signed with nothing else changed, or be rejected. osslsigncode verifies the results.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "made_pe.h"
@@ -50,7 +50,7 @@ static size_t entry_of(const struct made_pe *m, const struct made_layout *l)
     return l->header + 24 + (m->wide ? 112U : 96U) + 32;
 }
 
-/* ImageHlp's checksum, a word at a time, as its documentation says it. */
+/* Computes ImageHlp's checksum one word at a time, as its documentation describes. */
 static uint32_t checksum_of(const struct cs_buf *b, size_t field)
 {
     uint32_t sum = 0;
@@ -82,7 +82,7 @@ static void sign_row(const struct ctx *c, const struct made_pe *m, struct made *
     sign_file(c, out->in, out->out, &(struct job){m->wide ? 1 : 0, "sha256", false}, &out->digest);
 }
 
-static void each_trap_is_signed_and_nothing_else_changes(void **state)
+static void signs_irregular_files_without_other_changes(void **state)
 {
     const struct ctx *c = *state;
     for (size_t i = 0; i < ROWS; i++) {
@@ -125,8 +125,8 @@ static void digest_of(const struct ctx *c, const struct cs_buf *file, uint8_t ou
     cs_arena_free(a);
 }
 
-/* A byte anywhere but in the checksum and the directory entry changes the digest: gap, padding,
- * overlay and container included. */
+/* Changing a byte outside the checksum and the directory entry changes the digest. That includes
+ * gaps, padding, the overlay and the container. */
 static void every_byte_is_covered(void **state)
 {
     const struct ctx *c = *state;
@@ -234,7 +234,7 @@ static void rejects_burn_bundle_with_attached_container(void **state)
     CS_AUTO_BUF file = CS_BUF_INIT(1 << 20);
     build_burn(BURN_ATTACHED_CONTAINER, &file, &l);
     assert_refused(c, &file, "pe.burn_bundle");
-    /* A bundle that is only looked at, not signed, is accepted. */
+    /* A bundle that is only inspected, not signed, is accepted. */
     path_in(c, "refused.exe", path);
     CS_AUTO_FD fd = open(path, O_RDONLY);
     assert_ok(cs_format_pe.inspect(CS_WHOLE(fd), NULL, 0, a, &seen, &err), &err);
@@ -263,8 +263,8 @@ static void signs_detached_burn_engine_and_reattached_bundle(void **state)
     assert_memory_equal(file.ptr + engine_end, attached, sizeof(attached));
 }
 
-/* A bundle whose engine was signed and then got a container behind it, and anything else after the
- * table: nothing would cover those bytes. */
+/* No signature would cover bytes after the certificate table, such as a container appended to a
+ * signed bundle engine. */
 static void bytes_after_the_table_are_refused(void **state)
 {
     const struct ctx *c = *state;
@@ -290,7 +290,7 @@ static void mz_without_pe_is_refused(void **state)
     assert_refused(c, &file, "pe.not_pe");
 }
 
-/* A section that claims more than the padding it may lack. */
+/* A section may lack its padding, but no more than that. */
 static void a_section_out_of_range_is_refused(void **state)
 {
     const struct ctx *c = *state;
@@ -305,7 +305,7 @@ static void a_section_out_of_range_is_refused(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_trap_is_signed_and_nothing_else_changes),
+        cmocka_unit_test(signs_irregular_files_without_other_changes),
         cmocka_unit_test(every_byte_is_covered),
         cmocka_unit_test(a_burn_bundle_keeps_its_container),
         cmocka_unit_test(rejects_burn_bundle_with_attached_container),

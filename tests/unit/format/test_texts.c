@@ -1,4 +1,4 @@
-/* Texts in a signature that people are shown: osslsigncode reads them back.
+/* Tests the descriptions in a signature that users see, by reading them back with osslsigncode.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "made_pe.h"
@@ -11,7 +11,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* [0] BMPString, in the words of iconv: Windows writes and reads UTF-16 there. */
+/* Asserts that the file has 'text' as a [0] BMPString. Windows reads and writes UTF-16 there, so
+ * iconv supplies the expected bytes. */
 static void assert_utf16_in(const char *file, const char *text)
 {
     struct cs_err err = {0};
@@ -32,13 +33,13 @@ static void assert_utf16_in(const char *file, const char *text)
         fail_msg("'%s' is not in the signature", text);
 }
 
-/* What Windows shows when it asks whether to run the file. */
+/* Windows shows the description when it asks whether to run the file. */
 static void descriptions_hold_any_character(void **state)
 {
     const struct ctx *c = *state;
     static const struct {
         const char *text;
-        bool beyond; /* the first 65536 characters: osslsigncode prints no such text */
+        bool beyond; /* has characters above U+FFFF, which osslsigncode does not print */
     } rows[] = {{"Rocket \U0001f680 1.0", true},
                 {"\u65e5\u672c\u8a9e", false},
                 {"\u65e5\u672c\u8a9e \U00020bb7", true},
@@ -61,13 +62,13 @@ static void descriptions_hold_any_character(void **state)
         const char *const argv[] = {"osslsigncode", "verify", "-CAfile", ca, "-in", out, NULL};
         struct cs_format_digest digest;
         char want[200];
-        CS_AUTO_BUF said = CS_BUF_INIT(1 << 20);
+        CS_AUTO_BUF output = CS_BUF_INIT(1 << 20);
         sign_file_described(c, in, out, &j, rows[i].text, &digest);
-        assert_int_equal(harness_run(argv, &said), 0);
+        assert_int_equal(harness_run(argv, &output), 0);
         assert_utf16_in(out, rows[i].text);
         snprintf(want, sizeof(want), "Text description: %s\n", rows[i].text);
-        if (!rows[i].beyond && strstr(cs_buf_cstr(&said), want) == NULL)
-            fail_msg("'%s': %s", rows[i].text, cs_buf_cstr(&said));
+        if (!rows[i].beyond && strstr(cs_buf_cstr(&output), want) == NULL)
+            fail_msg("'%s': %s", rows[i].text, cs_buf_cstr(&output));
     }
 }
 

@@ -1,5 +1,6 @@
-/* ZIP archives with whatever can be wrong with them: each is refused by name, and what is right is
- * listed, read and written again. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the ZIP container. Each defect must be rejected with its own error, and valid archives must
+ * be listed, read and repacked.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "made_zip.h"
 
@@ -21,10 +22,10 @@ struct refused {
     const char *name;
     struct made_zip zip;
     const char *code;
-    const char *said; /* part of the message */
+    const char *said; /* expected substring of the message */
 };
 
-/* An entry between two others. */
+/* Builds an archive with the given entry between two regular ones. */
 #define ONE(...) .zip = {.entries = {{.name = "a.txt"}, {__VA_ARGS__}, {.name = "z.txt"}}}
 
 static const struct refused rows[] = {
@@ -152,10 +153,10 @@ static const struct refused rows[] = {
      "leads out"},
 };
 
-/* What is right, though not every tool makes it, and how it is called. */
+/* Unusual entries and their expected paths. A NULL path means that the entry is rejected. */
 static const struct named {
     struct made_entry entry;
-    const char *path; /* a folder's text is "" */
+    const char *path; /* for a folder, entry.text is "" */
 } named[] = {
     {{.name = "b/c.txt"}, "b/c.txt"},
     {{.name = "b/", .text = ""}, "b"},
@@ -167,14 +168,14 @@ static const struct named {
     {{.name = "..b/c..d"}, "..b/c..d"},
     {{.name = "\x81\x9b"}, "ü¢"},                /* DOS */
     {{.name = "\xc3\xa9", .host = 3}, "é"},      /* Unix */
-    {{.name = "\xc3\xa9"}, "├⌐"},                /* nobody says that it is UTF-8 */
-    {{.name = "\xc3\xa9", .flags = 0x800}, "é"}, /* somebody does */
-    {{.name = "\x81", .host = 3}, "ü"},          /* not UTF-8, whoever wrote it */
+    {{.name = "\xc3\xa9"}, "├⌐"},                /* not marked as UTF-8 */
+    {{.name = "\xc3\xa9", .flags = 0x800}, "é"}, /* marked as UTF-8 */
+    {{.name = "\x81", .host = 3}, "ü"},          /* invalid UTF-8, on any host */
     {{.name = "b", .extra = MADE("up\7\0\1\xf9\xef\xbe\x71\xc3\xa9")}, "é"},
-    {{.name = "c", .extra = MADE("up\7\0\1\xf9\xef\xbe\x71\xc3\xa9")}, "c"}, /* renamed since */
+    {{.name = "c", .extra = MADE("up\7\0\1\xf9\xef\xbe\x71\xc3\xa9")}, "c"}, /* stale field */
     {{.name = "b", .extra = MADE("\xfe\xca\0\0\0\0\0")}, "b"},               /* zipalign */
     {{.name = "b", .extra = MADE("\1\0\20\0\13\0\0\0\0\0\0\0\13\0\0\0\0\0\0\0")},
-     "b"}, /* both sizes twice */
+     "b"}, /* both sizes stored twice */
     {{.name = "b", .method = 8, .descriptor = 12}, "b"},
     {{.name = "b", .method = 8, .descriptor = 16}, "b"},
     {{.name = "b", .method = 8, .descriptor = 20}, "b"},
@@ -183,7 +184,7 @@ static const struct named {
     {{.name = "b", .mode = LINK, .text = "d/e"}, "b"},
 };
 
-/* The archive as part of a file, as one inside another is. */
+/* Places the archive in the middle of a file, as a nested archive would be. */
 static struct cs_part part_of(const struct cs_buf *b)
 {
     const int fd = memfd_create("zip", MFD_CLOEXEC);
@@ -194,7 +195,7 @@ static struct cs_part part_of(const struct cs_buf *b)
     return (struct cs_part){.fd = fd, .at = 6, .size = b->len};
 }
 
-/* An archive that is open. */
+/* An open archive. */
 struct opened {
     struct cs_part all;
     struct cs_buf bytes;
@@ -224,7 +225,7 @@ static void opened_done(struct opened *o)
 }
 #define OPENED CS_CLEANUP(opened_done) struct opened
 
-static void test_refuses(void **state)
+static void rejects_malformed_archives(void **state)
 {
     (void)state;
     unsigned wrong = 0;
@@ -241,12 +242,13 @@ static void test_refuses(void **state)
     assert_int_equal(0, wrong);
 }
 
-static enum cs_rc take(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
+static enum cs_rc append_to_buf(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
 {
     return cs_buf_add(ctx, p, n, err);
 }
 
-static enum cs_rc keep(void *ctx, const struct cs_entry *e, struct cs_part *out, struct cs_err *err)
+static enum cs_rc keep_content(void *ctx, const struct cs_entry *e, struct cs_part *out,
+                               struct cs_err *err)
 {
     (void)ctx;
     (void)e;
@@ -255,10 +257,10 @@ static enum cs_rc keep(void *ctx, const struct cs_entry *e, struct cs_part *out,
     return CS_OK;
 }
 
-/* Written again without a change, behind something else, it has the same bytes. */
-static void stays(struct opened *o)
+/* Asserts that repacking without changes, at a nonzero offset, reproduces the same bytes. */
+static void assert_repack_identical(struct opened *o)
 {
-    const struct cs_repack with = {.content = keep};
+    const struct cs_repack with = {.content = keep_content};
     CS_AUTO_FD fd = memfd_create("again", MFD_CLOEXEC);
     struct cs_spool to = {.fd = fd};
     CS_AUTO_BUF again = CS_BUF_INIT(1 << 20);
@@ -270,7 +272,7 @@ static void stays(struct opened *o)
     assert_memory_equal(o->bytes.ptr, again.ptr, o->bytes.len);
 }
 
-static void test_names(void **state)
+static void normalizes_entry_names(void **state)
 {
     (void)state;
     for (size_t i = 0; i < sizeof(named) / sizeof(named[0]); i++) {
@@ -293,16 +295,16 @@ static void test_names(void **state)
         assert_int_equal(row->entry.text != NULL && row->entry.text[0] == '\0', e->folder);
         assert_true(cs_bytes_eq(cs_bytes_str(row->entry.name), e->name));
         assert_int_equal(1, e->number);
-        assert_ok(cs_format_zip.container->read(&o.all, e, take, &text, &o.err), &o.err);
+        assert_ok(cs_format_zip.container->read(&o.all, e, append_to_buf, &text, &o.err), &o.err);
         assert_string_equal(row->entry.text == NULL ? "a few words" : row->entry.text,
                             text.len == 0 ? "" : cs_buf_cstr(&text));
-        stays(&o);
+        assert_repack_identical(&o);
     }
 }
 
 static const struct limited {
     struct made_zip zip;
-    const char *code; /* NULL: it is accepted */
+    const char *code; /* NULL if the archive is accepted */
 } limited[] = {
     {{.entries = {{.name = "a"}, {.name = "b"}, {.name = "c"}, {.name = "d"}}}, NULL},
     {{.entries = {{.name = "a", .method = 8, .size = 99989}}}, NULL},
@@ -311,7 +313,7 @@ static const struct limited {
     {{.entries = {{.name = "a", .method = 8, .size = 20 << 20}}}, "unpack.ratio"},
 };
 
-static void test_limits(void **state)
+static void enforces_unpack_limits(void **state)
 {
     (void)state;
     for (size_t i = 0; i < sizeof(limited) / sizeof(limited[0]); i++) {
@@ -319,7 +321,7 @@ static void test_limits(void **state)
         const enum cs_rc rc = open_zip(&o, &limited[i].zip);
         assert_rc(limited[i].code == NULL ? CS_OK : CS_LIMIT, rc);
         assert_string_equal(limited[i].code == NULL ? "" : limited[i].code, o.err.code);
-        if (rc != CS_OK) /* what was left is as before */
+        if (rc != CS_OK) /* a failure leaves the limits unchanged */
             assert_int_equal(4, o.left.entries);
     }
     OPENED o;
@@ -331,7 +333,7 @@ static void test_limits(void **state)
     assert_string_equal("unpack.entries", o.err.code);
 }
 
-/* What is found when an entry is read. */
+/* Defects that are detected only when the entry is read. */
 static const struct damaged {
     struct made_entry entry;
     const char *said;
@@ -343,7 +345,7 @@ static const struct damaged {
     {{.name = "a", .method = 8, .behind = MADE("hidden")}, "more bytes stand behind"},
 };
 
-static void test_reads_what_is_claimed(void **state)
+static void rejects_damaged_entry_data(void **state)
 {
     (void)state;
     for (size_t i = 0; i < sizeof(damaged) / sizeof(damaged[0]); i++) {
@@ -369,8 +371,8 @@ static enum cs_rc add_file(void *ctx, size_t i, const char **path, struct cs_par
     return CS_OK;
 }
 
-/* Files that are added have names that the archive could have had, and has not. */
-static void test_added(void **state)
+/* An added file must have a valid path that the archive does not already use. */
+static void validates_paths_of_added_files(void **state)
 {
     (void)state;
     static const struct {
@@ -387,7 +389,7 @@ static void test_added(void **state)
         const struct made_zip zip = {.entries = {{.name = "a.txt"}}};
         const char *paths[3];
         memcpy(paths, added[i].paths, sizeof(paths));
-        const struct cs_repack with = {.ctx = paths, .content = keep, .added = add_file};
+        const struct cs_repack with = {.ctx = paths, .content = keep_content, .added = add_file};
         OPENED o;
         CS_AUTO_FD fd = memfd_create("new", MFD_CLOEXEC);
         assert_ok(open_zip(&o, &zip), &o.err);
@@ -404,8 +406,8 @@ static void test_added(void **state)
     }
 }
 
-/* Whatever allocation fails: an error, and nothing lost. */
-static void test_without_memory(void **state)
+/* A failure of any allocation must return an error and leak nothing. */
+static void survives_allocation_failures(void **state)
 {
     (void)state;
     const struct made_zip zip = {.entries = {{.name = "a", .method = 8}, {.name = "b"}}};
@@ -413,7 +415,7 @@ static void test_without_memory(void **state)
     for (unsigned long n = 1; rc != CS_OK; n++) {
         OPENED o;
         CS_AUTO_FD fd = memfd_create("room", MFD_CLOEXEC);
-        const struct cs_repack with = {.content = keep};
+        const struct cs_repack with = {.content = keep_content};
         assert_ok(open_zip(&o, &zip), &o.err);
         CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
         struct cs_unpack left = {.entries = 2, .bytes = 100};
@@ -434,9 +436,12 @@ static void test_without_memory(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_refuses), cmocka_unit_test(test_names),
-        cmocka_unit_test(test_limits),  cmocka_unit_test(test_reads_what_is_claimed),
-        cmocka_unit_test(test_added),   cmocka_unit_test(test_without_memory),
+        cmocka_unit_test(rejects_malformed_archives),
+        cmocka_unit_test(normalizes_entry_names),
+        cmocka_unit_test(enforces_unpack_limits),
+        cmocka_unit_test(rejects_damaged_entry_data),
+        cmocka_unit_test(validates_paths_of_added_files),
+        cmocka_unit_test(survives_allocation_failures),
     };
     return cmocka_run_group_tests_name("zip", tests, NULL, NULL);
 }

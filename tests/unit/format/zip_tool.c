@@ -1,8 +1,8 @@
-/* The ZIP container for test_zip_tools.py, or another one (COUNTERSIGN_FORMAT=cab-file):
- *   list FILE                        a line an entry: kind, size, packed, name in hex, path
- *   read FILE PATH                   the entry, on stdout
- *   repack IN OUT [PATH=FILE...] [+PATH=FILE...]   other content, and added files
- * With COUNTERSIGN_CONFINED set, in the parser's sandbox.
+/* Exposes the ZIP container, or another (COUNTERSIGN_FORMAT=cab-file), to test_zip_tools.py.
+ *   list FILE        print a line per entry: kind, size, packed size, name in hex, path
+ *   read FILE PATH   write the entry to standard output
+ *   repack IN OUT [PATH=FILE...] [+PATH=FILE...]   replace entries, and add those marked with +
+ * If COUNTERSIGN_CONFINED is set, the tool runs in the parser's sandbox.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "base/hex.h"
@@ -22,7 +22,7 @@ enum { MOST = 64 };
 struct changes {
     char *const *at;
     size_t n;
-    int fd[MOST]; /* opened before the sandbox */
+    int fd[MOST]; /* opened before entering the sandbox */
 };
 
 static const char *change_path(const char *text, bool added, size_t *len)
