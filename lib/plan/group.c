@@ -1,5 +1,6 @@
-/* Tries patterns from the widest to the file's own name, and takes the first that means no other
- * file; see group.h. SPDX-License-Identifier: Apache-2.0 */
+/* Tries patterns from the broadest down to the file's own name, and picks the first that matches no
+ * unwanted file; see group.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "group.h"
 
 #include "base/str.h"
@@ -9,27 +10,27 @@
 #include <string.h>
 
 enum {
-    REFUSED = 256,    /* patterns that are remembered: neighbours try the same ones */
-    MANY_FOLDERS = 4, /* from here on they are named by "**" */
-    LONGEST = 2000    /* a path that is not written out */
+    REFUSED = 256,    /* rejected patterns to cache; adjacent files try the same ones */
+    MANY_FOLDERS = 4, /* use "**" from this many folders up */
+    LONGEST = 2000    /* patterns of this length are rejected */
 };
 
 struct work {
     const struct glance *archive;
     struct group_of of;
-    bool *taken; /* for each file; NULL: none is */
+    bool *taken; /* by file: already covered by a pattern; may be NULL */
     const char *refused[REFUSED];
     size_t n_refused;
     struct cs_arena *a;
 };
 
-/* A pattern that grows; what has no room makes it no pattern at all. */
+/* A pattern being built. After an overflow, n is sizeof(at) and the pattern is unusable. */
 struct text {
     char at[LONGEST];
     size_t n;
 };
 
-static void add(struct text *t, const char *s, size_t n)
+static void append_text(struct text *t, const char *s, size_t n)
 {
     if (t->n + n >= sizeof(t->at)) {
         t->n = sizeof(t->at);
@@ -40,35 +41,35 @@ static void add(struct text *t, const char *s, size_t n)
     t->at[t->n] = '\0';
 }
 
-/* One character that stands for itself. */
+/* Appends one character, escaping it if it is a wildcard. */
 static void add_literally(struct text *t, char c)
 {
     const char class[] = {'[', c, ']'};
     if (strchr("*?[", c) != NULL)
-        add(t, class, sizeof(class));
+        append_text(t, class, sizeof(class));
     else
-        add(t, &c, 1);
+        append_text(t, &c, 1);
 }
 
-/* A piece of a path; 'versions': with "*" for version numbers. */
+/* Appends part of a path. With 'versions', version numbers become "*". */
 static void add_path(struct text *t, const char *s, size_t n, bool versions)
 {
     const char *end = s + n;
-    bool inside = false; /* a number goes on, which was none of a version */
+    bool inside = false; /* within a number that did not start a version */
     while (s < end) {
         const size_t version = versions && !inside ? cs_version_len(s) : 0;
         inside = strchr("0123456789.", *s) != NULL;
         if (version > 0)
-            add(t, "*", 1);
+            append_text(t, "*", 1);
         else
             add_literally(t, *s);
         s += version > 0 ? version : 1;
     }
 }
 
-/* --- what a pattern takes --------------------------------------------------------------------- */
+/* --- evaluating a pattern --------------------------------------------------------------------- */
 
-static bool is_one(const struct work *w, const struct glance *f)
+static bool is_selected(const struct work *w, const struct glance *f)
 {
     return f->fate == w->of.fate && strcmp(f->element, w->of.element) == 0 &&
            glance_holds(f) == w->of.holds;
@@ -88,8 +89,9 @@ static size_t folder_length(const char *path)
     return (size_t)(cs_path_name(path) - path);
 }
 
-/* How many files it takes, 'least' at least in so many folders; 0: not this one. */
-static size_t takes(struct work *w, const char *pattern, size_t least, size_t folders)
+/* Returns the number of files that 'pattern' matches. Returns 0 if it matches an unwanted file,
+ * fewer than 'least' files, or files in fewer than 'folders' folders. */
+static size_t count_matches(struct work *w, const char *pattern, size_t least, size_t folders)
 {
     const char *before = NULL;
     size_t n = 0;
@@ -100,7 +102,7 @@ static size_t takes(struct work *w, const char *pattern, size_t least, size_t fo
         const struct glance *f = &w->archive->files[i];
         if (!cs_artifact_matches(pattern, f->path))
             continue;
-        if (!is_one(w, f) || (w->taken != NULL && w->taken[i])) {
+        if (!is_selected(w, f) || (w->taken != NULL && w->taken[i])) {
             n = 0;
             break;
         }
@@ -111,44 +113,46 @@ static size_t takes(struct work *w, const char *pattern, size_t least, size_t fo
     }
     if (n >= least && in >= folders)
         return n;
+    /* A pattern that matches one file is not cached, because it may still serve as that file's
+     * name. */
     const char *copy = n == 1 ? NULL : cs_arena_strdup(w->a, pattern);
-    if (copy != NULL) /* one file alone may still have it as its name */
+    if (copy != NULL)
         w->refused[w->n_refused++ % REFUSED] = copy;
     return 0;
 }
 
 /* --- candidates ------------------------------------------------------------------------------- */
 
-/* ".dll"; "" when it has none. */
-static const char *ending(const char *path)
+/* Returns the extension, such as ".dll", or "" if there is none. */
+static const char *extension_of(const char *path)
 {
     const char *name = path + folder_length(path);
     const char *dot = strrchr(name, '.');
     return dot == NULL || dot == name ? "" : dot;
 }
 
-/* "a/ ** /x.dll" below the nearest folder with many in it. */
+/* Tries a recursive "**" pattern for the extension in each ancestor folder, nearest first. */
 static size_t try_below(struct work *w, const char *path, bool versions, struct text *t)
 {
-    const char *dot = ending(path);
+    const char *dot = extension_of(path);
     for (size_t at = folder_length(path); at > 0;) {
         const char *above = at < 2 ? NULL : memrchr(path, '/', at - 1);
         at = above == NULL ? 0 : (size_t)(above + 1 - path);
         t->n = 0;
         add_path(t, path, at, versions);
-        add(t, "**/*", 4);
+        append_text(t, "**/*", 4);
         add_path(t, dot, strlen(dot), false);
-        const size_t n = t->n < sizeof(t->at) ? takes(w, t->at, 2, MANY_FOLDERS) : 0;
+        const size_t n = t->n < sizeof(t->at) ? count_matches(w, t->at, 2, MANY_FOLDERS) : 0;
         if (n > 0)
             return n;
     }
     return 0;
 }
 
-/* "a/b/ *.dll", "a/b/Microsoft.*.dll". */
+/* Tries "*.dll" and then "Microsoft.*.dll" style patterns in the file's own folder. */
 static size_t try_folder(struct work *w, const char *path, bool versions, struct text *t)
 {
-    const char *dot = ending(path);
+    const char *dot = extension_of(path);
     const size_t folder = folder_length(path);
     const size_t family = strcspn(path + folder, ".-_");
     for (int named = 0; named < 2; named++) {
@@ -156,29 +160,29 @@ static size_t try_folder(struct work *w, const char *path, bool versions, struct
         add_path(t, path, folder, versions);
         if (named)
             add_path(t, path + folder, family + 1, false);
-        add(t, "*", 1);
+        append_text(t, "*", 1);
         add_path(t, dot, strlen(dot), false);
         const bool shorter = !named || path + folder + family < dot;
-        const size_t n = t->n < sizeof(t->at) && shorter ? takes(w, t->at, 2, 1) : 0;
+        const size_t n = t->n < sizeof(t->at) && shorter ? count_matches(w, t->at, 2, 1) : 0;
         if (n > 0)
             return n;
     }
     return 0;
 }
 
-/* Its own name, without the version if no other file has it then. */
+/* Uses the file's own path, with "*" for version numbers if that matches no other file. */
 static void choose_name(struct work *w, const char *path, struct text *t)
 {
     t->n = 0;
     add_path(t, path, strlen(path), true);
-    if (t->n < sizeof(t->at) && strcmp(t->at, path) != 0 && takes(w, t->at, 1, 1) == 1)
+    if (t->n < sizeof(t->at) && strcmp(t->at, path) != 0 && count_matches(w, t->at, 1, 1) == 1)
         return;
     t->n = 0;
     add_path(t, path, strlen(path), false);
 }
 
-/* The widest pattern for this file, and what it takes. */
-static size_t choose(struct work *w, const char *path, struct text *t)
+/* Puts the broadest pattern for this file in 't' and returns how many files it matches. */
+static size_t choose_pattern(struct work *w, const char *path, struct text *t)
 {
     for (int exact = 0; exact < 2; exact++) {
         size_t n = try_below(w, path, !exact, t);
@@ -190,8 +194,8 @@ static size_t choose(struct work *w, const char *path, struct text *t)
     return 1;
 }
 
-static enum cs_rc keep(const struct text *t, const char *path, struct cs_arena *a, const char **out,
-                       struct cs_err *err)
+static enum cs_rc copy_pattern(const struct text *t, const char *path, struct cs_arena *a,
+                               const char **out, struct cs_err *err)
 {
     if (t->n >= sizeof(t->at))
         return cs_err_code(err, CS_LIMIT, "suggest.path", "%.200s: its path is too long", path);
@@ -211,15 +215,15 @@ enum cs_rc group_files(const struct glance *archive, const struct group_of *of, 
         return nomem(err);
     for (size_t i = 0; i < archive->n_files; i++) {
         const struct glance *f = &archive->files[i];
-        if (!is_one(&w, f) || w.taken[i])
+        if (!is_selected(&w, f) || w.taken[i])
             continue;
-        const size_t takes_n = choose(&w, f->path, &t);
+        const size_t matched = choose_pattern(&w, f->path, &t);
         const char *pattern = NULL;
-        CS_TRY(keep(&t, f->path, a, &pattern, err));
-        for (size_t k = i; k < archive->n_files && takes_n > 1; k++)
+        CS_TRY(copy_pattern(&t, f->path, a, &pattern, err));
+        for (size_t k = i; k < archive->n_files && matched > 1; k++)
             w.taken[k] = w.taken[k] || cs_artifact_matches(pattern, archive->files[k].path);
         w.taken[i] = true;
-        list[count++] = (struct group){.pattern = pattern, .n = takes_n, .note = f->note};
+        list[count++] = (struct group){.pattern = pattern, .n = matched, .note = f->note};
     }
     *out = list;
     *n = count;
@@ -233,5 +237,5 @@ enum cs_rc group_name(const struct glance *archive, size_t i, struct cs_arena *a
     struct work w = {.archive = archive, .of = {f->element, f->fate, glance_holds(f)}, .a = a};
     struct text t = {.n = 0};
     choose_name(&w, archive->files[i].path, &t);
-    return keep(&t, archive->files[i].path, a, out, err);
+    return copy_pattern(&t, archive->files[i].path, a, out, err);
 }

@@ -1,23 +1,27 @@
-/* Few patterns for many files. Inside lib/plan only. SPDX-License-Identifier: Apache-2.0 */
+/* Finds a small set of path patterns that covers many files. Private to lib/plan.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "glance.h"
 
+/* One pattern. 'note' is the note of the first file that it matches. */
 struct group {
     const char *pattern;
-    size_t n; /* files that it takes */
+    size_t n; /* number of files that it matches */
     const char *note;
 };
 
-/* Files of one element and one fate. */
+/* Selects the files with one element and one action. */
 struct group_of {
     const char *element;
     enum glance_fate fate;
-    bool holds; /* with files in them that are described, too */
+    bool holds; /* required result of detect_has_content() */
 };
-/* Patterns that take each of them once, and no other file of the archive: by folder and extension
- * where that is possible, with "*" for version numbers. In the order of the archive. */
+/* Returns in *out, allocated in 'a', *n patterns that match each file selected by 'of' exactly once
+ * and no other file of 'archive'. Patterns use folder and extension where possible, have "*" for
+ * version numbers, and are in archive order. Returns CS_LIMIT ("suggest.path") if a path is too
+ * long. */
 enum cs_rc group_files(const struct glance *archive, const struct group_of *of, struct cs_arena *a,
                        struct group **out, size_t *n, struct cs_err *err) CS_MUST_CHECK;
-/* A pattern that takes that one file of the archive alone. */
+/* Returns in *out a pattern that matches only file i of 'archive'. Fails like group_files(). */
 enum cs_rc group_name(const struct glance *archive, size_t i, struct cs_arena *a, const char **out,
                       struct cs_err *err) CS_MUST_CHECK;

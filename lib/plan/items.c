@@ -1,4 +1,4 @@
-/* Items of a manifest; see items.h.
+/* Collects and serializes the items of a manifest; see items.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "items.h"
 
@@ -28,7 +28,7 @@ Item *items_add(struct items *list)
     return &m->item;
 }
 
-/* Never NULL: an item without a text has an empty one. */
+/* Maps NULL to "", because the string fields of an item must not be NULL. */
 static char *text(const char *s)
 {
     return cs_field_text(s == NULL ? "" : s);

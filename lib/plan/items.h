@@ -1,4 +1,4 @@
-/* The manifest, item by item. Inside lib/plan only.
+/* Builds a manifest one item at a time. Private to lib/plan.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "config/artifact.h"
@@ -6,23 +6,27 @@
 #include "proto/evidence.pb-c.h"
 #include "proto/jobs.pb-c.h"
 
+/* A short name for the generated type. */
 typedef Cs__Evidence__ManifestItem Item;
 
+/* The items so far. Set 'a' and zero the other members. */
 struct items {
     struct cs_arena *a;
     struct made *first;
-    struct made **last; /* where the next one goes */
+    struct made **last; /* where the next node is linked */
     size_t n;
 };
 
-/* The next item, with its id; NULL without memory. In the arena. */
+/* Appends an empty item with the next ID, allocated in list->a. Returns NULL if out of memory. */
 Item *items_add(struct items *list);
 
-/* What becomes of the item: one use of the key. 'description' may be NULL. */
+/* Marks 'it' for one signing operation, with the options of directive 'd' and the certificate of
+ * 'job'. 'description' may be NULL. The strings are borrowed, not copied. */
 enum cs_rc item_sign(Item *it, const struct cs_directive *d, const char *description,
                      const Cs__Jobs__InspectionJob *job, struct cs_arena *a,
                      struct cs_err *err) CS_MUST_CHECK;
 
-/* All of them, the first being the artifact. CS_LIMIT "manifest.too_large". */
+/* Serializes the manifest into list->a. The first item must be the artifact. Returns CS_LIMIT
+ * ("manifest.too_large") if it exceeds CS_PLAN_MAX_BYTES. */
 enum cs_rc items_pack(const struct items *list, uint32_t rules, const Cs__Jobs__InspectionJob *job,
                       struct cs_bytes *out, struct cs_err *err) CS_MUST_CHECK;

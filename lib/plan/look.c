@@ -1,4 +1,4 @@
-/* Inspects files, and holds what it finds against the configuration; see look.h.
+/* Inspects files and checks the results against the artifact configuration; see look.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "look.h"
 
@@ -15,13 +15,13 @@ struct look {
     struct look *next;
     const struct cs_format *format;
     const char *algorithm;
-    bool append;       /* as it was asked */
-    bool stays;        /* existing signatures do */
-    bool more_signers; /* than inspection counts */
-    Item *facts;       /* of the first file with these bytes */
+    bool append;       /* appending was requested */
+    bool stays;        /* existing signatures will be kept */
+    bool more_signers; /* the file has more than CS_MAX_SIGNERS */
+    Item *facts;       /* the item of the first file with this content */
 };
 
-static const struct cs_directive *directive(const struct cs_element *e, const char *name)
+static const struct cs_directive *find_directive(const struct cs_element *e, const char *name)
 {
     for (size_t i = 0; i < e->n_directives; i++) {
         if (strcmp(e->directives[i].name, name) == 0)
@@ -30,10 +30,11 @@ static const struct cs_directive *directive(const struct cs_element *e, const ch
     return NULL;
 }
 
-/* --- facts ------------------------------------------------------------------------------------ */
+/* --- inspection results ----------------------------------------------------------------------- */
 
-/* A text that outlives the file's own arena; 'ok' remembers that there was no room. */
-static char *keep(struct looks *l, const char *s, bool *ok)
+/* Copies a string out of the scratch arena, reusing a recent copy if possible. Clears *ok if out of
+ * memory. */
+static char *intern_string(struct looks *l, const char *s, bool *ok)
 {
     unsigned hash = 0;
     if (s == NULL || s[0] == '\0')
@@ -47,7 +48,7 @@ static char *keep(struct looks *l, const char *s, bool *ok)
     return *known;
 }
 
-static ProtobufCBinaryData keep_bytes(struct cs_arena *a, const void *p, size_t n, bool *ok)
+static ProtobufCBinaryData copy_bytes(struct cs_arena *a, const void *p, size_t n, bool *ok)
 {
     void *copy = cs_arena_memdup(a, p, n);
     *ok = *ok && copy != NULL;
@@ -62,8 +63,8 @@ static bool put_digests(Item *it, struct looks *l, const struct cs_inspected *in
     it->digests = cs_arena_alloc(a, in->n_digests * sizeof(*it->digests) + 1);
     for (size_t i = 0; ok && it->digests != NULL && i < in->n_digests; i++) {
         cs__evidence__format_digest__init(&d[i]);
-        d[i].algorithm = keep(l, in->digests[i].algorithm, &ok);
-        d[i].digest = keep_bytes(a, in->digests[i].bytes, in->digests[i].len, &ok);
+        d[i].algorithm = intern_string(l, in->digests[i].algorithm, &ok);
+        d[i].digest = copy_bytes(a, in->digests[i].bytes, in->digests[i].len, &ok);
         it->digests[it->n_digests++] = &d[i];
     }
     return ok && it->digests != NULL;
@@ -76,8 +77,8 @@ static bool put_version(Item *it, struct looks *l, const struct cs_inspected *in
     it->version = cs_arena_alloc(l->a, in->n_version * sizeof(*it->version) + 1);
     for (size_t i = 0; ok && it->version != NULL && i < in->n_version; i++) {
         cs__common__key_value__init(&kv[i]);
-        kv[i].key = keep(l, in->version[i].name, &ok);
-        kv[i].value = keep(l, in->version[i].value, &ok);
+        kv[i].key = intern_string(l, in->version[i].name, &ok);
+        kv[i].value = intern_string(l, in->version[i].value, &ok);
         it->version[it->n_version++] = &kv[i];
     }
     return ok && it->version != NULL;
@@ -91,17 +92,17 @@ static bool put_signers(Item *it, struct looks *l, const struct cs_inspected *in
     for (size_t i = 0; ok && it->signers != NULL && i < in->n_signers; i++) {
         const struct cs_existing_signer *from = &in->signers[i];
         cs__evidence__existing_signer__init(&s[i]);
-        s[i].subject = keep(l, from->subject, &ok);
-        s[i].issuer = keep(l, from->issuer, &ok);
+        s[i].subject = intern_string(l, from->subject, &ok);
+        s[i].issuer = intern_string(l, from->issuer, &ok);
         s[i].timestamp_ms = from->timestamp_ms;
         s[i].valid = from->valid;
-        s[i].detail = keep(l, from->detail, &ok);
+        s[i].detail = intern_string(l, from->detail, &ok);
         s[i].trust = l->plan->any_signer ? CS__EVIDENCE__EXISTING_SIGNER__TRUST__NOT_JUDGED
                      : from->trusted     ? CS__EVIDENCE__EXISTING_SIGNER__TRUST__TRUSTED
                                          : CS__EVIDENCE__EXISTING_SIGNER__TRUST__NOT_TRUSTED;
-        s[i].root = keep(l, from->root, &ok);
-        s[i].stamped_by = keep(l, from->stamped_by, &ok);
-        s[i].hash = keep(l, from->hash, &ok);
+        s[i].root = intern_string(l, from->root, &ok);
+        s[i].stamped_by = intern_string(l, from->stamped_by, &ok);
+        s[i].hash = intern_string(l, from->hash, &ok);
         it->signers[it->n_signers++] = &s[i];
     }
     return ok && it->signers != NULL;
@@ -119,16 +120,16 @@ static enum cs_rc inspect(struct looks *l, const struct file *f, struct look *k,
     k->more_signers = in.more_signers;
     k->facts->size = in.size;
     if (f->sha256 == NULL)
-        k->facts->sha256 = keep_bytes(l->a, in.sha256, sizeof(in.sha256), &ok);
-    k->facts->machine = keep(l, in.machine, &ok);
-    k->facts->existing_signatures = keep(l, in.existing, &ok);
+        k->facts->sha256 = copy_bytes(l->a, in.sha256, sizeof(in.sha256), &ok);
+    k->facts->machine = intern_string(l, in.machine, &ok);
+    k->facts->existing_signatures = intern_string(l, in.existing, &ok);
     return ok && put_digests(k->facts, l, &in) && put_version(k->facts, l, &in) &&
                    put_signers(k->facts, l, &in)
                ? CS_OK
                : nomem(err);
 }
 
-static bool same(const struct look *k, const struct look *want, const uint8_t *sha256)
+static bool cache_matches(const struct look *k, const struct look *want, const uint8_t *sha256)
 {
     return k->format == want->format && k->append == want->append &&
            (k->algorithm == want->algorithm || (k->algorithm != NULL && want->algorithm != NULL &&
@@ -136,13 +137,13 @@ static bool same(const struct look *k, const struct look *want, const uint8_t *s
            memcmp(k->facts->sha256.data, sha256, 32) == 0;
 }
 
-static enum cs_rc find(struct looks *l, const struct file *f, const struct look *want,
-                       const struct look **out, struct cs_err *err)
+static enum cs_rc inspect_cached(struct looks *l, const struct file *f, const struct look *want,
+                                 const struct look **out, struct cs_err *err)
 {
     struct look **list =
         &l->seen[f->sha256 == NULL ? 0 : (f->sha256[0] | f->sha256[1] << 8) % LOOKS];
     const struct look *k = f->sha256 == NULL ? NULL : *list;
-    while (k != NULL && !same(k, want, f->sha256))
+    while (k != NULL && !cache_matches(k, want, f->sha256))
         k = k->next;
     if (k == NULL) {
         struct look *new = cs_arena_alloc(l->a, sizeof(*new));
@@ -159,7 +160,7 @@ static enum cs_rc find(struct looks *l, const struct file *f, const struct look 
     return CS_OK;
 }
 
-/* --- what the configuration asks for ---------------------------------------------------------- */
+/* --- checks that the configuration requires --------------------------------------------------- */
 
 static const char *version_value(const Item *it, const char *name)
 {
@@ -211,8 +212,8 @@ static enum cs_rc not_trusted(const Cs__Evidence__ExistingSigner *s, struct cs_e
                              "signing certificate");
 }
 
-/* authenticode-verify: there is a signature, and each one is trusted. */
-static enum cs_rc check_incoming(const struct looks *l, const struct look *k, struct cs_err *err)
+/* Implements authenticode-verify: the file must be signed, and every signature must be trusted. */
+static enum cs_rc verify_existing(const struct looks *l, const struct look *k, struct cs_err *err)
 {
     if (k->facts->n_signers == 0)
         return cs_err_code(err, CS_INVALID, "signature.missing",
@@ -234,7 +235,7 @@ static enum cs_rc check_incoming(const struct looks *l, const struct look *k, st
     return CS_OK;
 }
 
-/* Windows installs an app package only if it names whoever signed it. */
+/* Windows installs an app package only if its manifest names the signer as the publisher. */
 static enum cs_rc check_publisher(const struct looks *l, const struct file *f, struct cs_err *err)
 {
     const char *publisher = version_value(f->item, "Publisher");
@@ -244,8 +245,8 @@ static enum cs_rc check_publisher(const struct looks *l, const struct file *f, s
                : cs_msix_publisher_check(publisher, certificate, err);
 }
 
-static enum cs_rc sign(const struct looks *l, const struct file *f, const struct look *k,
-                       const struct cs_directive *d, struct cs_err *err)
+static enum cs_rc plan_signature(const struct looks *l, const struct file *f, const struct look *k,
+                                 const struct cs_directive *d, struct cs_err *err)
 {
     struct cs_directive as = *d;
     const char *text = NULL;
@@ -258,7 +259,7 @@ static enum cs_rc sign(const struct looks *l, const struct file *f, const struct
     return item_sign(f->item, &as, text, l->plan->job, l->a, err);
 }
 
-static void put_facts(Item *it, const Item *facts)
+static void copy_results(Item *it, const Item *facts)
 {
     it->machine = facts->machine;
     it->existing_signatures = facts->existing_signatures;
@@ -273,15 +274,15 @@ static void put_facts(Item *it, const Item *facts)
 enum cs_rc look_at(struct looks *l, const struct cs_format *format, const struct file *f,
                    struct cs_err *err)
 {
-    const struct cs_directive *d = directive(f->match.element, "authenticode-sign");
-    const bool verify = directive(f->match.element, "authenticode-verify") != NULL;
+    const struct cs_directive *d = find_directive(f->match.element, "authenticode-sign");
+    const bool verify = find_directive(f->match.element, "authenticode-verify") != NULL;
     const struct look want = {.format = format,
                               .algorithm = d == NULL ? NULL : d->hash_algorithm,
                               .append = d != NULL && d->append && !f->changes};
     const struct look *k = NULL;
-    CS_TRY(find(l, f, &want, &k, err));
+    CS_TRY(inspect_cached(l, f, &want, &k, err));
     if (k->facts != f->item)
-        put_facts(f->item, k->facts);
+        copy_results(f->item, k->facts);
     if (d == NULL)
         f->item->existing_signatures = cs_field_text(
             f->changes && f->item->n_signers > 0 ? "The signature that it has goes, for files in "
@@ -289,7 +290,7 @@ enum cs_rc look_at(struct looks *l, const struct cs_format *format, const struct
                                                  : "");
     CS_TRY(check_restrictions(l, f, err));
     if (verify)
-        CS_TRY(check_incoming(l, k, err));
+        CS_TRY(verify_existing(l, k, err));
     f->item->verified = verify;
-    return d == NULL ? CS_OK : sign(l, f, k, d, err);
+    return d == NULL ? CS_OK : plan_signature(l, f, k, d, err);
 }

@@ -1,31 +1,36 @@
-/* What inspection says of a file that can be signed, and whether the configuration takes it. Inside
- * lib/plan only. SPDX-License-Identifier: Apache-2.0 */
+/* Inspects a signable file, checks it against the artifact configuration, and fills in its manifest
+ * item. Private to lib/plan.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "items.h"
 #include "match.h"
 #include "plan.h"
 
+/* The sizes of the two hash tables below. */
 enum { LOOKS = 1024, TEXTS = 512 };
 
-/* Files that were looked at, by their hash: the same bytes are read once. */
+/* Caches inspection results by file hash, so that identical files are inspected once. */
 struct looks {
     const struct cs_plan *plan;
-    struct cs_arena *a;     /* for what stays */
-    struct cs_arena *brief; /* for the work on one file: emptied for each */
+    struct cs_arena *a;     /* for results */
+    struct cs_arena *brief; /* scratch memory, reset for each file */
     struct look *seen[LOOKS];
-    char *texts[TEXTS]; /* that were kept lately: most files say the same of themselves */
+    char *texts[TEXTS]; /* recent strings, shared because most files have the same metadata */
 };
 
+/* A file to inspect, with the configuration element that matched it. */
 struct file {
-    bool changes; /* something in it is signed before, and signatures that it had are gone then */
+    bool changes; /* files in it are signed first, which removes its existing signatures */
     const struct cs_part *part;
-    const char *name; /* without folders */
+    const char *name; /* file name without folders */
     struct match match;
     Item *item;
-    const uint8_t *sha256; /* that is in the item already; NULL: not known yet */
+    const uint8_t *sha256; /* the hash already stored in 'item'; NULL if not yet computed */
 };
 
-/* Fills size, hash, digests, version data and signers of f->item, and what signing it will be.
- * Errors do not name the file. */
+/* Inspects 'f' as 'format' and fills in the size, hash, digests, version information, signers and
+ * signing options of f->item. Enforces the element's restrictions ("restriction.mismatch") and
+ * authenticode-verify ("signature.*"). Error messages do not name the file; the caller adds
+ * that. */
 enum cs_rc look_at(struct looks *l, const struct cs_format *format, const struct file *f,
                    struct cs_err *err) CS_MUST_CHECK;

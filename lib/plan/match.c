@@ -1,6 +1,7 @@
-/* Patterns against names: element by element, each in all folders that it is about at once. Links
- * are passed over: what they lead to is taken under its own name. Folders without wildcards are
- * looked up, so a list of a thousand files costs no more than a pattern.
+/* Matches configuration patterns to entry names, one element at a time across all the folders that
+ * the element applies to. Symbolic links are skipped, because their targets are matched under their
+ * own names. Path components without wildcards use binary search, so listing a thousand files costs
+ * no more than one pattern.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "match.h"
 
@@ -11,7 +12,7 @@
 #include <string.h>
 
 enum {
-    MOST_COMPARED = 100000000, /* 20,000 files and 5,000 patterns: a few seconds */
+    MAX_COMPARISONS = 100000000, /* 20,000 files times 5,000 patterns, which takes a few seconds */
     SHOWN = 3,
     LONGEST = 60,
     LIST = SHOWN * (LONGEST + 2) + 8
@@ -21,19 +22,19 @@ struct work {
     const struct names *names;
     struct cs_arena *a;
     struct match *out;
-    char *folder; /* room for the longest name */
+    char *folder; /* buffer that fits the longest name */
     size_t compared;
     struct cs_err *err;
 };
 
-/* Folders that an element's children are about. */
+/* The folders that an element's children apply to. */
 struct folders {
     struct range *at;
     size_t n;
     size_t room;
 };
 
-/* What an include found in one folder. */
+/* The matches of one include in one folder. The first few are kept for error messages. */
 struct found {
     size_t n;
     const char *first[SHOWN];
@@ -43,14 +44,14 @@ struct found {
 static enum cs_rc count_compared(struct work *w, size_t n)
 {
     w->compared += n;
-    if (w->compared <= MOST_COMPARED)
+    if (w->compared <= MAX_COMPARISONS)
         return CS_OK;
     return cs_err_code(w->err, CS_LIMIT, "artifact_configuration.too_slow",
                        "the patterns of the artifact configuration take too long for this "
                        "artifact: use fewer \"**\", above all in a <directory-set> in another");
 }
 
-static void note(struct found *f, const char *path, int len)
+static void record_match(struct found *f, const char *path, int len)
 {
     if (f->n < SHOWN) {
         f->first[f->n] = path;
@@ -59,8 +60,8 @@ static void note(struct found *f, const char *path, int len)
     f->n++;
 }
 
-/* "a.dll, b.dll, ..." */
-static const char *list_of(const struct found *f, char out[LIST])
+/* Formats the first matches as "a.dll, b.dll, ...". */
+static const char *format_matches(const struct found *f, char out[LIST])
 {
     size_t n = 0;
     out[0] = '\0';
@@ -74,8 +75,8 @@ static const char *list_of(const struct found *f, char out[LIST])
     return out;
 }
 
-/* The name in an element's tag, and how to say "files". */
-static const char *kind_of(const struct cs_element *e, size_t n)
+/* Returns the noun for n matches of this element: "file", "files", "folder" or "folders". */
+static const char *noun_for(const struct cs_element *e, size_t n)
 {
     const bool folder = strcmp(e->name, "directory") == 0;
     return folder ? n == 1 ? "folder" : "folders" : n == 1 ? "file" : "files";
@@ -99,21 +100,21 @@ static enum cs_rc check_count(const struct work *w, const struct cs_element *e,
         near_miss(w->names, in, i->path, strcmp(e->name, "directory") == 0, near);
         return cs_err_code(w->err, CS_INVALID, "artifact_configuration.no_match",
                            "line %ld: \"%.100s\" matched %zu %s%s, at least %u %s expected%s",
-                           i->line, i->path, f->n, kind_of(e, f->n), where, i->min_matches,
+                           i->line, i->path, f->n, noun_for(e, f->n), where, i->min_matches,
                            i->min_matches == 1 ? "is" : "are", near);
     }
     return cs_err_code(w->err, CS_INVALID, "artifact_configuration.too_many",
                        "line %ld: \"%.100s\" matched %zu %s%s, at most %u %s expected: %s. "
                        "max-matches=\"unbounded\" takes them all",
-                       i->line, i->path, f->n, kind_of(e, f->n), where, i->max_matches,
-                       i->max_matches == 1 ? "is" : "are", list_of(f, list));
+                       i->line, i->path, f->n, noun_for(e, f->n), where, i->max_matches,
+                       i->max_matches == 1 ? "is" : "are", format_matches(f, list));
 }
 
 /* --- patterns --------------------------------------------------------------------------------- */
 
-/* Goes down the pattern's first folders, as long as no wildcard is in them; what is left of the
+/* Narrows *in by the pattern's leading folders that have no wildcards, and returns the rest of the
  * pattern. */
-static const char *go_down(const struct names *names, const char *pattern, struct range *in)
+static const char *descend(const struct names *names, const char *pattern, struct range *in)
 {
     for (;;) {
         const size_t n = strcspn(pattern, "/");
@@ -124,15 +125,15 @@ static const char *go_down(const struct names *names, const char *pattern, struc
     }
 }
 
-static bool is_plain(const char *pattern)
+static bool is_literal(const char *pattern)
 {
     return strpbrk(pattern, "*?[") == NULL;
 }
 
 /* --- files ------------------------------------------------------------------------------------ */
 
-static enum cs_rc take(const struct work *w, const struct cs_element *e, const struct cs_include *i,
-                       size_t entry)
+static enum cs_rc assign_entry(const struct work *w, const struct cs_element *e,
+                               const struct cs_include *i, size_t entry)
 {
     struct match *m = &w->out[entry];
     const char *path = w->names->entries->at[entry].path;
@@ -151,13 +152,14 @@ static enum cs_rc take(const struct work *w, const struct cs_element *e, const s
     return CS_OK;
 }
 
-static enum cs_rc take_files(struct work *w, const struct cs_element *e, const struct cs_include *i,
-                             const char *pattern, struct range in)
+static enum cs_rc match_file_pattern(struct work *w, const struct cs_element *e,
+                                     const struct cs_include *i, const char *pattern,
+                                     struct range in)
 {
     struct found found = {.n = 0};
     struct range r = in;
-    const char *rest = go_down(w->names, pattern, &r);
-    const bool plain = is_plain(rest);
+    const char *rest = descend(w->names, pattern, &r);
+    const bool plain = is_literal(rest);
     if (plain)
         r = names_part(w->names, r, rest, strlen(rest) + 1);
     CS_TRY(count_compared(w, r.to - r.from + 1));
@@ -167,8 +169,8 @@ static enum cs_rc take_files(struct work *w, const struct cs_element *e, const s
         if (entry->folder || entry->link ||
             (!plain && !cs_artifact_matches(rest, name->key + r.skip)))
             continue;
-        note(&found, entry->path, (int)strlen(entry->path));
-        CS_TRY(take(w, e, i, name->entry));
+        record_match(&found, entry->path, (int)strlen(entry->path));
+        CS_TRY(assign_entry(w, e, i, name->entry));
     }
     return check_count(w, e, i, in, &found);
 }
@@ -191,8 +193,8 @@ static enum cs_rc add_folder(const struct work *w, struct folders *list, struct 
     return CS_OK;
 }
 
-/* Each folder below 'r' that the pattern matches. Names are sorted: a folder is new when the name
- * before was not in it. */
+/* Adds each folder below 'r' that matches the pattern. The names are sorted, so a folder is new if
+ * the previous name was not in it. */
 static enum cs_rc search_folders(struct work *w, const char *pattern, struct range r,
                                  struct folders *list)
 {
@@ -214,17 +216,17 @@ static enum cs_rc search_folders(struct work *w, const char *pattern, struct ran
     return CS_OK;
 }
 
-static enum cs_rc take_folders(struct work *w, const struct cs_element *e,
-                               const struct cs_include *i, const char *pattern, struct range in,
-                               struct folders *list)
+static enum cs_rc match_folder_pattern(struct work *w, const struct cs_element *e,
+                                       const struct cs_include *i, const char *pattern,
+                                       struct range in, struct folders *list)
 {
     struct found found = {.n = 0};
     struct range r = in;
     const size_t before = list->n;
-    const char *rest = go_down(w->names, pattern, &r);
+    const char *rest = descend(w->names, pattern, &r);
     if (strcmp(pattern, ".") == 0) {
         CS_TRY(add_folder(w, list, in));
-    } else if (is_plain(rest)) {
+    } else if (is_literal(rest)) {
         const char *with_slash = cs_arena_printf(w->a, "%s/", rest);
         if (with_slash == NULL)
             return nomem(w->err);
@@ -237,7 +239,7 @@ static enum cs_rc take_folders(struct work *w, const struct cs_element *e,
     for (size_t k = before; k < list->n; k++) {
         int n = 0;
         const char *folder = names_folder(w->names, list->at[k], &n);
-        note(&found, folder, n);
+        record_match(&found, folder, n);
     }
     return check_count(w, e, i, in, &found);
 }
@@ -257,8 +259,9 @@ static enum cs_rc match_one(struct work *w, const struct cs_element *e, const st
         if (pattern == NULL)
             return nomem(w->err);
         for (size_t k = 0; k < in->n; k++)
-            CS_TRY(directory ? take_folders(w, e, &e->includes[i], pattern, in->at[k], &inside)
-                             : take_files(w, e, &e->includes[i], pattern, in->at[k]));
+            CS_TRY(directory
+                       ? match_folder_pattern(w, e, &e->includes[i], pattern, in->at[k], &inside)
+                       : match_file_pattern(w, e, &e->includes[i], pattern, in->at[k]));
     }
     return directory ? match_elements(w, e->children, e->n_children, &inside) : CS_OK;
 }

@@ -1,23 +1,28 @@
-/* Which element of the configuration takes which file of a container. Inside lib/plan only.
+/* Matches the elements of an artifact configuration to the files in a container. Private to
+ * lib/plan.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "config/artifact.h"
 #include "names.h"
 
-/* What the configuration says about one entry; NULL: nothing, it stays as it is. */
+/* The element and pattern that matched one entry. Both are NULL if none did; the entry is then left
+ * unchanged. */
 struct match {
     const struct cs_element *element;
     const struct cs_include *include;
 };
 
-/* 'out' holds one for each entry of the container that 'e' describes. CS_INVALID, with the line:
- * "artifact_configuration.no_match" (too few, with what is near), ".too_many", ".conflict" (two
- * elements take one file); CS_LIMIT "artifact_configuration.too_slow". */
+/* Matches the children of 'e' against the container's 'names'. 'out' must have one zeroed element
+ * per entry. Returns CS_INVALID, with the configuration's line number, for
+ * "artifact_configuration.no_match" (too few matches; names similar files), ".too_many" or
+ * ".conflict" (a file is matched twice), or CS_LIMIT ("artifact_configuration.too_slow"). */
 enum cs_rc match_files(const struct cs_element *e, const struct names *names, struct cs_arena *a,
                        struct match *out, struct cs_err *err) CS_MUST_CHECK;
 
+/* The size of the buffer for near_miss(). */
 enum { NEAR_MISS = 240 };
-/* Says what is there instead of what a pattern looks for: "; there are 3 in ...". 'in' is the
- * folder that the pattern is relative to. */
+/* Writes to 'out' a hint to append to the error for a pattern with too few matches, such as ";
+ * there are 3 in ...". 'in' is the folder that the pattern is relative to. 'folders' is true if the
+ * pattern matches folders rather than files. */
 void near_miss(const struct names *names, struct range in, const char *pattern, bool folders,
                char out[NEAR_MISS]);

@@ -1,4 +1,4 @@
-/* A sorted list and two binary searches; see names.h.
+/* Implements the name index as a sorted array with binary search; see names.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "names.h"
 
@@ -29,7 +29,7 @@ enum cs_rc names_make(const struct cs_entries *entries, struct cs_arena *a, stru
     size_t n = 0;
     bool ok = at != NULL;
     for (size_t i = 0; ok && i < entries->n; i++) {
-        if (strcmp(entries->at[i].path, ".") == 0) /* the container's own folder */
+        if (strcmp(entries->at[i].path, ".") == 0) /* the container's root folder */
             continue;
         at[n] = (struct name){.key = key_of(&entries->at[i], a), .entry = i};
         ok = at[n++].key != NULL;
@@ -41,7 +41,8 @@ enum cs_rc names_make(const struct cs_entries *entries, struct cs_arena *a, stru
     return CS_OK;
 }
 
-/* The first of the range whose next bytes are not before these ('beyond': are behind them). */
+/* Returns the first index in the range whose key sorts at or after 'text', or strictly after it if
+ * 'beyond' is true. */
 static size_t bound(const struct names *names, struct range in, const char *text, size_t n,
                     bool beyond)
 {

@@ -1,36 +1,41 @@
-/* The names in one container, sorted, whatever their capitals: found without looking at all of
- * them. Inside lib/plan only. SPDX-License-Identifier: Apache-2.0 */
+/* Indexes the paths in one container for case-insensitive binary search. Private to lib/plan.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
 #include "format/container.h"
 
+/* One path in the index. 'entry' is its index in the container's entries. */
 struct name {
-    const char *key; /* as cs_artifact_fold makes it; a folder's ends with '/' */
+    const char *key; /* the path after cs_artifact_fold(); a folder's ends with '/' */
     size_t entry;
 };
 
+/* The index, sorted by key. */
 struct names {
     const struct cs_entries *entries;
     const struct name *at;
     size_t n;
 };
 
-/* Neighbours that begin alike: what is in one folder. */
+/* The names [from, to), which share a prefix; typically the contents of one folder. */
 struct range {
     size_t from;
     size_t to;
-    size_t skip; /* bytes of their keys that are alike, and behind us */
+    size_t skip; /* length of the shared prefix */
 };
 
-/* CS_LIMIT "parser.memory". */
+/* Builds the index of 'entries' in 'a'. Returns CS_LIMIT ("parser.memory") if out of memory. */
 enum cs_rc names_make(const struct cs_entries *entries, struct cs_arena *a, struct names *out,
                       struct cs_err *err) CS_MUST_CHECK;
+/* Returns the range of all names. */
 static inline struct range names_all(const struct names *names)
 {
     return (struct range){.from = 0, .to = names->n};
 }
-/* Those of the range whose next bytes are these. With the NUL of a text among them: that name. */
+/* Narrows 'in' to the names whose keys continue with the n bytes of 'text'. Include the terminating
+ * NUL in n to match one exact name. */
 struct range names_part(const struct names *names, struct range in, const char *text, size_t n);
-/* The folder that the range is, as people know it: "lib/x64"; "": all of the container. A text of
- * 'n' bytes within an entry's path. */
+/* Returns the folder that 'r' represents in its original spelling, such as "lib/x64", or "" for the
+ * whole container. The result is the first *n bytes of an entry's path, so it is not NUL-terminated
+ * there. */
 const char *names_folder(const struct names *names, struct range r, int *n);

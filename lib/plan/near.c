@@ -1,5 +1,5 @@
-/* What is there instead of what a pattern looks for: the same name elsewhere, the same name of
- * another kind, a name that is typed almost so; see match.h.
+/* Suggests what a pattern with too few matches may have meant: the same name in another folder, the
+ * same name with another extension, or a similar spelling. See match.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/nearest.h"
 #include "base/str.h"
@@ -15,7 +15,7 @@ struct search {
     const char *pattern;
 };
 
-/* The path of the i-th name; NULL: it is a folder, or what the pattern found. */
+/* Returns the path of name i, or NULL if it is a folder or the pattern already matches it. */
 static const char *other_file(const struct search *s, size_t i)
 {
     const struct name *name = &s->names->at[i];
@@ -26,7 +26,8 @@ static const char *other_file(const struct search *s, size_t i)
                : e->path;
 }
 
-/* Whether the folder of a path (the path of a folder) has that name. */
+/* Returns true if a folder in 'path' matches the pattern, and sets *len to the length of that
+ * folder's path. */
 static bool folder_named(const char *path, const char *pattern, int *len)
 {
     for (const char *end = strchr(path, '/'); end != NULL; end = strchr(end + 1, '/')) {
@@ -47,8 +48,8 @@ static int shown(int n)
     return n < SHOWN ? n : SHOWN;
 }
 
-/* The same folder elsewhere. */
-static bool say_folder(const struct search *s, const char *last, char out[NEAR_MISS])
+/* Suggests a folder with the same name elsewhere. */
+static bool hint_folder(const struct search *s, const char *last, char out[NEAR_MISS])
 {
     for (size_t i = 0; i < s->names->n; i++) {
         const char *path = s->names->entries->at[i].path;
@@ -59,15 +60,15 @@ static bool say_folder(const struct search *s, const char *last, char out[NEAR_M
     return false;
 }
 
-/* Files of one name, by where the first of them is. */
+/* The files that match a name, counted by whether they are in the same folder as the first. */
 struct place {
-    const char *first; /* NULL: there is none */
-    size_t folder;     /* bytes of its path */
+    const char *first; /* path of the first match, or NULL */
+    size_t folder;     /* length of its folder part */
     size_t there;
     size_t elsewhere;
 };
 
-static struct place look_for(const struct search *s, const char *last)
+static struct place find_by_name(const struct search *s, const char *last)
 {
     struct place p = {0};
     for (size_t i = 0; i < s->names->n; i++) {
@@ -84,9 +85,9 @@ static struct place look_for(const struct search *s, const char *last)
     return p;
 }
 
-static bool say_files(const struct search *s, const char *last, char out[NEAR_MISS])
+static bool hint_files(const struct search *s, const char *last, char out[NEAR_MISS])
 {
-    const struct place p = look_for(s, last);
+    const struct place p = find_by_name(s, last);
     char others[48] = "";
     if (p.first == NULL)
         return false;
@@ -103,15 +104,15 @@ static bool say_files(const struct search *s, const char *last, char out[NEAR_MI
                    shown((int)p.folder), p.first, others) == CS_OK;
 }
 
-/* "app.*" for "app.exe". */
-static bool other_kind(const char *last, char out[256])
+/* Turns "app.exe" into "app.*". */
+static bool any_extension(const char *last, char out[256])
 {
     const char *dot = strrchr(last, '.');
     return dot != NULL && dot > last && strpbrk(last, "*?[") == NULL &&
            cs_strf(out, 256, NULL, "%.*s.*", (int)(dot - last), last) == CS_OK;
 }
 
-static bool say_similar(const struct search *s, const char *last, char out[NEAR_MISS])
+static bool hint_similar(const struct search *s, const char *last, char out[NEAR_MISS])
 {
     struct cs_nearest near = {.typed = last};
     const char *at = NULL;
@@ -127,8 +128,8 @@ static bool say_similar(const struct search *s, const char *last, char out[NEAR_
            cs_strf(out, NEAR_MISS, NULL, ": did you mean \"%.*s\"?", SHOWN, at) == CS_OK;
 }
 
-/* Whatever else is there. */
-static bool say_any(const struct search *s, char out[NEAR_MISS])
+/* The fallback: reports how many other files the folder has. */
+static bool hint_any(const struct search *s, char out[NEAR_MISS])
 {
     const char *path = NULL;
     size_t n = 0;
@@ -143,8 +144,8 @@ static bool say_any(const struct search *s, char out[NEAR_MISS])
                    n == 1 ? "is" : "are", n, n == 1 ? "" : "s", SHOWN, path) == CS_OK;
 }
 
-/* Links are not taken, whatever their names. */
-static bool say_link(const struct search *s, char out[NEAR_MISS])
+/* Explains a match that was skipped because it is a symbolic link. */
+static bool hint_link(const struct search *s, char out[NEAR_MISS])
 {
     for (size_t i = s->in.from; i < s->in.to; i++) {
         const struct name *name = &s->names->at[i];
@@ -163,14 +164,15 @@ void near_miss(const struct names *names, struct range in, const char *pattern, 
     const struct search s = {.names = names, .in = in, .pattern = pattern};
     const char *last = cs_path_name(pattern);
     char kind[256];
-    bool said = false;
+    bool hinted = false;
     out[0] = '\0';
     if (folders)
-        said = say_folder(&s, last, out);
+        hinted = hint_folder(&s, last, out);
     else if (strcmp(last, "**") != 0 && strcmp(last, "*") != 0)
-        said = say_link(&s, out) || say_files(&s, last, out) ||
-               (other_kind(last, kind) && say_files(&s, kind, out)) || say_similar(&s, last, out);
-    if (!said)
-        say_any(&s, out);
+        hinted = hint_link(&s, out) || hint_files(&s, last, out) ||
+                 (any_extension(last, kind) && hint_files(&s, kind, out)) ||
+                 hint_similar(&s, last, out);
+    if (!hinted)
+        hint_any(&s, out);
     cs_utf8_mend(out);
 }

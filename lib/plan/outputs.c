@@ -1,4 +1,4 @@
-/* Names of new files; see outputs.h.
+/* Computes the paths of detached signature files and detects collisions; see outputs.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "outputs.h"
 
@@ -10,7 +10,7 @@
 #include <string.h>
 
 struct output {
-    const char *key; /* as cs_artifact_fold makes it */
+    const char *key; /* the path after cs_artifact_fold() */
     const char *path;
     long line;
 };
@@ -28,7 +28,7 @@ enum cs_rc output_path(const struct cs_directive *d, const char *file_path, stru
     return CS_OK;
 }
 
-static size_t count(const struct names *names, const struct match *matches)
+static size_t count_directives(const struct names *names, const struct match *matches)
 {
     size_t n = 0;
     for (size_t i = 0; i < names->entries->n; i++)
@@ -36,8 +36,8 @@ static size_t count(const struct names *names, const struct match *matches)
     return n;
 }
 
-static enum cs_rc add(const struct cs_directive *d, const char *file_path, struct cs_arena *a,
-                      struct output *out, struct cs_err *err)
+static enum cs_rc init_output(const struct cs_directive *d, const char *file_path,
+                              struct cs_arena *a, struct output *out, struct cs_err *err)
 {
     const char *path = NULL;
     CS_TRY(output_path(d, file_path, a, &path, err));
@@ -46,7 +46,7 @@ static enum cs_rc add(const struct cs_directive *d, const char *file_path, struc
     return out->key == NULL ? nomem(err) : CS_OK;
 }
 
-static bool submitted(const struct names *names, const struct output *o, struct cs_arena *a)
+static bool is_submitted(const struct names *names, const struct output *o, struct cs_arena *a)
 {
     const size_t n = strlen(o->key);
     const char *folder = cs_arena_printf(a, "%s/", o->key);
@@ -67,7 +67,7 @@ static int in_order(const void *a, const void *b)
 enum cs_rc outputs_check(const struct names *names, const struct match *matches, struct cs_arena *a,
                          struct cs_err *err)
 {
-    struct output *list = cs_arena_alloc(a, count(names, matches) * sizeof(*list) + 1);
+    struct output *list = cs_arena_alloc(a, count_directives(names, matches) * sizeof(*list) + 1);
     size_t n = 0;
     if (list == NULL)
         return nomem(err);
@@ -75,12 +75,13 @@ enum cs_rc outputs_check(const struct names *names, const struct match *matches,
         const struct cs_element *e = matches[i].element;
         for (size_t k = 0; e != NULL && k < e->n_directives; k++) {
             if (e->directives[k].output_file_name != NULL)
-                CS_TRY(add(&e->directives[k], names->entries->at[i].path, a, &list[n++], err));
+                CS_TRY(
+                    init_output(&e->directives[k], names->entries->at[i].path, a, &list[n++], err));
         }
     }
     qsort(list, n, sizeof(*list), in_order);
     for (size_t i = 0; i < n; i++) {
-        if (CS_GUARD("plan-output-new") && submitted(names, &list[i], a))
+        if (CS_GUARD("plan-output-new") && is_submitted(names, &list[i], a))
             return cs_err_code(err, CS_INVALID, "artifact_configuration.output",
                                "line %ld: the signature would be written to \"%.160s\", which the "
                                "submitted archive has already: leave it out, or choose another "

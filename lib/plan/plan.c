@@ -1,4 +1,7 @@
-/* Goes through an artifact as its configuration describes it; see plan.h.
+/* Walks an artifact as its configuration describes it and builds the manifest; see plan.h.
+ *
+ * Signatures are ordered by level. A signature that covers other signed content, such as that of an
+ * installer with signed files in it, has a higher level than the signatures in that content.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "plan.h"
 
@@ -23,21 +26,21 @@ struct run {
     struct items items;
     struct looks looks;
     struct cs_unpack left;
-    bool named; /* the error says which file it is about */
+    bool named; /* the error message already names its file */
 };
 
-/* A container that is open. */
-struct inside {
+/* An open container. */
+struct container {
     const struct cs_container *is;
     const struct cs_part *part;
     const Item *item;
-    const char *path; /* before the names of what is in it: "", "lib/inner.zip/" */
+    const char *path; /* prefix for the paths in it, such as "" or "lib/inner.zip/" */
     struct cs_entries entries;
-    struct match *matches;   /* what the configuration says about each file that people see */
-    struct cs_inside people; /* if they see other files than its entries */
+    struct match *matches;   /* one for each file that users see */
+    struct cs_inside people; /* those files, if they are not the entries themselves */
 };
 
-/* The innermost file of those that are open is the one that an error is about. */
+/* Prefixes the error with 'path', unless a file nested deeper has already been named. */
 static enum cs_rc name_file(struct run *r, const char *path, enum cs_rc rc, struct cs_err *err)
 {
     const size_t n = strlen(path);
@@ -68,31 +71,31 @@ static enum cs_rc hash_part(const struct cs_part *f, uint8_t out[CS_SHA256_SIZE]
     return CS_OK;
 }
 
-struct taking {
+struct entry_sink {
     struct cs_sha256_stream *hash;
-    struct cs_spool *room; /* NULL: only the hash is wanted */
+    struct cs_spool *room; /* NULL if only the hash is needed */
 };
 
-static enum cs_rc take(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
+static enum cs_rc hash_and_spool(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
 {
-    const struct taking *t = ctx;
+    const struct entry_sink *t = ctx;
     cs_sha256_stream_add(t->hash, p, n);
     return t->room == NULL ? CS_OK : cs_spool_add(t->room, p, n, err);
 }
 
-/* Reads an entry once, whole: its length and checksum are right, too. With 'out' also gives its
- * plain file, in the container or at the end of the room. */
-static enum cs_rc read_entry(const struct run *r, const struct inside *in, const struct cs_entry *e,
-                             uint8_t sha256[CS_SHA256_SIZE], struct cs_part *out,
-                             struct cs_err *err)
+/* Reads and hashes an entry in one pass, which also verifies its length and checksum. If 'out' is
+ * not NULL, it receives the unpacked file, either in place or at the end of the scratch space. */
+static enum cs_rc read_entry(const struct run *r, const struct container *in,
+                             const struct cs_entry *e, uint8_t sha256[CS_SHA256_SIZE],
+                             struct cs_part *out, struct cs_err *err)
 {
     struct cs_spool *room = r->plan->room;
     const uint64_t from = room->end;
     CS_AUTO(cs_sha256_stream) hash = cs_sha256_stream_new();
-    struct taking t = {.hash = hash, .room = out != NULL && !e->plain ? room : NULL};
+    struct entry_sink t = {.hash = hash, .room = out != NULL && !e->plain ? room : NULL};
     if (hash == NULL)
         return nomem(err);
-    CS_TRY(in->is->read(in->part, e, take, &t, err));
+    CS_TRY(in->is->read(in->part, e, hash_and_spool, &t, err));
     cs_sha256_stream_final(hash, sha256);
     if (out != NULL)
         *out = e->plain ? e->data : cs_spool_since(room, from);
@@ -102,19 +105,19 @@ static enum cs_rc read_entry(const struct run *r, const struct inside *in, const
 /* --- one file --------------------------------------------------------------------------------- */
 
 static enum cs_rc open_container(struct run *r, const struct cs_format *format,
-                                 const struct file *f, const char *path, unsigned *above,
+                                 const struct file *f, const char *path, unsigned *n_levels,
                                  struct cs_err *err);
 
-/* It can be signed even if nobody can read what is in it. */
-static bool is_whole(const struct cs_format *format, const struct file *f)
+/* Returns true if the file is signed only as a whole, so its contents need not be readable. */
+static bool is_signed_whole(const struct cs_format *format, const struct file *f)
 {
     return format->inspect != NULL && f->match.element->n_children == 0;
 }
 
-/* Looks at a file, and at what is in it. *above: how many levels of signatures it takes. 'path' is
- * where the names of files in it begin. */
-static enum cs_rc plan_file(struct run *r, const struct file *f, const char *path, unsigned *above,
-                            struct cs_err *err)
+/* Plans a file and the files in it. *n_levels receives the number of signature levels that it
+ * needs. 'path' is the prefix for the paths of the files in it. */
+static enum cs_rc plan_file(struct run *r, const struct file *f, const char *path,
+                            unsigned *n_levels, struct cs_err *err)
 {
     const char *element = f->match.element->name;
     const char *name = cs_format_name(element, f->name);
@@ -133,24 +136,25 @@ static enum cs_rc plan_file(struct run *r, const struct file *f, const char *pat
                            "line %ld: not supported yet: <%s>", f->match.element->line, element);
     struct file as = *f;
     if (format->container != NULL)
-        CS_TRY(open_container(r, format, f, path, above, err));
+        CS_TRY(open_container(r, format, f, path, n_levels, err));
     if (format->inspect == NULL)
         return CS_OK;
-    as.changes = *above > 0;
+    as.changes = *n_levels > 0;
     CS_TRY(look_at(&r->looks, format, &as, err));
     if (f->item->signing == NULL)
         return CS_OK;
-    if (*above > 0) /* what it will be over is known once the files in it are signed */
+    if (*n_levels > 0) /* the digest is unknown until the files in it are signed */
         f->item->n_digests = 0;
-    f->item->level = (*above)++;
+    f->item->level = (*n_levels)++;
     return CS_OK;
 }
 
-/* --- what is in a container ------------------------------------------------------------------- */
+/* --- container contents ----------------------------------------------------------------------- */
 
-/* Signatures that become files beside it: over the file as it is delivered. */
-static enum cs_rc plan_outputs(struct run *r, const struct inside *in, const struct cs_entry *e,
-                               const struct file *f, unsigned *above, struct cs_err *err)
+/* Adds an item for each detached signature. These cover the file as it is delivered, so they come
+ * one level after its own signatures. */
+static enum cs_rc plan_outputs(struct run *r, const struct container *in, const struct cs_entry *e,
+                               const struct file *f, unsigned *n_levels, struct cs_err *err)
 {
     const struct cs_element *el = f->match.element;
     bool any = false;
@@ -172,8 +176,8 @@ static enum cs_rc plan_outputs(struct run *r, const struct inside *in, const str
         it->name = cs_field_data(cs_bytes_str(path));
         it->container = in->item->item_id;
         it->output_of = f->item->item_id;
-        it->level = *above;
-        if (*above > 0) {
+        it->level = *n_levels;
+        if (*n_levels > 0) {
             before[0] = f->item->item_id;
             it->depends_on = before;
             it->n_depends_on = 1;
@@ -181,11 +185,11 @@ static enum cs_rc plan_outputs(struct run *r, const struct inside *in, const str
         CS_TRY(item_sign(it, &el->directives[i], NULL, r->plan->job, r->a, err));
         any = true;
     }
-    *above += any ? 1 : 0;
+    *n_levels += any ? 1 : 0;
     return CS_OK;
 }
 
-/* Parts of the container itself follow from what is in it. */
+/* Container metadata is derived from the container's files, so it cannot be signed. */
 static enum cs_rc check_fixed(const struct cs_entry *e, const struct cs_element *el,
                               struct cs_err *err)
 {
@@ -199,8 +203,8 @@ static enum cs_rc check_fixed(const struct cs_entry *e, const struct cs_element 
     return CS_OK;
 }
 
-/* An item for the entry, whose bytes are read once. With 'part' also gives its plain file. */
-static enum cs_rc add_entry(struct run *r, const struct inside *in, const struct cs_entry *e,
+/* Reads the entry once and adds its item. If 'part' is not NULL, it receives the unpacked file. */
+static enum cs_rc add_entry(struct run *r, const struct container *in, const struct cs_entry *e,
                             struct cs_part *part, Item **out, struct cs_err *err)
 {
     uint8_t *sha256 = cs_arena_alloc(r->a, CS_SHA256_SIZE);
@@ -220,8 +224,8 @@ static enum cs_rc add_entry(struct run *r, const struct inside *in, const struct
     return CS_OK;
 }
 
-static enum cs_rc plan_entry(struct run *r, const struct inside *in, size_t i, unsigned *above,
-                             struct cs_err *err)
+static enum cs_rc plan_entry(struct run *r, const struct container *in, size_t i,
+                             unsigned *n_levels, struct cs_err *err)
 {
     const struct cs_entry *e = &in->entries.at[i];
     const struct match *m = &in->matches[i];
@@ -238,12 +242,13 @@ static enum cs_rc plan_entry(struct run *r, const struct inside *in, size_t i, u
                            .match = *m,
                            .item = it,
                            .sha256 = it->sha256.data};
-    const enum cs_rc rc = plan_file(r, &f, it->path, above, err);
+    const enum cs_rc rc = plan_file(r, &f, it->path, n_levels, err);
     r->plan->room->end = from;
-    return rc == CS_OK ? plan_outputs(r, in, e, &f, above, err) : name_file(r, it->path, rc, err);
+    return rc == CS_OK ? plan_outputs(r, in, e, &f, n_levels, err)
+                       : name_file(r, it->path, rc, err);
 }
 
-static enum cs_rc plan_entries(struct run *r, const struct inside *in, unsigned *above,
+static enum cs_rc plan_entries(struct run *r, const struct container *in, unsigned *n_levels,
                                struct cs_err *err)
 {
     for (size_t i = 0; i < in->entries.n; i++) {
@@ -251,29 +256,31 @@ static enum cs_rc plan_entries(struct run *r, const struct inside *in, unsigned 
         if (in->entries.at[i].folder)
             continue;
         CS_TRY(plan_entry(r, in, i, &levels, err));
-        *above = levels > *above ? levels : *above;
+        *n_levels = levels > *n_levels ? levels : *n_levels;
     }
     return CS_OK;
 }
 
-/* An entry that people take for what is in it. Nobody signs it, but it changes with that. */
-static enum cs_rc plan_inner(struct run *r, const struct inside *in, const struct cs_inner *inner,
-                             unsigned *above, struct cs_err *err)
+/* Plans an inner container that users see only as its files. It is not signed itself, but changes
+ * when they are. */
+static enum cs_rc plan_inner(struct run *r, const struct container *in,
+                             const struct cs_inner *inner, unsigned *n_levels, struct cs_err *err)
 {
     Item *it = NULL;
     CS_TRY(add_entry(r, in, inner->entry, NULL, &it, err));
     it->format = cs_field_text(inner->format->name);
-    const struct inside own = {.is = inner->format->container,
-                               .part = &inner->entry->data,
-                               .item = it,
-                               .path = in->path,
-                               .entries = inner->files,
-                               .matches = in->matches + (inner->files.at - in->people.files.at)};
-    return plan_entries(r, &own, above, err);
+    const struct container own = {.is = inner->format->container,
+                                  .part = &inner->entry->data,
+                                  .item = it,
+                                  .path = in->path,
+                                  .entries = inner->files,
+                                  .matches = in->matches + (inner->files.at - in->people.files.at)};
+    return plan_entries(r, &own, n_levels, err);
 }
 
-/* A pattern may look for what does not lie in the container. */
-static enum cs_rc say_beside(const char *beside, enum cs_rc rc, struct cs_err *err)
+/* A pattern may have been meant for a file stored outside the container, so a no_match error
+ * mentions such files. */
+static enum cs_rc add_external_hint(const char *beside, enum cs_rc rc, struct cs_err *err)
 {
     if (rc != CS_INVALID || beside[0] == '\0' || err == NULL ||
         strcmp(err->code, "artifact_configuration.no_match") != 0)
@@ -282,8 +289,8 @@ static enum cs_rc say_beside(const char *beside, enum cs_rc rc, struct cs_err *e
     return cs_err_code(err, CS_INVALID, was.code, "%s. %s", was.msg, beside);
 }
 
-/* What the configuration says about each file. */
-static enum cs_rc match_all(struct run *r, const struct cs_element *e, struct inside *in,
+/* Matches the configuration to the container's files and checks the output paths. */
+static enum cs_rc match_all(struct run *r, const struct cs_element *e, struct container *in,
                             struct cs_err *err)
 {
     const bool own = in->is->inside == NULL;
@@ -296,11 +303,11 @@ static enum cs_rc match_all(struct run *r, const struct cs_element *e, struct in
     CS_TRY(names_make(files, a, &names, err));
     const enum cs_rc rc = match_files(e, &names, a, in->matches, err);
     if (rc != CS_OK)
-        return say_beside(own ? "" : in->people.beside, rc, err);
+        return add_external_hint(own ? "" : in->people.beside, rc, err);
     return outputs_check(&names, in->matches, a, err);
 }
 
-static enum cs_rc list_files(struct run *r, struct inside *in, struct cs_err *err)
+static enum cs_rc list_files(struct run *r, struct container *in, struct cs_err *err)
 {
     CS_TRY(in->is->list(in->part, &r->left, r->plan->room, r->a, &in->entries, err));
     return in->is->inside == NULL
@@ -309,20 +316,21 @@ static enum cs_rc list_files(struct run *r, struct inside *in, struct cs_err *er
 }
 
 static enum cs_rc open_container(struct run *r, const struct cs_format *format,
-                                 const struct file *f, const char *path, unsigned *above,
+                                 const struct file *f, const char *path, unsigned *n_levels,
                                  struct cs_err *err)
 {
-    struct inside in = {.is = format->container,
-                        .part = f->part,
-                        .item = f->item,
-                        .path = path[0] == '\0' ? "" : cs_arena_printf(r->a, "%s/", path)};
+    struct container in = {.is = format->container,
+                           .part = f->part,
+                           .item = f->item,
+                           .path = path[0] == '\0' ? "" : cs_arena_printf(r->a, "%s/", path)};
     const struct cs_unpack left = r->left;
     const uint64_t end = r->plan->room->end;
     struct cs_err why = {0};
     if (in.path == NULL)
         return nomem(err);
     const enum cs_rc rc = list_files(r, &in, &why);
-    if (is_whole(format, f) && (rc == CS_INVALID || rc == CS_UNSUPPORTED || rc == CS_LIMIT)) {
+    if (is_signed_whole(format, f) &&
+        (rc == CS_INVALID || rc == CS_UNSUPPORTED || rc == CS_LIMIT)) {
         r->left = left;
         return CS_OK;
     }
@@ -331,10 +339,10 @@ static enum cs_rc open_container(struct run *r, const struct cs_format *format,
     CS_TRY(rc);
     CS_TRY(match_all(r, f->match.element, &in, err));
     if (in.is->inside == NULL)
-        CS_TRY(plan_entries(r, &in, above, err));
+        CS_TRY(plan_entries(r, &in, n_levels, err));
     for (size_t i = 0; i < in.people.n; i++)
-        CS_TRY(plan_inner(r, &in, &in.people.at[i], above, err));
-    if (*above > 0 && in.people.fixed != NULL)
+        CS_TRY(plan_inner(r, &in, &in.people.at[i], n_levels, err));
+    if (*n_levels > 0 && in.people.fixed != NULL)
         return cs_err_code(err, CS_UNSUPPORTED, "artifact_configuration.fixed", "line %ld: %s",
                            f->match.element->line, in.people.fixed);
     r->plan->room->end = end;
@@ -366,7 +374,7 @@ static enum cs_rc read_configuration(const Cs__Jobs__InspectionJob *job, struct 
     return CS_OK;
 }
 
-/* A container's own hash; other formats find theirs while they look. */
+/* Hashes an artifact that is a container. Other formats compute the hash during inspection. */
 static enum cs_rc hash_artifact(const struct run *r, Item *it, struct cs_err *err)
 {
     uint8_t *sha256 = cs_arena_alloc(r->a, CS_SHA256_SIZE);
@@ -378,7 +386,7 @@ static enum cs_rc hash_artifact(const struct run *r, Item *it, struct cs_err *er
     return CS_OK;
 }
 
-/* What most builds upload, also when it is one program. */
+/* Detects a ZIP archive, which most builds upload even for a single program. */
 static bool is_archive(const struct cs_part *f)
 {
     uint8_t head[4];
@@ -386,7 +394,7 @@ static bool is_archive(const struct cs_part *f)
            memcmp(head, "PK\3\4", sizeof(head)) == 0;
 }
 
-/* Manifest.rules: what is newer is not read wrongly by who does not know it. */
+/* Chooses Manifest.rules, which keeps older readers from misinterpreting a newer manifest. */
 static uint32_t rules_of(unsigned reader)
 {
     return reader == 0 ? 0 : reader < CS_PLAN_INSTALLERS ? 1 : CS_PLAN_RULES;
@@ -419,7 +427,7 @@ static enum cs_rc plan_artifact(struct run *r, const struct cs_artifact *c, stru
                               c->root.name),
                   "the class stays");
     CS_TRY(rc);
-    if (reader == 0) /* the first rules know no more */
+    if (reader == 0) /* rules 0 has no 'verified' field */
         it->verified = false;
     return items_pack(&r->items, rules_of(reader), job, out, err);
 }

@@ -1,6 +1,10 @@
-/* From an artifact, its configuration and its parameters to the manifest that people approve: which
- * files are in it, and what becomes of each. Reads hostile files: runs in the parser child, and on
- * the machine of whoever writes a configuration. SPDX-License-Identifier: Apache-2.0 */
+/* Builds the manifest that approvers review from an artifact, its artifact configuration and the
+ * request's parameters. The manifest lists the files in the artifact and what signing will do to
+ * each.
+ *
+ * This code parses untrusted files. It runs in the parser child process, and in the command line
+ * tool on the machine where a configuration is being written.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
 #include "base/part.h"
@@ -12,32 +16,41 @@ struct cs_format;
 struct cs_roots;
 
 enum {
-    CS_PLAN_RULES = 2,           /* Manifest.rules: 0 for one PE file, 1 for ZIP archives */
-    CS_PLAN_INSTALLERS = 4,      /* cs_artifact_reader of what needs the newest */
-    CS_PLAN_MAX_BYTES = 15000000 /* of a manifest: it fits into an answer of 16 MiB */
+    /* newest Manifest.rules; 0 is for one PE file, 1 for ZIP archives */
+    CS_PLAN_RULES = 2,
+    CS_PLAN_INSTALLERS = 4,      /* lowest cs_artifact_reader() that needs CS_PLAN_RULES */
+    CS_PLAN_MAX_BYTES = 15000000 /* largest manifest; it must fit in a 16 MiB response */
 };
 
+/* The inputs of cs_plan_make(). All pointers are borrowed. */
 struct cs_plan {
     const struct cs_part *artifact;
     const Cs__Jobs__InspectionJob *job; /* name, configuration, parameters, certificate */
-    const struct cs_roots *roots;       /* whose signatures are trusted; NULL: nobody's */
-    bool any_signer;       /* no roots are known here: authenticode-verify takes every signature
-                              that is intact */
-    struct cs_spool *room; /* for what has to be unpacked; taken back */
+    /* trusted roots for existing signatures; NULL trusts none */
+    const struct cs_roots *roots;
+    /* For callers that have no roots: authenticode-verify accepts any intact signature. */
+    bool any_signer;
+    struct cs_spool *room; /* scratch space for unpacked files; rewound after use */
     struct cs_unpack limits;
-    const struct cs_format *(*formats)(const char *name); /* NULL: cs_format_find */
+    /* format lookup; NULL means cs_format_find */
+    const struct cs_format *(*formats)(const char *name);
 };
+/* The standard unpacking limits, with at most 'most' unpacked bytes in total. */
 #define CS_PLAN_LIMITS(most)                                                                       \
     (struct cs_unpack)                                                                             \
     {                                                                                              \
         .entries = CS_UNPACK_ENTRIES, .bytes = (most), .ratio = CS_UNPACK_RATIO                    \
     }
 
-/* Serialized cs.evidence.Manifest, in the arena. A single PE file has one item, "0", and rules 0.
- * Else item "0" is the artifact, behind it every file in it in the order of the archive, the files
- * of an archive that is unpacked right behind that, new files behind the one that they are for.
- * Errors are for people, and name the file in the archive: the formats' codes ("pe.not_pe", ...),
- * "unpack.*", "artifact_configuration.*", "restriction.mismatch", "signature.missing",
- * "signature.invalid", "signature.not_trusted", "signature.too_many", "manifest.too_large". */
+/* Inspects the artifact and returns the serialized cs.evidence.Manifest in *out, allocated in 'a'.
+ *
+ * A single PE file gives one item, "0", and rules 0. Otherwise item "0" is the artifact, followed
+ * by each file in it in archive order. The files of an unpacked inner archive directly follow that
+ * archive, and a detached signature follows the file that it signs.
+ *
+ * Error messages are meant for the submitter and name the file within the archive. The codes are
+ * those of the formats ("pe.not_pe", ...), "unpack.*", "artifact_configuration.*",
+ * "restriction.mismatch", "signature.missing", "signature.invalid", "signature.not_trusted",
+ * "signature.too_many" and "manifest.too_large". */
 enum cs_rc cs_plan_make(const struct cs_plan *p, struct cs_arena *a, struct cs_bytes *out,
                         struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,5 @@
-/* What was found as XML; see suggest.h. SPDX-License-Identifier: Apache-2.0 */
+/* Writes the detected files as an XML artifact configuration; see suggest.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "suggest.h"
 
 #include "base/str.h"
@@ -15,12 +16,12 @@ struct writer {
     struct cs_err *err;
 };
 
-static enum cs_rc line(const struct writer *w, unsigned depth, const char *text)
+static enum cs_rc write_line(const struct writer *w, unsigned depth, const char *text)
 {
     return cs_buf_addf(w->xml, w->err, "%*s%s\n", 2 * (int)depth, "", text);
 }
 
-/* Foreign text in a comment: "--" would end it. */
+/* Writes untrusted text inside an XML comment, splitting any "--", which would end the comment. */
 static enum cs_rc comment_text(const struct writer *w, const char *text)
 {
     CS_AUTO_BUF shown = CS_BUF_INIT(64 * 1024);
@@ -34,14 +35,14 @@ static enum cs_rc comment_text(const struct writer *w, const char *text)
 }
 
 static enum cs_rc comment(const struct writer *w, unsigned depth, const char *text,
-                          const char *foreign)
+                          const char *untrusted)
 {
     CS_TRY(cs_buf_addf(w->xml, w->err, "%*s<!-- %s", 2 * (int)depth, "", text));
-    CS_TRY(comment_text(w, foreign));
+    CS_TRY(comment_text(w, untrusted));
     return cs_buf_add_str(w->xml, " -->\n", w->err);
 }
 
-/* path="..." and how many */
+/* Writes the path attribute, and max-matches if the pattern matches several files. */
 static enum cs_rc attributes(const struct writer *w, const struct group *g)
 {
     CS_TRY(cs_buf_add_str(w->xml, " path=\"", w->err));
@@ -51,24 +52,24 @@ static enum cs_rc attributes(const struct writer *w, const struct group *g)
 
 /* --- programs --------------------------------------------------------------------------------- */
 
-/* Who signed them: each once, a few at most. */
-static enum cs_rc say_signers(const struct writer *w, unsigned depth, const struct group *list,
-                              size_t n)
+/* Writes a comment for each distinct signer, up to NOTED of them. */
+static enum cs_rc comment_signers(const struct writer *w, unsigned depth, const struct group *list,
+                                  size_t n)
 {
-    size_t said = 0;
-    for (size_t i = 0; i < n && said < NOTED; i++) {
+    size_t n_written = 0;
+    for (size_t i = 0; i < n && n_written < NOTED; i++) {
         size_t k = 0;
         while (k < i && strcmp(list[k].note, list[i].note) != 0)
             k++;
         if (k < i)
             continue;
         CS_TRY(comment(w, depth, "Signed already, which is verified, and stays: ", list[i].note));
-        said++;
+        n_written++;
     }
     return CS_OK;
 }
 
-/* Files of one element and fate: alone, or as a set. */
+/* Writes the files with one element and action, as a single element or as a set. */
 static enum cs_rc write_files(const struct writer *w, unsigned depth, const struct glance *archive,
                               const struct group_of *of)
 {
@@ -80,7 +81,7 @@ static enum cs_rc write_files(const struct writer *w, unsigned depth, const stru
     if (n == 0)
         return CS_OK;
     if (of->fate == GLANCE_VERIFY)
-        CS_TRY(say_signers(w, depth, list, n));
+        CS_TRY(comment_signers(w, depth, list, n));
     if (n == 1) {
         CS_TRY(cs_buf_addf(w->xml, w->err, "%*s<%s", in, "", of->element));
         CS_TRY(attributes(w, &list[0]));
@@ -96,7 +97,7 @@ static enum cs_rc write_files(const struct writer *w, unsigned depth, const stru
                        directive, in, "", of->element);
 }
 
-/* Each element once, in the order in which the archive has them. */
+/* Writes each kind of element once, in order of first appearance in the archive. */
 static enum cs_rc write_all(const struct writer *w, unsigned depth, const struct glance *archive,
                             enum glance_fate fate)
 {
@@ -115,11 +116,12 @@ static enum cs_rc write_all(const struct writer *w, unsigned depth, const struct
     return CS_OK;
 }
 
-/* Programs that are in no pattern, and why. */
-static enum cs_rc say_left(const struct writer *w, unsigned depth, const struct glance *archive)
+/* Writes comments that name the programs left out and give the reason. */
+static enum cs_rc comment_left_out(const struct writer *w, unsigned depth,
+                                   const struct glance *archive)
 {
-    size_t said = 0;
-    for (size_t i = 0; i < archive->n_files && said < NOTED; i++) {
+    size_t n_written = 0;
+    for (size_t i = 0; i < archive->n_files && n_written < NOTED; i++) {
         const struct glance *f = &archive->files[i];
         if (f->fate != GLANCE_LEAVE)
             continue;
@@ -127,23 +129,23 @@ static enum cs_rc say_left(const struct writer *w, unsigned depth, const struct 
         if (text == NULL)
             return cs_err_set(w->err, CS_NOMEM, "no memory");
         CS_TRY(comment(w, depth, "Left alone: ", text));
-        said++;
+        n_written++;
     }
     return CS_OK;
 }
 
-/* --- what holds others ------------------------------------------------------------------------ */
+/* --- containers ------------------------------------------------------------------------------- */
 
 static enum cs_rc write_content(const struct writer *w, unsigned depth,
                                 const struct glance *archive)
 {
     CS_TRY(write_all(w, depth, archive, GLANCE_SIGN));
     CS_TRY(write_all(w, depth, archive, GLANCE_VERIFY));
-    return say_left(w, depth, archive);
+    return comment_left_out(w, depth, archive);
 }
 
-static enum cs_rc write_holder(const struct writer *w, unsigned depth, const struct glance *f,
-                               const struct group *g)
+static enum cs_rc write_container(const struct writer *w, unsigned depth, const struct glance *f,
+                                  const struct group *g)
 {
     const int in = 2 * (int)depth;
     CS_TRY(cs_buf_addf(w->xml, w->err, "%*s<%s", in, "", f->element));
@@ -156,16 +158,16 @@ static enum cs_rc write_holder(const struct writer *w, unsigned depth, const str
         if (!glance_holds(&f->files[i]))
             continue;
         CS_TRY(group_name(f, i, w->a, &one.pattern, w->err));
-        CS_TRY(write_holder(w, depth + 1, &f->files[i], &one));
+        CS_TRY(write_container(w, depth + 1, &f->files[i], &one));
     }
     if (f->fate == GLANCE_SIGN)
-        CS_TRY(line(w, depth + 1, "<authenticode-sign/>"));
+        CS_TRY(write_line(w, depth + 1, "<authenticode-sign/>"));
     return cs_buf_addf(w->xml, w->err, "%*s</%s>\n", in, "", f->element);
 }
 
 /* --- the artifact ----------------------------------------------------------------------------- */
 
-static enum cs_rc write_alone(const struct writer *w, const struct glance *f)
+static enum cs_rc write_single(const struct writer *w, const struct glance *f)
 {
     if (f->fate == GLANCE_VERIFY)
         CS_TRY(comment(w, 1,
@@ -175,7 +177,7 @@ static enum cs_rc write_alone(const struct writer *w, const struct glance *f)
     return cs_buf_addf(w->xml, w->err, "  <%s><authenticode-sign/></%s>\n", f->element, f->element);
 }
 
-static enum cs_rc nothing(const struct glance *f, struct cs_err *err)
+static enum cs_rc reject_nothing_to_sign(const struct glance *f, struct cs_err *err)
 {
     if (f->fate == GLANCE_LEAVE)
         return cs_err_code(err, CS_INVALID, "suggest.nothing", "%.160s: %s", f->path, f->note);
@@ -196,12 +198,12 @@ enum cs_rc cs_plan_suggest(const struct cs_suggest *s, struct cs_arena *a, struc
     struct glance f = {.path = NULL};
     CS_TRY(glance_make(s, a, &f, err));
     if (f.fate == GLANCE_LEAVE || (f.fate == GLANCE_ARCHIVE && glance_count(&f, GLANCE_SIGN) == 0))
-        return nothing(&f, err);
-    CS_TRY(line(&w, 0,
-                "<artifact-configuration "
-                "xmlns=\"http://signpath.io/artifact-configuration/v1\">"));
-    CS_TRY(glance_holds(&f) ? write_holder(&w, 1, &f, NULL) : write_alone(&w, &f));
-    CS_TRY(line(&w, 0, "</artifact-configuration>"));
+        return reject_nothing_to_sign(&f, err);
+    CS_TRY(write_line(&w, 0,
+                      "<artifact-configuration "
+                      "xmlns=\"http://signpath.io/artifact-configuration/v1\">"));
+    CS_TRY(glance_holds(&f) ? write_container(&w, 1, &f, NULL) : write_single(&w, &f));
+    CS_TRY(write_line(&w, 0, "</artifact-configuration>"));
     if (xml->len - before <= CS_ARTIFACT_MAX_XML)
         return CS_OK;
     return cs_err_code(err, CS_LIMIT, "suggest.too_large",

@@ -1,5 +1,6 @@
-/* Writes a first configuration for an artifact that somebody wants signed: unsigned programs get a
- * signature, signed ones are verified. SPDX-License-Identifier: Apache-2.0 */
+/* Generates a first artifact configuration for an artifact. The configuration signs the unsigned
+ * programs and verifies those that are already signed.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
 #include "base/part.h"
@@ -7,16 +8,18 @@
 
 struct cs_format;
 
+/* The inputs of cs_plan_suggest(). 'room' and 'limits' are as in struct cs_plan. */
 struct cs_suggest {
     const struct cs_part *artifact;
-    const char *name; /* of the file */
+    const char *name; /* the artifact's file name */
     struct cs_spool *room;
     struct cs_unpack limits;
-    const struct cs_format *(*formats)(const char *name); /* NULL: cs_format_find */
+    /* format lookup; NULL means cs_format_find */
+    const struct cs_format *(*formats)(const char *name);
 };
 
-/* Appends XML that cs_plan_make takes for the same artifact. CS_INVALID "suggest.format" (neither a
- * program nor a ZIP archive), "suggest.nothing" (there is nothing to be signed); CS_LIMIT
- * "suggest.too_large". */
+/* Appends to 'xml' a configuration that cs_plan_make() accepts for the same artifact, using 'a' for
+ * working memory. Returns CS_INVALID with "suggest.format" (neither a signable file nor a ZIP
+ * archive) or "suggest.nothing" (nothing to sign), or CS_LIMIT ("suggest.too_large"). */
 enum cs_rc cs_plan_suggest(const struct cs_suggest *s, struct cs_arena *a, struct cs_buf *xml,
                            struct cs_err *err) CS_MUST_CHECK;

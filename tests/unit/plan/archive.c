@@ -1,4 +1,4 @@
-/* "PK", then length, name, bytes: the simplest archive; see archive.h.
+/* Implements the test archive: "PK\3\4", then a header, name and data per file; see archive.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "archive.h"
 
@@ -12,7 +12,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-enum { MAGIC = 4, PACKED = 0x55 /* each byte is changed by it */ };
+enum { MAGIC = 4, PACKED = 0x55 /* XORed into each packed byte */ };
 
 struct head {
     uint32_t name;

@@ -1,5 +1,5 @@
-/* From artifact and configuration to the manifest: restrictions, and signatures that must be there
- * before one is added.
+/* Tests the manifest of a single PE file, including restrictions and the verification of existing
+ * signatures before signing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
 #include "harness/harness.h"
@@ -69,7 +69,7 @@ static enum cs_rc make(const char *path, const char *xml, const char *v, struct 
     return make_under(NULL, path, xml, v, a, out, err);
 }
 
-static void the_manifest_says_what_will_be_signed(void **state)
+static void manifest_has_signing_options(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -94,7 +94,7 @@ static void the_manifest_says_what_will_be_signed(void **state)
     assert_string_equal(it->signing->certificate_id, "cert-1");
 }
 
-static void without_a_description_the_file_is_named(void **state)
+static void description_defaults_to_file_name(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -105,8 +105,8 @@ static void without_a_description_the_file_is_named(void **state)
     assert_string_equal(m->items[0]->digests[0]->algorithm, "sha256");
 }
 
-/* systemd-boot has no version resource: whatever is asked for is missing. */
-static void restrictions_are_asked_of_the_file(void **state)
+/* systemd-boot has no version resource, so every restriction fails. */
+static void rejects_restriction_mismatch(void **state)
 {
     (void)state;
     static const char *const rows[][2] = {
@@ -130,7 +130,7 @@ static void restrictions_are_asked_of_the_file(void **state)
     }
 }
 
-static void the_path_is_a_pattern_of_the_name(void **state)
+static void root_path_must_match_file_name(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -161,7 +161,7 @@ static struct cs_roots own_root(const struct ctx *c)
     return (struct cs_roots){.code = &root, .n_code = 1, .now_ms = cs_now_ms()};
 }
 
-static void verify_before_sign_asks_for_a_good_signature(void **state)
+static void verify_requires_valid_signature(void **state)
 {
     const struct ctx *c = *state;
     const struct cs_roots roots = own_root(c);
@@ -187,13 +187,13 @@ static void verify_before_sign_asks_for_a_good_signature(void **state)
     assert_rc(CS_INVALID, make_under(&roots, bad, VERIFY_FIRST, NULL, a, &m, &err));
     assert_string_equal(err.code, "signature.invalid");
     assert_non_null(strstr(err.msg, "CN=Countersign test"));
-    /* Without authenticode-verify it is only told. */
+    /* Without authenticode-verify, the broken signature is only reported. */
     assert_ok(make(bad, CONFIGURATION("", "<authenticode-sign/>"), NULL, a, &m, &err), &err);
     assert_false(m->items[0]->signers[0]->valid);
 }
 
-/* Anybody can make a certificate with any name in it. */
-static void verify_before_sign_asks_for_a_trusted_root(void **state)
+/* The name alone proves nothing, because anyone can create a certificate with any subject. */
+static void verify_requires_trusted_root(void **state)
 {
     const struct ctx *c = *state;
     const struct cs_roots roots = own_root(c);
@@ -225,12 +225,12 @@ static void verify_before_sign_asks_for_a_trusted_root(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(the_manifest_says_what_will_be_signed),
-        cmocka_unit_test(without_a_description_the_file_is_named),
-        cmocka_unit_test(restrictions_are_asked_of_the_file),
-        cmocka_unit_test(the_path_is_a_pattern_of_the_name),
-        cmocka_unit_test(verify_before_sign_asks_for_a_good_signature),
-        cmocka_unit_test(verify_before_sign_asks_for_a_trusted_root),
+        cmocka_unit_test(manifest_has_signing_options),
+        cmocka_unit_test(description_defaults_to_file_name),
+        cmocka_unit_test(rejects_restriction_mismatch),
+        cmocka_unit_test(root_path_must_match_file_name),
+        cmocka_unit_test(verify_requires_valid_signature),
+        cmocka_unit_test(verify_requires_trusted_root),
     };
     return cmocka_run_group_tests(tests, signing_setup, signing_teardown);
 }

@@ -1,5 +1,5 @@
-/* Artifacts with files in them: which element takes which file, what the manifest says of each, and
- * what is refused, with words that help.
+/* Tests artifacts that contain files: which element matches which file, what the manifest records
+ * for each, and that errors have helpful messages.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "unit/format/made_pe.h"
@@ -22,7 +22,7 @@
 
 enum { ARENA = 64 << 20 };
 
-/* Bytes of files that many tests use: a few PE files, one like the other. */
+/* Three similar PE files that many tests use. */
 static struct {
     struct cs_buf pe[3];
 } made;
@@ -58,8 +58,9 @@ static enum cs_rc plan(const struct made_file *files, size_t n, const char *xml,
     return archive_plan(&how, files, n, xml, a, out, err);
 }
 
-/* "id path container format level directive output_of", a line for each item. */
-static const char *tell(const Cs__Evidence__Manifest *m, struct cs_arena *a)
+/* Formats each item as one line with its ID, path, container, format, directive, level and
+ * output_of. */
+static const char *format_items(const Cs__Evidence__Manifest *m, struct cs_arena *a)
 {
     const char *text = "";
     for (size_t i = 0; i < m->n_items; i++) {
@@ -88,10 +89,10 @@ static void every_file_is_an_item(void **state)
     assert_ok(plan(files, 4, ZIP("<pe-file path=\"BIN/*.exe\">" SIGN "</pe-file>"), a, &m, &err),
               &err);
     assert_int_equal(m->rules, 1);
-    assert_string_equal(tell(m, a), "0 product.zip in= zip-file\n"
-                                    "1 readme.txt in=0 \n"
-                                    "2 bin/b.dll in=0 \n"
-                                    "3 bin/a.exe in=0 pe-file authenticode-sign@0\n");
+    assert_string_equal(format_items(m, a), "0 product.zip in= zip-file\n"
+                                            "1 readme.txt in=0 \n"
+                                            "2 bin/b.dll in=0 \n"
+                                            "3 bin/a.exe in=0 pe-file authenticode-sign@0\n");
     assert_memory_equal(m->artifact_sha256.data, m->items[0]->sha256.data, 32);
     cs_sha256("hello", 5, sha256);
     assert_memory_equal(m->items[1]->sha256.data, sha256, 32);
@@ -104,7 +105,7 @@ static void every_file_is_an_item(void **state)
     assert_string_equal(m->items[3]->signing->certificate_id, "cert-1");
 }
 
-static void archives_in_archives_come_with_their_files(void **state)
+static void lists_files_of_nested_archives(void **state)
 {
     CS_AUTO_BUF inner = CS_BUF_INIT(1 << 20);
     const struct made_file in[] = {{"x.dll", pe(0), MADE_PACKED},
@@ -128,16 +129,17 @@ static void archives_in_archives_come_with_their_files(void **state)
                  "<create-gpg-signature output-file-name=\"${file.name}.asc\"/></pe-file>"),
              a, &m, &err),
         &err);
-    assert_string_equal(tell(m, a), "0 product.zip in= zip-file\n"
-                                    "1 lib/inner.zip in=0 zip-file\n"
-                                    "2 lib/inner.zip/x.dll in=1 pe-file authenticode-sign@0\n"
-                                    "3 lib/inner.zip/y.txt in=1 file\n"
-                                    "4 lib/inner.zip/y.txt.sig in=1  create-raw-signature@0 of=3\n"
-                                    "5 lib/inner.zip.asc in=0  create-gpg-signature@1 of=1\n"
-                                    "6 stays.zip in=0 \n"
-                                    "7 z.dll in=0 pe-file authenticode-sign@0\n"
-                                    "8 z.dll.p7s in=0  create-cms-signature@1 of=7\n"
-                                    "9 z.dll.asc in=0  create-gpg-signature@1 of=7\n");
+    assert_string_equal(format_items(m, a),
+                        "0 product.zip in= zip-file\n"
+                        "1 lib/inner.zip in=0 zip-file\n"
+                        "2 lib/inner.zip/x.dll in=1 pe-file authenticode-sign@0\n"
+                        "3 lib/inner.zip/y.txt in=1 file\n"
+                        "4 lib/inner.zip/y.txt.sig in=1  create-raw-signature@0 of=3\n"
+                        "5 lib/inner.zip.asc in=0  create-gpg-signature@1 of=1\n"
+                        "6 stays.zip in=0 \n"
+                        "7 z.dll in=0 pe-file authenticode-sign@0\n"
+                        "8 z.dll.p7s in=0  create-cms-signature@1 of=7\n"
+                        "9 z.dll.asc in=0  create-gpg-signature@1 of=7\n");
     assert_int_equal(m->items[4]->n_depends_on, 0);
     assert_string_equal(m->items[5]->depends_on[0], "1");
     assert_memory_equal(m->items[5]->name.data, "lib/inner.zip.asc", 17);
@@ -159,8 +161,8 @@ static const struct made_file tree[] = {
 enum { TREE = sizeof(tree) / sizeof(tree[0]) };
 #define OUT "<create-raw-signature output-file-name=\"${file.name}.sig\"/>"
 
-/* Which files get a signature, by what they hold. */
-static void elements_take_what_their_patterns_say(void **state)
+/* Each file holds one digit, and 'takes' lists the digits of the files that must be signed. */
+static void patterns_select_expected_files(void **state)
 {
     static const struct {
         const char *xml;
@@ -214,10 +216,10 @@ static void elements_take_what_their_patterns_say(void **state)
     }
 }
 
-static void mistakes_say_what_is_there_instead(void **state)
+static void match_errors_suggest_alternatives(void **state)
 {
     static const struct {
-        const char *xml; /* beside one file that is signed */
+        const char *xml; /* added to a configuration that signs one file */
         const char *code;
         const char *says;
     } rows[] = {
@@ -265,11 +267,11 @@ static void mistakes_say_what_is_there_instead(void **state)
     }
 }
 
-static void new_files_have_names_of_their_own(void **state)
+static void rejects_output_name_collisions(void **state)
 {
     static const struct {
         const char *xml;
-        const char *says; /* NULL: it is fine */
+        const char *says; /* expected message; NULL expects success */
     } rows[] = {
         {ZIP("<file path=\"setup.exe\"><create-raw-signature output-file-name=\"APP\"/></file>"),
          "\"APP\", which the submitted archive has already"},
@@ -333,8 +335,8 @@ static void errors_name_the_file_in_the_archive(void **state)
     }
 }
 
-/* A link has no bytes to sign; what it leads to has a name of its own. */
-static void links_are_passed_over(void **state)
+/* A symbolic link has no content to sign, and its target is matched under its own name. */
+static void skips_symbolic_links(void **state)
 {
     const struct made_file files[] = {{"lib/", {0}, MADE_PLAIN},
                                       {"./", {0}, MADE_PLAIN},
@@ -349,15 +351,15 @@ static void links_are_passed_over(void **state)
              ZIP("<directory path=\"*\"><pe-file path=\"*.dll\">" SIGN "</pe-file></directory>"), a,
              &m, &err),
         &err);
-    assert_string_equal(tell(m, a), "0 product.zip in= zip-file\n"
-                                    "1 lib/x.1.dll in=0 pe-file authenticode-sign@0\n"
-                                    "2 lib/x.dll in=0 \n");
+    assert_string_equal(format_items(m, a), "0 product.zip in= zip-file\n"
+                                            "1 lib/x.1.dll in=0 pe-file authenticode-sign@0\n"
+                                            "2 lib/x.dll in=0 \n");
     assert_rc(CS_INVALID,
               plan(files, 4, ZIP("<pe-file path=\"lib/x.dll\">" SIGN "</pe-file>"), a, &m, &err));
     assert_non_null(strstr(err.msg, "\"lib/x.dll\" is a link"));
 }
 
-static void an_archive_is_no_program(void **state)
+static void rejects_archive_as_pe_file(void **state)
 {
     const struct made_file files[] = {{"a.exe", pe(0), MADE_PLAIN}};
     struct cs_err err = {0};
@@ -369,7 +371,7 @@ static void an_archive_is_no_program(void **state)
     assert_non_null(strstr(err.msg, "put its <pe-file path=\"...\"> into a <zip-file>"));
 }
 
-static void limits_hold_for_all_archives_together(void **state)
+static void limits_span_nested_archives(void **state)
 {
     CS_AUTO_BUF inner = CS_BUF_INIT(1 << 20);
     const struct made_file in[] = {{"a", cs_bytes("0123456789", 10), MADE_PACKED},
@@ -394,8 +396,8 @@ static void limits_hold_for_all_archives_together(void **state)
     assert_string_equal(err.code, "unpack.bytes");
 }
 
-/* 20,000 files, half of them signed, and 500 lines that name some of them one by one. */
-static void many_files_take_neither_memory_nor_time(void **state)
+/* Plans 20,000 files, of which 1,000 are signed and 500 are named individually. */
+static void plans_many_files_within_limits(void **state)
 {
     enum { MANY = 20000, NAMED = 500 };
     struct cs_err err = {0};
@@ -438,15 +440,15 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_file_is_an_item),
-        cmocka_unit_test(archives_in_archives_come_with_their_files),
-        cmocka_unit_test(elements_take_what_their_patterns_say),
-        cmocka_unit_test(mistakes_say_what_is_there_instead),
-        cmocka_unit_test(new_files_have_names_of_their_own),
+        cmocka_unit_test(lists_files_of_nested_archives),
+        cmocka_unit_test(patterns_select_expected_files),
+        cmocka_unit_test(match_errors_suggest_alternatives),
+        cmocka_unit_test(rejects_output_name_collisions),
         cmocka_unit_test(errors_name_the_file_in_the_archive),
-        cmocka_unit_test(links_are_passed_over),
-        cmocka_unit_test(an_archive_is_no_program),
-        cmocka_unit_test(limits_hold_for_all_archives_together),
-        cmocka_unit_test(many_files_take_neither_memory_nor_time),
+        cmocka_unit_test(skips_symbolic_links),
+        cmocka_unit_test(rejects_archive_as_pe_file),
+        cmocka_unit_test(limits_span_nested_archives),
+        cmocka_unit_test(plans_many_files_within_limits),
     };
     return cmocka_run_group_tests(tests, setup, teardown);
 }

@@ -1,5 +1,6 @@
-/* Suggested configurations are short, and mean exactly what is in the artifact: each is held
- * against the archive that it was made from. SPDX-License-Identifier: Apache-2.0 */
+/* Tests that suggested configurations are short and match exactly the intended files, by applying
+ * each one to the archive that it was generated from.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "unit/format/made_pe.h"
 #include "unit/format/signing.h"
@@ -15,11 +16,11 @@
 
 enum { ARENA = 64 << 20, MOST = 1 << 20 };
 
-/* What files are, by a letter before their names in the lists below. */
+/* The file contents, selected by the letter before each name in the lists below. */
 static struct {
     struct cs_buf program;    /* u: unsigned */
-    struct cs_buf signed_one; /* s */
-    struct cs_buf broken;     /* b: changed since it was signed */
+    struct cs_buf signed_one; /* s: signed */
+    struct cs_buf broken;     /* b: modified after signing */
 } made = {{.max = MOST}, {.max = MOST}, {.max = MOST}};
 
 static int setup(void **state)
@@ -50,7 +51,8 @@ static int teardown(void **state)
     return signing_teardown(state);
 }
 
-/* "u:bin/a.exe t:readme.txt", "z:NAME" with what stands between brackets in it: one archive. */
+/* Parses a list such as "u:bin/a.exe t:readme.txt". "z:NAME(...)" is an archive of the files in
+ * parentheses. */
 static size_t files_of(const char **text, struct made_file *files, struct cs_arena *a)
 {
     size_t n = 0;
@@ -103,7 +105,7 @@ static size_t count(const char *text, char c)
     return n;
 }
 
-static void suggestions_mean_what_is_there(void **state)
+static void suggestions_match_archive_contents(void **state)
 {
     static const struct {
         const char *files;
@@ -174,7 +176,7 @@ static void suggestions_mean_what_is_there(void **state)
     }
 }
 
-static void what_has_nothing_to_sign_says_so(void **state)
+static void reports_nothing_to_sign(void **state)
 {
     struct cs_err err = {0};
     struct made_file files[4];
@@ -197,8 +199,8 @@ static void what_has_nothing_to_sign_says_so(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(suggestions_mean_what_is_there),
-        cmocka_unit_test(what_has_nothing_to_sign_says_so),
+        cmocka_unit_test(suggestions_match_archive_contents),
+        cmocka_unit_test(reports_nothing_to_sign),
     };
     return cmocka_run_group_tests(tests, setup, teardown);
 }
