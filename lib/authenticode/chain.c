@@ -1,4 +1,4 @@
-/* Builds and judges certificate chains with OpenSSL; see chain.h.
+/* Builds and validates certificate chains with OpenSSL; see chain.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "chain.h"
 
@@ -10,7 +10,7 @@
 #include <string.h>
 #include <time.h>
 
-enum { MOST_TRIES = 16, MOST_DEPTH = 10, NAME_MAX_BYTES = 300, LEAST_SECURITY_BITS = 80 };
+enum { MAX_TRIES = 16, MAX_DEPTH = 10, NAME_MAX_BYTES = 300, MIN_SECURITY_BITS = 80 };
 
 const char *chain_name(const X509_NAME *name, struct cs_arena *a)
 {
@@ -48,7 +48,7 @@ const char *chain_day(int64_t ms, struct cs_arena *a)
     return text == NULL ? "?" : text;
 }
 
-static const char *said(const char *text)
+static const char *message_or_fallback(const char *text)
 {
     return text == NULL ? "there is no memory to say why" : text;
 }
@@ -58,42 +58,48 @@ static const char *purpose_name(uint32_t purpose)
     return purpose == XKU_TIMESTAMP ? "timestamps" : "code signing";
 }
 
-/* An issuer that may only issue for servers cannot make a code signer: Windows has the same rule.
- * MD5 was forged in earnest (Flame, 2012). */
-static const char *unfit(const struct chain_question *q, X509 *x, bool leaf, struct cs_arena *a)
+/* Returns why 'x' is unsuitable for the purpose, or NULL. As on Windows, a CA that is limited to
+ * server certificates cannot issue a code signing certificate. MD5 is rejected because it has been
+ * forged in practice (Flame, 2012). */
+static const char *check_certificate(const struct chain_question *q, X509 *x, bool leaf,
+                                     struct cs_arena *a)
 {
     const uint32_t any = q->purpose == XKU_TIMESTAMP ? 0 : XKU_ANYEKU;
-    const bool says = (X509_get_extension_flags(x) & EXFLAG_XKUSAGE) != 0;
-    const bool may = (X509_get_extended_key_usage(x) & (q->purpose | any)) != 0;
-    const char *who = chain_name(X509_get_subject_name(x), a);
+    const bool has_eku = (X509_get_extension_flags(x) & EXFLAG_XKUSAGE) != 0;
+    const bool allowed = (X509_get_extended_key_usage(x) & (q->purpose | any)) != 0;
+    const char *subject = chain_name(X509_get_subject_name(x), a);
     const EVP_PKEY *key = X509_get0_pubkey(x);
     int md = NID_undef;
-    if (leaf && (!says || !may ||
+    if (leaf && (!has_eku || !allowed ||
                  (X509_get_key_usage(x) & (KU_DIGITAL_SIGNATURE | KU_NON_REPUDIATION)) == 0))
-        return said(cs_arena_printf(a, "the certificate of %s is not for %s", who,
-                                    purpose_name(q->purpose)));
-    if (!leaf && says && !may)
-        return said(cs_arena_printf(a, "%s may not issue certificates for %s", who,
-                                    purpose_name(q->purpose)));
-    if (key == NULL || EVP_PKEY_get_security_bits(key) < LEAST_SECURITY_BITS)
-        return said(cs_arena_printf(a, "the key of %s is too short to be believed", who));
+        return message_or_fallback(cs_arena_printf(a, "the certificate of %s is not for %s",
+                                                   subject, purpose_name(q->purpose)));
+    if (!leaf && has_eku && !allowed)
+        return message_or_fallback(cs_arena_printf(a, "%s may not issue certificates for %s",
+                                                   subject, purpose_name(q->purpose)));
+    if (key == NULL || EVP_PKEY_get_security_bits(key) < MIN_SECURITY_BITS)
+        return message_or_fallback(
+            cs_arena_printf(a, "the key of %s is too short to be believed", subject));
     if (OBJ_find_sigid_algs(X509_get_signature_nid(x), &md, NULL) == 1 &&
         (md == NID_md5 || md == NID_md4 || md == NID_md2))
-        return said(cs_arena_printf(a,
-                                    "the certificate of %s is signed with MD5, which can be "
-                                    "forged",
-                                    who));
+        return message_or_fallback(
+            cs_arena_printf(a,
+                            "the certificate of %s is signed with MD5, which can be "
+                            "forged",
+                            subject));
     return NULL;
 }
 
-/* The root itself is believed as it is, unless it is the signer's own certificate. */
-static const char *chain_unfit(const struct chain_question *q, const struct stack_st_X509 *chain,
-                               struct cs_arena *a, X509 **culprit)
+/* Checks each certificate of the chain. The root is trusted as it is, unless it is the signer's own
+ * certificate. */
+static const char *check_certificates(const struct chain_question *q,
+                                      const struct stack_st_X509 *chain, struct cs_arena *a,
+                                      X509 **culprit)
 {
     const int n = sk_X509_num(chain);
     for (int i = 0; i < n && (i == 0 || i < n - 1); i++) {
         *culprit = sk_X509_value(chain, i);
-        const char *why = unfit(q, *culprit, i == 0, a);
+        const char *why = check_certificate(q, *culprit, i == 0, a);
         if (why != NULL)
             return why;
     }
@@ -101,7 +107,7 @@ static const char *chain_unfit(const struct chain_question *q, const struct stac
     return NULL;
 }
 
-static bool leads_nowhere(int error)
+static bool is_unknown_issuer(int error)
 {
     return error == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT ||
            error == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY ||
@@ -116,7 +122,7 @@ static const char *unknown_root(const struct stack_st_X509 *chain, struct cs_are
     const bool self = (X509_get_extension_flags(top) & EXFLAG_SS) != 0;
     if (self && sk_X509_num(chain) == 1)
         return "its issuer is unknown: it made its certificate itself";
-    return said(cs_arena_printf(
+    return message_or_fallback(cs_arena_printf(
         a, "its issuer is unknown: its chain ends in %s, which is not among the trusted roots",
         chain_name(self ? X509_get_subject_name(top) : X509_get_issuer_name(top), a)));
 }
@@ -125,27 +131,29 @@ static const char *explain(X509_STORE_CTX *ctx, struct cs_arena *a, struct chain
 {
     const int error = X509_STORE_CTX_get_error(ctx);
     X509 *x = X509_STORE_CTX_get_current_cert(ctx);
-    const char *who = x == NULL ? "?" : chain_name(X509_get_subject_name(x), a);
+    const char *subject = x == NULL ? "?" : chain_name(X509_get_subject_name(x), a);
     out->expired = error == X509_V_ERR_CERT_HAS_EXPIRED;
-    if (leads_nowhere(error))
+    if (is_unknown_issuer(error))
         return unknown_root(X509_STORE_CTX_get0_chain(ctx), a);
     if (x != NULL && error == X509_V_ERR_CERT_HAS_EXPIRED)
-        return said(cs_arena_printf(a, "the certificate of %s expired on %s", who,
-                                    chain_day(chain_time(X509_get0_notAfter(x)), a)));
+        return message_or_fallback(
+            cs_arena_printf(a, "the certificate of %s expired on %s", subject,
+                            chain_day(chain_time(X509_get0_notAfter(x)), a)));
     if (x != NULL && error == X509_V_ERR_CERT_NOT_YET_VALID)
-        return said(cs_arena_printf(a, "the certificate of %s is valid from %s on only", who,
-                                    chain_day(chain_time(X509_get0_notBefore(x)), a)));
-    return said(
-        cs_arena_printf(a, "the certificate of %s: %s", who, X509_verify_cert_error_string(error)));
+        return message_or_fallback(
+            cs_arena_printf(a, "the certificate of %s is valid from %s on only", subject,
+                            chain_day(chain_time(X509_get0_notBefore(x)), a)));
+    return message_or_fallback(cs_arena_printf(a, "the certificate of %s: %s", subject,
+                                               X509_verify_cert_error_string(error)));
 }
 
-/* The certificate that cannot be part of a good chain; another one may take its place. */
+/* Returns the certificate that broke the chain, so that the next attempt can use another. */
 static X509 *culprit_of(X509_STORE_CTX *ctx)
 {
     const struct stack_st_X509 *chain = X509_STORE_CTX_get0_chain(ctx);
     const int depth = X509_STORE_CTX_get_error_depth(ctx);
     if (X509_STORE_CTX_get_error(ctx) == X509_V_ERR_CERT_SIGNATURE_FAILURE)
-        return sk_X509_value(chain, depth + 1); /* the issuer has the name, not the key */
+        return sk_X509_value(chain, depth + 1); /* right issuer name, wrong key */
     return sk_X509_value(chain, depth);
 }
 
@@ -154,15 +162,15 @@ static bool try_chain(const struct chain_question *q, X509_STORE_CTX *ctx, struc
 {
     struct chain_answer now = {.root = ""};
     const bool ok = X509_verify_cert(ctx) == 1;
-    const bool nowhere = !ok && leads_nowhere(X509_STORE_CTX_get_error(ctx));
+    const bool no_root = !ok && is_unknown_issuer(X509_STORE_CTX_get_error(ctx));
     const struct stack_st_X509 *chain = X509_STORE_CTX_get0_chain(ctx);
     const X509 *top = chain == NULL ? NULL : sk_X509_value(chain, sk_X509_num(chain) - 1);
     if (top == NULL)
         return false;
-    if (!nowhere)
+    if (!no_root)
         now.root = chain_name(X509_get_subject_name(top), a);
-    if (ok || (nowhere && !CS_GUARD("signer-root"))) {
-        now.why = chain_unfit(q, chain, a, culprit);
+    if (ok || (no_root && !CS_GUARD("signer-root"))) {
+        now.why = check_certificates(q, chain, a, culprit);
     } else {
         now.why = explain(ctx, a, &now);
         *culprit = culprit_of(ctx);
@@ -170,13 +178,13 @@ static bool try_chain(const struct chain_question *q, X509_STORE_CTX *ctx, struc
     const bool good = now.why == NULL;
     if (good)
         now.why = "";
-    /* A way that reached a root says more than one that did not. */
-    if (good || !nowhere || out->why[0] == '\0')
+    /* A path that reached a root gives a more useful error than one that did not. */
+    if (good || !no_root || out->why[0] == '\0')
         *out = now;
     return good;
 }
 
-static bool drop(struct stack_st_X509 *list, const X509 *x)
+static bool remove_certificate(struct stack_st_X509 *list, const X509 *x)
 {
     for (int i = 0; i < sk_X509_num(list); i++) {
         if (sk_X509_value(list, i) == x) {
@@ -210,7 +218,7 @@ void chain_roots_done(struct chain_roots *r)
     r->n = 0;
 }
 
-/* Adds the roots that have issued x, or are x. */
+/* Adds the roots whose subject is the issuer or the subject of 'x'. */
 static void add_roots(struct chain_roots *r, const X509 *x, struct stack_st_X509 *to)
 {
     for (size_t i = 0; r != NULL && i < r->n; i++) {
@@ -247,7 +255,7 @@ bool chain_check(const struct chain_question *q, struct cs_arena *a, struct chai
     struct stack_st_X509 *roots = find_roots(q);
     bool ok = false;
     *out = (struct chain_answer){.root = "", .why = ""};
-    for (int i = 0; i < MOST_TRIES && !ok && others != NULL && roots != NULL; i++) {
+    for (int i = 0; i < MAX_TRIES && !ok && others != NULL && roots != NULL; i++) {
         X509 *culprit = NULL;
         X509_STORE_CTX *ctx = X509_STORE_CTX_new();
         if (ctx == NULL || X509_STORE_CTX_init(ctx, NULL, q->leaf, others) != 1) {
@@ -256,10 +264,11 @@ bool chain_check(const struct chain_question *q, struct cs_arena *a, struct chai
         }
         X509_STORE_CTX_set0_trusted_stack(ctx, roots);
         X509_STORE_CTX_set_flags(ctx, X509_V_FLAG_PARTIAL_CHAIN | X509_V_FLAG_TRUSTED_FIRST);
-        X509_STORE_CTX_set_depth(ctx, MOST_DEPTH);
+        X509_STORE_CTX_set_depth(ctx, MAX_DEPTH);
         X509_STORE_CTX_set_time(ctx, 0, (time_t)(q->at_ms / 1000));
         ok = try_chain(q, ctx, a, out, &culprit);
-        const bool again = culprit != NULL && (drop(others, culprit) || drop(roots, culprit));
+        const bool again = culprit != NULL && (remove_certificate(others, culprit) ||
+                                               remove_certificate(roots, culprit));
         X509_STORE_CTX_free(ctx);
         if (!again)
             break;

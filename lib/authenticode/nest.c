@@ -1,5 +1,5 @@
-/* Puts one signature into another: an attribute of its signer that is not signed. Every other byte
- * stays as it was, whoever wrote it and however; only lengths around it grow.
+/* Nests one signature in another, as an unsigned attribute of its signer. All other bytes are
+ * preserved, however they were encoded; only the enclosing lengths grow.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "authenticode/authenticode.h"
 
@@ -17,7 +17,7 @@ struct element {
     int class;
 };
 
-/* What stands around the value that changes. */
+/* One enclosing element, with the bytes before and after it in its parent. */
 struct level {
     struct cs_bytes before;
     struct cs_bytes after;
@@ -25,19 +25,20 @@ struct level {
     int class;
 };
 
-struct way {
+/* The elements from the outermost one down to the value that changes. */
+struct der_path {
     struct level levels[DEPTH];
     size_t n;
-    struct cs_bytes value; /* of the innermost */
+    struct cs_bytes value; /* contents of the innermost element */
 };
 
-static enum cs_rc odd(struct cs_err *err, const char *what)
+static enum cs_rc malformed(struct cs_err *err, const char *what)
 {
     ERR_clear_error();
     return cs_err_code(err, CS_INVALID, "authenticode.asn1", "the existing signature: %s", what);
 }
 
-/* The element that 'from' begins with. DER has no indefinite lengths. */
+/* Parses the first element of 'from'. Indefinite lengths are rejected, because DER has none. */
 static bool read_element(struct cs_bytes from, struct element *out)
 {
     const unsigned char *p = from.ptr;
@@ -50,30 +51,31 @@ static bool read_element(struct cs_bytes from, struct element *out)
     return true;
 }
 
-static struct cs_bytes behind(struct cs_bytes all, struct cs_bytes part)
+static struct cs_bytes bytes_after(struct cs_bytes all, struct cs_bytes part)
 {
     const uint8_t *end = part.ptr + part.len;
     return cs_bytes(end, (size_t)(all.ptr + all.len - end));
 }
 
-/* Goes into one element of the innermost value. */
-static void enter(struct way *w, const struct element *e)
+/* Descends into 'e', an element of the innermost value. */
+static void enter(struct der_path *w, const struct element *e)
 {
     w->levels[w->n++] =
         (struct level){.before = cs_bytes(w->value.ptr, (size_t)(e->whole.ptr - w->value.ptr)),
-                       .after = behind(w->value, e->whole),
+                       .after = bytes_after(w->value, e->whole),
                        .tag = e->tag,
                        .class = e->class};
     w->value = e->value;
 }
 
-/* Into the element at 'index' (-1: the last), which must be of that tag. */
-static bool step(struct way *w, int index, int tag, int class)
+/* Descends into the element at 'index' (-1 for the last), which must have the given tag and
+ * class. */
+static bool enter_at(struct der_path *w, int index, int tag, int class)
 {
     struct element e;
     struct cs_bytes rest = w->value;
     for (int i = 0; read_element(rest, &e); i++) {
-        rest = behind(w->value, e.whole);
+        rest = bytes_after(w->value, e.whole);
         if (i == index || (index < 0 && rest.len == 0)) {
             if (e.tag != tag || e.class != class)
                 return false;
@@ -84,14 +86,14 @@ static bool step(struct way *w, int index, int tag, int class)
     return false;
 }
 
-/* ContentInfo, [0], SignedData, signerInfos, the first SignerInfo. */
-static bool find_signer(struct way *w)
+/* Descends through ContentInfo, [0], SignedData and signerInfos to the first SignerInfo. */
+static bool find_signer(struct der_path *w)
 {
-    return step(w, 0, V_ASN1_SEQUENCE, V_ASN1_UNIVERSAL) &&
-           step(w, 1, 0, V_ASN1_CONTEXT_SPECIFIC) &&
-           step(w, 0, V_ASN1_SEQUENCE, V_ASN1_UNIVERSAL) &&
-           step(w, -1, V_ASN1_SET, V_ASN1_UNIVERSAL) &&
-           step(w, 0, V_ASN1_SEQUENCE, V_ASN1_UNIVERSAL);
+    return enter_at(w, 0, V_ASN1_SEQUENCE, V_ASN1_UNIVERSAL) &&
+           enter_at(w, 1, 0, V_ASN1_CONTEXT_SPECIFIC) &&
+           enter_at(w, 0, V_ASN1_SEQUENCE, V_ASN1_UNIVERSAL) &&
+           enter_at(w, -1, V_ASN1_SET, V_ASN1_UNIVERSAL) &&
+           enter_at(w, 0, V_ASN1_SEQUENCE, V_ASN1_UNIVERSAL);
 }
 
 static void free_attribute(X509_ATTRIBUTE **a)
@@ -99,8 +101,8 @@ static void free_attribute(X509_ATTRIBUTE **a)
     X509_ATTRIBUTE_free(*a);
 }
 
-/* The attribute of nested signatures, with 'added' in it: 'old' is the one that is there, or empty.
- * Its values are a SET, which OpenSSL sorts. */
+/* Appends the nested-signature attribute with 'added' as a further value. 'old' is the existing
+ * attribute, or empty. The values form a SET, which OpenSSL sorts. */
 static enum cs_rc put_attribute(struct cs_bytes old, struct cs_bytes added, struct cs_buf *out,
                                 struct cs_err *err)
 {
@@ -112,11 +114,11 @@ static enum cs_rc put_attribute(struct cs_bytes old, struct cs_bytes added, stru
                                                    added.ptr, (int)added.len);
     if (a == NULL || (old.len > 0 &&
                       X509_ATTRIBUTE_set1_data(a, V_ASN1_SEQUENCE, added.ptr, (int)added.len) != 1))
-        return odd(err, "its nested signatures cannot be read");
+        return malformed(err, "its nested signatures cannot be read");
     unsigned char *der = NULL;
     const int n = i2d_X509_ATTRIBUTE(a, &der);
     const enum cs_rc rc = n > 0 ? cs_buf_add(out, der, (size_t)n, err)
-                                : odd(err, "its nested signatures cannot be written");
+                                : malformed(err, "its nested signatures cannot be written");
     OPENSSL_free(der);
     return rc;
 }
@@ -133,15 +135,15 @@ static bool is_nested_attribute(const struct element *e)
     return is;
 }
 
-/* The attributes that are not signed, with one more nested signature. */
+/* Appends the unsigned attributes with one more nested signature. */
 static enum cs_rc put_attributes(struct cs_bytes attributes, struct cs_bytes added,
                                  struct cs_buf *out, struct cs_err *err)
 {
     struct element e;
     bool done = false;
-    for (struct cs_bytes rest = attributes; rest.len > 0; rest = behind(attributes, e.whole)) {
+    for (struct cs_bytes rest = attributes; rest.len > 0; rest = bytes_after(attributes, e.whole)) {
         if (!read_element(rest, &e))
-            return odd(err, "its attributes cannot be read");
+            return malformed(err, "its attributes cannot be read");
         if (!done && is_nested_attribute(&e)) {
             CS_TRY(put_attribute(e.whole, added, out, err));
             done = true;
@@ -168,14 +170,14 @@ enum cs_rc cs_authenticode_nest(struct cs_bytes primary, struct cs_bytes added, 
                                 struct cs_err *err)
 {
     struct element e;
-    struct way w = {.value = primary};
+    struct der_path w = {.value = primary};
     CS_AUTO_BUF inner = CS_BUF_INIT(out->max);
     if (!read_element(primary, &e))
-        return odd(err, "it is no ASN.1");
-    w.value = e.whole; /* what follows it is no part of it */
+        return malformed(err, "it is no ASN.1");
+    w.value = e.whole; /* ignore trailing bytes */
     if (!find_signer(&w))
-        return odd(err, "it has no signer");
-    if (!step(&w, -1, UNSIGNED_ATTRIBUTES, V_ASN1_CONTEXT_SPECIFIC)) {
+        return malformed(err, "it has no signer");
+    if (!enter_at(&w, -1, UNSIGNED_ATTRIBUTES, V_ASN1_CONTEXT_SPECIFIC)) {
         w.levels[w.n++] = (struct level){
             .before = w.value, .tag = UNSIGNED_ATTRIBUTES, .class = V_ASN1_CONTEXT_SPECIFIC};
         w.value = cs_bytes(NULL, 0);

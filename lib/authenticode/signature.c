@@ -1,4 +1,4 @@
-/* Judges Authenticode signatures; see signature.h.
+/* Validates existing Authenticode signatures; see signature.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "signature.h"
 
@@ -45,9 +45,9 @@ PKCS7 *signature_parse(struct cs_bytes der)
     return NULL;
 }
 
-/* SpcIndirectDataContent ::= SEQUENCE { data SEQUENCE, messageDigest DigestInfo }. 'content' is
- * what is in the outer SEQUENCE: that is what the signature covers. The DigestInfo is the caller's.
- */
+/* Parses SpcIndirectDataContent ::= SEQUENCE { data SEQUENCE, messageDigest DigestInfo }. Sets
+ * *content to the contents of the outer SEQUENCE, which the signature covers. The caller frees the
+ * returned DigestInfo. */
 static X509_SIG *digest_info(const PKCS7 *p7, struct cs_bytes *content)
 {
     const PKCS7 *inner = p7->d.sign->contents;
@@ -116,16 +116,17 @@ bool signature_right(PKCS7 *p7, PKCS7_SIGNER_INFO *si, X509 *cert, struct cs_byt
     return ok;
 }
 
-/* A signature by the same key over something that is no Authenticode content must not pass. */
-static bool says_content(const PKCS7_SIGNER_INFO *si, const char *type)
+/* Checks the signed content type, so that a signature by the same key over other content is not
+ * accepted as Authenticode. */
+static bool has_content_type(const PKCS7_SIGNER_INFO *si, const char *type)
 {
     const ASN1_TYPE *t = PKCS7_get_signed_attribute(si, NID_pkcs9_contentType);
     return t != NULL && t->type == V_ASN1_OBJECT && oid_is(t->value.object, type);
 }
 
-/* NULL: it is the file that was signed. */
-static const char *file_changed(const struct signature_judge *j, const char *hash,
-                                const ASN1_OCTET_STRING *claimed)
+/* Returns NULL if the file has the digest that was signed, or else the reason. */
+static const char *check_file_digest(const struct signature_judge *j, const char *hash,
+                                     const ASN1_OCTET_STRING *claimed)
 {
     for (size_t i = 0; i < j->n_digests; i++) {
         const struct cs_format_digest *d = &j->digests[i];
@@ -139,7 +140,7 @@ static const char *file_changed(const struct signature_judge *j, const char *has
     return "the file was not hashed with its algorithm";
 }
 
-/* Of the attributes, whose digest of the content was looked at. */
+/* Verifies only the signature over the attributes. The caller has checked their messageDigest. */
 static bool signs_attributes(const PKCS7_SIGNER_INFO *si, X509 *cert)
 {
     unsigned char *der = NULL;
@@ -157,10 +158,10 @@ static bool signs_attributes(const PKCS7_SIGNER_INFO *si, X509 *cert)
     return ok;
 }
 
-/* The same for a catalog. */
-static const char *broken_catalog(const struct signature_judge *j, const PKCS7 *p7,
-                                  const PKCS7_SIGNER_INFO *si, X509 *cert,
-                                  struct cs_existing_signer *s)
+/* Works like check_signature(), for a catalog. */
+static const char *check_catalog(const struct signature_judge *j, const PKCS7 *p7,
+                                 const PKCS7_SIGNER_INFO *si, X509 *cert,
+                                 struct cs_existing_signer *s)
 {
     const char *hash = signature_hash(si->digest_alg);
     const ASN1_OCTET_STRING *claimed = PKCS7_digest_from_attributes(si->auth_attr);
@@ -169,16 +170,16 @@ static const char *broken_catalog(const struct signature_judge *j, const PKCS7 *
         return "its content is no catalog";
     if (hash == NULL)
         return "its hash is none of SHA-1, SHA-256, SHA-384 and SHA-512";
-    const char *why = file_changed(j, hash, claimed);
-    if (why == NULL && (!says_content(si, trust_list) || !signs_attributes(si, cert)))
+    const char *why = check_file_digest(j, hash, claimed);
+    if (why == NULL && (!has_content_type(si, trust_list) || !signs_attributes(si, cert)))
         why = "the signature does not fit its certificate";
     ERR_clear_error();
     return why;
 }
 
-/* NULL: digest and signature are right. */
-static const char *broken(const struct signature_judge *j, PKCS7 *p7, PKCS7_SIGNER_INFO *si,
-                          X509 *cert, struct cs_existing_signer *s)
+/* Returns NULL if the digest and the signature are valid, or else the reason. */
+static const char *check_signature(const struct signature_judge *j, PKCS7 *p7,
+                                   PKCS7_SIGNER_INFO *si, X509 *cert, struct cs_existing_signer *s)
 {
     struct cs_bytes content;
     const X509_ALGOR *algorithm = NULL;
@@ -191,8 +192,8 @@ static const char *broken(const struct signature_judge *j, PKCS7 *p7, PKCS7_SIGN
         s->hash = hash == NULL ? "" : hash;
         if (hash == NULL || signature_hash(si->digest_alg) == NULL)
             why = "its hash is none of SHA-1, SHA-256, SHA-384 and SHA-512";
-        else if ((why = file_changed(j, hash, claimed)) == NULL &&
-                 (!says_content(si, indirect_data) || !signature_right(p7, si, cert, content)))
+        else if ((why = check_file_digest(j, hash, claimed)) == NULL &&
+                 (!has_content_type(si, indirect_data) || !signature_right(p7, si, cert, content)))
             why = "the signature does not fit its certificate";
     }
     X509_SIG_free(info);
@@ -200,7 +201,7 @@ static const char *broken(const struct signature_judge *j, PKCS7 *p7, PKCS7_SIGN
     return why;
 }
 
-static void get_ready(struct signature_judge *j)
+static void load_roots(struct signature_judge *j)
 {
     if (j->ready || j->roots == NULL)
         return;
@@ -216,7 +217,7 @@ void signature_judge_done(struct signature_judge *j)
     j->ready = false;
 }
 
-static bool is_for_a_lifetime(const X509 *cert)
+static bool is_lifetime_signing(const X509 *cert)
 {
     EXTENDED_KEY_USAGE *uses = X509_get_ext_d2i(cert, NID_ext_key_usage, NULL, NULL);
     bool found = false;
@@ -226,18 +227,18 @@ static bool is_for_a_lifetime(const X509 *cert)
     return found;
 }
 
-static const char *or_nothing(const char *text)
+static const char *or_empty(const char *text)
 {
     return text == NULL ? "" : text;
 }
 
-/* A timestamp that counts holds the moment at which everything had to be valid; without one that is
- * now. Certificates for a lifetime end when they end. */
-static void judge_trust(struct signature_judge *j, const PKCS7 *p7, X509 *cert,
-                        const struct stamp *stamp, struct cs_existing_signer *s)
+/* The chain must be valid at the time of a valid timestamp, or now if there is none. A timestamp
+ * does not extend a certificate with the lifetime signing usage. */
+static void validate_trust(struct signature_judge *j, const PKCS7 *p7, X509 *cert,
+                           const struct stamp *stamp, struct cs_existing_signer *s)
 {
     struct chain_answer answer;
-    const bool lifetime = is_for_a_lifetime(cert);
+    const bool lifetime = is_lifetime_signing(cert);
     const bool stamped = stamp->by[0] != '\0';
     const struct chain_question q = {.leaf = cert,
                                      .others = p7->d.sign->cert,
@@ -255,14 +256,14 @@ static void judge_trust(struct signature_judge *j, const PKCS7 *p7, X509 *cert,
     else if (answer.expired && stamp->time_ms == 0 && stamp->why[0] == '\0')
         more = ", and no timestamp says that the signature is older";
     s->root = answer.root;
-    s->detail = or_nothing(
+    s->detail = or_empty(
         cs_arena_printf(j->arena, "%s%s%s%s%s", answer.why, more,
                         answer.why[0] != '\0' && stamp->why[0] ? "; " : "",
                         stamp->why[0] != '\0' ? "its timestamp does not count: " : "", stamp->why));
 }
 
-static void judge_signer(struct signature_judge *j, PKCS7 *p7, PKCS7_SIGNER_INFO *si,
-                         struct cs_existing_signer *s)
+static void validate_signer(struct signature_judge *j, PKCS7 *p7, PKCS7_SIGNER_INFO *si,
+                            struct cs_existing_signer *s)
 {
     struct stamp stamp;
     X509 *cert = PKCS7_cert_from_signer_info(p7, si);
@@ -270,16 +271,17 @@ static void judge_signer(struct signature_judge *j, PKCS7 *p7, PKCS7_SIGNER_INFO
         s->detail = "its certificate is not in it";
         return;
     }
-    get_ready(j);
+    load_roots(j);
     stamp_read(j, p7, si, &stamp);
     s->subject = chain_name(X509_get_subject_name(cert), j->arena);
     s->issuer = chain_name(X509_get_issuer_name(cert), j->arena);
     s->timestamp_ms = stamp.time_ms;
     s->stamped_by = stamp.by;
-    const char *why = j->catalog ? broken_catalog(j, p7, si, cert, s) : broken(j, p7, si, cert, s);
+    const char *why =
+        j->catalog ? check_catalog(j, p7, si, cert, s) : check_signature(j, p7, si, cert, s);
     s->valid = why == NULL;
     if (s->valid)
-        judge_trust(j, p7, cert, &stamp, s);
+        validate_trust(j, p7, cert, &stamp, s);
     else
         s->detail = why;
 }
@@ -294,7 +296,7 @@ void signature_judge(struct signature_judge *j, PKCS7 *p7, struct cs_existing_si
                                        .stamped_by = "",
                                        .detail = "it cannot be read"};
     if (sk_PKCS7_SIGNER_INFO_num(all) == 1)
-        judge_signer(j, p7, sk_PKCS7_SIGNER_INFO_value(all, 0), out);
+        validate_signer(j, p7, sk_PKCS7_SIGNER_INFO_value(all, 0), out);
     else if (p7 != NULL)
         out->detail = "it does not have one signer";
     ERR_clear_error();

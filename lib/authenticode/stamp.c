@@ -1,4 +1,4 @@
-/* Reads and judges timestamps; see stamp.h.
+/* Parses and validates the timestamps of existing signatures; see stamp.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "stamp.h"
 
@@ -11,19 +11,19 @@
 #include <openssl/ts.h>
 #include <string.h>
 
-enum { MOST_STAMPS = 8, MOST_CERTIFICATES = 64 };
+enum { MAX_STAMPS = 8, MAX_CERTIFICATES = 64 };
 
-/* What came along with the signature and with the token: an authority's issuers may be in either.
- * Nothing in the list is owned. */
+/* Adds borrowed certificates to 'to'. A TSA's issuers may be in either the token or the signature,
+ * so both lists are merged. */
 static void add_all(struct stack_st_X509 *to, const struct stack_st_X509 *from)
 {
-    for (int i = 0; i < sk_X509_num(from) && sk_X509_num(to) < MOST_CERTIFICATES; i++)
+    for (int i = 0; i < sk_X509_num(from) && sk_X509_num(to) < MAX_CERTIFICATES; i++)
         sk_X509_push(to, sk_X509_value(from, i));
 }
 
-/* The authority must have been a good one when it made the stamp, not today. */
-static void judge_authority(struct signature_judge *j, X509 *cert, const struct stack_st_X509 *own,
-                            const PKCS7 *p7, struct stamp *s)
+/* The TSA's chain must have been valid at the time of the timestamp, not today. */
+static void validate_tsa(struct signature_judge *j, X509 *cert, const struct stack_st_X509 *own,
+                         const PKCS7 *p7, struct stamp *s)
 {
     struct chain_answer answer;
     struct stack_st_X509 *others = sk_X509_new_null();
@@ -45,8 +45,8 @@ static void judge_authority(struct signature_judge *j, X509 *cert, const struct 
     sk_X509_free(others);
 }
 
-/* Whether the token is about this signature. */
-static bool imprint_fits(TS_TST_INFO *info, const ASN1_OCTET_STRING *signature)
+/* Returns true if the token's message imprint is the hash of this signature. */
+static bool imprint_matches(TS_TST_INFO *info, const ASN1_OCTET_STRING *signature)
 {
     uint8_t digest[EVP_MAX_MD_SIZE];
     unsigned n = 0;
@@ -71,7 +71,8 @@ static TS_TST_INFO *token_info(CMS_ContentInfo *token)
     return d2i_TS_TST_INFO(NULL, &p, ASN1_STRING_length(*content));
 }
 
-/* CMS and not PKCS7: tokens may carry attribute certificates, which PKCS7 has no place for. */
+/* Uses OpenSSL's CMS parser, because tokens may carry attribute certificates, which its PKCS7
+ * parser does not support. */
 static void read_token(struct signature_judge *j, const PKCS7 *p7, const ASN1_STRING *der,
                        const ASN1_OCTET_STRING *signature, struct stamp *s)
 {
@@ -81,7 +82,7 @@ static void read_token(struct signature_judge *j, const PKCS7 *p7, const ASN1_ST
     s->time_ms = info == NULL ? 0 : chain_time(TS_TST_INFO_get_time(info));
     if (s->time_ms == 0) {
         s->why = "it cannot be read";
-    } else if (!imprint_fits(info, signature)) {
+    } else if (!imprint_matches(info, signature)) {
         s->why = "it is about something else";
     } else if (CMS_verify(token, NULL, NULL, NULL, NULL, CMS_BINARY | CMS_NO_SIGNER_CERT_VERIFY) !=
                1) {
@@ -90,7 +91,7 @@ static void read_token(struct signature_judge *j, const PKCS7 *p7, const ASN1_ST
         struct stack_st_X509 *signers = CMS_get0_signers(token);
         struct stack_st_X509 *own = CMS_get1_certs(token);
         if (sk_X509_num(signers) == 1)
-            judge_authority(j, sk_X509_value(signers, 0), own, p7, s);
+            validate_tsa(j, sk_X509_value(signers, 0), own, p7, s);
         else
             s->why = "it does not have one signer";
         sk_X509_free(signers);
@@ -100,7 +101,8 @@ static void read_token(struct signature_judge *j, const PKCS7 *p7, const ASN1_ST
     CMS_ContentInfo_free(token);
 }
 
-/* A SignerInfo over the signature's value; its certificate is among those of the signature. */
+/* A countersignature is a SignerInfo over the signature value. Its certificate is among those of
+ * the outer signature. */
 static void read_countersignature(struct signature_judge *j, PKCS7 *p7, const ASN1_STRING *der,
                                   const ASN1_OCTET_STRING *signature, struct stamp *s)
 {
@@ -118,7 +120,7 @@ static void read_countersignature(struct signature_judge *j, PKCS7 *p7, const AS
              !signature_right(p7, si, cert, cs_bytes(signature->data, (size_t)signature->length)))
         s->why = "its signature is wrong";
     else
-        judge_authority(j, cert, NULL, p7, s);
+        validate_tsa(j, cert, NULL, p7, s);
     PKCS7_SIGNER_INFO_free(si);
 }
 
@@ -140,7 +142,7 @@ static void read_value(struct signature_judge *j, PKCS7 *p7, PKCS7_SIGNER_INFO *
 void stamp_read(struct signature_judge *j, PKCS7 *p7, PKCS7_SIGNER_INFO *si, struct stamp *out)
 {
     ASN1_OBJECT *token = OBJ_txt2obj("1.3.6.1.4.1.311.3.3.1", 1);
-    int left = MOST_STAMPS;
+    int left = MAX_STAMPS;
     *out = (struct stamp){.by = "", .why = ""};
     for (int i = 0; i < X509at_get_attr_count(si->unauth_attr); i++) {
         X509_ATTRIBUTE *attribute = X509at_get_attr(si->unauth_attr, i);

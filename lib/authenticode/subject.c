@@ -1,5 +1,6 @@
-/* What a digest is of, as Authenticode says it of each format. The values are those of signtool,
- * osslsigncode and jsign. SPDX-License-Identifier: Apache-2.0 */
+/* Builds the attribute that identifies the file format in an Authenticode signature. The values are
+ * those that signtool, osslsigncode and jsign write.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "spc.h"
 
 #include <string.h>
@@ -25,8 +26,8 @@ ASN1_TYPE *spc_any(const void *value, const ASN1_ITEM *item)
     return t;
 }
 
-/* A link to a file with this very text: Windows expects it. */
-static SPC_LINK *obsolete(void)
+/* Builds a file link with the exact placeholder text that Windows expects. */
+static SPC_LINK *obsolete_link(void)
 {
     SPC_LINK *l = SPC_LINK_new();
     if (l == NULL)
@@ -52,7 +53,7 @@ static ASN1_TYPE *image_data(const struct subject *s)
     SPC_PE_IMAGE_DATA *d = SPC_PE_IMAGE_DATA_new();
     ASN1_TYPE *t = NULL;
     (void)s;
-    if (d != NULL && (d->file = obsolete()) != NULL) {
+    if (d != NULL && (d->file = obsolete_link()) != NULL) {
         d->flags->flags |= ASN1_STRING_FLAG_BITS_LEFT; /* an empty bit string */
         t = spc_any(d, ASN1_ITEM_rptr(SPC_PE_IMAGE_DATA));
     }
@@ -62,7 +63,7 @@ static ASN1_TYPE *image_data(const struct subject *s)
 
 static ASN1_TYPE *file_link(const struct subject *s)
 {
-    SPC_LINK *l = obsolete();
+    SPC_LINK *l = obsolete_link();
     ASN1_TYPE *t = l == NULL ? NULL : spc_any(l, ASN1_ITEM_rptr(SPC_LINK));
     (void)s;
     SPC_LINK_free(l);
@@ -119,7 +120,7 @@ static const struct subject subjects[] = {
                        {0x70, 0x05, 0x61, 0x1a, 0xce, 0x38, 0xd4, 0x11, 0xa2, 0xa3, 0x00, 0x10,
                         0x4b, 0xd3, 0x50, 0x90}}};
 
-/* .appxbundle, .msixbundle */
+/* Matches names such as *.appxbundle and *.msixbundle. */
 static bool is_bundle(const char *name)
 {
     const size_t n = strlen(name);

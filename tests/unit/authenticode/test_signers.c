@@ -1,5 +1,5 @@
-/* Whose existing signatures are trusted: each row is a file that osslsigncode signed with
- * certificates of our own, and what must be said of it.
+/* Tests which existing signatures are trusted. Each row describes a file that osslsigncode signs
+ * with a test certificate, and the expected result of inspecting it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -21,14 +21,14 @@ struct row {
     const char *name;
     const char *by;   /* the signer's certificate in pki.sh */
     const char *hash; /* NULL: sha256 */
-    enum stamp stamp; /* by whom, and how many days ago */
+    enum stamp stamp; /* 'stamper' is the TSA, and 'days_ago' the age */
     const char *stamper;
     int days_ago;
-    int judged_in;        /* days from today */
-    const char *roots[3]; /* that are trusted */
+    int judged_in;        /* validate this many days from today */
+    const char *roots[3]; /* the trusted roots */
     bool trusted;
-    const char *root; /* the one that it is said to end in */
-    const char *why;  /* part of the detail; NULL: there is none */
+    const char *root; /* expected root of the chain */
+    const char *why;  /* expected substring of the detail; NULL expects no detail */
 };
 
 static const struct row rows[] = {
@@ -208,12 +208,12 @@ static int setup(void **state)
     struct made_layout layout;
     struct cs_err err = {0};
     char path[300];
-    CS_AUTO_BUF said = CS_BUF_INIT(1 << 20);
+    CS_AUTO_BUF output = CS_BUF_INIT(1 << 20);
     CS_AUTO_BUF file = CS_BUF_INIT(1 << 20);
     harness_tmpdir(f.dir, sizeof(f.dir));
     const char *const argv[] = {CS_AUTHENTICODE_TESTS "/pki.sh", f.dir, NULL};
-    if (harness_run(argv, &said) != 0)
-        fail_msg("pki.sh: %s", cs_buf_cstr(&said));
+    if (harness_run(argv, &output) != 0)
+        fail_msg("pki.sh: %s", cs_buf_cstr(&output));
     made_pe_build(&(struct made_pe){.overlay = 100}, &file, &layout);
     assert_ok(cs_file_write_atomic(at(&f, "plain.exe", "", path), file.ptr, file.len, 0600, &err),
               &err);
@@ -228,7 +228,7 @@ static int teardown(void **state)
     return 0;
 }
 
-/* osslsigncode signs 'in' to 'out' as the row says. */
+/* Signs 'in' to 'out' with osslsigncode, as the row specifies. */
 static void sign(const struct folder *f, const struct row *r, const char *in, const char *out,
                  bool nested)
 {
@@ -236,7 +236,7 @@ static void sign(const struct folder *f, const struct row *r, const char *in, co
     char when[32];
     const char *argv[32];
     size_t n = 0;
-    CS_AUTO_BUF said = CS_BUF_INIT(1 << 20);
+    CS_AUTO_BUF output = CS_BUF_INIT(1 << 20);
     if (r->stamp == COUNTERSIGNATURE) {
         argv[n++] = "python3";
         argv[n++] = CS_AUTHENTICODE_TESTS "/stamp_as_before.py";
@@ -269,11 +269,11 @@ static void sign(const struct folder *f, const struct row *r, const char *in, co
     argv[n++] = at(f, out, "", path[7]);
     argv[n] = NULL;
     remove(path[7]);
-    if (harness_run(argv, &said) != 0)
-        fail_msg("%s: osslsigncode: %s", r->name, cs_buf_cstr(&said));
+    if (harness_run(argv, &output) != 0)
+        fail_msg("%s: osslsigncode: %s", r->name, cs_buf_cstr(&output));
 }
 
-/* The subject, and the whole certificate; in the arena. */
+/* Loads a root's subject and certificate into the arena. */
 static struct cs_root root_of(const struct folder *f, const char *name, struct cs_arena *a)
 {
     char path[300];
@@ -325,7 +325,7 @@ static bool is_as_expected(const struct row *r, const struct cs_existing_signer 
     return r->why == NULL ? s->detail[0] == '\0' : strstr(s->detail, r->why) != NULL;
 }
 
-static void each_signature_is_judged(void **state)
+static void reports_trust_of_each_signature(void **state)
 {
     const struct folder *f = *state;
     size_t wrong = 0;
@@ -347,7 +347,7 @@ static void each_signature_is_judged(void **state)
     assert_int_equal(wrong, 0);
 }
 
-static void a_stamp_that_counts_names_its_authority(void **state)
+static void valid_timestamp_reports_its_tsa(void **state)
 {
     const struct folder *f = *state;
     const struct row r = {.name = "stamped",
@@ -367,8 +367,8 @@ static void a_stamp_that_counts_names_its_authority(void **state)
     assert_string_equal(seen.signers[0].issuer, "CN=Issuing,O=Test");
 }
 
-/* One file, four signers, each with a hash of its own and judged for itself. */
-static void nested_signatures_are_judged_one_by_one(void **state)
+/* One file has four signatures, each with its own hash algorithm and its own result. */
+static void validates_nested_signatures_separately(void **state)
 {
     const struct folder *f = *state;
     static const struct row signers[] = {{.name = "1", .by = "good", .hash = "sha1"},
@@ -394,7 +394,7 @@ static void nested_signatures_are_judged_one_by_one(void **state)
     }
 }
 
-static void a_changed_file_is_trusted_by_nobody(void **state)
+static void modified_file_is_invalid_and_untrusted(void **state)
 {
     const struct folder *f = *state;
     struct cs_inspected seen;
@@ -411,7 +411,7 @@ static void a_changed_file_is_trusted_by_nobody(void **state)
     assert_false(seen.signers[0].valid);
     assert_false(seen.signers[0].trusted);
     assert_string_equal(seen.signers[0].detail, "the file was changed after it was signed");
-    /* What is no signature at all is said, too. */
+    /* Bytes that are not a signature are reported too. */
     memset(file.ptr + file.len - 900, 0x5a, 64);
     assert_ok(cs_file_write_atomic(path, file.ptr, file.len, 0600, &err), &err);
     inspect(f, &rows[0], "signed.exe", a, &seen);
@@ -422,10 +422,10 @@ static void a_changed_file_is_trusted_by_nobody(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_signature_is_judged),
-        cmocka_unit_test(a_stamp_that_counts_names_its_authority),
-        cmocka_unit_test(nested_signatures_are_judged_one_by_one),
-        cmocka_unit_test(a_changed_file_is_trusted_by_nobody),
+        cmocka_unit_test(reports_trust_of_each_signature),
+        cmocka_unit_test(valid_timestamp_reports_its_tsa),
+        cmocka_unit_test(validates_nested_signatures_separately),
+        cmocka_unit_test(modified_file_is_invalid_and_untrusted),
     };
     return cmocka_run_group_tests(tests, setup, teardown);
 }

@@ -1,6 +1,6 @@
-/* What is signed of each format is what other tools sign of it, byte for byte:
- * SpcIndirectDataContent as osslsigncode 2.9, jsign 7.1 and sbsign 0.9 wrote it into files of a few
- * lines. SPDX-License-Identifier: Apache-2.0 */
+/* Tests that our SpcIndirectDataContent for each format is byte for byte what osslsigncode 2.9,
+ * jsign 7.1 and sbsign 0.9 wrote for small sample files.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "authenticode/authenticode.h"
@@ -78,8 +78,8 @@ static struct cs_bytes certificate(void)
     return cs_bytes(der, (size_t)n);
 }
 
-/* The digest is at the end of what they wrote: with it we write the same. */
-static void we_write_what_others_write(void **state)
+/* Each sample ends with its digest. Given that digest, we must produce the same bytes. */
+static void content_matches_other_signing_tools(void **state)
 {
     const struct cs_bytes chain[] = {certificate()};
     (void)state;
@@ -116,7 +116,7 @@ static void we_write_what_others_write(void **state)
     OPENSSL_free(der.out);
 }
 
-static void a_digest_of_another_length_is_refused(void **state)
+static void rejects_digest_of_wrong_length(void **state)
 {
     static const uint8_t digest[PACKAGE] = "APPX";
     struct cs_authenticode in = {
@@ -140,8 +140,8 @@ static void a_digest_of_another_length_is_refused(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(we_write_what_others_write),
-        cmocka_unit_test(a_digest_of_another_length_is_refused),
+        cmocka_unit_test(content_matches_other_signing_tools),
+        cmocka_unit_test(rejects_digest_of_wrong_length),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
