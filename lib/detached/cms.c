@@ -1,4 +1,4 @@
-/* CMS SignedData over a file that stays outside (RFC 5652), by OpenSSL's CMS.
+/* Builds a detached CMS SignedData (RFC 5652) with OpenSSL's CMS functions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -22,9 +22,10 @@ static void bio_freep(BIO **b)
     BIO_free(*b);
 }
 
-/* ---- the signer's algorithm ---- */
+/* --- signature algorithm --- */
 
-/* RSASSA-PSS with hash, MGF1 of the same hash, and a salt of its length (RFC 4055, 3.1). */
+/* Selects RSASSA-PSS with 'md', MGF1 with the same hash, and a salt as long as the hash (RFC 4055,
+ * 3.1). */
 static bool set_pss(X509_ALGOR *algorithm, const EVP_MD *md)
 {
     CS_CLEANUP(pss_freep) RSA_PSS_PARAMS *p = RSA_PSS_PARAMS_new();
@@ -70,7 +71,8 @@ static bool add_attributes(CMS_SignerInfo *si, const struct cs_detached *in)
            add_time(si, in->signing_time_ms);
 }
 
-/* Everything but the signature. OpenSSL takes the public key for the signer's: it does not sign. */
+/* Builds everything except the signature value. OpenSSL does not sign here, so it accepts the
+ * public key in place of the private key. */
 static enum cs_rc prepare(const struct cs_detached *in, CMS_ContentInfo **out,
                           CMS_SignerInfo **signer, struct cs_err *err)
 {
@@ -83,7 +85,7 @@ static enum cs_rc prepare(const struct cs_detached *in, CMS_ContentInfo **out,
     const EVP_MD *md = detached_hash(in, err);
     EVP_PKEY *key = X509_get0_pubkey(leaf);
     CS_CLEANUP(cms_freep) CMS_ContentInfo *cms = CMS_sign(NULL, NULL, NULL, NULL, how);
-    /* CAdES: the certificate is signed, too (signingCertificateV2, RFC 5035) */
+    /* CMS_CADES makes the signature cover the certificate (signingCertificateV2, RFC 5035). */
     CMS_SignerInfo *si =
         cms == NULL ? NULL : CMS_add1_signer(cms, leaf, key, md, CMS_NOSMIMECAP | CMS_CADES);
     if (si == NULL || !add_attributes(si, in))
@@ -103,7 +105,7 @@ static enum cs_rc prepare(const struct cs_detached *in, CMS_ContentInfo **out,
     return CS_OK;
 }
 
-/* The attributes are hashed as a SET OF, not with the tag that they have in SignerInfo (5.4). */
+/* The attributes are hashed as a SET OF, not with their tag in SignerInfo (RFC 5652, 5.4). */
 enum cs_rc cs_cms_to_be_signed(const struct cs_detached *in, struct cs_buf *out, struct cs_err *err)
 {
     CS_CLEANUP(cms_freep) CMS_ContentInfo *cms = NULL;
@@ -121,7 +123,7 @@ enum cs_rc cs_cms_to_be_signed(const struct cs_detached *in, struct cs_buf *out,
     return rc;
 }
 
-/* ---- the file ---- */
+/* --- output file --- */
 
 enum cs_rc cs_cms_build(const struct cs_detached *in, struct cs_bytes signature,
                         struct cs_bytes token, struct cs_buf *out, struct cs_err *err)

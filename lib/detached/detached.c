@@ -1,4 +1,4 @@
-/* What all kinds of detached signatures check first; see internal.h.
+/* Validates the parameters that all kinds of detached signature share; see internal.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -27,10 +27,10 @@ const EVP_MD *detached_hash(const struct cs_detached *in, struct cs_err *err)
     return NULL;
 }
 
-/* Unsaid, it is whatever is asked for. */
-static bool is(const char *said, const char *word)
+/* Returns true if 'value' is unset or equals 'expected'. */
+static bool unset_or(const char *value, const char *expected)
 {
-    return said == NULL || said[0] == '\0' || strcmp(said, word) == 0;
+    return value == NULL || value[0] == '\0' || strcmp(value, expected) == 0;
 }
 
 enum cs_rc detached_check(const struct cs_detached *in, struct cs_err *err)
@@ -41,7 +41,7 @@ enum cs_rc detached_check(const struct cs_detached *in, struct cs_err *err)
     if ((size_t)EVP_MD_get_size(md) != in->digest.len)
         return cs_err_code(err, CS_INVALID, "detached.hash", "a %s digest of %zu bytes", in->hash,
                            in->digest.len);
-    return is(in->padding, "pkcs1") || is(in->padding, "pss")
+    return unset_or(in->padding, "pkcs1") || unset_or(in->padding, "pss")
                ? CS_OK
                : cs_err_code(err, CS_INVALID, "detached.padding", "'%.20s' is not pkcs1 or pss",
                              in->padding);
@@ -55,7 +55,7 @@ bool detached_is_pss(const struct cs_detached *in)
 enum cs_rc detached_encoding(const struct cs_detached *in, const char *const of[2], size_t *which,
                              struct cs_err *err)
 {
-    if (!is(in->encoding, of[0]) && !is(in->encoding, of[1]))
+    if (!unset_or(in->encoding, of[0]) && !unset_or(in->encoding, of[1]))
         return cs_err_code(err, CS_INVALID, "detached.encoding", "'%.20s' is not %s or %s",
                            in->encoding, of[0], of[1]);
     *which = in->encoding != NULL && strcmp(in->encoding, of[1]) == 0;

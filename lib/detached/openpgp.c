@@ -1,4 +1,4 @@
-/* OpenPGP signatures over files, version 4 (RFC 9580, 5.2.3).
+/* Builds version 4 OpenPGP signatures over files (RFC 9580, 5.2.3).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 #include "packet.h"
@@ -8,9 +8,9 @@
 #include <string.h>
 
 enum {
-    MOST_WORDS = 200, /* the hashed part */
-    MOST_PACKET = 4096,
-    CREATED = 2, /* subpackets */
+    MAX_HASHED = 200, /* limit for the hashed subpackets */
+    MAX_PACKET = 4096,
+    CREATED = 2, /* subpacket types */
     ISSUER = 16,
     KEY_FLAGS = 27,
     ISSUER_FINGERPRINT = 33,
@@ -30,10 +30,11 @@ static enum cs_rc subpacket(struct cs_buf *out, uint8_t type, const void *p, siz
     return cs_buf_add(out, p, n, err);
 }
 
-/* What the signature says of itself, and signs. */
-static enum cs_rc words(const struct pgp_signed *s, struct cs_buf *out, struct cs_err *err)
+/* Appends the fields and subpackets that the signature covers. */
+static enum cs_rc put_hashed_fields(const struct pgp_signed *s, struct cs_buf *out,
+                                    struct cs_err *err)
 {
-    CS_AUTO_BUF sub = CS_BUF_INIT(MOST_WORDS);
+    CS_AUTO_BUF sub = CS_BUF_INIT(MAX_HASHED);
     const uint8_t time[] = {(uint8_t)(s->time >> 24), (uint8_t)(s->time >> 16),
                             (uint8_t)(s->time >> 8), (uint8_t)s->time};
     const uint8_t flags[] = {MAY_CERTIFY_AND_SIGN};
@@ -53,14 +54,14 @@ static enum cs_rc words(const struct pgp_signed *s, struct cs_buf *out, struct c
 enum cs_rc pgp_suffix(const struct pgp_signed *s, struct cs_buf *out, struct cs_err *err)
 {
     const size_t before = out->len;
-    CS_TRY(words(s, out, err));
+    CS_TRY(put_hashed_fields(s, out, err));
     const size_t n = out->len - before;
     CS_TRY(pgp_number(out, PGP_VERSION << 8 | 0xff, 2, err));
     return pgp_number(out, n, 4, err);
 }
 
-static enum cs_rc put_numbers(const struct pgp_key *key, struct cs_bytes signature,
-                              struct cs_buf *out, struct cs_err *err)
+static enum cs_rc put_signature_mpis(const struct pgp_key *key, struct cs_bytes signature,
+                                     struct cs_buf *out, struct cs_err *err)
 {
     const unsigned char *p = signature.ptr;
     if (key->algorithm == PGP_RSA) {
@@ -83,19 +84,19 @@ enum cs_rc pgp_signature(const struct pgp_signed *s, struct cs_bytes digest,
                          struct cs_bytes signature, struct cs_buf *out, struct cs_err *err)
 {
     enum { KEY_ID = 8 };
-    CS_AUTO_BUF body = CS_BUF_INIT(MOST_PACKET);
-    CS_TRY(words(s, &body, err));
-    CS_TRY(pgp_number(&body, KEY_ID + 2, 2, err)); /* what follows is not signed */
+    CS_AUTO_BUF body = CS_BUF_INIT(MAX_PACKET);
+    CS_TRY(put_hashed_fields(s, &body, err));
+    CS_TRY(pgp_number(&body, KEY_ID + 2, 2, err)); /* length of the unhashed subpackets */
     CS_TRY(subpacket(&body, ISSUER, s->key->fingerprint + PGP_FINGERPRINT - KEY_ID, KEY_ID, err));
     CS_TRY(cs_buf_add(&body, digest.ptr, 2, err));
-    CS_TRY(put_numbers(s->key, signature, &body, err));
+    CS_TRY(put_signature_mpis(s->key, signature, &body, err));
     return pgp_packet(out, PGP_SIGNATURE, cs_buf_view(&body), err);
 }
 
 /* ---- create-gpg-signature ---- */
 
-static enum cs_rc describe(const struct cs_detached *in, struct pgp_key *key, struct pgp_signed *s,
-                           struct cs_err *err)
+static enum cs_rc prepare(const struct cs_detached *in, struct pgp_key *key, struct pgp_signed *s,
+                          struct cs_err *err)
 {
     CS_TRY(pgp_key_read(in, key, err));
     const int64_t time = in->signing_time_ms / 1000;
@@ -111,7 +112,7 @@ enum cs_rc cs_openpgp_suffix(const struct cs_detached *in, struct cs_buf *out, s
 {
     CS_CLEANUP(pgp_key_done) struct pgp_key key = {.created = 0};
     struct pgp_signed s;
-    CS_TRY(describe(in, &key, &s, err));
+    CS_TRY(prepare(in, &key, &s, err));
     return pgp_suffix(&s, out, err);
 }
 
@@ -120,20 +121,20 @@ enum cs_rc cs_openpgp_to_be_signed(const struct cs_detached *in, struct cs_buf *
 {
     CS_CLEANUP(pgp_key_done) struct pgp_key key = {.created = 0};
     struct pgp_signed s;
-    (void)out; /* the digest itself */
+    (void)out; /* the digest itself is signed */
     CS_TRY(detached_check(in, err));
-    return describe(in, &key, &s, err);
+    return prepare(in, &key, &s, err);
 }
 
 enum cs_rc cs_openpgp_build(const struct cs_detached *in, struct cs_bytes signature,
                             struct cs_bytes token, struct cs_buf *out, struct cs_err *err)
 {
     CS_CLEANUP(pgp_key_done) struct pgp_key key = {.created = 0};
-    CS_AUTO_BUF packet = CS_BUF_INIT(MOST_PACKET);
+    CS_AUTO_BUF packet = CS_BUF_INIT(MAX_PACKET);
     struct pgp_signed s;
     CS_TRY(detached_check(in, err));
     CS_TRY(detached_no_token(token, err));
-    CS_TRY(describe(in, &key, &s, err));
+    CS_TRY(prepare(in, &key, &s, err));
     CS_TRY(pgp_signature(&s, in->digest, signature, &packet, err));
     return pgp_file(in, "SIGNATURE", cs_buf_view(&packet), out, err);
 }

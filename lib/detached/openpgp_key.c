@@ -1,5 +1,6 @@
-/* The OpenPGP key that a certificate's key is, and the file in which people get it (RFC 9580, 5.5.2
- * and 10.1). SPDX-License-Identifier: Apache-2.0 */
+/* Converts a certificate's key to an OpenPGP key, and builds the public key file that is given to
+ * users (RFC 9580, 5.5.2 and 10.1).
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 #include "packet.h"
 
@@ -10,7 +11,7 @@
 #include <string.h>
 #include <time.h>
 
-enum { MOST_USER_ID = 1000, MOST_FILE = 8192 };
+enum { MAX_USER_ID = 1000, MAX_FILE = 8192 };
 
 static void bn_freep(BIGNUM **n)
 {
@@ -31,12 +32,12 @@ static enum cs_rc put_number(EVP_PKEY *key, const char *name, struct cs_buf *out
     return pgp_mpi(out, n, err);
 }
 
-/* 0x04, x and y as one number (11.2.1), behind the curve's object id. */
+/* Appends the curve's OID, then 0x04, x and y as one integer (RFC 9580, 11.2.1). */
 static enum cs_rc put_point(EVP_PKEY *key, struct cs_buf *out, struct cs_err *err)
 {
     static const struct curve {
         const char *name;
-        size_t half; /* bytes of a coordinate */
+        size_t half; /* bytes per coordinate */
         uint8_t oid[9];
         uint8_t oid_len;
     } curves[] = {{"prime256v1", 32, {0x2a, 0x86, 0x48, 0xce, 0x3d, 0x03, 0x01, 0x07}, 8},
@@ -79,7 +80,8 @@ static enum cs_rc put_key(EVP_PKEY *key, struct pgp_key *k, struct cs_err *err)
     return put_number(key, OSSL_PKEY_PARAM_RSA_E, &k->body, err);
 }
 
-/* 0x99, the length, and the packet's body: what fingerprints and certifications hash. */
+/* Appends the key as fingerprints and certifications hash it: 0x99, the length and the packet
+ * body. */
 static enum cs_rc put_hashed(const struct pgp_key *k, struct cs_buf *out, struct cs_err *err)
 {
     CS_TRY(pgp_number(out, 0x99, 1, err));
@@ -87,8 +89,8 @@ static enum cs_rc put_hashed(const struct pgp_key *k, struct cs_buf *out, struct
     return cs_buf_add(out, k->body.ptr, k->body.len, err);
 }
 
-/* OpenPGP hashes are not cut: gpg refuses one that is shorter than the key. */
-static enum cs_rc check(const struct cs_detached *in, EVP_PKEY *key, struct cs_err *err)
+/* OpenPGP has no PSS, and gpg rejects an ECDSA signature whose hash is shorter than the key. */
+static enum cs_rc check_algorithms(const struct cs_detached *in, EVP_PKEY *key, struct cs_err *err)
 {
     const EVP_MD *md = detached_hash(in, err);
     if (md == NULL)
@@ -117,7 +119,7 @@ enum cs_rc pgp_key_read(const struct cs_detached *in, struct pgp_key *out, struc
         return detached_asn1(err, "the certificate's time");
     k.created = (uint32_t)timegm(&tm);
     CS_TRY(put_key(X509_get0_pubkey(x), &k, err));
-    CS_TRY(check(in, X509_get0_pubkey(x), err));
+    CS_TRY(check_algorithms(in, X509_get0_pubkey(x), err));
     CS_TRY(put_hashed(&k, &hashed, err));
     if (EVP_Digest(hashed.ptr, hashed.len, k.fingerprint, NULL, EVP_sha1(), NULL) != 1)
         return detached_asn1(err, "the fingerprint");
@@ -131,7 +133,7 @@ enum cs_rc pgp_key_read(const struct cs_detached *in, struct pgp_key *out, struc
 static enum cs_rc check_user_id(const char *user_id, struct cs_err *err)
 {
     const size_t n = strlen(user_id);
-    bool plain = n > 0 && n <= MOST_USER_ID;
+    bool plain = n > 0 && n <= MAX_USER_ID;
     uint32_t cp = 0;
     for (size_t at = 0, step = 0; plain && at < n; at += step) {
         step = cs_utf8_next(user_id + at, n - at, &cp);
@@ -142,7 +144,7 @@ static enum cs_rc check_user_id(const char *user_id, struct cs_err *err)
                                "a user id is one line of text like \"Name <mail@example.org>\"");
 }
 
-/* What the key says of itself by its signature over key and user id (5.2.4). */
+/* The self-signature over the key and its user ID (RFC 9580, 5.2.4). */
 struct certification {
     struct pgp_key key;
     struct pgp_signed about;
@@ -158,7 +160,7 @@ static void certification_done(struct certification *c)
 static enum cs_rc certify(const struct cs_detached *in, const char *user_id,
                           struct certification *c, struct cs_err *err)
 {
-    CS_AUTO_BUF hashed = CS_BUF_INIT(MOST_FILE);
+    CS_AUTO_BUF hashed = CS_BUF_INIT(MAX_FILE);
     CS_TRY(check_user_id(user_id, err));
     CS_TRY(pgp_key_read(in, &c->key, err));
     c->about = (struct pgp_signed){
@@ -186,7 +188,7 @@ enum cs_rc cs_openpgp_key_build(const struct cs_detached *in, const char *user_i
                                 struct cs_bytes signature, struct cs_buf *out, struct cs_err *err)
 {
     CS_CLEANUP(certification_done) struct certification c = {.digest_len = 0};
-    CS_AUTO_BUF packets = CS_BUF_INIT(MOST_FILE);
+    CS_AUTO_BUF packets = CS_BUF_INIT(MAX_FILE);
     CS_TRY(certify(in, user_id, &c, err));
     CS_TRY(pgp_packet(&packets, PGP_PUBLIC_KEY, cs_buf_view(&c.key.body), err));
     CS_TRY(pgp_packet(&packets, PGP_USER_ID, cs_bytes_str(user_id), err));

@@ -1,4 +1,4 @@
-/* Numbers, packets and armor of OpenPGP; see packet.h.
+/* Encodes OpenPGP integers, packets and ASCII armor; see packet.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "packet.h"
 
@@ -6,7 +6,7 @@
 
 #include <openssl/evp.h>
 
-enum { MOST_MPI = 1024, LINE = 48 /* bytes, 64 characters */, CRC24 = 0xb704ce, POLY = 0x864cfb };
+enum { MAX_MPI = 1024, LINE = 48 /* bytes, 64 characters */, CRC24 = 0xb704ce, POLY = 0x864cfb };
 
 enum cs_rc pgp_number(struct cs_buf *out, uint64_t value, unsigned bytes, struct cs_err *err)
 {
@@ -18,14 +18,14 @@ enum cs_rc pgp_number(struct cs_buf *out, uint64_t value, unsigned bytes, struct
 
 enum cs_rc pgp_mpi(struct cs_buf *out, const BIGNUM *n, struct cs_err *err)
 {
-    uint8_t bytes[MOST_MPI];
-    if (n == NULL || BN_num_bytes(n) > MOST_MPI)
+    uint8_t bytes[MAX_MPI];
+    if (n == NULL || BN_num_bytes(n) > MAX_MPI)
         return cs_err_code(err, CS_INVALID, "detached.asn1", "a number that no such key has");
     CS_TRY(pgp_number(out, (uint64_t)BN_num_bits(n), 2, err));
     return cs_buf_add(out, bytes, (size_t)BN_bn2bin(n, bytes), err);
 }
 
-/* With a length of two bytes, in the format that every reader knows (4.2.2). */
+/* Uses the legacy header with a two-byte length, which every reader supports (RFC 9580, 4.2.2). */
 enum cs_rc pgp_packet(struct cs_buf *out, enum pgp_tag tag, struct cs_bytes body,
                       struct cs_err *err)
 {
@@ -36,7 +36,7 @@ enum cs_rc pgp_packet(struct cs_buf *out, enum pgp_tag tag, struct cs_bytes body
     return cs_buf_add(out, body.ptr, body.len, err);
 }
 
-/* ---- armor (6) ---- */
+/* --- ASCII armor (RFC 9580, section 6) --- */
 
 static enum cs_rc put_base64(struct cs_buf *out, const uint8_t *p, size_t n, struct cs_err *err)
 {
@@ -57,7 +57,7 @@ static uint32_t crc24(struct cs_bytes data)
     return crc;
 }
 
-/* rpm reads no armor without the checksum. */
+/* The armor includes a checksum, because rpm rejects armor without one. */
 enum cs_rc pgp_file(const struct cs_detached *in, const char *kind, struct cs_bytes packets,
                     struct cs_buf *out, struct cs_err *err)
 {

@@ -1,10 +1,10 @@
-/* The signature of a file's hash, as it came from the key.
+/* Builds raw signatures: the signature over a file's hash, exactly as the key returned it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 enum cs_rc cs_raw_to_be_signed(const struct cs_detached *in, struct cs_buf *out, struct cs_err *err)
 {
-    (void)out; /* the digest itself */
+    (void)out; /* the digest itself is signed */
     return detached_check(in, err);
 }
 

@@ -1,5 +1,6 @@
-/* Signatures beside a file, judged by openssl, gpg and sqv: right ones verify, also their chain;
- * after any change of file or signature they do not. SPDX-License-Identifier: Apache-2.0 */
+/* Tests detached signatures with openssl, gpg and sqv. A signature and its chain must verify, and
+ * must fail to verify after a change to the file or the signature.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "base/clock.h"
@@ -26,7 +27,7 @@ static int64_t now_ms;
 struct key {
     const char *name;
     EVP_PKEY *key;
-    struct cs_bytes chain[2]; /* its certificate, and the root's */
+    struct cs_bytes chain[2]; /* the key's certificate and the root */
 } keys[COUNT_KEYS] = {{.name = "rsa"}, {.name = "p256"}, {.name = "p384"}, {.name = "p521"}};
 
 static const struct row {
@@ -54,16 +55,17 @@ static void write_file(const char *name, struct cs_bytes b)
     assert_ok(cs_file_write_atomic(path(name), b.ptr, b.len, 0600, &err), &err);
 }
 
-/* The exit status; what it said is shown when that is not the one wanted. */
+/* Runs a command and asserts that it succeeds if 'want' is true, or fails otherwise. Prints its
+ * output if not. */
 #define assert_run(want, ...)                                                                      \
     run(want, (const char *const[]){__VA_ARGS__, NULL}, __FILE__ ":", __LINE__)
 
 static void run(bool want, const char *const argv[], const char *file, int line)
 {
-    CS_AUTO_BUF said = CS_BUF_INIT(ROOM);
-    const int status = harness_run(argv, &said);
+    CS_AUTO_BUF output = CS_BUF_INIT(ROOM);
+    const int status = harness_run(argv, &output);
     if ((status == 0) != want)
-        fail_msg("%s%d: %s: %d\n%s", file, line, argv[0], status, cs_buf_cstr(&said));
+        fail_msg("%s%d: %s: %d\n%s", file, line, argv[0], status, cs_buf_cstr(&output));
 }
 
 static struct cs_bytes read_certificate(const char *name)
@@ -114,11 +116,11 @@ static int stop(void **state)
     return 0;
 }
 
-/* ---- what the signer does ---- */
+/* --- signing as the signer does --- */
 
 static const char content[] = "#!/bin/sh\r\necho \"not a text\"\0\n";
 
-/* The digest of the file, and of what follows it. */
+/* Fills *out for the row, with the digest of the file followed by 'suffix'. */
 static void describe(const struct row *r, struct cs_bytes suffix, uint8_t digest[EVP_MAX_MD_SIZE],
                      struct cs_detached *out)
 {
@@ -159,7 +161,8 @@ typedef enum cs_rc to_be_signed(const struct cs_detached *, struct cs_buf *, str
 typedef enum cs_rc build(const struct cs_detached *, struct cs_bytes, struct cs_bytes,
                          struct cs_buf *, struct cs_err *);
 
-/* Writes 'file' and returns the signature's value. The same inputs give the same bytes. */
+/* Writes the signature file 'file' and returns the signature value. Also checks that the same
+ * inputs give the same bytes. */
 static void sign(const struct row *r, const struct cs_detached *in, to_be_signed *tbs, build *make,
                  const char *file, struct cs_buf *signature)
 {
@@ -182,7 +185,7 @@ static void sign(const struct row *r, const struct cs_detached *in, to_be_signed
     write_file("changed", cs_bytes(content, sizeof(content) - 1));
 }
 
-/* The same file with one bit of the signature's value turned. */
+/* Copies 'file' to 'to' with one bit of the signature value flipped. */
 static void damage(const char *file, const struct cs_buf *signature, const char *to)
 {
     struct cs_err err = {0};
@@ -222,7 +225,7 @@ static void openssl_verifies_cms(void **state)
     }
 }
 
-static void a_timestamp_is_about_the_signature(void **state)
+static void cms_embeds_timestamp_token(void **state)
 {
     struct cs_detached in;
     struct cs_err err = {0};
@@ -234,7 +237,7 @@ static void a_timestamp_is_about_the_signature(void **state)
     describe(&rows[0], cs_bytes(NULL, 0), digest, &in);
     sign(&rows[0], &in, cs_cms_to_be_signed, cs_cms_build, "cms", &signature);
     write_file("value", cs_buf_view(&signature));
-    assert_int_equal(chdir(dir), 0); /* tsa.cnf names files beside it */
+    assert_int_equal(chdir(dir), 0); /* tsa.cnf uses relative paths */
     assert_run(true, "openssl", "ts", "-query", "-data", "value", "-sha256", "-cert", "-out", "q");
     assert_run(true, "openssl", "ts", "-reply", "-config", "tsa.cnf", "-queryfile", "q", "-signer",
                "tsa.pem", "-inkey", "tsa.key", "-token_out", "-out", "token");
@@ -242,12 +245,12 @@ static void a_timestamp_is_about_the_signature(void **state)
     assert_ok(cs_cms_build(&in, cs_buf_view(&signature), cs_buf_view(&token), &cms, &err), &err);
     write_file("stamped", cs_buf_view(&cms));
     assert_run(true, CMS_VERIFY, "-inform", "DER", "-in", "stamped", "-content", "file");
-    CS_AUTO_BUF said = CS_BUF_INIT(ROOM);
+    CS_AUTO_BUF output = CS_BUF_INIT(ROOM);
     const char *const show[] = {"openssl", "cms", "-cmsout", "-print",  "-noout",
                                 "-inform", "DER", "-in",     "stamped", NULL};
-    assert_int_equal(harness_run(show, &said), 0);
-    assert_non_null(strstr(cs_buf_cstr(&said), "id-smime-aa-timeStampToken"));
-    assert_non_null(strstr(cs_buf_cstr(&said), "id-smime-aa-signingCertificateV2"));
+    assert_int_equal(harness_run(show, &output), 0);
+    assert_non_null(strstr(cs_buf_cstr(&output), "id-smime-aa-timeStampToken"));
+    assert_non_null(strstr(cs_buf_cstr(&output), "id-smime-aa-signingCertificateV2"));
     assert_non_null(memmem(cms.ptr, cms.len, token.ptr, token.len));
 }
 
@@ -292,7 +295,7 @@ static void openssl_verifies_raw_signatures(void **state)
 
 /* ---- create-gpg-signature ---- */
 
-/* The public key as countersign-keys openpgp writes it. */
+/* Writes the public key as `countersign-keys openpgp` does. */
 static void write_key(const struct row *r)
 {
     struct cs_detached in;
@@ -346,9 +349,9 @@ static void gpg_and_sqv_verify_openpgp(void **state)
     }
 }
 
-/* ---- refusals ---- */
+/* --- invalid parameters --- */
 
-static void what_cannot_verify_is_refused(void **state)
+static void rejects_invalid_parameters(void **state)
 {
     static const struct row rsa = {0, "sha256", "pkcs1"};
     static const struct row p384 = {2, "sha256", "pkcs1"};
@@ -401,10 +404,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(openssl_verifies_cms),
-        cmocka_unit_test(a_timestamp_is_about_the_signature),
+        cmocka_unit_test(cms_embeds_timestamp_token),
         cmocka_unit_test(openssl_verifies_raw_signatures),
         cmocka_unit_test(gpg_and_sqv_verify_openpgp),
-        cmocka_unit_test(what_cannot_verify_is_refused),
+        cmocka_unit_test(rejects_invalid_parameters),
     };
     return cmocka_run_group_tests(tests, start, stop);
 }
