@@ -1,4 +1,4 @@
-/* The table of directives and what makes their signatures; see signature.h.
+/* Dispatches each signing directive to lib/authenticode or lib/detached; see signature.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "signature/signature.h"
 
@@ -26,8 +26,7 @@ static struct cs_authenticode authenticode_of(const struct cs_signature_of *s)
     return in;
 }
 
-/* --- signatures beside a file ------------------------------------------------------------------
- */
+/* --- detached signatures ---------------------------------------------------------------------- */
 
 static struct cs_detached detached_of(const struct cs_authorized *a,
                                       const struct cs_authorized_item *item, struct cs_bytes digest)
@@ -41,17 +40,16 @@ static struct cs_detached detached_of(const struct cs_authorized *a,
     return in;
 }
 
-/* --- the table ---------------------------------------------------------------------------------
- */
+/* --- directives ------------------------------------------------------------------------------- */
 
 static const struct row {
     const char *directive;
-    /* Of a signature beside the file; NULL: it goes into the file, as Authenticode. */
+    /* The functions of a detached signature; NULL for an embedded Authenticode signature. */
     enum cs_rc (*to_be_signed)(const struct cs_detached *in, struct cs_buf *out,
                                struct cs_err *err);
     enum cs_rc (*build)(const struct cs_detached *in, struct cs_bytes signature,
                         struct cs_bytes token, struct cs_buf *out, struct cs_err *err);
-    /* What is hashed behind the file; NULL: nothing. */
+    /* Produces the bytes that are hashed after the file; NULL if there are none. */
     enum cs_rc (*suffix)(const struct cs_detached *in, struct cs_buf *out, struct cs_err *err);
 } rows[] = {
     {"authenticode-sign", NULL, NULL, NULL},
@@ -60,8 +58,8 @@ static const struct row {
     {"create-gpg-signature", cs_openpgp_to_be_signed, cs_openpgp_build, cs_openpgp_suffix},
 };
 
-static enum cs_rc find(const struct cs_authorized_item *item, const struct row **out,
-                       struct cs_err *err)
+static enum cs_rc find_directive(const struct cs_authorized_item *item, const struct row **out,
+                                 struct cs_err *err)
 {
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         if (strcmp(rows[i].directive, item->directive) == 0) {
@@ -73,16 +71,16 @@ static enum cs_rc find(const struct cs_authorized_item *item, const struct row *
                        "'%.40s' is nothing that this build can sign", item->directive);
 }
 
-/* What is hashed and then signed; nothing: the digest itself is signed. */
+/* Appends the bytes to hash and then sign. If it appends nothing, the digest itself is signed. */
 static enum cs_rc signed_bytes(const struct cs_signature_of *s, struct cs_buf *out,
                                struct cs_err *err)
 {
     const struct row *row = NULL;
-    CS_TRY(find(s->item, &row, err));
-    const struct cs_authenticode in_file = authenticode_of(s);
-    const struct cs_detached beside = detached_of(s->authorized, s->item, s->digest);
-    return row->to_be_signed == NULL ? cs_authenticode_attributes(&in_file, out, err)
-                                     : row->to_be_signed(&beside, out, err);
+    CS_TRY(find_directive(s->item, &row, err));
+    const struct cs_authenticode embedded = authenticode_of(s);
+    const struct cs_detached detached = detached_of(s->authorized, s->item, s->digest);
+    return row->to_be_signed == NULL ? cs_authenticode_attributes(&embedded, out, err)
+                                     : row->to_be_signed(&detached, out, err);
 }
 
 enum cs_rc cs_signature_digest(const struct cs_signature_of *s, uint8_t out[CS_SIGNATURE_DIGEST],
@@ -109,11 +107,11 @@ enum cs_rc cs_signature_build(const struct cs_signature_of *s, struct cs_bytes v
                               struct cs_bytes token, struct cs_buf *out, struct cs_err *err)
 {
     const struct row *row = NULL;
-    CS_TRY(find(s->item, &row, err));
-    const struct cs_authenticode in_file = authenticode_of(s);
-    const struct cs_detached beside = detached_of(s->authorized, s->item, s->digest);
-    return row->build == NULL ? cs_authenticode_build(&in_file, value, token, out, err)
-                              : row->build(&beside, value, token, out, err);
+    CS_TRY(find_directive(s->item, &row, err));
+    const struct cs_authenticode embedded = authenticode_of(s);
+    const struct cs_detached detached = detached_of(s->authorized, s->item, s->digest);
+    return row->build == NULL ? cs_authenticode_build(&embedded, value, token, out, err)
+                              : row->build(&detached, value, token, out, err);
 }
 
 enum cs_rc cs_signature_suffix(const struct cs_authorized *authorized,
@@ -121,7 +119,7 @@ enum cs_rc cs_signature_suffix(const struct cs_authorized *authorized,
                                struct cs_err *err)
 {
     const struct row *row = NULL;
-    CS_TRY(find(item, &row, err));
+    CS_TRY(find_directive(item, &row, err));
     const struct cs_detached in = detached_of(authorized, item, cs_bytes(NULL, 0));
     return row->suffix == NULL ? CS_OK : row->suffix(&in, out, err);
 }
