@@ -1,6 +1,7 @@
-/* Reads signed data with its certificates apart from the rest: the files of one release carry the
- * same ones, and OpenSSL needs several times as long to read a certificate's key as to verify a
- * signature with it. The worker's reader of tokens does the like; nothing here is its code.
+/* Parses SignedData separately from its certificates, which are cached. All files of a release
+ * carry the same certificates, and OpenSSL takes several times longer to parse a certificate's key
+ * than to verify a signature with it. The worker's timestamp token parser uses the same technique,
+ * but shares no code with this file.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "apart.h"
 
@@ -31,7 +32,7 @@ struct outside {
 typedef struct outside OUTSIDE;
 
 /* clang-format off */
-ASN1_SEQUENCE(DATA) = { /* sequences of what are sets: they stay in the order that they have */
+ASN1_SEQUENCE(DATA) = { /* SETs are declared as SEQUENCEs to preserve their order */
     ASN1_SIMPLE(DATA, version, ASN1_INTEGER),
     ASN1_SIMPLE(DATA, algorithms, ASN1_ANY),
     ASN1_SIMPLE(DATA, content, ASN1_ANY),
@@ -58,7 +59,7 @@ static void drop(void *x)
 
 static struct cs_recent recent = {.hold = hold, .drop = drop, .lock = PTHREAD_MUTEX_INITIALIZER};
 
-static X509 *certificate(const ASN1_STRING *der)
+static X509 *parse_certificate(const ASN1_STRING *der)
 {
     const unsigned char *p = der->data;
     const struct cs_bytes key = cs_bytes(der->data, (size_t)der->length);
@@ -75,8 +76,9 @@ static X509 *certificate(const ASN1_STRING *der)
     return x;
 }
 
-/* X.509 certificates are SEQUENCEs; what else may stand there has a tag of its own, and stays. */
-static bool take_certificates(STACK_OF(ASN1_TYPE) * from, STACK_OF(X509) * to)
+/* Moves the X.509 certificates, which are SEQUENCEs, to 'to'. Other kinds of certificate have their
+ * own tags and stay in 'from'. */
+static bool extract_certificates(STACK_OF(ASN1_TYPE) * from, STACK_OF(X509) * to)
 {
     for (int i = 0; i < sk_ASN1_TYPE_num(from);) {
         if (sk_ASN1_TYPE_value(from, i)->type != V_ASN1_SEQUENCE) {
@@ -84,7 +86,7 @@ static bool take_certificates(STACK_OF(ASN1_TYPE) * from, STACK_OF(X509) * to)
             continue;
         }
         ASN1_TYPE *t = sk_ASN1_TYPE_delete(from, i);
-        X509 *x = certificate(t->value.sequence);
+        X509 *x = parse_certificate(t->value.sequence);
         ASN1_TYPE_free(t);
         if (x == NULL || sk_X509_push(to, x) <= 0) {
             X509_free(x);
@@ -107,7 +109,7 @@ bool second_apart_read(const uint8_t **der, size_t n, struct second_apart *out)
         n > INT_MAX ? NULL : (OUTSIDE *)ASN1_item_d2i(NULL, der, (long)n, ASN1_ITEM_rptr(OUTSIDE));
     *out = (struct second_apart){.certificates = sk_X509_new_null()};
     if (o != NULL && out->certificates != NULL &&
-        take_certificates(o->data->certificates, out->certificates))
+        extract_certificates(o->data->certificates, out->certificates))
         out->n = ASN1_item_i2d((const ASN1_VALUE *)o, &out->rest, ASN1_ITEM_rptr(OUTSIDE));
     ASN1_item_free((ASN1_VALUE *)o, ASN1_ITEM_rptr(OUTSIDE));
     ERR_clear_error();

@@ -1,4 +1,5 @@
-/* SignedData (RFC 2315, RFC 5652) in two parts. Inside lib/digest only.
+/* Parses SignedData (RFC 2315, RFC 5652) into its X.509 certificates and the rest, so that parsed
+ * certificates can be cached. Internal to lib/digest.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
@@ -7,13 +8,18 @@
 #include <openssl/x509.h>
 
 struct second_apart {
-    unsigned char *rest; /* DER of everything but its X.509 certificates; their place is there */
+    unsigned char *rest; /* DER of everything but the X.509 certificates; their field remains */
+    /* Length of 'rest' in bytes. */
     int n;
-    STACK_OF(X509) * certificates; /* in their order; shared: nobody changes them */
+    /* In their original order; shared with the cache, so read-only. */
+    STACK_OF(X509) * certificates;
 };
 
-/* Moves *der behind what it read. false: it is no signed data, or a certificate cannot be read. */
+/* Parses the SignedData in the n bytes at *der into 'out' and advances *der past it. Returns false
+ * if it is not SignedData or a certificate cannot be parsed. */
 bool second_apart_read(const uint8_t **der, size_t n, struct second_apart *out);
+/* Frees the members of 'a'. */
 void second_apart_done(struct second_apart *a);
-/* The same put together again. NULL: it is none. The caller frees it. */
+/* Parses SignedData like second_signed_split(), then reassembles it into one PKCS7 object, which
+ * the caller frees. Returns NULL if the input is not valid SignedData. */
 PKCS7 *second_signed_read(const uint8_t **der, size_t n);

@@ -1,6 +1,6 @@
-/* Text around signatures: PEM (RFC 7468) and OpenPGP's armor (RFC 9580, 6). What was read is
- * written again and compared, so that no byte is anybody's choice. SPDX-License-Identifier:
- * Apache-2.0 */
+/* Decodes the text encodings of signatures: PEM (RFC 7468) and OpenPGP armor (RFC 9580, 6). The
+ * result is encoded again and compared with the input, so that the formatting cannot hide any data.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "signature.h"
 
 #include "base/guard.h"
@@ -22,7 +22,7 @@ static uint32_t crc24(struct cs_bytes b)
     return crc & 0xffffff;
 }
 
-static enum cs_rc put_line(const uint8_t *p, size_t n, struct cs_buf *out)
+static enum cs_rc append_line(const uint8_t *p, size_t n, struct cs_buf *out)
 {
     unsigned char line[LINE / 3 * 4 + 1];
     const int len = EVP_EncodeBlock(line, p, (int)n);
@@ -30,21 +30,21 @@ static enum cs_rc put_line(const uint8_t *p, size_t n, struct cs_buf *out)
     return cs_buf_add_str(out, "\n", NULL);
 }
 
-static enum cs_rc write(struct cs_bytes b, const char *label, bool sum, struct cs_buf *out)
+static enum cs_rc encode(struct cs_bytes b, const char *label, bool sum, struct cs_buf *out)
 {
     const uint32_t crc = crc24(b);
     const uint8_t bytes[] = {(uint8_t)(crc >> 16), (uint8_t)(crc >> 8), (uint8_t)crc};
     CS_TRY(cs_buf_addf(out, NULL, "-----BEGIN %s-----\n%s", label, sum ? "\n" : ""));
     for (size_t at = 0; at < b.len; at += LINE)
-        CS_TRY(put_line(b.ptr + at, b.len - at < LINE ? b.len - at : LINE, out));
+        CS_TRY(append_line(b.ptr + at, b.len - at < LINE ? b.len - at : LINE, out));
     if (sum) {
         CS_TRY(cs_buf_add_str(out, "=", NULL));
-        CS_TRY(put_line(bytes, sizeof(bytes), out));
+        CS_TRY(append_line(bytes, sizeof(bytes), out));
     }
     return cs_buf_addf(out, NULL, "-----END %s-----\n", label);
 }
 
-/* The base64 characters between the first line and the checksum or the last line. */
+/* Decodes the base64 between the first line and the checksum or the last line. */
 static enum cs_rc decode(struct cs_bytes text, struct cs_buf *out)
 {
     CS_AUTO_BUF b = CS_BUF_INIT(text.len);
@@ -62,7 +62,7 @@ bool second_armor_read(struct cs_bytes text, const char *label, bool sum, struct
 {
     CS_AUTO_BUF again = CS_BUF_INIT(2 * text.len + LINE);
     if (text.len == 0 || decode(text, out) != CS_OK || out->len == 0 ||
-        write(cs_buf_view(out), label, sum, &again) != CS_OK)
+        encode(cs_buf_view(out), label, sum, &again) != CS_OK)
         return false;
     return !CS_GUARD("digest-output-text") || cs_bytes_eq(cs_buf_view(&again), text);
 }

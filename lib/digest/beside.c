@@ -1,4 +1,4 @@
-/* Signatures in files of their own: CMS, and the bare value of a key.
+/* Verifies detached signatures in CMS format and raw signature values.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "signature.h"
 
@@ -21,7 +21,7 @@ static void p7_free(PKCS7 **p7)
     PKCS7_free(*p7);
 }
 
-/* The DER that is all of the file; NULL: it is no CMS, or has more in it. */
+/* Parses a file that is exactly one DER SignedData with one signer. Returns NULL otherwise. */
 static PKCS7 *parse(struct cs_bytes der)
 {
     const unsigned char *p = der.ptr;
@@ -52,12 +52,12 @@ enum cs_rc second_cms_check(struct cs_bytes file, const struct cs_second_signatu
     return second_signed_check(p7, want->digest, TIMESTAMP, want, ms, err);
 }
 
-/* OpenSSL takes no other form of it than the one that a key writes: as long as an RSA key's
- * modulus, or DER of two numbers. */
+/* No separate encoding check is needed, because OpenSSL accepts only the canonical form: a value as
+ * long as the RSA modulus, or the DER of ECDSA's two numbers. */
 enum cs_rc second_raw_check(struct cs_bytes file, const struct cs_second_signature *want,
                             int64_t *ms, struct cs_err *err)
 {
-    *ms = 0; /* there is no place for a timestamp */
+    *ms = 0; /* this format cannot carry a timestamp */
     if (want->timestamp)
         return refuse(err, "a bare signature has no place for a timestamp");
     CS_TRY(second_key_check(want, file, err));

@@ -1,4 +1,5 @@
-/* Cabinets: RULES.md, "cab-file". Microsoft, "Microsoft Cabinet Format".
+/* Computes the digests of cabinets and finds their signatures. See RULES.md, "cab-file", and
+ * Microsoft, "Microsoft Cabinet Format".
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cab.h"
 
@@ -11,7 +12,7 @@
 
 enum {
     FLAG_RESERVE = 4,
-    MAX_SIGNATURE = 2 << 20 /* and the zeros behind it */
+    MAX_SIGNATURE = 2 << 20 /* including the padding after it */
 };
 
 enum cs_rc second_cab_odd(struct cs_err *err, uint64_t at, const char *what)
@@ -21,15 +22,17 @@ enum cs_rc second_cab_odd(struct cs_err *err, uint64_t at, const char *what)
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
 }
 
-static bool zeros(const uint8_t *p, size_t n)
+static bool all_zero(const uint8_t *p, size_t n)
 {
     while (n > 0 && p[n - 1] == 0)
         n--;
     return n == 0;
 }
 
-/* Room that nobody uses is not there any more once somebody has signed. */
-static enum cs_rc read_optional(const struct cs_part *f, struct second_cab *c, struct cs_err *err)
+/* Reads the reserved area. Unless it points to a signature it must be all zeros, because signing
+ * discards it. */
+static enum cs_rc read_reserved_area(const struct cs_part *f, struct second_cab *c,
+                                     struct cs_err *err)
 {
     uint8_t sizes[4];
     uint8_t chunk[256];
@@ -48,15 +51,16 @@ static enum cs_rc read_optional(const struct cs_part *f, struct second_cab *c, s
     for (size_t at = 0; at < n; at += sizeof(chunk)) {
         const size_t some = n - at < sizeof(chunk) ? n - at : sizeof(chunk);
         CS_TRY(cs_part_read(f, chunk, some, CAB_HEADER + 4 + at, err));
-        if (CS_GUARD("digest-cab-reserve") && !zeros(chunk, some))
+        if (CS_GUARD("digest-cab-reserve") && !all_zero(chunk, some))
             return second_cab_odd(err, CAB_HEADER + 4 + at,
                                   "an area in its header belongs to nothing");
     }
     return CS_OK;
 }
 
-/* Behind it are its signature, and up to seven zeros. */
-static enum cs_rc read_end(const struct cs_part *f, const struct second_cab *c, struct cs_err *err)
+/* Checks that only the signature and up to seven zeros follow the cabinet. */
+static enum cs_rc check_trailer(const struct cs_part *f, const struct second_cab *c,
+                                struct cs_err *err)
 {
     uint8_t padding[8];
     const uint64_t n = second_number(c->area + 8, 4);
@@ -65,7 +69,7 @@ static enum cs_rc read_end(const struct cs_part *f, const struct second_cab *c, 
     if (rest < 8)
         CS_TRY(cs_part_read(f, padding, rest, c->end + n, err));
     if (CS_GUARD("digest-cab-trailing") &&
-        (rest == 8 || !zeros(padding, rest) || (n == 0 && rest != 0)))
+        (rest == 8 || !all_zero(padding, rest) || (n == 0 && rest != 0)))
         return second_cab_odd(err, c->end, "bytes behind it belong to nothing");
     return CS_OK;
 }
@@ -78,17 +82,18 @@ static enum cs_rc read_cabinet(const struct cs_part *f, struct second_cab *c, st
         return second_cab_odd(err, 0, "it is no cabinet");
     if ((second_number(c->header + 30, 2) & ~(uint64_t)FLAG_RESERVE) != 0)
         return second_cab_odd(err, 30, "it is one of several, or has flags that nobody knows");
-    CS_TRY(read_optional(f, c, err));
+    CS_TRY(read_reserved_area(f, c, err));
     c->end = (uint32_t)second_number(c->header + 8, 4);
     c->folders = (uint32_t)second_number(c->header + 26, 2);
     if (c->end > f->size || CAB_HEADER + c->optional + (uint64_t)c->folders * CAB_FOLDER > c->end)
         return second_cab_odd(err, 8, "it has not all of its bytes");
-    return read_end(f, c, err);
+    return check_trailer(f, c, err);
 }
 
-/* Offsets are told as they are when the first folder stands at 'first'. */
-static void put_moved(const struct second_hashes *h, unsigned what, const struct second_cab *c,
-                      const uint8_t *p, size_t n, uint32_t first)
+/* Hashes n bytes that begin with a 32-bit offset, which is adjusted as if the first folder were at
+ * offset 'first'. */
+static void hash_relocated(const struct second_hashes *h, unsigned what, const struct second_cab *c,
+                           const uint8_t *p, size_t n, uint32_t first)
 {
     uint8_t moved[4];
     const uint32_t v = (uint32_t)second_number(p, 4) + first - (CAB_HEADER + c->optional);
@@ -98,12 +103,12 @@ static void put_moved(const struct second_hashes *h, unsigned what, const struct
     second_put(h, what, p + 4, n - 4);
 }
 
-static void put_header(const struct second_hashes *h, unsigned what, const struct second_cab *c,
-                       uint32_t first)
+static void hash_header(const struct second_hashes *h, unsigned what, const struct second_cab *c,
+                        uint32_t first)
 {
     const uint8_t flags[] = {first == CAB_HEADER ? 0 : FLAG_RESERVE, 0};
-    put_moved(h, what, c, c->header + 8, 8, first);
-    put_moved(h, what, c, c->header + 16, 14, first);
+    hash_relocated(h, what, c, c->header + 8, 8, first);
+    hash_relocated(h, what, c, c->header + 16, 14, first);
     second_put(h, what, flags, sizeof(flags));
     second_put(h, what, c->header + 32, 4);
 }
@@ -120,14 +125,14 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
     const uint64_t first = CAB_HEADER + c.optional;
     const uint64_t files = first + (uint64_t)c.folders * CAB_FOLDER;
     second_put(h, plain, c.header, 8);
-    put_header(h, plain, &c, CAB_HEADER);
+    hash_header(h, plain, &c, CAB_HEADER);
     second_put(h, SECOND_IMAGE, c.header, 4);
-    put_header(h, SECOND_IMAGE, &c, CAB_HEADER + 4 + CAB_AREA);
+    hash_header(h, SECOND_IMAGE, &c, CAB_HEADER + 4 + CAB_AREA);
     second_put(h, SECOND_IMAGE, none, sizeof(none));
     for (uint64_t at = first; at < files; at += CAB_FOLDER) {
         CS_TRY(cs_part_read(f, folder, CAB_FOLDER, at, err));
-        put_moved(h, plain, &c, folder, CAB_FOLDER, CAB_HEADER);
-        put_moved(h, SECOND_IMAGE, &c, folder, CAB_FOLDER, CAB_HEADER + 4 + CAB_AREA);
+        hash_relocated(h, plain, &c, folder, CAB_FOLDER, CAB_HEADER);
+        hash_relocated(h, SECOND_IMAGE, &c, folder, CAB_FOLDER, CAB_HEADER + 4 + CAB_AREA);
     }
     CS_TRY(second_feed(h, SECOND_FILE, f, 0, files, err));
     CS_TRY(second_feed(h, SECOND_FILE | SECOND_IMAGE | plain, f, files, c.end, err));
@@ -149,7 +154,7 @@ static enum cs_rc derived(const struct cs_part *f, struct cs_err *err)
     struct second_cab c;
     CS_TRY(read_cabinet(f, &c, err));
     if (second_number(c.area, 4) == 0x00100000 && second_number(c.area + 4, 4) == c.end &&
-        second_number(c.area + 8, 4) == f->size - c.end && zeros(c.area + 12, 8))
+        second_number(c.area + 8, 4) == f->size - c.end && all_zero(c.area + 12, 8))
         return CS_OK;
     return cs_err_code(err, CS_DENIED, "digest.changed",
                        "its header does not say where its signature is");

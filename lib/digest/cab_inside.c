@@ -1,4 +1,5 @@
-/* The files in a cabinet: RULES.md, "cab-file", "With items". Microsoft, [MS-CAB] and [MS-MCI].
+/* Extracts and hashes the files in a cabinet. See RULES.md, "cab-file", "With items", and
+ * Microsoft, [MS-CAB] and [MS-MCI].
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cab.h"
 
@@ -8,16 +9,16 @@
 #include <string.h>
 #include <zlib.h>
 
-enum { RECORD = 16 /* without its name */, MOST_NAME = 256, BLOCK = 8, PLAIN = 1 << 15 };
-/* What begins with each of these bytes is in RULES.md. */
-enum { FILE_RECORD = 1, KEPT = 2, ENTERED = 3, BESIDE = 4 };
+enum { RECORD = 16 /* without its name */, MAX_NAME = 256, BLOCK = 8, MAX_BLOCK = 1 << 15 };
+/* The tag bytes of the records in the content; RULES.md defines each record. */
+enum { TAG_FILE_RECORD = 1, TAG_FOLDER = 2, TAG_ITEM = 3, TAG_OTHER_FILE = 4 };
 
 struct folder {
-    uint32_t at; /* its blocks */
+    uint32_t at; /* offset of the first block */
     uint32_t end;
-    uint32_t size;   /* unpacked */
+    uint32_t size;   /* uncompressed size */
     uint8_t head[4]; /* number of blocks, method */
-    bool entered;    /* an item is in it */
+    bool has_item;   /* the folder contains an item */
 };
 
 struct file {
@@ -25,7 +26,7 @@ struct file {
     uint32_t folder;
     uint32_t offset;
     uint32_t size;
-    uint32_t place; /* of the first item that names it, in walk.order; SECOND_NONE */
+    uint32_t place; /* position in walk.order of the first item that names it, or SECOND_NONE */
 };
 
 struct inside {
@@ -37,11 +38,11 @@ struct inside {
     struct folder *folders;
     struct file *files;
     uint32_t n;
-    uint32_t *named;  /* files by name */
-    uint32_t *listed; /* by folder, in their order */
-    uint32_t *placed; /* by folder, as they lie in it */
-    uint32_t end;     /* of their records */
-    size_t taken;     /* of walk.directories_left */
+    uint32_t *named;  /* file indexes, sorted by name */
+    uint32_t *listed; /* sorted by folder, then in the order of the records */
+    uint32_t *placed; /* sorted by folder, then by offset in the folder */
+    uint32_t end;     /* end offset of the file records */
+    size_t taken;     /* bytes charged to walk.directories_left */
 };
 
 static void inside_done(struct inside *in)
@@ -55,7 +56,7 @@ static void inside_done(struct inside *in)
     cs_free(in->placed);
 }
 
-static void put_number(const struct inside *in, uint64_t v, unsigned n)
+static void hash_number(const struct inside *in, uint64_t v, unsigned n)
 {
     uint8_t p[8];
     for (unsigned i = 0; i < n; i++)
@@ -68,14 +69,14 @@ static struct cs_bytes name_of(const struct file *f)
     return cs_bytes(f->record.ptr + RECORD, f->record.len - RECORD - 1);
 }
 
-/* ---- what the cabinet says of its files ---- */
+/* ---- file and folder records ---- */
 
 static enum cs_rc read_file(struct inside *in, uint32_t i, const uint8_t *p, size_t left,
                             struct cs_err *err)
 {
     const size_t most = left < RECORD ? 0 : left - RECORD;
     const uint8_t *end =
-        most == 0 ? NULL : memchr(p + RECORD, 0, most < MOST_NAME ? most : (size_t)MOST_NAME);
+        most == 0 ? NULL : memchr(p + RECORD, 0, most < MAX_NAME ? most : (size_t)MAX_NAME);
     if (end == NULL || second_number(p + 8, 2) >= in->c->folders)
         return second_cab_odd(err, in->end, "a file has no end, or no folder");
     in->files[i] = (struct file){.record = cs_bytes(p, (size_t)(end - p) + 1),
@@ -91,7 +92,7 @@ static enum cs_rc read_file(struct inside *in, uint32_t i, const uint8_t *p, siz
 static enum cs_rc read_files(struct inside *in, struct cs_err *err)
 {
     const uint32_t at = CAB_HEADER + in->c->optional + in->c->folders * CAB_FOLDER;
-    const size_t most = in->n * (size_t)(RECORD + MOST_NAME);
+    const size_t most = in->n * (size_t)(RECORD + MAX_NAME);
     const size_t size = most < in->c->end - at ? most : in->c->end - at;
     if (second_number(in->c->header + 16, 4) != at)
         return second_cab_odd(err, 16, "its files do not stand behind its folders");
@@ -122,7 +123,7 @@ static enum cs_rc read_folder(struct inside *in, struct folder *o, struct cs_err
         CS_TRY(cs_part_read(in->f, head, BLOCK, o->end, err));
         if (second_number(head + 4, 2) > in->c->end - o->end - BLOCK)
             return second_cab_odd(err, o->end, "a folder of it is cut off");
-        if (second_number(head + 6, 2) > PLAIN)
+        if (second_number(head + 6, 2) > MAX_BLOCK)
             return second_cab_odd(err, o->end, "a block is too large");
         o->end += BLOCK + (uint32_t)second_number(head + 4, 2);
         size += second_number(head + 6, 2);
@@ -152,7 +153,7 @@ static enum cs_rc read_folders(struct inside *in, struct cs_err *err)
                : second_cab_odd(err, at, "bytes behind its folders belong to nothing");
 }
 
-/* ---- which of them count by themselves ---- */
+/* ---- matching items to files ---- */
 
 static int by_name(const void *files, uint32_t a, uint32_t b)
 {
@@ -188,7 +189,7 @@ static enum cs_rc sort_files(struct inside *in, struct cs_err *err)
     return CS_OK;
 }
 
-static struct file *find(const struct inside *in, struct cs_bytes name)
+static struct file *find_file(const struct inside *in, struct cs_bytes name)
 {
     uint32_t from = 0;
     uint32_t to = in->n;
@@ -206,13 +207,13 @@ static struct file *find(const struct inside *in, struct cs_bytes name)
     return NULL;
 }
 
-static enum cs_rc place_items(struct inside *in, size_t item, struct cs_err *err)
+static enum cs_rc match_items(struct inside *in, size_t item, struct cs_err *err)
 {
     const struct second_walk *w = in->walk;
     const struct second_stretch c = second_walk_children(w, item);
     for (size_t i = 0; i < c.n; i++) {
         const struct cs_bytes name = w->items[c.at[i]].name;
-        struct file *f = find(in, name);
+        struct file *f = find_file(in, name);
         if (c.at[i] >= w->counted)
             return second_named(
                 cs_err_code(err, CS_DENIED, "digest.output", "no file can be added to a cabinet"),
@@ -223,18 +224,18 @@ static enum cs_rc place_items(struct inside *in, size_t item, struct cs_err *err
                 err);
         if (f->place == SECOND_NONE)
             f->place = (uint32_t)(c.at + i - w->order);
-        in->folders[f->folder].entered = true;
+        in->folders[f->folder].has_item = true;
     }
     return CS_OK;
 }
 
-/* ---- what is in a folder ---- */
+/* ---- decompressing folders ---- */
 
 struct unpack {
     z_stream z;
     struct second_lzx *lzx;
     uint8_t packed[1 << 16];
-    uint8_t plain[2 * PLAIN]; /* what came last, and what comes */
+    uint8_t plain[2 * MAX_BLOCK]; /* the previous 32 KiB of output, then the current block */
     size_t known;
 };
 
@@ -262,11 +263,11 @@ static bool unpack_mszip(struct unpack *u, size_t packed, size_t size)
     if (packed < 2 || u->packed[0] != 'C' || u->packed[1] != 'K' || inflateReset(&u->z) != Z_OK)
         return false;
     if (u->known > 0 &&
-        inflateSetDictionary(&u->z, u->plain + PLAIN - u->known, (uInt)u->known) != Z_OK)
+        inflateSetDictionary(&u->z, u->plain + MAX_BLOCK - u->known, (uInt)u->known) != Z_OK)
         return false;
     u->z.next_in = u->packed + 2;
     u->z.avail_in = (uInt)packed - 2;
-    u->z.next_out = u->plain + PLAIN;
+    u->z.next_out = u->plain + MAX_BLOCK;
     u->z.avail_out = (uInt)size;
     return inflate(&u->z, Z_FINISH) == Z_STREAM_END && u->z.avail_in == 0 && u->z.avail_out == 0;
 }
@@ -274,12 +275,12 @@ static bool unpack_mszip(struct unpack *u, size_t packed, size_t size)
 static bool unpack_bytes(struct unpack *u, uint64_t method, size_t packed, size_t size)
 {
     if (u->lzx != NULL)
-        return second_lzx_block(u->lzx, u->packed, packed, u->plain + PLAIN, size);
+        return second_lzx_block(u->lzx, u->packed, packed, u->plain + MAX_BLOCK, size);
     if (method == 1)
         return unpack_mszip(u, packed, size);
     if (method != 0 || packed != size)
         return false;
-    memcpy(u->plain + PLAIN, u->packed, size);
+    memcpy(u->plain + MAX_BLOCK, u->packed, size);
     return true;
 }
 
@@ -298,14 +299,14 @@ static enum cs_rc unpack_block(const struct inside *in, const struct folder *o, 
     if (CS_GUARD("digest-cab-checksum") && sum != 0 &&
         sum != checksum(head + 4, 4, checksum(u->packed, packed, 0)))
         return second_cab_odd(err, *at, "a checksum is wrong: the cabinet is damaged");
-    CS_TRY(cs_spool_add(in->walk->room, u->plain + PLAIN, size, err));
-    memmove(u->plain, u->plain + size, PLAIN);
-    u->known = u->known + size < PLAIN ? u->known + size : PLAIN;
+    CS_TRY(cs_spool_add(in->walk->room, u->plain + MAX_BLOCK, size, err));
+    memmove(u->plain, u->plain + size, MAX_BLOCK);
+    u->known = u->known + size < MAX_BLOCK ? u->known + size : MAX_BLOCK;
     *at += BLOCK + (uint32_t)packed;
     return CS_OK;
 }
 
-/* To the end of the room. */
+/* Decompresses a folder to the end of the spool. */
 static enum cs_rc unpack(const struct inside *in, const struct folder *o, struct cs_part *out,
                          struct cs_err *err)
 {
@@ -326,7 +327,8 @@ static enum cs_rc unpack(const struct inside *in, const struct folder *o, struct
     return CS_OK;
 }
 
-/* Every byte of the folder is of a file; 'i' is the first one's place in in->placed. */
+/* Checks that every byte of folder k belongs to a file. 'i' is the position of the folder's first
+ * file in in->placed. */
 static enum cs_rc check_covered(const struct inside *in, uint32_t k, uint32_t i, struct cs_err *err)
 {
     const struct folder *o = &in->folders[k];
@@ -343,7 +345,8 @@ static enum cs_rc check_covered(const struct inside *in, uint32_t k, uint32_t i,
                : second_cab_odd(err, o->at, "a folder has other bytes than its files");
 }
 
-static enum cs_rc read_entered(const struct inside *in, uint32_t k, uint32_t *i, struct cs_err *err)
+static enum cs_rc hash_folder_files(const struct inside *in, uint32_t k, uint32_t *i,
+                                    struct cs_err *err)
 {
     struct second_walk *w = in->walk;
     const uint64_t end = w->room->end;
@@ -353,9 +356,9 @@ static enum cs_rc read_entered(const struct inside *in, uint32_t k, uint32_t *i,
     for (; *i < in->n && in->files[in->listed[*i]].folder == k; ++*i) {
         const struct file *f = &in->files[in->listed[*i]];
         const struct cs_part part = cs_part_within(&plain, f->offset, f->size);
-        put_number(in, f->place == SECOND_NONE ? BESIDE : ENTERED, 1);
+        hash_number(in, f->place == SECOND_NONE ? TAG_OTHER_FILE : TAG_ITEM, 1);
         if (f->place == SECOND_NONE) {
-            put_number(in, f->size, 4);
+            hash_number(in, f->size, 4);
             CS_TRY(second_feed(in->to, SECOND_CONTENT, &part, 0, f->size, err));
             continue;
         }
@@ -368,7 +371,7 @@ static enum cs_rc read_entered(const struct inside *in, uint32_t k, uint32_t *i,
     return CS_OK;
 }
 
-static enum cs_rc read_all(struct inside *in, struct cs_err *err)
+static enum cs_rc hash_content(struct inside *in, struct cs_err *err)
 {
     static const uint8_t none[8];
     const uint8_t *h = in->c->header;
@@ -379,20 +382,20 @@ static enum cs_rc read_all(struct inside *in, struct cs_err *err)
     second_put(in->to, SECOND_CONTENT, h + 32, 4);
     for (uint32_t k = 0; k < in->n; k++) {
         const struct file *f = &in->files[k];
-        put_number(in, FILE_RECORD, 1);
-        second_put(in->to, SECOND_CONTENT, in->folders[f->folder].entered ? none : f->record.ptr,
+        hash_number(in, TAG_FILE_RECORD, 1);
+        second_put(in->to, SECOND_CONTENT, in->folders[f->folder].has_item ? none : f->record.ptr,
                    8);
         second_put(in->to, SECOND_CONTENT, f->record.ptr + 8, f->record.len - 8);
     }
     for (uint32_t k = 0; k < in->c->folders; k++) {
         const struct folder *o = &in->folders[k];
-        if (o->entered) {
-            CS_TRY(read_entered(in, k, &i, err));
+        if (o->has_item) {
+            CS_TRY(hash_folder_files(in, k, &i, err));
             continue;
         }
-        put_number(in, KEPT, 1);
+        hash_number(in, TAG_FOLDER, 1);
         second_put(in->to, SECOND_CONTENT, o->head, 4);
-        put_number(in, o->end - o->at, 4);
+        hash_number(in, o->end - o->at, 4);
         CS_TRY(second_feed(in->to, SECOND_CONTENT, in->f, o->at, o->end, err));
         while (i < in->n && in->files[in->listed[i]].folder == k)
             i++;
@@ -400,8 +403,9 @@ static enum cs_rc read_all(struct inside *in, struct cs_err *err)
     return CS_OK;
 }
 
-/* Several files can be the same bytes: together they are no more than an archive may have. */
-static enum cs_rc check_claims(const struct inside *in, struct cs_err *err)
+/* Files may overlap in a folder, so their total size needs its own check against the limit for
+ * extracted bytes. */
+static enum cs_rc check_total_size(const struct inside *in, struct cs_err *err)
 {
     uint64_t left = cs_unpacked_most(in->f->size);
     for (uint32_t i = 0; i < in->n; i++) {
@@ -453,7 +457,7 @@ enum cs_rc second_cab_inside(struct second_walk *w, size_t item, const struct cs
     CS_TRY(open_inside(&in, err));
     CS_TRY(read_folders(&in, err));
     CS_TRY(sort_files(&in, err));
-    CS_TRY(check_claims(&in, err));
-    CS_TRY(place_items(&in, item, err));
-    return read_all(&in, err);
+    CS_TRY(check_total_size(&in, err));
+    CS_TRY(match_items(&in, item, err));
+    return hash_content(&in, err);
 }

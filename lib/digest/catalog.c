@@ -1,4 +1,5 @@
-/* Security catalogs: RULES.md, "catalog-file". RFC 2315, 9.1; X.690, 10.1.
+/* Computes the digests of security catalogs and finds their signatures. See RULES.md,
+ * "catalog-file"; RFC 2315, 9.1; and X.690, 10.1.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "list.h"
 
@@ -14,24 +15,24 @@ enum { CONSTRUCTED = 0x20, CONTEXT = 0x80, MAX_SIGNATURE = 2 << 20, OUTSIDE = 64
 #define OF_CATALOGS "\x30\x0c\x06\x0a\x2b\x06\x01\x04\x01\x82\x37\x0c\x01\x01"
 enum { OID = sizeof(SIGNED_DATA) - 1 };
 
-/* Offsets in the file. */
+/* The file offsets of the parts of a catalog. */
 struct catalog {
-    uint64_t version;  /* and the digest algorithms */
-    uint64_t content;  /* ContentInfo of the list */
-    uint64_t list;     /* the list's own bytes */
-    uint64_t list_end; /* and the end of its ContentInfo */
-    uint64_t signers;  /* their set's value, which ends the file */
+    uint64_t version;  /* the version, followed by the digest algorithms */
+    uint64_t content;  /* the ContentInfo of the trust list */
+    uint64_t list;     /* the value of the trust list */
+    uint64_t list_end; /* the end of the list and of its ContentInfo */
+    uint64_t signers;  /* the value of the SET of signers, which ends the file */
 };
 
-static enum cs_rc odd(struct cs_err *err, uint64_t at, const char *what)
+static enum cs_rc malformed(struct cs_err *err, uint64_t at, const char *what)
 {
     cs_err_code(err, CS_INVALID, "digest.catalog", "second reading: %s (offset %llu)", what,
                 (unsigned long long)at);
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
 }
 
-/* Where the value of the element at 'at' begins, and *end, its end; 0: there is none of that tag
- * whose length is written as short as it can be. */
+/* Returns the offset of the value of the DER element at 'at', and stores its end in *end. Returns 0
+ * if the tag differs, the length is not minimally encoded or the element is truncated. */
 static uint64_t value_of(const struct cs_part *f, uint64_t at, int tag, uint64_t *end)
 {
     uint8_t b[2];
@@ -54,7 +55,7 @@ static uint64_t value_of(const struct cs_part *f, uint64_t at, int tag, uint64_t
     return *end <= f->size ? at + 2 + more : 0;
 }
 
-/* The same for one that must end where what is around it does. */
+/* Like value_of(), for an element that must end at 'end', where its parent ends. */
 static uint64_t last_of(const struct cs_part *f, uint64_t at, int tag, uint64_t end)
 {
     uint64_t own = 0;
@@ -62,8 +63,8 @@ static uint64_t last_of(const struct cs_part *f, uint64_t at, int tag, uint64_t 
     return own == end ? value : 0;
 }
 
-/* Behind these bytes; 0: others are there. */
-static uint64_t behind(const struct cs_part *f, uint64_t at, const char *want, size_t n)
+/* Returns the offset after the n bytes 'want' at 'at', or 0 if other bytes are there. */
+static uint64_t expect_bytes(const struct cs_part *f, uint64_t at, const char *want, size_t n)
 {
     char have[OUTSIDE];
     return at != 0 && cs_part_read(f, have, n, at, NULL) == CS_OK && memcmp(have, want, n) == 0
@@ -71,8 +72,8 @@ static uint64_t behind(const struct cs_part *f, uint64_t at, const char *want, s
                : 0;
 }
 
-/* Behind an element that may be there. */
-static uint64_t skip(const struct cs_part *f, uint64_t at, int tag)
+/* Returns the offset after an optional element, or 'at' if it is absent. */
+static uint64_t skip_optional(const struct cs_part *f, uint64_t at, int tag)
 {
     uint64_t end = 0;
     return value_of(f, at, tag, &end) == 0 ? at : end;
@@ -85,17 +86,19 @@ static enum cs_rc read_catalog(const struct cs_part *f, struct catalog *c, struc
     const int first = CONTEXT | CONSTRUCTED;
     *c = (struct catalog){.list = 0};
     uint64_t end = 0;
-    uint64_t at = behind(f, value_of(f, 0, sequence, &end), SIGNED_DATA, OID);
+    uint64_t at = expect_bytes(f, value_of(f, 0, sequence, &end), SIGNED_DATA, OID);
     c->version = last_of(f, last_of(f, at, first, f->size), sequence, f->size);
     if (c->version == 0 || end != f->size)
-        return odd(err, 0, "it is no signed data, or not all of the file is");
-    c->content = skip(f, skip(f, c->version, V_ASN1_INTEGER), set);
-    at = behind(f, value_of(f, c->content, sequence, &c->list_end), TRUST_LIST, OID);
+        return malformed(err, 0, "it is no signed data, or not all of the file is");
+    c->content = skip_optional(f, skip_optional(f, c->version, V_ASN1_INTEGER), set);
+    at = expect_bytes(f, value_of(f, c->content, sequence, &c->list_end), TRUST_LIST, OID);
     c->list = last_of(f, last_of(f, at, first, c->list_end), sequence, c->list_end);
-    if (behind(f, c->list, OF_CATALOGS, sizeof(OF_CATALOGS) - 1) == 0)
-        return odd(err, c->content, "it is no catalog");
-    c->signers = last_of(f, skip(f, skip(f, c->list_end, first), first + 1), set, f->size);
-    return c->signers != 0 ? CS_OK : odd(err, c->list_end, "what follows its list is no signature");
+    if (expect_bytes(f, c->list, OF_CATALOGS, sizeof(OF_CATALOGS) - 1) == 0)
+        return malformed(err, c->content, "it is no catalog");
+    c->signers =
+        last_of(f, skip_optional(f, skip_optional(f, c->list_end, first), first + 1), set, f->size);
+    return c->signers != 0 ? CS_OK
+                           : malformed(err, c->list_end, "what follows its list is no signature");
 }
 
 static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_part *f,
@@ -110,9 +113,9 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
     return second_feed(h, SECOND_FILE, f, c.list_end, f->size, err);
 }
 
-/* The signed data as it would be without the list in it. */
-static enum cs_rc apart(const struct cs_part *f, const struct catalog *c, struct cs_buf *out,
-                        struct cs_err *err)
+/* Builds a copy of the SignedData without the trust list. */
+static enum cs_rc copy_without_list(const struct cs_part *f, const struct catalog *c,
+                                    struct cs_buf *out, struct cs_err *err)
 {
     const int head = (int)(c->content - c->version);
     const int tail = (int)(f->size - c->list_end);
@@ -145,7 +148,7 @@ static enum cs_rc signatures(const struct cs_part *f, struct second_list *out, s
         return CS_OK;
     if (c.content - c.version + f->size - c.list_end > MAX_SIGNATURE)
         return cs_err_code(err, CS_DENIED, "digest.signature", "its signature is too large");
-    CS_TRY(apart(f, &c, &der, err));
+    CS_TRY(copy_without_list(f, &c, &der, err));
     return second_list_add(out, der.ptr, der.len, err);
 }
 

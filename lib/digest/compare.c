@@ -1,4 +1,4 @@
-/* Walks through two files side by side; see compare.h.
+/* Compares two files, and the entries of two ZIP archives, side by side; see compare.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "comparing.h"
 
@@ -10,9 +10,9 @@
 
 enum { MAX_PATH = 4096, MAX_NAME = 300 };
 
-/* ---- telling ---- */
+/* ---- reporting ---- */
 
-/* The common name, or all of the subject. */
+/* Writes the certificate's common name to 'out', or the whole subject if it has none. */
 static void subject_of(struct cs_bytes der, char out[MAX_NAME])
 {
     const unsigned char *p = der.ptr;
@@ -26,7 +26,7 @@ static void subject_of(struct cs_bytes der, char out[MAX_NAME])
         const int n =
             ASN1_STRING_to_UTF8(&utf8, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, i)));
         cs_ignore(cs_text_show(&shown, (const char *)utf8, n > 0 ? (size_t)n : 0, NULL),
-                  "what does not fit is left out");
+                  "a long name is truncated");
         memcpy(out, shown.ptr, shown.len);
         out[shown.len] = '\0';
     } else if (name != NULL) {
@@ -37,7 +37,7 @@ static void subject_of(struct cs_bytes der, char out[MAX_NAME])
     ERR_clear_error();
 }
 
-static void tell(struct comparing *c, struct cs_compared found)
+static void report(struct comparing *c, struct cs_compared found)
 {
     c->result.found[found.as]++;
     found.path = cs_buf_cstr(&c->path);
@@ -47,8 +47,8 @@ static void tell(struct comparing *c, struct cs_compared found)
 
 void comparing_differs(struct comparing *c, const char *what, int64_t offset)
 {
-    tell(c, (struct cs_compared){
-                .as = CS_COMPARED_DIFFERENT, .what = what, .signer = "", .offset = offset});
+    report(c, (struct cs_compared){
+                  .as = CS_COMPARED_DIFFERENT, .what = what, .signer = "", .offset = offset});
 }
 
 void comparing_found(struct comparing *c, enum cs_compared_as as, const char *what,
@@ -56,9 +56,9 @@ void comparing_found(struct comparing *c, enum cs_compared_as as, const char *wh
 {
     char name[MAX_NAME];
     subject_of(signer, name);
-    tell(c,
-         (struct cs_compared){
-             .as = as, .what = what, .signer = name, .timestamp_ms = timestamp_ms, .offset = -1});
+    report(c,
+           (struct cs_compared){
+               .as = as, .what = what, .signer = name, .timestamp_ms = timestamp_ms, .offset = -1});
 }
 
 enum cs_rc comparing_refused(struct comparing *c, enum cs_rc rc, const struct cs_err *why,
@@ -77,8 +77,9 @@ size_t comparing_enter(struct comparing *c, struct cs_bytes name)
 {
     const size_t before = c->path.len;
     if (before > 0)
-        cs_ignore(cs_buf_add_str(&c->path, "/", NULL), "a path that is too long is cut");
-    cs_ignore(cs_text_show(&c->path, (const char *)name.ptr, name.len, NULL), "the same");
+        cs_ignore(cs_buf_add_str(&c->path, "/", NULL), "a long path is truncated");
+    cs_ignore(cs_text_show(&c->path, (const char *)name.ptr, name.len, NULL),
+              "a long path is truncated");
     return before;
 }
 
@@ -114,7 +115,7 @@ enum cs_rc comparing_same(struct comparing *c, const struct cs_part *f, const st
 
 /* ---- archives ---- */
 
-/* What of an entry's headers counts. */
+/* Hashes the header fields of an entry that are content. */
 static bool header_id(const struct second_zip *z, const struct second_entry *e,
                       const struct second_local *l, uint8_t out[32])
 {
@@ -131,7 +132,7 @@ static bool header_id(const struct second_zip *z, const struct second_entry *e,
     return ok;
 }
 
-/* An entry of both archives. */
+/* One archive's side of an entry that both archives have. */
 struct pair {
     struct second_zip *z;
     struct second_entry *e;
@@ -188,8 +189,8 @@ static enum cs_rc compare_entry(struct comparing *c, struct pair *a, struct pair
     return CS_OK;
 }
 
-/* A name that is the same for people: other capitals, or other separators. */
-static bool alike(struct cs_bytes a, struct cs_bytes b)
+/* Returns whether two names differ at most in ASCII case or in the kind of slash. */
+static bool similar_names(struct cs_bytes a, struct cs_bytes b)
 {
     for (size_t i = 0; i < a.len && a.len == b.len; i++) {
         const uint8_t x = a.ptr[i] == '\\' ? '/' : a.ptr[i];
@@ -200,14 +201,15 @@ static bool alike(struct cs_bytes a, struct cs_bytes b)
     return a.len == b.len;
 }
 
-static void tell_missing(struct comparing *c, const struct second_zip *s, struct cs_bytes name)
+static void report_missing(struct comparing *c, const struct second_zip *s, struct cs_bytes name)
 {
     char what[MAX_NAME + 100] = "it is gone";
     for (uint32_t i = 0; i < s->n; i++) {
         const struct cs_bytes other = second_zip_name(s, &s->entries[i]);
-        if (alike(name, other)) {
+        if (similar_names(name, other)) {
             CS_AUTO_BUF shown = CS_BUF_INIT(MAX_NAME);
-            cs_ignore(cs_text_show(&shown, (const char *)other.ptr, other.len, NULL), "cut");
+            cs_ignore(cs_text_show(&shown, (const char *)other.ptr, other.len, NULL),
+                      "a long name is truncated");
             snprintf(what, sizeof(what), "it is called \"%.*s\" now, which is another name",
                      (int)shown.len, (const char *)shown.ptr);
         }
@@ -215,7 +217,8 @@ static void tell_missing(struct comparing *c, const struct second_zip *s, struct
     comparing_differs(c, what, -1);
 }
 
-/* Entries that both have stand in the same order, in the file and in the directory. */
+/* Returns whether the common entries have the same order in both archives, both in the file and in
+ * the directory. */
 static bool same_order(const struct second_zip *f, const struct second_zip *s)
 {
     uint32_t listed = 0;
@@ -247,7 +250,7 @@ static enum cs_rc compare_old(struct comparing *c, struct second_zip *f, struct 
             struct pair b = {.z = s, .e = &s->entries[e->item]};
             CS_TRY(compare_entry(c, &a, &b, err));
         } else {
-            tell_missing(c, s, name);
+            report_missing(c, s, name);
         }
         comparing_leave(c, before);
     }
@@ -298,16 +301,18 @@ static bool is_archive(const struct cs_part *f)
            (memcmp(p, "PK\3\4", 4) == 0 || memcmp(p, "PK\5\6", 4) == 0);
 }
 
-/* Some files say what they are only once they are signed. */
-static bool was_of(const struct second_format *format, const struct cs_part *f)
+/* Returns whether 'f' has the given format. Scripts are recognized only once they are signed, so an
+ * unsigned one needs format->was. */
+static bool had_format(const struct second_format *format, const struct cs_part *f)
 {
     const struct second_format *is = second_format_of(f);
     return is == format || (is == NULL && format->was != NULL && format->was(f));
 }
 
-/* What is found to be of a format is looked into; anything else has to be the same. */
-static enum cs_rc look_into(struct comparing *c, const struct comparing_pair *of, bool archives,
-                            struct cs_err *err)
+/* Compares two files of a known format by their structure. Files of any other format must be
+ * byte-identical. */
+static enum cs_rc compare_structure(struct comparing *c, const struct comparing_pair *of,
+                                    bool archives, struct cs_err *err)
 {
     c->depth++;
     CS_TRY(archives ? compare_archives(c, of->before, of->after, err)
@@ -327,9 +332,9 @@ enum cs_rc comparing_files(struct comparing *c, const struct cs_part *f, const s
         return CS_OK;
     const bool archives = is_archive(f) && is_archive(s);
     of.format = second_format_of(s);
-    const bool same_kind = was_of(of.format, f) && is_archive(f) == is_archive(s);
+    const bool same_kind = had_format(of.format, f) && is_archive(f) == is_archive(s);
     if (c->depth < SECOND_DEPTH && same_kind && (archives || of.format != NULL))
-        return look_into(c, &of, of.format == NULL, err);
+        return compare_structure(c, &of, of.format == NULL, err);
     comparing_differs(c, same_kind ? "its bytes have changed" : "it is another kind of file",
                       (int64_t)of.at);
     return CS_OK;

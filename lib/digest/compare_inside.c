@@ -1,5 +1,5 @@
-/* What a comparison says of a file that holds others and has a signature of its own: each file in
- * it is compared by itself, and then all that is around them.
+/* Compares two containers that have their own signature (CAB, MSI, MSIX). Each file in them is
+ * compared separately, and then the rest of the container.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "comparing.h"
 
@@ -10,12 +10,12 @@
 
 #define MEMORY (256U << 20)
 
-/* One of the two files: what is in it, and what of that is not in the other one. */
+/* One of the two containers: its files, and copies of those that differ from the other side. */
 struct side {
     const struct cs_part *file;
-    struct second_found found; /* [0] is the file itself */
+    struct second_found found; /* [0] is the container itself */
     struct cs_second_digest *digests;
-    struct cs_part *changed; /* by item of 'struct inside' */
+    struct cs_part *changed; /* indexed like inside.items */
     struct second_facts *said;
 };
 struct inside {
@@ -24,9 +24,9 @@ struct inside {
     struct cs_arena *a;
     struct side before;
     struct side after;
-    struct cs_second_item *items; /* what has changed, without a format, and what holds it */
+    struct cs_second_item *items; /* changed files (format NULL) and the containers */
     size_t n;
-    uint64_t size; /* of what has changed, in both */
+    uint64_t size; /* total size of the changed files on both sides */
 };
 
 static enum cs_rc nomem(struct cs_err *err)
@@ -74,7 +74,7 @@ static bool same_names(const struct second_found *a, const struct second_found *
     return a->n == b->n;
 }
 
-/* Keeps those items that have changed, and those that hold others. */
+/* Collects the changed files and all containers in in->items. */
 static enum cs_rc find_changed(struct inside *in, struct cs_err *err)
 {
     const size_t n = in->before.found.n;
@@ -106,7 +106,7 @@ static enum cs_rc find_changed(struct inside *in, struct cs_err *err)
     return CS_OK;
 }
 
-/* ---- what has changed, and what is around it ---- */
+/* ---- changed files and the container around them ---- */
 
 static enum cs_rc no_content(struct second_walk *w, size_t item, const struct cs_part *f,
                              const struct second_hashes *h, struct cs_err *err)
@@ -115,17 +115,17 @@ static enum cs_rc no_content(struct second_walk *w, size_t item, const struct cs
     (void)item;
     return second_feed(h, SECOND_FILE, f, 0, f->size, err);
 }
-static const struct second_format anything = {.name = "", .content = no_content};
+static const struct second_format opaque_format = {.name = "", .content = no_content};
 
-struct keeping {
+struct copy_state {
     const struct inside *in;
     struct cs_part *changed;
     struct cs_spool to;
 };
 
-static enum cs_rc keep(void *ctx, size_t item, const struct cs_part *f, struct cs_err *err)
+static enum cs_rc copy_changed(void *ctx, size_t item, const struct cs_part *f, struct cs_err *err)
 {
-    struct keeping *k = ctx;
+    struct copy_state *k = ctx;
     const uint64_t from = k->to.end;
     if (k->in->items[item].format != NULL)
         return CS_OK;
@@ -134,29 +134,31 @@ static enum cs_rc keep(void *ctx, size_t item, const struct cs_part *f, struct c
     return CS_OK;
 }
 
-/* Puts them to the end of the room, and what is unpacked on the way behind them. */
+/* Copies the changed files to the end of the spool. Temporary extractions go to offset 'behind',
+ * past the space for those copies. */
 static enum cs_rc read_changed(struct inside *in, struct side *s, uint64_t behind,
                                struct cs_err *err)
 {
     struct cs_spool *room = in->c->how->room;
     struct cs_spool unpacked = {.fd = room->fd, .end = behind, .max = room->max};
-    struct keeping k = {.in = in, .changed = s->changed, .to = *room};
+    struct copy_state k = {.in = in, .changed = s->changed, .to = *room};
     struct second_walk w = {.items = in->items,
                             .n = in->n,
                             .counted = in->n,
                             .room = &unpacked,
                             .out = s->digests,
                             .said = s->said,
-                            .seen = keep,
+                            .seen = copy_changed,
                             .ctx = &k,
-                            .other = &anything};
+                            .other = &opaque_format};
     CS_TRY(second_walk(&w, s->file, err));
     room->end = k.to.end;
     return CS_OK;
 }
 
-/* Of an installer it is in one of the cabinets. */
-static size_t enter(const struct inside *in, const struct cs_second_item *item)
+/* Appends the item's name to the path. For a file in an installer, the cabinet's name comes
+ * first. */
+static size_t enter_path(const struct inside *in, const struct cs_second_item *item)
 {
     char cabinet[SECOND_STREAM_NAME];
     const size_t before = in->c->path.len;
@@ -173,7 +175,7 @@ static enum cs_rc compare_changed(const struct inside *in, struct cs_err *err)
         bool same = false;
         if (in->items[i].format != NULL)
             continue;
-        const size_t before = enter(in, &in->items[i]);
+        const size_t before = enter_path(in, &in->items[i]);
         CS_TRY(comparing_files(in->c, &in->before.changed[i], &in->after.changed[i], &same, err));
         if (!second_said_right(&in->after.said[i]))
             comparing_differs(in->c, "the installer says another size or hash of it", -1);
@@ -182,7 +184,8 @@ static enum cs_rc compare_changed(const struct inside *in, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc look(struct inside *in, enum comparing_inside *out, struct cs_err *err)
+static enum cs_rc compare_containers(struct inside *in, enum comparing_inside *out,
+                                     struct cs_err *err)
 {
     struct cs_spool *room = in->c->how->room;
     *out = COMPARING_UNREAD;
@@ -214,7 +217,7 @@ enum cs_rc comparing_inside(struct comparing *c, const struct comparing_pair *of
     const uint64_t end = c->how->room->end;
     if (a == NULL)
         return nomem(err);
-    const enum cs_rc rc = look(&in, out, err);
+    const enum cs_rc rc = compare_containers(&in, out, err);
     c->how->room->end = end;
     return rc;
 }

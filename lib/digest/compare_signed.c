@@ -1,5 +1,6 @@
-/* What a comparison says of programs, and of files that were not there before: whose signatures are
- * they? SPDX-License-Identifier: Apache-2.0 */
+/* Verifies the new signatures that a comparison finds, embedded or detached, and identifies their
+ * signers.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "comparing.h"
 
 #include "base/str.h"
@@ -8,8 +9,8 @@
 #include <openssl/err.h>
 #include <string.h>
 
-enum { MAX_BESIDE = 1 << 20, NEIGHBOURS = 32, MAX_CERTIFICATE = 1 << 16 };
-#define BESIDE (SECOND_NONE - 1) /* the item of an entry that is a signature of another one */
+enum { MAX_DETACHED = 1 << 20, NEIGHBORS = 32, MAX_CERTIFICATE = 1 << 16 };
+#define DETACHED (SECOND_NONE - 1) /* second_entry.item of a detached signature */
 
 static void p7_free(PKCS7 **p7)
 {
@@ -53,7 +54,7 @@ bool comparing_claim(PKCS7 *p7, struct cs_buf *leaf, struct cs_second_signature 
     return true;
 }
 
-/* ---- files that have their signatures in them ---- */
+/* ---- embedded signatures ---- */
 
 static enum cs_rc digest_of(const struct second_format *format, const struct cs_part *f,
                             const char *algorithm, struct cs_second_digest *out, struct cs_err *err)
@@ -62,9 +63,9 @@ static enum cs_rc digest_of(const struct second_format *format, const struct cs_
     return cs_second_read(f, &item, 1, NULL, out, err);
 }
 
-/* Where a program's content differs: derived fields do not count. */
-static enum cs_rc program_differs(struct comparing *c, const struct comparing_pair *of,
-                                  struct cs_err *err)
+/* Reports the first offset at which two PE images differ, ignoring the derived fields. */
+static enum cs_rc report_pe_difference(struct comparing *c, const struct comparing_pair *of,
+                                       struct cs_err *err)
 {
     struct second_image a;
     struct second_image b;
@@ -85,8 +86,9 @@ static enum cs_rc program_differs(struct comparing *c, const struct comparing_pa
     return CS_OK;
 }
 
-static enum cs_rc new_signature(struct comparing *c, const struct comparing_pair *of,
-                                const struct second_listed *l, bool replaces, struct cs_err *err)
+static enum cs_rc check_new_signature(struct comparing *c, const struct comparing_pair *of,
+                                      const struct second_listed *l, bool replaces,
+                                      struct cs_err *err)
 {
     struct cs_second_signature claim;
     struct cs_second_digest d;
@@ -107,7 +109,7 @@ static enum cs_rc new_signature(struct comparing *c, const struct comparing_pair
     return CS_OK;
 }
 
-static bool takes(struct second_list *l, bool known[SECOND_MAX_LISTED], const uint8_t id[32])
+static bool mark_known(struct second_list *l, bool known[SECOND_MAX_LISTED], const uint8_t id[32])
 {
     for (size_t i = 0; i < l->n; i++) {
         if (!known[i] && memcmp(l->at[i].id, id, 32) == 0) {
@@ -118,9 +120,10 @@ static bool takes(struct second_list *l, bool known[SECOND_MAX_LISTED], const ui
     return false;
 }
 
-/* When something in it has changed, what it was signed with before cannot stay. */
-static enum cs_rc new_signatures(struct comparing *c, const struct comparing_pair *of,
-                                 bool changed_inside, struct cs_err *err)
+/* Verifies and reports each new signature. If a file in the container changed, the old signatures
+ * are no longer valid, so all that remain are verified as new. */
+static enum cs_rc check_new_signatures(struct comparing *c, const struct comparing_pair *of,
+                                       bool changed_inside, struct cs_err *err)
 {
     CS_CLEANUP(second_list_done) struct second_list before = {0};
     CS_CLEANUP(second_list_done) struct second_list after = {0};
@@ -129,10 +132,10 @@ static enum cs_rc new_signatures(struct comparing *c, const struct comparing_pai
     CS_TRY(of->format->signatures(of->before, &before, err));
     CS_TRY(of->format->signatures(of->after, &after, err));
     for (size_t i = 0; i < before.n && !changed_inside; i++)
-        kept += takes(&after, known, before.at[i].id);
+        kept += mark_known(&after, known, before.at[i].id);
     for (size_t i = 0; i < after.n; i++) {
         if (!known[i])
-            CS_TRY(new_signature(c, of, &after.at[i], kept < before.n, err));
+            CS_TRY(check_new_signature(c, of, &after.at[i], kept < before.n, err));
     }
     if (after.n == 0 && changed_inside && !of->format->always)
         return CS_OK;
@@ -167,34 +170,35 @@ enum cs_rc comparing_signed(struct comparing *c, const struct comparing_pair *of
     if (inside == COMPARING_UNREAD)
         CS_TRY(same_content(of, &same, err));
     if (!same && of->format == &second_format_pe)
-        return program_differs(c, of, err);
+        return report_pe_difference(c, of, err);
     if (!same) {
         comparing_differs(c, "it has changed, not only its signatures", (int64_t)of->at);
         return CS_OK;
     }
-    rc = new_signatures(c, of, inside == COMPARING_CHANGED_INSIDE, &why);
+    rc = check_new_signatures(c, of, inside == COMPARING_CHANGED_INSIDE, &why);
     return rc == CS_OK ? CS_OK : comparing_refused(c, rc, &why, err);
 }
 
-/* ---- files that are new ---- */
+/* ---- new files ---- */
 
-/* Whoever signs a file beside itself does it in one of these ways. */
+/* A detached signature is tried with every combination of these algorithms, paddings and
+ * formats. */
 static const char *const algorithms[] = {"sha256", "sha384", "sha512"};
 static const char *const paddings[] = {"pkcs1", "pss"};
 static enum cs_rc (*const checks[])(struct cs_bytes file, const struct cs_second_signature *want,
                                     int64_t *ms, struct cs_err *err) = {
     second_cms_check, second_openpgp_check, second_raw_check};
 
-struct beside {
+struct detached {
     struct cs_bytes file;
-    struct cs_buf suffix; /* an OpenPGP signature's */
+    struct cs_buf suffix; /* set only for an OpenPGP signature */
     bool timestamp;
     struct cs_bytes signer;
     int64_t ms;
 };
 
-/* CMS names its signer. */
-static void meet_signer(struct comparing *c, struct beside *b)
+/* A CMS signature carries its signer's certificate, so add that to the known signers. */
+static void collect_cms_signer(struct comparing *c, struct detached *b)
 {
     struct cs_second_signature claim;
     CS_AUTO_BUF plain = CS_BUF_INIT(b->file.len + 1);
@@ -209,7 +213,7 @@ static void meet_signer(struct comparing *c, struct beside *b)
     }
 }
 
-static bool fits(struct beside *b, struct cs_second_signature *want)
+static bool verifies_in_any_format(struct detached *b, struct cs_second_signature *want)
 {
     for (size_t p = 0; p < sizeof(paddings) / sizeof(paddings[0]); p++) {
         want->rsa_padding = paddings[p];
@@ -221,7 +225,7 @@ static bool fits(struct beside *b, struct cs_second_signature *want)
     return false;
 }
 
-static bool signs(const struct comparing *c, struct beside *b, const struct cs_part *f,
+static bool signs(const struct comparing *c, struct detached *b, const struct cs_part *f,
                   const char *algorithm)
 {
     const struct cs_second_item item = {
@@ -235,16 +239,16 @@ static bool signs(const struct comparing *c, struct beside *b, const struct cs_p
                                            .leaf = cs_buf_view(&c->signers[i]),
                                            .timestamp = b->timestamp};
         b->signer = want.leaf;
-        if (fits(b, &want))
+        if (verifies_in_any_format(b, &want))
             return true;
     }
     return false;
 }
 
-/* Whether it is a signature of this entry, which the archive had before. */
-static enum cs_rc try_neighbour(const struct comparing *c, struct second_zip *z,
-                                const struct second_entry *e, struct beside *b, bool *found,
-                                struct cs_err *err)
+/* Sets *found if 'b' is a signature of the entry 'e', which the original archive also had. */
+static enum cs_rc try_neighbor(const struct comparing *c, struct second_zip *z,
+                               const struct second_entry *e, struct detached *b, bool *found,
+                               struct cs_err *err)
 {
     struct second_local l;
     struct cs_part f;
@@ -259,45 +263,46 @@ static enum cs_rc try_neighbour(const struct comparing *c, struct second_zip *z,
     return rc == CS_RETRY || rc == CS_NOMEM ? rc : CS_OK;
 }
 
-/* Names that begin alike stand near each other. */
-static enum cs_rc find_neighbour(const struct comparing *c, struct second_zip *z, uint32_t rank,
-                                 struct beside *b, struct cs_bytes *out, struct cs_err *err)
+/* Searches for the signed file among the entries closest in name order, because a signature's name
+ * usually begins like the name of the file that it signs. */
+static enum cs_rc find_neighbor(const struct comparing *c, struct second_zip *z, uint32_t rank,
+                                struct detached *b, struct cs_bytes *out, struct cs_err *err)
 {
     bool found = false;
-    for (uint32_t i = 1; i <= 2 * NEIGHBOURS && !found; i++) {
+    for (uint32_t i = 1; i <= 2 * NEIGHBORS && !found; i++) {
         const uint32_t at = i % 2 == 1 ? rank - (i + 1) / 2 : rank + i / 2;
         const struct second_entry *e = at < z->n ? &z->entries[z->named[at]] : NULL;
-        if (e == NULL || e->item >= BESIDE)
+        if (e == NULL || e->item >= DETACHED)
             continue;
-        CS_TRY(try_neighbour(c, z, e, b, &found, err));
+        CS_TRY(try_neighbor(c, z, e, b, &found, err));
         if (found)
             *out = second_zip_name(z, e);
     }
     return CS_OK;
 }
 
-static void beside_done(struct beside *b)
+static void detached_done(struct detached *b)
 {
     cs_buf_done(&b->suffix);
 }
 
-static enum cs_rc look_beside(struct comparing *c, struct second_zip *z, struct second_entry *e,
-                              struct beside *b, struct cs_err *err)
+static enum cs_rc identify_detached(struct comparing *c, struct second_zip *z,
+                                    struct second_entry *e, struct detached *b, struct cs_err *err)
 {
-    CS_AUTO_BUF shown = CS_BUF_INIT(MAX_BESIDE);
+    CS_AUTO_BUF shown = CS_BUF_INIT(MAX_DETACHED);
     struct cs_bytes name = {0};
-    meet_signer(c, b);
-    CS_TRY(find_neighbour(c, z, second_zip_rank(z, second_zip_name(z, e)), b, &name, err));
+    collect_cms_signer(c, b);
+    CS_TRY(find_neighbor(c, z, second_zip_rank(z, second_zip_name(z, e)), b, &name, err));
     if (name.ptr == NULL)
         return CS_OK;
     CS_TRY(cs_text_show(&shown, (const char *)name.ptr, name.len, err));
     comparing_found(c, CS_COMPARED_BESIDE, cs_buf_cstr(&shown), b->signer, b->ms);
-    e->item = BESIDE;
+    e->item = DETACHED;
     return CS_OK;
 }
 
-static enum cs_rc load(const struct comparing *c, struct second_zip *z,
-                       const struct second_entry *e, struct cs_buf *out, struct cs_err *err)
+static enum cs_rc load_entry(const struct comparing *c, struct second_zip *z,
+                             const struct second_entry *e, struct cs_buf *out, struct cs_err *err)
 {
     struct second_local l;
     struct cs_part f;
@@ -318,15 +323,15 @@ enum cs_rc comparing_added(struct comparing *c, struct second_zip *z, struct sec
                            bool last, struct cs_err *err)
 {
     struct cs_err why = {0};
-    CS_AUTO_BUF file = CS_BUF_INIT(MAX_BESIDE + 1);
-    CS_CLEANUP(beside_done) struct beside b = {.suffix = CS_BUF_INIT(MAX_BESIDE)};
-    const enum cs_rc rc = e->size > MAX_BESIDE ? CS_OK : load(c, z, e, &file, &why);
+    CS_AUTO_BUF file = CS_BUF_INIT(MAX_DETACHED + 1);
+    CS_CLEANUP(detached_done) struct detached b = {.suffix = CS_BUF_INIT(MAX_DETACHED)};
+    const enum cs_rc rc = e->size > MAX_DETACHED ? CS_OK : load_entry(c, z, e, &file, &why);
     if (rc != CS_OK)
         return last ? comparing_refused(c, rc, &why, err) : CS_OK;
     b.file = cs_buf_view(&file);
     const bool openpgp = second_openpgp_suffix(b.file, &b.suffix, NULL) == CS_OK;
-    CS_TRY(look_beside(c, z, e, &b, err));
-    if (last && e->item != BESIDE)
+    CS_TRY(identify_detached(c, z, e, &b, err));
+    if (last && e->item != DETACHED)
         comparing_differs(c,
                           openpgp ? "it is new, an OpenPGP signature: to have it checked, name the "
                                     "certificate of its key"

@@ -1,18 +1,19 @@
-/* Reads compound files: sectors, the directory, and where streams stand; see msi.h. Microsoft,
- * [MS-CFB]. SPDX-License-Identifier: Apache-2.0 */
+/* Parses compound files: the allocation tables, the directory and the location of each stream. See
+ * msi.h and Microsoft, [MS-CFB].
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "msi.h"
 
 #include "base/guard.h"
 
 #include <string.h>
 
-enum { SMALL = 4096, UNIT = 64, IN_HEADER = 109, MOST = 32768, DEPTH = 16 };
-enum { OWN = 2 }; /* a sector that a table is in */
+enum { SMALL = 4096, UNIT = 64, IN_HEADER = 109, MAX_ENTRIES = 32768, DEPTH = 16 };
+enum { TABLE_SECTOR = 2 }; /* marks a sector that holds an allocation table */
 enum { NAME_LEN = 64, TYPE = 66, LEFT = 68, RIGHT = 72, CHILD = 76, STATE = 80, START = 116 };
-#define LAST 0xfffffffeU
+#define END_OF_CHAIN 0xfffffffeU
 #define LARGEST 0x7fffffffU
 
-static enum cs_rc odd(struct cs_err *err, uint64_t at, const char *what)
+static enum cs_rc malformed(struct cs_err *err, uint64_t at, const char *what)
 {
     cs_err_code(err, CS_INVALID, "digest.msi", "second reading: %s (offset %llu)", what,
                 (unsigned long long)at);
@@ -39,23 +40,23 @@ void second_compound_done(struct second_compound *c)
 
 /* ---- sectors ---- */
 
-/* Puts the numbers of a whole sector into a table, from 'to' on. */
+/* Reads one sector of 32-bit sector numbers into 'to'. */
 static enum cs_rc read_numbers(const struct second_compound *c, uint32_t sector, uint32_t *to,
                                struct cs_err *err)
 {
     uint8_t bytes[SMALL];
     if (sector >= c->large.n || offset(c, sector) + c->sector > c->f->size ||
-        c->large.used[sector] == OWN)
-        return odd(err, offset(c, sector), "a table is not where it should be");
+        c->large.used[sector] == TABLE_SECTOR)
+        return malformed(err, offset(c, sector), "a table is not where it should be");
     CS_TRY(cs_part_read(c->f, bytes, c->sector, offset(c, sector), err));
     for (uint32_t i = 0; i < c->sector / 4; i++)
         to[i] = u32(bytes + (size_t)4 * i);
-    c->large.used[sector] = OWN;
+    c->large.used[sector] = TABLE_SECTOR;
     return CS_OK;
 }
 
-/* Which sectors the table is in: a list that begins in the header. */
-static enum cs_rc read_large(struct second_compound *c, struct cs_err *err)
+/* Reads the FAT. The list of its sectors (the DIFAT) begins in the header. */
+static enum cs_rc read_fat(struct second_compound *c, struct cs_err *err)
 {
     const uint32_t per = c->sector / 4;
     uint32_t list[SMALL / 4];
@@ -68,7 +69,7 @@ static enum cs_rc read_large(struct second_compound *c, struct cs_err *err)
     if (c->large.next == NULL || c->large.used == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (u32(c->header + 44) < tables)
-        return odd(err, 44, "its table is shorter than the file");
+        return malformed(err, 44, "its table is shorter than the file");
     for (; at < tables && at < IN_HEADER; at++)
         CS_TRY(read_numbers(c, u32(c->header + 76 + (size_t)4 * at),
                             c->large.next + (size_t)at * per, err));
@@ -81,25 +82,25 @@ static enum cs_rc read_large(struct second_compound *c, struct cs_err *err)
     return CS_OK;
 }
 
-/* Marks a chain of at most 'most' sectors; how many it has. */
-static enum cs_rc mark(struct second_sectors *s, uint32_t from, uint32_t most, uint32_t *n,
-                       struct cs_err *err)
+/* Marks up to 'most' sectors of a chain as used, and stores their number in *n. */
+static enum cs_rc mark_chain(struct second_sectors *s, uint32_t from, uint32_t most, uint32_t *n,
+                             struct cs_err *err)
 {
-    for (*n = 0; *n < most && from != LAST; from = s->next[from], ++*n) {
+    for (*n = 0; *n < most && from != END_OF_CHAIN; from = s->next[from], ++*n) {
         if (from >= s->n || (CS_GUARD("digest-msi-once") && s->used[from] != 0))
-            return odd(err, 0, "a chain of sectors leads nowhere, or two lead to one");
+            return malformed(err, 0, "a chain of sectors leads nowhere, or two lead to one");
         s->used[from] = 1;
     }
     return CS_OK;
 }
 
-static enum cs_rc read_small(struct second_compound *c, struct cs_err *err)
+static enum cs_rc read_mini_fat(struct second_compound *c, struct cs_err *err)
 {
     uint32_t n = 0;
     uint32_t at = u32(c->header + 60);
     if (u32(c->header + 64) == 0)
         return CS_OK;
-    CS_TRY(mark(&c->large, at, UINT32_MAX, &n, err));
+    CS_TRY(mark_chain(&c->large, at, UINT32_MAX, &n, err));
     c->small.n = n * (c->sector / 4);
     c->small.next = cs_calloc(n + 1, c->sector);
     c->small.used = cs_calloc(c->small.n + 1, 1);
@@ -110,12 +111,12 @@ static enum cs_rc read_small(struct second_compound *c, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc read_room(struct second_compound *c, struct cs_err *err)
+static enum cs_rc read_mini_stream(struct second_compound *c, struct cs_err *err)
 {
     uint32_t at = u32(c->streams[0].record + START);
     if (u32(c->streams[0].record + START + 4) == 0)
         return CS_OK;
-    CS_TRY(mark(&c->large, at, UINT32_MAX, &c->n_room, err));
+    CS_TRY(mark_chain(&c->large, at, UINT32_MAX, &c->n_room, err));
     c->room = cs_calloc(c->n_room + 1, sizeof(*c->room));
     if (c->room == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -131,7 +132,7 @@ uint32_t second_compound_start(const struct second_stream *s)
     return u32(s->record + START);
 }
 
-static uint64_t place_of(const struct second_compound *c, bool small, uint32_t sector)
+static uint64_t sector_offset(const struct second_compound *c, bool small, uint32_t sector)
 {
     const uint64_t at = (uint64_t)sector * UNIT;
     if (!small)
@@ -145,17 +146,17 @@ enum cs_rc second_compound_next(const struct second_compound *c, const struct se
     const bool small = s->size < SMALL;
     const uint32_t unit = small ? UNIT : c->sector;
     const uint32_t *next = small ? c->small.next : c->large.next;
-    p->at = place_of(c, small, p->sector);
+    p->at = sector_offset(c, small, p->sector);
     p->n = 0;
     do {
         const uint32_t n = p->left < unit ? p->left : unit;
         p->n += n;
         p->left -= n;
         p->sector = next[p->sector];
-    } while (p->left > 0 && place_of(c, small, p->sector) == p->at + p->n);
+    } while (p->left > 0 && sector_offset(c, small, p->sector) == p->at + p->n);
     return p->at != 0 && p->at + p->n <= c->f->size
                ? CS_OK
-               : odd(err, p->at, "a stream does not lie in the file");
+               : malformed(err, p->at, "a stream does not lie in the file");
 }
 
 enum cs_rc second_compound_feed(const struct second_compound *c, const struct second_stream *s,
@@ -189,40 +190,41 @@ static enum cs_rc mark_stream(struct second_compound *c, struct second_stream *s
     const uint32_t unit = size < SMALL ? UNIT : c->sector;
     uint32_t n = 0;
     if (size > c->f->size)
-        return odd(err, 48, "a stream is larger than the file");
+        return malformed(err, 48, "a stream is larger than the file");
     s->size = (uint32_t)size;
     const uint32_t want = (s->size + unit - 1) / unit;
-    CS_TRY(mark(size < SMALL ? &c->small : &c->large, second_compound_start(s), want, &n, err));
-    return n == want ? CS_OK : odd(err, 48, "a stream is shorter than it says");
+    CS_TRY(
+        mark_chain(size < SMALL ? &c->small : &c->large, second_compound_start(s), want, &n, err));
+    return n == want ? CS_OK : malformed(err, 48, "a stream is shorter than it says");
 }
 
 /* ---- the directory ---- */
 
-static uint32_t capital(uint32_t c)
+static uint32_t to_upper(uint32_t c)
 {
     return c - 'a' < 26 ? c - 32 : c;
 }
 
-/* Whether Windows takes the name of 'a' for a smaller one; also if that depends on letters of
- * which only Windows knows the capitals. */
-static bool before(const struct second_stream *a, const struct second_stream *b)
+/* Returns whether Windows sorts the name of 'a' before that of 'b'. Also returns true if the order
+ * depends on non-ASCII letters, whose case mapping only Windows knows. */
+static bool sorts_before(const struct second_stream *a, const struct second_stream *b)
 {
     uint32_t i = 0;
     if (a->name_len != b->name_len)
         return a->name_len < b->name_len;
-    while (i < a->name_len && capital((uint32_t)second_number(a->record + i, 2)) ==
-                                  capital((uint32_t)second_number(b->record + i, 2)))
+    while (i < a->name_len && to_upper((uint32_t)second_number(a->record + i, 2)) ==
+                                  to_upper((uint32_t)second_number(b->record + i, 2)))
         i += 2;
     if (i == a->name_len)
         return false;
-    const uint32_t x = capital((uint32_t)second_number(a->record + i, 2));
-    const uint32_t y = capital((uint32_t)second_number(b->record + i, 2));
+    const uint32_t x = to_upper((uint32_t)second_number(a->record + i, 2));
+    const uint32_t y = to_upper((uint32_t)second_number(b->record + i, 2));
     return x < y || (x >= 0x80 && x < 0x3800) || (y >= 0x80 && y < 0x3800);
 }
 
-/* An entry that a link leads to, and those that it has to be between. Where no link leads on, these
- * are its neighbours. */
-struct linked {
+/* A node of the directory's search tree that is still to be visited, with the entries that its name
+ * must sort between. On a side where the node has no child, that bound is its direct neighbor. */
+struct tree_node {
     uint32_t at;
     uint32_t above;
     uint32_t below;
@@ -230,7 +232,7 @@ struct linked {
 
 struct search {
     struct second_compound *c;
-    struct linked *open;
+    struct tree_node *open;
     uint32_t n;
 };
 
@@ -241,27 +243,27 @@ static bool read_name(struct second_stream *s)
     return n >= 4 && n <= 64 && n % 2 == 0 && second_number(s->record + n - 2, 2) == 0;
 }
 
-static enum cs_rc enter(struct search *s, uint32_t storage, const struct linked *l,
-                        struct cs_err *err)
+static enum cs_rc visit_entry(struct search *s, uint32_t storage, const struct tree_node *l,
+                              struct cs_err *err)
 {
     struct second_compound *c = s->c;
     if (l->at >= c->n || c->streams[l->at].is_there)
-        return odd(err, 48, "its directory leads nowhere, or twice to an entry");
+        return malformed(err, 48, "its directory leads nowhere, or twice to an entry");
     struct second_stream *e = &c->streams[l->at];
     if ((e->record[TYPE] != SECOND_STORAGE && e->record[TYPE] != SECOND_STREAM) || !read_name(e))
-        return odd(err, 48, "an entry of its directory is nothing");
+        return malformed(err, 48, "an entry of its directory is nothing");
     e->is_there = true;
     e->in = storage;
     e->depth = c->streams[storage].depth + 1;
-    const struct linked left = {u32(e->record + LEFT), l->above, l->at};
-    const struct linked right = {u32(e->record + RIGHT), l->at, l->below};
+    const struct tree_node left = {u32(e->record + LEFT), l->above, l->at};
+    const struct tree_node right = {u32(e->record + RIGHT), l->at, l->below};
     const bool first = left.at == SECOND_NONE && l->above != SECOND_NONE;
     const bool last = right.at == SECOND_NONE && l->below != SECOND_NONE;
-    if (CS_GUARD("digest-msi-order") && ((first && !before(&c->streams[l->above], e)) ||
-                                         (last && !before(e, &c->streams[l->below]))))
-        return odd(err, 48, "its directory is not in order");
+    if (CS_GUARD("digest-msi-order") && ((first && !sorts_before(&c->streams[l->above], e)) ||
+                                         (last && !sorts_before(e, &c->streams[l->below]))))
+        return malformed(err, 48, "its directory is not in order");
     if (e->depth > DEPTH)
-        return odd(err, 48, "too many storages are in one another");
+        return malformed(err, 48, "too many storages are in one another");
     c->found[c->n_found++] = l->at;
     if (left.at != SECOND_NONE)
         s->open[s->n++] = left;
@@ -282,11 +284,11 @@ static enum cs_rc read_storage(struct search *s, uint32_t storage, struct cs_err
     struct second_compound *c = s->c;
     struct second_stream *in = &c->streams[storage];
     in->first = c->n_found;
-    s->open[0] = (struct linked){u32(in->record + CHILD), SECOND_NONE, SECOND_NONE};
+    s->open[0] = (struct tree_node){u32(in->record + CHILD), SECOND_NONE, SECOND_NONE};
     s->n = s->open[0].at == SECOND_NONE ? 0 : 1;
     while (s->n > 0) {
-        const struct linked l = s->open[--s->n];
-        CS_TRY(enter(s, storage, &l, err));
+        const struct tree_node l = s->open[--s->n];
+        CS_TRY(visit_entry(s, storage, &l, err));
     }
     in->n = c->n_found - in->first;
     second_sort(c->found + in->first, in->n,
@@ -296,14 +298,14 @@ static enum cs_rc read_storage(struct search *s, uint32_t storage, struct cs_err
 
 static enum cs_rc read_storages(struct second_compound *c, struct cs_err *err)
 {
-    /* each entry that is taken off brings two at most */
-    CS_CLEANUP(cs_free_voidp) struct linked *open = cs_calloc((size_t)c->n + 2, sizeof(*open));
+    /* Visiting an entry removes it from the stack and pushes at most two. */
+    CS_CLEANUP(cs_free_voidp) struct tree_node *open = cs_calloc((size_t)c->n + 2, sizeof(*open));
     struct search s = {.c = c, .open = open};
     if (open == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     c->streams[0].is_there = true;
     if (c->streams[0].record[TYPE] != SECOND_ROOT || !read_name(&c->streams[0]))
-        return odd(err, 48, "its directory has no root");
+        return malformed(err, 48, "its directory has no root");
     CS_TRY(read_storage(&s, 0, err));
     for (uint32_t i = 0; i < c->n_found; i++) {
         if (c->streams[c->found[i]].record[TYPE] == SECOND_STORAGE)
@@ -317,9 +319,9 @@ static enum cs_rc read_directory(struct second_compound *c, struct cs_err *err)
     uint32_t n = 0;
     uint32_t sector = u32(c->header + 48);
     const uint32_t per = c->sector / SECOND_RECORD;
-    CS_TRY(mark(&c->large, sector, MOST / per + 1, &n, err));
-    if (n == 0 || n > MOST / per)
-        return odd(err, 48, "its directory is empty, or too large");
+    CS_TRY(mark_chain(&c->large, sector, MAX_ENTRIES / per + 1, &n, err));
+    if (n == 0 || n > MAX_ENTRIES / per)
+        return malformed(err, 48, "its directory is empty, or too large");
     c->n = n * per;
     c->streams = cs_calloc(c->n, sizeof(*c->streams));
     c->found = cs_calloc(c->n, sizeof(*c->found));
@@ -343,18 +345,18 @@ enum cs_rc second_compound_read(const struct cs_part *f, struct second_compound 
     if (f->size < sizeof(out->header) || f->size > LARGEST ||
         cs_part_read(f, out->header, sizeof(out->header), 0, NULL) != CS_OK ||
         memcmp(h, begins, sizeof(begins)) != 0)
-        return odd(err, 0, "it is no compound file, or a too large one");
+        return malformed(err, 0, "it is no compound file, or a too large one");
     out->sector = h[26] == 3 ? 512 : SMALL;
     if ((h[26] != 3 && h[26] != 4) || h[27] != 0 || 1U << (h[30] & 15) != out->sector ||
         h[31] != 0 || second_number(h + 32, 2) != 6 || u32(h + 56) != SMALL)
-        return odd(err, 26, "its version is unknown");
-    CS_TRY(read_large(out, err));
-    CS_TRY(read_small(out, err));
+        return malformed(err, 26, "its version is unknown");
+    CS_TRY(read_fat(out, err));
+    CS_TRY(read_mini_fat(out, err));
     CS_TRY(read_directory(out, err));
     const uint8_t *root = out->streams[0].record + STATE;
     if (root[0] >> 4 != 8 || memcmp(root + 1, class_id, sizeof(class_id)) != 0)
-        return odd(err, 48, "it is of another program than Windows Installer");
-    CS_TRY(read_room(out, err));
+        return malformed(err, 48, "it is of another program than Windows Installer");
+    CS_TRY(read_mini_stream(out, err));
     for (uint32_t i = 0; i < out->n_found; i++) {
         if (out->streams[out->found[i]].record[TYPE] == SECOND_STREAM)
             CS_TRY(mark_stream(out, &out->streams[out->found[i]], err));

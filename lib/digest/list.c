@@ -1,4 +1,5 @@
-/* Takes SignedData apart into signatures; see list.h. SPDX-License-Identifier: Apache-2.0 */
+/* Splits SignedData into a list of its signatures, including nested ones; see list.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "list.h"
 
 #include "apart.h"
@@ -36,14 +37,14 @@ static int next_nested(const PKCS7_SIGNER_INFO *si, int after)
     return i;
 }
 
-/* Takes out what is nested in a signature: that is listed by itself. */
-static void strip(PKCS7_SIGNER_INFO *si)
+/* Removes the nested signatures from a signature, because they are listed separately. */
+static void remove_nested(PKCS7_SIGNER_INFO *si)
 {
     for (int i = -1; (i = next_nested(si, -1)) >= 0;)
         X509_ATTRIBUTE_free(X509at_delete_attr(si->unauth_attr, i));
     if (X509at_get_attr_count(si->unauth_attr) == 0) {
         sk_X509_ATTRIBUTE_free(si->unauth_attr);
-        si->unauth_attr = NULL; /* an empty set would be written */
+        si->unauth_attr = NULL; /* otherwise OpenSSL would encode an empty SET */
     }
 }
 
@@ -52,7 +53,8 @@ static PKCS7_SIGNER_INFO *signer_of(const PKCS7 *p7)
     return sk_PKCS7_SIGNER_INFO_value(p7->d.sign->signer_info, 0);
 }
 
-/* Its id is the hash of its DER. If that is how it was written, no byte of it can hide anything. */
+/* Sets the ID to the hash of the re-encoded DER. If that DER equals the original bytes, the
+ * encoding cannot hide any data. */
 static bool identify(struct second_listed *l, const uint8_t *written, size_t n)
 {
     unsigned char *der = NULL;
@@ -63,7 +65,7 @@ static bool identify(struct second_listed *l, const uint8_t *written, size_t n)
     return ok;
 }
 
-static bool zeros(const uint8_t *p, size_t n)
+static bool all_zero(const uint8_t *p, size_t n)
 {
     while (n > 0 && p[n - 1] == 0)
         n--;
@@ -96,7 +98,7 @@ static enum cs_rc add_signature(struct second_list *l, const uint8_t *p, size_t 
     s->nested = nested;
     s->p7 = parse(&end, n);
     const size_t used = (size_t)(end - p);
-    s->alone = s->p7 != NULL && n - used < 8 && zeros(end, n - used);
+    s->alone = s->p7 != NULL && n - used < 8 && all_zero(end, n - used);
     return (s->p7 != NULL ? identify(s, p, used) : hash(p, n, s->id))
                ? CS_OK
                : refuse(err, "one of its signatures cannot be read");
@@ -119,15 +121,15 @@ static enum cs_rc add_nested(struct second_list *l, const PKCS7_SIGNER_INFO *si,
     return CS_OK;
 }
 
-/* Lists what is nested in a signature by itself, and knows the signature without it. */
-static enum cs_rc unfold(struct second_list *l, struct second_listed *s, struct cs_err *err)
+/* Lists the nested signatures separately, and recomputes the outer signature's ID without them. */
+static enum cs_rc split_nested(struct second_list *l, struct second_listed *s, struct cs_err *err)
 {
     PKCS7_SIGNER_INFO *si = signer_of(s->p7);
     const bool der = s->der;
     if (next_nested(si, -1) < 0)
         return CS_OK;
     CS_TRY(add_nested(l, si, err));
-    strip(si);
+    remove_nested(si);
     if (!identify(s, NULL, 0))
         return refuse(err, "one of its signatures cannot be read");
     s->der = der;
@@ -138,7 +140,7 @@ enum cs_rc second_list_add(struct second_list *l, const uint8_t *p, size_t n, st
 {
     struct second_listed *s = &l->at[l->n];
     CS_TRY(add_signature(l, p, n, false, err));
-    return s->p7 == NULL ? CS_OK : unfold(l, s, err);
+    return s->p7 == NULL ? CS_OK : split_nested(l, s, err);
 }
 
 enum cs_rc second_list_add_other(struct second_list *l, const uint8_t *p, size_t n,

@@ -1,5 +1,6 @@
-/* LZX for the second implementation: slow and plain, a bit at a time. [MS-PATCH], "LZX data
- * compression format". SPDX-License-Identifier: Apache-2.0 */
+/* Decompresses LZX for the independent verifier. It reads one bit at a time, favoring simplicity
+ * over speed. See [MS-PATCH], "LZX data compression format".
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "cab.h"
 
 #include "base/mem.h"
@@ -8,42 +9,42 @@
 
 enum {
     BITS = 16,
-    MOST_SLOTS = 50,
-    MOST_MAIN = 256 + 8 * MOST_SLOTS,
-    MOST_LENGTH = 249,
+    MAX_SLOTS = 50,
+    MAX_MAIN = 256 + 8 * MAX_SLOTS,
+    MAX_LENGTH = 249,
     PRETREE = 20,
     FRAME = 32768
 };
 
-/* How many codes of each length there are, and what they mean, in order. */
-struct prefix {
+/* A canonical Huffman code: the number of codes of each length, and the symbols in code order. */
+struct huffman {
     uint16_t many[BITS + 1];
-    uint16_t means[MOST_MAIN];
+    uint16_t symbols[MAX_MAIN];
 };
 
 struct second_lzx {
     uint8_t *ring;
-    uint64_t size; /* of the ring */
+    uint64_t size; /* size of the ring buffer (the window) */
     uint64_t total;
     uint32_t slots;
-    uint32_t base[MOST_SLOTS];
-    uint8_t extra[MOST_SLOTS];
+    uint32_t base[MAX_SLOTS];
+    uint8_t extra[MAX_SLOTS];
     uint32_t r0;
     uint32_t r1;
     uint32_t r2;
     uint32_t kind;
-    uint32_t length; /* of the block */
-    uint32_t rest;   /* of it */
+    uint32_t length; /* size of the current block */
+    uint32_t rest;   /* bytes of that block still to produce */
     int32_t translated;
-    uint8_t main[MOST_MAIN];
-    uint8_t lengths[MOST_LENGTH];
-    struct prefix by_main;
-    struct prefix by_length;
-    struct prefix by_low;
-    /* The bytes at hand. */
+    uint8_t main[MAX_MAIN];
+    uint8_t lengths[MAX_LENGTH];
+    struct huffman by_main;
+    struct huffman by_length;
+    struct huffman by_low;
+    /* The current input. */
     const uint8_t *in;
     size_t n;
-    size_t bit; /* how many bits were read */
+    size_t bit; /* number of bits consumed */
     bool bad;
 };
 
@@ -75,8 +76,9 @@ void second_lzx_free(struct second_lzx *z)
     cs_free(z);
 }
 
-/* Words of 16 bits come with their low byte first, and are read from their highest bit. */
-static uint32_t bits(struct second_lzx *z, unsigned n)
+/* Reads n bits. The input consists of little-endian 16-bit words, each read from its most
+ * significant bit. */
+static uint32_t read_bits(struct second_lzx *z, unsigned n)
 {
     uint32_t v = 0;
     for (; n > 0; n--, z->bit++) {
@@ -90,7 +92,7 @@ static uint32_t bits(struct second_lzx *z, unsigned n)
     return v;
 }
 
-static void learn(struct second_lzx *z, struct prefix *p, const uint8_t *length, unsigned n)
+static void build_code(struct second_lzx *z, struct huffman *p, const uint8_t *length, unsigned n)
 {
     unsigned k = 0;
     uint32_t room = 1U << BITS;
@@ -99,7 +101,7 @@ static void learn(struct second_lzx *z, struct prefix *p, const uint8_t *length,
         for (unsigned i = 0; i < n; i++) {
             if (length[i] != l)
                 continue;
-            p->means[k++] = (uint16_t)i;
+            p->symbols[k++] = (uint16_t)i;
             p->many[l]++;
             z->bad = z->bad || room < 1U << (BITS - l);
             room -= 1U << (BITS - l);
@@ -107,15 +109,15 @@ static void learn(struct second_lzx *z, struct prefix *p, const uint8_t *length,
     }
 }
 
-static unsigned next(struct second_lzx *z, const struct prefix *p)
+static unsigned read_symbol(struct second_lzx *z, const struct huffman *p)
 {
     uint32_t code = 0;
     uint32_t lowest = 0;
     unsigned before = 0;
     for (unsigned l = 1; l <= BITS && !z->bad; l++) {
-        code = code << 1 | bits(z, 1);
+        code = code << 1 | read_bits(z, 1);
         if (code < lowest + p->many[l])
-            return p->means[before + code - lowest];
+            return p->symbols[before + code - lowest];
         before += p->many[l];
         lowest = (lowest + p->many[l]) * 2;
     }
@@ -123,22 +125,22 @@ static unsigned next(struct second_lzx *z, const struct prefix *p)
     return 0;
 }
 
-static void change_lengths(struct second_lzx *z, uint8_t *length, unsigned n)
+static void read_code_lengths(struct second_lzx *z, uint8_t *length, unsigned n)
 {
     uint8_t own[PRETREE];
-    struct prefix p;
+    struct huffman p;
     for (unsigned i = 0; i < PRETREE; i++)
-        own[i] = (uint8_t)bits(z, 4);
-    learn(z, &p, own, PRETREE);
+        own[i] = (uint8_t)read_bits(z, 4);
+    build_code(z, &p, own, PRETREE);
     for (unsigned i = 0; i < n && !z->bad;) {
-        unsigned code = next(z, &p);
+        unsigned code = read_symbol(z, &p);
         unsigned many = 1;
         if (code == 17 || code == 18) {
-            many = code == 17 ? bits(z, 4) + 4 : bits(z, 5) + 20;
-            code = length[i]; /* which makes it 0 */
+            many = code == 17 ? read_bits(z, 4) + 4 : read_bits(z, 5) + 20;
+            code = length[i]; /* this delta gives a length of 0 */
         } else if (code == 19) {
-            many = bits(z, 1) + 4;
-            code = next(z, &p);
+            many = read_bits(z, 1) + 4;
+            code = read_symbol(z, &p);
         }
         if (many > n - i || code > BITS) {
             z->bad = true;
@@ -153,8 +155,8 @@ static void change_lengths(struct second_lzx *z, uint8_t *length, unsigned n)
 static void open_block(struct second_lzx *z)
 {
     uint8_t low[8];
-    z->kind = bits(z, 3);
-    z->length = z->rest = bits(z, 24);
+    z->kind = read_bits(z, 3);
+    z->length = z->rest = read_bits(z, 24);
     if (z->kind == 3) {
         z->bit = (z->bit / 16 + 1) * 16;
         z->bad = z->bad || z->bit / 8 + 12 > z->n;
@@ -169,17 +171,17 @@ static void open_block(struct second_lzx *z)
     }
     z->bad = z->bad || z->kind == 0 || z->kind > 3;
     for (unsigned i = 0; z->kind == 2 && i < 8; i++)
-        low[i] = (uint8_t)bits(z, 3);
+        low[i] = (uint8_t)read_bits(z, 3);
     if (z->kind == 2)
-        learn(z, &z->by_low, low, 8);
-    change_lengths(z, z->main, 256);
-    change_lengths(z, z->main + 256, 8 * z->slots);
-    learn(z, &z->by_main, z->main, 256 + 8 * z->slots);
-    change_lengths(z, z->lengths, MOST_LENGTH);
-    learn(z, &z->by_length, z->lengths, MOST_LENGTH);
+        build_code(z, &z->by_low, low, 8);
+    read_code_lengths(z, z->main, 256);
+    read_code_lengths(z, z->main + 256, 8 * z->slots);
+    build_code(z, &z->by_main, z->main, 256 + 8 * z->slots);
+    read_code_lengths(z, z->lengths, MAX_LENGTH);
+    build_code(z, &z->by_length, z->lengths, MAX_LENGTH);
 }
 
-static void put(struct second_lzx *z, uint8_t byte)
+static void emit_byte(struct second_lzx *z, uint8_t byte)
 {
     z->ring[z->total++ % z->size] = byte;
     z->rest--;
@@ -199,8 +201,8 @@ static uint32_t distance(struct second_lzx *z, unsigned slot)
     } else {
         const unsigned extra = z->extra[slot];
         const bool split = z->kind == 2 && extra >= 3;
-        d = z->base[slot] - 2 + (split ? bits(z, extra - 3) * 8 : bits(z, extra));
-        d += split ? next(z, &z->by_low) : 0;
+        d = z->base[slot] - 2 + (split ? read_bits(z, extra - 3) * 8 : read_bits(z, extra));
+        d += split ? read_symbol(z, &z->by_low) : 0;
         z->r2 = z->r1;
         z->r1 = z->r0;
     }
@@ -208,23 +210,23 @@ static uint32_t distance(struct second_lzx *z, unsigned slot)
     return d;
 }
 
-/* A byte, or a copy of earlier ones; 'most' may come. */
-static void step(struct second_lzx *z, uint64_t most)
+/* Decodes one literal or one match, which may produce at most 'most' bytes. */
+static void decode_token(struct second_lzx *z, uint64_t most)
 {
-    const unsigned symbol = next(z, &z->by_main);
+    const unsigned symbol = read_symbol(z, &z->by_main);
     if (symbol < 256) {
-        put(z, (uint8_t)symbol);
+        emit_byte(z, (uint8_t)symbol);
         return;
     }
     unsigned n = (symbol - 256) % 8 + 2;
-    n += n == 9 ? next(z, &z->by_length) : 0;
+    n += n == 9 ? read_symbol(z, &z->by_length) : 0;
     const uint32_t d = distance(z, (symbol - 256) / 8);
     if (z->bad || d == 0 || d > z->total || d > z->size || n > most || n > z->rest) {
         z->bad = true;
         return;
     }
     while (n-- > 0)
-        put(z, z->ring[(z->total - d) % z->size]);
+        emit_byte(z, z->ring[(z->total - d) % z->size]);
 }
 
 static void copy_bytes(struct second_lzx *z, uint64_t end)
@@ -232,14 +234,14 @@ static void copy_bytes(struct second_lzx *z, uint64_t end)
     while (z->rest > 0 && z->total < end && !z->bad) {
         z->bad = z->bit / 8 >= z->n;
         if (!z->bad)
-            put(z, z->in[z->bit / 8]);
+            emit_byte(z, z->in[z->bit / 8]);
         z->bit += 8;
     }
     if (z->rest == 0 && z->length % 2 != 0 && z->bit / 8 < z->n)
         z->bit += 8;
 }
 
-/* Targets of calls were made absolute. */
+/* Reverses the E8 translation, by which the compressor made x86 call targets absolute. */
 static void untranslate(const struct second_lzx *z, uint8_t *p, size_t n, uint64_t at)
 {
     if (z->translated == 0 || at >= (uint64_t)FRAME * FRAME || n <= 10)
@@ -262,15 +264,15 @@ bool second_lzx_block(struct second_lzx *z, const uint8_t *in, size_t n, uint8_t
     z->in = in;
     z->n = n;
     z->bit = 0;
-    if (from == 0 && bits(z, 1) != 0)
-        z->translated = (int32_t)bits(z, 32);
+    if (from == 0 && read_bits(z, 1) != 0)
+        z->translated = (int32_t)read_bits(z, 32);
     while (z->total < from + size && !z->bad) {
         if (z->rest == 0)
             open_block(z);
         if (z->kind == 3)
             copy_bytes(z, from + size);
         while (z->kind != 3 && z->rest > 0 && z->total < from + size && !z->bad)
-            step(z, from + size - z->total);
+            decode_token(z, from + size - z->total);
     }
     if (z->bad || (z->bit + 15) / 16 != (n + 1) / 2)
         return false;

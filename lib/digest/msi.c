@@ -1,4 +1,5 @@
-/* Windows Installer files: RULES.md, "msi-file". Microsoft, [MS-CFB].
+/* Computes the digests of Windows Installer files and finds their signatures. See RULES.md,
+ * "msi-file", and Microsoft, [MS-CFB].
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msi.h"
 
@@ -8,20 +9,20 @@
 
 enum {
     MAX_SIGNATURE = 2 << 20,
-    STATE = 80, /* in an entry: class id, state bits, times */
+    STATE = 80, /* offset in a directory entry of the class ID, state bits and times */
     TIMES = 100,
     START = 116,
     CLASS_ID = 16
 };
 
-/* What is told of the file while its storages are gone through, those of the same depth in a loop.
- */
-struct telling {
+/* The state of one pass over the directory tree. The pass loops over the entries of a storage and
+ * recurses into nested storages. */
+struct hash_pass {
     const struct second_compound *c;
     const struct second_hashes *h;
-    EVP_MD_CTX *names; /* not NULL: only these are told, and to nobody else */
+    EVP_MD_CTX *names; /* if set, the pass computes only the digest of names, into this context */
     const struct second_walk *walk;
-    const struct second_installer *items; /* NULL: none are in it */
+    const struct second_installer *items; /* NULL if the installer contains no items */
 };
 
 static bool is_named(const struct second_stream *s, const char *name)
@@ -43,8 +44,8 @@ static bool is_extended(const struct second_stream *s)
     return s->in == 0 && is_named(s, "\5MsiDigitalSignatureEx");
 }
 
-static const struct second_stream *find(const struct second_compound *c,
-                                        bool (*is)(const struct second_stream *s))
+static const struct second_stream *find_stream(const struct second_compound *c,
+                                               bool (*is)(const struct second_stream *s))
 {
     for (uint32_t i = 0; i < c->n_found; i++) {
         if (is(&c->streams[c->found[i]]))
@@ -53,9 +54,9 @@ static const struct second_stream *find(const struct second_compound *c,
     return NULL;
 }
 
-/* ---- what a signature is over ---- */
+/* ---- the digest of names ---- */
 
-static void tell_name(const struct telling *t, const struct second_stream *s)
+static void hash_name(const struct hash_pass *t, const struct second_stream *s)
 {
     const bool root = s == t->c->streams;
     if (!root)
@@ -71,7 +72,7 @@ static void tell_name(const struct telling *t, const struct second_stream *s)
 
 /* ---- content ---- */
 
-static void tell_record(const struct telling *t, const struct second_stream *s)
+static void hash_record(const struct hash_pass *t, const struct second_stream *s)
 {
     uint8_t head[3] = {s->record[66], (uint8_t)s->name_len, 0};
     const bool root = s == t->c->streams;
@@ -80,8 +81,9 @@ static void tell_record(const struct telling *t, const struct second_stream *s)
     second_put(t->h, SECOND_CONTENT, s->record + STATE, root ? TIMES - STATE : START - STATE);
 }
 
-/* What counts instead of its bytes; empty: these do. */
-static struct cs_bytes instead_of(const struct telling *t, const struct second_stream *s)
+/* Returns the bytes that replace the stream in the content: an item's content digest, or a table
+ * with its derived values zeroed. The result is empty for any other stream. */
+static struct cs_bytes substitute_content(const struct hash_pass *t, const struct second_stream *s)
 {
     const struct second_installer *i = t->items;
     const uint32_t place = i == NULL ? SECOND_NONE : i->place[s - t->c->streams];
@@ -94,13 +96,13 @@ static struct cs_bytes instead_of(const struct telling *t, const struct second_s
     return cs_bytes(NULL, 0);
 }
 
-static enum cs_rc tell_stream(const struct telling *t, const struct second_stream *s,
+static enum cs_rc hash_stream(const struct hash_pass *t, const struct second_stream *s,
                               struct cs_err *err)
 {
     uint8_t size[4];
     for (unsigned i = 0; i < sizeof(size); i++)
         size[i] = (uint8_t)(s->size >> 8 * i);
-    const struct cs_bytes other = instead_of(t, s);
+    const struct cs_bytes other = substitute_content(t, s);
     const bool is_item = t->items != NULL && t->items->place[s - t->c->streams] != SECOND_NONE;
     if (is_extended(s))
         return CS_OK;
@@ -111,26 +113,26 @@ static enum cs_rc tell_stream(const struct telling *t, const struct second_strea
                                 other.len > 0 ? SECOND_IMAGE : SECOND_CONTENT | SECOND_IMAGE, err);
 }
 
-static enum cs_rc tell(const struct telling *t, uint32_t storage, struct cs_err *err)
+static enum cs_rc hash_storage(const struct hash_pass *t, uint32_t storage, struct cs_err *err)
 {
     static const uint8_t end;
     const struct second_stream *in = &t->c->streams[storage];
     if (t->names != NULL)
-        tell_name(t, in);
+        hash_name(t, in);
     else
-        tell_record(t, in);
+        hash_record(t, in);
     for (uint32_t i = 0; i < in->n; i++) {
         const uint32_t child = t->c->found[in->first + i];
         const struct second_stream *s = &t->c->streams[child];
         if (is_signature(s) || (is_extended(s) && t->names != NULL))
             continue;
         if (s->record[66] != SECOND_STREAM) {
-            CS_TRY(tell(t, child, err));
+            CS_TRY(hash_storage(t, child, err));
         } else if (t->names != NULL) {
-            tell_name(t, s);
+            hash_name(t, s);
         } else {
-            tell_record(t, s);
-            CS_TRY(tell_stream(t, s, err));
+            hash_record(t, s);
+            CS_TRY(hash_stream(t, s, err));
         }
     }
     if (t->names != NULL)
@@ -143,23 +145,23 @@ static enum cs_rc tell(const struct telling *t, uint32_t storage, struct cs_err 
 static enum cs_rc names_digest(const struct second_compound *c, const EVP_MD *md,
                                uint8_t out[EVP_MAX_MD_SIZE], struct cs_err *err)
 {
-    const struct telling t = {.c = c, .names = EVP_MD_CTX_new()};
+    const struct hash_pass t = {.c = c, .names = EVP_MD_CTX_new()};
     if (t.names == NULL || EVP_DigestInit_ex(t.names, md, NULL) != 1) {
         EVP_MD_CTX_free(t.names);
         return cs_err_set(err, CS_NOMEM, "no memory");
     }
-    const enum cs_rc rc = tell(&t, 0, err);
+    const enum cs_rc rc = hash_storage(&t, 0, err);
     EVP_DigestFinal_ex(t.names, out, NULL);
     EVP_MD_CTX_free(t.names);
     return rc;
 }
 
-static enum cs_rc tell_all(const struct telling *t, struct cs_err *err)
+static enum cs_rc hash_installer(const struct hash_pass *t, struct cs_err *err)
 {
     const struct second_compound *c = t->c;
     const struct second_hashes *h = t->h;
     uint8_t names[EVP_MAX_MD_SIZE];
-    const bool extended = find(c, is_extended) != NULL;
+    const bool extended = find_stream(c, is_extended) != NULL;
     for (size_t i = 0; extended && i < h->n; i++) {
         if ((h->takes[i] & SECOND_IMAGE) == 0)
             continue;
@@ -169,7 +171,7 @@ static enum cs_rc tell_all(const struct telling *t, struct cs_err *err)
     }
     CS_TRY(second_feed(h, SECOND_FILE, c->f, 0, c->f->size, err));
     second_put(h, SECOND_CONTENT, c->header + 24, 4);
-    return tell(t, 0, err);
+    return hash_storage(t, 0, err);
 }
 
 static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_part *f,
@@ -181,8 +183,8 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
     CS_TRY(second_compound_read(f, &c, err));
     enum cs_rc rc = holds ? second_installer_read(w, item, &c, &items, err) : CS_OK;
     if (rc == CS_OK)
-        rc = tell_all(&(struct telling){.c = &c, .h = h, .walk = w, .items = holds ? &items : NULL},
-                      err);
+        rc = hash_installer(
+            &(struct hash_pass){.c = &c, .h = h, .walk = w, .items = holds ? &items : NULL}, err);
     second_installer_done(w, &items);
     return rc;
 }
@@ -191,7 +193,7 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
 static enum cs_rc check_extended(const struct second_compound *c, struct cs_err *err)
 {
     static const char *const algorithms[] = {"sha1", "sha256", "sha384", "sha512"};
-    const struct second_stream *s = find(c, is_extended);
+    const struct second_stream *s = find_stream(c, is_extended);
     uint8_t is[EVP_MAX_MD_SIZE] = {0};
     uint8_t right[EVP_MAX_MD_SIZE] = {0};
     bool same = s == NULL;
@@ -228,7 +230,7 @@ static enum cs_rc signatures(const struct cs_part *f, struct second_list *out, s
 {
     CS_CLEANUP(second_compound_done) struct second_compound c = {.f = NULL};
     CS_TRY(second_compound_read(f, &c, err));
-    const struct second_stream *s = find(&c, is_signature);
+    const struct second_stream *s = find_stream(&c, is_signature);
     if (s == NULL || s->size == 0)
         return CS_OK;
     if (s->size > MAX_SIGNATURE)

@@ -1,5 +1,6 @@
-/* Cabinets in an installer, and what its tables say of the files in them: RULES.md, "msi-file",
- * "With items". SPDX-License-Identifier: Apache-2.0 */
+/* Reads the cabinets in an installer, and the sizes and hashes that its tables record for the files
+ * in them. See RULES.md, "msi-file", "With items".
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "msi.h"
 
 #include "base/str.h"
@@ -7,14 +8,14 @@
 #include <string.h>
 
 enum {
-    MOST_TEXT = 16 << 20,
-    MOST_TABLE = 4 << 20,
+    MAX_STRING_DATA = 16 << 20,
+    MAX_TABLE = 4 << 20,
     COLUMNS = 31,
     NUMBERS = 5,
-    LARGE = 4 /* bytes of a number that counts as zero */
+    LARGE = 4 /* size of a derived number, which is hashed as zeros */
 };
 
-static enum cs_rc odd(struct cs_err *err, const char *what)
+static enum cs_rc malformed(struct cs_err *err, const char *what)
 {
     return cs_err_code(err, CS_INVALID, "digest.msi", "second reading: %s", what);
 }
@@ -32,7 +33,8 @@ static uint32_t find_stream(const struct second_compound *c, struct cs_bytes nam
     return SECOND_NONE;
 }
 
-/* Where it stands in one piece; else it is put together at the end of the room. */
+/* Sets 'out' to the stream's bytes. A contiguous stream is used in place; a fragmented one is
+ * reassembled at the end of the spool. */
 static enum cs_rc open_stream(const struct second_compound *c, const struct second_stream *s,
                               struct cs_spool *room, struct cs_part *out, struct cs_err *err)
 {
@@ -63,7 +65,7 @@ static enum cs_rc read_item(struct second_walk *w, uint32_t place, const struct 
         return cs_err_code(err, CS_DENIED, "digest.output", "no file can be added to an installer");
     if (i == SECOND_NONE)
         return cs_err_code(err, CS_INVALID, "digest.items", "a cabinet is not in the installer");
-    if (in->place[i] != SECOND_NONE) /* listed again, for another digest */
+    if (in->place[i] != SECOND_NONE) /* listed again for another digest */
         return CS_OK;
     in->place[i] = place;
     CS_TRY(open_stream(c, &c->streams[i], w->room, &part, err));
@@ -74,16 +76,16 @@ static enum cs_rc read_item(struct second_walk *w, uint32_t place, const struct 
 
 /* ---- the database ---- */
 
-struct texts {
+struct string_pool {
     uint8_t *bytes;
-    uint32_t *ends; /* ends[i] is the i-th text's, which begins where the one before ends */
+    uint32_t *ends; /* end offset of string i, which begins at ends[i - 1] */
     uint32_t n;
-    unsigned wide; /* bytes of a text's number */
+    unsigned wide; /* size in bytes of a string reference */
 };
 
 struct database {
     const struct second_compound *c;
-    struct texts texts;
+    struct string_pool texts;
     uint8_t *columns;
     uint32_t n_columns;
 };
@@ -102,7 +104,7 @@ static unsigned letter(char c)
     return c == '\0' ? 64 : (unsigned)(strchr(letters, c) - letters);
 }
 
-/* NULL: there is none, or nothing is in it. */
+/* Returns the stream of a table, or NULL if the table is missing or empty. */
 static const struct second_stream *find_table(const struct second_compound *c, const char *name)
 {
     uint8_t in_file[64] = {0x40, 0x48};
@@ -120,14 +122,14 @@ static enum cs_rc load(const struct second_compound *c, const struct second_stre
                        uint8_t **out, struct cs_err *err)
 {
     if (s->size > most)
-        return odd(err, "a table of it is too large");
+        return malformed(err, "a table of it is too large");
     *out = cs_calloc(1, (size_t)s->size + 1);
     return *out == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
                         : second_compound_load(c, s, *out, err);
 }
 
-static enum cs_rc cut_texts(struct texts *t, const uint8_t *pool, uint32_t places, uint32_t size,
-                            struct cs_err *err)
+static enum cs_rc index_strings(struct string_pool *t, const uint8_t *pool, uint32_t places,
+                                uint32_t size, struct cs_err *err)
 {
     uint64_t end = 0;
     for (uint32_t i = 1; i < places; i++) {
@@ -139,7 +141,7 @@ static enum cs_rc cut_texts(struct texts *t, const uint8_t *pool, uint32_t place
         }
         end += n;
         if (end > size)
-            return odd(err, "its texts are longer than what there is of them");
+            return malformed(err, "its texts are longer than what there is of them");
         t->ends[++t->n] = (uint32_t)end;
     }
     return CS_OK;
@@ -155,21 +157,21 @@ static enum cs_rc read_database(const struct second_compound *c, struct database
     d->c = c;
     if (pool == NULL || pool->size < 4 || data == NULL || columns == NULL)
         return CS_OK;
-    CS_TRY(load(c, pool, MOST_TABLE, &sizes, err));
-    CS_TRY(load(c, data, MOST_TEXT, &d->texts.bytes, err));
-    CS_TRY(load(c, columns, MOST_TABLE, &d->columns, err));
+    CS_TRY(load(c, pool, MAX_TABLE, &sizes, err));
+    CS_TRY(load(c, data, MAX_STRING_DATA, &d->texts.bytes, err));
+    CS_TRY(load(c, columns, MAX_TABLE, &d->columns, err));
     d->texts.wide = sizes[3] >= 0x80 ? 3 : 2;
     d->texts.ends = cs_calloc(pool->size / 4 + 1, sizeof(*d->texts.ends));
     d->n_columns = columns->size / (2 * d->texts.wide + 4);
     if (columns->size % (2 * d->texts.wide + 4) != 0)
-        return odd(err, "a table of it has half a row");
+        return malformed(err, "a table of it has half a row");
     return d->texts.ends == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
-                                 : cut_texts(&d->texts, sizes, pool->size / 4, data->size, err);
+                                 : index_strings(&d->texts, sizes, pool->size / 4, data->size, err);
 }
 
-static struct cs_bytes text_at(const struct database *d, const uint8_t *p)
+static struct cs_bytes string_at(const struct database *d, const uint8_t *p)
 {
-    const struct texts *t = &d->texts;
+    const struct string_pool *t = &d->texts;
     const uint64_t i = second_number(p, t->wide);
     return i == 0 || i > t->n ? cs_bytes(NULL, 0)
                               : cs_bytes(t->bytes + t->ends[i - 1], t->ends[i] - t->ends[i - 1]);
@@ -178,13 +180,13 @@ static struct cs_bytes text_at(const struct database *d, const uint8_t *p)
 /* ---- a table ---- */
 
 struct column {
-    uint32_t from; /* bytes of all that stand before it, in a row */
+    uint32_t from; /* total width of the preceding columns */
     uint32_t wide;
 };
 
 struct table {
     const char *name;
-    const char *columns[NUMBERS + 1]; /* the key, then the numbers */
+    const char *columns[NUMBERS + 1]; /* the key column, then the numeric columns */
     size_t n;
     struct column at[NUMBERS + 1];
     uint32_t rows;
@@ -199,7 +201,8 @@ static unsigned width(const struct database *d, uint64_t type)
     return (type & 0xff) > 2 ? LARGE : 2;
 }
 
-/* Of the table's columns, from the first to the last one: how wide they are. */
+/* Looks the table up in _Columns. Stores the width of each of its columns in 'wide', and the index
+ * of each column of t->columns in 'number'. */
 static enum cs_rc find_columns(const struct database *d, const struct table *t,
                                uint32_t wide[COLUMNS], uint32_t number[NUMBERS + 1],
                                struct cs_err *err)
@@ -207,12 +210,12 @@ static enum cs_rc find_columns(const struct database *d, const struct table *t,
     const size_t text = d->texts.wide;
     const size_t n = d->n_columns;
     for (size_t i = 0; i < n; i++) {
-        const struct cs_bytes name = text_at(d, d->columns + (text + 2) * n + text * i);
-        if (!cs_bytes_eq(text_at(d, d->columns + text * i), cs_bytes_str(t->name)))
+        const struct cs_bytes name = string_at(d, d->columns + (text + 2) * n + text * i);
+        if (!cs_bytes_eq(string_at(d, d->columns + text * i), cs_bytes_str(t->name)))
             continue;
         const uint64_t at = (second_number(d->columns + text * n + 2 * i, 2) ^ 0x8000) - 1;
         if (at >= COLUMNS || wide[at] != 0)
-            return odd(err, "a table of it has columns that nobody can tell apart");
+            return malformed(err, "a table of it has columns that nobody can tell apart");
         wide[at] = width(d, second_number(d->columns + (2 * text + 2) * n + 2 * i, 2) ^ 0x8000);
         for (size_t k = 0; k < t->n; k++)
             number[k] = cs_bytes_eq(name, cs_bytes_str(t->columns[k])) ? (uint32_t)at : number[k];
@@ -220,8 +223,8 @@ static enum cs_rc find_columns(const struct database *d, const struct table *t,
     return CS_OK;
 }
 
-static enum cs_rc place_columns(const struct database *d, struct table *t, uint32_t size,
-                                struct cs_err *err)
+static enum cs_rc locate_columns(const struct database *d, struct table *t, uint32_t size,
+                                 struct cs_err *err)
 {
     uint32_t wide[COLUMNS + 1] = {0};
     uint32_t number[NUMBERS + 1];
@@ -236,18 +239,18 @@ static enum cs_rc place_columns(const struct database *d, struct table *t, uint3
     }
     for (size_t k = 0; k < t->n; k++) {
         if (t->at[k].wide != (k == 0 ? d->texts.wide : LARGE))
-            return odd(err, "a table of it lacks a column");
+            return malformed(err, "a table of it lacks a column");
     }
     if (size % row != 0)
-        return odd(err, "a table of it has half a row");
+        return malformed(err, "a table of it has half a row");
     t->rows = size / row;
     return CS_OK;
 }
 
-/* ---- what it says of items ---- */
+/* ---- table values for items ---- */
 
-/* The place in walk.order of the item with that name, in any of the cabinets; of several only if
- * they are the same file. */
+/* Finds the position in walk.order of the item with this name in any cabinet, or SECOND_NONE. A
+ * name that matches items in two cabinets is an error. */
 static enum cs_rc find_file(const struct second_walk *w, struct second_stretch cabinets,
                             struct cs_bytes name, uint32_t *out, struct cs_err *err)
 {
@@ -266,18 +269,19 @@ static enum cs_rc find_file(const struct second_walk *w, struct second_stretch c
         if (from == files.n || !cs_bytes_eq(w->items[files.at[from]].name, name))
             continue;
         if (*out != SECOND_NONE)
-            return odd(err, "two of its cabinets have the same file");
+            return malformed(err, "two of its cabinets have the same file");
         *out = (uint32_t)(files.at + from - w->order);
     }
     return CS_OK;
 }
 
-/* Takes the numbers out of a row, and keeps them for whoever holds them against the file. */
-static enum cs_rc take_row(const struct table *t, uint8_t *bytes, uint32_t row,
-                           struct second_said *said, struct cs_err *err)
+/* Moves a row's numbers to 'said', for later comparison with the file, and zeroes them in the
+ * table. */
+static enum cs_rc extract_row(const struct table *t, uint8_t *bytes, uint32_t row,
+                              struct second_said *said, struct cs_err *err)
 {
     if (said->n != 0)
-        return odd(err, "a table of it has two rows for one file");
+        return malformed(err, "a table of it has two rows for one file");
     for (size_t k = 1; k < t->n; k++) {
         uint8_t *p = bytes + (size_t)t->at[k].from * t->rows + (size_t)LARGE * row;
         said->at[said->n++] = (uint32_t)second_number(p, LARGE) ^ 0x80000000U;
@@ -293,22 +297,22 @@ static enum cs_rc read_table(const struct second_walk *w, struct second_stretch 
     out->stream = d->columns == NULL ? NULL : find_table(d->c, t->name);
     if (out->stream == NULL)
         return CS_OK;
-    CS_TRY(load(d->c, out->stream, MOST_TABLE, &out->bytes, err));
-    CS_TRY(place_columns(d, t, out->stream->size, err));
+    CS_TRY(load(d->c, out->stream, MAX_TABLE, &out->bytes, err));
+    CS_TRY(locate_columns(d, t, out->stream->size, err));
     for (uint32_t i = 0; i < t->rows; i++) {
         const uint8_t *key =
             out->bytes + (size_t)t->at[0].from * t->rows + (size_t)d->texts.wide * i;
         uint32_t place = SECOND_NONE;
-        CS_TRY(find_file(w, cabinets, text_at(d, key), &place, err));
+        CS_TRY(find_file(w, cabinets, string_at(d, key), &place, err));
         if (place != SECOND_NONE)
-            CS_TRY(take_row(t, out->bytes, i, &w->said[w->order[place]].of[t->n > 2], err));
+            CS_TRY(extract_row(t, out->bytes, i, &w->said[w->order[place]].of[t->n > 2], err));
     }
     return CS_OK;
 }
 
-/* ---- all of it ---- */
+/* ---- reading the installer ---- */
 
-/* Columns of numbers stand behind the key. */
+/* Reads the File and MsiFileHash tables. */
 static enum cs_rc read_tables(struct second_walk *w, struct second_stretch cabinets,
                               const struct second_compound *c, struct second_installer *out,
                               struct cs_err *err)
@@ -353,7 +357,7 @@ void second_installer_done(struct second_walk *w, struct second_installer *i)
         cs_free(i->tables[k].bytes);
 }
 
-/* ---- a list of it ---- */
+/* ---- listing its files ---- */
 
 size_t second_stream_name(struct cs_bytes name, char out[SECOND_STREAM_NAME])
 {
@@ -395,7 +399,7 @@ enum cs_rc second_installer_files(const struct second_compound *c, size_t item,
     return CS_OK;
 }
 
-/* ---- whether it is right ---- */
+/* ---- checking sizes and hashes ---- */
 
 bool second_in_installer(const struct second_walk *w, size_t item)
 {

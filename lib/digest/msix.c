@@ -1,4 +1,5 @@
-/* App packages, and what their signature is over: RULES.md, "appx-file, msix-file".
+/* Computes the content digest of app packages and the list of hashes that their signature covers.
+ * See RULES.md, "appx-file, msix-file".
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msix.h"
 
@@ -7,10 +8,10 @@
 #include <string.h>
 #include <zlib.h>
 
-enum { KEPT = 1, BLOCK = 65535, VALUES = 3, END = 22, LOCATOR = 20, END64 = 56 };
-#define NAMES_IT "PartName=\"/" MSIX_SIGNATURE "\""
-static const char added[] =
-    "<Override " NAMES_IT " ContentType=\"application/vnd.ms-appx.signature\"/>";
+enum { TAG_OTHER_ENTRY = 1, BLOCK = 65535, VALUES = 3, END = 22, LOCATOR = 20, END64 = 56 };
+#define SIGNATURE_PART_NAME "PartName=\"/" MSIX_SIGNATURE "\""
+static const char signature_type[] =
+    "<Override " SIGNATURE_PART_NAME " ContentType=\"application/vnd.ms-appx.signature\"/>";
 static const char root_end[] = "</Types>";
 
 struct package {
@@ -18,15 +19,15 @@ struct package {
     size_t item;
     const struct second_hashes *to;
     struct second_zip zip;
-    struct second_msix_inside *inside; /* NULL: no item is in it */
-    bool stale;                        /* it has a type for what is gone once a file has changed */
-    uint32_t signature;                /* entry in the directory; SECOND_NONE: none */
+    struct second_msix_inside *inside; /* NULL if the package contains no items */
+    bool stale;                        /* it still declares a content type for CodeIntegrity.cat */
+    uint32_t signature;                /* index of the signature entry, or SECOND_NONE */
     uint32_t types;
-    struct cs_buf text;   /* of [Content_Types].xml */
-    size_t inserted;      /* where the signature's type stands in it, or has to */
-    bool has_type;        /* it is there, whoever wrote it */
-    struct cs_buf entry;  /* [Content_Types].xml with it; empty: as it is */
-    struct cs_buf record; /* the same in the directory */
+    struct cs_buf text;   /* the text of [Content_Types].xml */
+    size_t inserted;      /* offset where the signature's content type is, or must be inserted */
+    bool has_type;        /* the text already declares that type, in any form */
+    struct cs_buf entry;  /* the ZIP entry with the type inserted; empty if unchanged */
+    struct cs_buf record; /* the directory record for 'entry' */
 };
 
 static void package_done(struct package *p)
@@ -38,8 +39,8 @@ static void package_done(struct package *p)
     cs_buf_done(&p->record);
 }
 
-/* Text in 'b' from 'at' on; SIZE_MAX: there is none. */
-static size_t find(const struct cs_buf *b, const char *text, size_t at)
+/* Returns the offset of 'text' in 'b' at or after 'at', or SIZE_MAX. */
+static size_t find_text(const struct cs_buf *b, const char *text, size_t at)
 {
     const size_t n = strlen(text);
     for (; at + n <= b->len; at++) {
@@ -51,24 +52,26 @@ static size_t find(const struct cs_buf *b, const char *text, size_t at)
 
 static enum cs_rc read_types(struct package *p, struct cs_err *err)
 {
-    const size_t n = strlen(added);
+    const size_t n = strlen(signature_type);
     CS_TRY(second_msix_part(&p->zip, MSIX_TYPES, &p->text, err));
-    p->has_type = find(&p->text, NAMES_IT, 0) != SIZE_MAX;
+    p->has_type = find_text(&p->text, SIGNATURE_PART_NAME, 0) != SIZE_MAX;
     p->inserted = SIZE_MAX;
-    for (size_t at = find(&p->text, root_end, 0); at != SIZE_MAX;
-         at = find(&p->text, root_end, at + 1))
+    for (size_t at = find_text(&p->text, root_end, 0); at != SIZE_MAX;
+         at = find_text(&p->text, root_end, at + 1))
         p->inserted = at;
     const bool ours = p->inserted != SIZE_MAX && p->inserted >= n &&
-                      memcmp(p->text.ptr + p->inserted - n, added, n) == 0;
+                      memcmp(p->text.ptr + p->inserted - n, signature_type, n) == 0;
     p->inserted -= ours ? n : 0;
     return CS_OK;
 }
 
-/* Takes the type of a catalog of hashes out, which goes when a file changes. */
+/* Removes the content type of CodeIntegrity.cat, because that catalog is dropped when a file
+ * changes. Returns whether it was found; *is_tag reports whether it was a single well-formed
+ * tag. */
 static bool drop_integrity(struct cs_buf *t, bool *is_tag)
 {
-    const size_t named = find(t, "PartName=\"/" MSIX_INTEGRITY "\"", 0);
-    const size_t end = named == SIZE_MAX ? SIZE_MAX : find(t, ">", named);
+    const size_t named = find_text(t, "PartName=\"/" MSIX_INTEGRITY "\"", 0);
+    const size_t end = named == SIZE_MAX ? SIZE_MAX : find_text(t, ">", named);
     size_t from = named;
     while (end != SIZE_MAX && from > 0 && t->ptr[from] != '<')
         from--;
@@ -81,10 +84,10 @@ static bool drop_integrity(struct cs_buf *t, bool *is_tag)
     return true;
 }
 
-/* The text without the type that signing adds. */
-static enum cs_rc put_types(struct package *p, EVP_MD_CTX *to, struct cs_err *err)
+/* Hashes [Content_Types].xml without the content type that signing adds. */
+static enum cs_rc hash_types(struct package *p, EVP_MD_CTX *to, struct cs_err *err)
 {
-    const size_t n = strlen(added);
+    const size_t n = strlen(signature_type);
     CS_AUTO_BUF t = CS_BUF_INIT(MSIX_PART_MAX);
     size_t last = SIZE_MAX;
     bool is_tag = true;
@@ -92,12 +95,14 @@ static enum cs_rc put_types(struct package *p, EVP_MD_CTX *to, struct cs_err *er
     CS_TRY(cs_buf_add(&t, p->text.ptr, p->text.len, err));
     p->stale = p->inside != NULL && drop_integrity(&t, &is_tag);
     if (p->stale && (!is_tag || drop_integrity(&t, &is_tag) ||
-                     (find(&t, NAMES_IT, 0) != SIZE_MAX) != p->has_type))
+                     (find_text(&t, SIGNATURE_PART_NAME, 0) != SIZE_MAX) != p->has_type))
         return second_msix_odd(err, p->zip.entries[p->types].at,
                                "[Content_Types].xml has no tag, or several, for the catalog");
-    for (size_t at = find(&t, root_end, 0); at != SIZE_MAX; at = find(&t, root_end, at + 1))
+    for (size_t at = find_text(&t, root_end, 0); at != SIZE_MAX;
+         at = find_text(&t, root_end, at + 1))
         last = at;
-    const bool there = last != SIZE_MAX && last >= n && memcmp(t.ptr + last - n, added, n) == 0;
+    const bool there =
+        last != SIZE_MAX && last >= n && memcmp(t.ptr + last - n, signature_type, n) == 0;
     const size_t first = there ? last - n : t.len;
     const size_t rest = there ? last : t.len;
     EVP_DigestUpdate(to, "file", 5);
@@ -106,18 +111,19 @@ static enum cs_rc put_types(struct package *p, EVP_MD_CTX *to, struct cs_err *er
     return CS_OK;
 }
 
-/* ---- [Content_Types].xml as it is signed ---- */
+/* ---- [Content_Types].xml in its signed form ---- */
 
-/* Numbers of 4 bytes at 'outside', each replaced where it is said: there, in the zip64 field if it
- * refers to that, or in both. Sizes of which a local header says nothing stay unsaid. */
+/* The locations of the CRC and sizes in a ZIP header. Each value is replaced where the header
+ * stores it: in the 32-bit field, in the zip64 field, or in both. Values that a local header omits
+ * remain zero. */
 struct patch {
-    uint8_t *outside[VALUES]; /* checksum, size, packed */
+    uint8_t *outside[VALUES]; /* the 32-bit fields: CRC, size, compressed size */
     uint8_t *wide;            /* the zip64 field */
-    bool both;                /* it has both sizes, whatever stands outside */
-    uint8_t said;             /* bits, as ZIP_SAYS_... */
+    bool both;                /* the zip64 field has both sizes, whatever the 32-bit fields hold */
+    uint8_t present;          /* ZIP_LOCAL_HAS_* bits */
 };
 
-static void put(uint8_t *p, unsigned n, uint64_t v)
+static void store_le(uint8_t *p, unsigned n, uint64_t v)
 {
     for (unsigned i = 0; i < n; i++)
         p[i] = (uint8_t)(v >> 8 * i);
@@ -130,12 +136,12 @@ static void patch(const struct patch *p, uint32_t crc, uint64_t size, uint64_t p
     uint8_t *wide = p->wide;
     for (size_t i = 0; i < VALUES; i++) {
         const bool elsewhere = i > 0 && second_number(p->outside[i], 4) == UINT32_MAX;
-        const uint64_t v = (p->said & bits[i]) != 0 ? now[i] : 0;
+        const uint64_t v = (p->present & bits[i]) != 0 ? now[i] : 0;
         if (!elsewhere)
-            put(p->outside[i], 4, v);
+            store_le(p->outside[i], 4, v);
         if (i == 0 || (!elsewhere && !p->both))
             continue;
-        put(wide, 8, v);
+        store_le(wide, 8, v);
         wide += 8;
     }
 }
@@ -158,16 +164,16 @@ static enum cs_rc add_descriptor(struct cs_buf *out, size_t n, const uint64_t no
 {
     uint8_t b[24] = {'P', 'K', 7, 8};
     const unsigned width = n > 16 ? 8 : 4;
-    uint8_t *at = b + (n % 8 == 0 ? 4 : 0); /* 16 and 24 bytes have the mark */
+    uint8_t *at = b + (n % 8 == 0 ? 4 : 0); /* 16- and 24-byte descriptors begin with "PK\7\8" */
     if (n == 0)
         return CS_OK;
-    put(at, 4, now[0]);
-    put(at + 4, width, now[2]);
-    put(at + 4 + width, width, now[1]);
+    store_le(at, 4, now[0]);
+    store_le(at + 4, width, now[2]);
+    store_le(at + 4 + width, width, now[1]);
     return cs_buf_add(out, b, n, err);
 }
 
-/* The zip64 field of a header in a copy of that. */
+/* Returns the address of a header's zip64 field within a copy of that header, or NULL. */
 static uint8_t *wide_in(uint8_t *copy, const uint8_t *head, struct cs_bytes wide)
 {
     return wide.len == 0 ? NULL : copy + (wide.ptr - head);
@@ -189,23 +195,25 @@ static enum cs_rc make_entry(struct package *p, const struct second_local *l, st
     patch(&(struct patch){.outside = {h + 14, h + 22, h + 18},
                           .wide = wide_in(h, l->head, l->extra.wide),
                           .both = l->extra.wide.len == 16,
-                          .said = l->form},
+                          .present = l->form},
           crc, p->text.len, packed.len);
     h = p->record.ptr;
     patch(&(struct patch){.outside = {h + 16, h + 24, h + 20},
                           .wide = wide_in(h, r.head, r.extra.wide),
-                          .said = ZIP_SAYS_CRC | ZIP_SAYS_SIZE | ZIP_SAYS_PACKED},
+                          .present = ZIP_SAYS_CRC | ZIP_SAYS_SIZE | ZIP_SAYS_PACKED},
           crc, p->text.len, packed.len);
     const uint64_t now[VALUES] = {crc, p->text.len, packed.len};
     CS_TRY(cs_buf_add(&p->entry, packed.ptr, packed.len, err));
     return add_descriptor(&p->entry, (size_t)(l->end - l->data - e->packed), now, err);
 }
 
-/* The text as it is signed is there when this returns. */
-static enum cs_rc enter_type(struct package *p, const struct second_local *l, struct cs_err *err)
+/* Inserts the signature's content type unless it is present. Afterward p->text is the text as it is
+ * signed. */
+static enum cs_rc insert_signature_type(struct package *p, const struct second_local *l,
+                                        struct cs_err *err)
 {
     const uint32_t last = p->zip.n - (p->signature == SECOND_NONE ? 1 : 2);
-    const size_t n = strlen(added);
+    const size_t n = strlen(signature_type);
     struct cs_buf *t = &p->text;
     if (p->has_type)
         return CS_OK;
@@ -215,39 +223,40 @@ static enum cs_rc enter_type(struct package *p, const struct second_local *l, st
     const size_t rest = t->len - p->inserted;
     CS_TRY(cs_buf_reserve(t, n, err));
     memmove(t->ptr + p->inserted + n, t->ptr + p->inserted, rest);
-    memcpy(t->ptr + p->inserted, added, n);
+    memcpy(t->ptr + p->inserted, signature_type, n);
     t->len += n;
     return make_entry(p, l, err);
 }
 
-/* ---- what the signature is over ---- */
+/* ---- the signed digest ---- */
 
-/* The records that end the archive as it is signed, with these entries. */
-static void put_ends(const struct package *p, uint32_t n, uint64_t directory, uint64_t size)
+/* Hashes the end records in their signed form, for n entries and a directory with the given offset
+ * and size. */
+static void hash_end_records(const struct package *p, uint32_t n, uint64_t directory, uint64_t size)
 {
     uint8_t b[END64 + LOCATOR + END] = {'P', 'K', 6, 6, END64 - 12};
     uint8_t *locator = b + END64;
     uint8_t *end = locator + LOCATOR;
     const bool wide = p->zip.wide;
     memcpy(b + 12, p->zip.versions, 4);
-    put(b + 24, 8, n);
-    put(b + 32, 8, n);
-    put(b + 40, 8, size);
-    put(b + 48, 8, directory);
-    put(locator, 4, 0x07064b50);
-    put(locator + 8, 8, directory + size);
-    put(locator + 16, 4, 1);
-    put(end, 4, 0x06054b50);
-    put(end + 8, 2, wide ? UINT64_MAX : n);
-    put(end + 10, 2, wide ? UINT64_MAX : n);
-    put(end + 12, 4, wide ? UINT64_MAX : size);
-    put(end + 16, 4, wide ? UINT64_MAX : directory);
-    put(end + 20, 2, p->zip.comment.len);
+    store_le(b + 24, 8, n);
+    store_le(b + 32, 8, n);
+    store_le(b + 40, 8, size);
+    store_le(b + 48, 8, directory);
+    store_le(locator, 4, 0x07064b50);
+    store_le(locator + 8, 8, directory + size);
+    store_le(locator + 16, 4, 1);
+    store_le(end, 4, 0x06054b50);
+    store_le(end + 8, 2, wide ? UINT64_MAX : n);
+    store_le(end + 10, 2, wide ? UINT64_MAX : n);
+    store_le(end + 12, 4, wide ? UINT64_MAX : size);
+    store_le(end + 16, 4, wide ? UINT64_MAX : directory);
+    store_le(end + 20, 2, p->zip.comment.len);
     second_put(p->to, SECOND_IMAGE, wide ? b : end, wide ? sizeof(b) : END);
     second_put(p->to, SECOND_IMAGE, p->zip.comment.ptr, p->zip.comment.len);
 }
 
-static enum cs_rc put_directory(struct package *p, uint64_t at, struct cs_err *err)
+static enum cs_rc hash_directory(struct package *p, uint64_t at, struct cs_err *err)
 {
     const struct second_zip *z = &p->zip;
     uint64_t size = 0;
@@ -264,11 +273,12 @@ static enum cs_rc put_directory(struct package *p, uint64_t at, struct cs_err *e
         second_put(p->to, SECOND_IMAGE, from, n);
         size += n;
     }
-    put_ends(p, z->n - (p->signature != SECOND_NONE), at, size);
+    hash_end_records(p, z->n - (p->signature != SECOND_NONE), at, size);
     return second_want_next(p->walk, p->item, "AXCD", err);
 }
 
-static enum cs_rc put_part(struct package *p, const char *name, const char *tag, struct cs_err *err)
+static enum cs_rc hash_part(struct package *p, const char *name, const char *tag,
+                            struct cs_err *err)
 {
     CS_AUTO_BUF part = CS_BUF_INIT(MSIX_PART_MAX);
     CS_TRY(second_msix_part(&p->zip, name, &part, err));
@@ -276,26 +286,26 @@ static enum cs_rc put_part(struct package *p, const char *name, const char *tag,
     return second_want_next(p->walk, p->item, tag, err);
 }
 
-static enum cs_rc put_parts(struct package *p, struct cs_err *err)
+static enum cs_rc hash_parts(struct package *p, struct cs_err *err)
 {
     second_put(p->to, SECOND_IMAGE, p->text.ptr, p->text.len);
     CS_TRY(second_want_next(p->walk, p->item, "AXCT", err));
-    CS_TRY(put_part(p, MSIX_BLOCKS, "AXBM", err));
+    CS_TRY(hash_part(p, MSIX_BLOCKS, "AXBM", err));
     return second_zip_find(&p->zip, cs_bytes_str(MSIX_INTEGRITY)) == SECOND_NONE
                ? CS_OK
-               : put_part(p, MSIX_INTEGRITY, "AXCI", err);
+               : hash_part(p, MSIX_INTEGRITY, "AXCI", err);
 }
 
 /* ---- the content ---- */
 
-static enum cs_rc put_types_entry(struct package *p, const struct second_local *l, uint64_t *at,
-                                  struct cs_err *err)
+static enum cs_rc hash_types_entry(struct package *p, const struct second_local *l, uint64_t *at,
+                                   struct cs_err *err)
 {
     const struct second_entry *e = &p->zip.entries[p->types];
     uint8_t c[32];
     EVP_MD_CTX *ctx = EVP_MD_CTX_new();
     enum cs_rc rc = ctx != NULL && EVP_DigestInit_ex(ctx, EVP_sha256(), NULL) == 1
-                        ? put_types(p, ctx, err)
+                        ? hash_types(p, ctx, err)
                         : cs_err_set(err, CS_NOMEM, "no memory");
     if (rc == CS_OK)
         EVP_DigestFinal_ex(ctx, c, NULL);
@@ -303,7 +313,7 @@ static enum cs_rc put_types_entry(struct package *p, const struct second_local *
     CS_TRY(rc);
     second_zip_put_local(p->to, l);
     second_put(p->to, SECOND_CONTENT, c, sizeof(c));
-    CS_TRY(enter_type(p, l, err));
+    CS_TRY(insert_signature_type(p, l, err));
     const bool changed = p->entry.len > 0;
     second_put(p->to, SECOND_IMAGE, p->entry.ptr, p->entry.len);
     *at += changed ? p->entry.len : l->end - e->at;
@@ -317,15 +327,15 @@ static bool left_out(const struct package *p, uint32_t entry)
            (p->inside != NULL && second_msix_inside_leaves_out(p->inside, entry));
 }
 
-static enum cs_rc put_entry(struct package *p, uint32_t i, uint64_t *at, struct cs_err *err)
+static enum cs_rc hash_entry(struct package *p, uint32_t i, uint64_t *at, struct cs_err *err)
 {
     const struct second_zip *z = &p->zip;
     const struct second_entry *e = &z->entries[z->order[i]];
     struct second_local l;
-    uint8_t head[9] = {KEPT};
+    uint8_t head[9] = {TAG_OTHER_ENTRY};
     CS_TRY(second_zip_local(&p->zip, i, &l, err));
     if (z->order[i] == p->types)
-        return put_types_entry(p, &l, at, err);
+        return hash_types_entry(p, &l, at, err);
     if (z->order[i] == p->signature)
         return CS_GUARD("digest-msix-last") && i + 1 != z->n
                    ? second_msix_odd(err, e->at, "files stand behind the signature")
@@ -336,7 +346,7 @@ static enum cs_rc put_entry(struct package *p, uint32_t i, uint64_t *at, struct 
         CS_TRY(second_msix_inside_put(p->inside, p->to, e, &l, &there, err));
     if (there || left_out(p, z->order[i]))
         return second_feed(p->to, SECOND_FILE | SECOND_IMAGE, &z->f, e->at, l.end, err);
-    put(head + 1, 8, l.end - e->at);
+    store_le(head + 1, 8, l.end - e->at);
     second_put(p->to, SECOND_CONTENT, head, sizeof(head));
     return second_feed(p->to, SECOND_ALL, &z->f, e->at, l.end, err);
 }
@@ -359,7 +369,7 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
     if (second_walk_children(w, item).n > 0)
         CS_TRY(second_msix_inside_open(w, item, &p.zip, &p.inside, err));
     for (uint32_t i = 0; i < p.zip.n; i++)
-        CS_TRY(put_entry(&p, i, &at, err));
+        CS_TRY(hash_entry(&p, i, &at, err));
     CS_TRY(second_want_next(w, item, "APPXAXPC", err));
     CS_TRY(second_feed(h, SECOND_FILE, f, p.zip.directory_at, f->size, err));
     for (uint32_t i = 0; i < p.zip.n; i++) {
@@ -369,8 +379,8 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
     second_zip_put_end(h, &p.zip);
     if (p.inside != NULL)
         w->out[item].settled = !p.stale && second_msix_inside_right(p.inside);
-    CS_TRY(put_directory(&p, at, err));
-    return put_parts(&p, err);
+    CS_TRY(hash_directory(&p, at, err));
+    return hash_parts(&p, err);
 }
 
 const struct second_format second_format_msix = {.name = "msix-file",

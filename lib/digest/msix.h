@@ -1,21 +1,26 @@
-/* What the second implementation knows of app packages. Inside lib/digest only.
+/* Declares the independent verifier's reader for app packages (APPX, MSIX) and bundles. Internal to
+ * lib/digest.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "zip.h"
 
-enum { MSIX_PART_MAX = 64 << 20 /* bytes of a part that is read into memory */ };
+enum { MSIX_PART_MAX = 64 << 20 /* size limit for a part that is read into memory */ };
+/* The names of the entries that have a special meaning in a package. */
 #define MSIX_SIGNATURE "AppxSignature.p7x"
 #define MSIX_TYPES "[Content_Types].xml"
 #define MSIX_BLOCKS "AppxBlockMap.xml"
 #define MSIX_INTEGRITY "AppxMetadata/CodeIntegrity.cat"
 #define MSIX_BUNDLE "AppxMetadata/AppxBundleManifest.xml"
 
+/* Sets the error "digest.msix" with the message 'what' and the offset 'at'. Returns CS_INVALID. */
 enum cs_rc second_msix_odd(struct cs_err *err, uint64_t at, const char *what);
-/* Appends the plain bytes of the entry of that name; CS_INVALID when there is none. */
+/* Appends the uncompressed bytes of the entry 'name' to 'out'. Returns CS_INVALID if the entry is
+ * missing, too large or corrupt. */
 enum cs_rc second_msix_part(struct second_zip *z, const char *name, struct cs_buf *out,
                             struct cs_err *err) CS_MUST_CHECK;
 
-/* See second_format. */
+/* These four functions implement the members 'signatures', 'files', 'derived' and 'is' of struct
+ * second_format. */
 enum cs_rc second_msix_signatures(const struct cs_part *f, struct second_list *out,
                                   struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc second_msix_files(const struct cs_part *f, size_t in, struct cs_spool *room,
@@ -23,19 +28,25 @@ enum cs_rc second_msix_files(const struct cs_part *f, size_t in, struct cs_spool
 enum cs_rc second_msix_derived(const struct cs_part *f, struct cs_err *err) CS_MUST_CHECK;
 bool second_msix_is(const struct cs_part *f);
 
-/* A package with items in it: what counts of its files, and of what it says of them. */
+/* The state for reading a package that contains items. It hashes the items, and checks what the
+ * block map and the bundle manifest record about them. */
 struct second_msix_inside;
+/* Frees *inside, which may be NULL. */
 void second_msix_inside_free(struct second_msix_inside **inside);
-/* Reads block map and bundle manifest; the item's children become items of 'z'. */
+/* Reads the block map and the bundle manifest, and marks the entries of 'z' that are children of
+ * 'item'. The caller frees *out; 'w' and 'z' must outlive it. */
 enum cs_rc second_msix_inside_open(struct second_walk *w, size_t item, struct second_zip *z,
                                    struct second_msix_inside **out,
                                    struct cs_err *err) CS_MUST_CHECK;
-/* An entry that goes when a file changes, and does not count. */
+/* Returns whether the entry is CodeIntegrity.cat, which is removed when a file changes and is
+ * therefore not content. */
 bool second_msix_inside_leaves_out(const struct second_msix_inside *in, uint32_t entry);
-/* Told of each entry in the order of the file. Items, and the parts that tell of them, are put here
- * as content; *put: it was such an entry. */
+/* Must be called for each entry in file order. If the entry is an item, the block map or the bundle
+ * manifest, hashes it into 'to' as content and sets *put. Otherwise clears *put and leaves the
+ * entry to the caller. */
 enum cs_rc second_msix_inside_put(struct second_msix_inside *in, const struct second_hashes *to,
                                   const struct second_entry *e, const struct second_local *l,
                                   bool *put, struct cs_err *err) CS_MUST_CHECK;
-/* After all entries: the package says what is right of its items, and of nothing that is gone. */
+/* Returns whether the package describes its items correctly and no longer contains
+ * CodeIntegrity.cat. Call it after the last entry. */
 bool second_msix_inside_right(const struct second_msix_inside *in);

@@ -1,5 +1,6 @@
-/* The files in an app package, and the packages in a bundle: what counts of them, and whether the
- * package says the right things of them. RULES.md, "appx-file, msix-file", "With items".
+/* Hashes the files in an app package and the packages in a bundle, and checks that the block map
+ * and the bundle manifest describe them correctly. See RULES.md, "appx-file, msix-file", "With
+ * items".
  * SPDX-License-Identifier: Apache-2.0 */
 #include "msix.h"
 
@@ -14,13 +15,13 @@
 #include <zlib.h>
 
 enum { BLOCK = 1 << 16, PACKED_MAX = BLOCK + BLOCK / 8, DIGITS = 21, ENTITY = 11 };
-static const char hashed[] = "xmlns:b4=\"http://schemas.microsoft.com/appx/2021/blockmap\"";
+static const char b4_namespace[] = "xmlns:b4=\"http://schemas.microsoft.com/appx/2021/blockmap\"";
 
-/* What the package says of an entry, as it is written. */
-struct told {
+/* The XML text that describes one entry, exactly as written. */
+struct description {
     struct cs_bytes name;
-    struct cs_bytes blocks; /* its element of the block map; ptr NULL: none */
-    struct cs_bytes offset; /* in the bundle's manifest; the same */
+    struct cs_bytes blocks; /* its element in the block map; ptr is NULL if there is none */
+    struct cs_bytes offset; /* its Offset in the bundle manifest; ptr is NULL if there is none */
     struct cs_bytes size;
 };
 
@@ -28,21 +29,21 @@ struct second_msix_inside {
     struct second_walk *walk;
     struct second_zip *zip;
     struct cs_buf blocks;   /* AppxBlockMap.xml */
-    struct cs_buf manifest; /* of a bundle; empty: it is none */
+    struct cs_buf manifest; /* the bundle manifest; empty unless this is a bundle */
     uint8_t blocks_c[32];
     uint8_t manifest_c[32];
     uint32_t blocks_entry;
-    uint32_t manifest_entry; /* SECOND_NONE: it is no bundle */
-    uint32_t integrity;      /* the same for the catalog of hashes */
+    uint32_t manifest_entry; /* SECOND_NONE unless this is a bundle */
+    uint32_t integrity;      /* the entry of CodeIntegrity.cat, or SECOND_NONE */
     const EVP_MD *md;
-    size_t files;    /* where the block map begins to tell of them */
-    bool all_hashed; /* files of several blocks have a hash of all, too */
-    bool wrong;      /* something that is said of an item */
-    struct told *told;
-    uint64_t *data;  /* where an entry's bytes begin */
-    char *names;     /* as people write them, by entry */
-    uint32_t *name;  /* where they begin */
-    uint32_t *named; /* entries by them */
+    size_t files;    /* offset in the block map after the BlockMap tag */
+    bool all_hashed; /* files of several blocks also have a whole-file hash */
+    bool wrong;      /* the block map describes some item incorrectly */
+    struct description *described;
+    uint64_t *data;  /* for each entry, the offset of its data */
+    char *names;     /* the decoded entry names, each ending with NUL */
+    uint32_t *name;  /* for each entry, its offset in 'names' */
+    uint32_t *named; /* entry indexes, sorted by decoded name */
     uint8_t *packed;
     uint8_t *plain;
     uint8_t *same;
@@ -55,7 +56,7 @@ void second_msix_inside_free(struct second_msix_inside **inside)
         return;
     cs_buf_done(&in->blocks);
     cs_buf_done(&in->manifest);
-    cs_free(in->told);
+    cs_free(in->described);
     cs_free(in->data);
     cs_free(in->names);
     cs_free(in->name);
@@ -77,8 +78,9 @@ static int digit(uint8_t c, unsigned base)
     return v < (int)base ? v : -1;
 }
 
-/* %20 is a blank. */
-static size_t from_archive(struct cs_bytes name, char *out)
+/* Decodes percent escapes such as %20 and turns backslashes into slashes. Returns the length of the
+ * result, including its NUL. */
+static size_t decode_entry_name(struct cs_bytes name, char *out)
 {
     size_t n = 0;
     for (size_t i = 0; i < name.len; i++) {
@@ -101,7 +103,7 @@ static int by_plain_name(const void *ctx, uint32_t a, uint32_t b)
     return c != 0 ? c : a < b ? -1 : a > b;
 }
 
-static uint32_t find(const struct second_msix_inside *in, const char *name)
+static uint32_t find_entry(const struct second_msix_inside *in, const char *name)
 {
     uint32_t from = 0;
     uint32_t to = in->zip->n;
@@ -130,20 +132,21 @@ static enum cs_rc read_names(struct second_msix_inside *in, struct cs_err *err)
     for (uint32_t i = 0; i < z->n; i++) {
         in->named[i] = i;
         in->name[i] = (uint32_t)n;
-        n += from_archive(second_zip_name(z, &z->entries[i]), in->names + n);
+        n += decode_entry_name(second_zip_name(z, &z->entries[i]), in->names + n);
     }
     second_sort(in->named, z->n, (struct second_order){.compare = by_plain_name, .ctx = in});
     return CS_OK;
 }
 
-/* ---- texts ---- */
+/* ---- XML text ---- */
 
 static bool is_blank(uint8_t c)
 {
     return c == ' ' || c == '\t' || c == '\r' || c == '\n';
 }
 
-/* From "<name " up to and with the next '>', at or behind 'from'; len 0: there is none. */
+/* Returns the first tag at or after 'from', from "<name " through the next '>'. The length is 0 if
+ * there is none. */
 static struct cs_bytes next_tag(const struct cs_buf *text, size_t from, const char *name)
 {
     const size_t n = strlen(name);
@@ -158,7 +161,7 @@ static struct cs_bytes next_tag(const struct cs_buf *text, size_t from, const ch
     return (struct cs_bytes){0};
 }
 
-/* What stands between name=" and the next quote; ptr NULL: nothing does. */
+/* Returns the text between name=" and the next quote. ptr is NULL if the attribute is missing. */
 static struct cs_bytes value_of(struct cs_bytes tag, const char *name)
 {
     const size_t n = strlen(name);
@@ -173,7 +176,8 @@ static struct cs_bytes value_of(struct cs_bytes tag, const char *name)
     return (struct cs_bytes){0};
 }
 
-/* The number in "&#228;" or "&#xe4;", which has n bytes; 0: it is no character. */
+/* Decodes a character reference of n bytes, such as "&#228;" or "&#xe4;". Returns 0 if it is
+ * invalid. */
 static uint32_t character(const uint8_t *p, size_t n)
 {
     const unsigned base = p[2] == 'x' ? 16 : 10;
@@ -187,7 +191,8 @@ static uint32_t character(const uint8_t *p, size_t n)
     return c > 0x10ffff || (c >= 0xd800 && c < 0xe000) ? 0 : (uint32_t)c;
 }
 
-/* What "&...;" stands for, at the beginning of 'p'; 0: nothing. *n is its length. */
+/* Decodes the "&...;" reference at the start of 'p' and stores its length in *n. Returns 0 if it is
+ * invalid. */
 static uint32_t entity(struct cs_bytes p, size_t *n)
 {
     static const char *const names[] = {"&amp;", "&lt;", "&gt;", "&quot;", "&apos;"};
@@ -201,7 +206,7 @@ static uint32_t entity(struct cs_bytes p, size_t *n)
     return *n > 3 && p.ptr[1] == '#' ? character(p.ptr, *n) : 0;
 }
 
-/* The entry that an attribute names. */
+/* Finds the entry that an attribute value names, or SECOND_NONE. */
 static enum cs_rc entry_of(const struct second_msix_inside *in, struct cs_bytes value,
                            uint32_t *out, struct cs_err *err)
 {
@@ -218,38 +223,38 @@ static enum cs_rc entry_of(const struct second_msix_inside *in, struct cs_bytes 
         i += is == 0 ? 0 : n - 1;
     }
     const char *text = cs_buf_cstr(&name);
-    *out = text == NULL || name.len == 0 ? SECOND_NONE : find(in, text);
+    *out = text == NULL || name.len == 0 ? SECOND_NONE : find_entry(in, text);
     return CS_OK;
 }
 
-/* A text goes into C as a file, without what follows from others. */
-struct counting {
+/* Computes the content digest of an XML part as a "file", skipping the derived ranges. */
+struct text_digest {
     EVP_MD_CTX *ctx;
     const struct cs_buf *text;
     size_t done;
 };
 
-static bool begin(struct counting *c, const struct cs_buf *text)
+static bool text_digest_begin(struct text_digest *c, const struct cs_buf *text)
 {
-    *c = (struct counting){.ctx = EVP_MD_CTX_new(), .text = text};
+    *c = (struct text_digest){.ctx = EVP_MD_CTX_new(), .text = text};
     return c->ctx != NULL && EVP_DigestInit_ex(c->ctx, EVP_sha256(), NULL) == 1 &&
            EVP_DigestUpdate(c->ctx, "file", 5) == 1;
 }
 
-static void count_to(struct counting *c, const uint8_t *from, const uint8_t *to)
+static void skip_range(struct text_digest *c, const uint8_t *from, const uint8_t *to)
 {
     EVP_DigestUpdate(c->ctx, c->text->ptr + c->done, (size_t)(from - c->text->ptr) - c->done);
     c->done = (size_t)(to - c->text->ptr);
 }
 
-static void end(struct counting *c, uint8_t out[32])
+static void text_digest_end(struct text_digest *c, uint8_t out[32])
 {
     const uint8_t *last = c->text->ptr + c->text->len;
-    count_to(c, last, last);
+    skip_range(c, last, last);
     EVP_DigestFinal_ex(c->ctx, out, NULL);
 }
 
-static void counting_done(struct counting *c)
+static void text_digest_done(struct text_digest *c)
 {
     EVP_MD_CTX_free(c->ctx);
 }
@@ -262,7 +267,7 @@ static bool is_item(const struct second_msix_inside *in, uint32_t entry)
            (in->zip->entries[entry].item != SECOND_NONE || entry == in->manifest_entry);
 }
 
-static enum cs_rc odd_map(const struct second_msix_inside *in, struct cs_err *err)
+static enum cs_rc malformed_block_map(const struct second_msix_inside *in, struct cs_err *err)
 {
     return second_msix_odd(err, in->zip->entries[in->blocks_entry].at,
                            "its block map says several things of one file, or has no end");
@@ -272,10 +277,10 @@ static enum cs_rc read_blocks(struct second_msix_inside *in, struct cs_err *err)
 {
     static const char file_end[] = "</File>";
     const size_t n = sizeof(file_end) - 1;
-    CS_CLEANUP(counting_done) struct counting c;
+    CS_CLEANUP(text_digest_done) struct text_digest c;
     const struct cs_buf *text = &in->blocks;
     size_t at = in->files;
-    if (!begin(&c, text))
+    if (!text_digest_begin(&c, text))
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (struct cs_bytes tag; (tag = next_tag(text, at, "File")).len > 0;) {
         uint32_t entry = 0;
@@ -284,23 +289,23 @@ static enum cs_rc read_blocks(struct second_msix_inside *in, struct cs_err *err)
         if (last[-2] != '/') {
             last = memmem(last, (size_t)(text->ptr + text->len - last), file_end, n);
             if (last == NULL)
-                return odd_map(in, err);
+                return malformed_block_map(in, err);
             last += n;
         }
         at = (size_t)(last - text->ptr);
         CS_TRY(entry_of(in, name, &entry, err));
         if (!is_item(in, entry))
             continue;
-        if (CS_GUARD("digest-msix-told-once") && in->told[entry].blocks.ptr != NULL)
-            return odd_map(in, err);
-        in->told[entry].name = name;
-        in->told[entry].blocks = cs_bytes(tag.ptr, (size_t)(last - tag.ptr));
-        count_to(&c, tag.ptr, last);
+        if (CS_GUARD("digest-msix-told-once") && in->described[entry].blocks.ptr != NULL)
+            return malformed_block_map(in, err);
+        in->described[entry].name = name;
+        in->described[entry].blocks = cs_bytes(tag.ptr, (size_t)(last - tag.ptr));
+        skip_range(&c, tag.ptr, last);
         EVP_DigestUpdate(c.ctx, "", 1);
         EVP_DigestUpdate(c.ctx, name.ptr, name.len);
         EVP_DigestUpdate(c.ctx, "", 1);
     }
-    end(&c, in->blocks_c);
+    text_digest_end(&c, in->blocks_c);
     return CS_OK;
 }
 
@@ -314,62 +319,63 @@ static enum cs_rc read_method(struct second_msix_inside *in, struct cs_err *err)
     if (n > 0 && n < sizeof(name))
         memcpy(name, mark + 1, n);
     in->md = strncmp(name, "sha", 3) == 0 ? EVP_get_digestbyname(name) : NULL;
-    in->all_hashed = root.len > 0 && memmem(root.ptr, root.len, hashed, sizeof(hashed) - 1) != NULL;
+    in->all_hashed =
+        root.len > 0 && memmem(root.ptr, root.len, b4_namespace, sizeof(b4_namespace) - 1) != NULL;
     in->files = root.len == 0 ? 0 : (size_t)(root.ptr - in->blocks.ptr) + root.len;
     return in->md != NULL ? CS_OK
                           : second_msix_odd(err, in->zip->entries[in->blocks_entry].at,
                                             "its block map has hashes that nobody knows");
 }
 
-/* An element as it has to be, read from its beginning. */
-struct reader {
+/* Matches a block map element against its expected text, from left to right. */
+struct matcher {
     struct cs_bytes left;
-    bool right;
+    bool ok;
 };
 
-static void want(struct reader *r, struct cs_bytes text)
+static void expect(struct matcher *r, struct cs_bytes text)
 {
-    r->right = r->right && r->left.len >= text.len && memcmp(r->left.ptr, text.ptr, text.len) == 0;
-    if (r->right)
+    r->ok = r->ok && r->left.len >= text.len && memcmp(r->left.ptr, text.ptr, text.len) == 0;
+    if (r->ok)
         r->left = cs_bytes(r->left.ptr + text.len, r->left.len - text.len);
 }
 
-static void want_text(struct reader *r, const char *text)
+static void expect_text(struct matcher *r, const char *text)
 {
-    want(r, cs_bytes_str(text));
+    expect(r, cs_bytes_str(text));
 }
 
-static void want_number(struct reader *r, uint64_t v)
+static void expect_number(struct matcher *r, uint64_t v)
 {
     char text[DIGITS];
     snprintf(text, sizeof(text), "%llu", (unsigned long long)v);
-    want_text(r, text);
+    expect_text(r, text);
 }
 
-static void want_hash(struct reader *r, const uint8_t *hash, unsigned n)
+static void expect_hash(struct matcher *r, const uint8_t *hash, unsigned n)
 {
     char text[(EVP_MAX_MD_SIZE + 2) / 3 * 4 + 1];
     EVP_EncodeBlock((unsigned char *)text, hash, (int)n);
-    want_text(r, " Hash=\"");
-    want_text(r, text);
-    want_text(r, "\"");
+    expect_text(r, " Hash=\"");
+    expect_text(r, text);
+    expect_text(r, "\"");
 }
 
-/* How many packed bytes the block claims, as short as it can be written; 0: it is no such number.
- */
-static size_t claimed(struct reader *r)
+/* Consumes a block's compressed size. Returns 0 if it is missing, out of range or has leading
+ * zeros. */
+static size_t read_block_size(struct matcher *r)
 {
     size_t n = 0;
     size_t i = 0;
     for (; i < r->left.len && i < 6 && digit(r->left.ptr[i], 10) >= 0; i++)
         n = n * 10 + (size_t)digit(r->left.ptr[i], 10);
-    r->right = r->right && n > 0 && n <= PACKED_MAX && r->left.ptr[0] != '0';
-    if (r->right)
+    r->ok = r->ok && n > 0 && n <= PACKED_MAX && r->left.ptr[0] != '0';
+    if (r->ok)
         r->left = cs_bytes(r->left.ptr + i, r->left.len - i);
-    return r->right ? n : 0;
+    return r->ok ? n : 0;
 }
 
-/* These bytes alone unpack to the block. */
+/* Returns whether the compressed bytes inflate to the block on their own. */
 static bool unpacks(const struct second_msix_inside *in, size_t packed, size_t n)
 {
     z_stream z = {.next_in = in->packed,
@@ -385,112 +391,112 @@ static bool unpacks(const struct second_msix_inside *in, size_t packed, size_t n
     return all;
 }
 
-/* One entry, the plain bytes of which are known. */
+/* An entry whose uncompressed bytes are available. */
 struct entry {
     const struct second_entry *is;
     struct cs_part stored;
     const struct cs_part *plain;
-    uint64_t at; /* in 'stored' */
+    uint64_t at; /* read position in 'stored' */
 };
 
-static enum cs_rc want_block(const struct second_msix_inside *in, struct reader *r, struct entry *e,
-                             size_t n, struct cs_err *err)
+static enum cs_rc expect_block(const struct second_msix_inside *in, struct matcher *r,
+                               struct entry *e, size_t n, struct cs_err *err)
 {
     uint8_t hash[EVP_MAX_MD_SIZE];
     unsigned size = 0;
     if (EVP_Digest(in->plain, n, hash, &size, in->md, NULL) != 1)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    want_text(r, "<Block");
-    want_hash(r, hash, size);
+    expect_text(r, "<Block");
+    expect_hash(r, hash, size);
     if (e->is->method == ZIP_DEFLATED) {
-        want_text(r, " Size=\"");
-        const size_t packed = claimed(r);
-        r->right = r->right && packed <= e->stored.size - e->at;
-        if (!r->right)
+        expect_text(r, " Size=\"");
+        const size_t packed = read_block_size(r);
+        r->ok = r->ok && packed <= e->stored.size - e->at;
+        if (!r->ok)
             return CS_OK;
         CS_TRY(cs_part_read(&e->stored, in->packed, packed, e->at, err));
-        r->right = unpacks(in, packed, n);
+        r->ok = unpacks(in, packed, n);
         e->at += packed;
-        want_text(r, "\"");
+        expect_text(r, "\"");
     }
-    want_text(r, "/>");
+    expect_text(r, "/>");
     return CS_OK;
 }
 
-/* Behind a deflated file's blocks is an empty one, the last. */
-static enum cs_rc want_end(struct reader *r, const struct entry *e, struct cs_err *err)
+/* Checks that a deflated file ends with an empty final block. */
+static enum cs_rc expect_final_block(struct matcher *r, const struct entry *e, struct cs_err *err)
 {
     static const uint8_t empty[] = {3, 0};
     uint8_t behind[sizeof(empty)];
-    if (e->is->method != ZIP_DEFLATED || !r->right)
+    if (e->is->method != ZIP_DEFLATED || !r->ok)
         return CS_OK;
-    r->right = e->stored.size - e->at == sizeof(behind);
-    if (r->right)
+    r->ok = e->stored.size - e->at == sizeof(behind);
+    if (r->ok)
         CS_TRY(cs_part_read(&e->stored, behind, sizeof(behind), e->at, err));
-    r->right = r->right && memcmp(behind, empty, sizeof(behind)) == 0;
+    r->ok = r->ok && memcmp(behind, empty, sizeof(behind)) == 0;
     return CS_OK;
 }
 
-/* 'whole' takes all that is in them. */
-static enum cs_rc want_each(const struct second_msix_inside *in, struct reader *r, struct entry *e,
-                            EVP_MD_CTX *whole, struct cs_err *err)
+/* Checks each block of the entry, and hashes all of them into 'whole'. */
+static enum cs_rc expect_each_block(const struct second_msix_inside *in, struct matcher *r,
+                                    struct entry *e, EVP_MD_CTX *whole, struct cs_err *err)
 {
-    for (uint64_t at = 0; r->right && at < e->plain->size; at += BLOCK) {
+    for (uint64_t at = 0; r->ok && at < e->plain->size; at += BLOCK) {
         const uint64_t left = e->plain->size - at;
         const size_t n = left < BLOCK ? (size_t)left : BLOCK;
         CS_TRY(cs_part_read(e->plain, in->plain, n, at, err));
         EVP_DigestUpdate(whole, in->plain, n);
-        CS_TRY(want_block(in, r, e, n, err));
+        CS_TRY(expect_block(in, r, e, n, err));
     }
     return CS_OK;
 }
 
-static enum cs_rc want_blocks(const struct second_msix_inside *in, struct reader *r,
-                              struct entry *e, struct cs_err *err)
+static enum cs_rc expect_blocks(const struct second_msix_inside *in, struct matcher *r,
+                                struct entry *e, struct cs_err *err)
 {
     uint8_t hash[EVP_MAX_MD_SIZE];
     unsigned size = 0;
     EVP_MD_CTX *whole = EVP_MD_CTX_new();
     const enum cs_rc rc = whole != NULL && EVP_DigestInit_ex(whole, in->md, NULL) == 1
-                              ? want_each(in, r, e, whole, err)
+                              ? expect_each_block(in, r, e, whole, err)
                               : cs_err_set(err, CS_NOMEM, "no memory");
     if (rc == CS_OK)
         EVP_DigestFinal_ex(whole, hash, &size);
     EVP_MD_CTX_free(whole);
     CS_TRY(rc);
     if (in->all_hashed && e->plain->size > BLOCK) {
-        want_text(r, "<b4:FileHash");
-        want_hash(r, hash, size);
-        want_text(r, "/>");
+        expect_text(r, "<b4:FileHash");
+        expect_hash(r, hash, size);
+        expect_text(r, "/>");
     }
-    return want_end(r, e, err);
+    return expect_final_block(r, e, err);
 }
 
-/* What the block map says of it. */
+/* Checks the entry's element in the block map, and sets in->wrong on a mismatch. */
 static enum cs_rc check_blocks(struct second_msix_inside *in, const struct second_entry *e,
                                const struct second_local *l, const struct cs_part *plain,
                                struct cs_err *err)
 {
-    const struct told *t = &in->told[e - in->zip->entries];
-    struct reader r = {.left = t->blocks, .right = true};
+    const struct description *t = &in->described[e - in->zip->entries];
+    struct matcher r = {.left = t->blocks, .ok = true};
     struct entry is = {
         .is = e, .stored = cs_part_within(&in->zip->f, l->data, e->packed), .plain = plain};
     if (in->wrong)
         return CS_OK;
-    if (t->blocks.ptr == NULL) { /* packages in a bundle speak for themselves */
+    if (t->blocks.ptr == NULL) { /* packages in a bundle have their own block maps */
         in->wrong = in->manifest_entry == SECOND_NONE || e == &in->zip->entries[in->manifest_entry];
         return CS_OK;
     }
-    want_text(&r, "<File Name=\"");
-    want(&r, t->name);
-    want_text(&r, "\" Size=\"");
-    want_number(&r, plain->size);
-    want_text(&r, "\" LfhSize=\"");
-    want_number(&r, l->data - e->at);
-    want_text(&r, "\">");
-    CS_TRY(want_blocks(in, &r, &is, err));
-    want_text(&r, "</File>");
-    in->wrong = !r.right || r.left.len != 0;
+    expect_text(&r, "<File Name=\"");
+    expect(&r, t->name);
+    expect_text(&r, "\" Size=\"");
+    expect_number(&r, plain->size);
+    expect_text(&r, "\" LfhSize=\"");
+    expect_number(&r, l->data - e->at);
+    expect_text(&r, "\">");
+    CS_TRY(expect_blocks(in, &r, &is, err));
+    expect_text(&r, "</File>");
+    in->wrong = !r.ok || r.left.len != 0;
     return CS_OK;
 }
 
@@ -507,8 +513,8 @@ static bool has_digits_only(struct cs_bytes value)
 
 static enum cs_rc read_manifest(struct second_msix_inside *in, struct cs_err *err)
 {
-    CS_CLEANUP(counting_done) struct counting c;
-    if (!begin(&c, &in->manifest))
+    CS_CLEANUP(text_digest_done) struct text_digest c;
+    if (!text_digest_begin(&c, &in->manifest))
         return cs_err_set(err, CS_NOMEM, "no memory");
     size_t at = 0;
     for (struct cs_bytes tag; (tag = next_tag(&in->manifest, at, "Package")).len > 0;) {
@@ -519,7 +525,7 @@ static enum cs_rc read_manifest(struct second_msix_inside *in, struct cs_err *er
         CS_TRY(entry_of(in, value_of(tag, "FileName"), &entry, err));
         if (entry == SECOND_NONE)
             continue;
-        struct told *t = &in->told[entry];
+        struct description *t = &in->described[entry];
         if (!has_digits_only(offset) || !has_digits_only(size) || t->offset.ptr != NULL)
             return second_msix_odd(err, in->zip->entries[in->manifest_entry].at,
                                    "the bundle's manifest does not say once where a package is");
@@ -527,35 +533,35 @@ static enum cs_rc read_manifest(struct second_msix_inside *in, struct cs_err *er
         t->size = size;
         const struct cs_bytes *first = offset.ptr < size.ptr ? &offset : &size;
         const struct cs_bytes *other = first == &offset ? &size : &offset;
-        count_to(&c, first->ptr, first->ptr + first->len);
-        count_to(&c, other->ptr, other->ptr + other->len);
+        skip_range(&c, first->ptr, first->ptr + first->len);
+        skip_range(&c, other->ptr, other->ptr + other->len);
     }
-    end(&c, in->manifest_c);
+    text_digest_end(&c, in->manifest_c);
     return CS_OK;
 }
 
 static bool is_number(struct cs_bytes text, uint64_t v)
 {
-    struct reader r = {.left = text, .right = true};
-    want_number(&r, v);
-    return r.right && r.left.len == 0;
+    struct matcher r = {.left = text, .ok = true};
+    expect_number(&r, v);
+    return r.ok && r.left.len == 0;
 }
 
 bool second_msix_inside_right(const struct second_msix_inside *in)
 {
-    bool right = !in->wrong && in->integrity == SECOND_NONE;
-    for (uint32_t i = 0; i < in->zip->n && right; i++) {
-        const struct told *t = &in->told[i];
-        right = t->offset.ptr == NULL || (is_number(t->offset, in->data[i]) &&
-                                          is_number(t->size, in->zip->entries[i].packed));
+    bool ok = !in->wrong && in->integrity == SECOND_NONE;
+    for (uint32_t i = 0; i < in->zip->n && ok; i++) {
+        const struct description *t = &in->described[i];
+        ok = t->offset.ptr == NULL ||
+             (is_number(t->offset, in->data[i]) && is_number(t->size, in->zip->entries[i].packed));
     }
-    return right;
+    return ok;
 }
 
 /* ---- entries ---- */
 
-/* Parts that follow from the files, or go when one of them changes. */
-static bool follows(struct cs_bytes name)
+/* Returns whether the part is derived from the files, or is removed when one of them changes. */
+static bool is_derived_part(struct cs_bytes name)
 {
     static const char *const parts[] = {MSIX_TYPES, MSIX_BLOCKS, MSIX_BUNDLE, MSIX_INTEGRITY,
                                         MSIX_SIGNATURE};
@@ -575,19 +581,19 @@ enum cs_rc second_msix_files(const struct cs_part *f, size_t in, struct cs_spool
                              struct second_found *out, struct cs_err *err)
 {
     (void)room;
-    size_t left = SECOND_DIRECTORIES; /* outlives the archive */
+    size_t left = SECOND_DIRECTORIES; /* must outlive 'z' */
     CS_CLEANUP(zip_done) struct second_zip z = {0};
     CS_TRY(second_zip_open(f, &left, &z, err));
     for (uint32_t i = 0; i < z.n; i++) {
         const struct cs_second_item item = {
             .in = in, .name = second_zip_name(&z, &z.entries[i]), .format = "file"};
-        if (!follows(item.name))
+        if (!is_derived_part(item.name))
             CS_TRY(second_found_add(out, &item, err));
     }
     return CS_OK;
 }
 
-static enum cs_rc place_items(struct second_msix_inside *in, size_t item, struct cs_err *err)
+static enum cs_rc match_items(struct second_msix_inside *in, size_t item, struct cs_err *err)
 {
     const struct second_walk *w = in->walk;
     const struct second_stretch c = second_walk_children(w, item);
@@ -598,7 +604,7 @@ static enum cs_rc place_items(struct second_msix_inside *in, size_t item, struct
             return second_named(cs_err_code(err, CS_DENIED, "digest.output",
                                             "no file can be added to an app package"),
                                 name, err);
-        if (e == SECOND_NONE || follows(name))
+        if (e == SECOND_NONE || is_derived_part(name))
             return second_named(
                 cs_err_code(err, CS_INVALID, "digest.items", "it is no file of the app package"),
                 name, err);
@@ -611,12 +617,12 @@ static enum cs_rc place_items(struct second_msix_inside *in, size_t item, struct
 static enum cs_rc prepare(struct second_msix_inside *in, struct cs_err *err)
 {
     struct second_zip *z = in->zip;
-    in->told = cs_calloc(z->n + (size_t)1, sizeof(*in->told));
+    in->described = cs_calloc(z->n + (size_t)1, sizeof(*in->described));
     in->data = cs_calloc(z->n + (size_t)1, sizeof(*in->data));
     in->packed = cs_calloc(1, PACKED_MAX);
     in->plain = cs_calloc(1, BLOCK);
     in->same = cs_calloc(1, BLOCK + 1);
-    if (in->told == NULL || in->data == NULL || in->packed == NULL || in->plain == NULL ||
+    if (in->described == NULL || in->data == NULL || in->packed == NULL || in->plain == NULL ||
         in->same == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     in->blocks = CS_BUF_INIT(MSIX_PART_MAX);
@@ -641,7 +647,7 @@ enum cs_rc second_msix_inside_open(struct second_walk *w, size_t item, struct se
     in->walk = w;
     in->zip = z;
     CS_TRY(prepare(in, err));
-    CS_TRY(place_items(in, item, err));
+    CS_TRY(match_items(in, item, err));
     CS_TRY(read_names(in, err));
     CS_TRY(read_method(in, err));
     CS_TRY(read_blocks(in, err));
@@ -656,8 +662,8 @@ bool second_msix_inside_leaves_out(const struct second_msix_inside *in, uint32_t
     return entry == in->integrity;
 }
 
-static enum cs_rc enter(struct second_msix_inside *in, const struct second_entry *e,
-                        const struct second_local *l, uint8_t c[32], struct cs_err *err)
+static enum cs_rc read_item(struct second_msix_inside *in, const struct second_entry *e,
+                            const struct second_local *l, uint8_t c[32], struct cs_err *err)
 {
     struct second_walk *w = in->walk;
     struct cs_part plain;
@@ -687,7 +693,7 @@ enum cs_rc second_msix_inside_put(struct second_msix_inside *in, const struct se
     second_zip_put_local(to, l);
     memcpy(c, in->blocks_c, sizeof(c));
     if (entry != in->blocks_entry) {
-        const enum cs_rc rc = enter(in, e, l, c, err);
+        const enum cs_rc rc = read_item(in, e, l, c, err);
         if (rc != CS_OK)
             return second_named(rc, second_zip_name(in->zip, e), err);
     }

@@ -1,4 +1,4 @@
-/* The two functions for one PE file; see digest.h.
+/* Implements the two convenience functions for a single PE file; see digest.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "digest/digest.h"
 

@@ -1,5 +1,6 @@
-/* Windows programs: what of them counts, and their checksum. Microsoft, "PE Format" and "Windows
- * Authenticode Portable Executable Signature Format". SPDX-License-Identifier: Apache-2.0 */
+/* Computes the digests of PE images and checks their checksum. See Microsoft, "PE Format" and
+ * "Windows Authenticode Portable Executable Signature Format".
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "pe.h"
 
 #include "base/guard.h"
@@ -7,7 +8,7 @@
 
 #include <string.h>
 
-/* Offsets from the PE signature, but for the first. */
+/* Sizes, limits, and (from N_SECTIONS to HEAD) offsets from the PE signature. */
 enum {
     DOS_HEADER = 64,
     N_SECTIONS = 6,
@@ -18,37 +19,39 @@ enum {
     DIRECTORIES = OPTIONAL + 96, /* 16 more in 64-bit images */
     HEAD = DIRECTORIES + 16 + 5 * 8,
     SECTION = 40,
-    MAX_SECTIONS = 96,   /* that Windows loads */
-    MOST_UNPADDED = 4096 /* that a section may claim behind the file's end */
+    MAX_SECTIONS = 96,  /* the most that Windows loads */
+    MAX_OVERHANG = 4096 /* how far a section may extend past the signed bytes */
 };
 
-static enum cs_rc odd(struct cs_err *err, uint64_t at, const char *what)
+static enum cs_rc malformed(struct cs_err *err, uint64_t at, const char *what)
 {
     cs_err_code(err, CS_INVALID, "digest.pe", "second reading: %s (offset %llu)", what,
                 (unsigned long long)at);
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
 }
 
-/* Nothing that Windows loads may begin in the table: no signature is over it. */
+/* No section may begin in the certificate table, because Windows would load bytes that the
+ * signature does not cover. */
 static enum cs_rc check_sections(const struct cs_part *f, uint64_t at, uint64_t n,
                                  const struct second_image *im, struct cs_err *err)
 {
     uint8_t sections[MAX_SECTIONS * SECTION];
     if (n > MAX_SECTIONS || at + n * SECTION > im->table)
-        return odd(err, at, "its sections' headers are too many, or not all there");
+        return malformed(err, at, "its sections' headers are too many, or not all there");
     CS_TRY(cs_part_read(f, sections, (size_t)n * SECTION, at, err));
     for (uint64_t i = 0; i < n; i++) {
         const uint64_t size = second_number(sections + i * SECTION + 16, 4);
         const uint64_t from = second_number(sections + i * SECTION + 20, 4);
         if (CS_GUARD("digest-pe-section") && size != 0 &&
-            (from >= im->table || from + size > im->table + MOST_UNPADDED))
-            return odd(err, at + i * SECTION,
-                       "a section of it lies behind what a signature is over");
+            (from >= im->table || from + size > im->table + MAX_OVERHANG))
+            return malformed(err, at + i * SECTION,
+                             "a section of it lies behind what a signature is over");
     }
     return CS_OK;
 }
 
-/* A table that does not end the file is none: whoever changed the file forgot it. */
+/* Returns the offset of the certificate table, or 'size' if there is none. A table that does not
+ * end the file is ignored: it is left over from a tool that changed the file. */
 static uint64_t table_of(const uint8_t entry[8], uint64_t size)
 {
     const uint64_t at = second_number(entry, 4);
@@ -61,20 +64,20 @@ enum cs_rc second_image_read(const struct cs_part *f, struct second_image *im, s
     uint8_t dos[DOS_HEADER];
     uint8_t nt[HEAD];
     if (f->size < DOS_HEADER || f->size > UINT32_MAX)
-        return odd(err, 0, "too short or too long for a PE file");
+        return malformed(err, 0, "too short or too long for a PE file");
     CS_TRY(cs_part_read(f, dos, sizeof(dos), 0, err));
     const uint64_t at = second_number(dos + 60, 4);
     if (second_number(dos, 2) != 0x5a4d || at + HEAD > f->size)
-        return odd(err, 0, "no MZ header, or one that points outside");
+        return malformed(err, 0, "no MZ header, or one that points outside");
     CS_TRY(cs_part_read(f, nt, sizeof(nt), at, err));
     if (second_number(nt, 4) != 0x4550)
-        return odd(err, at, "no PE signature");
+        return malformed(err, at, "no PE signature");
     const uint64_t magic = second_number(nt + OPTIONAL, 2);
     const uint64_t directories = DIRECTORIES + (magic == 0x20b ? 16 : 0);
     const uint64_t optional = second_number(nt + OPTIONAL_SIZE, 2);
     if ((magic != 0x10b && magic != 0x20b) || OPTIONAL + optional < directories + 5 * 8 ||
         second_number(nt + directories - 4, 4) < 5)
-        return odd(err, at + OPTIONAL, "no room for a certificate directory");
+        return malformed(err, at + OPTIONAL, "no room for a certificate directory");
     const uint64_t subsystem = second_number(nt + SUBSYSTEM, 2);
     const struct second_image found = {.checksum = at + CHECKSUM,
                                        .entry = at + directories + 4 * 8,
@@ -86,8 +89,9 @@ enum cs_rc second_image_read(const struct cs_part *f, struct second_image *im, s
     return CS_OK;
 }
 
-/* Everything but three places, and zeros up to a multiple of 8: so a signature, which begins at
- * one, changes nothing. */
+/* Hashes everything except the checksum, the directory entry and the certificate table. The result
+ * is padded with zeros to a multiple of 8, where a signature would begin, so that signing does not
+ * change the digest. */
 static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_part *f,
                           const struct second_hashes *h, struct cs_err *err)
 {
@@ -106,7 +110,8 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
     return CS_OK;
 }
 
-/* Adds up the file's 16-bit words; p stands at an even offset, and only the last n is odd. */
+/* Adds the 16-bit words at 'p' to 'sum'. 'p' must be at an even file offset, and only the last call
+ * may have an odd n. */
 static uint64_t add_words(uint64_t sum, const uint8_t *p, size_t n)
 {
     for (size_t i = 0; i + 1 < n; i += 2)
@@ -121,11 +126,11 @@ static uint64_t fold(uint64_t sum)
     return sum;
 }
 
-/* The sum of all words with carry, the field itself being zero, and the length. Ones' complement:
- * the field is taken off by adding what is left to 0xffff, byte by byte, for it may stand at an odd
- * offset. */
-static enum cs_rc right_checksum(const struct cs_part *f, const struct second_image *im,
-                                 uint32_t *out, uint32_t *field, struct cs_err *err)
+/* Computes the checksum: the ones' complement sum of all words, with the CheckSum field as zero,
+ * plus the file size. The field is subtracted by adding its complement. This is done byte by byte,
+ * because the field may be at an odd offset. */
+static enum cs_rc compute_checksum(const struct cs_part *f, const struct second_image *im,
+                                   uint32_t *out, uint32_t *field, struct cs_err *err)
 {
     CS_CLEANUP(cs_free_voidp) uint8_t *p = cs_calloc(1, SECOND_CHUNK);
     uint8_t own[4];
@@ -155,7 +160,7 @@ static enum cs_rc derived(const struct cs_part *f, struct cs_err *err)
         return cs_err_code(err, CS_DENIED, "digest.changed",
                            "its certificate table begins at offset %llu, which is no multiple of 8",
                            (unsigned long long)im.table);
-    CS_TRY(right_checksum(f, &im, &right, &field, err));
+    CS_TRY(compute_checksum(f, &im, &right, &field, err));
     if (CS_GUARD("digest-pe-checksum") && field != right)
         return cs_err_code(err, CS_DENIED, "digest.changed",
                            "its checksum is 0x%08x and should be 0x%08x", field, right);

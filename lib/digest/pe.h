@@ -1,18 +1,20 @@
-/* What the second implementation knows of a PE image. Inside lib/digest only.
+/* Declares the independent verifier's reader for PE images. Internal to lib/digest.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "list.h"
 
-/* Offsets in the file. */
+/* The file offsets of the parts of a PE image that signing changes. */
 struct second_image {
-    uint64_t checksum; /* 4 bytes that are derived */
-    uint64_t entry;    /* 8 more: where the certificate table is */
-    uint64_t table;    /* the table, which ends the file; the file's end when there is none */
-    bool firmware;     /* loads it, not Windows */
+    uint64_t checksum; /* the CheckSum field (4 bytes, derived) */
+    uint64_t entry;    /* the certificate table's directory entry (8 bytes, derived) */
+    uint64_t table; /* the certificate table, which ends the file; the file size if there is none */
+    bool firmware;  /* the image is loaded by firmware, not by Windows */
 };
+/* Parses the headers of 'f' into 'im'. Returns CS_INVALID "digest.pe" if they are malformed. */
 enum cs_rc second_image_read(const struct cs_part *f, struct second_image *im,
                              struct cs_err *err) CS_MUST_CHECK;
 
-/* CS_DENIED "digest.signature" when the table is no sequence of entries. */
+/* Appends the contents of the certificate table to 'out'. Returns CS_DENIED "digest.signature" if
+ * the table is too large or is not a sequence of entries. */
 enum cs_rc second_list_read(const struct cs_part *f, struct second_list *out,
                             struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* The certificate table of a PE file, which holds its signatures.
+/* Parses the certificate table of a PE file, which holds its signatures.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pe.h"
 
@@ -11,7 +11,7 @@ static enum cs_rc refuse(struct cs_err *err, const char *what)
     return cs_err_code(err, CS_DENIED, "digest.signature", "the certificate table: %s", what);
 }
 
-static bool zeros(const uint8_t *p, size_t n)
+static bool all_zero(const uint8_t *p, size_t n)
 {
     while (n > 0 && p[n - 1] == 0)
         n--;
@@ -28,8 +28,9 @@ static enum cs_rc add_entry(struct second_list *l, const uint8_t *p, size_t n, s
     return CS_OK;
 }
 
-/* Behind the last entry there may be zeros. */
-static enum cs_rc walk(const uint8_t *t, size_t size, struct second_list *out, struct cs_err *err)
+/* Lists the entries of the table. Only zeros may follow the last one. */
+static enum cs_rc list_entries(const uint8_t *t, size_t size, struct second_list *out,
+                               struct cs_err *err)
 {
     size_t at = 0;
     while (at < size && size - at >= HEAD && second_number(t + at, 4) != 0) {
@@ -40,7 +41,8 @@ static enum cs_rc walk(const uint8_t *t, size_t size, struct second_list *out, s
         at += (n + 7) / 8 * 8;
     }
     out->more = at < size;
-    return at >= size || zeros(t + at, size - at) ? CS_OK : refuse(err, "bytes in it are no entry");
+    return at >= size || all_zero(t + at, size - at) ? CS_OK
+                                                     : refuse(err, "bytes in it are no entry");
 }
 
 enum cs_rc second_list_read(const struct cs_part *f, struct second_list *out, struct cs_err *err)
@@ -57,5 +59,5 @@ enum cs_rc second_list_read(const struct cs_part *f, struct second_list *out, st
     if (t == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(cs_part_read(f, t, size, im.table, err));
-    return walk(t, size, out, err);
+    return list_entries(t, size, out, err);
 }

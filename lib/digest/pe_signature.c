@@ -1,5 +1,6 @@
-/* Checks an Authenticode signature by what it is over. Microsoft, "Windows Authenticode Portable
- * Executable Signature Format". SPDX-License-Identifier: Apache-2.0 */
+/* Checks the signed content of an Authenticode signature. See Microsoft, "Windows Authenticode
+ * Portable Executable Signature Format".
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "signature.h"
 
 #include "base/guard.h"
@@ -17,8 +18,9 @@ static enum cs_rc refuse(struct cs_err *err, const char *code, const char *what)
     return cs_err_code(err, CS_DENIED, code, "%s", what);
 }
 
-/* Enters the element at *p, which must have that tag; *n is its length. */
-static bool element(const unsigned char **p, const unsigned char *end, int want, long *n)
+/* Advances *p to the value of an element, which must have the tag 'want'. Stores its length in
+ * *n. */
+static bool enter_element(const unsigned char **p, const unsigned char *end, int want, long *n)
 {
     int tag = 0;
     int class = 0;
@@ -33,20 +35,20 @@ static bool spc_digest(const ASN1_STRING *content, struct cs_bytes *inside, stru
     const unsigned char *p = content->data;
     const unsigned char *end = p + content->length;
     long n = 0;
-    if (!element(&p, end, V_ASN1_SEQUENCE, &n))
+    if (!enter_element(&p, end, V_ASN1_SEQUENCE, &n))
         return false;
     *inside = cs_bytes(p, (size_t)n);
-    if (!element(&p, end, V_ASN1_SEQUENCE, &n))
+    if (!enter_element(&p, end, V_ASN1_SEQUENCE, &n))
         return false;
     p += n;
-    if (!element(&p, end, V_ASN1_SEQUENCE, &n))
+    if (!enter_element(&p, end, V_ASN1_SEQUENCE, &n))
         return false;
     X509_ALGOR *alg = d2i_X509_ALGOR(NULL, &p, end - p);
     if (alg == NULL)
         return false;
     *nid = OBJ_obj2nid(alg->algorithm);
     X509_ALGOR_free(alg);
-    if (!element(&p, end, V_ASN1_OCTET_STRING, &n))
+    if (!enter_element(&p, end, V_ASN1_OCTET_STRING, &n))
         return false;
     *digest = cs_bytes(p, (size_t)n);
     return true;
@@ -77,7 +79,8 @@ static bool is_trust_list(const ASN1_OBJECT *type)
            strcmp(oid, TRUST_LIST) == 0;
 }
 
-/* They are a SET, and where Windows takes that seriously it finds no signature in another order. */
+/* Returns whether the certificates are in DER order. They form a SET, and for catalogs Windows
+ * finds no signature if the order is different. */
 static bool in_order(const STACK_OF(X509) * certificates)
 {
     unsigned char *last = NULL;
@@ -96,23 +99,23 @@ static bool in_order(const STACK_OF(X509) * certificates)
     return ok;
 }
 
-/* A catalog's: the file is the content, and its digest is the message's. */
+/* Checks a catalog's signature, whose signed message is the trust list in the file itself. */
 static enum cs_rc check_list(const PKCS7 *p7, struct cs_err *err)
 {
     const PKCS7 *c = p7->d.sign->contents;
-    const ASN1_TYPE *says = PKCS7_get_signed_attribute(
+    const ASN1_TYPE *content_type = PKCS7_get_signed_attribute(
         sk_PKCS7_SIGNER_INFO_value(p7->d.sign->signer_info, 0), NID_pkcs9_contentType);
-    if (c == NULL || !is_trust_list(c->type) || c->d.other != NULL || says == NULL ||
-        says->type != V_ASN1_OBJECT || !is_trust_list(says->value.object))
+    if (c == NULL || !is_trust_list(c->type) || c->d.other != NULL || content_type == NULL ||
+        content_type->type != V_ASN1_OBJECT || !is_trust_list(content_type->value.object))
         return refuse(err, "digest.signature", "it is not over a catalog");
     if (CS_GUARD("digest-catalog-order") && !in_order(p7->d.sign->cert))
         return refuse(err, "digest.signature", "its certificates are not in the order of DER");
     return CS_OK;
 }
 
-/* What the signed attributes have to say that the message's digest is. */
-static enum cs_rc message_of(const PKCS7 *p7, const struct cs_second_signature *want,
-                             uint8_t digest[EVP_MAX_MD_SIZE], unsigned *n, struct cs_err *err)
+/* Computes the value that the messageDigest attribute must have. */
+static enum cs_rc message_digest(const PKCS7 *p7, const struct cs_second_signature *want,
+                                 uint8_t digest[EVP_MAX_MD_SIZE], unsigned *n, struct cs_err *err)
 {
     struct cs_bytes inside;
     CS_TRY(check_content(p7, want, &inside, err));
@@ -132,7 +135,7 @@ enum cs_rc second_authenticode_check(const struct second_format *format,
     if (format->is_list)
         CS_TRY(check_list(l->p7, err));
     else
-        CS_TRY(message_of(l->p7, want, digest, &n, err));
+        CS_TRY(message_digest(l->p7, want, digest, &n, err));
     if (CS_GUARD("digest-signature-der") && (!l->der || !l->alone))
         return refuse(err, "digest.signature", "there are bytes around it that belong to nothing");
     return second_signed_check(l->p7, format->is_list ? want->digest : cs_bytes(digest, n),

@@ -1,4 +1,5 @@
-/* Scripts of Windows: RULES.md, "Scripts". SPDX-License-Identifier: Apache-2.0 */
+/* Computes the digests of Windows scripts and finds their signatures. See RULES.md, "Scripts".
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "list.h"
 
 #include "base/guard.h"
@@ -9,15 +10,21 @@
 #include <openssl/asn1.h>
 #include <string.h>
 
-enum { MOST = 64 << 20, MOST_SIGNATURE = 4 << 20 /* characters */, WORDS = 64, BUFFER = 1024 };
+enum {
+    MAX_SCRIPT = 64 << 20,
+    MAX_SIGNATURE = 4 << 20 /* characters */,
+    MAX_MARKER = 64,
+    BUFFER = 1024
+};
 
 struct kind {
     const char *name;
-    const char *first; /* line of a signature */
-    const char *line;  /* what each other one begins and ends with */
+    const char *first; /* first line of a signature block */
+    const char *line;  /* prefix of each base64 line; line_end is its suffix */
     const char *line_end;
     const char *last;
-    const char *behind; /* what follows a signature; NULL: nothing */
+    const char *behind; /* text that follows the block; NULL if the block ends the file */
+    /* True for Windows Script Host formats, false for PowerShell. */
     bool host;
 };
 static const struct kind kinds[] = {
@@ -32,16 +39,16 @@ static const struct kind kinds[] = {
     {"wsf-file", "<signature>", "** SIG ** ", "", "</signature>", "</job>", true}};
 enum { PS1, PS1XML, VBS, JS, WSF };
 
-/* A whole script; offsets are in bytes. */
+/* A script loaded into memory. Offsets are in bytes. */
 struct script {
     const struct kind *kind;
     uint8_t *p;
     size_t n;
-    size_t mark; /* where the text begins */
-    size_t unit; /* bytes of one */
-    size_t from; /* the signature, or where it would be */
+    size_t mark; /* length of the byte order mark */
+    size_t unit; /* size of a code unit */
+    size_t from; /* start of the signature block, or where it would be inserted */
     size_t to;
-    char *block; /* the signature in ASCII; NULL: there is none */
+    char *block; /* the signature block in ASCII; NULL if there is none */
 };
 
 static void script_done(struct script *s)
@@ -50,22 +57,23 @@ static void script_done(struct script *s)
     cs_free(s->block);
 }
 
-static enum cs_rc odd(struct cs_err *err, size_t at, const char *what)
+static enum cs_rc malformed(struct cs_err *err, size_t at, const char *what)
 {
     cs_err_code(err, CS_INVALID, "digest.script", "second reading: %s (offset %zu)", what, at);
     return cs_err_detail(err, CS_INVALID, "offset=0x%zx", at);
 }
 
-/* ---- where things stand ---- */
+/* ---- locating the signature ---- */
 
-/* The first or the last place of these words; s->n: there is none. */
-static size_t place_of(const struct script *s, const char *words, bool last)
+/* Returns the offset of the first or last occurrence of an ASCII string, or s->n if there is
+ * none. */
+static size_t find_text(const struct script *s, const char *needle, bool last)
 {
-    uint8_t spelled[2 * WORDS] = {0};
-    const size_t n = strlen(words) * s->unit;
+    uint8_t spelled[2 * MAX_MARKER] = {0};
+    const size_t n = strlen(needle) * s->unit;
     size_t found = s->n;
-    for (size_t i = 0; words[i] != '\0'; i++)
-        spelled[i * s->unit] = (uint8_t)words[i];
+    for (size_t i = 0; needle[i] != '\0'; i++)
+        spelled[i * s->unit] = (uint8_t)needle[i];
     for (size_t at = s->mark; at < s->n; at++) {
         const uint8_t *p = memmem(s->p + at, s->n - at, spelled, n);
         if (p == NULL)
@@ -79,8 +87,10 @@ static size_t place_of(const struct script *s, const char *words, bool last)
     return found;
 }
 
-/* Takes a line from *text if it is 'before', base64, 'behind'. */
-static bool take_line(const char **text, const char *before, const char *behind, struct cs_buf *out)
+/* Consumes a line of *text that consists of 'before', base64 and 'behind', and appends the base64
+ * to 'out'. If 'out' is NULL, the line must have no base64. */
+static bool consume_line(const char **text, const char *before, const char *behind,
+                         struct cs_buf *out)
 {
     static const char base64[] =
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=";
@@ -95,15 +105,15 @@ static bool take_line(const char **text, const char *before, const char *behind,
     return true;
 }
 
-/* What is written in the signature; false: there is anything else in it. */
+/* Decodes the signature block into 'der'. Returns false if it contains anything unexpected. */
 static bool read_block(const struct script *s, struct cs_buf *der)
 {
-    CS_AUTO_BUF text = CS_BUF_INIT(MOST_SIGNATURE);
+    CS_AUTO_BUF text = CS_BUF_INIT(MAX_SIGNATURE);
     const char *p = s->block;
-    if (!take_line(&p, "", "", NULL) || !take_line(&p, s->kind->first, "", NULL))
+    if (!consume_line(&p, "", "", NULL) || !consume_line(&p, s->kind->first, "", NULL))
         return false;
-    while (!take_line(&p, s->kind->last, "", NULL)) {
-        if (!take_line(&p, s->kind->line, s->kind->line_end, &text))
+    while (!consume_line(&p, s->kind->last, "", NULL)) {
+        if (!consume_line(&p, s->kind->line, s->kind->line_end, &text))
             return false;
     }
     return *p == '\0' && text.len > 0 &&
@@ -112,40 +122,40 @@ static bool read_block(const struct script *s, struct cs_buf *der)
 
 static enum cs_rc find_block(struct script *s, struct cs_err *err)
 {
-    char first[WORDS];
-    CS_AUTO_BUF der = CS_BUF_INIT(MOST_SIGNATURE);
+    char first[MAX_MARKER];
+    CS_AUTO_BUF der = CS_BUF_INIT(MAX_SIGNATURE);
     const bool xml = s->kind->behind != NULL;
     CS_TRY(cs_strf(first, sizeof(first), err, "%s%s", xml ? "" : "\r\n", s->kind->first));
-    s->to = xml ? place_of(s, s->kind->behind, true) : s->n;
+    s->to = xml ? find_text(s, s->kind->behind, true) : s->n;
     if (xml && s->to == s->n)
-        return odd(err, s->n, "it has no place for a signature");
-    s->from = place_of(s, first, false);
-    if (place_of(s, s->kind->first, false) == s->mark)
-        return odd(err, s->mark, "it begins with a signature");
+        return malformed(err, s->n, "it has no place for a signature");
+    s->from = find_text(s, first, false);
+    if (find_text(s, s->kind->first, false) == s->mark)
+        return malformed(err, s->mark, "it begins with a signature");
     if (s->from == s->n) {
         s->from = s->to;
         return CS_OK;
     }
     s->from -= xml ? 2 * s->unit : 0;
     const size_t n = s->to < s->from ? 0 : (s->to - s->from) / s->unit;
-    s->block = n > MOST_SIGNATURE ? NULL : cs_calloc(1, n + 1);
+    s->block = n > MAX_SIGNATURE ? NULL : cs_calloc(1, n + 1);
     if (s->block == NULL)
-        return odd(err, s->from, "its signature is too large");
+        return malformed(err, s->from, "its signature is too large");
     for (size_t i = 0; i < n; i++) {
         const uint64_t c = second_number(s->p + s->from + i * s->unit, (unsigned)s->unit);
         s->block[i] = c > 0 && c < 0x80 ? (char)c : '?';
     }
     return read_block(s, &der)
                ? CS_OK
-               : odd(err, s->from, "its signature has bytes that belong to nothing");
+               : malformed(err, s->from, "its signature has bytes that belong to nothing");
 }
 
 static enum cs_rc read_script(const struct kind *kind, const struct cs_part *f, struct script *s,
                               struct cs_err *err)
 {
     *s = (struct script){.kind = kind, .n = (size_t)f->size, .unit = 1};
-    if (f->size > MOST + 2 * MOST_SIGNATURE || f->size < 4)
-        return odd(err, 0, "no script has so many bytes, or so few");
+    if (f->size > MAX_SCRIPT + 2 * MAX_SIGNATURE || f->size < 4)
+        return malformed(err, 0, "no script has so many bytes, or so few");
     s->p = cs_calloc(1, s->n);
     if (s->p == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -155,23 +165,24 @@ static enum cs_rc read_script(const struct kind *kind, const struct cs_part *f, 
     else if (memcmp(s->p, "\xff\xfe", 2) == 0)
         s->mark = s->unit = 2;
     if ((s->n - s->mark) % s->unit != 0)
-        return odd(err, s->n - 1, "half a character ends it");
+        return malformed(err, s->n - 1, "half a character ends it");
     CS_TRY(find_block(s, err));
-    return s->n - (s->to - s->from) <= MOST ? CS_OK : odd(err, MOST, "it is too long");
+    return s->n - (s->to - s->from) <= MAX_SCRIPT ? CS_OK
+                                                  : malformed(err, MAX_SCRIPT, "it is too long");
 }
 
-/* ---- its text ---- */
+/* ---- hashing the text as UTF-16 ---- */
 
 struct text {
     const struct second_hashes *h;
     uint8_t buffer[BUFFER];
     size_t n;
-    uint32_t last; /* unit of UTF-16 */
-    uint32_t all;  /* units */
+    uint32_t last; /* the previous UTF-16 code unit */
+    uint32_t all;  /* number of code units so far */
     bool wrong;
 };
 
-static void put(struct text *t, uint32_t unit)
+static void append_unit(struct text *t, uint32_t unit)
 {
     if (t->n == BUFFER) {
         second_put(t->h, SECOND_IMAGE, t->buffer, t->n);
@@ -181,17 +192,18 @@ static void put(struct text *t, uint32_t unit)
     t->buffer[t->n++] = (uint8_t)(unit >> 8);
 }
 
-/* LF stands behind CR and nowhere else, and so does the second half of a pair behind the first. */
-static void put_checked(struct text *t, uint32_t unit)
+/* Appends a code unit and validates it: NUL is forbidden, and CR and LF, like high and low
+ * surrogates, may occur only as a pair. */
+static void append_checked(struct text *t, uint32_t unit)
 {
     t->wrong = t->wrong || unit == 0 || (t->last == '\r') != (unit == '\n') ||
                (t->last >> 10 == 0xd800 >> 10) != (unit >> 10 == 0xdc00 >> 10);
     t->last = unit;
     t->all++;
-    put(t, unit);
+    append_unit(t, unit);
 }
 
-static void put_characters(struct text *t, const struct script *s, size_t from, size_t to)
+static void append_characters(struct text *t, const struct script *s, size_t from, size_t to)
 {
     while (from < to && !t->wrong) {
         uint32_t c = (uint32_t)second_number(s->p + from, (unsigned)s->unit);
@@ -201,30 +213,30 @@ static void put_characters(struct text *t, const struct script *s, size_t from, 
             t->wrong = n == 0;
         }
         if (c > 0xffff) {
-            put_checked(t, 0xd7c0 + (c >> 10));
+            append_checked(t, 0xd7c0 + (c >> 10));
             c = 0xdc00 | (c & 0x3ff);
         }
-        put_checked(t, c);
+        append_checked(t, c);
         from += n;
     }
 }
 
-static enum cs_rc put_script(const struct script *s, const struct second_hashes *h,
-                             struct cs_err *err)
+static enum cs_rc hash_script(const struct script *s, const struct second_hashes *h,
+                              struct cs_err *err)
 {
     struct text t = {.h = h};
     if (s->mark > 0 && !s->kind->host)
-        put(&t, 0xfeff);
-    put_characters(&t, s, s->mark, s->from);
+        append_unit(&t, 0xfeff);
+    append_characters(&t, s, s->mark, s->from);
     const uint32_t before = t.all;
-    put_characters(&t, s, s->to, s->n);
-    put_checked(&t, ' '); /* behind the last one nothing may be missing */
+    append_characters(&t, s, s->to, s->n);
+    append_checked(&t, ' '); /* a dummy unit detects a trailing CR or high surrogate */
     t.n -= 2;
     if (CS_GUARD("digest-script-text") && t.wrong)
-        return odd(err, s->mark, "not all machines would read its text in the same way");
+        return malformed(err, s->mark, "not all machines would read its text in the same way");
     if (s->kind->host) {
-        put(&t, before & 0xffff);
-        put(&t, before >> 16);
+        append_unit(&t, before & 0xffff);
+        append_unit(&t, before >> 16);
     }
     second_put(h, SECOND_IMAGE, t.buffer, t.n);
     return CS_OK;
@@ -240,14 +252,14 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
     while (strcmp(kinds[kind].name, w->items[item].format) != 0)
         kind++;
     CS_TRY(read_script(&kinds[kind], f, &s, err));
-    CS_TRY(put_script(&s, h, err));
+    CS_TRY(hash_script(&s, h, err));
     second_put(h, SECOND_CONTENT, s.p, s.from);
     second_put(h, SECOND_CONTENT, s.p + s.to, s.n - s.to);
     second_put(h, SECOND_FILE, s.p, s.n);
     return CS_OK;
 }
 
-static bool is_whole(const struct cs_buf *der)
+static bool is_single_der_value(const struct cs_buf *der)
 {
     const unsigned char *p = der->ptr;
     long n = 0;
@@ -257,12 +269,12 @@ static bool is_whole(const struct cs_buf *der)
     return (rc & 0x81) == 0 && p + n == der->ptr + der->len;
 }
 
-/* A new signature is written in one way: lines of 64 characters. */
+/* Checks that a new signature has the canonical form, with lines of 64 characters. */
 static enum cs_rc derived_of(const struct kind *kind, const struct cs_part *f, struct cs_err *err)
 {
     CS_CLEANUP(script_done) struct script s = {.n = 0};
-    CS_AUTO_BUF der = CS_BUF_INIT(MOST_SIGNATURE);
-    CS_AUTO_BUF want = CS_BUF_INIT(2 * MOST_SIGNATURE);
+    CS_AUTO_BUF der = CS_BUF_INIT(MAX_SIGNATURE);
+    CS_AUTO_BUF want = CS_BUF_INIT(2 * MAX_SIGNATURE);
     CS_TRY(read_script(kind, f, &s, err));
     if (s.block == NULL || !read_block(&s, &der))
         return cs_err_code(err, CS_DENIED, "digest.changed", "it has no signature");
@@ -274,7 +286,8 @@ static enum cs_rc derived_of(const struct kind *kind, const struct cs_part *f, s
         CS_TRY(cs_buf_addf(&want, err, "%s%.64s%s\r\n", kind->line, p, kind->line_end));
     CS_TRY(cs_buf_addf(&want, err, "%s\r\n", kind->last));
     return !CS_GUARD("digest-script-lines") ||
-                   (is_whole(&der) && cs_bytes_eq(cs_buf_view(&want), cs_bytes_str(s.block)))
+                   (is_single_der_value(&der) &&
+                    cs_bytes_eq(cs_buf_view(&want), cs_bytes_str(s.block)))
                ? CS_OK
                : cs_err_code(err, CS_DENIED, "digest.changed",
                              "its signature is written in another way than ours");
@@ -284,7 +297,7 @@ static enum cs_rc signatures_of(const struct kind *kind, const struct cs_part *f
                                 struct second_list *out, struct cs_err *err)
 {
     CS_CLEANUP(script_done) struct script s = {.n = 0};
-    CS_AUTO_BUF der = CS_BUF_INIT(MOST_SIGNATURE);
+    CS_AUTO_BUF der = CS_BUF_INIT(MAX_SIGNATURE);
     CS_TRY(read_script(kind, f, &s, err));
     return s.block != NULL && read_block(&s, &der) ? second_list_add(out, der.ptr, der.len, err)
                                                    : CS_OK;
@@ -295,10 +308,11 @@ static bool is_script(const struct kind *kind, const struct cs_part *f, bool has
     CS_CLEANUP(script_done) struct script s = {.n = 0};
     const struct second_hashes none = {.n = 0};
     return read_script(kind, f, &s, NULL) == CS_OK && (s.block != NULL) == has_signature &&
-           put_script(&s, &none, NULL) == CS_OK;
+           hash_script(&s, &none, NULL) == CS_OK;
 }
 
-/* The interface tells a function nothing of the format that it is called for: each has its own. */
+/* The callbacks of struct second_format do not receive their format, so each script format needs
+ * its own wrappers. */
 #define SCRIPT(id, number, format_name)                                                            \
     static enum cs_rc id##_derived(const struct cs_part *f, struct cs_err *err)                    \
     {                                                                                              \

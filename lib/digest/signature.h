@@ -1,5 +1,6 @@
-/* Signatures that a request made, each checked as a stranger would: digest, signature, certificate,
- * timestamp. Inside lib/digest only. SPDX-License-Identifier: Apache-2.0 */
+/* Verifies the signatures that a signing request produced, as a third party would: digest,
+ * signature value, certificate and timestamp. Internal to lib/digest.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "pe.h"
 
@@ -7,42 +8,49 @@
 #include <openssl/pkcs7.h>
 #include <openssl/x509.h>
 
-/* All here: CS_DENIED with the codes of cs_second_verify. *ms: when it was timestamped; it stays as
- * it is when nobody asked for that. */
+/* Unless noted otherwise, the functions here return CS_DENIED with the error codes of
+ * cs_second_verify() when a check fails. 'want' describes the expected signature. If
+ * want->timestamp is set, *ms receives the time of the timestamp. Otherwise *ms is unchanged,
+ * except that the raw and OpenPGP checks set it to 0. */
 
-/* The one that is new in a file of that format. */
+/* Verifies 'l', the new Authenticode signature in a file of the given format. */
 enum cs_rc second_authenticode_check(const struct second_format *format,
                                      const struct second_listed *l,
                                      const struct cs_second_signature *want, int64_t *ms,
                                      struct cs_err *err) CS_MUST_CHECK;
 
-/* Files beside an item, one function a directive; that want->digest is the item's was checked. The
- * file is read to its last byte. */
+/* These three functions verify a detached signature, one for each directive. 'file' is the
+ * signature file, and every byte of it is checked. The caller has already checked that want->digest
+ * is the digest of the signed item. */
 enum cs_rc second_cms_check(struct cs_bytes file, const struct cs_second_signature *want,
                             int64_t *ms, struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc second_raw_check(struct cs_bytes file, const struct cs_second_signature *want,
                             int64_t *ms, struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc second_openpgp_check(struct cs_bytes file, const struct cs_second_signature *want,
                                 int64_t *ms, struct cs_err *err) CS_MUST_CHECK;
-/* What an OpenPGP signature hashes behind the item: its own words, and how long they are. */
+/* Appends to 'out' the bytes that an OpenPGP signature hashes after the signed data: its own hashed
+ * fields and a trailer with their length. */
 enum cs_rc second_openpgp_suffix(struct cs_bytes file, struct cs_buf *out,
                                  struct cs_err *err) CS_MUST_CHECK;
 
-/* Signed data with one signer, over a message of this digest; every byte of it is accounted for.
- * 'timestamp' is the attribute's object id. */
+/* Verifies SignedData that has one signer and signs a message with the given digest. It also
+ * rejects any unexpected data in the fields that the signature does not cover. 'timestamp' is the
+ * OID of the timestamp attribute. */
 enum cs_rc second_signed_check(PKCS7 *p7, struct cs_bytes digest, const char *timestamp,
                                const struct cs_second_signature *want, int64_t *ms,
                                struct cs_err *err) CS_MUST_CHECK;
-/* A TimeStampToken over this signature value. */
+/* Verifies that 'der' is a signed TimeStampToken for the signature value 'value', and stores its
+ * time in *ms. It does not check whether the TSA is trusted. */
 enum cs_rc second_stamp_check(const ASN1_STRING *der, struct cs_bytes value, int64_t *ms,
                               struct cs_err *err) CS_MUST_CHECK;
-/* The signature value is the one that keyd made. */
+/* Checks that 'value' is the signature value that keyd produced, if want->value_sha256 is set. */
 enum cs_rc second_value_check(const struct cs_second_signature *want, struct cs_bytes value,
                               struct cs_err *err) CS_MUST_CHECK;
-/* The value is the leaf's signature of want->digest. */
+/* Verifies that 'value' is a signature of want->digest by the key of want->leaf. */
 enum cs_rc second_key_check(const struct cs_second_signature *want, struct cs_bytes value,
                             struct cs_err *err) CS_MUST_CHECK;
 
-/* What stands between "-----BEGIN label-----" and its end, in lines of 64 characters; with
- * OpenPGP's blank line and checksum if 'sum'. false: it is written in any other way. */
+/* Decodes the base64 between "-----BEGIN label-----" and the END line into 'out'. Lines must have
+ * 64 characters. If 'sum' is set, OpenPGP's blank line and checksum are required. Returns false if
+ * the text is formatted in any other way. */
 bool second_armor_read(struct cs_bytes text, const char *label, bool sum, struct cs_buf *out);

@@ -1,6 +1,6 @@
-/* What is checked of signed data, whatever it is over and wherever it stands. RFC 2315, 9; RFC
- * 5652,
- * 5. SPDX-License-Identifier: Apache-2.0 */
+/* Implements the checks that apply to all SignedData, embedded or detached. See RFC 2315, section
+ * 9, and RFC 5652, section 5.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "signature.h"
 
 #include "base/guard.h"
@@ -26,14 +26,14 @@ static bool is_pss(const struct cs_second_signature *want, EVP_PKEY *key)
            EVP_PKEY_get_base_id(key) == EVP_PKEY_RSA;
 }
 
-/* A salt of the digest's length, and MGF1 with the same digest. */
+/* PSS uses a salt as long as the digest, and MGF1 with the same hash algorithm. */
 static bool set_padding(EVP_PKEY_CTX *ctx, bool pss)
 {
     return !pss || (EVP_PKEY_CTX_set_rsa_padding(ctx, RSA_PKCS1_PSS_PADDING) == 1 &&
                     EVP_PKEY_CTX_set_rsa_pss_saltlen(ctx, RSA_PSS_SALTLEN_DIGEST) == 1);
 }
 
-/* The attributes are signed as a SET, in the order in which they stand. */
+/* The attributes are signed as a SET, in the order in which they are stored. */
 static bool signs_attributes(const PKCS7_SIGNER_INFO *si, const struct cs_second_signature *want,
                              EVP_PKEY *key)
 {
@@ -155,7 +155,7 @@ static bool is_listed(const struct cs_second_signature *want, const X509 *x)
     return found;
 }
 
-static bool came_before(const STACK_OF(X509) * certificates, int i)
+static bool is_duplicate(const STACK_OF(X509) * certificates, int i)
 {
     for (int k = 0; k < i; k++) {
         if (X509_cmp(sk_X509_value(certificates, i), sk_X509_value(certificates, k)) == 0)
@@ -164,7 +164,7 @@ static bool came_before(const STACK_OF(X509) * certificates, int i)
     return false;
 }
 
-/* The leaf, and those that lead from it to a root, once each. */
+/* Checks that the certificates are only the leaf and its chain to a root, without duplicates. */
 static enum cs_rc check_chain(const STACK_OF(X509) * certificates,
                               const struct cs_second_signature *want, const X509 *leaf,
                               struct cs_err *err)
@@ -175,7 +175,7 @@ static enum cs_rc check_chain(const STACK_OF(X509) * certificates,
         X509 *x = sk_X509_value(certificates, i);
         const bool belongs = x == leaf || (want->chain != NULL ? is_listed(want, x)
                                                                : issued_one_of(certificates, x));
-        stray = !belongs || came_before(certificates, i);
+        stray = !belongs || is_duplicate(certificates, i);
     }
     ERR_clear_error();
     return CS_GUARD("digest-signature-chain") && stray
@@ -185,10 +185,10 @@ static enum cs_rc check_chain(const STACK_OF(X509) * certificates,
                : CS_OK;
 }
 
-/* ---- what nobody has signed ---- */
+/* ---- fields that the signature does not cover ---- */
 
-/* An algorithm with nothing in it but its name. */
-static bool is_plain(const X509_ALGOR *a)
+/* Returns whether an algorithm identifier has absent or NULL parameters. */
+static bool has_no_parameters(const X509_ALGOR *a)
 {
     const int type = a->parameter == NULL ? V_ASN1_UNDEF : a->parameter->type;
     return type == V_ASN1_UNDEF || type == V_ASN1_NULL;
@@ -196,11 +196,11 @@ static bool is_plain(const X509_ALGOR *a)
 
 static bool is_digest(const X509_ALGOR *a, const EVP_MD *md)
 {
-    return a != NULL && is_plain(a) && OBJ_obj2nid(a->algorithm) == EVP_MD_get_type(md);
+    return a != NULL && has_no_parameters(a) && OBJ_obj2nid(a->algorithm) == EVP_MD_get_type(md);
 }
 
-/* RSASSA-PSS-params (RFC 4055, 3.1) as set_padding has them. */
-static bool right_pss(const X509_ALGOR *a, const EVP_MD *md)
+/* Checks that the RSASSA-PSS-params (RFC 4055, 3.1) match what set_padding() uses. */
+static bool valid_pss_params(const X509_ALGOR *a, const EVP_MD *md)
 {
     RSA_PSS_PARAMS *p =
         a->parameter == NULL
@@ -219,7 +219,7 @@ static bool right_pss(const X509_ALGOR *a, const EVP_MD *md)
     return right;
 }
 
-static bool right_algorithm(const X509_ALGOR *a, const struct cs_second_signature *want,
+static bool valid_algorithm(const X509_ALGOR *a, const struct cs_second_signature *want,
                             EVP_PKEY *key)
 {
     const EVP_MD *md = EVP_get_digestbyname(want->algorithm);
@@ -227,22 +227,22 @@ static bool right_algorithm(const X509_ALGOR *a, const struct cs_second_signatur
     const int type = EVP_PKEY_get_base_id(key);
     int both = NID_undef;
     if (is_pss(want, key))
-        return have == NID_rsassaPss && right_pss(a, md);
-    return is_plain(a) &&
+        return have == NID_rsassaPss && valid_pss_params(a, md);
+    return has_no_parameters(a) &&
            ((type == EVP_PKEY_RSA && have == NID_rsaEncryption) ||
             (OBJ_find_sigid_by_algs(&both, EVP_MD_get_type(md), type) == 1 && have == both));
 }
 
-/* Fields that no signature is over: each has the one value that the rest leaves it. */
-static bool nothing_else(const PKCS7 *p7, const PKCS7_SIGNER_INFO *si,
-                         const struct cs_second_signature *want, EVP_PKEY *key)
+/* Checks that each field that the signature does not cover has its only permitted value. */
+static bool valid_unsigned_fields(const PKCS7 *p7, const PKCS7_SIGNER_INFO *si,
+                                  const struct cs_second_signature *want, EVP_PKEY *key)
 {
     const PKCS7_SIGNED *s = p7->d.sign;
     const EVP_MD *md = EVP_get_digestbyname(want->algorithm);
     return ASN1_INTEGER_get(s->version) == 1 && ASN1_INTEGER_get(si->version) == 1 &&
            sk_X509_ALGOR_num(s->md_algs) == 1 &&
            is_digest(sk_X509_ALGOR_value(s->md_algs, 0), md) && is_digest(si->digest_alg, md) &&
-           right_algorithm(si->digest_enc_alg, want, key) && sk_X509_CRL_num(s->crl) <= 0;
+           valid_algorithm(si->digest_enc_alg, want, key) && sk_X509_CRL_num(s->crl) <= 0;
 }
 
 static const ASN1_TYPE *only_value(const STACK_OF(X509_ATTRIBUTE) * attributes, const char *oid)
@@ -255,7 +255,7 @@ static const ASN1_TYPE *only_value(const STACK_OF(X509_ATTRIBUTE) * attributes, 
     return t != NULL && t->type == V_ASN1_SEQUENCE ? t : NULL;
 }
 
-/* One timestamp if it is wanted, and nothing beside it. */
+/* Checks the unsigned attributes: one timestamp if it is expected, and nothing else. */
 static enum cs_rc check_unsigned(const PKCS7_SIGNER_INFO *si, const char *oid,
                                  const struct cs_second_signature *want, int64_t *ms,
                                  struct cs_err *err)
@@ -281,7 +281,7 @@ enum cs_rc second_signed_check(PKCS7 *p7, struct cs_bytes digest, const char *ti
     CS_TRY(check_signer(si, digest, want, key, err));
     CS_TRY(second_value_check(want, cs_bytes(si->enc_digest->data, (size_t)si->enc_digest->length),
                               err));
-    if (CS_GUARD("digest-signature-rest") && !nothing_else(p7, si, want, key))
+    if (CS_GUARD("digest-signature-rest") && !valid_unsigned_fields(p7, si, want, key))
         return refuse(err, "digest.signature", "there are bytes in it that belong to nothing");
     CS_TRY(check_chain(p7->d.sign->cert, want, leaf, err));
     return check_unsigned(si, timestamp, want, ms, err);

@@ -1,4 +1,4 @@
-/* Sorts indices by what they stand for; see walk.h.
+/* Sorts arrays of indexes and compares byte strings; see walk.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "walk.h"
 

@@ -1,4 +1,4 @@
-/* Checks a timestamp that stands beside a signature (RFC 3161).
+/* Verifies the RFC 3161 timestamp token that is attached to a signature.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "signature.h"
 
@@ -29,7 +29,8 @@ static void info_done(TS_TST_INFO **info)
     TS_TST_INFO_free(*info);
 }
 
-/* By the CMS reader: the PKCS #7 one refuses tokens that carry other certificates than X.509. */
+/* Uses OpenSSL's CMS parser, because the PKCS #7 parser rejects tokens that carry certificates
+ * other than X.509. */
 static CMS_ContentInfo *parse(const struct second_apart *a)
 {
     const unsigned char *p = a->rest;
@@ -51,7 +52,7 @@ static TS_TST_INFO *info_of(CMS_ContentInfo *token)
 }
 
 /* The imprint is the hash of the signature value (RFC 3161, 2.4.2). */
-static bool right_imprint(TS_TST_INFO *info, struct cs_bytes value)
+static bool imprint_matches(TS_TST_INFO *info, struct cs_bytes value)
 {
     TS_MSG_IMPRINT *imprint = TS_TST_INFO_get_msg_imprint(info);
     const EVP_MD *md = EVP_get_digestbyobj(TS_MSG_IMPRINT_get_algo(imprint)->algorithm);
@@ -62,8 +63,8 @@ static bool right_imprint(TS_TST_INFO *info, struct cs_bytes value)
            (size_t)have->length == n && memcmp(have->data, digest, n) == 0;
 }
 
-/* The signed attribute that names the signer's certificate by its hash (RFC 5035): so another one,
- * for the same key, cannot take its place. */
+/* Checks the signed attribute that identifies the signer's certificate by its hash (RFC 5035). It
+ * prevents the substitution of another certificate for the same key. */
 static bool names_signer(CMS_SignerInfo *si)
 {
     ASN1_STRING *one = CMS_signed_get0_data_by_OBJ(
@@ -87,8 +88,9 @@ static bool names_signer(CMS_SignerInfo *si)
     return named;
 }
 
-/* Somebody signed it whose certificate is in it. Whether he is one of the configured authorities
- * was checked when it was fetched, and is for whoever verifies the file. */
+/* Checks that a certificate in the token signed it. Trust is not checked here: the signer checked
+ * the TSA against its configuration when it fetched the token, and verifiers of the file apply
+ * their own trust. */
 static bool is_signed(CMS_ContentInfo *token, STACK_OF(X509) * certificates)
 {
     const unsigned flags = CMS_NO_SIGNER_CERT_VERIFY | CMS_BINARY;
@@ -97,15 +99,15 @@ static bool is_signed(CMS_ContentInfo *token, STACK_OF(X509) * certificates)
            sk_CMS_SignerInfo_num(signers) == 1 && names_signer(sk_CMS_SignerInfo_value(signers, 0));
 }
 
-static enum cs_rc check(const struct second_apart *a, struct cs_bytes value, int64_t *ms,
-                        struct cs_err *err)
+static enum cs_rc check_token(const struct second_apart *a, struct cs_bytes value, int64_t *ms,
+                              struct cs_err *err)
 {
     CS_CLEANUP(token_done) CMS_ContentInfo *token = parse(a);
     CS_CLEANUP(info_done) TS_TST_INFO *info = token == NULL ? NULL : info_of(token);
     struct tm tm;
     if (token == NULL || info == NULL || ASN1_TIME_to_tm(TS_TST_INFO_get_time(info), &tm) != 1)
         return refuse(err, "its timestamp cannot be read");
-    if (CS_GUARD("digest-stamp-imprint") && !right_imprint(info, value))
+    if (CS_GUARD("digest-stamp-imprint") && !imprint_matches(info, value))
         return refuse(err, "its timestamp is of another signature");
     if (CS_GUARD("digest-stamp-signature") && !is_signed(token, a->certificates))
         return refuse(err, "nobody has signed its timestamp");
@@ -120,5 +122,5 @@ enum cs_rc second_stamp_check(const ASN1_STRING *der, struct cs_bytes value, int
     CS_CLEANUP(second_apart_done) struct second_apart a;
     if (!second_apart_read(&p, (size_t)ASN1_STRING_length(der), &a))
         return refuse(err, "its timestamp cannot be read");
-    return check(&a, value, ms, err);
+    return check_token(&a, value, ms, err);
 }

@@ -1,4 +1,4 @@
-/* Takes one file out of a ZIP archive, no larger than the archive says; see zip.h.
+/* Extracts one file from a ZIP archive, never beyond its declared size; see zip.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
@@ -7,17 +7,17 @@
 
 #include <zlib.h>
 
-static enum cs_rc odd(struct cs_err *err, const char *what)
+static enum cs_rc malformed(struct cs_err *err, const char *what)
 {
     return cs_err_code(err, CS_INVALID, "digest.zip", "%s", what);
 }
 
-/* A raw deflate stream on its way from the archive to the room. */
+/* The state of inflating a raw deflate stream from the archive into the spool. */
 struct unpack {
     z_stream z;
-    struct cs_part from; /* the packed bytes */
-    uint64_t at;         /* up to here they were given to zlib */
-    uint64_t size;       /* that may come out */
+    struct cs_part from; /* the compressed bytes */
+    uint64_t at;         /* number of them passed to zlib */
+    uint64_t size;       /* the declared uncompressed size */
     uint64_t done;
     uint32_t crc;
     struct cs_spool *room;
@@ -45,8 +45,8 @@ static enum cs_rc refill(struct unpack *u, struct cs_err *err)
     return CS_OK;
 }
 
-/* One buffer full; *status is zlib's. */
-static enum cs_rc step(struct unpack *u, int *status, struct cs_err *err)
+/* Inflates up to one output buffer, and stores zlib's return code in *status. */
+static enum cs_rc inflate_chunk(struct unpack *u, int *status, struct cs_err *err)
 {
     CS_TRY(refill(u, err));
     u->z.next_out = u->out;
@@ -54,9 +54,9 @@ static enum cs_rc step(struct unpack *u, int *status, struct cs_err *err)
     *status = inflate(&u->z, Z_NO_FLUSH);
     const size_t n = SECOND_CHUNK - u->z.avail_out;
     if (*status != Z_OK && *status != Z_STREAM_END)
-        return odd(err, "its packed bytes are damaged, or end too early");
+        return malformed(err, "its packed bytes are damaged, or end too early");
     if (CS_GUARD("digest-unpack-size") && n > u->size - u->done)
-        return odd(err, "more is in it than the archive says");
+        return malformed(err, "more is in it than the archive says");
     u->done += n;
     u->crc = (uint32_t)crc32(u->crc, u->out, (uInt)n);
     return cs_spool_add(u->room, u->out, n, err);
@@ -66,14 +66,14 @@ static enum cs_rc inflate_all(struct unpack *u, struct cs_err *err)
 {
     int status = Z_OK;
     while (status != Z_STREAM_END)
-        CS_TRY(step(u, &status, err));
+        CS_TRY(inflate_chunk(u, &status, err));
     if (CS_GUARD("digest-unpack-rest") && (u->z.avail_in != 0 || u->at != u->from.size))
-        return odd(err, "bytes behind its packed ones belong to nothing");
-    return u->done == u->size ? CS_OK : odd(err, "less is in it than the archive says");
+        return malformed(err, "bytes behind its packed ones belong to nothing");
+    return u->done == u->size ? CS_OK : malformed(err, "less is in it than the archive says");
 }
 
-static enum cs_rc inflated(const struct cs_part *from, const struct second_entry *e,
-                           struct cs_spool *room, uint32_t *crc, struct cs_err *err)
+static enum cs_rc inflate_entry(const struct cs_part *from, const struct second_entry *e,
+                                struct cs_spool *room, uint32_t *crc, struct cs_err *err)
 {
     CS_CLEANUP(unpack_free) struct unpack *u = cs_calloc(1, sizeof(*u));
     if (u == NULL || inflateInit2(&u->z, -MAX_WBITS) != Z_OK)
@@ -86,7 +86,7 @@ static enum cs_rc inflated(const struct cs_part *from, const struct second_entry
     return CS_OK;
 }
 
-static enum cs_rc stored(const struct cs_part *from, uint32_t *crc, struct cs_err *err)
+static enum cs_rc crc_of_stored(const struct cs_part *from, uint32_t *crc, struct cs_err *err)
 {
     CS_CLEANUP(cs_free_voidp) uint8_t *p = cs_calloc(1, SECOND_CHUNK);
     if (p == NULL)
@@ -107,18 +107,18 @@ enum cs_rc second_zip_file(const struct second_zip *z, const struct second_entry
     struct cs_part plain = from;
     uint32_t crc = 0;
     if ((e->flags & ZIP_ENCRYPTED) != 0)
-        return odd(err, "it is encrypted: nobody can look into it");
+        return malformed(err, "it is encrypted: nobody can look into it");
     if (e->method == ZIP_DEFLATED) {
         const uint64_t end = room->end;
-        CS_TRY(inflated(&from, e, room, &crc, err));
+        CS_TRY(inflate_entry(&from, e, room, &crc, err));
         plain = cs_spool_since(room, end);
     } else if (e->method == ZIP_STORED && e->packed == e->size) {
-        CS_TRY(stored(&from, &crc, err));
+        CS_TRY(crc_of_stored(&from, &crc, err));
     } else {
-        return odd(err, "it is packed in another way than deflate: pack it anew");
+        return malformed(err, "it is packed in another way than deflate: pack it anew");
     }
     if (CS_GUARD("digest-unpack-crc") && crc != e->crc)
-        return odd(err, "its checksum is wrong: the archive is damaged");
+        return malformed(err, "its checksum is wrong: the archive is damaged");
     *out = plain;
     return CS_OK;
 }

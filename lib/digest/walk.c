@@ -1,4 +1,4 @@
-/* Walks through an artifact, once, and takes the digests of what is in it; see walk.h.
+/* Walks an artifact in one pass and computes the digests of its items; see walk.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "walk.h"
 
@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-enum { SHOWN = 200 }; /* bytes of a name */
+enum { SHOWN = 200 }; /* bytes of a name shown in an error */
 
 static enum cs_rc file_content(struct second_walk *w, size_t item, const struct cs_part *f,
                                const struct second_hashes *h, struct cs_err *err)
@@ -70,8 +70,9 @@ enum cs_rc second_named(enum cs_rc rc, struct cs_bytes name, struct cs_err *err)
 {
     CS_AUTO_BUF shown = CS_BUF_INIT(SHOWN);
     cs_ignore(cs_text_show(&shown, (const char *)name.ptr, name.len, NULL),
-              "what does not fit is left out");
-    cs_ignore(cs_err_wrap(err, "%.*s", (int)shown.len, (const char *)shown.ptr), "it is rc");
+              "a long name is truncated");
+    cs_ignore(cs_err_wrap(err, "%.*s", (int)shown.len, (const char *)shown.ptr),
+              "the caller's rc is returned");
     return rc;
 }
 
@@ -93,7 +94,7 @@ struct second_wanted second_want_end(struct second_want *want, struct cs_bytes s
     return out;
 }
 
-static enum cs_rc next(struct second_want *want, const char *name, struct cs_err *err)
+static enum cs_rc append_list_hash(struct second_want *want, const char *name, struct cs_err *err)
 {
     const size_t n = strlen(name);
     unsigned size = (unsigned)EVP_MD_CTX_get_size(want->ctx);
@@ -116,7 +117,7 @@ enum cs_rc second_want_next(const struct second_walk *w, size_t item, const char
     const struct second_stretch wanted = second_walk_wants(w, item);
     for (size_t i = 0; i < wanted.n; i++) {
         if (!w->wants[wanted.at[i]].plain)
-            CS_TRY(next(&w->wants[wanted.at[i]], name, err));
+            CS_TRY(append_list_hash(&w->wants[wanted.at[i]], name, err));
     }
     return CS_OK;
 }
@@ -130,7 +131,8 @@ void second_wants_free(struct second_want *wants, size_t n)
     cs_free(wants);
 }
 
-/* The first two are the walk's own: of the file, and C. The others are their wants'. */
+/* Frees only the first two digests, the file hash and the content digest. The others belong to
+ * their struct second_want. */
 static void hashes_done(struct second_hashes *h)
 {
     for (size_t i = 0; h->at != NULL && i < 2; i++)
@@ -237,7 +239,7 @@ static int by_place(const void *items, uint32_t a, uint32_t b)
     const struct cs_second_item *x = &((const struct cs_second_item *)items)[a];
     const struct cs_second_item *y = &((const struct cs_second_item *)items)[b];
     const int c = x->in != y->in ? (x->in < y->in ? -1 : 1) : second_compare(x->name, y->name);
-    return c != 0 ? c : a < b ? -1 : a > b; /* as they were given */
+    return c != 0 ? c : a < b ? -1 : a > b; /* keeps the sort stable */
 }
 
 static int by_item(const void *wants, uint32_t a, uint32_t b)
@@ -246,9 +248,9 @@ static int by_item(const void *wants, uint32_t a, uint32_t b)
     return w[a].item != w[b].item ? (w[a].item < w[b].item ? -1 : 1) : a < b ? -1 : a > b;
 }
 
-/* The first place from which on key(w, place) is at least 'least'. */
-static size_t first_of(const struct second_walk *w, size_t n,
-                       size_t (*key)(const struct second_walk *w, size_t place), size_t least)
+/* Returns the first position below n whose key is at least 'least', or n, by binary search. */
+static size_t lower_bound(const struct second_walk *w, size_t n,
+                          size_t (*key)(const struct second_walk *w, size_t place), size_t least)
 {
     size_t from = 0;
     while (from < n) {
@@ -273,16 +275,16 @@ static size_t wanted_at(const struct second_walk *w, size_t place)
 
 struct second_stretch second_walk_children(const struct second_walk *w, size_t item)
 {
-    const size_t from = first_of(w, w->n - 1, container_at, item);
+    const size_t from = lower_bound(w, w->n - 1, container_at, item);
     return (struct second_stretch){.at = w->order + from,
-                                   .n = first_of(w, w->n - 1, container_at, item + 1) - from};
+                                   .n = lower_bound(w, w->n - 1, container_at, item + 1) - from};
 }
 
 struct second_stretch second_walk_wants(const struct second_walk *w, size_t item)
 {
-    const size_t from = first_of(w, w->n_wants, wanted_at, item);
+    const size_t from = lower_bound(w, w->n_wants, wanted_at, item);
     return (struct second_stretch){.at = w->wanted + from,
-                                   .n = first_of(w, w->n_wants, wanted_at, item + 1) - from};
+                                   .n = lower_bound(w, w->n_wants, wanted_at, item + 1) - from};
 }
 
 static enum cs_rc prepare(struct second_walk *w, struct cs_err *err)
@@ -339,7 +341,8 @@ static void reading_done(struct reading *r)
     cs_free(r->out);
 }
 
-static enum cs_rc see(void *ctx, size_t item, const struct cs_part *f, struct cs_err *err)
+static enum cs_rc finish_item_digest(void *ctx, size_t item, const struct cs_part *f,
+                                     struct cs_err *err)
 {
     const struct reading *r = ctx;
     const struct second_stretch wanted = second_walk_wants(&r->walk, item);
@@ -377,7 +380,7 @@ enum cs_rc cs_second_read(const struct cs_part *f, const struct cs_second_item *
                                   .room = room,
                                   .out = r.out,
                                   .said = r.walk.said,
-                                  .seen = see,
+                                  .seen = finish_item_digest,
                                   .ctx = &r};
     CS_TRY(second_walk(&r.walk, f, err));
     memcpy(out, r.out, n * sizeof(*out));

@@ -1,4 +1,5 @@
-/* The walk through an artifact, and the table of formats that it goes by. Inside lib/digest only.
+/* Declares the walk, which reads an artifact and computes the digests of its items, and the table
+ * of formats that drives it. Internal to lib/digest.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
@@ -6,48 +7,56 @@
 
 #include <openssl/evp.h>
 
+/* An item is the artifact itself, a file in it that is signed, or a container on the path to such a
+ * file. For each item the walk starts several digests at once: the SHA-256 of the whole file, the
+ * content digest C (see RULES.md), and any digests that the caller requested. The format's
+ * 'content' function then passes each range of bytes to the digests that cover it. A container
+ * format calls second_walk_entry() for each item in it, so the walk is recursive. */
+
 enum {
+    /* Size of a read buffer. */
     SECOND_CHUNK = 1 << 16,
-    SECOND_DEPTH = 21,            /* containers in containers; an installer is two */
-    SECOND_DIRECTORIES = 32 << 20 /* bytes of all directories that are open at a time */
+    SECOND_DEPTH = 21,            /* nesting limit; an installer and its cabinet are two levels */
+    SECOND_DIRECTORIES = 32 << 20 /* byte limit for all container directories open at once */
 };
 #define SECOND_NONE UINT32_MAX /* no item */
 
-/* What bytes are for; a byte may be for several. */
+/* Flags that select the digests that a range of bytes goes into. They can be combined. */
 enum {
-    SECOND_FILE = 1,    /* all bytes, in their order */
-    SECOND_CONTENT = 2, /* what signing never changes */
-    SECOND_IMAGE = 4,   /* what a signature in the file is over */
+    SECOND_FILE = 1,    /* the whole file, in order */
+    SECOND_CONTENT = 2, /* the content, which signing never changes */
+    SECOND_IMAGE = 4,   /* the bytes that an embedded signature covers */
     SECOND_ALL = 7
 };
-/* The digests of one item while it is read. */
+/* The n running digests of the item being read. */
 struct second_hashes {
     EVP_MD_CTX **at;
-    uint8_t *takes; /* of each, what it takes */
+    uint8_t *takes; /* for each digest, the flag that selects it */
     size_t n;
     uint8_t *chunk;
 };
 
-/* A digest that somebody wants of an item. Once that was read he ends it, with what else was
- * hashed behind it. */
+/* A digest that the caller requests for an item. The walk computes it, and the caller finishes it
+ * with second_want_end() after the item has been read. */
 struct second_want {
     uint32_t item;
-    bool plain; /* of all bytes, not of what a signature in the file is over */
+    bool plain; /* hash the whole file, not the bytes that an embedded signature covers */
     const char *algorithm;
     EVP_MD_CTX *ctx;
-    struct second_wanted *list; /* that its format has made of it; NULL: none */
+    struct second_wanted *list; /* the list of hashes built by second_want_next(), or NULL */
 };
+/* A finished digest, or a list of named hashes, of n bytes. */
 struct second_wanted {
     uint8_t at[CS_SECOND_IMAGE_MAX];
     size_t n;
 };
 
-/* What an installer's tables say of a file in it: its size; its hash, in four numbers. */
+/* The values that one installer table records for a file: its size, or its hash as four numbers. */
 struct second_said {
-    uint32_t n; /* 0: nothing */
+    uint32_t n; /* number of values; 0 if the table has no row for the file */
     uint32_t at[4];
 };
-/* And what would be right. */
+/* A file's values in the File and MsiFileHash tables, and its actual size and MD5 hash. */
 struct second_facts {
     struct second_said of[2];
     uint32_t size;
@@ -55,111 +64,125 @@ struct second_facts {
 };
 
 struct second_walk;
+/* Hashes 'suffix', finishes the digest and frees its state. If the format built a list of hashes,
+ * returns that list instead. The result has length 0 on failure. */
 struct second_wanted second_want_end(struct second_want *want, struct cs_bytes suffix);
-/* For signatures that are over a list of hashes: ends the one that SECOND_IMAGE bytes went into so
- * far, adds it to the list behind its name, and begins the next. */
+/* Supports signatures that cover a list of hashes (app packages). For each requested SECOND_IMAGE
+ * digest of the item, finishes the current hash, appends 'name' and the hash to the list, and
+ * starts a new hash. */
 enum cs_rc second_want_next(const struct second_walk *w, size_t item, const char *name,
                             struct cs_err *err) CS_MUST_CHECK;
-/* Of an array: also those that nobody ended. */
+/* Frees an array of n requests, including those that were never finished. */
 void second_wants_free(struct second_want *wants, size_t n);
 
+/* The input, output and state of one walk. */
 struct second_walk {
     const struct cs_second_item *items;
     size_t n;
-    size_t counted; /* items behind these are outputs: they stand last and are no content */
+    size_t counted; /* items from this index on are outputs: stored last, and not content */
     struct second_want *wants;
     size_t n_wants;
+    /* Scratch space for extracted files; may be NULL if no container is opened. */
     struct cs_spool *room;
-    struct cs_second_digest *out; /* all but the image */
-    struct second_facts *said;    /* of each item, if it is in an installer */
-    /* Called with each item when its digests are known, the innermost first; may be NULL. */
+    struct cs_second_digest *out; /* results by item; the walk fills in all but 'image' */
+    struct second_facts *said;    /* by item; filled in for files in an installer */
+    /* Called for each item once its digests are known, innermost first. May be NULL. */
     enum cs_rc (*seen)(void *ctx, size_t item, const struct cs_part *f, struct cs_err *err);
     void *ctx;
-    const struct second_format *other; /* of items that name none; NULL: each names one */
-    /* The walk's own. */
-    uint32_t *order;  /* items 1 to n-1 by container, then by name */
-    uint32_t *wanted; /* wants by item */
+    const struct second_format *other; /* used for items whose format is NULL; may be NULL */
+    /* The remaining members are private to the walk. */
+    uint32_t *order;  /* items 1 to n-1, sorted by container, then by name */
+    uint32_t *wanted; /* indexes into 'wants', sorted by item */
     uint8_t *chunk;
     size_t directories_left;
     unsigned depth;
 };
-/* Fill all but the walk's own and call it. */
+/* Walks the artifact 'f'. The caller first fills in the public members of 'w'. Fails like
+ * cs_second_read(), or with the error of w->seen. */
 enum cs_rc second_walk(struct second_walk *w, const struct cs_part *f,
                        struct cs_err *err) CS_MUST_CHECK;
-/* The item and what is in it. */
+/* Reads one item, whose bytes are 'f', and the items in it. */
 enum cs_rc second_walk_item(struct second_walk *w, size_t item, const struct cs_part *f,
                             struct cs_err *err) CS_MUST_CHECK;
-/* A file in a container: the item at this place in w->order, and those behind it that name the same
- * file. C is the same for all. */
+/* Reads the file 'f' of a container as the item at position 'place' of w->order, and again for each
+ * following item that names the same file. Returns CS_INVALID "digest.items" unless all of them
+ * have the same content digest. */
 enum cs_rc second_walk_entry(struct second_walk *w, uint32_t place, const struct cs_part *f,
                              struct cs_err *err) CS_MUST_CHECK;
-/* Numbers of items or wants, in a stretch of w->order or w->wanted. */
+/* A range of w->order or w->wanted: n indexes of items or of requested digests. */
 struct second_stretch {
     const uint32_t *at;
     size_t n;
 };
-/* What is in a container. */
+/* Returns the items directly in a container, sorted by name. */
 struct second_stretch second_walk_children(const struct second_walk *w, size_t item);
-/* What is wanted of an item. */
+/* Returns the digests that were requested for an item. */
 struct second_stretch second_walk_wants(const struct second_walk *w, size_t item);
 
+/* Hashes the n bytes at 'p' into the digests of 'h' that 'what' selects. */
 void second_put(const struct second_hashes *h, unsigned what, const void *p, size_t n);
-/* Bytes from 'from' up to 'to'. */
+/* Like second_hash_bytes(), for the bytes of 'f' from offset 'from' up to, but excluding, 'to'. */
 enum cs_rc second_feed(const struct second_hashes *h, unsigned what, const struct cs_part *f,
                        uint64_t from, uint64_t to, struct cs_err *err) CS_MUST_CHECK;
 
-/* Sorts numbers (indices of something) in place. */
+/* A comparison function for indexes, with its context. */
 struct second_order {
     int (*compare)(const void *ctx, uint32_t a, uint32_t b);
     const void *ctx;
 };
+/* Sorts n indexes in place. */
 void second_sort(uint32_t *at, size_t n, struct second_order by);
+/* Compares two byte strings like memcmp(). A prefix sorts before the longer string. */
 int second_compare(struct cs_bytes a, struct cs_bytes b);
 
-/* Puts a name from an archive before the error that is there, as people can read it; returns rc. */
+/* Prefixes the message in 'err' with a printable form of an entry's name. Returns rc. */
 enum cs_rc second_named(enum cs_rc rc, struct cs_bytes name, struct cs_err *err);
 
-/* Items as they are found. All in the arena. */
+/* A growing list of the items found in a container. All its memory belongs to the arena. */
 struct second_found {
     struct cs_arena *arena;
     struct cs_second_item *at;
     size_t n;
+    /* Capacity of 'at'. */
     size_t room;
 };
-/* Copies the name. */
+/* Appends a copy of 'item', including its name. Returns CS_NOMEM if the arena is full. */
 enum cs_rc second_found_add(struct second_found *to, const struct cs_second_item *item,
                             struct cs_err *err) CS_MUST_CHECK;
 
 struct second_list;
-/* One row a format: RULES.md has the same table in words. */
+/* The operations of one file format. RULES.md specifies each format. */
 struct second_format {
     const char *name;
-    bool holds;   /* other items can be in it */
-    bool image;   /* what a signature is over is a digest of its own, or of all bytes */
-    bool is_list; /* it is the trust list that a signature is over; others have
-                     SpcIndirectDataContent */
-    /* Puts every byte where it belongs. */
+    bool holds;   /* it can contain other items */
+    bool image;   /* it defines SECOND_IMAGE, either as its own digest or as all bytes */
+    bool is_list; /* the signed message is a trust list, not SpcIndirectDataContent */
+    /* Parses 'f' and passes each byte to the digests of 'h' that cover it. */
     enum cs_rc (*content)(struct second_walk *w, size_t item, const struct cs_part *f,
                           const struct second_hashes *h, struct cs_err *err);
-    /* Fields that follow from the rest, and are right once somebody has signed: CS_DENIED
-     * "digest.changed". NULL: 'content' has held them against each other. */
+    /* Checks the derived fields, which must be correct in a signed file. Returns CS_DENIED
+     * "digest.changed" if they are not. NULL if 'content' already checks them. */
     enum cs_rc (*derived)(const struct cs_part *f, struct cs_err *err);
-    /* Adds all that is in item 'in', which 'f' is: "file", or what has files of its own. For
-     * formats that have signatures and hold something. 'room' is for what stands in pieces. */
+    /* Appends everything in 'f' to 'out' as children of item 'in', either as "file" or as a
+     * container with its own children. Set only for containers that can be signed. 'room' is used
+     * to reassemble fragmented files. */
     enum cs_rc (*files)(const struct cs_part *f, size_t in, struct cs_spool *room,
                         struct second_found *out, struct cs_err *err);
-    bool always; /* 'derived' is so, too, when nothing but what is in it was signed */
-    /* What is in its signature area. NULL: it has none. */
+    bool always; /* 'derived' also applies if only files in the container were signed */
+    /* Appends the contents of the signature area to 'out'. NULL if the format has none. */
     enum cs_rc (*signatures)(const struct cs_part *f, struct second_list *out, struct cs_err *err);
-    /* Whether it can be one; for formats with signatures. */
+    /* Returns whether 'f' looks like this format. Set only for formats that can be signed. */
     bool (*is)(const struct cs_part *f);
-    /* Whether it can have been one before it was signed; NULL: then 'is' says it too. */
+    /* Returns whether 'f' could be an unsigned file of this format. NULL if 'is' also recognizes
+     * unsigned files. */
     bool (*was)(const struct cs_part *f);
 };
+/* Returns the format with this name, or NULL. */
 const struct second_format *second_format_find(const char *name);
-/* The one with signatures that this file is of; NULL: none. */
+/* Detects the signable format of 'f'. Returns NULL if there is none. */
 const struct second_format *second_format_of(const struct cs_part *f);
 
+/* The formats, each defined in its own source file. */
 extern const struct second_format second_format_appx;
 extern const struct second_format second_format_cab;
 extern const struct second_format second_format_catalog;
@@ -170,7 +193,7 @@ extern const struct second_format second_format_ps1, second_format_ps1xml, secon
     second_format_js, second_format_wsf;
 extern const struct second_format second_format_zip;
 
-/* A little-endian number of n bytes. */
+/* Returns the little-endian number in the n bytes at 'p'. */
 static inline uint64_t second_number(const uint8_t *p, unsigned n)
 {
     uint64_t v = 0;

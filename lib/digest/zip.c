@@ -1,5 +1,6 @@
-/* Reads a ZIP archive so that each of its bytes has a place; what has none is refused. APPNOTE.TXT
- * 6.3.10 (4.3: records, 4.4: fields, 4.5.3: zip64). SPDX-License-Identifier: Apache-2.0 */
+/* Parses a ZIP archive and rejects it if any byte belongs to no structure. See APPNOTE.TXT 6.3.10
+ * (4.3: records, 4.4: fields, 4.5.3: zip64).
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
 #include "base/guard.h"
@@ -14,10 +15,10 @@ enum {
     MAX_COMMENT = 0xffff,
     MAX_TAIL = MAX_COMMENT + END + LOCATOR + END64,
     MAX_LOCAL = ZIP_LOCAL + 2 * 0xffff,
-    WIDE = 1 /* the id of the zip64 field */
+    ZIP64_ID = 1 /* header ID of the zip64 extra field */
 };
 
-static enum cs_rc odd(struct cs_err *err, uint64_t at, const char *what)
+static enum cs_rc malformed(struct cs_err *err, uint64_t at, const char *what)
 {
     cs_err_code(err, CS_INVALID, "digest.zip", "%s (offset %llu)", what, (unsigned long long)at);
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
@@ -36,48 +37,50 @@ void second_zip_done(struct second_zip *z)
     *z = (struct second_zip){0};
 }
 
-/* What the records at the end say of the directory. */
+/* The location and size of the directory, according to the end records. */
 struct end {
-    uint64_t at; /* of the first of them */
+    uint64_t at; /* offset of the first end record */
     uint64_t entries;
     uint64_t size;
     uint64_t offset;
 };
 
-static bool is(const uint8_t *p, const char signature[4])
+static bool has_signature(const uint8_t *p, const char signature[4])
 {
     return memcmp(p, signature, 4) == 0;
 }
 
-/* The last end record must reach to the end of the file, and no other may: readers search for it
- * from either side. */
+/* Finds the end record. The last candidate must extend to the end of the file and no other may,
+ * because ZIP readers differ in the direction in which they search. */
 static enum cs_rc find_end(const uint8_t *tail, size_t n, uint64_t from, size_t *out,
                            struct cs_err *err)
 {
     size_t found = SIZE_MAX;
     for (size_t i = n < END ? 0 : n - END + 1; i-- > 0;) {
-        if (tail[i] != 'P' || !is(tail + i, "PK\5\6"))
+        if (tail[i] != 'P' || !has_signature(tail + i, "PK\5\6"))
             continue;
         const bool fits = i + END + second_number(tail + i + 20, 2) == n;
         if (found == SIZE_MAX && !fits)
-            return odd(err, from + i, "the archive's end record does not end the file");
+            return malformed(err, from + i, "the archive's end record does not end the file");
         if (CS_GUARD("digest-zip-one-end") && found != SIZE_MAX && fits)
-            return odd(err, from + i, "the archive has two end records");
+            return malformed(err, from + i, "the archive has two end records");
         if (found == SIZE_MAX)
             found = i;
     }
     *out = found;
-    return found != SIZE_MAX ? CS_OK : odd(err, from + n, "this is no ZIP archive: it has no end");
+    return found != SIZE_MAX ? CS_OK
+                             : malformed(err, from + n, "this is no ZIP archive: it has no end");
 }
 
-/* A field of the old record has the new one's value, or all bits set. */
+/* Returns whether a field of the classic end record equals its zip64 value or has all bits set. */
 static bool agrees(const uint8_t *old, unsigned n, uint64_t wide)
 {
     const uint64_t v = second_number(old, n);
     return v == wide || v == (n == 2 ? 0xffff : UINT32_MAX);
 }
 
-/* 'p' is the end record; the zip64 locator stands before it, and the zip64 record before that. */
+/* Reads the zip64 end record. 'p' is the classic end record, which directly follows the zip64 end
+ * record and its locator. */
 static bool read_end64(const uint8_t *p, uint64_t at, struct end *out)
 {
     const uint8_t *wide = p - LOCATOR - END64;
@@ -85,7 +88,7 @@ static bool read_end64(const uint8_t *p, uint64_t at, struct end *out)
                         .entries = second_number(wide + 32, 8),
                         .size = second_number(wide + 40, 8),
                         .offset = second_number(wide + 48, 8)};
-    return is(wide, "PK\6\6") && second_number(wide + 4, 8) == END64 - 12 &&
+    return has_signature(wide, "PK\6\6") && second_number(wide + 4, 8) == END64 - 12 &&
            second_number(wide + 16, 8) == 0 && second_number(wide + 24, 8) == out->entries &&
            second_number(p - LOCATOR + 4, 4) == 0 && second_number(p - LOCATOR + 8, 8) == out->at &&
            second_number(p - LOCATOR + 16, 4) == 1 && agrees(p + 4, 2, 0) && agrees(p + 6, 2, 0) &&
@@ -95,7 +98,7 @@ static bool read_end64(const uint8_t *p, uint64_t at, struct end *out)
 
 static enum cs_rc read_end(struct second_zip *z, struct end *out, struct cs_err *err)
 {
-    static const uint8_t versions[4] = {45, 0, 45, 0}; /* those that have zip64 */
+    static const uint8_t versions[4] = {45, 0, 45, 0}; /* 4.5, the version that introduced zip64 */
     const size_t n = z->f.size < MAX_TAIL ? (size_t)z->f.size : MAX_TAIL;
     const uint64_t from = z->f.size - n;
     size_t i = 0;
@@ -107,9 +110,10 @@ static enum cs_rc read_end(struct second_zip *z, struct end *out, struct cs_err 
     const uint8_t *p = z->tail + i;
     z->comment = cs_bytes(p + END, n - i - END);
     memcpy(z->versions, versions, sizeof(versions));
-    if (i >= LOCATOR && is(p - LOCATOR, "PK\6\7")) {
+    if (i >= LOCATOR && has_signature(p - LOCATOR, "PK\6\7")) {
         if (i < LOCATOR + END64 || !read_end64(p, from + i, out))
-            return odd(err, from + i - LOCATOR, "its zip64 end records do not fit each other");
+            return malformed(err, from + i - LOCATOR,
+                             "its zip64 end records do not fit each other");
         memcpy(z->versions, p - LOCATOR - END64 + 12, sizeof(z->versions));
         z->wide = true;
         return CS_OK;
@@ -120,10 +124,11 @@ static enum cs_rc read_end(struct second_zip *z, struct end *out, struct cs_err 
                         .offset = second_number(p + 16, 4)};
     return second_number(p + 4, 4) == 0 && second_number(p + 8, 2) == out->entries
                ? CS_OK
-               : odd(err, from + i, "it is one of several volumes");
+               : malformed(err, from + i, "it is one of several volumes");
 }
 
-/* Finds the zip64 field; false when there are two. A rest that is no field is content, too. */
+/* Splits an extra area around its zip64 field. Returns false if it has two. Trailing bytes that do
+ * not form a field are kept as content. */
 static bool split_extra(struct cs_bytes all, struct second_extra *out)
 {
     size_t at = 0;
@@ -133,7 +138,7 @@ static bool split_extra(struct cs_bytes all, struct second_extra *out)
         const size_t n = 4 + (size_t)second_number(all.ptr + at + 2, 2);
         if (n > all.len - at)
             break;
-        if (second_number(all.ptr + at, 2) == WIDE) {
+        if (second_number(all.ptr + at, 2) == ZIP64_ID) {
             if (found)
                 return false;
             found = true;
@@ -146,7 +151,7 @@ static bool split_extra(struct cs_bytes all, struct second_extra *out)
     return true;
 }
 
-/* The next number of the zip64 field, when the field of 4 bytes has all bits set. */
+/* If the 32-bit value *v has all bits set, replaces it with the next number of the zip64 field. */
 static bool widen(struct cs_bytes *wide, uint64_t *v)
 {
     if (*v != UINT32_MAX)
@@ -158,7 +163,7 @@ static bool widen(struct cs_bytes *wide, uint64_t *v)
     return true;
 }
 
-/* The number of the disk is 0, wherever it stands; some tools write it twice. */
+/* Checks that the disk number is 0, in the record or in the zip64 field. Some tools write both. */
 static bool first_disk(struct cs_bytes wide, uint64_t disk)
 {
     const bool there = wide.len == 4 && second_number(wide.ptr, 4) == 0;
@@ -178,20 +183,20 @@ struct second_record second_zip_record(const struct second_zip *z, const struct 
     return r;
 }
 
-/* One record of the directory; *at moves behind it. */
+/* Parses the directory record at *at and advances *at past it. */
 static enum cs_rc read_record(const struct second_zip *z, size_t *at, struct second_entry *out,
                               struct cs_err *err)
 {
     struct second_extra extra;
     const uint8_t *p = z->directory + *at;
     const size_t left = z->directory_size - *at;
-    if (left < ZIP_RECORD || !is(p, "PK\1\2"))
-        return odd(err, z->directory_at + *at, "a record of the directory should be here");
+    if (left < ZIP_RECORD || !has_signature(p, "PK\1\2"))
+        return malformed(err, z->directory_at + *at, "a record of the directory should be here");
     const size_t name = (size_t)second_number(p + 28, 2);
     const size_t n =
         ZIP_RECORD + name + (size_t)second_number(p + 30, 2) + (size_t)second_number(p + 32, 2);
     if (n > left)
-        return odd(err, z->directory_at + *at, "a record is longer than the directory");
+        return malformed(err, z->directory_at + *at, "a record is longer than the directory");
     *out = (struct second_entry){.at = second_number(p + 42, 4),
                                  .packed = second_number(p + 20, 4),
                                  .size = second_number(p + 24, 4),
@@ -203,9 +208,10 @@ static enum cs_rc read_record(const struct second_zip *z, size_t *at, struct sec
     if (!split_extra(cs_bytes(p + ZIP_RECORD + name, (size_t)second_number(p + 30, 2)), &extra) ||
         !widen(&extra.wide, &out->size) || !widen(&extra.wide, &out->packed) ||
         !widen(&extra.wide, &out->at) || !first_disk(extra.wide, second_number(p + 34, 2)))
-        return odd(err, z->directory_at + *at, "a record's sizes make no sense");
+        return malformed(err, z->directory_at + *at, "a record's sizes make no sense");
     if (out->at >= z->directory_at || out->packed > z->directory_at)
-        return odd(err, z->directory_at + *at, "a record names an entry outside of the archive");
+        return malformed(err, z->directory_at + *at,
+                         "a record names an entry outside of the archive");
     *at += n;
     return CS_OK;
 }
@@ -239,7 +245,7 @@ static enum cs_rc sort(struct second_zip *z, struct cs_err *err)
     for (uint32_t i = 1; i < z->n; i++) {
         const struct second_entry *e = &z->entries[z->named[i]];
         if (CS_GUARD("digest-zip-one-name") && by_name(z, z->named[i - 1], z->named[i]) == 0) {
-            const enum cs_rc rc = odd(err, e->at, "the archive has two entries of this name");
+            const enum cs_rc rc = malformed(err, e->at, "the archive has two entries of this name");
             return second_named(rc, second_zip_name(z, e), err);
         }
     }
@@ -259,11 +265,12 @@ static enum cs_rc read_directory(struct second_zip *z, struct cs_err *err)
     for (uint32_t i = 0; i < z->n; i++)
         CS_TRY(read_record(z, &at, &z->entries[i], err));
     if (CS_GUARD("digest-zip-directory-end") && at != z->directory_size)
-        return odd(err, z->directory_at + at, "the directory has bytes that belong to no entry");
+        return malformed(err, z->directory_at + at,
+                         "the directory has bytes that belong to no entry");
     CS_TRY(sort(z, err));
     const uint64_t first = z->n == 0 ? z->directory_at : z->entries[z->order[0]].at;
     return CS_GUARD("digest-zip-front") && first != 0
-               ? odd(err, 0, "bytes in front of the archive belong to no entry")
+               ? malformed(err, 0, "bytes in front of the archive belong to no entry")
                : CS_OK;
 }
 
@@ -274,9 +281,9 @@ enum cs_rc second_zip_open(const struct cs_part *f, size_t *left, struct second_
     out->f = *f;
     CS_TRY(read_end(out, &end, err));
     if (end.offset > end.at || end.size != end.at - end.offset)
-        return odd(err, end.at, "the directory does not end where the end record begins");
+        return malformed(err, end.at, "the directory does not end where the end record begins");
     if (end.entries > end.size / ZIP_RECORD)
-        return odd(err, end.at, "the directory is too short for so many entries");
+        return malformed(err, end.at, "the directory is too short for so many entries");
     if (end.size > *left)
         return cs_err_code(err, CS_LIMIT, "unpack.entries",
                            "the archive has more entries than can be looked at");
@@ -313,9 +320,10 @@ uint32_t second_zip_find(const struct second_zip *z, struct cs_bytes name)
                : SECOND_NONE;
 }
 
-/* Behind the stored bytes: nothing, or what the flag announces, with a mark or without. Its sizes
- * have 8 bytes where they must, or the local header's have; makeappx always writes them so. */
-static bool right_descriptor(const struct second_zip *z, const struct second_entry *e,
+/* Checks what follows the entry's data: nothing, or a data descriptor if the flag is set, with or
+ * without its signature. The descriptor has 8-byte sizes if the values need them or the local
+ * header has a zip64 field; makeappx always writes 8-byte sizes. */
+static bool valid_descriptor(const struct second_zip *z, const struct second_entry *e,
                              struct second_local *l, struct cs_err *err)
 {
     uint8_t have[24];
@@ -338,8 +346,8 @@ static bool right_descriptor(const struct second_zip *z, const struct second_ent
            memcmp(have, want, len) == 0;
 }
 
-/* A local header's zip64 field may have both sizes, whether they are outside, too, or not: some
- * versions of Python write them twice. */
+/* Reads the sizes of a local header. Its zip64 field may hold both sizes even if the 32-bit fields
+ * do too, because some versions of Python write them twice. */
 static bool local_sizes(const struct second_local *l, uint64_t *packed, uint64_t *size)
 {
     struct cs_bytes wide = l->extra.wide;
@@ -351,7 +359,8 @@ static bool local_sizes(const struct second_local *l, uint64_t *packed, uint64_t
            (outside[1] == UINT32_MAX || outside[1] == *packed);
 }
 
-/* Its checksum and sizes are the directory's; each may be 0 when they follow the bytes. */
+/* Checks that the local header's CRC and sizes match the directory. Each may be 0 if a data
+ * descriptor follows. */
 static bool same_values(const struct second_entry *e, struct second_local *l)
 {
     uint64_t packed = 0;
@@ -359,12 +368,12 @@ static bool same_values(const struct second_entry *e, struct second_local *l)
     if (!local_sizes(l, &packed, &size))
         return false;
     const bool follow = (e->flags & ZIP_DESCRIPTOR) != 0;
-    const uint64_t said[] = {second_number(l->head + 14, 4), packed, size};
+    const uint64_t declared[] = {second_number(l->head + 14, 4), packed, size};
     const uint64_t right[] = {e->crc, e->packed, e->size};
     for (unsigned i = 0; i < 3; i++) {
-        if (said[i] != right[i] && !(follow && said[i] == 0))
+        if (declared[i] != right[i] && !(follow && declared[i] == 0))
             return false;
-        if (said[i] != 0 || !follow)
+        if (declared[i] != 0 || !follow)
             l->form |= (uint8_t)(1U << i);
     }
     return true;
@@ -385,20 +394,21 @@ enum cs_rc second_zip_local(struct second_zip *z, uint32_t i, struct second_loca
     const uint64_t next = i + 1 < z->n ? z->entries[z->order[i + 1]].at : z->directory_at;
     struct second_local l = {.head = z->local, .end = next};
     if (next - e->at < ZIP_LOCAL)
-        return odd(err, e->at, "its local header overlaps with the next one");
+        return malformed(err, e->at, "its local header overlaps with the next one");
     CS_TRY(cs_part_read(&z->f, z->local, ZIP_LOCAL, e->at, err));
     const size_t name = (size_t)second_number(z->local + 26, 2);
     const size_t extra = (size_t)second_number(z->local + 28, 2);
     l.name = cs_bytes(z->local + ZIP_LOCAL, name);
     l.data = e->at + ZIP_LOCAL + name + extra;
-    if (!is(z->local, "PK\3\4") || l.data > next || e->packed > next - l.data)
-        return odd(err, e->at, "its local header is not here, or too long");
+    if (!has_signature(z->local, "PK\3\4") || l.data > next || e->packed > next - l.data)
+        return malformed(err, e->at, "its local header is not here, or too long");
     CS_TRY(cs_part_read(&z->f, z->local + ZIP_LOCAL, name + extra, e->at + ZIP_LOCAL, err));
     if (!split_extra(cs_bytes(z->local + ZIP_LOCAL + name, extra), &l.extra) ||
         (CS_GUARD("digest-zip-headers") && !same_header(z, e, &l)))
-        return odd(err, e->at, "its local header and the directory disagree");
-    if (CS_GUARD("digest-zip-between") && !right_descriptor(z, e, &l, err))
-        return odd(err, l.data + e->packed, "bytes behind it belong to no entry, or do not fit it");
+        return malformed(err, e->at, "its local header and the directory disagree");
+    if (CS_GUARD("digest-zip-between") && !valid_descriptor(z, e, &l, err))
+        return malformed(err, l.data + e->packed,
+                         "bytes behind it belong to no entry, or do not fit it");
     e->needed = (uint16_t)second_number(l.head + 4, 2);
     *out = l;
     return CS_OK;

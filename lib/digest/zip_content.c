@@ -1,4 +1,4 @@
-/* What of a ZIP archive counts: RULES.md, "zip-file".
+/* Computes the content digest of a ZIP archive. See RULES.md, "zip-file".
  * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
@@ -6,9 +6,9 @@
 
 #include <string.h>
 
-/* What begins with each of these bytes is in RULES.md. */
-enum { KEPT = 1, ENTERED = 2, RECORD = 3, END = 4 };
-/* What outputs have: the version that knows deflate, the system, rw-r--r--. */
+/* The tag bytes of the records in the content; RULES.md defines each record. */
+enum { TAG_OTHER_ENTRY = 1, TAG_ITEM = 2, TAG_RECORD = 3, TAG_END = 4 };
+/* The header values of an output: version 2.0 (deflate), made on Unix, mode rw-r--r--. */
 enum { DEFLATES = 20, UNIX = 3 };
 #define PLAIN_FILE 0x81a40000U
 
@@ -16,10 +16,10 @@ struct archive {
     struct second_walk *walk;
     const struct second_hashes *to;
     struct second_zip zip;
-    uint32_t counted; /* entries before this one; those behind are outputs */
+    uint32_t counted; /* number of entries that are content; the rest are outputs */
 };
 
-static void put_number(const struct second_hashes *to, uint64_t v, unsigned n)
+static void hash_number(const struct second_hashes *to, uint64_t v, unsigned n)
 {
     uint8_t p[8];
     for (unsigned i = 0; i < n; i++)
@@ -27,25 +27,25 @@ static void put_number(const struct second_hashes *to, uint64_t v, unsigned n)
     second_put(to, SECOND_CONTENT, p, n);
 }
 
-static void put_bytes(const struct second_hashes *to, struct cs_bytes b)
+static void hash_bytes(const struct second_hashes *to, struct cs_bytes b)
 {
     second_put(to, SECOND_CONTENT, b.ptr, b.len);
 }
 
-static void put_extra(const struct second_hashes *to, const struct second_extra *x)
+static void hash_extra(const struct second_hashes *to, const struct second_extra *x)
 {
-    put_bytes(to, x->before);
-    put_bytes(to, x->after);
+    hash_bytes(to, x->before);
+    hash_bytes(to, x->after);
 }
 
-static void put_extra_size(const struct second_hashes *to, const struct second_extra *x)
+static void hash_extra_size(const struct second_hashes *to, const struct second_extra *x)
 {
-    put_number(to, x->before.len + x->after.len, 2);
+    hash_number(to, x->before.len + x->after.len, 2);
 }
 
-/* Finds the entries that are items, and counts the outputs among them. An entry that is listed
- * several times remembers the first. */
-static enum cs_rc place_items(struct archive *a, size_t item, struct cs_err *err)
+/* Marks the entries that are items, and subtracts the outputs from a->counted. An entry that is
+ * listed several times refers to its first item. */
+static enum cs_rc match_items(struct archive *a, size_t item, struct cs_err *err)
 {
     const struct second_walk *w = a->walk;
     const struct second_stretch c = second_walk_children(w, item);
@@ -77,7 +77,7 @@ static bool is_output(const struct archive *a, const struct second_entry *e)
     return e->item != SECOND_NONE && a->walk->order[e->item] >= a->walk->counted;
 }
 
-/* Outputs are the last in the file and in the directory. */
+/* Checks that the outputs come last, both in the file and in the directory. */
 static enum cs_rc check_outputs(const struct archive *a, struct cs_err *err)
 {
     const struct second_zip *z = &a->zip;
@@ -95,17 +95,17 @@ static enum cs_rc check_outputs(const struct archive *a, struct cs_err *err)
 
 void second_zip_put_local(const struct second_hashes *to, const struct second_local *l)
 {
-    put_number(to, ENTERED, 1);
+    hash_number(to, TAG_ITEM, 1);
     second_put(to, SECOND_CONTENT, l->head + 4, 10); /* version, flags, method, time, date */
-    put_number(to, l->name.len, 2);
-    put_extra_size(to, &l->extra);
-    put_number(to, l->form, 1);
-    put_bytes(to, l->name);
-    put_extra(to, &l->extra);
+    hash_number(to, l->name.len, 2);
+    hash_extra_size(to, &l->extra);
+    hash_number(to, l->form, 1);
+    hash_bytes(to, l->name);
+    hash_extra(to, &l->extra);
 }
 
-/* Of the same time as something that was there before. */
-static bool has_neighbour(const struct archive *a, const struct second_record *r)
+/* Returns whether the record has the same time as an entry that existed before signing. */
+static bool has_existing_time(const struct archive *a, const struct second_record *r)
 {
     for (uint32_t i = a->counted; i-- > 0;) {
         if (memcmp(a->zip.directory + a->zip.entries[i].record + 12, r->head + 12, 4) == 0)
@@ -114,9 +114,10 @@ static bool has_neighbour(const struct archive *a, const struct second_record *r
     return false;
 }
 
-/* The headers of an output follow from its name and the files before it: RULES.md, "Outputs". */
-static bool right_output(const struct archive *a, const struct second_entry *e,
-                         const struct second_local *l)
+/* Checks the headers of an output, which are determined by its name and the earlier entries. See
+ * RULES.md, "Outputs". */
+static bool valid_output_headers(const struct archive *a, const struct second_entry *e,
+                                 const struct second_local *l)
 {
     const struct second_record r = second_zip_record(&a->zip, e);
     bool ascii = true;
@@ -128,18 +129,18 @@ static bool right_output(const struct archive *a, const struct second_entry *e,
            second_number(r.head + 6, 2) == DEFLATES && e->needed == DEFLATES &&
            e->flags == (ascii ? 0 : ZIP_UTF8) && e->method == ZIP_DEFLATED &&
            memcmp(l->head + 10, r.head + 12, 4) == 0 && second_number(r.head + 36, 2) == 0 &&
-           second_number(r.head + 38, 4) == PLAIN_FILE && has_neighbour(a, &r);
+           second_number(r.head + 38, 4) == PLAIN_FILE && has_existing_time(a, &r);
 }
 
-static enum cs_rc enter(struct archive *a, const struct second_entry *e,
-                        const struct second_local *l, struct cs_err *err)
+static enum cs_rc read_item(struct archive *a, const struct second_entry *e,
+                            const struct second_local *l, struct cs_err *err)
 {
     struct second_walk *w = a->walk;
     struct cs_part plain;
     const bool output = is_output(a, e);
     const uint64_t end = w->room->end;
     CS_TRY(second_feed(a->to, SECOND_FILE, &a->zip.f, e->at, l->end, err));
-    if (CS_GUARD("digest-output-header") && output && !right_output(a, e, l))
+    if (CS_GUARD("digest-output-header") && output && !valid_output_headers(a, e, l))
         return cs_err_code(err, CS_DENIED, "digest.output",
                            "its entry says more than an added file needs");
     if (!output)
@@ -158,14 +159,14 @@ static enum cs_rc read_entry(struct archive *a, uint32_t i, struct cs_err *err)
     struct second_local l;
     CS_TRY(second_zip_local(&a->zip, i, &l, err));
     if (e->item != SECOND_NONE)
-        return enter(a, e, &l, err);
-    put_number(a->to, KEPT, 1);
-    put_number(a->to, l.end - e->at, 8);
+        return read_item(a, e, &l, err);
+    hash_number(a->to, TAG_OTHER_ENTRY, 1);
+    hash_number(a->to, l.end - e->at, 8);
     return second_feed(a->to, SECOND_FILE | SECOND_CONTENT, &a->zip.f, e->at, l.end, err);
 }
 
-/* The version that is needed follows from the rest where it is the local header's, or 4.5 for a
- * zip64 field that came when the archive grew. */
+/* Returns the "version needed" to hash. It is 0 if the value is derived: equal to the local
+ * header's, or 4.5 because of a zip64 field that was added when the archive grew. */
 static uint64_t own_version(const struct second_entry *e, const struct second_record *r)
 {
     const uint64_t needed = second_number(r->head + 6, 2);
@@ -177,28 +178,28 @@ void second_zip_put_record(const struct second_hashes *to, const struct second_z
                            const struct second_entry *e)
 {
     const struct second_record r = second_zip_record(z, e);
-    put_number(to, RECORD, 1);
-    second_put(to, SECOND_CONTENT, r.head + 4, 2); /* who made it */
-    put_number(to, own_version(e, &r), 2);
+    hash_number(to, TAG_RECORD, 1);
+    second_put(to, SECOND_CONTENT, r.head + 4, 2); /* version made by */
+    hash_number(to, own_version(e, &r), 2);
     second_put(to, SECOND_CONTENT, r.head + 8, 8); /* flags, method, time, date */
-    put_number(to, r.name.len, 2);
-    put_extra_size(to, &r.extra);
-    put_number(to, r.comment.len, 2);
+    hash_number(to, r.name.len, 2);
+    hash_extra_size(to, &r.extra);
+    hash_number(to, r.comment.len, 2);
     second_put(to, SECOND_CONTENT, r.head + 36, 6); /* attributes */
-    put_bytes(to, r.name);
-    put_extra(to, &r.extra);
-    put_bytes(to, r.comment);
+    hash_bytes(to, r.name);
+    hash_extra(to, &r.extra);
+    hash_bytes(to, r.comment);
 }
 
 void second_zip_put_end(const struct second_hashes *to, const struct second_zip *z)
 {
-    put_number(to, END, 1);
+    hash_number(to, TAG_END, 1);
     second_put(to, SECOND_CONTENT, z->versions, sizeof(z->versions));
-    put_number(to, z->comment.len, 2);
-    put_bytes(to, z->comment);
+    hash_number(to, z->comment.len, 2);
+    hash_bytes(to, z->comment);
 }
 
-static enum cs_rc read_all(struct archive *a, struct cs_err *err)
+static enum cs_rc hash_archive(struct archive *a, struct cs_err *err)
 {
     const struct second_zip *z = &a->zip;
     for (uint32_t i = 0; i < z->n; i++) {
@@ -228,9 +229,9 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
         return cs_err_code(err, CS_INVALID, "digest.items",
                            "there is no room to unpack an archive");
     CS_TRY(second_zip_open(f, &w->directories_left, &a.zip, err));
-    CS_TRY(place_items(&a, item, err));
+    CS_TRY(match_items(&a, item, err));
     CS_TRY(check_outputs(&a, err));
-    return read_all(&a, err);
+    return hash_archive(&a, err);
 }
 
 const struct second_format second_format_zip = {

@@ -1,4 +1,4 @@
-/* Signed programs for tests; see made.h.
+/* Builds signed PE files for tests; see made.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "made.h"
 
@@ -40,11 +40,11 @@ void made_load(const struct made *m, const char *name, struct cs_buf *out)
 void made_run(const struct made *m, const char *command)
 {
     char line[2000];
-    CS_AUTO_BUF said = CS_BUF_INIT(1 << 20);
+    CS_AUTO_BUF output = CS_BUF_INIT(1 << 20);
     snprintf(line, sizeof(line), "cd '%s' && %s", m->dir, command);
     const char *const argv[] = {"sh", "-c", line, NULL};
-    if (harness_run(argv, &said) != 0)
-        fail_msg("%s:\n%s", command, cs_buf_cstr(&said));
+    if (harness_run(argv, &output) != 0)
+        fail_msg("%s:\n%s", command, cs_buf_cstr(&output));
 }
 
 int made_file(struct cs_bytes b)
@@ -67,7 +67,8 @@ void made_digest(struct cs_bytes program, uint8_t out[32])
     memcpy(out, d.image, 32);
 }
 
-/* made_pe's header, and what it has there in 64-bit programs. */
+/* The offset of the PE header in files from made_pe_build(), and of two fields in a 64-bit
+ * image. */
 enum { HEADER = 0x80, CHECKSUM = HEADER + 24 + 64, ENTRY = HEADER + 24 + 112 + 32 };
 
 static void put32(uint8_t *p, size_t v)

@@ -1,4 +1,4 @@
-/* ZIP archives for tests; see made_zip.h. APPNOTE.TXT 4.3.
+/* Builds ZIP archives for tests; see made_zip.h and APPNOTE.TXT 4.3.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "made_zip.h"
 
@@ -60,7 +60,7 @@ static size_t size_of(const struct made_entry *e)
     return e->claimed != 0 ? e->claimed : e->content.len;
 }
 
-/* What local headers and the directory's records share. */
+/* Writes the fields that local headers and directory records have in common. */
 static void put_common(struct cs_buf *out, const struct made_entry *e)
 {
     put(out, e->wide ? 45 : 20, 2);

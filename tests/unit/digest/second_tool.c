@@ -1,12 +1,17 @@
-/* The second implementation for test_rules.py:
- *   read FILE FORMAT [NAME=FORMAT...]                C of the file; names in hex, of items in it;
- *                                                    CABINET/NAME of those in cabinets in it
- *   verify SIGNED SUBMITTED DER PROGRAM FILE OUTPUT  an archive with a signature in PROGRAM, and a
- *                                                    raw one of FILE beside it
- *   nested SIGNED SUBMITTED DER FORMAT PROGRAM [own]  a signature in PROGRAM, which is in a FORMAT;
- *                                                    and one in that
- *   levels SIGNED SUBMITTED DER FORMAT [IN:NAME=FORMAT...]   a signature in each item; IN is the
- *                                                    number of the one that it is in
+/* Runs the independent verifier from the command line, for test_rules.py and the format tests.
+ * Entry names are given in hexadecimal, and DER is the signing certificate.
+ *
+ * "read FILE FORMAT [NAME=FORMAT...]" prints the content digest of FILE with the named items. An
+ * item in a nested cabinet is written as CABINET/NAME.
+ *
+ * "verify SIGNED SUBMITTED DER PROGRAM FILE OUTPUT" verifies an archive with a signature embedded
+ * in PROGRAM and a raw signature of FILE in OUTPUT.
+ *
+ * "nested SIGNED SUBMITTED DER FORMAT PROGRAM [own]" verifies a signature in PROGRAM, which is
+ * inside a container of FORMAT. With "own", the container is signed too.
+ *
+ * "levels SIGNED SUBMITTED DER FORMAT [IN:NAME=FORMAT...]" verifies a signature in every item. IN
+ * is the index of the item's container.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "base/hex.h"
@@ -18,14 +23,14 @@
 #include <string.h>
 #include <sys/mman.h>
 
-enum { MOST = 16, MOST_NAME = 4096 };
+enum { MAX_ITEMS = 16, MAX_NAME = 4096 };
 
 static enum cs_rc name_of(const char *hex, size_t digits, struct cs_bytes *out, struct cs_err *err)
 {
-    static uint8_t names[MOST][MOST_NAME];
+    static uint8_t names[MAX_ITEMS][MAX_NAME];
     static size_t n;
-    char text[2 * MOST_NAME + 1];
-    if (n == MOST || digits >= sizeof(text))
+    char text[2 * MAX_NAME + 1];
+    if (n == MAX_ITEMS || digits >= sizeof(text))
         return cs_err_set(err, CS_LIMIT, "too many or too long names");
     memcpy(text, hex, digits);
     text[digits] = '\0';
@@ -33,7 +38,7 @@ static enum cs_rc name_of(const char *hex, size_t digits, struct cs_bytes *out, 
     return cs_hex_decode(text, names[n++], digits / 2, err);
 }
 
-/* The item that a path of names leads to; those on the way are cabinets. */
+/* Finds or adds the item for a path of names. The intermediate items are cabinets. */
 static enum cs_rc item_of(struct cs_second_item *items, size_t *n, const char *path, size_t *out,
                           struct cs_err *err)
 {
@@ -45,7 +50,7 @@ static enum cs_rc item_of(struct cs_second_item *items, size_t *n, const char *p
         CS_TRY(name_of(path, digits, &it.name, err));
         while (i < *n && (items[i].in != it.in || !cs_bytes_eq(items[i].name, it.name)))
             i++;
-        if (i == MOST)
+        if (i == MAX_ITEMS)
             return cs_err_set(err, CS_LIMIT, "too many items");
         if (i == *n)
             items[(*n)++] = it;
@@ -58,8 +63,8 @@ static enum cs_rc item_of(struct cs_second_item *items, size_t *n, const char *p
 
 static enum cs_rc read_all(int argc, char **argv, struct cs_spool *room, struct cs_err *err)
 {
-    struct cs_second_item items[MOST] = {{.format = argv[3]}};
-    struct cs_second_digest d[MOST];
+    struct cs_second_item items[MAX_ITEMS] = {{.format = argv[3]}};
+    struct cs_second_digest d[MAX_ITEMS];
     size_t n = 1;
     char hex[65];
     for (int i = 4; i < argc; i++) {
@@ -106,8 +111,9 @@ static enum cs_rc verify(char **argv, struct cs_spool *room, struct cs_err *err)
 
 static enum cs_rc nested(char **argv, bool own, struct cs_spool *room, struct cs_err *err)
 {
-    struct cs_second_item items[MOST] = {{.format = argv[5], .algorithm = own ? "sha256" : NULL}};
-    struct cs_second_digest d[MOST];
+    struct cs_second_item items[MAX_ITEMS] = {
+        {.format = argv[5], .algorithm = own ? "sha256" : NULL}};
+    struct cs_second_digest d[MAX_ITEMS];
     size_t n = 1;
     size_t program = 0;
     CS_AUTO_BUF leaf = CS_BUF_INIT(1 << 16);
@@ -135,14 +141,14 @@ static enum cs_rc nested(char **argv, bool own, struct cs_spool *room, struct cs
 
 static enum cs_rc levels(int argc, char **argv, struct cs_spool *room, struct cs_err *err)
 {
-    struct cs_second_item items[MOST] = {{.format = argv[5], .algorithm = "sha256"}};
-    struct cs_second_digest d[MOST];
-    struct cs_second_signature signatures[MOST];
+    struct cs_second_item items[MAX_ITEMS] = {{.format = argv[5], .algorithm = "sha256"}};
+    struct cs_second_digest d[MAX_ITEMS];
+    struct cs_second_signature signatures[MAX_ITEMS];
     CS_AUTO_BUF leaf = CS_BUF_INIT(1 << 16);
     CS_AUTO_FD f = open(argv[2], O_RDONLY | O_CLOEXEC);
     CS_AUTO_FD submitted = open(argv[3], O_RDONLY | O_CLOEXEC);
     size_t n = 1;
-    for (int i = 6; i < argc && n < MOST; i++) {
+    for (int i = 6; i < argc && n < MAX_ITEMS; i++) {
         char *name = NULL;
         items[n].in = strtoul(argv[i], &name, 10);
         const size_t digits = strcspn(name + 1, "=");

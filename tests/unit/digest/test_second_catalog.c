@@ -1,5 +1,6 @@
-/* Catalogs signed with a chain of certificates. Windows finds their signature only if those stand
- * in the order of DER, which no other judge looks at. SPDX-License-Identifier: Apache-2.0 */
+/* Tests catalogs that are signed with a certificate chain. Windows finds the signature only if the
+ * certificates are in DER order, which none of the other verification tools checks.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "authenticode/authenticode.h"
@@ -16,7 +17,7 @@
 
 enum { ROOM = 1 << 14 };
 
-/* The one of RULES.md. */
+/* The example catalog from RULES.md. */
 static const char catalog[] =
     "306606092a864886f70d010702a05930570201013100304e06092b0601040182370a01a041303f300c060a2b0601"
     "040182370c01010410000102030405060708090a0b0c0d0e0f170d3236303130323033303430355a300e060a2b06"
@@ -56,22 +57,23 @@ static void sign(const struct cs_bytes *chain, EVP_PKEY *key, const struct cs_fo
     uint8_t value[256];
     size_t n = sizeof(value);
     CS_AUTO_BUF attributes = CS_BUF_INIT(ROOM);
-    const struct cs_authenticode says = {.type = cs_authenticode_type("catalog-file", "a.cat"),
-                                         .hash = "sha256",
-                                         .digest = cs_bytes(digest->bytes, digest->len),
-                                         .description = "",
-                                         .description_url = "",
-                                         .chain = chain,
-                                         .n_chain = 2};
-    assert_ok(cs_authenticode_attributes(&says, &attributes, &err), &err);
+    const struct cs_authenticode content = {.type = cs_authenticode_type("catalog-file", "a.cat"),
+                                            .hash = "sha256",
+                                            .digest = cs_bytes(digest->bytes, digest->len),
+                                            .description = "",
+                                            .description_url = "",
+                                            .chain = chain,
+                                            .n_chain = 2};
+    assert_ok(cs_authenticode_attributes(&content, &attributes, &err), &err);
     EVP_MD_CTX *md = EVP_MD_CTX_new();
     assert_int_equal(EVP_DigestSignInit(md, NULL, EVP_sha256(), NULL, key), 1);
     assert_int_equal(EVP_DigestSign(md, value, &n, attributes.ptr, attributes.len), 1);
     EVP_MD_CTX_free(md);
-    assert_ok(cs_authenticode_build(&says, cs_bytes(value, n), cs_bytes(NULL, 0), out, &err), &err);
+    assert_ok(cs_authenticode_build(&content, cs_bytes(value, n), cs_bytes(NULL, 0), out, &err),
+              &err);
 }
 
-/* The issuer's is the shorter one, so it stands first. */
+/* Swaps the two certificates in the file. The issuer's is shorter, so DER order puts it first. */
 static void swap(int fd, struct cs_bytes issuer, struct cs_bytes leaf)
 {
     struct cs_err err = {0};
@@ -87,7 +89,7 @@ static void swap(int fd, struct cs_bytes issuer, struct cs_bytes leaf)
     assert_ok(cs_spool_put(CS_SPOOL(fd), 0, file, (size_t)f.size, &err), &err);
 }
 
-static void certificates_stand_in_the_order_of_der(void **state)
+static void requires_certificates_in_der_order(void **state)
 {
     static uint8_t room[2][ROOM];
     static const char *const algorithm = "sha256";
@@ -131,6 +133,6 @@ static void certificates_stand_in_the_order_of_der(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(certificates_stand_in_the_order_of_der)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(requires_certificates_in_der_order)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

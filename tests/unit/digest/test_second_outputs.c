@@ -1,5 +1,6 @@
-/* Signatures in files of their own, made by openssl and gpg: each is found right, and nothing else
- * is. SPDX-License-Identifier: Apache-2.0 */
+/* Tests that detached signatures from openssl and gpg are accepted, and that any change to them is
+ * rejected.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "made.h"
 #include "made_zip.h"
@@ -17,7 +18,7 @@ enum { MAX_FILE = 1 << 20 };
         (const uint8_t *)(text), sizeof(text) - 1                                                  \
     }
 
-/* Each makes "out" of "file"; the key is in KEY.key, its certificate in KEY.der. */
+/* Each command signs "file" into "out". The key is in KEY.key and its certificate in KEY.der. */
 static const struct row {
     const char *directive;
     const char *key;
@@ -64,7 +65,7 @@ static const char keys[] =
     "  $gpg --export-ssh-key ${key%:*}@x | \"$convert\" gpg-${key%:*}.der\n"
     "done\n";
 
-/* With the commands' names. */
+/* Runs a shell command with $gpg and $convert defined. */
 static void run(const struct made *m, const char *command)
 {
     char line[4000];
@@ -95,7 +96,8 @@ static int teardown(void **state)
     return made_teardown(state);
 }
 
-/* What an OpenPGP signature hashes behind the file: its own words, and their length. */
+/* Builds what an OpenPGP signature hashes after the file: its own hashed fields and their
+ * length. */
 static void suffix_of(const struct made *m, struct cs_buf *out)
 {
     struct cs_err err = {0};
@@ -103,11 +105,11 @@ static void suffix_of(const struct made *m, struct cs_buf *out)
     run(m,
         "if head -c 5 out | grep -q -e ----; then $gpg --dearmor < out; else cat out; fi > bare");
     made_load(m, "bare", &b);
-    const uint8_t *words = b.ptr + (b.ptr[0] == 0x88 ? 2 : 3);
-    const size_t n = 6 + ((size_t)words[4] << 8 | words[5]);
+    const uint8_t *fields = b.ptr + (b.ptr[0] == 0x88 ? 2 : 3);
+    const size_t n = 6 + ((size_t)fields[4] << 8 | fields[5]);
     const uint8_t end[] = {4, 0xff, 0, 0, (uint8_t)(n >> 8), (uint8_t)n};
     out->len = 0;
-    assert_ok(cs_buf_add(out, words, n, &err), &err);
+    assert_ok(cs_buf_add(out, fields, n, &err), &err);
     assert_ok(cs_buf_add(out, end, sizeof(end), &err), &err);
 }
 
@@ -134,7 +136,7 @@ static void job_done(struct job *j)
     cs_buf_done(&j->after);
 }
 
-/* The file and what is beside it. */
+/* Builds an archive with the signed file and n further entries. */
 static void build(const struct made_entry *beside, size_t n, struct cs_buf *out)
 {
     struct made_entry entries[4] = {{.name = "a.bin", .content = signed_file()}};
@@ -192,7 +194,7 @@ static enum cs_rc verify(const struct made *m, const struct job *j, struct cs_er
     return cs_second_verify(CS_WHOLE(f), CS_WHOLE(submitted), &claim, CS_SPOOL(m->room), NULL, err);
 }
 
-/* Every signature is found right; with any byte changed, it is not. */
+/* Every signature is accepted, and is rejected once any byte of it changes. */
 static void outputs_of_other_tools_verify(void **state)
 {
     const struct made *m = *state;
@@ -213,7 +215,7 @@ static void outputs_of_other_tools_verify(void **state)
     }
 }
 
-/* The file that was announced, once, behind all others, and no other. */
+/* Only the announced file may be added, exactly once and after all other entries. */
 static void only_the_listed_file_is_added(void **state)
 {
     const struct made *m = *state;
@@ -243,13 +245,14 @@ static void only_the_listed_file_is_added(void **state)
         if (verify(m, &j, &err) == CS_OK || strcmp(err.code, forged[i].code) != 0)
             fail_msg("row %zu: %s %s", i, err.code, err.msg);
     }
-    build(&other, 1, &j.before); /* which it had before: then it has to stand in front */
+    build(&other, 1, &j.before); /* an existing entry must come before the output */
     build(&forged[2].entries[0], 2, &j.after);
     assert_rc(CS_DENIED, verify(m, &j, &err));
     assert_non_null(strstr(err.msg, "a.bin.sig: what signing adds stands behind everything else"));
     build((const struct made_entry[]){other, sig}, 2, &j.after);
     assert_ok(verify(m, &j, &err), &err);
-    build((const struct made_entry[]){sig, other}, 2, &j.before); /* submitted with such a path */
+    /* The output's name already exists. */
+    build((const struct made_entry[]){sig, other}, 2, &j.before);
     assert_true(verify(m, &j, &err) != CS_OK);
 
     build(NULL, 0, &j.before);
@@ -260,8 +263,8 @@ static void only_the_listed_file_is_added(void **state)
     assert_string_equal(err.code, "digest.output");
 }
 
-/* An OpenPGP signature is bound to the words that were approved with it. */
-static void a_signature_says_what_was_approved(void **state)
+/* An OpenPGP signature must have the hashed fields that were approved. */
+static void rejects_openpgp_signature_with_other_fields(void **state)
 {
     const struct made *m = *state;
     CS_CLEANUP(job_done) struct job j;
@@ -277,7 +280,7 @@ static void a_signature_says_what_was_approved(void **state)
     assert_string_equal(err.code, "digest.changed");
 }
 
-/* Puts the file "token" beside the signature. */
+/* Requests a timestamp token and attaches it to the signature. */
 static void add_token(const struct made *m, PKCS7 *p7, struct cs_buf *out)
 {
     struct cs_err err = {0};
@@ -301,7 +304,7 @@ static void add_token(const struct made *m, PKCS7 *p7, struct cs_buf *out)
     OPENSSL_free(der);
 }
 
-static void a_file_beside_has_a_timestamp(void **state)
+static void checks_timestamp_of_detached_signature(void **state)
 {
     const struct made *m = *state;
     CS_CLEANUP(job_done) struct job j;
@@ -322,8 +325,9 @@ static void a_file_beside_has_a_timestamp(void **state)
     assert_string_equal(err.code, "digest.signature");
 }
 
-/* A program can have both: then the file beside it is over the program as it is in the end. */
-static void what_is_beside_is_over_the_signed_program(void **state)
+/* If a PE file gets both an embedded and a detached signature, the detached one covers the signed
+ * file. */
+static void detached_signature_covers_signed_file(void **state)
 {
     const struct made *m = *state;
     static const char *const over[] = {"signed.exe", "plain.exe"};
@@ -374,9 +378,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_the_listed_file_is_added),
-        cmocka_unit_test(a_signature_says_what_was_approved),
-        cmocka_unit_test(a_file_beside_has_a_timestamp),
-        cmocka_unit_test(what_is_beside_is_over_the_signed_program),
+        cmocka_unit_test(rejects_openpgp_signature_with_other_fields),
+        cmocka_unit_test(checks_timestamp_of_detached_signature),
+        cmocka_unit_test(detached_signature_covers_signed_file),
         cmocka_unit_test(outputs_of_other_tools_verify),
     };
     return cmocka_run_group_tests(tests, setup, teardown);

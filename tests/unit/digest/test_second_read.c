@@ -1,4 +1,5 @@
-/* Digests of archives by every tool that makes them, and of archives that hide something.
+/* Tests the digests of archives from various tools, and that archives with hidden data are
+ * rejected.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "made.h"
@@ -30,7 +31,7 @@ static enum cs_rc read_bytes(const struct made *m, struct cs_bytes b,
     return rc;
 }
 
-/* Each makes x.zip of the files that follow. */
+/* Each command creates x.zip from the files that are appended to it. */
 static const char *const makers[] = {
     "zip -q x.zip",
     "zip -q -fz x.zip",
@@ -43,8 +44,8 @@ static const char *const makers[] = {
     "python3 -m zipfile -c x.zip",
 };
 
-/* Whoever packed the program, what is signed of it is the same. */
-static void every_tools_archive_is_read(void **state)
+/* An item's digest does not depend on the tool that created the archive. */
+static void reads_archives_of_all_tools(void **state)
 {
     const struct made *m = *state;
     static const struct cs_second_item items[] = {
@@ -101,8 +102,8 @@ static void build(const struct made *m, struct cs_bytes program, unsigned how, s
                    out);
 }
 
-/* However an archive is written, a signature in it changes neither its content nor the program's;
- * each way of writing it is a content of its own. */
+/* In every archive layout, signing a PE file changes neither its content digest nor the archive's.
+ * Different layouts have different content digests. */
 static void signing_changes_no_content(void **state)
 {
     const struct made *m = *state;
@@ -160,14 +161,14 @@ static void archives_in_archives_are_read(void **state)
         assert_memory_equal(d[0][i].content, d[1][i].content, 32);
 }
 
-/* Archives with any number of programs, files and archives in them, of which some are items. */
+/* A random archive of PE files and other files, some of which are items. */
 struct any {
     struct made_entry entries[9];
     char names[9][32];
     struct cs_second_item items[10];
     size_t n;
     size_t n_items;
-    size_t kept; /* an entry that is no item; n: there is none */
+    size_t kept; /* index of an entry that is not an item; n if there is none */
 };
 
 static void make_any(const struct made *m, unsigned short r[3], struct any *a)
@@ -202,8 +203,8 @@ static void read_any(const struct made *m, const struct any *a, struct cs_second
     assert_ok(read_bytes(m, cs_buf_view(&b), a->items, a->n_items, d, &err), &err);
 }
 
-/* Signing programs that are items changes no content; anything else does. CS_TEST_SEED chooses
- * other archives. */
+/* Signing PE files that are items keeps all content digests; changing another entry does not. Set
+ * CS_TEST_SEED to generate different archives. */
 static void only_signing_keeps_the_content(void **state)
 {
     const struct made *m = *state;
@@ -234,7 +235,7 @@ static void only_signing_keeps_the_content(void **state)
     }
 }
 
-/* Where an archive can hide something, and what is said then. */
+/* Inserts n bytes at offset 'at', to hide data in an archive. */
 static void insert(struct cs_buf *b, size_t at, const char *bytes, size_t n)
 {
     struct cs_err err = {0};
@@ -259,25 +260,25 @@ static void grow(struct cs_buf *b, size_t at, int by)
     b->ptr[at] = (uint8_t)(b->ptr[at] + by);
 }
 
-/* Bytes in front, between and behind, with every offset set right. */
+/* Hides two bytes before, between or after the archive's structures, and adjusts all offsets. */
 static void hide(struct cs_buf *b, int where)
 {
     const size_t directory = at_text(b, "PK\1\2", 0);
     const size_t end = at_text(b, "PK\5\6", 0);
     const size_t second = at_text(b, "PK\1\2", 1);
-    if (where < 3) /* the directory moves, and what is behind the bytes */
+    if (where < 3) /* the directory moves, as do any later entries */
         grow(b, end + 16, 2);
     if (where == 0)
         grow(b, directory + 42, 2);
     if (where < 2)
         grow(b, second + 42, 2);
-    if (where == 3) /* in the directory */
+    if (where == 3) /* inside the directory */
         grow(b, end + 12, 2);
     const size_t places[] = {0, at_text(b, "PK\3\4", 1), directory, end, end, b->len};
     insert(b, places[where], "!!", 2);
 }
 
-static void what_has_no_place_is_refused(void **state)
+static void rejects_hidden_bytes(void **state)
 {
     const struct made *m = *state;
     static const struct cs_second_item item = {.format = "zip-file"};
@@ -300,7 +301,7 @@ static void what_has_no_place_is_refused(void **state)
     made_zip_build(&(struct made_zip){.entries = same, .n = 2}, &b);
     assert_rc(CS_INVALID, read_bytes(m, cs_buf_view(&b), &item, 1, &d, &err));
     assert_non_null(strstr(err.msg, "a: the archive has two entries of this name"));
-    b.len = 0; /* the directory calls it by another name */
+    b.len = 0; /* the local header and the directory have different names */
     made_zip_build(&(struct made_zip){.entries = two, .n = 2}, &b);
     b.ptr[30] = 'c';
     assert_rc(CS_INVALID, read_bytes(m, cs_buf_view(&b), &item, 1, &d, &err));
@@ -316,8 +317,8 @@ static void what_has_no_place_is_refused(void **state)
     assert_non_null(strstr(err.msg, "two end records"));
 }
 
-/* What is packed must be what the headers say, and nothing else. */
-static void what_is_packed_wrongly_is_refused(void **state)
+/* An entry's data must match its headers exactly. */
+static void rejects_data_that_contradicts_headers(void **state)
 {
     const struct made *m = *state;
     static const uint8_t zeros[1 << 19];
@@ -345,9 +346,9 @@ static void what_is_packed_wrongly_is_refused(void **state)
     }
 }
 
-/* A signature is over no section that is in its place: whoever changed that would not be noticed.
- */
-static void no_program_runs_from_its_signature(void **state)
+/* A section inside the certificate table is not covered by the signature, so a change to it would
+ * go unnoticed. */
+static void rejects_section_in_certificate_table(void **state)
 {
     const struct made *m = *state;
     static const struct cs_second_item item = {.format = "pe-file"};
@@ -362,7 +363,7 @@ static void no_program_runs_from_its_signature(void **state)
     assert_string_equal(err.code, "digest.pe");
 }
 
-static void items_that_make_no_sense_are_refused(void **state)
+static void rejects_invalid_items(void **state)
 {
     const struct made *m = *state;
     static const struct {
@@ -406,14 +407,14 @@ static void items_that_make_no_sense_are_refused(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_tools_archive_is_read),
+        cmocka_unit_test(reads_archives_of_all_tools),
         cmocka_unit_test(signing_changes_no_content),
         cmocka_unit_test(only_signing_keeps_the_content),
         cmocka_unit_test(archives_in_archives_are_read),
-        cmocka_unit_test(what_has_no_place_is_refused),
-        cmocka_unit_test(what_is_packed_wrongly_is_refused),
-        cmocka_unit_test(no_program_runs_from_its_signature),
-        cmocka_unit_test(items_that_make_no_sense_are_refused),
+        cmocka_unit_test(rejects_hidden_bytes),
+        cmocka_unit_test(rejects_data_that_contradicts_headers),
+        cmocka_unit_test(rejects_section_in_certificate_table),
+        cmocka_unit_test(rejects_invalid_items),
     };
     return cmocka_run_group_tests(tests, made_setup, made_teardown);
 }

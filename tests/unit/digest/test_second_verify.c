@@ -1,5 +1,6 @@
-/* A signed artifact against the submitted one: only the listed signatures may be new, and no byte
- * may change unnoticed. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the verification of a signed artifact against the submitted one. Only the listed signatures
+ * may be new, and no byte may change unnoticed.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "made.h"
 #include "made_zip.h"
@@ -47,7 +48,7 @@ static enum cs_rc verify(const struct made *m, struct cs_bytes after, struct cs_
     return cs_second_verify(CS_WHOLE(f), CS_WHOLE(submitted), c, CS_SPOOL(m->room), ms, err);
 }
 
-/* The program between two other files. */
+/* Builds an archive with the PE file between two other files. */
 static void zip(struct cs_bytes program, bool stored, struct cs_buf *out)
 {
     const struct made_entry entries[] = {
@@ -57,7 +58,7 @@ static void zip(struct cs_bytes program, bool stored, struct cs_buf *out)
     made_zip_build(&(struct made_zip){.entries = entries, .n = 3, .comment = "ours"}, out);
 }
 
-static void a_program_verifies_with_timestamp_and_beside_others(void **state)
+static void verifies_timestamped_and_appended_signatures(void **state)
 {
     const struct made *m = *state;
     static const struct cs_second_item item = {.format = "pe-file"};
@@ -84,8 +85,8 @@ static void a_program_verifies_with_timestamp_and_beside_others(void **state)
     assert_string_equal(err.code, "digest.lost");
 }
 
-/* Where the program's bytes are in the archive, and whether they still give it: deflate has several
- * ways to say the same. */
+/* Returns whether byte i is in the PE file's compressed data and that data still inflates to the
+ * same file. Deflate can encode the same bytes in several ways. */
 static bool same_program(const struct made *m, const struct cs_buf *archive, size_t i)
 {
     static uint8_t out[MAX_FILE];
@@ -103,7 +104,7 @@ static bool same_program(const struct made *m, const struct cs_buf *archive, siz
            memcmp(out, m->once.ptr, m->once.len) == 0;
 }
 
-/* Each bit that is flipped is noticed, wherever it is. */
+/* Flips one bit in each byte of the archive and expects verification to fail. */
 static void no_byte_of_an_archive_changes_unnoticed(void **state)
 {
     const struct made *m = *state;
@@ -128,8 +129,8 @@ static void no_byte_of_an_archive_changes_unnoticed(void **state)
     }
 }
 
-/* The certificates of the timestamp's authority: other people's bytes, of which the first that fits
- * counts (osslsigncode writes the same one twice). */
+/* Returns whether byte i is in the TSA's certificates. The TSA supplies them and only the first
+ * matching one is used; osslsigncode writes the same certificate twice. */
 static bool in_certificates(const struct cs_buf *b, struct cs_bytes tsa, size_t i)
 {
     const uint8_t *first = memmem(b->ptr, b->len, tsa.ptr, tsa.len);
@@ -139,13 +140,13 @@ static bool in_certificates(const struct cs_buf *b, struct cs_bytes tsa, size_t 
     return b->ptr + i >= first && b->ptr + i < last + tsa.len;
 }
 
-/* Nor does one of a signature, whose checksum is set right again. */
-static void every_byte_of_a_signature_counts(void **state)
+/* A change to a byte of the signature is detected even if the checksum is recomputed. */
+static void detects_changed_signature_bytes(void **state)
 {
     const struct made *m = *state;
     static const struct cs_second_item item = {.format = "pe-file"};
     static const uint8_t timestamp[] = {0x2b, 6, 1, 4, 1, 0x82, 0x37, 3, 3, 1};
-    enum { NOBODY_SIGNS = 12 }; /* bytes of a token: versions, names of algorithms */
+    enum { UNSIGNED_BYTES = 12 }; /* bytes of a token: versions, algorithm identifiers */
     struct cs_err err = {0};
     struct claimed c;
     size_t unnoticed = 0;
@@ -172,7 +173,7 @@ static void every_byte_of_a_signature_counts(void **state)
         if (good.ptr + i < token)
             fail_msg("byte %zu of %zu", i, b.len);
     }
-    assert_true(unnoticed <= NOBODY_SIGNS);
+    assert_true(unnoticed <= UNSIGNED_BYTES);
 }
 
 static PKCS7 *parse(const struct cs_buf *program)
@@ -189,8 +190,8 @@ static PKCS7_SIGNER_INFO *signer(const PKCS7 *p7)
     return sk_PKCS7_SIGNER_INFO_value(p7->d.sign->signer_info, 0);
 }
 
-/* Each puts something into a signature that its owner has not signed. */
-static void a_stray_certificate(const struct made *m, PKCS7 *p7)
+/* Each of these functions adds or changes data that the signature does not cover. */
+static void add_stray_certificate(const struct made *m, PKCS7 *p7)
 {
     CS_AUTO_BUF b = CS_BUF_INIT(MAX_FILE);
     made_load(m, "tsader", &b);
@@ -200,7 +201,7 @@ static void a_stray_certificate(const struct made *m, PKCS7 *p7)
     X509_free(x);
 }
 
-static void an_attribute(const struct made *m, PKCS7 *p7)
+static void add_unsigned_attribute(const struct made *m, PKCS7 *p7)
 {
     (void)m;
     ASN1_OCTET_STRING *s = ASN1_OCTET_STRING_new();
@@ -208,7 +209,7 @@ static void an_attribute(const struct made *m, PKCS7 *p7)
     assert_int_equal(PKCS7_add_attribute(signer(p7), NID_friendlyName, V_ASN1_OCTET_STRING, s), 1);
 }
 
-static void a_parameter(const struct made *m, PKCS7 *p7)
+static void add_algorithm_parameter(const struct made *m, PKCS7 *p7)
 {
     (void)m;
     ASN1_OCTET_STRING *s = ASN1_OCTET_STRING_new();
@@ -218,7 +219,7 @@ static void a_parameter(const struct made *m, PKCS7 *p7)
         1);
 }
 
-static void a_timestamp_of_another(const struct made *m, PKCS7 *p7)
+static void add_foreign_timestamp(const struct made *m, PKCS7 *p7)
 {
     PKCS7 *other = parse(&m->stamped);
     PKCS7_SIGNER_INFO *si = signer(p7);
@@ -228,30 +229,30 @@ static void a_timestamp_of_another(const struct made *m, PKCS7 *p7)
     PKCS7_free(other);
 }
 
-static void a_timestamp_of_nobody(const struct made *m, PKCS7 *p7)
+static void corrupt_timestamp(const struct made *m, PKCS7 *p7)
 {
     (void)m;
     X509_ATTRIBUTE *a = sk_X509_ATTRIBUTE_value(signer(p7)->unauth_attr, 0);
     const ASN1_STRING *token = X509_ATTRIBUTE_get0_type(a, 0)->value.sequence;
-    token->data[token->length - 1] ^= 1; /* of its signature */
+    token->data[token->length - 1] ^= 1; /* corrupts the token's signature */
 }
 
 static const struct {
     const char *name;
     void (*forge)(const struct made *m, PKCS7 *p7);
     const char *code;
-    bool stamped;   /* what is forged had a timestamp */
-    bool timestamp; /* one is wanted */
+    bool stamped;   /* start from the timestamped signature */
+    bool timestamp; /* the verifier expects a timestamp */
 } forgeries[] = {
-    {"a stray certificate", a_stray_certificate, "digest.signature", false, false},
-    {"an attribute", an_attribute, "digest.signature", false, false},
-    {"an attribute beside the timestamp", an_attribute, "digest.signature", true, true},
-    {"a parameter", a_parameter, "digest.signature", false, false},
-    {"a timestamp of another signature", a_timestamp_of_another, "digest.timestamp", false, true},
-    {"a timestamp that nobody signed", a_timestamp_of_nobody, "digest.timestamp", true, true},
+    {"a stray certificate", add_stray_certificate, "digest.signature", false, false},
+    {"an attribute", add_unsigned_attribute, "digest.signature", false, false},
+    {"an attribute beside the timestamp", add_unsigned_attribute, "digest.signature", true, true},
+    {"a parameter", add_algorithm_parameter, "digest.signature", false, false},
+    {"a timestamp of another signature", add_foreign_timestamp, "digest.timestamp", false, true},
+    {"a timestamp that nobody signed", corrupt_timestamp, "digest.timestamp", true, true},
 };
 
-static void nothing_hides_in_a_signature(void **state)
+static void rejects_data_hidden_in_signature(void **state)
 {
     const struct made *m = *state;
     static const struct cs_second_item item = {.format = "pe-file"};
@@ -300,7 +301,7 @@ static void only_the_listed_signature_is_new(void **state)
     made_attach(m, two, 2, &b);
     assert_rc(CS_DENIED, verify(m, cs_buf_view(&b), plain, &claim, NULL, &err));
     assert_string_equal(err.code, "digest.signature");
-    c.signature.append = true; /* Windows looks for further ones in the first */
+    c.signature.append = true; /* Windows expects further signatures nested in the first */
     c.signature.timestamp = true;
     assert_rc(CS_DENIED, verify(m, cs_buf_view(&b), cs_buf_view(&m->once), &claim, NULL, &err));
     assert_non_null(strstr(err.msg, "not where it is looked for"));
@@ -313,8 +314,9 @@ static void only_the_listed_signature_is_new(void **state)
     assert_string_equal(err.code, "digest.changed");
 }
 
-/* Windows looks for signatures at multiples of 8 only; the digest is the same without padding. */
-static void a_signature_begins_where_it_is_found(void **state)
+/* Windows finds signatures only at multiples of 8, but the digest stays the same if the padding is
+ * removed. */
+static void rejects_unaligned_certificate_table(void **state)
 {
     const struct made *m = *state;
     static const struct cs_second_item item = {.format = "pe-file"};
@@ -333,7 +335,7 @@ static void a_signature_begins_where_it_is_found(void **state)
     assert_non_null(strstr(err.msg, "no multiple of 8"));
 }
 
-/* What is listed for the digests alone gets no signature. */
+/* An item that is listed only for its digests must not gain a signature. */
 static void an_unlisted_signature_is_refused(void **state)
 {
     const struct made *m = *state;
@@ -360,8 +362,9 @@ static void an_unlisted_signature_is_refused(void **state)
         cs_buf_done(&b[i]);
 }
 
-/* As the signer's digest child does it: with few system calls and little memory. */
-static void a_confined_process_verifies(void **state)
+/* Verifies in the same sandbox as the signer's digest child, with few system calls and little
+ * memory. */
+static void verifies_in_sandbox(void **state)
 {
     const struct made *m = *state;
     static const struct cs_sandbox_limits limits = {
@@ -383,7 +386,7 @@ static void a_confined_process_verifies(void **state)
         if (rc == CS_OK)
             rc = cs_second_verify(CS_WHOLE(f), CS_WHOLE(submitted), &claim, CS_SPOOL(m->room), NULL,
                                   &err);
-        syscall(SYS_exit_group, -rc); /* a sanitizer asks for more before _exit */
+        syscall(SYS_exit_group, -rc); /* with a sanitizer, _exit() makes further system calls */
     }
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_int_equal(status, 0);
@@ -392,13 +395,13 @@ static void a_confined_process_verifies(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_program_verifies_with_timestamp_and_beside_others),
+        cmocka_unit_test(verifies_timestamped_and_appended_signatures),
         cmocka_unit_test(only_the_listed_signature_is_new),
-        cmocka_unit_test(nothing_hides_in_a_signature),
-        cmocka_unit_test(a_signature_begins_where_it_is_found),
+        cmocka_unit_test(rejects_data_hidden_in_signature),
+        cmocka_unit_test(rejects_unaligned_certificate_table),
         cmocka_unit_test(an_unlisted_signature_is_refused),
-        cmocka_unit_test(a_confined_process_verifies),
-        cmocka_unit_test(every_byte_of_a_signature_counts),
+        cmocka_unit_test(verifies_in_sandbox),
+        cmocka_unit_test(detects_changed_signature_bytes),
         cmocka_unit_test(no_byte_of_an_archive_changes_unnoticed),
     };
     return cmocka_run_group_tests(tests, made_setup, made_teardown);
