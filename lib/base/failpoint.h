@@ -1,12 +1,15 @@
-/* Places where test builds can be made to die, before and after each durable step.
+/* Defines failpoints: named places before and after each durable step, where a test can crash the
+ * process.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* CS_FAILPOINT("daemon.step") does nothing, always, except in a test build (CS_TEST_BUILD) whose
- * environment has CS_CRASH=daemon.step:N: then the process ends by SIGKILL when it comes here for
- * the N-th time, having written "failpoint daemon.step" to its standard error; with
- * daemon.step:N:stop it stops there (SIGSTOP) until somebody wakes it. A production build
- * contains no trace of it. tests/faults/run --list-failpoints prints all of them. */
+/* CS_FAILPOINT("daemon.step") has an effect only in a test build (CS_TEST_BUILD) that runs with
+ * CS_CRASH=daemon.step:N in its environment. When the process reaches the failpoint for the Nth
+ * time, it writes "failpoint daemon.step" to standard error and kills itself with SIGKILL. With
+ * CS_CRASH=daemon.step:N:stop it raises SIGSTOP instead and waits for SIGCONT.
+ *
+ * Production builds contain no failpoint code. `tests/faults/run --list-failpoints` lists all
+ * failpoints. */
 #ifdef CS_TEST_BUILD
 void cs_failpoint(const char *name);
 #define CS_FAILPOINT(name) cs_failpoint(name)

@@ -1,4 +1,5 @@
-/* Small letters by a table; see fold.h. Unicode 14, UnicodeData.txt, "Simple Lowercase Mapping".
+/* Converts characters to lowercase with a table; see fold.h. The data is the "Simple Lowercase
+ * Mapping" of UnicodeData.txt in Unicode 14.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/fold.h"
 
@@ -7,9 +8,10 @@
 #include <stddef.h>
 #include <uninorm.h>
 
-enum { FIRST_MARK = 0xcc /* first byte of U+0300 */ };
+enum { FIRST_MARK = 0xcc /* first UTF-8 byte of U+0300, the first combining mark */ };
 
-/* 'step' 2: every other one, the small letter beside each capital. */
+/* Ranges of uppercase letters, in ascending order. A 'step' of 2 means that uppercase and lowercase
+ * letters alternate in the range. */
 static const struct {
     uint16_t first;
     uint16_t last;
@@ -62,7 +64,8 @@ uint32_t cs_fold(uint32_t c)
     return c;
 }
 
-/* With the accents that follow, as far as Unicode has one character for all. */
+/* Composes 'c' with the combining marks at *s for as long as Unicode has a precomposed character,
+ * and advances *s past those marks. */
 static uint32_t compose(uint32_t c, const char **s, const char *end)
 {
     while (*s < end && (unsigned char)**s >= FIRST_MARK) {

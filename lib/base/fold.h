@@ -1,15 +1,18 @@
-/* Capitals and small letters, whatever the locale: names on Windows and macOS are alike in both.
+/* Folds the case of characters independently of the locale, to compare file names the way Windows
+ * and macOS do.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdint.h>
 
-/* The small letter of a code point; others stay. Latin, Greek, Cyrillic, Armenian, fullwidth. None
- * takes more bytes in UTF-8 than its capital. */
+/* Returns the lowercase form of a Latin, Greek, Cyrillic, Armenian or fullwidth letter, and any
+ * other code point unchanged. The result never needs more UTF-8 bytes than 'c'. */
 uint32_t cs_fold(uint32_t c);
 
-/* The character at *s, which is before 'end', as a small letter, '\\' as '/'; *s moves behind it.
- * A letter and its accents are one, however they are written: macOS takes them apart in the names
- * of files. None takes more bytes than it had. A byte that is not UTF-8 is CS_FOLD_BYTE and more: a
- * character of its own. */
+/* The offset that cs_casefold_next() adds to a byte that is not valid UTF-8. The sum lies outside
+ * Unicode, so it matches only the same byte. */
 #define CS_FOLD_BYTE 0x110000U
+/* Returns the folded character at *s, which must be before 'end', and advances *s past it. A
+ * backslash becomes '/'. A letter and its combining marks become one precomposed character, because
+ * macOS decomposes them in file names. A folded character never needs more UTF-8 bytes than it
+ * consumed. */
 uint32_t cs_fold_next(const char **s, const char *end);

@@ -1,4 +1,5 @@
-/* Families, and lists of their series that only grow; see metric.h.
+/* Stores each metric family as a list of series that only grows, so that readers need no lock; see
+ * metric.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/metric.h"
 
@@ -10,7 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* What one family may have: a label that a client could choose freely must not eat the memory. */
+/* Limits for one family, so that label values chosen by clients cannot exhaust memory. */
 enum { MAX_SERIES = 128, LABEL = 48, N_BOUNDS = 16 };
 
 static const int64_t bounds_us[N_BOUNDS] = {
@@ -18,7 +19,7 @@ static const int64_t bounds_us[N_BOUNDS] = {
     500000, 1000000, 2500000, 5000000, 10000000, 30000000, 60000000, 300000000};
 
 struct cs_series {
-    struct cs_series *next; /* never changes once others see the series */
+    struct cs_series *next; /* never changes once the series is published */
     char labels[CS_METRIC_LABELS][LABEL];
     atomic_bool shown;
     _Atomic int64_t value;              /* histograms: the sum, in microseconds */
@@ -26,15 +27,16 @@ struct cs_series {
     _Atomic uint64_t beyond;
 };
 
-static pthread_mutex_t making = PTHREAD_MUTEX_INITIALIZER; /* one new series at a time */
+/* Serializes the creation of series. */
+static pthread_mutex_t create_lock = PTHREAD_MUTEX_INITIALIZER;
 
 static const char *value_of(const struct cs_metric *m, const struct cs_labels *labels, int i)
 {
     return m->labels[i] == NULL || labels->values[i] == NULL ? "" : labels->values[i];
 }
 
-static bool has(const struct cs_series *s, const struct cs_metric *m,
-                const struct cs_labels *labels)
+static bool has_labels(const struct cs_series *s, const struct cs_metric *m,
+                       const struct cs_labels *labels)
 {
     for (int i = 0; i < CS_METRIC_LABELS; i++) {
         if (strncmp(s->labels[i], value_of(m, labels, i), LABEL - 1) != 0)
@@ -43,19 +45,19 @@ static bool has(const struct cs_series *s, const struct cs_metric *m,
     return true;
 }
 
-static struct cs_series *find(struct cs_metric *m, const struct cs_labels *labels, size_t *n)
+static struct cs_series *find_series(struct cs_metric *m, const struct cs_labels *labels, size_t *n)
 {
     *n = 0;
     for (struct cs_series *s = atomic_load(&m->series); s != NULL; s = s->next) {
-        if (has(s, m, labels))
+        if (has_labels(s, m, labels))
             return s;
         ++*n;
     }
     return NULL;
 }
 
-/* Under the lock. NULL without memory. */
-static struct cs_series *make(struct cs_metric *m, const struct cs_labels *labels)
+/* Adds a series to the family; the caller holds create_lock. Returns NULL if out of memory. */
+static struct cs_series *create_series(struct cs_metric *m, const struct cs_labels *labels)
 {
     struct cs_series *s = cs_calloc(1, sizeof(*s));
     if (s == NULL)
@@ -71,17 +73,17 @@ static struct cs_series *series_of(struct cs_metric *m, struct cs_labels labels)
 {
     static const struct cs_labels other = {{"other", "other"}};
     size_t n = 0;
-    struct cs_series *s = find(m, &labels, &n);
+    struct cs_series *s = find_series(m, &labels, &n);
     if (s == NULL) {
-        pthread_mutex_lock(&making);
-        s = find(m, &labels, &n);
+        pthread_mutex_lock(&create_lock);
+        s = find_series(m, &labels, &n);
         if (s == NULL && n >= MAX_SERIES) {
             labels = other;
-            s = find(m, &labels, &n);
+            s = find_series(m, &labels, &n);
         }
         if (s == NULL)
-            s = make(m, &labels);
-        pthread_mutex_unlock(&making);
+            s = create_series(m, &labels);
+        pthread_mutex_unlock(&create_lock);
     }
     if (s != NULL)
         atomic_store(&s->shown, true);
@@ -105,7 +107,7 @@ void cs_metric_set(struct cs_metric *m, struct cs_labels labels, int64_t n)
 void cs_metric_drop(struct cs_metric *m, struct cs_labels labels)
 {
     size_t n = 0;
-    struct cs_series *s = find(m, &labels, &n);
+    struct cs_series *s = find_series(m, &labels, &n);
     if (s != NULL)
         atomic_store(&s->shown, false);
 }
@@ -117,7 +119,7 @@ void cs_metric_observe(struct cs_metric *m, struct cs_labels labels, int64_t us)
     if (s == NULL)
         return;
     if (us < 0)
-        us = 0; /* two machines' clocks */
+        us = 0; /* the duration may come from the clocks of two machines */
     while (i < N_BOUNDS && us > bounds_us[i])
         i++;
     atomic_fetch_add(&s->value, us);
@@ -129,8 +131,7 @@ void cs_metric_since(struct cs_metric *m, struct cs_labels labels, int64_t start
     cs_metric_observe(m, labels, cs_monotonic_us() - started_us);
 }
 
-/* --- text ---------------------------------------------------------------------------------------
- */
+/* ---- text output ---- */
 
 static const char *type_of(enum cs_metric_kind kind)
 {
@@ -156,7 +157,7 @@ static enum cs_rc add_escaped(struct cs_buf *out, const char *text, struct cs_er
     return CS_OK;
 }
 
-/* name_suffix{label="value",le="bound"} and a space. */
+/* Appends name_suffix{label="value",le="bound"} and a space. */
 static enum cs_rc add_name(const struct cs_metric *m, const char *suffix, const struct cs_series *s,
                            const char *bound, struct cs_buf *out, struct cs_err *err)
 {
@@ -175,7 +176,7 @@ static enum cs_rc add_name(const struct cs_metric *m, const char *suffix, const 
     return cs_buf_addf(out, err, "%s ", *before == ',' ? "}" : "");
 }
 
-static void in_seconds(int64_t us, char out[32])
+static void format_seconds(int64_t us, char out[32])
 {
     const int n =
         snprintf(out, 32, "%lld.%06lld", (long long)(us / 1000000), (long long)(us % 1000000));
@@ -194,14 +195,14 @@ static enum cs_rc write_histogram(const struct cs_metric *m, struct cs_series *s
     uint64_t sofar = 0;
     for (int i = 0; i < N_BOUNDS; i++) {
         sofar += atomic_load(&s->buckets[i]);
-        in_seconds(bounds_us[i], text);
+        format_seconds(bounds_us[i], text);
         CS_TRY(add_name(m, "_bucket", s, text, out, err));
         CS_TRY(cs_buf_addf(out, err, "%llu\n", (unsigned long long)sofar));
     }
     sofar += atomic_load(&s->beyond);
     CS_TRY(add_name(m, "_bucket", s, "+Inf", out, err));
     CS_TRY(cs_buf_addf(out, err, "%llu\n", (unsigned long long)sofar));
-    in_seconds(atomic_load(&s->value), text);
+    format_seconds(atomic_load(&s->value), text);
     CS_TRY(add_name(m, "_sum", s, NULL, out, err));
     CS_TRY(cs_buf_addf(out, err, "%s\n", text));
     CS_TRY(add_name(m, "_count", s, NULL, out, err));
@@ -219,14 +220,14 @@ static enum cs_rc write_series(const struct cs_metric *m, struct cs_series *s, s
     CS_TRY(add_name(m, "", s, NULL, out, err));
     if (m->kind != CS_COUNTER_SECONDS)
         return cs_buf_addf(out, err, "%lld\n", (long long)atomic_load(&s->value));
-    in_seconds(atomic_load(&s->value), text);
+    format_seconds(atomic_load(&s->value), text);
     return cs_buf_addf(out, err, "%s\n", text);
 }
 
 static enum cs_rc write_family(struct cs_metric *m, struct cs_buf *out, struct cs_err *err)
 {
     if (m->labels[0] == NULL && m->kind == CS_COUNTER)
-        cs_metric_add(m, CS_NO_LABEL, 0); /* shown from the start */
+        cs_metric_add(m, CS_NO_LABEL, 0); /* so that the counter is exported from the start */
     CS_TRY(cs_buf_addf(out, err, "# HELP %s %s\n# TYPE %s %s\n", m->name, m->prose, m->name,
                        type_of(m->kind)));
     for (struct cs_series *s = atomic_load(&m->series); s != NULL; s = s->next)

@@ -1,4 +1,5 @@
-/* Distance between names; see nearest.h. SPDX-License-Identifier: Apache-2.0 */
+/* Finds the closest name by edit distance; see nearest.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/nearest.h"
 
 #include <ctype.h>
@@ -17,10 +18,10 @@ static size_t least(size_t a, size_t b)
     return a < b ? a : b;
 }
 
-/* Optimal string alignment of two texts that are shorter than LONGEST. */
+/* Returns the optimal string alignment distance of two strings, both shorter than LONGEST. */
 static size_t distance(const char *a, const char *b)
 {
-    size_t rows[3][LONGEST + 1]; /* of the last three letters of a */
+    size_t rows[3][LONGEST + 1]; /* only the last three rows of the matrix are needed */
     const size_t nb = strlen(b);
     size_t i = 0;
     for (size_t k = 0; k <= nb; k++)

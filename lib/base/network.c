@@ -1,11 +1,12 @@
-/* Addresses and networks; see network.h. SPDX-License-Identifier: Apache-2.0 */
+/* Parses and matches IP addresses and networks; see network.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/network.h"
 
 #include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { MOST_TEXT = 64, MAPPED = 96 };
+enum { MAX_TEXT = 64, MAPPED = 96 };
 
 bool cs_ip_read(const char *text, struct cs_ip *out)
 {
@@ -17,7 +18,7 @@ bool cs_ip_read(const char *text, struct cs_ip *out)
 
 enum cs_rc cs_network_read(const char *text, struct cs_network *out, struct cs_err *err)
 {
-    char address[MOST_TEXT] = "";
+    char address[MAX_TEXT] = "";
     struct cs_ip a;
     char *end = NULL;
     const size_t len = strcspn(text, "/");
@@ -25,14 +26,15 @@ enum cs_rc cs_network_read(const char *text, struct cs_network *out, struct cs_e
     if (len < sizeof(address))
         memcpy(address, text, len);
     const bool good = cs_ip_read(address, &a);
-    const unsigned most = strchr(address, ':') == NULL ? 32 : 128;
-    const unsigned long bits = slash == NULL ? most : strtoul(slash, &end, 10);
-    if (!good || bits > most || (slash != NULL && (end == slash || *end != '\0')))
+    const unsigned max_bits = strchr(address, ':') == NULL ? 32 : 128;
+    const unsigned long bits = slash == NULL ? max_bits : strtoul(slash, &end, 10);
+    if (!good || bits > max_bits || (slash != NULL && (end == slash || *end != '\0')))
         return cs_err_set(err, CS_INVALID,
                           "'%.60s': an address like 10.0.0.7 or a network like 10.0.0.0/8 is "
                           "expected",
                           text);
-    *out = (struct cs_network){.address = a, .bits = (unsigned)bits + (most == 32 ? MAPPED : 0)};
+    *out =
+        (struct cs_network){.address = a, .bits = (unsigned)bits + (max_bits == 32 ? MAPPED : 0)};
     return CS_OK;
 }
 

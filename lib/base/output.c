@@ -1,4 +1,4 @@
-/* Output files; see output.h.
+/* Writes output files atomically; see output.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/output.h"
 
@@ -15,14 +15,15 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-enum { MOST_LINKS = 40, NAME_ROOM = 200, PIECE = 16384 };
+enum { MAX_LINKS = 40, NAME_ROOM = 200, PIECE = 16384 };
 
 static enum cs_rc failed(const char *path, struct cs_err *err)
 {
     return cs_err_code(err, CS_RETRY, CS_OUTPUT_FAILED, "%s: %s", path, strerror(errno));
 }
 
-/* The number of one of our own descriptors, by any of the names that Linux has for it; else -1. */
+/* Returns the descriptor number if 'path' is one of Linux's names for a descriptor of this process,
+ * otherwise -1. */
 static int descriptor_of(const char *path)
 {
     char own[40];
@@ -44,14 +45,14 @@ enum cs_rc cs_output_follow(const char *path, char out[CS_OUTPUT_PATH], int *des
                             struct cs_err *err)
 {
     CS_TRY(cs_strf(out, CS_OUTPUT_PATH, err, "%s", path));
-    for (int i = 0; i < MOST_LINKS; i++) {
+    for (int i = 0; i < MAX_LINKS; i++) {
         char target[CS_OUTPUT_PATH];
         char joined[2 * CS_OUTPUT_PATH];
         *descriptor = descriptor_of(out);
         if (*descriptor >= 0)
             return CS_OK;
         const ssize_t n = readlink(out, target, sizeof(target) - 1);
-        if (n < 0) /* EINVAL: no link; else whoever opens it says what is wrong */
+        if (n < 0) /* not a link (EINVAL), or an error that opening the file will report */
             return CS_OK;
         target[n] = '\0';
         const char *slash = strrchr(out, '/');
@@ -79,7 +80,8 @@ static int connect_to(const char *path)
     return fd;
 }
 
-/* What is written into; *into stays -1 for a regular file and for one that is not there. */
+/* Opens a destination that cannot be replaced by rename. *into stays -1 if the path is a regular
+ * file or does not exist. */
 static enum cs_rc open_special(const char *path, int descriptor, int *into, struct cs_err *err)
 {
     struct stat st;
@@ -94,8 +96,8 @@ static enum cs_rc open_special(const char *path, int descriptor, int *into, stru
     return *into >= 0 ? CS_OK : failed(path, err);
 }
 
-/* A file without a name, for bytes that will be written into something else. */
-static int nameless(void)
+/* Creates an unlinked temporary file, which buffers the output for a special destination. */
+static int open_unlinked_file(void)
 {
     const char *where = secure_getenv("TMPDIR");
     char name[CS_OUTPUT_PATH];
@@ -109,13 +111,13 @@ static int nameless(void)
     return fd;
 }
 
-static enum cs_rc begin_beside(struct cs_output *o, mode_t mode, struct cs_err *err)
+static enum cs_rc create_draft(struct cs_output *o, mode_t mode, struct cs_err *err)
 {
     const char *slash = strrchr(o->path, '/');
     const int folder = slash == NULL ? 0 : (int)(slash - o->path) + 1;
     CS_TRY(cs_strf(o->draft, sizeof(o->draft), err, "%.*s%.*s.part-%ld", folder, o->path, NAME_ROOM,
                    o->path + folder, (long)getpid()));
-    unlink(o->draft); /* of a process that had our number and died */
+    unlink(o->draft); /* may be left over from a dead process with the same PID */
     o->fd = open(o->draft, O_CREAT | O_EXCL | O_RDWR | O_CLOEXEC, mode);
     return o->fd >= 0 ? CS_OK : failed(o->path, err);
 }
@@ -128,8 +130,8 @@ enum cs_rc cs_output_begin(struct cs_output *o, const char *path, mode_t mode, s
     CS_TRY(cs_output_follow(path, o->path, &descriptor, err));
     CS_TRY(open_special(o->path, descriptor, &o->into, err));
     if (o->into < 0)
-        return begin_beside(o, mode, err);
-    o->fd = nameless();
+        return create_draft(o, mode, err);
+    o->fd = open_unlinked_file();
     if (o->fd >= 0)
         return CS_OK;
     const enum cs_rc rc = failed("a temporary file (see TMPDIR)", err);
@@ -137,7 +139,7 @@ enum cs_rc cs_output_begin(struct cs_output *o, const char *path, mode_t mode, s
     return rc;
 }
 
-static enum cs_rc pour(struct cs_output *o, struct cs_err *err)
+static enum cs_rc copy_draft(struct cs_output *o, struct cs_err *err)
 {
     if (lseek(o->fd, 0, SEEK_SET) != 0)
         return failed(o->path, err);
@@ -150,10 +152,10 @@ static enum cs_rc pour(struct cs_output *o, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc settle(struct cs_output *o, struct cs_err *err)
+static enum cs_rc commit_draft(struct cs_output *o, struct cs_err *err)
 {
     if (o->into >= 0)
-        return pour(o, err);
+        return copy_draft(o, err);
     if (fsync(o->fd) != 0 || rename(o->draft, o->path) != 0)
         return failed(o->path, err);
     o->draft[0] = '\0';
@@ -162,7 +164,7 @@ static enum cs_rc settle(struct cs_output *o, struct cs_err *err)
 
 enum cs_rc cs_output_end(struct cs_output *o, bool good, struct cs_err *err)
 {
-    const enum cs_rc rc = good ? settle(o, err) : CS_OK;
+    const enum cs_rc rc = good ? commit_draft(o, err) : CS_OK;
     cs_close_fd(&o->fd);
     cs_close_fd(&o->into);
     if (o->draft[0] != '\0')

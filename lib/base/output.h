@@ -1,33 +1,39 @@
-/* A file that somebody named for our output: it appears complete or not at all, and what is no
- * regular file stays what it is. SPDX-License-Identifier: Apache-2.0 */
+/* Writes output to a path that the user named, so that the file appears complete or not at all. A
+ * destination that is not a regular file is written to and never replaced.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
 
 #include <stdbool.h>
 #include <sys/types.h>
 
+/* The size of a path buffer. */
 enum { CS_OUTPUT_PATH = 4096 };
-/* The code of every failure here; its class is CS_RETRY. */
+/* The error code for a destination that cannot be opened or written. Its class is CS_RETRY. */
 #define CS_OUTPUT_FAILED "file.write"
 
+/* An output in progress. The caller writes to 'fd', a temporary file called the draft. */
 struct cs_output {
-    char path[CS_OUTPUT_PATH];  /* the file itself, symbolic links followed */
-    char draft[CS_OUTPUT_PATH]; /* beside it; "": the draft has no name */
-    int fd;                     /* the draft, to be written and read */
-    int into; /* -1, or the device, pipe, socket or descriptor that gets the draft's bytes */
+    char path[CS_OUTPUT_PATH];  /* the destination, with symbolic links resolved */
+    char draft[CS_OUTPUT_PATH]; /* the draft's path, in the same directory; "" if it is unlinked */
+    int fd;                     /* the draft, open for reading and writing */
+    int into; /* the device, pipe, socket or descriptor to copy the draft to, or -1 */
 };
 
-/* Opens a draft for 'path'. A regular file, or one that is not there yet, is replaced at the end
- * (rename); a device, a pipe, a socket or one of our own descriptors (/dev/stdout) is written into.
- *  */
+/* Opens a draft for 'path'. If the path is a regular file or does not exist, the draft is created
+ * with 'mode' and will be renamed to it. If it is a device, a pipe, a socket or a descriptor of
+ * this process (/dev/stdout), the draft will be copied to it. After success, call
+ * cs_output_end(). */
 enum cs_rc cs_output_begin(struct cs_output *o, const char *path, mode_t mode,
                            struct cs_err *err) CS_MUST_CHECK;
 
-/* Closes in every case. With 'good' all bytes of the draft are where they belong, and durable if
- * that is a regular file; else nothing has changed there. */
+/* Finishes the output and always closes its descriptors. If 'good' is true, moves or copies the
+ * draft to the destination; a regular file is also synced to disk. If it is false, discards the
+ * draft and leaves the destination unchanged. */
 enum cs_rc cs_output_end(struct cs_output *o, bool good, struct cs_err *err) CS_MUST_CHECK;
 
-/* Where a path leads when symbolic links at its end are followed, also to a file that is not there;
- * *descriptor is the number when it names one of our own descriptors, else -1. */
+/* Follows the symbolic links in the last component of 'path' and stores the result, which need not
+ * exist, in 'out'. Sets *descriptor to the number of the descriptor of this process that the path
+ * names, or to -1. Returns CS_INVALID if there are too many links. */
 enum cs_rc cs_output_follow(const char *path, char out[CS_OUTPUT_PATH], int *descriptor,
                             struct cs_err *err) CS_MUST_CHECK;

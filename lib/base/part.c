@@ -1,4 +1,4 @@
-/* Parts of files, and files that grow; see part.h.
+/* Implements file slices and spools; see part.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/part.h"
 
@@ -15,7 +15,7 @@ struct cs_part cs_part_of(int fd)
     return (struct cs_part){.fd = fd, .size = known ? (uint64_t)st.st_size : 0};
 }
 
-static bool holds(const struct cs_part *f, size_t n, uint64_t offset)
+static bool in_bounds(const struct cs_part *f, size_t n, uint64_t offset)
 {
     return offset <= f->size && n <= f->size - offset;
 }
@@ -23,7 +23,7 @@ static bool holds(const struct cs_part *f, size_t n, uint64_t offset)
 enum cs_rc cs_part_read(const struct cs_part *f, void *p, size_t n, uint64_t offset,
                         struct cs_err *err)
 {
-    if (!holds(f, n, offset))
+    if (!in_bounds(f, n, offset))
         return cs_err_code(err, CS_INVALID, "io.short", "%zu bytes at offset %llu of %llu", n,
                            (unsigned long long)offset, (unsigned long long)f->size);
     return cs_fd_pread_full(f->fd, p, n, f->at + offset, err);
@@ -32,7 +32,7 @@ enum cs_rc cs_part_read(const struct cs_part *f, void *p, size_t n, uint64_t off
 enum cs_rc cs_part_window(struct cs_window *w, const struct cs_part *f, uint64_t offset, size_t n,
                           struct cs_err *err)
 {
-    if (!holds(f, n, offset))
+    if (!in_bounds(f, n, offset))
         return cs_err_code(err, CS_INVALID, "io.short", "%zu bytes at offset %llu of %llu", n,
                            (unsigned long long)offset, (unsigned long long)f->size);
     return cs_window_move(w, f->fd, f->at + offset, n, err);

@@ -1,50 +1,55 @@
-/* A part of an open file as if it were a file of its own (an archive's entry, say), and a file that
- * grows at its end and can be read back: where that part goes when it has to be unpacked.
+/* Provides file slices and spools. A slice (struct cs_part) treats a range of an open file, such as
+ * an archive entry, as a file of its own. A spool is a file that grows at its end and can be read
+ * back; it holds entries that have to be extracted. Neither owns its descriptor.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/file.h"
 
+/* A range of bytes in an open file. */
 struct cs_part {
     int fd;
-    uint64_t at;   /* where it begins in the file */
+    uint64_t at;   /* offset of the slice in the file */
     uint64_t size; /* in bytes */
 };
 
-/* All of a file; empty when it has no size. */
+/* Returns a slice of the whole file. It is empty if the file's size cannot be determined. */
 struct cs_part cs_part_of(int fd);
-/* The same as an argument: CS_WHOLE(fd) lives as long as the block that it stands in. */
+/* Yields a pointer to a slice of the whole file, valid until the enclosing block ends. */
 #define CS_WHOLE(fd) ((const struct cs_part[]){cs_part_of(fd)})
-/* Exactly n bytes from 'offset' of the part; CS_INVALID ("io.short") when it ends before. */
+/* Reads exactly n bytes at 'offset' of the slice. Returns CS_INVALID "io.short" if the slice ends
+ * before that. */
 enum cs_rc cs_part_read(const struct cs_part *f, void *p, size_t n, uint64_t offset,
                         struct cs_err *err) CS_MUST_CHECK;
-/* cs_window_move within the part, which holds offset + n. */
+/* Calls cs_window_move() for n bytes at 'offset' of the slice. Returns CS_INVALID "io.short" if the
+ * slice ends before that. */
 enum cs_rc cs_part_window(struct cs_window *w, const struct cs_part *f, uint64_t offset, size_t n,
                           struct cs_err *err) CS_MUST_CHECK;
-/* A part of the part; what reaches beyond its end is cut off. */
+/* Returns a subrange of the slice, truncated at the slice's end. */
 struct cs_part cs_part_within(const struct cs_part *f, uint64_t offset, uint64_t size);
 
-/* What may be unpacked of an archive of that size, all that is in it together. */
+/* Returns the limit for the total extracted size of an archive of 'size' bytes. */
 static inline uint64_t cs_unpacked_most(uint64_t size)
 {
     return 8 * size + (UINT64_C(4) << 30);
 }
 
-/* Bytes go to the end; to take them back, lower 'end' again: the next ones overwrite them. */
+/* A file that is appended to. To release bytes, lower 'end'; later appends overwrite them. */
 struct cs_spool {
     int fd;
     uint64_t end;
-    uint64_t max; /* that 'end' may reach; 0: any */
+    uint64_t max; /* limit for 'end'; 0 for no limit */
 };
-/* A spool that writes a file from its beginning, as an argument. */
+/* Yields a pointer to a spool that writes 'file' from its beginning. */
 #define CS_SPOOL(file) ((struct cs_spool[]){{.fd = (file)}})
-/* CS_LIMIT ("spool.full"), CS_RETRY ("disk.full"). */
+/* Appends n bytes. Returns CS_LIMIT "spool.full" beyond s->max, and CS_RETRY "disk.full" if the
+ * disk is full. */
 enum cs_rc cs_spool_add(struct cs_spool *s, const void *p, size_t n,
                         struct cs_err *err) CS_MUST_CHECK;
-/* Over bytes that are there. */
+/* Overwrites n existing bytes at 'offset'. It does not change s->end. */
 enum cs_rc cs_spool_put(const struct cs_spool *s, uint64_t offset, const void *p, size_t n,
                         struct cs_err *err) CS_MUST_CHECK;
-/* Copies a part to the end. */
+/* Appends a copy of a slice. Fails like cs_spool_add(), or if the slice cannot be read. */
 enum cs_rc cs_spool_copy(struct cs_spool *s, const struct cs_part *from,
                          struct cs_err *err) CS_MUST_CHECK;
-/* What was added since 'end' was 'from'. */
+/* Returns the slice that was appended since s->end had the value 'from'. */
 struct cs_part cs_spool_since(const struct cs_spool *s, uint64_t from);

@@ -1,4 +1,4 @@
-/* A ring of values with the bytes that they were made of; see recent.h.
+/* Stores recent results and their keys in a ring buffer; see recent.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "recent.h"
 

@@ -1,27 +1,31 @@
-/* What was made of some bytes lately, so that it is not made again: a pure function's results. Any
- * number of threads may use one. SPDX-License-Identifier: Apache-2.0 */
+/* Caches the most recent results of an expensive pure function, keyed by its input bytes. All
+ * functions are thread-safe.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "buf.h"
 
 #include <pthread.h>
 
+/* The number of results that a cache holds. */
 enum { CS_RECENT = 32 };
 
-/* Values count their references: 'hold' takes one more, 'drop' gives one back. Everything else
- * starts as zeros, the lock as PTHREAD_MUTEX_INITIALIZER. */
+/* A cache of reference-counted values: 'hold' acquires a reference and 'drop' releases one.
+ * Initialize 'lock' with PTHREAD_MUTEX_INITIALIZER and the remaining members with zeros. */
 struct cs_recent {
     bool (*hold)(void *value);
     void (*drop)(void *value);
     pthread_mutex_t lock; /* guards everything below */
     size_t next;
     struct cs_recent_one {
-        void *value; /* NULL: none */
+        void *value; /* NULL if the slot is empty */
         uint8_t *key;
         size_t n;
     } known[CS_RECENT];
 };
 
-/* The caller drops what it gets; NULL: it is not known. */
+/* Returns the value for 'key' with a new reference, which the caller must release. Returns NULL if
+ * it is not cached. */
 void *cs_recent_find(struct cs_recent *r, struct cs_bytes key);
-/* Forgets the oldest. The caller's own reference stays his. */
+/* Adds a value, evicting the oldest if the cache is full. The cache copies the key and acquires its
+ * own reference, so the caller keeps its reference. Does nothing if out of memory. */
 void cs_recent_add(struct cs_recent *r, struct cs_bytes key, void *value);

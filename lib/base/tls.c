@@ -1,4 +1,4 @@
-/* The parts of TLS links that are the same for all; see tls.h.
+/* Implements the TLS helpers that all adapters share; see tls.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/tls.h"
 
@@ -14,15 +14,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static bool given(const char *text)
+static bool is_set(const char *text)
 {
     return text != NULL && *text != '\0';
 }
 
-static enum cs_rc readable(const char *path, const char *prefix, const char *name,
-                           struct cs_err *err)
+static enum cs_rc check_readable(const char *path, const char *prefix, const char *name,
+                                 struct cs_err *err)
 {
-    if (!given(path) || access(path, R_OK) == 0)
+    if (!is_set(path) || access(path, R_OK) == 0)
         return CS_OK;
     return cs_err_code(err, CS_INVALID, "tls.files",
                        "%s%s: '%s' cannot be read: is it there, and may this user read it?", prefix,
@@ -31,11 +31,11 @@ static enum cs_rc readable(const char *path, const char *prefix, const char *nam
 
 enum cs_rc cs_tls_check(const struct cs_tls *t, const char *prefix, struct cs_err *err)
 {
-    CS_TRY(readable(t->ca_file, prefix, "ca_file", err));
-    CS_TRY(readable(t->crl_file, prefix, "crl_file", err));
-    CS_TRY(readable(t->certificate, prefix, "certificate", err));
-    CS_TRY(readable(t->key, prefix, "key", err));
-    if (given(t->certificate) != given(t->key))
+    CS_TRY(check_readable(t->ca_file, prefix, "ca_file", err));
+    CS_TRY(check_readable(t->crl_file, prefix, "crl_file", err));
+    CS_TRY(check_readable(t->certificate, prefix, "certificate", err));
+    CS_TRY(check_readable(t->key, prefix, "key", err));
+    if (is_set(t->certificate) != is_set(t->key))
         return cs_err_code(err, CS_INVALID, "tls.files",
                            "%scertificate and %skey belong together: give both or neither", prefix,
                            prefix);
@@ -48,7 +48,7 @@ void cs_tls_stamp(const struct cs_tls *t, struct cs_tls_stamp *out)
     memset(out, 0, sizeof(*out));
     for (size_t i = 0; i < 4; i++) {
         struct stat st;
-        if (!given(paths[i]) || stat(paths[i], &st) != 0)
+        if (!is_set(paths[i]) || stat(paths[i], &st) != 0)
             continue;
         out->of[i][0] = (int64_t)st.st_ino;
         out->of[i][1] = st.st_size;
@@ -87,11 +87,11 @@ void cs_tls_copy_done(struct cs_tls_copy *c)
     memset(c, 0, sizeof(*c));
 }
 
-const char *cs_tls_advice(const char *words)
+const char *cs_tls_advice(const char *message)
 {
-    /* In this order: librdkafka adds a general sentence to a particular one. */
+    /* The order matters, because librdkafka appends a general message to the specific one. */
     static const struct {
-        const char *words;
+        const char *message;
         const char *advice;
     } rows[] = {
         {"revoked", "the server's certificate was revoked: if it is not an attack, give the server "
@@ -130,7 +130,7 @@ const char *cs_tls_advice(const char *words)
         {"wrong version number", "the server does not speak TLS on this port"},
         {"verify failed", "look at ca_file of this link and at the server's certificate"}};
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (strstr(words, rows[i].words) != NULL)
+        if (strstr(message, rows[i].message) != NULL)
             return rows[i].advice;
     }
     return "";
@@ -194,36 +194,37 @@ bool cs_url_local(const char *url)
     return cs_host_local(p, host_length(p, n));
 }
 
-/* True for the first call with this option. */
+/* Returns true the first time it is called for an option. */
 static bool is_first(const char *option)
 {
-    enum { MOST = 16 };
+    enum { MAX_OPTIONS = 16 };
     static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards the rest */
-    static const char *told[MOST];
+    static const char *seen[MAX_OPTIONS];
     static size_t n;
     size_t i = 0;
     pthread_mutex_lock(&lock);
-    while (i < n && strcmp(told[i], option) != 0)
+    while (i < n && strcmp(seen[i], option) != 0)
         i++;
-    const bool first = i == n && n < MOST;
+    const bool first = i == n && n < MAX_OPTIONS;
     if (first)
-        told[n++] = option;
+        seen[n++] = option;
     pthread_mutex_unlock(&lock);
     return first;
 }
 
-enum cs_rc cs_plain_link(enum cs_plain said, const char *option, const char *code,
+enum cs_rc cs_plain_link(enum cs_plain setting, const char *option, const char *code,
                          struct cs_err *err, const char *fmt, ...)
 {
-    char words[400];
+    char message[400];
     va_list ap;
     va_start(ap, fmt);
-    vsnprintf(words, sizeof(words), fmt, ap); /* what is too long is cut */
+    vsnprintf(message, sizeof(message), fmt, ap); /* a long message is truncated */
     va_end(ap);
-    if (said == CS_PLAIN_REFUSED)
-        return cs_err_code(err, CS_INVALID, code, "%s (%s refuses it)", words, option);
-    if (said == CS_PLAIN_UNSAID && is_first(option))
-        cs_log_warn("link.plain", CS_KS("code", code), CS_KS("msg", words), CS_KS("option", option),
+    if (setting == CS_PLAIN_REFUSED)
+        return cs_err_code(err, CS_INVALID, code, "%s (%s refuses it)", message, option);
+    if (setting == CS_PLAIN_UNSAID && is_first(option))
+        cs_log_warn("link.plain", CS_KS("code", code), CS_KS("msg", message),
+                    CS_KS("option", option),
                     CS_KS("advice", "set the option: true if this is meant, false to refuse it"));
     return CS_OK;
 }

@@ -1,4 +1,4 @@
-/* Trace context and spans; see trace.h.
+/* Parses trace context and records spans; see trace.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/trace.h"
 
@@ -25,8 +25,8 @@ bool cs_tracing(void)
     return sink != NULL;
 }
 
-/* n lower-case hexadecimal digits, and, for ids, one of them not 0. */
-static bool digits(const char *p, size_t n, bool id)
+/* Returns whether 'p' has n lowercase hexadecimal digits. An ID must not be all zeros. */
+static bool valid_hex(const char *p, size_t n, bool id)
 {
     bool any = false;
     for (size_t i = 0; i < n; i++) {
@@ -41,9 +41,9 @@ static bool digits(const char *p, size_t n, bool id)
 bool cs_traceparent_valid(const char *text)
 {
     return strlen(text) == CS_TRACEPARENT - 1 && strncmp(text, "00-", TRACE_AT) == 0 &&
-           digits(text + TRACE_AT, CS_TRACE_ID - 1, true) && text[PARENT_AT - 1] == '-' &&
-           digits(text + PARENT_AT, CS_SPAN_ID - 1, true) && text[FLAGS_AT - 1] == '-' &&
-           digits(text + FLAGS_AT, 2, false);
+           valid_hex(text + TRACE_AT, CS_TRACE_ID - 1, true) && text[PARENT_AT - 1] == '-' &&
+           valid_hex(text + PARENT_AT, CS_SPAN_ID - 1, true) && text[FLAGS_AT - 1] == '-' &&
+           valid_hex(text + FLAGS_AT, 2, false);
 }
 
 static bool sampled(const char *traceparent)
@@ -60,7 +60,8 @@ static int64_t now_us(void)
     return (int64_t)t.tv_sec * 1000000 + t.tv_nsec / 1000;
 }
 
-/* Ids only have to differ: without random bytes the span is not recorded. */
+/* Generates an ID without blocking. Tracing is optional, so if no random bytes are available, the
+ * span is simply not recorded. */
 static bool random_id(char *out, size_t n)
 {
     uint8_t bytes[(CS_TRACE_ID - 1) / 2];
@@ -71,14 +72,14 @@ static bool random_id(char *out, size_t n)
     return true;
 }
 
-static struct cs_span named(enum cs_span_kind kind, const char *name)
+static struct cs_span new_span(enum cs_span_kind kind, const char *name)
 {
     return (struct cs_span){.kind = kind, .name = name, .began_us = now_us(), .number = -1};
 }
 
 struct cs_span cs_span_begin(enum cs_span_kind kind, const char *name, const char *traceparent)
 {
-    struct cs_span s = named(kind, name);
+    struct cs_span s = new_span(kind, name);
     const bool known = traceparent != NULL && cs_traceparent_valid(traceparent);
     if (known)
         memcpy(s.carried, traceparent, CS_TRACEPARENT);
@@ -96,7 +97,7 @@ struct cs_span cs_span_begin(enum cs_span_kind kind, const char *name, const cha
 
 struct cs_span cs_span_child(const struct cs_span *of, const char *name)
 {
-    struct cs_span s = named(CS_SPAN_INTERNAL, name);
+    struct cs_span s = new_span(CS_SPAN_INTERNAL, name);
     if (of->trace[0] == '\0' || !random_id(s.id, (CS_SPAN_ID - 1) / 2))
         return s;
     memcpy(s.trace, of->trace, CS_TRACE_ID);

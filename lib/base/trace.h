@@ -1,45 +1,51 @@
-/* Traces: the context that goes with a request (W3C Trace Context, traceparent version 00), and the
- * spans of what was done for it. Without a sink spans are empty and cost nothing; the context is
- * carried all the same. Any thread.
+/* Propagates a request's trace context (W3C Trace Context, traceparent version 00) and records
+ * spans for the work done on it. Without a sink, no spans are recorded, but the context is still
+ * propagated. Any thread may create spans.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 #include <stdint.h>
 
+/* Buffer sizes, including the terminating NUL. */
 enum { CS_TRACEPARENT = 56, CS_TRACE_ID = 33, CS_SPAN_ID = 17, CS_SPAN_ABOUT = 40 };
 
+/* The kinds of span, with their OpenTelemetry values. */
 enum cs_span_kind { CS_SPAN_INTERNAL = 1, CS_SPAN_SERVER = 2, CS_SPAN_CONSUMER = 5 };
 
-/* Something that takes time. Texts in it are its own, but the name: a constant. */
+/* A timed operation. It owns its strings, except for 'name', which must be a constant. */
 struct cs_span {
-    char trace[CS_TRACE_ID]; /* "": it is not recorded */
+    char trace[CS_TRACE_ID]; /* "" if the span is not recorded */
     char id[CS_SPAN_ID];
-    char parent[CS_SPAN_ID];      /* "": it is the first of its trace */
-    char about[CS_SPAN_ABOUT];    /* id of the signing request; may be "" */
-    char carried[CS_TRACEPARENT]; /* what it was begun with, if that was well-formed */
+    char parent[CS_SPAN_ID];      /* "" for the root span of a trace */
+    char about[CS_SPAN_ABOUT];    /* ID of the signing request; may be "" */
+    char carried[CS_TRACEPARENT]; /* the incoming traceparent, if it was well-formed */
     const char *name;
     enum cs_span_kind kind;
-    int64_t began_us; /* since 1970 */
+    int64_t began_us; /* since the Unix epoch */
     int64_t ended_us;
-    int64_t number; /* what the name is about: a leaf, an offset; -1: nothing */
+    int64_t number; /* a related number, such as a leaf index or an offset; -1 if none */
 };
 
-/* version-traceid-parentid-flags in lower-case hexadecimal, no id of zeros. */
+/* Returns whether 'text' is version-traceid-parentid-flags in lowercase hexadecimal, with nonzero
+ * IDs. */
 bool cs_traceparent_valid(const char *text);
 
-/* A span below the one that 'traceparent' names; without one (NULL, "" or malformed) it begins a
- * trace if it is a server's, and is not recorded otherwise. Nor is it when the flags say so. */
+/* Begins a span as a child of 'traceparent'. If that is NULL, "" or malformed, a server span starts
+ * a new trace and other kinds are not recorded. A span is also not recorded if the traceparent's
+ * sampled flag is clear. */
 struct cs_span cs_span_begin(enum cs_span_kind kind, const char *name, const char *traceparent);
+/* Begins an internal span as a child of 'of'. It is recorded only if 'of' is. */
 struct cs_span cs_span_child(const struct cs_span *of, const char *name);
-/* What goes with the messages that are caused by it: itself as the parent; when it is not recorded,
- * what it was begun with, or "". */
+/* Writes the traceparent for messages that the span causes, with the span as their parent. If the
+ * span is not recorded, writes its incoming traceparent, or "". */
 void cs_span_traceparent(const struct cs_span *s, char out[CS_TRACEPARENT]);
-/* 'failure' is a code such as "tsa.unreachable"; NULL: it went well. Ends it; ending it again does
- * nothing. */
+/* Ends the span and passes it to the sink. 'failure' is an error code such as "tsa.unreachable", or
+ * NULL for success. Ending a span again does nothing. */
 void cs_span_end(struct cs_span *s, const char *failure);
 
-/* Where ended spans go; must neither wait nor fail. Before threads start. NULL: nowhere. */
+/* Receives each ended span. It must not block or fail. */
 typedef void cs_span_sink(void *ctx, const struct cs_span *s, const char *failure);
+/* Sets the sink, or disables recording if 'sink' is NULL. Call it before starting threads. */
 void cs_trace_to(cs_span_sink *sink, void *ctx);
-/* Whether there is a sink: to leave out what only a span needs. */
+/* Returns whether a sink is set, so that callers can skip work that only spans need. */
 bool cs_tracing(void);

@@ -1,4 +1,4 @@
-/* Monotonic conditions; see wait.h.
+/* Implements condition variables that use the monotonic clock; see wait.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/wait.h"
 

@@ -1,4 +1,4 @@
-/* What Prometheus is told: families, series, histograms, labels from outside.
+/* Tests the Prometheus output: families, series, histograms and label values that clients supply.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -38,7 +38,7 @@ static void has_line(const char *text, const char *line)
         fail_msg("no line '%s' in:\n%s", line, text);
 }
 
-static void a_page_says_name_type_and_value(void **state)
+static void exports_name_type_and_value(void **state)
 {
     (void)state;
     cs_metric_add(&families[CALLS], CS_LABEL2("submit", "2xx"), 2);
@@ -62,7 +62,7 @@ static void a_histogram_is_cumulative(void **state)
     cs_metric_observe(&families[TOOK], CS_LABEL("fast"), 1000);
     cs_metric_observe(&families[TOOK], CS_LABEL("fast"), 1001);
     cs_metric_observe(&families[TOOK], CS_LABEL("fast"), 400000000);
-    cs_metric_observe(&families[TOOK], CS_LABEL("fast"), -5); /* a clock that went back */
+    cs_metric_observe(&families[TOOK], CS_LABEL("fast"), -5); /* the clock was set back */
     const char *text = page(families);
     has_line(text, "t_took_seconds_bucket{lane=\"fast\",le=\"0.001\"} 2");
     has_line(text, "t_took_seconds_bucket{lane=\"fast\",le=\"0.0025\"} 3");
@@ -72,14 +72,14 @@ static void a_histogram_is_cumulative(void **state)
     has_line(text, "t_took_seconds_count{lane=\"fast\"} 4");
 }
 
-static void a_label_cannot_start_a_line(void **state)
+static void escapes_label_values(void **state)
 {
     (void)state;
     cs_metric_add(&families[CALLS], CS_LABEL2("a\"} 1\nt_held 0", "\\"), 1);
     has_line(page(families), "t_calls_total{route=\"a\\\"} 1\\nt_held 0\",status=\"\\\\\"} 1");
 }
 
-static void names_from_outside_are_bounded(void **state)
+static void limits_series_per_family(void **state)
 {
     static struct cs_metric many[] = {{"t_many_total", CS_COUNTER, {"who"}, "Many.", NULL},
                                       {NULL, CS_GAUGE, {NULL}, NULL, NULL}};
@@ -97,7 +97,7 @@ static void names_from_outside_are_bounded(void **state)
     has_line(text, "t_many_total{who=\"other\"} 872");
 }
 
-static void what_is_dropped_is_not_shown(void **state)
+static void omits_dropped_series(void **state)
 {
     static struct cs_metric lag[] = {{"t_lag", CS_GAUGE, {"topic"}, "Lag.", NULL},
                                      {NULL, CS_GAUGE, {NULL}, NULL, NULL}};
@@ -123,7 +123,7 @@ static void *count_many(void *arg)
     return NULL;
 }
 
-static void threads_lose_no_count(void **state)
+static void counts_concurrent_updates(void **state)
 {
     static struct cs_metric raced[] = {{"t_raced_total", CS_COUNTER, {"who"}, "Raced.", NULL},
                                        {NULL, CS_GAUGE, {NULL}, NULL, NULL}};
@@ -143,11 +143,9 @@ static void threads_lose_no_count(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(a_page_says_name_type_and_value),
-                                       cmocka_unit_test(a_histogram_is_cumulative),
-                                       cmocka_unit_test(a_label_cannot_start_a_line),
-                                       cmocka_unit_test(names_from_outside_are_bounded),
-                                       cmocka_unit_test(what_is_dropped_is_not_shown),
-                                       cmocka_unit_test(threads_lose_no_count)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(exports_name_type_and_value), cmocka_unit_test(a_histogram_is_cumulative),
+        cmocka_unit_test(escapes_label_values),        cmocka_unit_test(limits_series_per_family),
+        cmocka_unit_test(omits_dropped_series),        cmocka_unit_test(counts_concurrent_updates)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

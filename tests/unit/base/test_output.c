@@ -1,4 +1,5 @@
-/* Outputs: a regular file is replaced whole, anything else stays what it is.
+/* Tests atomic output: a regular file is replaced as a whole, and any other destination is written
+ * to but never replaced.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -17,14 +18,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-struct place {
+struct fixture {
     char dir[256];
     char path[300];
     struct cs_buf got;
     struct cs_err err;
 };
 
-static const char *at(struct place *p, const char *name)
+static const char *at(struct fixture *p, const char *name)
 {
     assert_ok(cs_strf(p->path, sizeof(p->path), &p->err, "%s/%s", p->dir, name), &p->err);
     return p->path;
@@ -32,8 +33,8 @@ static const char *at(struct place *p, const char *name)
 
 static int begin(void **state)
 {
-    static struct place p;
-    p = (struct place){.got = CS_BUF_INIT(100)};
+    static struct fixture p;
+    p = (struct fixture){.got = CS_BUF_INIT(100)};
     harness_tmpdir(p.dir, sizeof(p.dir));
     *state = &p;
     return 0;
@@ -41,7 +42,7 @@ static int begin(void **state)
 
 static int end(void **state)
 {
-    const struct place *p = *state;
+    const struct fixture *p = *state;
     harness_tmpdir_remove(p->dir);
     return 0;
 }
@@ -71,12 +72,12 @@ static void write_text(const char *path, const char *text)
     assert_ok(cs_file_write_atomic(path, text, strlen(text), 0600, &err), &err);
 }
 
-static void a_device_stays_a_device(void **state)
+static void does_not_replace_device(void **state)
 {
-    struct place *p = *state;
+    struct fixture *p = *state;
     struct stat st;
-    /* A link in a folder of ours: if it were replaced, the machine's own device would still be
-     * there. */
+    /* Write through a link in our own directory, so that a bug replaces the link and not the
+     * machine's device. */
     assert_int_equal(symlink("/dev/full", at(p, "full")), 0);
     assert_rc(CS_RETRY, cs_file_write_atomic(p->path, "x", 1, 0600, &p->err));
     assert_non_null(strstr(p->err.msg, "No space left on device"));
@@ -91,15 +92,15 @@ static void a_device_stays_a_device(void **state)
 
 static void *read_all(void *arg)
 {
-    struct place *p = arg;
+    struct fixture *p = arg;
     char fifo[300];
     assert_ok(cs_strf(fifo, sizeof(fifo), NULL, "%s/pipe", p->dir), &p->err);
     return cs_file_read(fifo, &p->got, NULL) == CS_OK ? p : NULL;
 }
 
-static void a_pipe_gets_the_bytes(void **state)
+static void writes_to_pipe(void **state)
 {
-    struct place *p = *state;
+    struct fixture *p = *state;
     struct stat st;
     pthread_t reader;
     void *got = NULL;
@@ -114,9 +115,9 @@ static void a_pipe_gets_the_bytes(void **state)
     assert_true(S_ISFIFO(st.st_mode));
 }
 
-static void a_socket_gets_the_bytes(void **state)
+static void writes_to_socket(void **state)
 {
-    struct place *p = *state;
+    struct fixture *p = *state;
     struct sockaddr_un a = {.sun_family = AF_UNIX};
     char got[20] = {0};
     assert_ok(cs_strf(a.sun_path, sizeof(a.sun_path), &p->err, "%s", at(p, "s")), &p->err);
@@ -131,10 +132,11 @@ static void a_socket_gets_the_bytes(void **state)
     close(server);
 }
 
-/* What the shell redirected: text that is there already stays, and comes first. */
-static void our_own_descriptors_are_written_into(void **state)
+/* With redirected standard output, the text already in the file is kept and the new text follows
+ * it. */
+static void writes_to_own_descriptors(void **state)
 {
-    struct place *p = *state;
+    struct fixture *p = *state;
     const int fd = open(at(p, "redirected"), O_WRONLY | O_CREAT, 0600);
     assert_int_equal(write(fd, "first ", 6), 6);
     const pid_t child = fork();
@@ -153,7 +155,7 @@ static void our_own_descriptors_are_written_into(void **state)
 
 static void links_are_followed(void **state)
 {
-    struct place *p = *state;
+    struct fixture *p = *state;
     struct stat st;
     char link[300];
     assert_int_equal(mkdir(at(p, "sub"), 0700), 0);
@@ -177,9 +179,9 @@ static void links_are_followed(void **state)
     assert_rc(CS_INVALID, cs_file_write_atomic(p->path, "x", 1, 0600, &p->err));
 }
 
-static void nothing_changes_until_the_end_is_good(void **state)
+static void aborted_output_leaves_file_unchanged(void **state)
 {
-    struct place *p = *state;
+    struct fixture *p = *state;
     struct cs_output o;
     write_text(at(p, "file"), "old");
     assert_ok(cs_output_begin(&o, p->path, 0600, &p->err), &p->err);
@@ -192,7 +194,7 @@ static void nothing_changes_until_the_end_is_good(void **state)
 
 static void names_may_be_as_long_as_the_file_system_allows(void **state)
 {
-    struct place *p = *state;
+    struct fixture *p = *state;
     char name[256];
     char path[600];
     memset(name, 'n', 255);
@@ -205,12 +207,12 @@ static void names_may_be_as_long_as_the_file_system_allows(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(a_device_stays_a_device, begin, end),
-        cmocka_unit_test_setup_teardown(a_pipe_gets_the_bytes, begin, end),
-        cmocka_unit_test_setup_teardown(a_socket_gets_the_bytes, begin, end),
-        cmocka_unit_test_setup_teardown(our_own_descriptors_are_written_into, begin, end),
+        cmocka_unit_test_setup_teardown(does_not_replace_device, begin, end),
+        cmocka_unit_test_setup_teardown(writes_to_pipe, begin, end),
+        cmocka_unit_test_setup_teardown(writes_to_socket, begin, end),
+        cmocka_unit_test_setup_teardown(writes_to_own_descriptors, begin, end),
         cmocka_unit_test_setup_teardown(links_are_followed, begin, end),
-        cmocka_unit_test_setup_teardown(nothing_changes_until_the_end_is_good, begin, end),
+        cmocka_unit_test_setup_teardown(aborted_output_leaves_file_unchanged, begin, end),
         cmocka_unit_test_setup_teardown(names_may_be_as_long_as_the_file_system_allows, begin, end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* Trace context and spans: what is taken from outside, what is handed on, what is told.
+/* Tests how trace context is parsed and propagated, and which spans reach the sink.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -9,24 +9,24 @@
 
 #define GOOD "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 
-static struct cs_span told;
+static struct cs_span last_span;
 static char failure[32];
-static unsigned n_told;
+static unsigned n_spans;
 
-static void take(void *ctx, const struct cs_span *s, const char *why)
+static void record_span(void *ctx, const struct cs_span *s, const char *why)
 {
     (void)ctx;
-    told = *s;
+    last_span = *s;
     strncpy(failure, why == NULL ? "" : why, sizeof(failure) - 1);
-    n_told++;
+    n_spans++;
 }
 
 static int on(void **state)
 {
     (void)state;
-    n_told = 0;
+    n_spans = 0;
     failure[0] = '\0';
-    cs_trace_to(take, NULL);
+    cs_trace_to(record_span, NULL);
     return 0;
 }
 
@@ -37,7 +37,7 @@ static int off(void **state)
     return 0;
 }
 
-static void only_well_formed_context_is_taken(void **state)
+static void ignores_malformed_traceparent(void **state)
 {
     static const char *const bad[] = {"",
                                       "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-0",
@@ -60,10 +60,10 @@ static void only_well_formed_context_is_taken(void **state)
         assert_string_equal(out, "");
         cs_span_end(&s, NULL);
     }
-    assert_int_equal(n_told, 0);
+    assert_int_equal(n_spans, 0);
 }
 
-static void a_span_is_below_the_one_it_was_begun_with(void **state)
+static void span_is_child_of_traceparent(void **state)
 {
     char out[CS_TRACEPARENT];
     (void)state;
@@ -74,15 +74,15 @@ static void a_span_is_below_the_one_it_was_begun_with(void **state)
     assert_memory_equal(out, GOOD, 36); /* the same trace */
     assert_string_not_equal(out, GOOD);
     cs_span_end(&child, "tsa.unreachable");
-    assert_string_equal(told.parent, s.id);
+    assert_string_equal(last_span.parent, s.id);
     assert_string_equal(failure, "tsa.unreachable");
     cs_span_end(&s, NULL);
-    assert_string_equal(told.trace, "4bf92f3577b34da6a3ce929d0e0e4736");
-    assert_string_equal(told.parent, "00f067aa0ba902b7");
-    assert_true(told.ended_us >= told.began_us);
+    assert_string_equal(last_span.trace, "4bf92f3577b34da6a3ce929d0e0e4736");
+    assert_string_equal(last_span.parent, "00f067aa0ba902b7");
+    assert_true(last_span.ended_us >= last_span.began_us);
     assert_string_equal(failure, "");
     cs_span_end(&s, NULL);
-    assert_int_equal(n_told, 2);
+    assert_int_equal(n_spans, 2);
 }
 
 static void only_a_server_begins_a_trace(void **state)
@@ -90,15 +90,15 @@ static void only_a_server_begins_a_trace(void **state)
     (void)state;
     struct cs_span s = cs_span_begin(CS_SPAN_SERVER, "submit", NULL);
     cs_span_end(&s, NULL);
-    assert_int_equal(n_told, 1);
-    assert_string_equal(told.parent, "");
-    assert_int_equal(strlen(told.trace), 32);
+    assert_int_equal(n_spans, 1);
+    assert_string_equal(last_span.parent, "");
+    assert_int_equal(strlen(last_span.trace), 32);
     struct cs_span other = cs_span_begin(CS_SPAN_CONSUMER, "leaf", "");
     cs_span_end(&other, NULL);
-    assert_int_equal(n_told, 1);
+    assert_int_equal(n_spans, 1);
 }
 
-static void what_is_not_sampled_is_carried_and_not_told(void **state)
+static void propagates_unsampled_context_without_recording(void **state)
 {
     static const char unsampled[] = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-02";
     char out[CS_TRACEPARENT];
@@ -109,10 +109,10 @@ static void what_is_not_sampled_is_carried_and_not_told(void **state)
     assert_string_equal(out, unsampled);
     cs_span_end(&child, NULL);
     cs_span_end(&s, NULL);
-    assert_int_equal(n_told, 0);
+    assert_int_equal(n_spans, 0);
 }
 
-static void without_a_sink_the_context_is_carried(void **state)
+static void propagates_context_without_sink(void **state)
 {
     char out[CS_TRACEPARENT];
     off(state);
@@ -128,10 +128,10 @@ static void without_a_sink_the_context_is_carried(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(only_well_formed_context_is_taken, on, off),
-        cmocka_unit_test_setup_teardown(a_span_is_below_the_one_it_was_begun_with, on, off),
+        cmocka_unit_test_setup_teardown(ignores_malformed_traceparent, on, off),
+        cmocka_unit_test_setup_teardown(span_is_child_of_traceparent, on, off),
         cmocka_unit_test_setup_teardown(only_a_server_begins_a_trace, on, off),
-        cmocka_unit_test_setup_teardown(what_is_not_sampled_is_carried_and_not_told, on, off),
-        cmocka_unit_test_setup_teardown(without_a_sink_the_context_is_carried, on, off)};
+        cmocka_unit_test_setup_teardown(propagates_unsampled_context_without_recording, on, off),
+        cmocka_unit_test_setup_teardown(propagates_context_without_sink, on, off)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
