@@ -1,4 +1,4 @@
-/* The mistakes that people make most, by name; see advice.h.
+/* Recognizes the most common YAML mistakes and explains how to fix them; see advice.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "yaml/advice.h"
 
@@ -7,16 +7,15 @@
 #include <stdio.h>
 #include <string.h>
 
-static void tell(struct cs_yaml_problems *problems, size_t line, size_t column, const char *what)
+static void report(struct cs_yaml_problems *problems, size_t line, size_t column, const char *what)
 {
     const struct cs_yaml at = {.line = line, .column = column};
     cs_yaml_problem(problems, &at, "%s", what);
 }
 
-/* --- what the parser could not read ------------------------------------------------------------
- */
+/* ---- syntax errors ---- */
 
-/* A line (from 0) without its end. */
+/* Returns the line with this zero-based number, without its line ending. */
 static struct cs_bytes line_of(struct cs_bytes text, size_t line)
 {
     const uint8_t *p = text.ptr;
@@ -31,9 +30,10 @@ static struct cs_bytes line_of(struct cs_bytes text, size_t line)
     return cs_bytes(p, (size_t)(last - p));
 }
 
-/* Where a line has a tab or an odd blank that YAML does not take: before the first word, or after
- * the colon or dash that wants an ordinary blank. 0: it has none. */
-static size_t odd_column(struct cs_bytes line, uint32_t *which)
+/* Returns the column of a tab or unusual space where YAML needs an ordinary space: in the
+ * indentation, or after a colon or dash. Stores the character in *which. Returns 0 if there is
+ * none. */
+static size_t unusual_space_column(struct cs_bytes line, uint32_t *which)
 {
     bool start = true;
     size_t column = 1;
@@ -54,8 +54,8 @@ static size_t odd_column(struct cs_bytes line, uint32_t *which)
     return 0;
 }
 
-static bool tell_odd_blank(const yaml_parser_t *p, struct cs_bytes text,
-                           struct cs_yaml_problems *problems)
+static bool report_unusual_space(const yaml_parser_t *p, struct cs_bytes text,
+                                 struct cs_yaml_problems *problems)
 {
     const size_t last = p->problem_mark.line;
     const size_t first =
@@ -65,7 +65,7 @@ static bool tell_odd_blank(const yaml_parser_t *p, struct cs_bytes text,
     for (size_t line = first; line <= last; line++) {
         char what[160];
         uint32_t v = 0;
-        const size_t column = odd_column(line_of(text, line), &v);
+        const size_t column = unusual_space_column(line_of(text, line), &v);
         if (column == 0)
             continue;
         if (v == '\t')
@@ -73,17 +73,17 @@ static bool tell_odd_blank(const yaml_parser_t *p, struct cs_bytes text,
         else
             snprintf(what, sizeof(what), "%s (U+%04X): YAML wants an ordinary space, replace it",
                      encoding_odd_blank(v), v);
-        tell(problems, line + 1, column, what);
+        report(problems, line + 1, column, what);
         return true;
     }
     return false;
 }
 
-/* libyaml's words, where the mistake is, and ours. */
+/* Maps libyaml's error messages to our advice and to the position to report. */
 static const struct {
     const char *problem;
-    const char *context; /* NULL: any */
-    bool at_context;     /* the mistake is where it began, not where it was noticed */
+    const char *context; /* NULL matches any context */
+    bool at_context;     /* report where the construct began, not where the parser stopped */
     const char *advice;
 } known[] = {
     {"mapping values are not allowed in this context", NULL, false,
@@ -113,7 +113,8 @@ static const struct {
     {"did not find expected <document start>", NULL, false,
      "the document has ended before this line: is it indented like the first one?"}};
 
-static void tell_known(const yaml_parser_t *p, char first, struct cs_yaml_problems *problems)
+static void report_parser_error(const yaml_parser_t *p, char first,
+                                struct cs_yaml_problems *problems)
 {
     const yaml_mark_t *at = &p->problem_mark;
     const char *problem = p->problem == NULL ? "this is no YAML" : p->problem;
@@ -133,10 +134,10 @@ static void tell_known(const yaml_parser_t *p, char first, struct cs_yaml_proble
         snprintf(what, sizeof(what), "%s", known[i].advice);
         break;
     }
-    tell(problems, at->line + 1, at->column + 1, what);
+    report(problems, at->line + 1, at->column + 1, what);
 }
 
-/* The ASCII character at a mark; a blank for others. */
+/* Returns the printable ASCII character at a parser mark, or a space for any other character. */
 static char at_mark(struct cs_bytes text, const yaml_mark_t *at)
 {
     const struct cs_bytes line = line_of(text, at->line);
@@ -149,33 +150,32 @@ static char at_mark(struct cs_bytes text, const yaml_mark_t *at)
 
 void advice_syntax(const yaml_parser_t *p, struct cs_bytes text, struct cs_yaml_problems *problems)
 {
-    if (!tell_odd_blank(p, text, problems))
-        tell_known(p, at_mark(text, &p->problem_mark), problems);
+    if (!report_unusual_space(p, text, problems))
+        report_parser_error(p, at_mark(text, &p->problem_mark), problems);
 }
 
-/* --- what it took as a text --------------------------------------------------------------------
- */
+/* ---- suspicious plain scalars ---- */
 
 enum family { NO_QUOTE, DOUBLE, SINGLE };
 
-static enum family quote(uint32_t v)
+static enum family quote_family(uint32_t v)
 {
     if ((v >= 0x201c && v <= 0x201f) || v == 0xab || v == 0xbb)
         return DOUBLE;
     return (v >= 0x2018 && v <= 0x201b) || v == 0x2039 || v == 0x203a ? SINGLE : NO_QUOTE;
 }
 
-struct look {
+struct scalar_scan {
     uint32_t first;
     uint32_t last;
-    size_t quotes;        /* of the first one's family, between first and last */
-    uint32_t after_colon; /* the odd blank behind the first word's colon; 0: none */
+    size_t quotes; /* quotes of the same family as 'first', between the first and last character */
+    uint32_t after_colon; /* the unusual space after the first word's colon, or 0 */
 };
 
-static struct look look_at(const char *text)
+static struct scalar_scan scan_scalar(const char *text)
 {
     const size_t n = strlen(text);
-    struct look l = {0};
+    struct scalar_scan l = {0};
     bool word = true;
     uint32_t before = 0;
     uint32_t v = 0;
@@ -185,7 +185,8 @@ static struct look look_at(const char *text)
             break;
         if (i == 0)
             l.first = v;
-        else if (i + step < n && quote(v) != NO_QUOTE && quote(v) == quote(l.first))
+        else if (i + step < n && quote_family(v) != NO_QUOTE &&
+                 quote_family(v) == quote_family(l.first))
             l.quotes++;
         if (word && before == ':' && encoding_odd_blank(v) != NULL)
             l.after_colon = v;
@@ -196,8 +197,9 @@ static struct look look_at(const char *text)
     return l;
 }
 
-/* An odd blank that became a part of the text, and where it is; 0: there is none. */
-static uint32_t odd_blank(const struct look *l, const char **where)
+/* Returns an unusual space that became part of the scalar and describes its position in *where.
+ * Returns 0 if there is none. */
+static uint32_t find_unusual_space(const struct scalar_scan *l, const char **where)
 {
     *where = "before";
     if (encoding_odd_blank(l->first) != NULL)
@@ -209,20 +211,21 @@ static uint32_t odd_blank(const struct look *l, const char **where)
     return encoding_odd_blank(l->last) != NULL ? l->last : 0;
 }
 
-/* Whether quotes were meant to hold the text: around all of it, or with the end cut off. */
-static bool in_quotes(const struct look *l)
+/* Returns whether typographic quotes were probably meant to delimit the scalar: they enclose all of
+ * it, or the closing quote is missing. */
+static bool in_quotes(const struct scalar_scan *l)
 {
-    const enum family first = quote(l->first);
-    const enum family last = quote(l->last);
+    const enum family first = quote_family(l->first);
+    const enum family last = quote_family(l->last);
     return l->quotes == 0 && first != NO_QUOTE &&
            (last == first || (first == DOUBLE && last == NO_QUOTE));
 }
 
 void advice_typography(const struct cs_yaml *at, struct cs_yaml_problems *problems)
 {
-    const struct look l = look_at(at->text);
+    const struct scalar_scan l = scan_scalar(at->text);
     const char *where = NULL;
-    const uint32_t odd = odd_blank(&l, &where);
+    const uint32_t odd = find_unusual_space(&l, &where);
     if (odd != 0)
         cs_yaml_problem(problems, at,
                         "%s (U+%04X) %s '%.60s': YAML wants an ordinary space, replace it (or put "

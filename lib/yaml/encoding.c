@@ -1,5 +1,6 @@
-/* UTF-8, UTF-16 and UTF-32 with and without a mark, as YAML 1.2 (5.2) tells them apart; see
- * encoding.h. SPDX-License-Identifier: Apache-2.0 */
+/* Detects UTF-8, UTF-16 and UTF-32, with or without a byte order mark, as YAML 1.2 (5.2) specifies;
+ * see encoding.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "yaml/encoding.h"
 
 #include "base/str.h"
@@ -9,14 +10,15 @@
 
 struct encoding {
     const char *name;
-    uint8_t first[4]; /* how a file begins */
-    uint8_t care[4];  /* 0xff: this byte must be so */
-    uint8_t mark;     /* bytes of the mark, which are no text */
-    uint8_t width;    /* of a unit */
+    uint8_t first[4]; /* the first bytes of a file */
+    uint8_t care[4];  /* mask: 0xff where the byte must match */
+    uint8_t mark;     /* length of the byte order mark */
+    uint8_t width;    /* size of a code unit */
     bool big;
 };
 
-/* Without a mark the first character is ASCII, so the zeros tell. */
+/* Without a byte order mark the first character must be ASCII, so the position of its zero bytes
+ * reveals the encoding. */
 static const struct encoding encodings[] = {
     {"UTF-32", {0, 0, 0xfe, 0xff}, {0xff, 0xff, 0xff, 0xff}, 4, 4, true},
     {"UTF-32", {0, 0, 0, 0}, {0xff, 0xff, 0xff, 0}, 0, 4, true},
@@ -43,7 +45,7 @@ static const struct encoding *detect(struct cs_bytes file)
     return e;
 }
 
-/* Half a pair of UTF-16 is none. */
+/* Returns whether 'v' is a Unicode scalar value, which excludes surrogates. */
 static bool is_character(uint32_t v)
 {
     return v <= 0x10ffff && (v < 0xd800 || v > 0xdfff);
@@ -55,7 +57,7 @@ size_t encoding_point(const uint8_t *s, size_t n, uint32_t *point)
     return s[0] == 0 ? 1 : cs_utf8_next((const char *)s, n, point);
 }
 
-/* One unit of UTF-16 or UTF-32. */
+/* Reads one code unit of UTF-16 or UTF-32. */
 static uint32_t unit(const struct encoding *e, const uint8_t *s)
 {
     uint32_t v = 0;
@@ -108,7 +110,8 @@ const char *encoding_odd_blank(uint32_t point)
     return point >= 0x2000 && point <= 0x200a ? "a typographic space" : NULL;
 }
 
-/* What may not stand in YAML, or ends a line for some readers only; NULL: fine. */
+/* Returns a message if YAML forbids the character or only some parsers treat it as a line break.
+ * Otherwise returns NULL. */
 static const char *forbidden(uint32_t v)
 {
     if (v == 0xfeff)
@@ -121,8 +124,9 @@ static const char *forbidden(uint32_t v)
     return NULL;
 }
 
-/* Bytes that are no UTF-8 are nearly always Windows-1252 or its subset Latin-1. */
-static void name_byte(uint8_t byte, char *out, size_t size)
+/* Describes a byte that is invalid in UTF-8. Such files are nearly always in Windows-1252 or its
+ * subset Latin-1. */
+static void describe_byte(uint8_t byte, char *out, size_t size)
 {
     static const uint16_t from_80[] = {
         0x20ac, 0,      0x201a, 0x192,  0x201e, 0x2026, 0x2020, 0x2021, 0x2c6,  0x2030, 0x160,
@@ -140,33 +144,34 @@ static void name_byte(uint8_t byte, char *out, size_t size)
                  byte, (const char *)utf8);
 }
 
-struct place {
+struct position {
     size_t line;
     size_t column;
 };
 
-static enum cs_rc tell(struct cs_yaml_problems *problems, const struct place *at, const char *what)
+static enum cs_rc report(struct cs_yaml_problems *problems, const struct position *at,
+                         const char *what)
 {
     const struct cs_yaml here = {.line = at->line, .column = at->column};
     cs_yaml_problem(problems, &here, "%s", what);
     return CS_INVALID;
 }
 
-static enum cs_rc tell_undecodable(struct cs_yaml_problems *problems, const struct place *at,
-                                   const struct encoding *e, uint8_t byte)
+static enum cs_rc report_undecodable(struct cs_yaml_problems *problems, const struct position *at,
+                                     const struct encoding *e, uint8_t byte)
 {
     char what[200];
     if (e->width == 1)
-        name_byte(byte, what, sizeof(what));
+        describe_byte(byte, what, sizeof(what));
     else
         snprintf(what, sizeof(what),
                  "the file begins as %s, but this is none: save it as UTF-8 (was something "
                  "appended to it?)",
                  e->name);
-    return tell(problems, at, what);
+    return report(problems, at, what);
 }
 
-static void advance(struct place *at, uint32_t v, uint32_t before)
+static void advance(struct position *at, uint32_t v, uint32_t before)
 {
     if (v == '\r' || (v == '\n' && before != '\r')) {
         at->line++;
@@ -180,19 +185,19 @@ enum cs_rc encoding_read(struct cs_bytes file, struct cs_buf *out,
                          struct cs_yaml_problems *problems)
 {
     const struct encoding *e = detect(file);
-    struct place at = {.line = 1, .column = 1};
+    struct position at = {.line = 1, .column = 1};
     uint32_t before = 0;
     for (size_t i = e->mark; i < file.len;) {
         uint32_t v = 0;
         uint8_t utf8[4];
         const size_t step = next_point(e, file.ptr + i, file.len - i, &v);
         if (step == 0)
-            return tell_undecodable(problems, &at, e, file.ptr[i]);
+            return report_undecodable(problems, &at, e, file.ptr[i]);
         const char *why = forbidden(v);
         if (why != NULL) {
             char what[160];
             snprintf(what, sizeof(what), "U+%04X, %s", v, why);
-            return tell(problems, &at, what);
+            return report(problems, &at, what);
         }
         CS_TRY(cs_buf_add(out, utf8, as_utf8(v, utf8), NULL));
         advance(&at, v, before);

@@ -1,4 +1,4 @@
-/* libyaml's events into a tree; see reader.h.
+/* Builds a tree from libyaml's events; see reader.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "yaml/reader.h"
 
@@ -11,18 +11,18 @@
 #include <string.h>
 
 enum {
-    MAX_TEXT = 4 << 20, /* once it is UTF-8 */
+    MAX_TEXT = 4 << 20, /* after conversion to UTF-8 */
     MAX_DEPTH = 32,
-    MAX_NAMES = 1000,    /* of one mapping */
-    MAX_ANCHORS = 1000,  /* of one document */
-    MAX_MERGED = 100000, /* names that merge keys bring, all together */
+    MAX_NAMES = 1000,    /* keys per mapping */
+    MAX_ANCHORS = 1000,  /* per document */
+    MAX_MERGED = 100000, /* total number of keys added by merge keys */
 };
 
 struct anchor {
     const struct anchor *before;
     const char *name;
     const struct cs_yaml *node;
-    bool open; /* we are still inside */
+    bool open; /* the node is still being parsed */
 };
 
 struct composer {
@@ -30,7 +30,7 @@ struct composer {
     struct cs_arena *a;
     struct cs_bytes text;
     struct cs_yaml_problems *problems;
-    struct anchor *anchors; /* the newest first */
+    struct anchor *anchors; /* newest first */
     size_t n_anchors;
     size_t merged;
     bool no_memory;
@@ -44,7 +44,7 @@ void cs_yaml_problem(struct cs_yaml_problems *p, const struct cs_yaml *at, const
     if (vsnprintf(what, sizeof(what), fmt, ap) < 0)
         what[0] = '\0';
     va_end(ap);
-    cs_utf8_mend(what); /* "%.60s" may have left half a character */
+    cs_utf8_mend(what); /* "%.60s" may have split a character */
     p->n++;
     p->tell(p->ctx, at->line, at->column, what);
 }
@@ -70,11 +70,10 @@ const char *cs_yaml_text(const struct cs_yaml *n)
     return n != NULL && n->kind == CS_YAML_TEXT ? n->text : "";
 }
 
-/* --- nodes -------------------------------------------------------------------------------------
- */
+/* ---- nodes ---- */
 
-/* False when the file ends in a mistake, which was told. */
-static bool next(struct composer *c, yaml_event_t *e)
+/* Reads the next event. Returns false after reporting a syntax error, or if out of memory. */
+static bool next_event(struct composer *c, yaml_event_t *e)
 {
     if (yaml_parser_parse(&c->parser, e) == 1)
         return true;
@@ -97,9 +96,9 @@ static struct cs_yaml *new_node(struct composer *c, const yaml_event_t *e, enum 
     return n;
 }
 
-/* *out is NULL without a name. */
-static bool remember(struct composer *c, const yaml_char_t *name, const struct cs_yaml *node,
-                     struct anchor **out)
+/* Registers an anchor for 'node'. Sets *out to NULL if 'name' is NULL. */
+static bool add_anchor(struct composer *c, const yaml_char_t *name, const struct cs_yaml *node,
+                       struct anchor **out)
 {
     *out = NULL;
     if (name == NULL)
@@ -120,7 +119,7 @@ static bool remember(struct composer *c, const yaml_char_t *name, const struct c
     return true;
 }
 
-static const struct cs_yaml *follow(struct composer *c, const yaml_event_t *e)
+static const struct cs_yaml *resolve_alias(struct composer *c, const yaml_event_t *e)
 {
     const struct cs_yaml at = {.line = e->start_mark.line + 1, .column = e->start_mark.column + 1};
     const char *name = (const char *)e->data.alias.anchor;
@@ -137,7 +136,8 @@ static const struct cs_yaml *follow(struct composer *c, const yaml_event_t *e)
     return NULL;
 }
 
-/* What a tag says of a text; our readers convert it themselves. */
+/* Returns whether the tag is absent or a standard one. Such tags are harmless, because our callers
+ * convert scalars themselves. */
 static bool plain_tag(const char *tag)
 {
     static const char *const fine[] = {"str",  "int",       "float", "bool",
@@ -163,13 +163,13 @@ static void check_tag(struct composer *c, const struct cs_yaml *n, const yaml_ch
 
 static bool is_null(const yaml_event_t *e)
 {
-    static const char *const words[] = {"", "~", "null", "Null", "NULL"};
+    static const char *const spellings[] = {"", "~", "null", "Null", "NULL"};
     const char *text = (const char *)e->data.scalar.value;
     const char *tag = (const char *)e->data.scalar.tag;
     if (tag != NULL)
         return strcmp(tag, "tag:yaml.org,2002:null") == 0;
     for (size_t i = 0; e->data.scalar.style == YAML_PLAIN_SCALAR_STYLE && i < 5; i++) {
-        if (strcmp(words[i], text) == 0)
+        if (strcmp(spellings[i], text) == 0)
             return true;
     }
     return false;
@@ -180,7 +180,7 @@ static const struct cs_yaml *scalar(struct composer *c, const yaml_event_t *e)
     const char *text = (const char *)e->data.scalar.value;
     struct cs_yaml *n = new_node(c, e, is_null(e) ? CS_YAML_NOTHING : CS_YAML_TEXT);
     struct anchor *a = NULL;
-    if (n == NULL || !remember(c, e->data.scalar.anchor, n, &a))
+    if (n == NULL || !add_anchor(c, e->data.scalar.anchor, n, &a))
         return NULL;
     if (a != NULL)
         a->open = false;
@@ -197,7 +197,7 @@ static const struct cs_yaml *scalar(struct composer *c, const yaml_event_t *e)
     return n;
 }
 
-/* Lists grow by doubling; the arena forgets the old ones with everything else. */
+/* Appends an element. The arrays grow by doubling; the old ones are freed with the arena. */
 static bool append(struct composer *c, struct cs_yaml *to, const struct cs_yaml *name,
                    const struct cs_yaml *item)
 {
@@ -221,8 +221,8 @@ static bool append(struct composer *c, struct cs_yaml *to, const struct cs_yaml 
     return true;
 }
 
-/* Among the first n names. */
-static const struct cs_yaml *named(const struct cs_yaml *map, size_t n, const char *name)
+/* Returns the key 'name' among the first n keys of the mapping, or NULL. */
+static const struct cs_yaml *find_key(const struct cs_yaml *map, size_t n, const char *name)
 {
     for (size_t i = 0; i < n; i++) {
         if (strcmp(map->names[i]->text, name) == 0)
@@ -231,15 +231,14 @@ static const struct cs_yaml *named(const struct cs_yaml *map, size_t n, const ch
     return NULL;
 }
 
-/* --- merge keys: "<<: *other" ------------------------------------------------------------------
- */
+/* ---- merge keys ("<<: *other") ---- */
 
-/* What stands in the mapping itself wins; of several merged ones, the first. */
+/* The mapping's own keys take precedence, then those of the mappings merged earlier. */
 static bool merge_map(struct composer *c, struct cs_yaml *to, const struct cs_yaml *from)
 {
     const size_t before = to->n;
     for (size_t i = 0; i < from->n; i++) {
-        if (named(to, before, from->names[i]->text) != NULL)
+        if (find_key(to, before, from->names[i]->text) != NULL)
             continue;
         if (++c->merged > MAX_MERGED || to->n == MAX_NAMES) {
             cs_yaml_problem(c->problems, to, "the merge keys (<<) bring too many names");
@@ -269,17 +268,17 @@ static bool merge(struct composer *c, struct cs_yaml *to, const struct cs_yaml *
     return true;
 }
 
-/* --- lists and mappings ------------------------------------------------------------------------
- */
+/* ---- lists and mappings ---- */
 
 static const struct cs_yaml *compose(struct composer *c, const yaml_event_t *e, int depth);
 
-/* NULL: the end of the list or mapping (*ended), or a mistake. */
-static const struct cs_yaml *child(struct composer *c, int depth,
-                                   bool *ended) /* NOLINT(misc-no-recursion) */
+/* Parses the next child. Returns NULL on an error, or at the end of the collection, where it sets
+ * *ended. */
+static const struct cs_yaml *parse_child(struct composer *c, int depth,
+                                         bool *ended) /* NOLINT(misc-no-recursion) */
 {
     yaml_event_t e;
-    if (!next(c, &e))
+    if (!next_event(c, &e))
         return NULL;
     *ended = e.type == YAML_SEQUENCE_END_EVENT || e.type == YAML_MAPPING_END_EVENT;
     const struct cs_yaml *n = *ended ? NULL : compose(c, &e, depth + 1);
@@ -292,7 +291,7 @@ static bool fill_list(struct composer *c, struct cs_yaml *list,
 {
     for (;;) {
         bool ended = false;
-        const struct cs_yaml *item = child(c, depth, &ended);
+        const struct cs_yaml *item = parse_child(c, depth, &ended);
         if (ended)
             return true;
         if (item == NULL || !append(c, list, NULL, item))
@@ -303,12 +302,12 @@ static bool fill_list(struct composer *c, struct cs_yaml *list,
 static bool add_member(struct composer *c, struct cs_yaml *map, const struct cs_yaml *name,
                        const struct cs_yaml *value)
 {
-    const struct cs_yaml *before = named(map, map->n, name->text);
+    const struct cs_yaml *before = find_key(map, map->n, name->text);
     if (before != NULL) {
         cs_yaml_problem(c->problems, name,
                         "'%.60s' stands here twice, first in line %zu: keep one of them",
                         name->text, before->line);
-        return true; /* there may be more */
+        return true; /* keep parsing, to report further problems */
     }
     if (map->n == MAX_NAMES) {
         cs_yaml_problem(c->problems, name, "more than %d names in one mapping", MAX_NAMES);
@@ -317,9 +316,10 @@ static bool add_member(struct composer *c, struct cs_yaml *map, const struct cs_
     return append(c, map, name, value);
 }
 
-/* What "<<" brings is kept in *merged until the mapping's own names are there. */
-static bool take_member(struct composer *c, struct cs_yaml *map, const struct cs_yaml *name,
-                        const struct cs_yaml *value, const struct cs_yaml **merged)
+/* Adds a key and its value. The value of "<<" is kept in *merged until the mapping's own keys are
+ * known. */
+static bool add_or_defer_member(struct composer *c, struct cs_yaml *map, const struct cs_yaml *name,
+                                const struct cs_yaml *value, const struct cs_yaml **merged)
 {
     if (name->kind == CS_YAML_LIST || name->kind == CS_YAML_MAP) {
         cs_yaml_problem(c->problems, name,
@@ -343,11 +343,11 @@ static bool fill_map(struct composer *c, struct cs_yaml *map,
     const struct cs_yaml *merged = NULL;
     for (;;) {
         bool ended = false;
-        const struct cs_yaml *name = child(c, depth, &ended);
+        const struct cs_yaml *name = parse_child(c, depth, &ended);
         if (ended)
             return merged == NULL || merge(c, map, merged);
-        const struct cs_yaml *value = name == NULL ? NULL : child(c, depth, &ended);
-        if (value == NULL || !take_member(c, map, name, value, &merged))
+        const struct cs_yaml *value = name == NULL ? NULL : parse_child(c, depth, &ended);
+        if (value == NULL || !add_or_defer_member(c, map, name, value, &merged))
             return false;
     }
 }
@@ -359,7 +359,7 @@ static const struct cs_yaml *collection(struct composer *c, const yaml_event_t *
     struct cs_yaml *n = new_node(c, e, list ? CS_YAML_LIST : CS_YAML_MAP);
     struct anchor *a = NULL;
     if (n == NULL ||
-        !remember(c, list ? e->data.sequence_start.anchor : e->data.mapping_start.anchor, n, &a))
+        !add_anchor(c, list ? e->data.sequence_start.anchor : e->data.mapping_start.anchor, n, &a))
         return NULL;
     check_tag(c, n, list ? e->data.sequence_start.tag : e->data.mapping_start.tag);
     if (depth == MAX_DEPTH) {
@@ -373,21 +373,22 @@ static const struct cs_yaml *collection(struct composer *c, const yaml_event_t *
     return n;
 }
 
-/* NULL: a mistake, which was told, or no memory. */
+/* Builds the node that begins with 'e'. Returns NULL after reporting a problem, or if out of
+ * memory. */
 static const struct cs_yaml *compose(struct composer *c, const yaml_event_t *e,
                                      int depth) /* NOLINT(misc-no-recursion) */
 {
     if (e->type == YAML_ALIAS_EVENT)
-        return follow(c, e);
+        return resolve_alias(c, e);
     if (e->type == YAML_SCALAR_EVENT)
         return scalar(c, e);
     return collection(c, e, depth);
 }
 
-/* --- documents ---------------------------------------------------------------------------------
- */
+/* ---- documents ---- */
 
-/* One event: *root becomes the first document that says anything. False: the end, or a mistake. */
+/* Handles one top-level event; *root becomes the first non-empty document. Returns false at the end
+ * of the stream or on an error. */
 static bool read_event(struct composer *c, const yaml_event_t *e, struct cs_yaml *document,
                        const struct cs_yaml **root)
 {
@@ -419,15 +420,15 @@ static bool read_event(struct composer *c, const yaml_event_t *e, struct cs_yaml
 static enum cs_rc read_documents(struct composer *c, const struct cs_yaml **root)
 {
     struct cs_yaml document = {.line = 1, .column = 1};
-    const size_t told = c->problems->n;
+    const size_t n_before = c->problems->n;
     for (bool more = true; more;) {
         yaml_event_t e;
-        if (!next(c, &e))
+        if (!next_event(c, &e))
             break;
         more = read_event(c, &e, &document, root);
         yaml_event_delete(&e);
     }
-    return c->no_memory ? CS_NOMEM : c->problems->n > told ? CS_INVALID : CS_OK;
+    return c->no_memory ? CS_NOMEM : c->problems->n > n_before ? CS_INVALID : CS_OK;
 }
 
 enum cs_rc cs_yaml_read(struct cs_bytes file, struct cs_arena *a, const struct cs_yaml **root,
@@ -438,7 +439,7 @@ enum cs_rc cs_yaml_read(struct cs_bytes file, struct cs_arena *a, const struct c
     const struct cs_yaml *found = NULL;
     struct composer c = {.a = a, .problems = problems};
     CS_TRY(encoding_read(file, &text, problems));
-    if (text.len == 0) { /* libyaml asserts that there is something to point to */
+    if (text.len == 0) { /* libyaml asserts that its input is not NULL */
         *root = &empty;
         return CS_OK;
     }

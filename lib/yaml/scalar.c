@@ -1,5 +1,6 @@
-/* Booleans and whole numbers as YAML 1.2's core schema and the habits of 1.1 write them; see
- * reader.h. SPDX-License-Identifier: Apache-2.0 */
+/* Parses booleans and integers as in the core schema of YAML 1.2, plus the common booleans of YAML
+ * 1.1, and quotes strings; see reader.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "yaml/reader.h"
 
 #include <ctype.h>
@@ -9,12 +10,12 @@
 
 bool cs_yaml_boolean(const char *text, bool *out)
 {
-    static const char *const words[][3] = {{"true", "True", "TRUE"}, {"yes", "Yes", "YES"},
-                                           {"on", "On", "ON"},       {"false", "False", "FALSE"},
-                                           {"no", "No", "NO"},       {"off", "Off", "OFF"}};
+    static const char *const spellings[][3] = {
+        {"true", "True", "TRUE"},    {"yes", "Yes", "YES"}, {"on", "On", "ON"},
+        {"false", "False", "FALSE"}, {"no", "No", "NO"},    {"off", "Off", "OFF"}};
     for (size_t i = 0; i < 6; i++) {
         for (size_t k = 0; k < 3; k++) {
-            if (strcmp(words[i][k], text) == 0) {
+            if (strcmp(spellings[i][k], text) == 0) {
                 *out = i < 3;
                 return true;
             }
@@ -23,7 +24,7 @@ bool cs_yaml_boolean(const char *text, bool *out)
     return false;
 }
 
-/* 1.2e1: a decimal fraction whose value is whole. */
+/* Parses a floating-point literal whose value is an integer, such as 1.2e1. */
 static bool whole_fraction(const char *text, int64_t *out)
 {
     char *end = NULL;
@@ -56,7 +57,8 @@ bool cs_yaml_integer(const char *text, int64_t *out)
     return errno == 0;
 }
 
-/* Marks that end a line for some readers only (NEL, LS, PS); how many bytes, 0: none of them. */
+/* Detects NEL, LS and PS, which only some parsers treat as line breaks. Returns the character's
+ * length and sets *escape, or returns 0 for any other character. */
 static size_t line_end(const char *s, const char **escape)
 {
     static const char *const ends[][2] = {

@@ -1,4 +1,5 @@
-/* Reads files as the product does: a line for each, its tree as JSON, or "! line, column: why".
+/* Parses YAML files with the product's reader and prints one line for each: its tree as JSON, or "!
+ * line:column: message".
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tree.h"
 
@@ -6,12 +7,12 @@
 
 #include <stdio.h>
 
-static void tell(void *ctx, size_t line, size_t column, const char *what)
+static void append_problem(void *ctx, size_t line, size_t column, const char *what)
 {
     struct cs_buf *out = ctx;
     cs_ignore(
         cs_buf_addf(out, NULL, "%s%zu:%zu: %s", out->len == 0 ? "! " : "; ", line, column, what),
-        "the first ones are enough");
+        "problems that do not fit are omitted");
 }
 
 int main(int argc, char **argv)
@@ -20,7 +21,7 @@ int main(int argc, char **argv)
         CS_AUTO(cs_arena) a = cs_arena_new(64 << 20);
         CS_AUTO_BUF file = CS_BUF_INIT(1 << 20);
         CS_AUTO_BUF out = CS_BUF_INIT(8 << 20);
-        struct cs_yaml_problems problems = {.tell = tell, .ctx = &out};
+        struct cs_yaml_problems problems = {.tell = append_problem, .ctx = &out};
         const struct cs_yaml *root = NULL;
         if (cs_file_read(argv[i], &file, NULL) != CS_OK)
             return 1;

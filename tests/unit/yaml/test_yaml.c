@@ -1,4 +1,5 @@
-/* What people type as YAML: each document with the tree it means, or with every word of why not.
+/* Tests the YAML reader by comparing each document with its expected tree or its exact error
+ * message.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -9,22 +10,22 @@
 
 struct row {
     const char *yaml;
-    const char *want; /* the tree, or "! line:column: why" */
+    const char *want; /* the tree, or "! line:column: message" */
 };
 
-static void tell(void *ctx, size_t line, size_t column, const char *what)
+static void append_problem(void *ctx, size_t line, size_t column, const char *what)
 {
     struct cs_buf *out = ctx;
     cs_ignore(
         cs_buf_addf(out, NULL, "%s%zu:%zu: %s", out->len == 0 ? "! " : "; ", line, column, what),
-        "the comparison sees it");
+        "truncated output fails the comparison");
 }
 
 static void compare(struct cs_bytes yaml, const char *want)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(16 << 20);
     CS_AUTO_BUF out = CS_BUF_INIT(1 << 16);
-    struct cs_yaml_problems problems = {.tell = tell, .ctx = &out};
+    struct cs_yaml_problems problems = {.tell = append_problem, .ctx = &out};
     const struct cs_yaml *root = NULL;
     const enum cs_rc rc = cs_yaml_read(yaml, a, &root, &problems);
     if (rc == CS_OK)
@@ -42,7 +43,7 @@ static void compare_all(const struct row *rows, size_t n)
 }
 #define COMPARE(rows) compare_all(rows, sizeof(rows) / sizeof((rows)[0]))
 
-static void documents_mean_what_yaml_says(void **state)
+static void parses_valid_documents(void **state)
 {
     (void)state;
     static const struct row rows[] = {
@@ -51,7 +52,7 @@ static void documents_mean_what_yaml_says(void **state)
         {"a: null\nb: ~\nc:\nd: Null\ne: \"null\"\nf: !!str null\ng: nil\n",
          "{\"a\": null, \"b\": null, \"c\": null, \"d\": null, \"e\": \"null\", \"f\": \"null\", "
          "\"g\": \"nil\"}"},
-        {"a: True\nb: on\nc: 12:30\nd: 007\ne: 1.10\n", /* as typed: a name may be all of these */
+        {"a: True\nb: on\nc: 12:30\nd: 007\ne: 1.10\n", /* kept as text: each could be a name */
          "{\"a\": \"True\", \"b\": \"on\", \"c\": \"12:30\", \"d\": \"007\", \"e\": \"1.10\"}"},
         {"{\"a\": 1, \"b\": [true, null]}", "{\"a\": \"1\", \"b\": [\"true\", null]}"},
         {"%YAML 1.2\n---\na: 1\n...\n", "{\"a\": \"1\"}"},
@@ -75,7 +76,7 @@ static void documents_mean_what_yaml_says(void **state)
     COMPARE(rows);
 }
 
-static void doubled_and_further_things_are_refused(void **state)
+static void rejects_duplicates_and_ambiguous_constructs(void **state)
 {
     (void)state;
     static const struct row rows[] = {
@@ -102,7 +103,7 @@ static void doubled_and_further_things_are_refused(void **state)
     COMPARE(rows);
 }
 
-static void slips_are_told_with_their_cure(void **state)
+static void explains_common_syntax_errors(void **state)
 {
     (void)state;
     static const struct row rows[] = {
@@ -133,7 +134,7 @@ static void slips_are_told_with_their_cure(void **state)
 
 #define NBSP "\xc2\xa0"
 
-static void typography_is_named(void **state)
+static void reports_typographic_characters(void **state)
 {
     (void)state;
     static const struct row rows[] = {
@@ -157,7 +158,7 @@ static void typography_is_named(void **state)
     COMPARE(rows);
 }
 
-static void encodings_are_told_apart(void **state)
+static void detects_encodings(void **state)
 {
     (void)state;
 #define BYTES(text) cs_bytes(text, sizeof(text) - 1)
@@ -184,8 +185,8 @@ static void encodings_are_told_apart(void **state)
             "appended to it?)");
 }
 
-/* Little text that means very much. */
-static void bombs_do_not_grow(void **state)
+/* Small inputs that would expand enormously are rejected. */
+static void limits_expansion_and_nesting(void **state)
 {
     (void)state;
     CS_AUTO_BUF yaml = CS_BUF_INIT(1 << 20);
@@ -203,12 +204,12 @@ static void bombs_do_not_grow(void **state)
     compare(cs_buf_view(&yaml), "! 1:33: lists and mappings in more than 32 others");
 }
 
-static void scalars_are_converted_when_asked(void **state)
+static void converts_integers_and_booleans(void **state)
 {
     (void)state;
     static const struct {
         const char *text;
-        int64_t value; /* -1: no number */
+        int64_t value; /* -1 if the text is not an integer */
     } numbers[] = {{"12", 12},    {"+12", 12},
                    {"010", 10},   {"0x1F", 31},
                    {"0o17", 15},  {"1e3", 1000},
@@ -245,12 +246,13 @@ static void scalars_are_converted_when_asked(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(documents_mean_what_yaml_says),
-                                       cmocka_unit_test(doubled_and_further_things_are_refused),
-                                       cmocka_unit_test(slips_are_told_with_their_cure),
-                                       cmocka_unit_test(typography_is_named),
-                                       cmocka_unit_test(encodings_are_told_apart),
-                                       cmocka_unit_test(bombs_do_not_grow),
-                                       cmocka_unit_test(scalars_are_converted_when_asked)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(parses_valid_documents),
+        cmocka_unit_test(rejects_duplicates_and_ambiguous_constructs),
+        cmocka_unit_test(explains_common_syntax_errors),
+        cmocka_unit_test(reports_typographic_characters),
+        cmocka_unit_test(detects_encodings),
+        cmocka_unit_test(limits_expansion_and_nesting),
+        cmocka_unit_test(converts_integers_and_booleans)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
-/* Prints trees; see tree.h. SPDX-License-Identifier: Apache-2.0 */
+/* Prints YAML trees as JSON; see tree.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "tree.h"
 
 #include <assert.h>
