@@ -1,4 +1,5 @@
-/* Alarms as text: a head, then code, time and reason in a line each; see alarm.h.
+/* Formats and parses alarms; see alarm.h. The text is a header line, followed by one line each for
+ * the code, the time and the reason.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tlog/alarm.h"
 
@@ -9,8 +10,9 @@
 static const char head[] = "countersign/alarm/v1";
 enum { NUMBER = 24 };
 
-/* Takes a line off the text; false without one that fits. */
-static bool take_line(struct cs_bytes *text, char *out, size_t room)
+/* Consumes one line of 'text' into 'out'. Returns false if it is missing, empty, too long or
+ * contains NUL. */
+static bool read_line(struct cs_bytes *text, char *out, size_t room)
 {
     const uint8_t *end = text->len == 0 ? NULL : memchr(text->ptr, '\n', text->len);
     const size_t n = end == NULL ? room : (size_t)(end - text->ptr);
@@ -27,10 +29,10 @@ enum cs_rc cs_alarm_parse(struct cs_bytes text, struct cs_alarm *out, struct cs_
     char first[sizeof(head)];
     char number[NUMBER];
     struct cs_alarm a = {0};
-    if (!take_line(&text, first, sizeof(first)) || strcmp(first, head) != 0 ||
-        !take_line(&text, a.code, sizeof(a.code)) || !take_line(&text, number, sizeof(number)) ||
+    if (!read_line(&text, first, sizeof(first)) || strcmp(first, head) != 0 ||
+        !read_line(&text, a.code, sizeof(a.code)) || !read_line(&text, number, sizeof(number)) ||
         strspn(number, "0123456789") != strlen(number) ||
-        !take_line(&text, a.reason, sizeof(a.reason)) || text.len != 0)
+        !read_line(&text, a.reason, sizeof(a.reason)) || text.len != 0)
         return cs_err_code(err, CS_INVALID, "alarm.malformed", "this text is no alarm");
     a.at_ms = strtoll(number, NULL, 10);
     *out = a;

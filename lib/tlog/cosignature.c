@@ -1,4 +1,4 @@
-/* Timestamped signatures over checkpoints; see cosignature.h.
+/* Creates and verifies timestamped cosignatures of checkpoints; see cosignature.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tlog/cosignature.h"
 
@@ -15,9 +15,10 @@ enum cs_rc cs_cosigner_parse(const char *text, struct cs_note_key *out, struct c
     return cs_note_key_parse_typed(text, CS_NOTE_COSIGNATURE, out, err);
 }
 
-/* What is signed: the time in front, so that an old statement cannot pass for a new one. */
-static enum cs_rc message(struct cs_bytes text, uint64_t at_s, struct cs_buf *out,
-                          struct cs_err *err)
+/* Builds the signed message. It includes the time, so that an old cosignature cannot pass as a new
+ * one. */
+static enum cs_rc build_message(struct cs_bytes text, uint64_t at_s, struct cs_buf *out,
+                                struct cs_err *err)
 {
     CS_TRY(cs_buf_addf(out, err, "cosignature/v1\ntime %llu\n", (unsigned long long)at_s));
     return cs_buf_add(out, text.ptr, text.len, err);
@@ -37,7 +38,7 @@ static enum cs_rc verify(struct cs_bytes text, const struct cs_note_line *l,
     CS_AUTO_BUF m = CS_BUF_INIT(MESSAGE_MAX);
     const uint64_t at = l->sig.len == STAMPED ? read_time(l->sig.ptr + 4) : UINT64_MAX;
     if (at <= INT64_MAX)
-        CS_TRY(message(text, at, &m, err));
+        CS_TRY(build_message(text, at, &m, err));
     if (CS_GUARD("cosignature-verified") &&
         (at > INT64_MAX || !cs_sign_verify(by->public_key, m.ptr, m.len, l->sig.ptr + 12)))
         return cs_err_code(err, CS_DENIED, "cosignature.bad",
@@ -91,7 +92,7 @@ enum cs_rc cs_cosign(const char *name, const struct cs_signing_key *key, struct 
     memcpy(sig, k.id, sizeof(k.id));
     for (unsigned i = 0; i < 8; i++)
         sig[4 + i] = (uint8_t)((uint64_t)at_s >> (56 - 8 * i));
-    CS_TRY(message(text, (uint64_t)at_s, &m, err));
+    CS_TRY(build_message(text, (uint64_t)at_s, &m, err));
     cs_sign(key, m.ptr, m.len, sig + 12);
     CS_AUTO_STR encoded = cs_base64_encode(sig, sizeof(sig));
     if (encoded == NULL)

@@ -1,4 +1,4 @@
-/* Lost evidence as text; see missing.h.
+/* Formats and parses declarations of lost evidence; see missing.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tlog/missing.h"
 

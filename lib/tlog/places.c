@@ -1,4 +1,4 @@
-/* The index of keys; see places.h.
+/* Builds and searches the index from record keys to log bundles; see places.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tlog/places.h"
 
@@ -8,7 +8,7 @@
 
 enum { BLOCK_HEAD = 6 };
 
-static uint32_t get(const uint8_t *p, unsigned bytes)
+static uint32_t load_le(const uint8_t *p, unsigned bytes)
 {
     uint32_t v = 0;
     for (unsigned i = 0; i < bytes; i++)
@@ -16,7 +16,7 @@ static uint32_t get(const uint8_t *p, unsigned bytes)
     return v;
 }
 
-static void put(uint8_t *p, uint32_t v, unsigned bytes)
+static void store_le(uint8_t *p, uint32_t v, unsigned bytes)
 {
     for (unsigned i = 0; i < bytes; i++)
         p[i] = (uint8_t)(v >> (8 * i));
@@ -26,19 +26,20 @@ static uint32_t mark_of(struct cs_bytes key)
 {
     uint8_t digest[CS_SHA256_SIZE];
     cs_sha256(key.ptr, key.len, digest);
-    return get(digest, 4);
+    return load_le(digest, 4);
 }
 
-/* Of the marks and their place: a block that was written half, or elsewhere, has another. */
-static uint32_t check_of(uint64_t bundle, struct cs_bytes marks)
+/* Returns a block's checksum. It covers the marks and the bundle's index, so it detects both a
+ * partly written block and a misplaced one. */
+static uint32_t block_checksum(uint64_t bundle, struct cs_bytes marks)
 {
     uint8_t place[8];
     uint8_t digest[CS_SHA256_SIZE];
-    put(place, (uint32_t)bundle, 4);
-    put(place + 4, (uint32_t)(bundle >> 32), 4);
+    store_le(place, (uint32_t)bundle, 4);
+    store_le(place + 4, (uint32_t)(bundle >> 32), 4);
     const struct cs_bytes parts[] = {cs_bytes(place, sizeof(place)), marks};
     cs_sha256_parts(parts, 2, digest);
-    return get(digest, 4);
+    return load_le(digest, 4);
 }
 
 void cs_places_note(struct cs_places_marks *m, struct cs_bytes key)
@@ -57,18 +58,19 @@ enum cs_rc cs_places_add(struct cs_buf *out, uint64_t bundle, const struct cs_pl
 {
     uint8_t block[BLOCK_HEAD + 4 * CS_PLACES_MARKS];
     for (size_t i = 0; i < m->n; i++)
-        put(block + BLOCK_HEAD + 4 * i, m->marks[i], 4);
-    put(block, (uint32_t)m->n, 2);
-    put(block + 2, check_of(bundle, cs_bytes(block + BLOCK_HEAD, 4 * m->n)), 4);
+        store_le(block + BLOCK_HEAD + 4 * i, m->marks[i], 4);
+    store_le(block, (uint32_t)m->n, 2);
+    store_le(block + 2, block_checksum(bundle, cs_bytes(block + BLOCK_HEAD, 4 * m->n)), 4);
     return cs_buf_add(out, block, BLOCK_HEAD + 4 * m->n, err);
 }
 
-/* The marks of the block at 'at', which then is behind it; false at the end, or when it is cut. */
+/* Returns the marks of the block at *at and advances *at past it. Returns false at the end of the
+ * file or if the block is truncated. */
 static bool next_block(struct cs_bytes file, size_t *at, struct cs_bytes *marks)
 {
     if (file.len - *at < BLOCK_HEAD)
         return false;
-    const size_t bytes = (size_t)get(file.ptr + *at, 2) * 4;
+    const size_t bytes = (size_t)load_le(file.ptr + *at, 2) * 4;
     if (file.len - *at - BLOCK_HEAD < bytes)
         return false;
     *marks = cs_bytes(file.ptr + *at + BLOCK_HEAD, bytes);
@@ -87,7 +89,7 @@ static uint64_t skip_intact(struct cs_bytes file, uint64_t n, size_t at, size_t 
 {
     struct cs_bytes marks;
     for (*bytes = at; next_block(file, &at, &marks); n++) {
-        if (get(marks.ptr - 4, 4) != check_of(n, marks))
+        if (load_le(marks.ptr - 4, 4) != block_checksum(n, marks))
             return n;
         *bytes = at;
     }
@@ -121,7 +123,7 @@ uint64_t cs_places_find(struct cs_bytes file, struct cs_bytes key,
         return 0;
     for (; next_block(file, &at, &marks); n++) {
         for (size_t i = 0; i < marks.len; i += 4) {
-            if (get(marks.ptr + i, 4) != mark)
+            if (load_le(marks.ptr + i, 4) != mark)
                 continue;
             found(self, n);
             break;

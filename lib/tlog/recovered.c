@@ -1,4 +1,4 @@
-/* Declared losses as text; see recovered.h.
+/* Formats and parses declarations of lost Kafka records; see recovered.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tlog/recovered.h"
 
@@ -10,7 +10,8 @@
 
 static const char head[] = "countersign/recovered/v1\n";
 enum { HEAD = sizeof(head) - 1, LINE = 200 };
-#define OFFSET_MAX INT64_C(1000000000000000000) /* sums of them are numbers, too */
+/* Low enough that adding offsets does not overflow. */
+#define OFFSET_MAX INT64_C(1000000000000000000)
 
 static enum cs_rc malformed(struct cs_err *err, const char *what)
 {
@@ -33,7 +34,8 @@ enum cs_rc cs_recovered_begin(struct cs_bytes *text, struct cs_err *err)
     return CS_OK;
 }
 
-/* Whatever it makes of another text is written otherwise: see below. */
+/* Parses a line leniently. The caller rejects malformed lines by formatting the result again and
+ * comparing it with the input. */
 static bool read_line(const char *line, struct cs_recovered *out)
 {
     char *end = NULL;

@@ -1,13 +1,14 @@
-/* What a lost Kafka took with it, as countersign-recover declares it: a record on cs.quarantine
- * (reader "auditor", code CS_RECOVERED) whose value is a signed note under the auditor's service
- * key. The note's text names every offset that holds padding (port/bus.h) instead of its record.
+/* Defines the text in which countersign-recover declares the records that were lost with a Kafka
+ * cluster. It lists every offset that holds padding (port/bus.h) instead of its record. The text is
+ * signed as a note with the auditor's service key and published as the value of a record on
+ * cs.quarantine, with the reader "auditor" and the code CS_RECOVERED.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
 #define CS_RECOVERED "audit.recovered"
 
-/* Offsets first to last of one partition. */
+/* An inclusive range of lost offsets in one partition. */
 struct cs_recovered {
     char topic[128];
     int partition;
@@ -15,12 +16,13 @@ struct cs_recovered {
     int64_t last;
 };
 
-/* Appends the text's first line to an empty buffer, then one line a range. */
+/* Appends a line for one range to 'text', after the header line if the buffer is empty. */
 enum cs_rc cs_recovered_add(struct cs_buf *text, const struct cs_recovered *r,
                             struct cs_err *err) CS_MUST_CHECK;
-/* Takes the first line off the text. CS_INVALID ("recovered.malformed") for a text that is none of
- * these: a key signs other notes, too. */
+/* Advances *text past the header line. Returns CS_INVALID "recovered.malformed" for any other text,
+ * since the same key also signs other kinds of note. */
 enum cs_rc cs_recovered_begin(struct cs_bytes *text, struct cs_err *err) CS_MUST_CHECK;
-/* The next range of what is left, which must not be empty. CS_INVALID. Total on hostile input. */
+/* Parses the next range and advances *text, which must not be empty. Returns CS_INVALID for a
+ * malformed line. Safe for untrusted input. */
 enum cs_rc cs_recovered_next(struct cs_bytes *text, struct cs_recovered *out,
                              struct cs_err *err) CS_MUST_CHECK;

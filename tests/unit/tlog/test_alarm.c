@@ -1,4 +1,4 @@
-/* Alarms: what is written is read; nothing else is.
+/* Tests that alarms survive formatting and parsing, and that any other text is rejected.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "tlog/alarm.h"

@@ -1,4 +1,5 @@
-/* Cosignatures of witnesses: found among other lines, believed only over this text and this time.
+/* Tests that a witness's cosignature is found among other signature lines, and is valid only for
+ * its own text and time.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -11,7 +12,8 @@
 
 static const char text[] = "example.com/behind-the-sofa\n20852163\n"
                            "CsUYapGGPo4dkMgIAUqom/Xajj7h2fB2MPA3j2jxq2I=\n";
-/* The log's line of the C2SP document, and its witness's: of keys that we do not know. */
+/* The log's and the witness's signature lines from the C2SP specification, whose keys are unknown
+ * here. */
 static const char others[] =
     "\xe2\x80\x94 example.com/behind-the-sofa Az3grlgtzPICa5OS8npVmf1Myq/5IZniMp+ZJurmRDeOoRDe4URYN"
     "7u5/Zhcyv2q1gGzGku9nTo+zyWE+xeMcTOAYQ8=\n"
@@ -21,7 +23,7 @@ static const char others[] =
 struct witness {
     struct cs_signing_key *key;
     struct cs_note_key verifier;
-    struct cs_buf lines; /* the others' and its own */
+    struct cs_buf lines; /* 'others', followed by this witness's line */
 };
 
 static int set_up(void **state)
@@ -50,7 +52,7 @@ static int tear_down(void **state)
     return 0;
 }
 
-static void its_line_is_found_among_others(void **state)
+static void finds_cosignature_among_other_lines(void **state)
 {
     struct witness *w = *state;
     struct cs_err err = {0};
@@ -74,8 +76,8 @@ static void a_whole_note_is_checked(void **state)
     assert_ok(cs_cosignature_check(cs_buf_view(&note), &w->verifier, NULL, &err), &err);
 }
 
-/* The text, the time, the signature and the key: each one matters. */
-static void anything_else_is_refused(void **state)
+/* Changing the text, the time, the signature or the key makes verification fail. */
+static void rejects_altered_cosignature(void **state)
 {
     struct witness *w = *state;
     struct cs_err err = {0};
@@ -98,7 +100,7 @@ static void anything_else_is_refused(void **state)
         CS_DENIED);
     assert_string_equal(err.code, "cosignature.missing");
     assert_ok(cs_base64_decode(own, strcspn(own, "\n"), &raw, &err), &err);
-    for (size_t i = 4; i < raw.len; i++) { /* past the key's id: time and signature */
+    for (size_t i = 4; i < raw.len; i++) { /* the time and the signature follow the key ID */
         CS_AUTO_BUF line = CS_BUF_INIT(1024);
         raw.ptr[i] ^= 1;
         CS_AUTO_STR encoded = cs_base64_encode(raw.ptr, raw.len);
@@ -129,9 +131,9 @@ static void keys_of_logs_and_of_witnesses_are_not_mixed_up(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(its_line_is_found_among_others, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(finds_cosignature_among_other_lines, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_whole_note_is_checked, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(anything_else_is_refused, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(rejects_altered_cosignature, set_up, tear_down),
         cmocka_unit_test_setup_teardown(keys_of_logs_and_of_witnesses_are_not_mixed_up, set_up,
                                         tear_down),
     };

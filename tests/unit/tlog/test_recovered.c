@@ -1,4 +1,4 @@
-/* Declared losses: what is written is read; nothing else is.
+/* Tests that declared losses survive formatting and parsing, and that any other text is rejected.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "port/bus.h"
