@@ -1,4 +1,4 @@
-/* Inclusion and checkpoints of proofs; see proof.h.
+/* Verifies the inclusion proofs, checkpoints and signed notes in proofs; see proof.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "proof/proof.h"
 
@@ -55,7 +55,7 @@ enum cs_rc cs_proof_note_signer(struct cs_bytes note, const struct cs_trust *tru
             continue;
         *signer = known;
         found = true;
-        if (known.revoked_at_ms == 0) /* a note can have several signatures */
+        if (known.revoked_at_ms == 0) /* otherwise look for a signature by an unrevoked key */
             break;
     }
     return found ? CS_OK : not_signed(err);

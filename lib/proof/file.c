@@ -1,4 +1,4 @@
-/* The JSON form of proofs; see proof.h.
+/* Writes and parses the JSON format of proof files; see proof.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "proof/proof.h"
 
@@ -14,7 +14,7 @@ static const char *const kinds[] = {"receipt", "request"};
 
 enum { ENTRY_MAX = CS_TLOG_ENTRY_MAX, BLOB_MAX = 64 << 20, REQUEST_MAX = 64 };
 
-/* --- writing ---------------------------------------------------------------------------------- */
+/* ---- writing ---- */
 
 static json_t *base64(struct cs_bytes b)
 {
@@ -61,20 +61,20 @@ enum cs_rc cs_proof_format(const struct cs_proof *p, struct cs_buf *out, struct 
     return cs_buf_add(out, "\n", 1, err);
 }
 
-/* --- reading ---------------------------------------------------------------------------------- */
+/* ---- parsing ---- */
 
 static enum cs_rc malformed(struct cs_err *err, const char *what)
 {
     return cs_err_code(err, CS_INVALID, "proof.malformed", "not a proof of this log: %s", what);
 }
 
-static enum cs_rc take_bytes(const json_t *j, size_t most, struct cs_arena *a, struct cs_bytes *out,
-                             struct cs_err *err)
+static enum cs_rc parse_base64(const json_t *j, size_t limit, struct cs_arena *a,
+                               struct cs_bytes *out, struct cs_err *err)
 {
-    CS_AUTO_BUF raw = CS_BUF_INIT(most + 3); /* room for what padding takes away */
+    CS_AUTO_BUF raw = CS_BUF_INIT(limit + 3); /* the decoder needs extra space for the padding */
     const char *text = json_string_value(j);
     if (text == NULL || cs_base64_decode(text, json_string_length(j), &raw, NULL) != CS_OK ||
-        raw.len > most)
+        raw.len > limit)
         return malformed(err, "base64 text is expected, or it is too long");
     const void *copy = cs_arena_memdup(a, raw.len == 0 ? (const void *)"" : raw.ptr, raw.len);
     if (copy == NULL)
@@ -83,28 +83,28 @@ static enum cs_rc take_bytes(const json_t *j, size_t most, struct cs_arena *a, s
     return CS_OK;
 }
 
-/* What a list may hold at most. */
+/* The limits for a list. */
 struct bounds {
     size_t items;
-    size_t bytes; /* of each */
+    size_t bytes; /* per item */
 };
 
-static enum cs_rc take_list(const json_t *j, const struct bounds *most, struct cs_arena *a,
-                            struct cs_bytes **out, size_t *n, struct cs_err *err)
+static enum cs_rc parse_list(const json_t *j, const struct bounds *limit, struct cs_arena *a,
+                             struct cs_bytes **out, size_t *n, struct cs_err *err)
 {
     *n = json_array_size(j);
-    if (!json_is_array(j) || *n > most->items)
+    if (!json_is_array(j) || *n > limit->items)
         return malformed(err, "a list is expected, or it is too long");
     *out = cs_arena_alloc(a, (*n + 1) * sizeof(**out));
     if (*out == NULL)
         return cs_err_set(err, CS_LIMIT, "the proof is too large");
     for (size_t i = 0; i < *n; i++)
-        CS_TRY(take_bytes(json_array_get(j, i), most->bytes, a, &(*out)[i], err));
+        CS_TRY(parse_base64(json_array_get(j, i), limit->bytes, a, &(*out)[i], err));
     return CS_OK;
 }
 
-static enum cs_rc take_leaf(const json_t *j, struct cs_arena *a, struct cs_proof_leaf *out,
-                            struct cs_err *err)
+static enum cs_rc parse_leaf(const json_t *j, struct cs_arena *a, struct cs_proof_leaf *out,
+                             struct cs_err *err)
 {
     const json_t *index = json_object_get(j, "index");
     const json_t *proof = json_object_get(j, "proof");
@@ -113,10 +113,10 @@ static enum cs_rc take_leaf(const json_t *j, struct cs_arena *a, struct cs_proof
         n > CS_TLOG_PROOF_MAX)
         return malformed(err, "a leaf needs an index and a proof");
     out->index = (uint64_t)json_integer_value(index);
-    CS_TRY(take_bytes(json_object_get(j, "entry"), ENTRY_MAX, a, &out->entry, err));
+    CS_TRY(parse_base64(json_object_get(j, "entry"), ENTRY_MAX, a, &out->entry, err));
     for (size_t i = 0; i < n; i++) {
         struct cs_bytes hash;
-        CS_TRY(take_bytes(json_array_get(proof, i), 32, a, &hash, err));
+        CS_TRY(parse_base64(json_array_get(proof, i), 32, a, &hash, err));
         if (hash.len != 32)
             return malformed(err, "a hash has 32 bytes");
         memcpy(out->proof.hashes[i].b, hash.ptr, 32);
@@ -125,9 +125,9 @@ static enum cs_rc take_leaf(const json_t *j, struct cs_arena *a, struct cs_proof
     return CS_OK;
 }
 
-/* Leaves stand in the order of the log, each once. */
-static enum cs_rc take_leaves(const json_t *j, struct cs_arena *a, struct cs_proof *out,
-                              struct cs_err *err)
+/* Parses the leaves, which must be in log order without duplicates. */
+static enum cs_rc parse_leaves(const json_t *j, struct cs_arena *a, struct cs_proof *out,
+                               struct cs_err *err)
 {
     out->n_leaves = json_array_size(j);
     if (!json_is_array(j) || out->n_leaves == 0 || out->n_leaves > CS_PROOF_LEAVES)
@@ -136,15 +136,15 @@ static enum cs_rc take_leaves(const json_t *j, struct cs_arena *a, struct cs_pro
     if (out->leaves == NULL)
         return cs_err_set(err, CS_LIMIT, "the proof is too large");
     for (size_t i = 0; i < out->n_leaves; i++) {
-        CS_TRY(take_leaf(json_array_get(j, i), a, &out->leaves[i], err));
+        CS_TRY(parse_leaf(json_array_get(j, i), a, &out->leaves[i], err));
         if (i > 0 && out->leaves[i].index <= out->leaves[i - 1].index)
             return malformed(err, "leaves must be in order");
     }
     return CS_OK;
 }
 
-static enum cs_rc take_head(const json_t *o, struct cs_arena *a, struct cs_proof *out,
-                            struct cs_err *err)
+static enum cs_rc parse_header(const json_t *o, struct cs_arena *a, struct cs_proof *out,
+                               struct cs_err *err)
 {
     const char *format = json_string_value(json_object_get(o, "format"));
     const char *kind = json_string_value(json_object_get(o, "kind"));
@@ -166,16 +166,16 @@ static enum cs_rc take_head(const json_t *o, struct cs_arena *a, struct cs_proof
     return CS_OK;
 }
 
-static enum cs_rc take_all(const json_t *o, struct cs_arena *a, struct cs_proof *out,
-                           struct cs_err *err)
+static enum cs_rc parse_proof(const json_t *o, struct cs_arena *a, struct cs_proof *out,
+                              struct cs_err *err)
 {
     static const struct bounds blobs = {.items = CS_PROOF_BLOBS, .bytes = BLOB_MAX};
     static const struct bounds registries = {.items = CS_PROOF_REGISTRIES, .bytes = ENTRY_MAX};
-    CS_TRY(take_head(o, a, out, err));
-    CS_TRY(take_leaves(json_object_get(o, "leaves"), a, out, err));
-    CS_TRY(take_list(json_object_get(o, "blobs"), &blobs, a, &out->blobs, &out->n_blobs, err));
-    return take_list(json_object_get(o, "registries"), &registries, a, &out->registries,
-                     &out->n_registries, err);
+    CS_TRY(parse_header(o, a, out, err));
+    CS_TRY(parse_leaves(json_object_get(o, "leaves"), a, out, err));
+    CS_TRY(parse_list(json_object_get(o, "blobs"), &blobs, a, &out->blobs, &out->n_blobs, err));
+    return parse_list(json_object_get(o, "registries"), &registries, a, &out->registries,
+                      &out->n_registries, err);
 }
 
 enum cs_rc cs_proof_parse(struct cs_bytes text, struct cs_arena *a, struct cs_proof *out,
@@ -186,7 +186,7 @@ enum cs_rc cs_proof_parse(struct cs_bytes text, struct cs_arena *a, struct cs_pr
     if (text.len > CS_PROOF_MAX)
         return cs_err_set(err, CS_LIMIT, "the proof is too large");
     json_t *o = json_loadb((const char *)text.ptr, text.len, JSON_REJECT_DUPLICATES, &problem);
-    const enum cs_rc rc = o == NULL ? malformed(err, problem.text) : take_all(o, a, &p, err);
+    const enum cs_rc rc = o == NULL ? malformed(err, problem.text) : parse_proof(o, a, &p, err);
     json_decref(o);
     if (rc == CS_OK)
         *out = p;
