@@ -1,4 +1,4 @@
-/* What changed since another release; see survey.h.
+/* Determines what changed in an artifact since the previous release; see survey.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/str.h"
 #include "survey/internal.h"
@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* One that has no counterpart yet, and by what it is looked for. */
+/* An item that has no match yet. 'text' is the key by which it is matched. */
 struct side {
     const char *text;
-    struct cs_survey_item *now;          /* of the new release */
-    const struct cs_survey_item *before; /* of the old one */
+    struct cs_survey_item *now;          /* set if it is in the new release */
+    const struct cs_survey_item *before; /* set if it is in the previous release */
     bool *found;
 };
 
@@ -26,10 +26,10 @@ static int by_text(const void *a, const void *b)
     return c != 0 ? c : strcmp(path_of(a), path_of(b));
 }
 
-/* --- paths without versions ----------------------------------------------------------------------
- */
+/* ---- paths without version numbers ---- */
 
-/* All of an archive may lie in one folder, "product-4.2/": what that is called says nothing. */
+/* Returns the length of the folder, such as "product-4.2/", that contains all files, or 0. The name
+ * of that folder is ignored when files are matched. */
 static size_t top_folder(const struct cs_survey *s)
 {
     const char *slash = s->n == 0 ? NULL : strchr(s->items[0].path, '/');
@@ -41,7 +41,7 @@ static size_t top_folder(const struct cs_survey *s)
     return len;
 }
 
-/* "lib/tool-1.2.jar" and "lib/tool-1.10.jar" are the same file. */
+/* Replaces version numbers with '#', so that "lib/tool-1.2.jar" matches "lib/tool-1.10.jar". */
 static const char *unversioned(const char *path, struct cs_arena *a)
 {
     char *out = cs_arena_strdup(a, path);
@@ -58,17 +58,16 @@ static const char *unversioned(const char *path, struct cs_arena *a)
     return out;
 }
 
-/* --- finding them again --------------------------------------------------------------------------
- */
+/* ---- matching files ---- */
 
 struct comparison {
     struct cs_survey *now;
     const struct cs_survey *before;
-    bool *found;        /* of each item before */
-    struct side *sides; /* room for all of both */
+    bool *found;        /* for each previous item, whether it has a match */
+    struct side *sides; /* space for all items of both releases */
     struct cs_arena *a;
-    bool exactly;   /* by the whole path */
-    size_t tops[2]; /* top_folder: now, before */
+    bool exactly;   /* match by the exact path */
+    size_t tops[2]; /* top_folder() of the new and the previous release */
 };
 
 static const char *text_of(const struct comparison *c, const char *path, size_t top)
@@ -77,8 +76,8 @@ static const char *text_of(const struct comparison *c, const char *path, size_t 
                       : unversioned(path + (c->tops[0] > 0 && c->tops[1] > 0 ? top : 0), c->a);
 }
 
-/* How many still look for a counterpart; false: no room. */
-static bool gather(const struct comparison *c, size_t *n_now, size_t *n_before)
+/* Collects and counts the unmatched items of both releases. Returns false if out of memory. */
+static bool collect_unmatched(const struct comparison *c, size_t *n_now, size_t *n_before)
 {
     size_t n = 0;
     for (size_t i = 0; i < c->now->n; i++) {
@@ -105,7 +104,7 @@ static enum cs_rc match(const struct comparison *c, struct cs_err *err)
 {
     size_t n = 0;
     size_t m = 0;
-    if (!gather(c, &n, &m))
+    if (!collect_unmatched(c, &n, &m))
         return cs_err_set(err, CS_NOMEM, "no room to compare two releases");
     struct side *now = c->sides;
     struct side *before = c->sides + n;
@@ -123,10 +122,9 @@ static enum cs_rc match(const struct comparison *c, struct cs_err *err)
     return CS_OK;
 }
 
-/* --- what it means -------------------------------------------------------------------------------
- */
+/* ---- classifying changes ---- */
 
-static void judge(struct cs_survey_item *it)
+static void classify_change(struct cs_survey_item *it)
 {
     const struct cs_survey_item *before = it->before;
     if (before == NULL) {
@@ -142,7 +140,7 @@ static void judge(struct cs_survey_item *it)
         it->marks |= CS_SURVEY_DROPPED;
 }
 
-static enum cs_rc put_removed(struct comparison *c, struct cs_err *err)
+static enum cs_rc list_removed(struct comparison *c, struct cs_err *err)
 {
     const struct cs_survey_item **removed =
         cs_arena_alloc(c->a, (c->before->n + 1) * sizeof(*removed));
@@ -172,9 +170,9 @@ enum cs_rc cs_survey_compare(struct cs_survey *s, const struct cs_survey *before
     c.exactly = false;
     CS_TRY(match(&c, err));
     for (size_t i = 0; i < s->n; i++)
-        judge(&s->items[i]);
+        classify_change(&s->items[i]);
     s->file.before = &before->file;
     s->compared = true;
-    CS_TRY(put_removed(&c, err));
+    CS_TRY(list_removed(&c, err));
     return survey_order(s, a, err);
 }

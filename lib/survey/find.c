@@ -1,4 +1,4 @@
-/* What matters most comes first, and what somebody asked for is found; see survey.h.
+/* Sorts a summary's items by importance and filters them; see survey.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "survey/internal.h"
 
@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
-static int by_weight(const void *a, const void *b)
+static int by_importance(const void *a, const void *b)
 {
     const struct cs_survey_item *x = *(const struct cs_survey_item *const *)a;
     const struct cs_survey_item *y = *(const struct cs_survey_item *const *)b;
@@ -27,7 +27,7 @@ enum cs_rc survey_order(struct cs_survey *s, struct cs_arena *a, struct cs_err *
     for (size_t i = 0; i < s->n; i++)
         order[i] = &s->items[i];
     if (s->n > 0)
-        qsort(order, s->n, sizeof(*order), by_weight);
+        qsort(order, s->n, sizeof(*order), by_importance);
     s->order = order;
     return CS_OK;
 }
@@ -42,7 +42,7 @@ static bool has_text(const char *path, const char *text)
     return n == 0;
 }
 
-static bool fits(const struct cs_survey_item *i, const struct cs_survey_wish *w)
+static bool matches_filter(const struct cs_survey_item *i, const struct cs_survey_wish *w)
 {
     return (w->group < 0 || (int)i->group == w->group) &&
            (w->change < 0 || (int)i->change == w->change) &&
@@ -50,13 +50,13 @@ static bool fits(const struct cs_survey_item *i, const struct cs_survey_wish *w)
 }
 
 size_t cs_survey_find(const struct cs_survey *s, const struct cs_survey_wish *w,
-                      const struct cs_survey_item **out, size_t most)
+                      const struct cs_survey_item **out, size_t max)
 {
     size_t found = 0;
     for (size_t i = 0; i < s->n; i++) {
-        if (!fits(s->order[i], w))
+        if (!matches_filter(s->order[i], w))
             continue;
-        if (found >= w->from && found - w->from < most)
+        if (found >= w->from && found - w->from < max)
             out[found - w->from] = s->order[i];
         found++;
     }

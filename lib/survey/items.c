@@ -1,18 +1,19 @@
-/* Finds the items in a manifest's bytes: unpacked all at once, 20,000 of them take three times the
- * room. SPDX-License-Identifier: Apache-2.0 */
+/* Finds the items in a serialized manifest without unpacking it. Unpacking 20,000 items at once
+ * would take three times as much memory.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/message.h"
 #include "survey/internal.h"
 
 #include "proto/evidence.pb-c.h"
 
-enum { VARINT = 0, EIGHT_BYTES = 1, LENGTH = 2, FOUR_BYTES = 5 }; /* how a field is written */
+enum { VARINT = 0, EIGHT_BYTES = 1, LENGTH = 2, FOUR_BYTES = 5 }; /* protobuf wire types */
 
 static enum cs_rc malformed(struct cs_err *err)
 {
     return cs_err_code(err, CS_INVALID, "message.malformed", "the bytes are not a manifest");
 }
 
-static bool take_number(struct cs_bytes *in, uint64_t *out)
+static bool read_varint(struct cs_bytes *in, uint64_t *out)
 {
     uint64_t v = 0;
     for (unsigned shift = 0; shift < 64 && in->len > 0; shift += 7) {
@@ -27,7 +28,7 @@ static bool take_number(struct cs_bytes *in, uint64_t *out)
     return false;
 }
 
-static bool take_bytes(struct cs_bytes *in, uint64_t n, struct cs_bytes *out)
+static bool read_bytes(struct cs_bytes *in, uint64_t n, struct cs_bytes *out)
 {
     if (n > in->len)
         return false;
@@ -36,24 +37,24 @@ static bool take_bytes(struct cs_bytes *in, uint64_t n, struct cs_bytes *out)
     return true;
 }
 
-/* The next field; its bytes only if it is written with a length. */
-static bool take_field(struct cs_bytes *in, uint64_t *number, struct cs_bytes *value)
+/* Consumes the next field. *value receives its bytes, and is empty for a varint. */
+static bool read_field(struct cs_bytes *in, uint64_t *number, struct cs_bytes *value)
 {
     uint64_t key = 0;
     uint64_t n = 0;
     *value = (struct cs_bytes){0};
-    if (!take_number(in, &key))
+    if (!read_varint(in, &key))
         return false;
     *number = key >> 3;
     switch (key & 7) {
     case VARINT:
-        return take_number(in, &n);
+        return read_varint(in, &n);
     case EIGHT_BYTES:
-        return take_bytes(in, 8, value);
+        return read_bytes(in, 8, value);
     case FOUR_BYTES:
-        return take_bytes(in, 4, value);
+        return read_bytes(in, 4, value);
     case LENGTH:
-        return take_number(in, &n) && take_bytes(in, n, value);
+        return read_varint(in, &n) && read_bytes(in, n, value);
     default:
         return false;
     }
@@ -67,7 +68,7 @@ enum cs_rc survey_next(struct cs_bytes *rest, struct cs_bytes *item, struct cs_e
     *item = (struct cs_bytes){0};
     while (rest->len > 0) {
         uint64_t number = 0;
-        if (!take_field(rest, &number, item))
+        if (!read_field(rest, &number, item))
             return malformed(err);
         if (number == items && item->len > 0)
             return CS_OK;

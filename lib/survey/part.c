@@ -1,4 +1,4 @@
-/* Counts what is in a group: folders, kinds, who signed; see survey.h.
+/* Counts the files of one group by folder, extension and signer; see survey.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "survey/internal.h"
 
@@ -16,8 +16,9 @@ static int by_text(const void *a, const void *b)
     return c != 0 ? c : (x->n > y->n) - (x->n < y->n);
 }
 
-/* Keeps the most frequent ones, in that order. */
-static void put(struct survey_tally *out, struct survey_text text, size_t n)
+/* Inserts a string that occurs n times. The tally keeps the most frequent ones, in descending
+ * order. */
+static void tally_insert(struct survey_tally *out, struct survey_text text, size_t n)
 {
     size_t at = out->n;
     while (at > 0 && out->files[at - 1] < n)
@@ -43,14 +44,13 @@ void survey_tally(struct survey_text *texts, size_t n, struct survey_tally *out)
     for (size_t i = 0, next = 0; i < n; i = next) {
         while (next < n && by_text(&texts[i], &texts[next]) == 0)
             next++;
-        put(out, texts[i], next - i);
+        tally_insert(out, texts[i], next - i);
     }
 }
 
-/* --- what is counted -----------------------------------------------------------------------------
- */
+/* ---- the categories ---- */
 
-/* The first 'depth' folders of a path, with the '/' behind them. */
+/* Returns the first 'depth' folders of a path, including the trailing '/'. */
 static struct survey_text folder_of(const char *path, unsigned depth)
 {
     struct survey_text out = {.at = path};
@@ -63,8 +63,9 @@ static struct survey_text folder_of(const char *path, unsigned depth)
     return out;
 }
 
-/* The extension; none for what is no such thing, as in "read me. now". */
-static struct survey_text kind_of(const char *path)
+/* Returns the file name's extension. It is empty if the suffix does not look like one, as in "read
+ * me. now". */
+static struct survey_text extension_of(const char *path)
 {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
     const char *slash = strrchr(path, '/');
@@ -74,7 +75,7 @@ static struct survey_text kind_of(const char *path)
     return (struct survey_text){.at = is_one ? dot + 1 : path, .n = is_one ? n : 0};
 }
 
-/* The group in hand: its items, and room for one text of each. */
+/* The items of the group being counted, and space for one string per item. */
 struct counting {
     const struct cs_survey_item **items;
     size_t n;
@@ -88,8 +89,8 @@ static void count_depth(struct counting *c, unsigned depth, struct survey_tally 
     survey_tally(c->texts, c->n, out);
 }
 
-/* As deep as there is room to name all of them; but one folder with everything in it says nothing.
- */
+/* Counts by folder at the greatest depth at which all folders fit into the tally. It stops before a
+ * depth with only one folder, which would be uninformative. */
 static void count_folders(struct counting *c, struct survey_tally *out)
 {
     count_depth(c, UINT32_MAX, out);
@@ -105,7 +106,7 @@ static void count_folders(struct counting *c, struct survey_tally *out)
 static void count_kinds(struct counting *c, struct survey_tally *out)
 {
     for (size_t i = 0; i < c->n; i++)
-        c->texts[i] = kind_of(c->items[i]->path);
+        c->texts[i] = extension_of(c->items[i]->path);
     survey_tally(c->texts, c->n, out);
 }
 
@@ -116,19 +117,19 @@ static void count_signers(struct counting *c, struct survey_tally *out)
     survey_tally(c->texts, c->n, out);
 }
 
-static enum cs_rc no_room(struct cs_err *err)
+static enum cs_rc out_of_memory(struct cs_err *err)
 {
     return cs_err_set(err, CS_NOMEM, "no room to count what is in the artifact");
 }
 
-static enum cs_rc name_them(const struct survey_tally *t, struct cs_arena *a,
-                            struct cs_survey_counts *out, struct cs_err *err)
+static enum cs_rc copy_tally(const struct survey_tally *t, struct cs_arena *a,
+                             struct cs_survey_counts *out, struct cs_err *err)
 {
     *out = (struct cs_survey_counts){.n = t->n, .others = t->others};
     for (size_t i = 0; i < t->n; i++) {
         const char *name = cs_arena_strndup(a, t->texts[i].at, t->texts[i].n);
         if (name == NULL)
-            return no_room(err);
+            return out_of_memory(err);
         out->at[i] = (struct cs_survey_count){.name = name, .n = t->files[i]};
     }
     return CS_OK;
@@ -145,7 +146,7 @@ enum cs_rc cs_survey_part(const struct cs_survey *s, enum cs_survey_group group,
     if (scratch == NULL ||
         (c.items = cs_arena_alloc(scratch, (s->n + 1) * sizeof(*c.items))) == NULL ||
         (c.texts = cs_arena_alloc(scratch, (s->n + 1) * sizeof(*c.texts))) == NULL)
-        return no_room(err);
+        return out_of_memory(err);
     for (size_t i = 0; i < s->n; i++) {
         const struct cs_survey_item *it = &s->items[i];
         if (it->group != group)
@@ -156,12 +157,12 @@ enum cs_rc cs_survey_part(const struct cs_survey *s, enum cs_survey_group group,
     }
     p.n = c.n;
     count_folders(&c, &tally);
-    CS_TRY(name_them(&tally, a, &p.folders, err));
+    CS_TRY(copy_tally(&tally, a, &p.folders, err));
     count_kinds(&c, &tally);
-    CS_TRY(name_them(&tally, a, &p.kinds, err));
+    CS_TRY(copy_tally(&tally, a, &p.kinds, err));
     if (group == CS_SURVEY_VERIFIED) {
         count_signers(&c, &tally);
-        CS_TRY(name_them(&tally, a, &p.signers, err));
+        CS_TRY(copy_tally(&tally, a, &p.signers, err));
     }
     *out = p;
     return CS_OK;

@@ -1,4 +1,5 @@
-/* Reads a manifest: what becomes of each file, and what stands out; see survey.h.
+/* Builds a summary from a manifest: it groups the files by what signing does to them and marks
+ * unusual ones; see survey.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/message.h"
 #include "model/directive.h"
@@ -13,26 +14,26 @@
 
 typedef Cs__Evidence__ManifestItem Item;
 
-enum { SCRATCH = 16 << 20 }; /* more than one item may have */
+enum { SCRATCH = 16 << 20 }; /* enough to unpack the largest permitted item */
 
-/* Where an item lies. */
+/* An item's position in the tree of containers. */
 struct place {
     const char *id;
     const char *container;
-    size_t at; /* in the manifest */
+    size_t at; /* index in the manifest */
 };
 
 struct reading {
     struct cs_arena *a;
-    struct cs_arena *scratch; /* of the item in hand */
-    const char *own_name;     /* of the certificate that signs; NULL: not known */
+    struct cs_arena *scratch; /* holds the current item */
+    const char *own_name;     /* common name of the signing certificate; NULL if unknown */
     const char *own_company;
-    struct cs_survey_item *items; /* the artifact itself is the first */
+    struct cs_survey_item *items; /* [0] is the artifact itself */
     struct place *places;
     size_t n;
 };
 
-static enum cs_rc no_room(struct cs_err *err)
+static enum cs_rc out_of_memory(struct cs_err *err)
 {
     return cs_err_set(err, CS_NOMEM, "the manifest has more in it than there is room for");
 }
@@ -44,8 +45,7 @@ const char *survey_keep(struct cs_arena *a, const char *text, const char *last)
     return last != NULL && strcmp(text, last) == 0 ? last : cs_arena_strdup(a, text);
 }
 
-/* --- one item ------------------------------------------------------------------------------------
- */
+/* ---- one item ---- */
 
 static enum cs_survey_group group_of(const Item *it)
 {
@@ -67,7 +67,7 @@ static const char *version_value(const Item *it, const char *key)
     return "";
 }
 
-/* By name, or by the company in whose name both are. */
+/* Returns whether 'subject' has the same common name or organization as the signing certificate. */
 static bool is_own(const struct reading *r, const char *subject)
 {
     const char *name = survey_name_part(subject, "CN", r->scratch);
@@ -88,7 +88,7 @@ static bool replaces_others(const struct reading *r, const Item *it)
     return true;
 }
 
-/* The one who is trusted, if there is one. */
+/* Returns the name of the first trusted signer, or of the first signer if none is trusted. */
 static const char *signer_of(const struct reading *r, const Item *it)
 {
     const char *subject = it->n_signers == 0 ? "" : it->signers[0]->subject;
@@ -100,7 +100,7 @@ static const char *signer_of(const struct reading *r, const Item *it)
     return name != NULL ? name : subject;
 }
 
-static enum cs_rc add(struct reading *r, struct cs_bytes message, struct cs_err *err)
+static enum cs_rc add_item(struct reading *r, struct cs_bytes message, struct cs_err *err)
 {
     static const struct cs_survey_item none = {.signer = "", .company = "", .product = ""};
     const struct cs_survey_item *last = r->n == 0 ? &none : &r->items[r->n - 1];
@@ -125,20 +125,19 @@ static enum cs_rc add(struct reading *r, struct cs_bytes message, struct cs_err 
                         .at = r->n};
     if (i->path == NULL || i->signer == NULL || i->company == NULL || i->product == NULL ||
         p->id == NULL || p->container == NULL)
-        return no_room(err);
+        return out_of_memory(err);
     r->n++;
     return CS_OK;
 }
 
-/* --- archives in the archive ---------------------------------------------------------------------
- */
+/* ---- nested archives ---- */
 
 static int by_id(const void *a, const void *b)
 {
     return strcmp(((const struct place *)a)->id, ((const struct place *)b)->id);
 }
 
-/* What lies around something that changes is made anew. */
+/* Marks the containers around a changed item, because they have to be repacked. */
 static void mark_repacked(struct reading *r, const struct place *places, const struct place *from)
 {
     const struct place *p = from;
@@ -163,8 +162,7 @@ static void find_repacked(struct reading *r)
     }
 }
 
-/* --- what nearly all of them say -----------------------------------------------------------------
- */
+/* ---- unusual companies and products ---- */
 
 static const char *company_of(const struct cs_survey_item *i)
 {
@@ -176,9 +174,11 @@ static const char *product_of(const struct cs_survey_item *i)
     return i->product;
 }
 
-/* One value that three of four have at least makes the others worth a look. */
-static enum cs_rc mark_odd(struct cs_survey *s, const char *(*of)(const struct cs_survey_item *i),
-                           enum cs_survey_mark mark, const char **usual, struct cs_err *err)
+/* If at least three quarters of the signed files that have a value share the same one, stores it in
+ * *usual and marks the files that differ. */
+static enum cs_rc mark_outliers(struct cs_survey *s,
+                                const char *(*of)(const struct cs_survey_item *i),
+                                enum cs_survey_mark mark, const char **usual, struct cs_err *err)
 {
     struct survey_tally tally;
     CS_AUTO(cs_arena) scratch = cs_arena_new((s->n + 1) * sizeof(struct survey_text));
@@ -186,12 +186,12 @@ static enum cs_rc mark_odd(struct cs_survey *s, const char *(*of)(const struct c
         scratch == NULL ? NULL : cs_arena_alloc(scratch, (s->n + 1) * sizeof(*texts));
     size_t n = 0;
     if (texts == NULL)
-        return no_room(err);
+        return out_of_memory(err);
     for (size_t i = 0; i < s->n; i++) {
-        const char *said = of(&s->items[i]);
-        if (s->items[i].group != CS_SURVEY_SIGNED || said[0] == '\0')
+        const char *text = of(&s->items[i]);
+        if (s->items[i].group != CS_SURVEY_SIGNED || text[0] == '\0')
             continue;
-        texts[n] = SURVEY_TEXT(said);
+        texts[n] = SURVEY_TEXT(text);
         n++;
     }
     survey_tally(texts, n, &tally);
@@ -206,8 +206,7 @@ static enum cs_rc mark_odd(struct cs_survey *s, const char *(*of)(const struct c
     return CS_OK;
 }
 
-/* --- all of it -----------------------------------------------------------------------------------
- */
+/* ---- the whole manifest ---- */
 
 static enum cs_rc count_items(struct cs_bytes manifest, size_t *n, struct cs_err *err)
 {
@@ -229,10 +228,10 @@ static enum cs_rc read_items(struct reading *r, struct cs_bytes manifest, struct
     r->items = cs_arena_alloc(r->a, n * sizeof(*r->items));
     r->places = cs_arena_alloc(r->a, n * sizeof(*r->places));
     if (r->items == NULL || r->places == NULL)
-        return no_room(err);
+        return out_of_memory(err);
     while (r->n < n) {
         CS_TRY(survey_next(&manifest, &item, err));
-        CS_TRY(add(r, item, err));
+        CS_TRY(add_item(r, item, err));
     }
     return CS_OK;
 }
@@ -244,7 +243,7 @@ enum cs_rc cs_survey_read(struct cs_bytes manifest, const char *own, struct cs_a
     struct reading r = {.a = a, .scratch = scratch};
     struct cs_survey s = {0};
     if (scratch == NULL)
-        return no_room(err);
+        return out_of_memory(err);
     if (own != NULL) {
         r.own_name = survey_name_part(own, "CN", a);
         r.own_company = survey_name_part(own, "O", a);
@@ -254,8 +253,8 @@ enum cs_rc cs_survey_read(struct cs_bytes manifest, const char *own, struct cs_a
     s.file = r.items[0];
     s.items = r.items + 1;
     s.n = r.n - 1;
-    CS_TRY(mark_odd(&s, company_of, CS_SURVEY_COMPANY, &s.company, err));
-    CS_TRY(mark_odd(&s, product_of, CS_SURVEY_PRODUCT, &s.product, err));
+    CS_TRY(mark_outliers(&s, company_of, CS_SURVEY_COMPANY, &s.company, err));
+    CS_TRY(mark_outliers(&s, product_of, CS_SURVEY_PRODUCT, &s.product, err));
     CS_TRY(survey_order(&s, a, err));
     *out = s;
     return CS_OK;

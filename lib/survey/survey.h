@@ -1,6 +1,6 @@
-/* What is in an artifact, for people who decide about it: what gets a signature, what was checked,
- * what is added, what stays; what stands out in it, and what changed since another release. Reads
- * manifests of any size, one item at a time. Pure.
+/* Summarizes an artifact for approvers: which files are signed, verified, added or left unchanged,
+ * which are unusual, and what changed since the previous release. It reads manifests of any size,
+ * one item at a time, and performs no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
@@ -8,101 +8,112 @@
 
 struct Cs__Evidence__ManifestItem;
 
-/* What becomes of a file in the artifact, in the order in which people want to know it. */
+/* What signing does to a file in the artifact, in order of importance. */
 enum cs_survey_group {
-    CS_SURVEY_SIGNED,   /* it gets a signature */
-    CS_SURVEY_VERIFIED, /* the configuration wants it to be signed already, and it is */
-    CS_SURVEY_ADDED,    /* signing adds it: a detached signature */
-    CS_SURVEY_REPACKED, /* an archive in the archive, made anew because something in it changes */
-    CS_SURVEY_KEPT,     /* it stays as it is */
+    CS_SURVEY_SIGNED,   /* it will be signed */
+    CS_SURVEY_VERIFIED, /* the configuration requires an existing signature, and it has one */
+    CS_SURVEY_ADDED,    /* it is a detached signature that signing adds */
+    CS_SURVEY_REPACKED, /* a nested archive that is repacked because a file in it changes */
+    CS_SURVEY_KEPT,     /* it stays unchanged */
     CS_SURVEY_GROUPS
 };
 
+/* How a file compares with the previous release. */
 enum cs_survey_change { CS_SURVEY_NEW, CS_SURVEY_CHANGED, CS_SURVEY_SAME, CS_SURVEY_CHANGES };
 
-/* What stands out: bits of cs_survey_item.marks. */
+/* The reasons to highlight a file; bits of cs_survey_item.marks. */
 enum cs_survey_mark {
-    CS_SURVEY_REPLACED = 1, /* somebody else had signed it, and that signature goes */
-    CS_SURVEY_COMPANY = 2,  /* nearly all others name one company; this one another */
-    CS_SURVEY_PRODUCT = 4,  /* the same with the product */
-    CS_SURVEY_FIRST = 8,    /* the release before had it, without a signature of ours */
-    CS_SURVEY_DROPPED = 16  /* the release before had it signed; now it stays as it is */
+    CS_SURVEY_REPLACED = 1, /* signing removes an existing signature by another party */
+    CS_SURVEY_COMPANY = 2,  /* it names a different company than nearly all other signed files */
+    CS_SURVEY_PRODUCT = 4,  /* it names a different product than nearly all other signed files */
+    CS_SURVEY_FIRST = 8,    /* the previous release contained it, but we did not sign it */
+    CS_SURVEY_DROPPED = 16  /* we signed it in the previous release, but not in this one */
 };
 
+/* One file of the artifact. */
 struct cs_survey_item {
-    struct cs_bytes message; /* where it stands in the manifest */
+    struct cs_bytes message; /* its serialized item within the manifest */
     const char *path;
     uint8_t sha256[32];
-    bool whole; /* 'sha256' is one: what signing adds has none yet */
+    bool whole; /* 'sha256' is set; false for files that signing adds */
     enum cs_survey_group group;
-    enum cs_survey_change change; /* of a survey that was compared */
+    enum cs_survey_change change; /* set by cs_survey_compare() */
     unsigned marks;
-    const char *signer;  /* who had signed it, by name; "" */
-    const char *company; /* as its version data says; "" */
+    const char *signer;  /* name of the existing signer, or "" */
+    const char *company; /* from its version resource, or "" */
     const char *product;
-    const struct cs_survey_item *before; /* in the release before; NULL */
+    const struct cs_survey_item *before; /* the same file in the previous release, or NULL */
 };
 
+/* The summary of one artifact. */
 struct cs_survey {
-    struct cs_survey_item file;   /* the artifact itself: in no group */
-    struct cs_survey_item *items; /* what is in it, as the manifest has it */
+    struct cs_survey_item file;   /* the artifact itself, which is not counted in any group */
+    struct cs_survey_item *items; /* the n files in it, in manifest order */
     size_t n;
-    const struct cs_survey_item *const *order; /* the same; what matters most first */
+    const struct cs_survey_item *const *order; /* the same files, most important first */
+    /* cs_survey_compare() has been called. */
     bool compared;
-    const struct cs_survey_item *const *removed; /* what only the release before had */
+    const struct cs_survey_item *const *removed; /* files that only the previous release had */
     size_t n_removed;
-    const char *company; /* of nearly all that get a signature; NULL: of no single one */
+    const char *company; /* shared by nearly all signed files; NULL if there is no such value */
     const char *product;
 };
 
-/* All of it in the arena but the manifest's bytes, which are borrowed. 'own' is the subject of the
- * certificate that signs (RFC 2253), or NULL. CS_INVALID ("message.malformed"), CS_NOMEM. */
+/* Builds the summary of a serialized manifest in the arena. The manifest's bytes are borrowed and
+ * must outlive it. 'own' is the subject of the signing certificate (RFC 2253), or NULL. Returns
+ * CS_INVALID "message.malformed" or CS_NOMEM on failure. */
 enum cs_rc cs_survey_read(struct cs_bytes manifest, const char *own, struct cs_arena *a,
                           struct cs_survey *out, struct cs_err *err) CS_MUST_CHECK;
-/* Tells what changed since 'before', which must live as long. A file is found again by its path,
- * whatever version numbers are in it. CS_NOMEM. */
+/* Records in 's' what changed since 'before', which must live as long as 's'. Files are matched by
+ * exact path first, then by path without version numbers. Returns CS_NOMEM on failure. */
 enum cs_rc cs_survey_compare(struct cs_survey *s, const struct cs_survey *before,
                              struct cs_arena *a, struct cs_err *err) CS_MUST_CHECK;
-/* Everything that the manifest says of one. */
+/* Unpacks the full manifest item of 'i' into the arena. */
 enum cs_rc cs_survey_open(const struct cs_survey_item *i, struct cs_arena *a,
                           const struct Cs__Evidence__ManifestItem **out,
                           struct cs_err *err) CS_MUST_CHECK;
-/* The artifact itself, out of the manifest or of its beginning. CS_INVALID, CS_NOMEM. */
+/* Unpacks the first item, the artifact itself. 'manifest' may be just the beginning of a manifest.
+ * Returns CS_INVALID or CS_NOMEM on failure. */
 enum cs_rc cs_survey_first(struct cs_bytes manifest, struct cs_arena *a,
                            const struct Cs__Evidence__ManifestItem **out,
                            struct cs_err *err) CS_MUST_CHECK;
 
-/* The most frequent ones, and how many files have others. */
+/* The maximum number of values in a breakdown. */
 enum { CS_SURVEY_COUNTS = 8 };
+/* A value and the number of files that have it. */
 struct cs_survey_count {
     const char *name;
     size_t n;
 };
+/* A breakdown: the n most frequent values, and the number of files that have other values. */
 struct cs_survey_counts {
     struct cs_survey_count at[CS_SURVEY_COUNTS];
     size_t n;
     size_t others;
 };
 
-/* One group in numbers. */
+/* The statistics of one group, which has n files. */
 struct cs_survey_part {
     size_t n;
-    size_t changes[CS_SURVEY_CHANGES]; /* all 0 where nothing was compared */
+    size_t changes[CS_SURVEY_CHANGES]; /* all 0 if the summary was not compared */
     size_t marked;
-    struct cs_survey_counts folders; /* "bin/"; "": beside them */
-    struct cs_survey_counts kinds; /* "dll", as one of them is written; "": without an extension */
-    struct cs_survey_counts signers; /* of what was verified */
+    struct cs_survey_counts folders; /* such as "bin/"; "" for the top level */
+    /* Extensions, such as "dll", as one file spells it; "" for none. */
+    struct cs_survey_counts kinds;
+    struct cs_survey_counts signers; /* only for CS_SURVEY_VERIFIED */
 };
+/* Computes the statistics of 'group', with strings in the arena. Returns CS_NOMEM on failure. */
 enum cs_rc cs_survey_part(const struct cs_survey *s, enum cs_survey_group group, struct cs_arena *a,
                           struct cs_survey_part *out, struct cs_err *err) CS_MUST_CHECK;
 
-/* Which ones somebody wants to see. */
+/* Selects files for cs_survey_find(). */
 struct cs_survey_wish {
-    int group;        /* enum cs_survey_group; -1: any */
-    int change;       /* enum cs_survey_change; -1: any */
-    const char *text; /* in the path, capitals alike; NULL: any */
-    size_t from;      /* leaves out so many */
+    int group;        /* enum cs_survey_group, or -1 for any */
+    int change;       /* enum cs_survey_change, or -1 for any */
+    const char *text; /* substring of the path, ignoring case; NULL for any */
+    size_t from;      /* number of matches to skip */
 };
-/* Fills 'out', which has room for 'most', from s->order; returns how many fit in all. */
+/* Stores up to 'max' matching files in 'out', in the order of s->order. Returns the total number of
+ * matches. */
 size_t cs_survey_find(const struct cs_survey *s, const struct cs_survey_wish *w,
-                      const struct cs_survey_item **out, size_t most);
+                      const struct cs_survey_item **out, size_t max);

@@ -1,4 +1,4 @@
-/* Manifests of archives; see archive.h.
+/* Builds manifests of archives for tests; see archive.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "archive.h"
 
@@ -88,11 +88,11 @@ struct cs_bytes archive_pack(const struct archive *x)
     return out;
 }
 
-/* --- a company's ---------------------------------------------------------------------------------
- */
+/* ---- a sample product ---- */
 
-/* A file of theirs that changes with each release. */
-static Cs__Evidence__ManifestItem *own(struct archive *x, const char *path, unsigned release)
+/* Adds a file of the vendor's own, whose content and version depend on 'release'. */
+static Cs__Evidence__ManifestItem *add_own_file(struct archive *x, const char *path,
+                                                unsigned release)
 {
     Cs__Evidence__ManifestItem *it = archive_add(x, path, 100 + release);
     archive_version(x, it, "ProductVersion", cs_arena_printf(x->a, "4.%u", release));
@@ -105,16 +105,16 @@ static Cs__Evidence__ManifestItem *own(struct archive *x, const char *path, unsi
 struct archive *archive_suite(struct cs_arena *a, unsigned release)
 {
     struct archive *x = archive_new(a, cs_arena_printf(a, "suite-4.%u.zip", release));
-    for (unsigned i = 0; i < 269; i++) /* every tenth is built anew each time */
-        own(x, cs_arena_printf(a, "bin/Example.Part%u.dll", i), i % 10 == 0 ? release : 0);
+    for (unsigned i = 0; i < 269; i++) /* every tenth file changes with each release */
+        add_own_file(x, cs_arena_printf(a, "bin/Example.Part%u.dll", i), i % 10 == 0 ? release : 0);
     for (unsigned i = 0; i < 8; i++)
-        own(x, cs_arena_printf(a, "tools/tool%u.exe", i), 0);
+        add_own_file(x, cs_arena_printf(a, "tools/tool%u.exe", i), 0);
     if (release > 1)
-        own(x, "bin/Example.Telemetry.dll", release);
-    Cs__Evidence__ManifestItem *bought = own(x, "bin/zlib1.dll", 0);
+        add_own_file(x, "bin/Example.Telemetry.dll", release);
+    Cs__Evidence__ManifestItem *bought = add_own_file(x, "bin/zlib1.dll", 0);
     bought->version[1]->value = cs_field_text("Somebody Else Inc.");
     archive_signed_by(x, bought, "CN=Somebody Else Inc.,C=US");
-    own(x, "bin/Example.exe", release);
+    add_own_file(x, "bin/Example.exe", release);
     Cs__Evidence__ManifestItem *runtime = archive_add(x, "bin/vcruntime140.dll", 1);
     archive_signed_by(x, runtime, "CN=Microsoft Corporation,O=Microsoft Corporation,C=US");
     runtime->verified = 1;

@@ -1,5 +1,6 @@
-/* What people are told about an archive: groups, what stands out, what changed since the release
- * before. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the summary of an archive: its groups, the highlighted files and the changes since the
+ * previous release.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "archive.h"
 #include "harness/harness.h"
 #include "survey/survey.h"
@@ -11,7 +12,7 @@
 
 enum { ROOM = 256 << 20 };
 
-static struct cs_survey read_it(const struct archive *x)
+static struct cs_survey summarize(const struct archive *x)
 {
     struct cs_err err = {0};
     struct cs_survey s;
@@ -23,8 +24,8 @@ static struct cs_survey compared(const struct archive *now, const struct archive
 {
     struct cs_err err = {0};
     struct cs_survey *old = cs_arena_alloc(now->a, sizeof(*old));
-    struct cs_survey s = read_it(now);
-    *old = read_it(before);
+    struct cs_survey s = summarize(now);
+    *old = summarize(before);
     assert_ok(cs_survey_compare(&s, old, now->a, &err), &err);
     return s;
 }
@@ -48,8 +49,8 @@ static const struct cs_survey_item *at(const struct cs_survey *s, const char *pa
     return NULL;
 }
 
-/* "bin/ 271, tools/ 8" */
-static const char *said(struct cs_arena *a, const struct cs_survey_counts *c)
+/* Formats a breakdown, such as "bin/ 271, tools/ 8". */
+static const char *format_counts(struct cs_arena *a, const struct cs_survey_counts *c)
 {
     const char *text = "";
     for (size_t i = 0; i < c->n; i++)
@@ -58,28 +59,28 @@ static const char *said(struct cs_arena *a, const struct cs_survey_counts *c)
     return c->others == 0 ? text : cs_arena_printf(a, "%s, others %zu", text, c->others);
 }
 
-static void an_archive_is_told_in_groups(void **state)
+static void groups_files(void **state)
 {
     (void)state;
     CS_AUTO(cs_arena) a = cs_arena_new(ROOM);
-    const struct cs_survey s = read_it(archive_suite(a, 2));
+    const struct cs_survey s = summarize(archive_suite(a, 2));
     const struct cs_survey_part is_signed = part(&s, CS_SURVEY_SIGNED, a);
     const struct cs_survey_part verified = part(&s, CS_SURVEY_VERIFIED, a);
     const struct cs_survey_part kept = part(&s, CS_SURVEY_KEPT, a);
     assert_int_equal(s.n, 300);
     assert_string_equal(s.file.path, "suite-4.2.zip");
     assert_int_equal(is_signed.n, 280);
-    assert_string_equal(said(a, &is_signed.folders), "bin/ 272, tools/ 8");
-    assert_string_equal(said(a, &is_signed.kinds), "dll 271, exe 9");
-    assert_string_equal(said(a, &verified.signers), "Microsoft Corporation 1");
+    assert_string_equal(format_counts(a, &is_signed.folders), "bin/ 272, tools/ 8");
+    assert_string_equal(format_counts(a, &is_signed.kinds), "dll 271, exe 9");
+    assert_string_equal(format_counts(a, &verified.signers), "Microsoft Corporation 1");
     assert_int_equal(part(&s, CS_SURVEY_ADDED, a).n, 1);
     assert_int_equal(part(&s, CS_SURVEY_REPACKED, a).n, 0);
     assert_int_equal(kept.n, 18);
-    assert_string_equal(said(a, &kept.kinds), "html 12, png 4,  2");
+    assert_string_equal(format_counts(a, &kept.kinds), "html 12, png 4,  2");
     assert_int_equal(is_signed.changes[CS_SURVEY_NEW], 0);
 }
 
-static void what_is_odd_stands_out(void **state)
+static void marks_unusual_files(void **state)
 {
     (void)state;
     CS_AUTO(cs_arena) a = cs_arena_new(ROOM);
@@ -88,12 +89,12 @@ static void what_is_odd_stands_out(void **state)
     archive_signed_by(x, x->m.items[6], "CN=Somebody\\, who is no Example Ltd,O=X");
     x->m.items[6]->signing->append = 1;
     x->m.items[7]->version[2]->value = x->m.items[7]->version[1]->value;
-    const struct cs_survey s = read_it(x);
+    const struct cs_survey s = summarize(x);
     assert_string_equal(s.company, "Example Ltd");
     assert_string_equal(s.product, "Example Suite");
     assert_int_equal(at(&s, "bin/zlib1.dll")->marks, CS_SURVEY_REPLACED | CS_SURVEY_COMPANY);
-    assert_int_equal(s.items[4].marks, 0); /* one's own older signature */
-    assert_int_equal(s.items[5].marks, 0); /* it stays */
+    assert_int_equal(s.items[4].marks, 0); /* the vendor's own older signature */
+    assert_int_equal(s.items[5].marks, 0); /* the existing signature is kept */
     assert_string_equal(s.items[5].signer, "Somebody, who is no Example Ltd");
     assert_int_equal(s.items[6].marks, CS_SURVEY_PRODUCT);
     assert_int_equal(part(&s, CS_SURVEY_SIGNED, a).marked, 2);
@@ -124,7 +125,7 @@ static void changes_since_the_last_release_come_first(void **state)
     assert_int_equal(at(&s, "SHA256SUMS.asc")->change, CS_SURVEY_SAME);
 }
 
-/* The same file, whatever version its name or its folder has. */
+/* Files are matched regardless of version numbers in their names and folders. */
 static void versions_in_paths_do_not_matter(void **state)
 {
     (void)state;
@@ -150,7 +151,7 @@ static void versions_in_paths_do_not_matter(void **state)
     assert_int_equal(s.n_removed, 0);
 }
 
-static void archives_around_what_is_signed_are_made_anew(void **state)
+static void marks_enclosing_archives_as_repacked(void **state)
 {
     (void)state;
     CS_AUTO(cs_arena) a = cs_arena_new(ROOM);
@@ -163,35 +164,35 @@ static void archives_around_what_is_signed_are_made_anew(void **state)
     archive_add(x, "texts.zip", 4);
     archive_add(x, "texts.zip/a.txt", 5)->container = x->m.items[4]->item_id;
     archive_signed_by(x, x->m.items[1], "CN=Example Ltd,O=Example Ltd,C=AT");
-    const struct cs_survey s = read_it(x);
+    const struct cs_survey s = summarize(x);
     assert_int_equal(at(&s, "outer.zip")->group, CS_SURVEY_REPACKED);
     assert_int_equal(at(&s, "outer.zip/inner.zip")->group, CS_SURVEY_REPACKED);
     assert_int_equal(at(&s, "texts.zip")->group, CS_SURVEY_KEPT);
-    /* Its own signature does not fit any more. */
+    /* Repacking invalidates the archive's own signature. */
     assert_int_equal(at(&s, "outer.zip")->marks, CS_SURVEY_REPLACED);
     assert_int_equal(at(&s, "outer.zip/inner.zip")->marks, 0);
 }
 
-static void many_folders_are_told_by_their_parents(void **state)
+static void counts_many_folders_by_parent(void **state)
 {
     (void)state;
     CS_AUTO(cs_arena) a = cs_arena_new(ROOM);
     struct archive *x = archive_new(a, "a.zip");
     for (unsigned i = 0; i < 90; i++)
         archive_add(x, cs_arena_printf(a, "%s/%u/x.txt", i % 3 == 0 ? "a/b" : "a/c", i), i);
-    struct cs_survey s = read_it(x);
+    struct cs_survey s = summarize(x);
     struct cs_survey_part p = part(&s, CS_SURVEY_KEPT, a);
-    assert_string_equal(said(a, &p.folders), "a/c/ 60, a/b/ 30");
+    assert_string_equal(format_counts(a, &p.folders), "a/c/ 60, a/b/ 30");
     for (unsigned i = 0; i < 20; i++)
         archive_add(x, cs_arena_printf(a, "a/%c/x.txt", (int)('d' + i)), i);
-    s = read_it(x);
+    s = summarize(x);
     p = part(&s, CS_SURVEY_KEPT, a);
     assert_string_equal(
-        said(a, &p.folders),
+        format_counts(a, &p.folders),
         "a/c/ 60, a/b/ 30, a/d/ 1, a/e/ 1, a/f/ 1, a/g/ 1, a/h/ 1, a/i/ 1, others 14");
 }
 
-static void some_are_found_page_by_page(void **state)
+static void filters_and_paginates(void **state)
 {
     (void)state;
     CS_AUTO(cs_arena) a = cs_arena_new(ROOM);
@@ -225,7 +226,7 @@ static void the_largest_archive_fits(void **state)
     assert_int_equal(part(&s, CS_SURVEY_SIGNED, a).n, 20000);
 }
 
-static void what_is_no_manifest_is_refused(void **state)
+static void rejects_malformed_manifest(void **state)
 {
     (void)state;
     CS_AUTO(cs_arena) a = cs_arena_new(ROOM);
@@ -245,15 +246,15 @@ static void what_is_no_manifest_is_refused(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(an_archive_is_told_in_groups),
-        cmocka_unit_test(what_is_odd_stands_out),
+        cmocka_unit_test(groups_files),
+        cmocka_unit_test(marks_unusual_files),
         cmocka_unit_test(changes_since_the_last_release_come_first),
         cmocka_unit_test(versions_in_paths_do_not_matter),
-        cmocka_unit_test(archives_around_what_is_signed_are_made_anew),
-        cmocka_unit_test(many_folders_are_told_by_their_parents),
-        cmocka_unit_test(some_are_found_page_by_page),
+        cmocka_unit_test(marks_enclosing_archives_as_repacked),
+        cmocka_unit_test(counts_many_folders_by_parent),
+        cmocka_unit_test(filters_and_paginates),
         cmocka_unit_test(the_largest_archive_fits),
-        cmocka_unit_test(what_is_no_manifest_is_refused),
+        cmocka_unit_test(rejects_malformed_manifest),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
