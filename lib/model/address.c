@@ -1,4 +1,4 @@
-/* Mail addresses; see address.h.
+/* Validates e-mail addresses and converts them to ASCII; see address.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "address.h"
 
@@ -10,7 +10,7 @@
 
 enum { LOCAL_MAX = 64, LABEL_MAX = 63 };
 
-static bool ascii(const char *s)
+static bool is_ascii(const char *s)
 {
     for (; *s != '\0'; s++) {
         if ((unsigned char)*s >= 0x80)
@@ -24,7 +24,8 @@ static enum cs_rc refuse(struct cs_err *err, const char *why)
     return cs_err_code(err, CS_INVALID, "mail.address", "%s", why);
 }
 
-/* White space, quotes, brackets and separators could end the address, or begin another one. */
+/* Whitespace, quotes, brackets and separators are rejected, because they could end the address or
+ * begin another one. */
 static enum cs_rc check_local(const char *local, size_t n, struct cs_err *err)
 {
     if (n == 0)
@@ -63,7 +64,8 @@ static void free_name(char **name)
     idn2_free(*name);
 }
 
-/* As registries and browsers read it: composed, in lower case, not transitional (ß stays ß). */
+/* Converts a domain as domain registries and browsers do: composed, lowercase and nontransitional
+ * (ß stays ß). */
 static enum cs_rc to_ascii(const char *domain, char **out, struct cs_err *err)
 {
     const int rc = idn2_to_ascii_8z(domain, out, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
@@ -84,7 +86,7 @@ enum cs_rc cs_mail_address(const char *written, char out[CS_MAIL_ADDRESS], struc
         return refuse(err, "it has no @: an address is like name@example.com");
     const int n = (int)(at - written);
     CS_TRY(check_local(written, (size_t)n, err));
-    if (!ascii(at))
+    if (!is_ascii(at))
         CS_TRY(to_ascii(at + 1, &converted, err));
     const char *domain = converted != NULL ? converted : at + 1;
     CS_TRY(check_domain(domain, err));

@@ -1,15 +1,18 @@
-/* The one rule for mail addresses: what configuration accepts is what the notifier mails to.
+/* Validates e-mail addresses. The configuration and the notifier use the same rule, so every
+ * address that is accepted can be mailed to.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
 
-/* RFC 5321: a path has 256 bytes, brackets included. */
+/* The size of an address buffer. RFC 5321 limits a path to 256 bytes, including the brackets. */
 enum { CS_MAIL_ADDRESS = 255 };
 
-/* Writes the address as every relay takes it, in ASCII: an international domain becomes its
- * A-labels (IDNA 2008: "joerg@müller.example" -> "joerg@xn--mller-kva.example"), everything else
- * stays as it is. An international name before the @ would need SMTPUTF8 from each relay on the
- * way, which the first one cannot promise, so it is refused. CS_INVALID ("mail.address"): the
- * message says what is wrong and what to do, and never holds the address: it may go into events. */
+/* Validates 'written' and stores it in 'out' in ASCII, which every relay accepts. An
+ * internationalized domain is converted to A-labels (IDNA 2008: "joerg@müller.example" becomes
+ * "joerg@xn--mller-kva.example"); everything else is unchanged. A non-ASCII local part is rejected,
+ * because it needs SMTPUTF8 on every relay, which the first relay cannot guarantee.
+ *
+ * Returns CS_INVALID "mail.address" with a message that explains the problem and the fix. The
+ * message never contains the address, so it is safe to put into events. */
 enum cs_rc cs_mail_address(const char *written, char out[CS_MAIL_ADDRESS],
                            struct cs_err *err) CS_MUST_CHECK;

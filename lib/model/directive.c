@@ -1,4 +1,4 @@
-/* The table of directives; see directive.h.
+/* Holds the table of signing directives; see directive.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "model/directive.h"
 

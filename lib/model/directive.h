@@ -1,19 +1,20 @@
-/* What signing directives make: one row each, read by the configuration, the inspection, the
- * verifier of evidence, keyd and whoever writes the result. SPDX-License-Identifier: Apache-2.0 */
+/* Describes what each signing directive produces. The configuration, the inspection, the evidence
+ * verifier, keyd and the code that writes the signed artifact all use this table.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 
 enum cs_directive_makes {
-    CS_DIRECTIVE_CHECKS,    /* nothing: the file has to be signed already */
-    CS_DIRECTIVE_SIGNATURE, /* a signature in the file */
-    CS_DIRECTIVE_OUTPUT     /* a file beside it, in the same container */
+    CS_DIRECTIVE_CHECKS,    /* nothing; it verifies that the file is already signed */
+    CS_DIRECTIVE_SIGNATURE, /* a signature embedded in the file */
+    CS_DIRECTIVE_OUTPUT     /* a detached signature file in the same container */
 };
 
 struct cs_directive_kind {
     const char *name;
     enum cs_directive_makes makes;
-    bool stamped; /* it has a place for a timestamp */
+    bool stamped; /* the signature can carry a timestamp */
 };
 
-/* NULL: not one of ours (yet). */
+/* Returns the directive with this name, or NULL if it is not supported. */
 const struct cs_directive_kind *cs_directive_find(const char *name);

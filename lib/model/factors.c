@@ -1,4 +1,4 @@
-/* Factors and their strength; see factors.h.
+/* Classifies authentication factors by strength; see factors.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "model/factors.h"
 

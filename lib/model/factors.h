@@ -1,4 +1,5 @@
-/* What somebody signed in with, as sessions, events and pages name it.
+/* Names the authentication factors that a user can sign in with, as they appear in sessions, events
+ * and web pages.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
@@ -9,6 +10,6 @@
 #define CS_FACTOR_RECOVERY "recovery-code"
 #define CS_FACTOR_IDENTITY "identity-provider"
 
-/* Whether one of them is something that a mailbox neither gives nor resets. Only such a session
- * adds anything to the code of a mail. */
+/* Returns whether any of the n factors can be neither obtained nor reset through the user's
+ * mailbox. Only a session with such a factor adds security to a code sent by e-mail. */
 bool cs_factors_strong(char *const *names, size_t n);

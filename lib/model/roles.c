@@ -1,4 +1,4 @@
-/* The list of roles; see roles.h.
+/* Holds the list of user roles; see roles.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "model/roles.h"
 

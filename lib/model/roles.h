@@ -1,5 +1,6 @@
-/* What people may be in an organisation, beside what they are in a project or a signing policy.
- * What each role may do, gateway/core/authorize.c says. SPDX-License-Identifier: Apache-2.0 */
+/* Names the organization-wide user roles, as opposed to roles in a project or signing policy.
+ * gateway/core/authorize.c defines what each role may do.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>
@@ -11,6 +12,7 @@
 #define CS_GLOBAL_READER "global-reader"
 #define CS_OPERATOR "operator"
 
-/* NULL past the last one. */
+/* Returns the name of the i-th role, or NULL past the last one. */
 const char *cs_user_role(size_t i);
+/* Returns whether 'name' is one of the roles. */
 bool cs_user_role_known(const char *name);

@@ -1,42 +1,45 @@
-/* Signatures that a file brought along: what they are judged by, and the verdict.
+/* Defines the inputs and the result of validating a file's existing signatures.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
-/* Of an app package: "APPX", and up to five times a tag and a hash. */
+/* The size of the longest digest, that of an app package: "APPX" and up to five tags with a hash
+ * each. */
 enum { CS_FORMAT_DIGEST_MAX = 4 + 5 * (4 + 64) };
 
-/* What a signature of some format is over. */
+/* The digest that a signature of some file format covers. */
 struct cs_format_digest {
     const char *algorithm; /* "sha256", ... */
     uint8_t bytes[CS_FORMAT_DIGEST_MAX];
     size_t len;
 };
 
-/* Where a chain may end; DER, borrowed. */
+/* A trusted root certificate. Both members are borrowed DER. */
 struct cs_root {
-    struct cs_bytes subject; /* so that only those are read that somebody names */
+    struct cs_bytes subject; /* for lookup, so that only roots that a chain names are parsed */
     struct cs_bytes certificate;
 };
 
-/* What existing signatures are judged by. */
+/* The trusted roots and the current time, for validating existing signatures. */
 struct cs_roots {
-    const struct cs_root *code; /* of signers */
+    const struct cs_root *code; /* roots for code-signing certificates */
     size_t n_code;
-    const struct cs_root *stamp; /* of timestamp authorities, whose chains may end in both */
+    const struct cs_root *stamp; /* roots for TSAs, whose chains may also end in a root of 'code' */
     size_t n_stamp;
     int64_t now_ms;
 };
 
-/* What is said of a signature that a file brought along. */
+/* The result of validating one existing signature. */
 struct cs_existing_signer {
-    bool valid;   /* intact: digest and signature are right; anybody could have made it */
-    bool trusted; /* valid, by a code signer whom a root vouches for, at a time that counts */
+    bool valid; /* digest and signature are correct; this implies no trust in the signer */
+    /* Valid, and by a code-signing certificate that chains to a trusted root at the relevant
+     * time. */
+    bool trusted;
     const char *subject;
     const char *issuer;
-    const char *root;       /* trusted: the configured one that its chain ends in; else "" */
-    const char *hash;       /* "sha256", ...; "": not known */
-    int64_t timestamp_ms;   /* 0: none */
-    const char *stamped_by; /* who timestamped it, if that timestamp counts; else "" */
-    const char *detail;     /* why it is not trusted, or why its timestamp does not count */
+    const char *root;       /* the configured root of its chain if trusted, otherwise "" */
+    const char *hash;       /* such as "sha256"; "" if unknown */
+    int64_t timestamp_ms;   /* 0 if there is no timestamp */
+    const char *stamped_by; /* the TSA, if the timestamp is valid; otherwise "" */
+    const char *detail;     /* why the signature is not trusted or the timestamp is not valid */
 };

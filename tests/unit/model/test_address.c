@@ -1,4 +1,4 @@
-/* Mail addresses as people write them, and as relays take them.
+/* Tests the validation of e-mail addresses and their conversion to ASCII.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -10,10 +10,11 @@
 #define TEN "abcdefghij"
 #define SIXTY TEN TEN TEN TEN TEN TEN
 
-static void every_relay_takes_what_comes_out(void **state)
+static void converts_addresses_to_ascii(void **state)
 {
     (void)state;
-    /* A-labels: IDNA 2008's own examples, and what Python's encodings.idna or `idn2` say. */
+    /* The expected A-labels come from the examples of IDNA 2008, Python's encodings.idna and
+     * `idn2`. */
     static const char *const rows[][2] = {
         {"Alice.Example+sign@Example.COM", "Alice.Example+sign@Example.COM"},
         {"root@localhost", "root@localhost"},
@@ -32,7 +33,7 @@ static void every_relay_takes_what_comes_out(void **state)
     }
 }
 
-static void what_cannot_be_mailed_is_refused_with_a_reason(void **state)
+static void rejects_invalid_addresses_with_reason(void **state)
 {
     (void)state;
     static const char *const rows[][2] = {
@@ -69,8 +70,8 @@ static void what_cannot_be_mailed_is_refused_with_a_reason(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_relay_takes_what_comes_out),
-        cmocka_unit_test(what_cannot_be_mailed_is_refused_with_a_reason),
+        cmocka_unit_test(converts_addresses_to_ascii),
+        cmocka_unit_test(rejects_invalid_addresses_with_reason),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
