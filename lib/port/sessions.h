@@ -1,16 +1,17 @@
-/* What belongs to somebody for a while, shared by several instances, and may be lost at any time:
- * whoever had it signs in again. SPDX-License-Identifier: Apache-2.0 */
+/* Defines the interface to the session store that several instances share. It may lose its data at
+ * any time, in which case users have to sign in again.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
 #include "base/buf.h"
 
 #include <stdint.h>
 
-enum {
-    CS_SESSION_VALUE = 4096,
-    CS_SESSIONS_MOST = 200
-}; /* bytes; of one owner, as they are listed */
+/* The maximum size of a value in bytes, and the maximum number of one owner's sessions that list()
+ * returns. */
+enum { CS_SESSION_VALUE = 4096, CS_SESSIONS_MOST = 200 };
 
+/* A session to store. It expires after ttl_ms. */
 struct cs_session_entry {
     const char *owner;
     const char *id;
@@ -18,18 +19,19 @@ struct cs_session_entry {
     int64_t ttl_ms;
 };
 
-/* Thread-safe. 'id' and 'owner' are short texts without blanks. Any call may answer CS_RETRY: the
- * store is away, and quick to say so. */
+/* All operations are thread-safe. 'id' and 'owner' are short strings without spaces. Any call may
+ * return CS_RETRY, which it does quickly, if the store is unavailable. */
 struct cs_sessions {
     void *self;
-    /* 'anew': a new one; else one that is there gets another value and time. CS_NOT_FOUND: it ended
-     * meanwhile, and stays so. */
-    enum cs_rc (*put)(void *self, const struct cs_session_entry *e, bool anew, struct cs_err *err);
-    /* Appends the value. CS_NOT_FOUND. */
+    /* Creates a session if 'create' is true. Otherwise updates the value and lifetime of an
+     * existing session; if that has ended, returns CS_NOT_FOUND and does not revive it. */
+    enum cs_rc (*put)(void *self, const struct cs_session_entry *e, bool create,
+                      struct cs_err *err);
+    /* Appends the session's value to 'out'. Returns CS_NOT_FOUND if there is no such session. */
     enum cs_rc (*get)(void *self, const char *id, struct cs_buf *out, struct cs_err *err);
-    /* One that is not there is ended already. */
+    /* Ends a session. It is not an error if the session does not exist. */
     enum cs_rc (*end)(void *self, const char *owner, const char *id, struct cs_err *err);
-    /* The values of all that somebody has, in the arena. */
+    /* Returns the values of the owner's sessions in *out, allocated in the arena. */
     enum cs_rc (*list)(void *self, const char *owner, struct cs_arena *a, struct cs_bytes **out,
                        size_t *n, struct cs_err *err);
 };
