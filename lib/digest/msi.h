@@ -103,7 +103,6 @@ enum cs_rc second_installer_files(const struct second_compound *c, size_t item,
                                   struct cs_spool *room, struct second_found *out,
                                   struct cs_err *err) CS_MUST_CHECK;
 /* The size of a buffer for a decoded stream name. */
-
 enum { SECOND_STREAM_NAME = 3 * 64 };
 /* Decodes an installer's packed stream name into UTF-8, without a terminating NUL. Returns its
  * length in bytes. */
