@@ -8,8 +8,8 @@
 enum cs_rc cs_blobs_mark(const struct cs_blobs *b, const char *installation,
                          struct cs_err *err) CS_MUST_CHECK;
 
-/* Returns true if the store has a directory that gateways or schedulers create for requests. The
- * directories that a signer creates by itself, and lost+found, do not count. */
+/* Returns true if the store has a directory that gateways or schedulers create for requests.
+ * Ignores lost+found and the directories that a signer creates by itself. */
 bool cs_blobs_have_requests(const struct cs_blobs *b);
 
 /* Checks that the store has this installation's marker. A store without any marker passes if

@@ -1,5 +1,7 @@
-/* Folders of blobs that may belong to nobody; see fsblob.h. A mark is an empty file unclaimed/A_B:
- * it costs no flush, and it is there before the blobs are. SPDX-License-Identifier: Apache-2.0 */
+/* Marks blob folders that may never get an owner, and later deletes the abandoned ones; see
+ * fsblob.h. The mark of folder A/B is the empty file unclaimed/A_B. It needs no flush, and it is
+ * created before the folder's blobs.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include "base/clock.h"
@@ -18,8 +20,8 @@
 
 enum { FOLDER_NAME = 128 };
 
-static enum cs_rc mark_of(const struct cs_blobs *b, const char *folder, char out[BLOB_PATH],
-                          struct cs_err *err)
+static enum cs_rc mark_path(const struct cs_blobs *b, const char *folder, char out[BLOB_PATH],
+                            struct cs_err *err)
 {
     char name[FOLDER_NAME + 16];
     const char *slash = strchr(folder, '/');
@@ -34,7 +36,7 @@ enum cs_rc cs_folder_mark(struct cs_blobs *b, const char *folder, struct cs_err 
 {
     char path[BLOB_PATH];
     char parent[BLOB_PATH];
-    CS_TRY(mark_of(b, folder, path, err));
+    CS_TRY(mark_path(b, folder, path, err));
     int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0640);
     if (fd < 0 && errno == ENOENT) {
         CS_TRY(cs_blob_path(b, "unclaimed", parent, err));
@@ -53,29 +55,30 @@ enum cs_rc cs_folder_mark(struct cs_blobs *b, const char *folder, struct cs_err 
 void cs_folder_unmark(struct cs_blobs *b, const char *folder)
 {
     char path[BLOB_PATH];
-    if (mark_of(b, folder, path, NULL) == CS_OK)
+    if (mark_path(b, folder, path, NULL) == CS_OK)
         unlink(path);
 }
 
-static bool older(const struct stat *st, int64_t age_ms)
+static bool is_older(const struct stat *st, int64_t age_ms)
 {
     return cs_now_ms() - (int64_t)st->st_mtime * 1000 > age_ms;
 }
 
-/* A blob that is touched after we looked is somebody's again: it is looked at once more where
- * nobody finds it, and put back. */
+/* Deletes a blob that is older than 'age_ms'. Another process may commit the same blob again
+ * right after the age check, which updates its time. So the blob is first moved to 'aside',
+ * where no other process finds it, then checked again, and restored if it is now recent. */
 static bool remove_blob(int folder, const char *name, const char *aside, int64_t age_ms)
 {
     struct stat st;
     if (fstatat(folder, name, &st, AT_SYMLINK_NOFOLLOW) != 0 || !S_ISREG(st.st_mode) ||
-        !older(&st, age_ms) || renameat(folder, name, AT_FDCWD, aside) != 0)
+        !is_older(&st, age_ms) || renameat(folder, name, AT_FDCWD, aside) != 0)
         return false;
-    const bool gone = !CS_GUARD("blob-sweep-again") ||
-                      (fstatat(AT_FDCWD, aside, &st, 0) == 0 && older(&st, age_ms));
-    if (!gone && linkat(AT_FDCWD, aside, folder, name, 0) != 0 && errno != EEXIST)
-        return false; /* it stays among the drafts for a while */
+    const bool expired = !CS_GUARD("blob-sweep-again") ||
+                         (fstatat(AT_FDCWD, aside, &st, 0) == 0 && is_older(&st, age_ms));
+    if (!expired && linkat(AT_FDCWD, aside, folder, name, 0) != 0 && errno != EEXIST)
+        return false; /* the blob stays in drafts/ until that is swept */
     unlink(aside);
-    return gone;
+    return expired;
 }
 
 static int remove_folder(const struct cs_blobs *b, const char *name, int64_t age_ms)
@@ -97,7 +100,7 @@ static int remove_folder(const struct cs_blobs *b, const char *name, int64_t age
             removed += remove_blob(dirfd(dir), e->d_name, aside, age_ms);
     }
     closedir(dir);
-    rmdir(path); /* unless something is in it */
+    rmdir(path); /* fails if the folder is not empty */
     return removed;
 }
 
@@ -115,14 +118,14 @@ static int sweep_mark(const struct sweep *s, int marks, const char *mark)
     char *middle = NULL;
     if (mark[0] == '.' || cs_strf(folder, sizeof(folder), NULL, "%s", mark) != CS_OK ||
         (middle = strchr(folder, '_')) == NULL || fstatat(marks, mark, &st, 0) != 0 ||
-        !older(&st, s->age_ms))
+        !is_older(&st, s->age_ms))
         return 0;
     *middle = '/';
     const enum cs_folder_fate fate = s->judge(s->ctx, folder);
     if (fate == CS_FOLDER_LATER)
         return 0;
     const int removed = fate == CS_FOLDER_OWNED ? 0 : remove_folder(s->b, folder, s->age_ms);
-    if (fstatat(marks, mark, &st, 0) == 0 && older(&st, s->age_ms))
+    if (fstatat(marks, mark, &st, 0) == 0 && is_older(&st, s->age_ms))
         unlinkat(marks, mark, 0);
     return removed;
 }

@@ -1,14 +1,15 @@
-/* The files that make a server one of HTTPS.
+/* Defines the options that turn an HTTP server into an HTTPS server.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 
-/* Files in PEM; no certificate: plain HTTP. They are read again when they change: new connections
- * get what is new, old ones go on, and files that do not fit together change nothing. */
+/* Paths of PEM files. Without a certificate, the server speaks plain HTTP. The server reloads
+ * the files when they change: new connections use the new files, and existing connections are
+ * not affected. If the new files do not match each other, the old ones stay in use. */
 struct http_tls_options {
-    const char *certificate; /* with its chain */
+    const char *certificate; /* the server certificate and its chain */
     const char *key;
-    const char *client_ca_file; /* clients show certificates of these authorities */
-    const char *crl_file;       /* that were not revoked */
-    bool client_required;       /* all of them, or only those who want to */
+    const char *client_ca_file; /* CAs that may issue client certificates */
+    const char *crl_file;       /* list of revoked client certificates */
+    bool client_required;       /* if false, a client certificate is optional */
 };

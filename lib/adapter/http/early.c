@@ -1,6 +1,7 @@
-/* Answers in the middle of a body, which libmicrohttpd cannot give, and closing so that the client
- * can read what it was told: data that nobody reads would reset the connection (RFC 9112, section
- * 9.6). SPDX-License-Identifier: Apache-2.0 */
+/* Sends a response before the request body has been read completely, which libmicrohttpd cannot do.
+ * Then reads and discards the rest of the body, because closing a socket with unread data resets
+ * the connection and the client could lose the response (RFC 9112, section 9.6).
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include "base/clock.h"
@@ -12,9 +13,9 @@
 #include <string.h>
 #include <sys/socket.h>
 
-enum { SEND_MS = 5000, PIECE = 65536, LOOK_MS = 250 };
-/* Everybody's rest is read up to this; more of it only while it flows. */
-enum { LITTLE_BYTES = 16 << 20, LITTLE_MS = 15000 };
+enum { SEND_MS = 5000, PIECE = 65536, POLL_MS = 250 };
+/* Every client may send this much, for this long. Beyond that, it must keep a minimum rate. */
+enum { GRACE_BYTES = 16 << 20, GRACE_MS = 15000 };
 enum { IDLE_MS = 5000, WINDOW_MS = 10000, WINDOW_BYTES = 512 * 1024, CLOSING_MS = 1000 };
 
 static int socket_of(const struct http_call *c)
@@ -31,7 +32,7 @@ static gnutls_session_t session_of(const struct http_call *c)
     return i == NULL ? NULL : i->tls_session;
 }
 
-/* How many bytes went out; 0: not now; -1: never. */
+/* Returns the number of bytes sent, 0 if the caller should try again, or -1 on a fatal error. */
 static ssize_t send_some(int fd, gnutls_session_t tls, const uint8_t *p, size_t n)
 {
     if (tls != NULL) {
@@ -78,28 +79,28 @@ void http_send_early(struct http_call *c)
     c->linger = true;
 }
 
-/* What is still read from a client that was answered. */
+/* The state of discarding the remaining body of a client that already has its response. */
 struct lingering {
     const struct http_server *server;
-    bool to_the_end; /* of the largest body */
+    bool to_the_end; /* may read up to the server's largest body size */
     int64_t began_ms;
-    int64_t window_ms; /* when the time in hand began */
-    int64_t heard_ms;
+    int64_t window_ms; /* start of the current rate window */
+    int64_t last_read_ms;
     uint64_t in_window;
     uint64_t dropped;
 };
 
-/* False for a sender who is slow, silent, or without end. */
-static bool flows(struct lingering *l)
+/* Returns false if the client is idle, too slow, or has sent more than the limit. */
+static bool should_keep_reading(struct lingering *l)
 {
     const int64_t now = cs_monotonic_ms();
-    const uint64_t most = l->server->largest_body;
-    if (now - l->heard_ms >= IDLE_MS ||
+    const uint64_t limit = l->server->largest_body;
+    if (now - l->last_read_ms >= IDLE_MS ||
         (atomic_load(&l->server->closing) && now - l->began_ms >= CLOSING_MS))
         return false;
-    if (l->dropped < LITTLE_BYTES && now - l->began_ms < LITTLE_MS)
+    if (l->dropped < GRACE_BYTES && now - l->began_ms < GRACE_MS)
         return true;
-    if (!l->to_the_end || l->dropped >= most)
+    if (!l->to_the_end || l->dropped >= limit)
         return false;
     if (now - l->window_ms < WINDOW_MS)
         return true;
@@ -109,18 +110,18 @@ static bool flows(struct lingering *l)
     return enough;
 }
 
-static void drop_rest(int fd, struct lingering *l)
+static void discard_body(int fd, struct lingering *l)
 {
     uint8_t piece[PIECE];
-    while (flows(l)) {
+    while (should_keep_reading(l)) {
         struct pollfd p = {.fd = fd, .events = POLLIN};
-        const int ready = poll(&p, 1, LOOK_MS);
+        const int ready = poll(&p, 1, POLL_MS);
         const ssize_t n = ready > 0 ? recv(fd, piece, sizeof(piece), MSG_DONTWAIT) : -1;
         if (n == 0 || (n < 0 && ready > 0 && errno != EAGAIN && errno != EINTR))
             return;
         if (n < 0)
             continue;
-        l->heard_ms = cs_monotonic_ms();
+        l->last_read_ms = cs_monotonic_ms();
         l->dropped += (uint64_t)n;
         l->in_window += (uint64_t)n;
     }
@@ -131,10 +132,10 @@ void http_linger(const struct http_call *c)
     struct http_server *s = c->server;
     const int64_t now = cs_monotonic_ms();
     const int fd = socket_of(c);
-    struct lingering l = {.server = s, .began_ms = now, .window_ms = now, .heard_ms = now};
+    struct lingering l = {.server = s, .began_ms = now, .window_ms = now, .last_read_ms = now};
     if (fd < 0)
         return;
     l.to_the_end = atomic_fetch_add(&s->lingering, 1) < s->most_lingering;
-    drop_rest(fd, &l);
+    discard_body(fd, &l);
     atomic_fetch_sub(&s->lingering, 1);
 }

@@ -1,5 +1,5 @@
-/* Clients that have connected, and of whom nothing was read yet: a server that ends gives them a
- * moment.
+/* Counts the clients that have connected but have not sent anything that the server has read. A
+ * server that is shutting down waits briefly for these clients.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -7,48 +7,49 @@
 #include "base/log.h"
 #include "base/mem.h"
 
-/* Of one connection. */
-struct newcomer {
+/* The state of one connection. */
+struct client {
     bool heard;
-    void *tls; /* its state there */
+    void *tls; /* owned by http_tls_connection */
 };
 
-static void begun(struct http_server *s)
+static void finish_handover(struct http_server *s)
 {
     unsigned n = atomic_load(&s->handed_over);
     while (n > 0 && !atomic_compare_exchange_weak(&s->handed_over, &n, n - 1))
         continue;
 }
 
-static void heard(struct http_server *s, struct newcomer *n)
+static void mark_read(struct http_server *s, struct client *n)
 {
     if (!n->heard)
         atomic_fetch_sub(&s->unheard, 1);
     n->heard = true;
 }
 
-static struct newcomer *take(struct http_server *s)
+static struct client *client_new(struct http_server *s)
 {
-    struct newcomer *n = cs_calloc(1, sizeof(*n));
+    struct client *n = cs_calloc(1, sizeof(*n));
     if (n != NULL)
         atomic_fetch_add(&s->unheard, 1);
-    begun(s);
+    finish_handover(s);
     return n;
 }
 
-/* Without memory nobody waits for the client, and there is no handshake. */
+/* Handles libmicrohttpd's notification that a connection opened or closed. If allocation fails,
+ * the client is not counted and its TLS handshake is not set up. */
 void http_newcomer(void *ctx, struct MHD_Connection *connection, void **state,
                    enum MHD_ConnectionNotificationCode code)
 {
     struct http_server *s = ctx;
-    const bool over = code == MHD_CONNECTION_NOTIFY_CLOSED;
-    struct newcomer *n = over ? *state : take(s);
-    *state = over ? NULL : n;
+    const bool closed = code == MHD_CONNECTION_NOTIFY_CLOSED;
+    struct client *n = closed ? *state : client_new(s);
+    *state = closed ? NULL : n;
     if (n == NULL)
         return;
     http_tls_connection(s->tls, connection, &n->tls, code);
-    if (over) {
-        heard(s, n);
+    if (closed) {
+        mark_read(s, n);
         cs_free(n);
     }
 }
@@ -58,7 +59,7 @@ void http_newcomer_heard(struct http_server *s, struct MHD_Connection *connectio
     const union MHD_ConnectionInfo *i =
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
     if (i != NULL && i->socket_context != NULL)
-        heard(s, i->socket_context);
+        mark_read(s, i->socket_context);
 }
 
 void http_newcomer_add(struct http_server *s, int fd, const struct sockaddr *peer, socklen_t len)
@@ -66,7 +67,7 @@ void http_newcomer_add(struct http_server *s, int fd, const struct sockaddr *pee
     atomic_fetch_add(&s->handed_over, 1);
     if (MHD_add_connection(s->daemon, fd, peer, len) == MHD_YES)
         return;
-    begun(s);
+    finish_handover(s);
     cs_log_warn("http.not_taken", CS_KI("port", s->port));
 }
 

@@ -1,4 +1,4 @@
-/* Where a call comes from, and how much its answer is; see http.h.
+/* Reports a call's peer address, its repeated headers and the length of its response; see http.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 

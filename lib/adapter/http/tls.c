@@ -1,4 +1,4 @@
-/* HTTPS by the GnuTLS inside libmicrohttpd; see tls.h.
+/* Implements HTTPS with the GnuTLS sessions inside libmicrohttpd; see tls.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/http/tls.h"
 
@@ -17,13 +17,13 @@
 #include <string.h>
 #include <sys/socket.h>
 
-enum { MAX_PEM = 4 << 20, LOOK_MS = 500 };
+enum { MAX_PEM = 4 << 20, CHECK_MS = 500 };
 
-/* What the files held at one time. Connections that began with it keep it. */
+/* One loaded version of the files. A connection keeps the version that it started with. */
 struct generation {
-    struct generation *next; /* older */
+    struct generation *next; /* the next older version */
     gnutls_certificate_credentials_t credentials;
-    unsigned users; /* connections */
+    unsigned users; /* number of connections that use it */
     char *certificate;
     char *key;
 };
@@ -34,21 +34,21 @@ struct http_tls {
     char *client_ca_file;
     char *crl_file;
     bool client_required;
-    struct cs_tls files; /* the same, for the stamp */
+    struct cs_tls files; /* the same paths, for cs_tls_stamp */
     struct cs_tls_stamp stamp;
-    int64_t next_look_ms;
-    pthread_mutex_t lock; /* guards everything below, and the stamp */
+    int64_t next_check_ms;
+    pthread_mutex_t lock; /* guards 'newest', its list and 'stamp' */
     struct generation *newest;
 };
 
-static bool given(const char *text)
+static bool is_set(const char *text)
 {
     return text != NULL && *text != '\0';
 }
 
 bool http_tls_wanted(const struct http_tls_options *o)
 {
-    return given(o->certificate) || given(o->key);
+    return is_set(o->certificate) || is_set(o->key);
 }
 
 static void generation_free(struct generation *g)
@@ -79,10 +79,9 @@ void http_tls_close(struct http_tls *t)
     cs_free(t);
 }
 
-/* --- who connects ------------------------------------------------------------------------------
- */
+/* --- client certificates ---------------------------------------------------------------------- */
 
-static void refuse(gnutls_session_t session, const char *why)
+static void log_refusal(gnutls_session_t session, const char *why)
 {
     struct sockaddr_storage peer;
     socklen_t len = sizeof(peer);
@@ -94,7 +93,7 @@ static void refuse(gnutls_session_t session, const char *why)
     cs_log_warn("tls.client_refused", CS_KS("address", address), CS_KS("reason", why));
 }
 
-/* 0, or the alert's error. */
+/* Returns 0 to accept the client, or the GnuTLS error that selects the alert. */
 static int check_client(gnutls_session_t session, bool required)
 {
     unsigned n = 0;
@@ -107,38 +106,37 @@ static int check_client(gnutls_session_t session, bool required)
     if (gnutls_certificate_get_peers(session, &n) == NULL || n == 0) {
         if (!required)
             return 0;
-        refuse(session, "no client certificate was shown; tls.client_required wants one of an "
-                        "authority in tls.client_ca_file");
+        log_refusal(session, "no client certificate was shown; tls.client_required wants one of an "
+                             "authority in tls.client_ca_file");
         return GNUTLS_E_CERTIFICATE_REQUIRED;
     }
     if (gnutls_certificate_verify_peers(session, &purpose, 1, &status) == 0 && status == 0)
         return 0;
-    const bool told = gnutls_certificate_verification_status_print(status, GNUTLS_CRT_X509, &text,
-                                                                   0) == GNUTLS_E_SUCCESS;
-    refuse(session, told ? (const char *)text.data : "its certificate cannot be verified");
+    const bool printed = gnutls_certificate_verification_status_print(status, GNUTLS_CRT_X509,
+                                                                      &text, 0) == GNUTLS_E_SUCCESS;
+    log_refusal(session, printed ? (const char *)text.data : "its certificate cannot be verified");
     gnutls_free(text.data);
     return GNUTLS_E_CERTIFICATE_ERROR;
 }
 
-static int told(gnutls_session_t session, int rc)
+static int send_alert_on_error(gnutls_session_t session, int rc)
 {
-    if (rc != 0) /* libmicrohttpd just closes */
+    if (rc != 0) /* libmicrohttpd would close without an alert */
         gnutls_alert_send_appropriate(session, rc);
     return rc;
 }
 
 static int check_required(gnutls_session_t session)
 {
-    return told(session, check_client(session, true));
+    return send_alert_on_error(session, check_client(session, true));
 }
 
 static int check_optional(gnutls_session_t session)
 {
-    return told(session, check_client(session, false));
+    return send_alert_on_error(session, check_client(session, false));
 }
 
-/* --- what the files hold ------------------------------------------------------------------------
- */
+/* --- loading and reloading the files ---------------------------------------------------------- */
 
 static enum cs_rc read_text(const char *path, char **out, struct cs_err *err)
 {
@@ -159,10 +157,11 @@ static enum cs_rc bad_file(const char *option, const char *path, int rc, struct 
                        rc < 0 ? gnutls_strerror(rc) : "nothing of the kind is in it, in PEM");
 }
 
-static enum cs_rc add_clients(const struct http_tls *t, struct generation *g, struct cs_err *err)
+static enum cs_rc load_client_trust(const struct http_tls *t, struct generation *g,
+                                    struct cs_err *err)
 {
     char *text = NULL;
-    if (!given(t->client_ca_file))
+    if (!is_set(t->client_ca_file))
         return CS_OK;
     CS_TRY(read_text(t->client_ca_file, &text, err));
     gnutls_datum_t pem = datum(text);
@@ -172,7 +171,7 @@ static enum cs_rc add_clients(const struct http_tls *t, struct generation *g, st
         return bad_file("tls.client_ca_file", t->client_ca_file, rc, err);
     gnutls_certificate_set_verify_function(g->credentials,
                                            t->client_required ? check_required : check_optional);
-    if (!given(t->crl_file))
+    if (!is_set(t->crl_file))
         return CS_OK;
     CS_TRY(read_text(t->crl_file, &text, err));
     pem = datum(text);
@@ -181,7 +180,8 @@ static enum cs_rc add_clients(const struct http_tls *t, struct generation *g, st
     return rc > 0 ? CS_OK : bad_file("tls.client_crl_file", t->crl_file, rc, err);
 }
 
-static enum cs_rc fill(const struct http_tls *t, struct generation *g, struct cs_err *err)
+static enum cs_rc load_credentials(const struct http_tls *t, struct generation *g,
+                                   struct cs_err *err)
 {
     CS_TRY(read_text(t->certificate_file, &g->certificate, err));
     CS_TRY(read_text(t->key_file, &g->key, err));
@@ -193,11 +193,12 @@ static enum cs_rc fill(const struct http_tls *t, struct generation *g, struct cs
                                                         GNUTLS_X509_FMT_PEM, NULL, 0);
     if (rc < 0)
         return bad_file("tls.certificate with tls.key", t->certificate_file, rc, err);
-    return add_clients(t, g, err);
+    return load_client_trust(t, g, err);
 }
 
-/* Frees what no connection uses; those that just ended had until the next change to be gone. */
-static void forget_unused(struct http_tls *t)
+/* Frees older versions that no connection uses. This runs only at the next reload, so that a
+ * connection that has just closed has had time to release its session. */
+static void free_unused(struct http_tls *t)
 {
     for (struct generation **p = &t->newest->next; *p != NULL;) {
         struct generation *g = *p;
@@ -217,30 +218,31 @@ static enum cs_rc load(struct http_tls *t, struct cs_err *err)
     if (g == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_tls_stamp(&t->files, &before);
-    const enum cs_rc rc = fill(t, g, err);
+    const enum cs_rc rc = load_credentials(t, g, err);
     t->stamp = before;
     if (rc != CS_OK) {
         generation_free(g);
         return rc;
     }
     if (t->newest != NULL)
-        forget_unused(t);
+        free_unused(t);
     g->next = t->newest;
     t->newest = g;
     return CS_OK;
 }
 
-static void look(struct http_tls *t)
+static void reload_if_changed(struct http_tls *t)
 {
     struct cs_err err = {0};
     struct cs_tls_stamp now;
-    if (cs_monotonic_ms() < t->next_look_ms)
+    if (cs_monotonic_ms() < t->next_check_ms)
         return;
-    t->next_look_ms = cs_monotonic_ms() + LOOK_MS;
+    t->next_check_ms = cs_monotonic_ms() + CHECK_MS;
     cs_tls_stamp(&t->files, &now);
     if (cs_tls_same(&now, &t->stamp))
         return;
-    /* Half of a pair may be new: the old ones stay in use until both fit. */
+    /* If only the certificate or only the key is new, the old pair stays in use until both
+     * match. */
     if (load(t, &err) == CS_OK)
         cs_log_info("tls.renewed", CS_KS("link", "gateway"));
     else
@@ -260,14 +262,14 @@ void http_tls_connection(void *ctx, struct MHD_Connection *connection, void **st
             g->users--;
         *state = NULL;
     } else {
-        look(t);
+        reload_if_changed(t);
         g = t->newest;
         const union MHD_ConnectionInfo *info =
             MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
         gnutls_session_t session = info == NULL ? NULL : info->tls_session;
         if (session != NULL) {
             gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, g->credentials);
-            if (given(t->client_ca_file))
+            if (is_set(t->client_ca_file))
                 gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUEST);
             g->users++;
             *state = g;

@@ -1,4 +1,4 @@
-/* Access rules by librdkafka's admin calls; see acl.h.
+/* Manages Kafka ACLs through librdkafka's admin API; see acl.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/kafka/acl.h"
 
@@ -53,8 +53,8 @@ static enum cs_rc acl_error(rd_kafka_resp_err_t e, const char *why, struct cs_er
                       why == NULL ? rd_kafka_err2str(e) : why);
 }
 
-/* The answer to an admin call that was sent to q, or why there is none; rd_kafka_event_destroy. */
-static enum cs_rc wait_answer(rd_kafka_t *rk, rd_kafka_queue_t *q, rd_kafka_event_t **out,
+/* Waits on 'q' for the result of an admin call. The caller frees it with rd_kafka_event_destroy. */
+static enum cs_rc wait_result(rd_kafka_t *rk, rd_kafka_queue_t *q, rd_kafka_event_t **out,
                               struct cs_err *err)
 {
     rd_kafka_event_t *ev = rd_kafka_queue_poll(q, ACL_TIMEOUT_MS);
@@ -74,8 +74,8 @@ static enum cs_rc wait_answer(rd_kafka_t *rk, rd_kafka_queue_t *q, rd_kafka_even
     return CS_OK;
 }
 
-static void tell(const rd_kafka_DescribeAcls_result_t *res,
-                 void (*each)(void *ctx, const struct cs_kafka_acl *a), void *ctx)
+static void report_rules(const rd_kafka_DescribeAcls_result_t *res,
+                         void (*each)(void *ctx, const struct cs_kafka_acl *a), void *ctx)
 {
     size_t n = 0;
     const rd_kafka_AclBinding_t **b = rd_kafka_DescribeAcls_result_acls(res, &n);
@@ -112,9 +112,9 @@ enum cs_rc cs_kafka_acl_list(const struct cs_kafka_options *o,
     if (rc == CS_OK) {
         rd_kafka_queue_t *q = rd_kafka_queue_new(rk);
         rd_kafka_DescribeAcls(rk, all, NULL, q);
-        rc = wait_answer(rk, q, &ev, err);
+        rc = wait_result(rk, q, &ev, err);
         if (rc == CS_OK) {
-            tell(rd_kafka_event_DescribeAcls_result(ev), each, ctx);
+            report_rules(rd_kafka_event_DescribeAcls_result(ev), each, ctx);
             rd_kafka_event_destroy(ev);
         }
         rd_kafka_queue_destroy(q);
@@ -132,7 +132,7 @@ static rd_kafka_AclBinding_t *binding(const struct cs_kafka_acl *a, bool filter,
         operation_of(a->operation), permission_of(a->permission), why, size);
 }
 
-static enum cs_rc created(rd_kafka_event_t *ev, struct cs_err *err)
+static enum cs_rc check_create_result(rd_kafka_event_t *ev, struct cs_err *err)
 {
     size_t n = 0;
     const rd_kafka_acl_result_t **r =
@@ -145,7 +145,7 @@ static enum cs_rc created(rd_kafka_event_t *ev, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc deleted(rd_kafka_event_t *ev, struct cs_err *err)
+static enum cs_rc check_delete_result(rd_kafka_event_t *ev, struct cs_err *err)
 {
     size_t n = 0;
     const rd_kafka_DeleteAcls_result_response_t **r =
@@ -158,8 +158,8 @@ static enum cs_rc deleted(rd_kafka_event_t *ev, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc ask(const struct cs_kafka_options *o, rd_kafka_AclBinding_t **list, size_t n,
-                      bool remove, struct cs_err *err)
+static enum cs_rc send_request(const struct cs_kafka_options *o, rd_kafka_AclBinding_t **list,
+                               size_t n, bool remove, struct cs_err *err)
 {
     rd_kafka_t *rk = NULL;
     rd_kafka_event_t *ev = NULL;
@@ -169,9 +169,9 @@ static enum cs_rc ask(const struct cs_kafka_options *o, rd_kafka_AclBinding_t **
         rd_kafka_DeleteAcls(rk, list, n, NULL, q);
     else
         rd_kafka_CreateAcls(rk, list, n, NULL, q);
-    enum cs_rc rc = wait_answer(rk, q, &ev, err);
+    enum cs_rc rc = wait_result(rk, q, &ev, err);
     if (rc == CS_OK) {
-        rc = remove ? deleted(ev, err) : created(ev, err);
+        rc = remove ? check_delete_result(ev, err) : check_create_result(ev, err);
         rd_kafka_event_destroy(ev);
     }
     rd_kafka_queue_destroy(q);
@@ -179,25 +179,26 @@ static enum cs_rc ask(const struct cs_kafka_options *o, rd_kafka_AclBinding_t **
     return rc;
 }
 
-static enum cs_rc change(const struct cs_kafka_options *o, const struct cs_kafka_acl *acls,
-                         size_t n, bool remove, struct cs_err *err)
+static enum cs_rc change_rules(const struct cs_kafka_options *o, const struct cs_kafka_acl *acls,
+                               size_t n, bool remove, struct cs_err *err)
 {
     char why[256];
     enum cs_rc rc = CS_OK;
-    size_t made = 0;
+    size_t n_bindings = 0;
     if (n == 0)
         return CS_OK;
     rd_kafka_AclBinding_t **list = cs_calloc(n, sizeof(rd_kafka_AclBinding_t *));
     if (list == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    while (made < n && (list[made] = binding(&acls[made], remove, why, sizeof(why))) != NULL)
-        made++;
-    if (made < n)
-        rc = cs_err_set(err, CS_INVALID, "access rule for %s on %s: %s", acls[made].principal,
-                        acls[made].name, why);
+    while (n_bindings < n &&
+           (list[n_bindings] = binding(&acls[n_bindings], remove, why, sizeof(why))) != NULL)
+        n_bindings++;
+    if (n_bindings < n)
+        rc = cs_err_set(err, CS_INVALID, "access rule for %s on %s: %s", acls[n_bindings].principal,
+                        acls[n_bindings].name, why);
     else
-        rc = ask(o, list, n, remove, err);
-    for (size_t i = 0; i < made; i++)
+        rc = send_request(o, list, n, remove, err);
+    for (size_t i = 0; i < n_bindings; i++)
         rd_kafka_AclBinding_destroy(list[i]);
     cs_free(list);
     return rc;
@@ -206,11 +207,11 @@ static enum cs_rc change(const struct cs_kafka_options *o, const struct cs_kafka
 enum cs_rc cs_kafka_acl_add(const struct cs_kafka_options *o, const struct cs_kafka_acl *acls,
                             size_t n, struct cs_err *err)
 {
-    return change(o, acls, n, false, err);
+    return change_rules(o, acls, n, false, err);
 }
 
 enum cs_rc cs_kafka_acl_remove(const struct cs_kafka_options *o, const struct cs_kafka_acl *acls,
                                size_t n, struct cs_err *err)
 {
-    return change(o, acls, n, true, err);
+    return change_rules(o, acls, n, true, err);
 }

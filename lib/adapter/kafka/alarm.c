@@ -1,5 +1,6 @@
-/* What goes wrong lastingly between this process and Kafka: noted by the clients, told to readiness
- * by lib/topics/watch.c. SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the table of persistent problems between this process and Kafka. Kafka clients raise and
+ * clear alarms, and lib/topics/watch.c reports them in the daemon's readiness checks.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include "base/clock.h"
@@ -13,15 +14,17 @@ enum { ALARMS = 64 };
 struct alarm {
     enum cs_kafka_alarm kind;
     bool on;
-    int64_t until_ms; /* monotonic; 0: until it is taken back */
+    int64_t until_ms; /* monotonic; 0: active until it is cleared */
     char topic[128];
     int partition;
     char text[256];
 };
 
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards what follows */
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards 'alarms' */
 static struct alarm alarms[ALARMS];
-static atomic_bool any; /* since the process began: each acknowledgement asks */
+/* True once any alarm has been raised. Every acknowledgement clears an alarm, so this flag
+ * spares the common case the lock. */
+static atomic_bool ever_raised;
 
 static struct alarm *find(enum cs_kafka_alarm kind, const char *topic, int partition)
 {
@@ -33,7 +36,7 @@ static struct alarm *find(enum cs_kafka_alarm kind, const char *topic, int parti
     return NULL;
 }
 
-static struct alarm *unused(void)
+static struct alarm *find_free_slot(void)
 {
     for (size_t i = 0; i < ALARMS; i++) {
         if (!alarms[i].on)
@@ -46,11 +49,11 @@ void kafka_alarm_on(enum cs_kafka_alarm kind, const char *topic, int partition, 
                     const char *text)
 {
     pthread_mutex_lock(&lock);
-    atomic_store(&any, true);
+    atomic_store(&ever_raised, true);
     struct alarm *a = find(kind, topic, partition);
     if (a == NULL)
-        a = unused();
-    if (a != NULL) { /* else there are 64 reasons not to be ready */
+        a = find_free_slot();
+    if (a != NULL) { /* if the table is full, the daemon is already not ready */
         *a = (struct alarm){.kind = kind,
                             .on = true,
                             .partition = partition,
@@ -63,7 +66,7 @@ void kafka_alarm_on(enum cs_kafka_alarm kind, const char *topic, int partition, 
 
 void kafka_alarm_off(enum cs_kafka_alarm kind, const char *topic, int partition)
 {
-    if (!atomic_load(&any))
+    if (!atomic_load(&ever_raised))
         return;
     pthread_mutex_lock(&lock);
     struct alarm *a = find(kind, topic, partition);
@@ -72,7 +75,7 @@ void kafka_alarm_off(enum cs_kafka_alarm kind, const char *topic, int partition)
     pthread_mutex_unlock(&lock);
 }
 
-static const struct alarm *first(enum cs_kafka_alarm kind)
+static const struct alarm *first_active(enum cs_kafka_alarm kind)
 {
     for (size_t i = 0; i < ALARMS; i++) {
         struct alarm *a = &alarms[i];
@@ -87,7 +90,7 @@ static const struct alarm *first(enum cs_kafka_alarm kind)
 bool cs_kafka_alarmed(enum cs_kafka_alarm kind, char *why, size_t size)
 {
     pthread_mutex_lock(&lock);
-    const struct alarm *a = first(kind);
+    const struct alarm *a = first_active(kind);
     if (a != NULL)
         cs_str_cut(why, size, a->text);
     pthread_mutex_unlock(&lock);

@@ -1,4 +1,5 @@
-/* Which cluster this is: its id is given when its storage is made, so another one has another id.
+/* Reads the cluster ID and checks whether the cluster is empty. Kafka assigns the ID when its
+ * storage is formatted, so a replaced cluster has a different ID.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -29,7 +30,7 @@ enum cs_rc cs_kafka_is_empty(const struct cs_kafka_options *o, bool *out, struct
     const rd_kafka_resp_err_t e = kafka_offsets(rk, "cs.config", 0, NULL, &end, ANSWER_MS / 4);
     enum cs_rc rc = kafka_rc(e);
     if (rc == CS_NOT_FOUND)
-        rc = CS_OK; /* nor has it the topic */
+        rc = CS_OK; /* a cluster without the topic is empty too */
     if (rc != CS_OK)
         cs_err_set(err, rc, "offsets of cs.config: %s", rd_kafka_err2str(e));
     else

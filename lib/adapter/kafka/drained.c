@@ -1,4 +1,4 @@
-/* Whether all groups have stopped, and read everything before that.
+/* Checks that every consumer group has stopped and has read its partitions to the end.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -46,7 +46,7 @@ static enum cs_rc check_ends(rd_kafka_t *rk, const char *group,
     return CS_OK;
 }
 
-/* What a group committed is told to a client of that group. */
+/* librdkafka returns a group's committed offsets only to a client configured with that group. */
 static enum cs_rc check_group(const struct cs_kafka_options *o, const char *group,
                               const rd_kafka_topic_partition_list_t *all, struct cs_err *err)
 {

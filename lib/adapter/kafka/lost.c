@@ -1,4 +1,5 @@
-/* Offsets that a consumer was to read next and that Kafka does not have: never a silent jump.
+/* Handles a consumer whose next offset does not exist in Kafka. The consumer never skips to another
+ * offset silently.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -11,8 +12,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A broker that has just come back may tell an end that is too low for a moment. */
-enum { SETTLE_MS = 5000, LOUD_MS = 60000 };
+/* A broker that has just restarted may briefly report an end offset that is too low. */
+enum { SETTLE_MS = 5000, ALARM_MS = 60000 };
 
 static struct kafka_lost_one *find(const struct kafka_lost *l, const char *topic, int partition)
 {
@@ -29,7 +30,7 @@ void kafka_lost_add(struct kafka_lost *l, const char *topic, int partition, int6
     if (o == NULL) {
         struct kafka_lost_one *more = cs_realloc(l->all, l->n + 1, sizeof(*more));
         if (more == NULL)
-            return; /* the partition stays where it is */
+            return; /* the partition stays at its current position */
         l->all = more;
         o = &l->all[l->n++];
     }
@@ -59,36 +60,39 @@ void kafka_lost_done(struct kafka_lost *l)
     l->given_up = NULL;
 }
 
-/* Their records expire: who was away for long enough has lost nothing that still counts. */
+/* Records of these topics expire. A consumer that was down for that long lost nothing valid. */
 static bool expires(const char *topic)
 {
-    static const char *const beginnings[] = {"cs.inspections.", "cs.jobs.", "cs.leases",
-                                             "cs.quarantine"};
-    for (size_t i = 0; i < sizeof(beginnings) / sizeof(beginnings[0]); i++) {
-        if (cs_str_starts(topic, beginnings[i]))
+    static const char *const prefixes[] = {"cs.inspections.", "cs.jobs.", "cs.leases",
+                                           "cs.quarantine"};
+    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
+        if (cs_str_starts(topic, prefixes[i]))
             return true;
     }
     return false;
 }
 
-/* Whether an operator wrote exactly this place into kafka.given_up. */
+/* Returns true if an operator listed exactly this topic, partition and offset in kafka.given_up. */
 static bool given_up(const struct kafka_lost *l, const struct kafka_lost_one *o)
 {
-    char place[200];
+    char position[200];
     const char *p = l->given_up == NULL ? "" : l->given_up;
-    const int n =
-        snprintf(place, sizeof(place), "%s/%d@%lld", o->topic, o->partition, (long long)o->wanted);
+    const int n = snprintf(position, sizeof(position), "%s/%d@%lld", o->topic, o->partition,
+                           (long long)o->wanted);
     while (*p != '\0') {
         const size_t len = strcspn(p, ", ");
-        if (n > 0 && len == (size_t)n && memcmp(p, place, len) == 0)
+        if (n > 0 && len == (size_t)n && memcmp(p, position, len) == 0)
             return true;
         p += len + (p[len] == '\0' ? 0 : 1);
     }
     return false;
 }
 
-/* An offset that its owner keeps elsewhere stays beyond Kafka's end there, whatever is read now. */
-static bool goes_on(struct kafka_lost *l, const struct kafka_lost_one *o, int64_t low, int64_t high)
+/* Decides whether to resume at the oldest available offset. If the consumer stores its offsets
+ * outside Kafka, an offset beyond Kafka's end would stay stored there whatever is read now, so
+ * giving it up does not help. */
+static bool may_resume(struct kafka_lost *l, const struct kafka_lost_one *o, int64_t low,
+                       int64_t high)
 {
     const struct cs_kafka_lost what = {.topic = o->topic,
                                        .partition = o->partition,
@@ -100,7 +104,7 @@ static bool goes_on(struct kafka_lost *l, const struct kafka_lost_one *o, int64_
     return expires(o->topic) || (given_up(l, o) && (o->wanted < low || !l->kept_elsewhere));
 }
 
-static void alarm_of(struct kafka_lost_one *o, bool on, int64_t low, int64_t high)
+static void raise_alarm(struct kafka_lost_one *o, bool resumed, int64_t low, int64_t high)
 {
     char text[256];
     char number[16];
@@ -109,7 +113,7 @@ static void alarm_of(struct kafka_lost_one *o, bool on, int64_t low, int64_t hig
              "%s/%d: offset %lld is gone, Kafka has %lld to %lld: %s "
              "(docs/how-to/operate/operators.md, Lost offsets)",
              o->topic, o->partition, (long long)o->wanted, (long long)low, (long long)high,
-             on ? "reading went on there" : "nothing of it is read");
+             resumed ? "reading went on there" : "nothing of it is read");
     if (!o->told) {
         cs_metric_add(&cs_kafka_metrics[KAFKA_LOST], CS_LABEL2(o->topic, number), 1);
         cs_log_error("kafka.offset_lost", CS_KS("topic", o->topic),
@@ -117,15 +121,15 @@ static void alarm_of(struct kafka_lost_one *o, bool on, int64_t low, int64_t hig
                      CS_KI("first", low), CS_KI("next", high), CS_KS("msg", text));
     }
     o->told = true;
-    o->gone_on = on;
-    kafka_alarm_on(CS_KAFKA_LOST, o->topic, o->partition, on ? LOUD_MS : 0, text);
+    o->gone_on = resumed;
+    kafka_alarm_on(CS_KAFKA_LOST, o->topic, o->partition, resumed ? ALARM_MS : 0, text);
 }
 
 bool kafka_lost_judge(struct kafka_lost *l, struct kafka_lost_one *o, int64_t low, int64_t high,
                       int64_t *go_on_at)
 {
     *go_on_at = low;
-    if (o->wanted < 0) { /* nobody asked for an offset: the group has none yet */
+    if (o->wanted < 0) { /* no offset was requested: the group has not committed one yet */
         cs_log_info("kafka.begins", CS_KS("topic", o->topic), CS_KI("partition", o->partition),
                     CS_KI("offset", low), CS_KS("msg", "no offset was committed yet"));
         return true;
@@ -136,7 +140,7 @@ bool kafka_lost_judge(struct kafka_lost *l, struct kafka_lost_one *o, int64_t lo
     }
     if (o->wanted > high && cs_monotonic_ms() - o->since_ms < SETTLE_MS)
         return false;
-    const bool on = !CS_GUARD("kafka-offset-lost") || goes_on(l, o, low, high);
-    alarm_of(o, on, low, high);
-    return on;
+    const bool resumed = !CS_GUARD("kafka-offset-lost") || may_resume(l, o, low, high);
+    raise_alarm(o, resumed, low, high);
+    return resumed;
 }

@@ -1,5 +1,6 @@
-/* A group's static members: a name that a process has again after every restart, and that no other
- * process has. SPDX-License-Identifier: Apache-2.0 */
+/* Chooses the name of a static consumer group member. A process gets the same name after a restart,
+ * and no two running processes share a name.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include "base/str.h"
@@ -15,20 +16,22 @@
 
 enum { SLOTS = 1000 };
 
-/* What a lock stands for: this group of this Kafka, under this name. */
-static uint64_t mix(uint64_t h, const char *text)
+/* Adds 'text' to an FNV-1a hash. The hash identifies the cluster, group, host and instance name
+ * that a lock is for. */
+static uint64_t hash_add(uint64_t h, const char *text)
 {
     for (const char *c = text; *c != '\0'; c++)
         h = (h ^ (unsigned char)*c) * 1099511628211U;
     return (h ^ 0xff) * 1099511628211U;
 }
 
-/* An abstract socket's name is free again when its process is dead, however it died. */
-static int take_name(uint64_t what, int slot)
+/* Locks a slot by binding an abstract socket. The kernel releases the name however the process
+ * exits. */
+static int lock_slot(uint64_t identity, int slot)
 {
     struct sockaddr_un a = {.sun_family = AF_UNIX};
     const int n = snprintf(a.sun_path + 1, sizeof(a.sun_path) - 1, "countersign-member-%016llx-%d",
-                           (unsigned long long)what, slot);
+                           (unsigned long long)identity, slot);
     const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     if (fd < 0 || n < 0)
         return fd;
@@ -45,8 +48,8 @@ static int take_name(uint64_t what, int slot)
     return -1;
 }
 
-/* Kafka takes letters, digits, '.', '_' and '-'. */
-static void clean(char *name)
+/* Kafka accepts only letters, digits, '.', '_' and '-'. */
+static void sanitize(char *name)
 {
     for (char *c = name; *c != '\0'; c++) {
         if (isalnum((unsigned char)*c) == 0 && strchr("._-", *c) == NULL)
@@ -60,16 +63,17 @@ bool kafka_member_take(struct kafka_member *m, const struct cs_kafka_options *o)
     *m = (struct kafka_member){.fd = -1};
     if (gethostname(host, sizeof(host) - 1) != 0)
         memcpy(host, "localhost", sizeof("localhost"));
-    const uint64_t what =
-        mix(mix(mix(mix(14695981039346656037U, o->bootstrap), o->group), host), o->instance);
+    const uint64_t identity =
+        hash_add(hash_add(hash_add(hash_add(14695981039346656037U, o->bootstrap), o->group), host),
+                 o->instance);
     for (int slot = 1; slot <= SLOTS && m->fd < 0; slot++) {
-        m->fd = take_name(what, slot);
+        m->fd = lock_slot(identity, slot);
         if (m->fd < 0 && errno != EADDRINUSE)
             return false;
         snprintf(m->name, sizeof(m->name), "%s%s%.80s-%d", host, o->instance[0] == '\0' ? "" : "-",
                  o->instance, slot);
     }
-    clean(m->name);
+    sanitize(m->name);
     m->stable = strlen(m->name);
     return m->fd >= 0;
 }

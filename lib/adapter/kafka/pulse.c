@@ -1,5 +1,6 @@
-/* Whether Kafka serves this process, asked from outside its work: a loop that hangs or waits says
- * nothing about the broker. SPDX-License-Identifier: Apache-2.0 */
+/* Probes whether Kafka is available to this process. The probe uses its own client, because a work
+ * loop that hangs or waits shows nothing about the state of the broker.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include "base/clock.h"
@@ -12,8 +13,8 @@
 struct cs_kafka_pulse {
     const struct cs_kafka_options *o;
     struct kafka_files files;
-    rd_kafka_t *rk;                 /* NULL: made at the next question */
-    char cluster[CS_KAFKA_CLUSTER]; /* that answered first */
+    rd_kafka_t *rk;                 /* NULL: the next probe creates it */
+    char cluster[CS_KAFKA_CLUSTER]; /* ID of the first cluster that responded */
 };
 
 enum cs_rc cs_kafka_pulse_open(const struct cs_kafka_options *o, struct cs_kafka_pulse **out,
@@ -28,7 +29,7 @@ enum cs_rc cs_kafka_pulse_open(const struct cs_kafka_options *o, struct cs_kafka
     return CS_OK;
 }
 
-static void forget_client(struct cs_kafka_pulse *p)
+static void close_client(struct cs_kafka_pulse *p)
 {
     if (p->rk != NULL)
         kafka_admin_close(p->rk);
@@ -39,7 +40,7 @@ void cs_kafka_pulse_close(struct cs_kafka_pulse *p)
 {
     if (p == NULL)
         return;
-    forget_client(p);
+    close_client(p);
     cs_tls_copy_done(&p->files.copy);
     cs_free(p);
 }
@@ -50,8 +51,9 @@ void cs_kafka_pulse_freep(struct cs_kafka_pulse **p)
     *p = NULL;
 }
 
-/* Another cluster at the same address has none of what this process was told and acknowledged. */
-static enum cs_rc same_cluster(struct cs_kafka_pulse *p, struct cs_err *err)
+/* A different cluster at the same address lacks all the records that this process has read or
+ * had acknowledged. */
+static enum cs_rc check_same_cluster(struct cs_kafka_pulse *p, struct cs_err *err)
 {
     enum cs_rc rc = CS_OK;
     char *id = rd_kafka_clusterid(p->rk, 0);
@@ -68,7 +70,7 @@ static enum cs_rc same_cluster(struct cs_kafka_pulse *p, struct cs_err *err)
     return rc;
 }
 
-static enum cs_rc ask(struct cs_kafka_pulse *p, int timeout_ms, struct cs_err *err)
+static enum cs_rc request_metadata(struct cs_kafka_pulse *p, int timeout_ms, struct cs_err *err)
 {
     const rd_kafka_metadata_t *md = NULL;
     if (p->rk == NULL)
@@ -77,38 +79,38 @@ static enum cs_rc ask(struct cs_kafka_pulse *p, int timeout_ms, struct cs_err *e
     if (e != RD_KAFKA_RESP_ERR_NO_ERROR)
         return kafka_unanswered(p->rk, e, err);
     rd_kafka_metadata_destroy(md);
-    return same_cluster(p, err);
+    return check_same_cluster(p, err);
 }
 
-/* One broker of several may hang, and a client asks whom it knows: the second question comes from a
- * new client. */
+/* One of several brokers may hang, and a client keeps using the broker that it knows. So the
+ * second attempt uses a new client. */
 enum cs_rc cs_kafka_pulse_ask(struct cs_kafka_pulse *p, int timeout_ms, struct cs_err *err)
 {
     if (kafka_files_changed(&p->files))
-        forget_client(p);
-    const enum cs_rc rc = ask(p, timeout_ms / 2, err);
+        close_client(p);
+    const enum cs_rc rc = request_metadata(p, timeout_ms / 2, err);
     if (rc == CS_OK || rc == CS_CONFLICT)
         return rc;
-    forget_client(p);
-    return ask(p, timeout_ms / 2, err);
+    close_client(p);
+    return request_metadata(p, timeout_ms / 2, err);
 }
 
-/* --- refused records ------------------------------------------------------------------------ */
+/* --- probing for write permission ------------------------------------------------------------- */
 
-struct answer {
-    bool came;
+struct delivery {
+    bool reported;
     rd_kafka_resp_err_t e;
 };
 
-static void heard(rd_kafka_t *rk, const rd_kafka_message_t *m, void *opaque)
+static void on_delivery(rd_kafka_t *rk, const rd_kafka_message_t *m, void *opaque)
 {
     (void)rk;
     (void)opaque;
-    *(struct answer *)m->_private = (struct answer){.came = true, .e = m->err};
+    *(struct delivery *)m->_private = (struct delivery){.reported = true, .e = m->err};
 }
 
-/* Acknowledgements of two brokers, which the protocol does not know: a broker looks at the rights
- * first, then refuses the question, and writes nothing. */
+/* Configures a producer with acks=2, which the protocol does not allow. The broker checks the
+ * client's permissions first, then rejects the request, so nothing is written. */
 static enum cs_rc probe_conf(const struct cs_kafka_options *o, struct kafka_trouble *t,
                              rd_kafka_conf_t **out, struct cs_err *err)
 {
@@ -122,14 +124,14 @@ static enum cs_rc probe_conf(const struct cs_kafka_options *o, struct kafka_trou
         return rc;
     }
     rd_kafka_conf_set_opaque(conf, t);
-    rd_kafka_conf_set_dr_msg_cb(conf, heard);
+    rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
     *out = conf;
     return CS_OK;
 }
 
-static struct answer probe(rd_kafka_t *rk, const char *topic, int timeout_ms)
+static struct delivery probe(rd_kafka_t *rk, const char *topic, int timeout_ms)
 {
-    struct answer a = {0};
+    struct delivery a = {0};
     const int64_t end = cs_monotonic_ms() + timeout_ms;
     const rd_kafka_vu_t parts[] = {{.vtype = RD_KAFKA_VTYPE_TOPIC, .u.cstr = topic},
                                    {.vtype = RD_KAFKA_VTYPE_PARTITION, .u.i32 = 0},
@@ -139,18 +141,18 @@ static struct answer probe(rd_kafka_t *rk, const char *topic, int timeout_ms)
         rd_kafka_error_destroy(e);
         return a;
     }
-    while (!a.came && cs_monotonic_ms() < end)
+    while (!a.reported && cs_monotonic_ms() < end)
         rd_kafka_poll(rk, 50);
-    if (!a.came) {
+    if (!a.reported) {
         rd_kafka_purge(rk, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
-        while (!a.came)
+        while (!a.reported)
             rd_kafka_poll(rk, 50);
     }
     return a;
 }
 
-/* No record may be sent to a daemon that is not ready, so none would show that it may write again.
- */
+/* A daemon that is not ready may get no work. It would then produce no record that shows that it
+ * may write again, so a probe has to find that out. */
 void cs_kafka_pulse_refused(struct cs_kafka_pulse *p, int timeout_ms)
 {
     char topic[128];
@@ -165,8 +167,8 @@ void cs_kafka_pulse_refused(struct cs_kafka_pulse *p, int timeout_ms)
     if (rk == NULL) {
         rd_kafka_conf_destroy(conf);
     } else {
-        const struct answer a = probe(rk, topic, timeout_ms);
-        if (a.came &&
+        const struct delivery a = probe(rk, topic, timeout_ms);
+        if (a.reported &&
             (a.e == RD_KAFKA_RESP_ERR_INVALID_REQUIRED_ACKS || a.e == RD_KAFKA_RESP_ERR_NO_ERROR))
             kafka_alarm_off(CS_KAFKA_REFUSED, topic, 0);
         rd_kafka_destroy(rk);

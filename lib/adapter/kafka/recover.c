@@ -1,4 +1,4 @@
-/* What countersign-recover asks of a cluster while nobody uses it.
+/* Implements the Kafka operations that countersign-recover runs while all daemons are stopped.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -8,7 +8,7 @@
 
 enum { ANSWER_MS = 30000, SPARE_MS = 3000 };
 
-static enum cs_rc without_readers(rd_kafka_t *rk, struct cs_err *err)
+static enum cs_rc check_no_members(rd_kafka_t *rk, struct cs_err *err)
 {
     const struct rd_kafka_group_list *groups = NULL;
     const rd_kafka_resp_err_t e = rd_kafka_list_groups(rk, NULL, &groups, ANSWER_MS);
@@ -25,17 +25,17 @@ static enum cs_rc without_readers(rd_kafka_t *rk, struct cs_err *err)
     return rc;
 }
 
-/* A member that has ended counts for as long as its session may be silent. */
+/* A member that has exited stays in its group until its session times out, so wait that long. */
 enum cs_rc cs_kafka_unused(const struct cs_kafka_options *o, struct cs_err *err)
 {
     const struct timespec pause = {.tv_nsec = 500000000L};
     const int64_t until = cs_monotonic_ms() + o->session_timeout_ms + SPARE_MS;
     rd_kafka_t *rk = NULL;
     CS_TRY(kafka_admin_client(o, &rk, err));
-    enum cs_rc rc = without_readers(rk, err);
+    enum cs_rc rc = check_no_members(rk, err);
     while (rc == CS_CONFLICT && cs_monotonic_ms() < until) {
         nanosleep(&pause, NULL);
-        rc = without_readers(rk, err);
+        rc = check_no_members(rk, err);
     }
     kafka_admin_close(rk);
     return rc;
@@ -68,9 +68,9 @@ enum cs_rc cs_kafka_delete_below(const struct cs_kafka_options *o, const struct 
         return CS_OK;
     CS_TRY(kafka_admin_client(o, &rk, err));
     rd_kafka_topic_partition_list_t *list = list_of(p, n);
-    rd_kafka_DeleteRecords_t *ask = rd_kafka_DeleteRecords_new(list);
+    rd_kafka_DeleteRecords_t *request = rd_kafka_DeleteRecords_new(list);
     rd_kafka_queue_t *q = rd_kafka_queue_new(rk);
-    rd_kafka_DeleteRecords(rk, &ask, 1, NULL, q);
+    rd_kafka_DeleteRecords(rk, &request, 1, NULL, q);
     rd_kafka_event_t *ev = rd_kafka_queue_poll(q, ANSWER_MS);
     const rd_kafka_DeleteRecords_result_t *res =
         ev == NULL ? NULL : rd_kafka_event_DeleteRecords_result(ev);
@@ -83,13 +83,13 @@ enum cs_rc cs_kafka_delete_below(const struct cs_kafka_options *o, const struct 
     if (ev != NULL)
         rd_kafka_event_destroy(ev);
     rd_kafka_queue_destroy(q);
-    rd_kafka_DeleteRecords_destroy(ask);
+    rd_kafka_DeleteRecords_destroy(request);
     rd_kafka_topic_partition_list_destroy(list);
     kafka_admin_close(rk);
     return rc;
 }
 
-/* A client of the group that is no member of it. */
+/* Creates a client that can commit offsets for 'group' without joining it. */
 static enum cs_rc group_client(const struct cs_kafka_options *o, const char *group,
                                struct kafka_trouble *t, rd_kafka_t **out, struct cs_err *err)
 {

@@ -1,4 +1,4 @@
-/* Brings the settings of a topic that exists to what they should be.
+/* Changes the settings of an existing topic to the required values.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -15,13 +15,13 @@ enum { SEGMENTS_PER_RETENTION = 10, SHORTEST_SEGMENT_MS = 1000 };
 struct setting {
     const char *name;
     char want[VALUE];
-    bool set; /* to 'want', else it is left alone */
+    bool set; /* true: change it to 'want'; false: leave it */
 };
 
-struct settling {
+struct topic_update {
     const struct cs_kafka_topic *t;
     struct setting settings[SETTINGS];
-    rd_kafka_ConfigResource_t *all; /* the protocol takes all of a topic's settings at once */
+    rd_kafka_ConfigResource_t *all; /* AlterConfigs replaces all of a topic's settings at once */
     char *changes;
     size_t size;
     bool changed;
@@ -35,18 +35,19 @@ int64_t kafka_segment_ms(const struct cs_kafka_topic *t)
     return ms > SHORTEST_SEGMENT_MS ? ms : SHORTEST_SEGMENT_MS;
 }
 
-/* More copies than asked for are nobody's harm, unless there are not so many brokers. */
+/* A min.insync.replicas above the required value is harmless, unless it exceeds the replication
+ * factor. */
 static bool has_to_change(const struct cs_kafka_topic *t, const struct setting *s, const char *have)
 {
     if (strcmp(have, s->want) == 0)
         return false;
     const long long n = strtoll(have, NULL, 10);
-    if (strcmp(s->name, "segment.ms") == 0) /* shorter segments expire in time, too */
+    if (strcmp(s->name, "segment.ms") == 0) /* shorter segments also expire in time */
         return kafka_segment_ms(t) > 0 && n > kafka_segment_ms(t);
     return strcmp(s->name, "min.insync.replicas") != 0 || n < t->min_insync || n > t->replication;
 }
 
-static void compare(struct settling *x, struct setting *s, const char *have)
+static void compare(struct topic_update *x, struct setting *s, const char *have)
 {
     const size_t n = strlen(x->changes);
     s->set = has_to_change(x->t, s, have);
@@ -58,7 +59,7 @@ static void compare(struct settling *x, struct setting *s, const char *have)
                  have, s->want);
 }
 
-static struct setting *setting_of(struct settling *x, const char *name)
+static struct setting *setting_of(struct topic_update *x, const char *name)
 {
     for (size_t k = 0; k < SETTINGS; k++) {
         if (strcmp(x->settings[k].name, name) == 0)
@@ -67,10 +68,10 @@ static struct setting *setting_of(struct settling *x, const char *name)
     return NULL;
 }
 
-static enum cs_rc take(void *ctx, const rd_kafka_ConfigEntry_t **entries, size_t n,
-                       struct cs_err *err)
+static enum cs_rc collect_settings(void *ctx, const rd_kafka_ConfigEntry_t **entries, size_t n,
+                                   struct cs_err *err)
 {
-    struct settling *x = ctx;
+    struct topic_update *x = ctx;
     (void)err;
     for (size_t i = 0; i < n; i++) {
         const char *name = rd_kafka_ConfigEntry_name(entries[i]);
@@ -91,7 +92,7 @@ static enum cs_rc take(void *ctx, const rd_kafka_ConfigEntry_t **entries, size_t
     return CS_OK;
 }
 
-static enum cs_rc alter(rd_kafka_t *rk, struct settling *x, struct cs_err *err)
+static enum cs_rc alter(rd_kafka_t *rk, struct topic_update *x, struct cs_err *err)
 {
     rd_kafka_queue_t *q = rd_kafka_queue_new(rk);
     size_t n = 0;
@@ -120,21 +121,21 @@ enum cs_rc cs_kafka_topic_settle(const struct cs_kafka_options *o, const struct 
                                  char *changes, size_t size, struct cs_err *err)
 {
     rd_kafka_t *rk = NULL;
-    struct settling x = {.t = t,
-                         .changes = changes,
-                         .size = size,
-                         .settings = {{.name = "cleanup.policy", .want = "delete"},
-                                      {.name = "retention.bytes", .want = "-1"},
-                                      {.name = "retention.ms"},
-                                      {.name = "min.insync.replicas"},
-                                      {.name = "segment.ms"}}};
+    struct topic_update x = {.t = t,
+                             .changes = changes,
+                             .size = size,
+                             .settings = {{.name = "cleanup.policy", .want = "delete"},
+                                          {.name = "retention.bytes", .want = "-1"},
+                                          {.name = "retention.ms"},
+                                          {.name = "min.insync.replicas"},
+                                          {.name = "segment.ms"}}};
     *changes = '\0';
     CS_TRY(cs_strf(x.settings[2].want, VALUE, err, "%lld", (long long)t->retention_ms));
     CS_TRY(cs_strf(x.settings[3].want, VALUE, err, "%d", t->min_insync));
     CS_TRY(cs_strf(x.settings[4].want, VALUE, err, "%lld", (long long)kafka_segment_ms(t)));
     CS_TRY(kafka_admin_client(o, &rk, err));
     x.all = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, t->name);
-    enum cs_rc rc = kafka_topic_configs(rk, t->name, take, &x, err);
+    enum cs_rc rc = kafka_topic_configs(rk, t->name, collect_settings, &x, err);
     if (rc == CS_OK && x.changed)
         rc = alter(rk, &x, err);
     rd_kafka_ConfigResource_destroy(x.all);

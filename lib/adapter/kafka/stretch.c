@@ -1,4 +1,4 @@
-/* Reading what is there already; see kafka.h.
+/* Reads fixed ranges of records that are already in Kafka; see kafka.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -8,7 +8,8 @@
 
 enum { RECORDS = 256, POLL_MS = 1000, EMPTY_POLLS = 30 };
 
-/* The positions of those that have anything to read. */
+/* Assigns a consumer to the ranges that have unread records. Opens none if there are no such
+ * ranges. */
 static enum cs_rc open_consumer(const struct cs_kafka_options *o, const struct cs_kafka_stretch *s,
                                 size_t n, struct cs_kafka_consumer **out, struct cs_err *err)
 {
@@ -27,11 +28,12 @@ static enum cs_rc open_consumer(const struct cs_kafka_options *o, const struct c
     cs_free(p);
     if (rc == CS_OK)
         return CS_OK;
-    err->rc = CS_RETRY; /* also when its certificates are being replaced at this moment */
+    /* Retry any error: the certificate files may be in the middle of being replaced. */
+    err->rc = CS_RETRY;
     return CS_RETRY;
 }
 
-static bool is_read(const struct cs_kafka_stretch *s, size_t n)
+static bool all_read(const struct cs_kafka_stretch *s, size_t n)
 {
     size_t i = 0;
     while (i < n && s[i].next >= s[i].end)
@@ -39,8 +41,8 @@ static bool is_read(const struct cs_kafka_stretch *s, size_t n)
     return i == n;
 }
 
-static enum cs_rc give(struct cs_kafka_stretch *s, size_t n, const struct cs_record *r,
-                       const struct cs_kafka_taker *to, struct cs_err *err)
+static enum cs_rc deliver_record(struct cs_kafka_stretch *s, size_t n, const struct cs_record *r,
+                                 const struct cs_kafka_taker *to, struct cs_err *err)
 {
     size_t i = 0;
     while (i < n && (s[i].partition != r->partition || strcmp(s[i].topic, r->topic) != 0))
@@ -53,16 +55,16 @@ static enum cs_rc give(struct cs_kafka_stretch *s, size_t n, const struct cs_rec
     return CS_OK;
 }
 
-static enum cs_rc read_on(struct cs_kafka_consumer *c, struct cs_kafka_stretch *s, size_t n,
-                          const struct cs_kafka_taker *to, struct cs_err *err)
+static enum cs_rc read_ranges(struct cs_kafka_consumer *c, struct cs_kafka_stretch *s, size_t n,
+                              const struct cs_kafka_taker *to, struct cs_err *err)
 {
     struct cs_record records[RECORDS];
     const struct cs_bus_consumer *port = c == NULL ? NULL : cs_kafka_consumer_port(c);
-    for (unsigned empty = 0; !is_read(s, n);) {
+    for (unsigned empty = 0; !all_read(s, n);) {
         size_t got = 0;
         CS_TRY(port->poll(port->self, records, RECORDS, POLL_MS, &got, err));
         for (size_t i = 0; i < got; i++)
-            CS_TRY(give(s, n, &records[i], to, err));
+            CS_TRY(deliver_record(s, n, &records[i], to, err));
         empty = got == 0 ? empty + 1 : 0;
         if (kafka_consumer_denied(c))
             return cs_err_set(err, CS_DENIED, "Kafka does not let this service read %s",
@@ -78,5 +80,5 @@ enum cs_rc cs_kafka_read(const struct cs_kafka_options *o, struct cs_kafka_stret
 {
     CS_AUTO(cs_kafka_consumer) c = NULL;
     CS_TRY(open_consumer(o, s, n, &c, err));
-    return read_on(c, s, n, to, err);
+    return read_ranges(c, s, n, to, err);
 }

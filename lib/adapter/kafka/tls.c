@@ -1,4 +1,5 @@
-/* TLS of Kafka's clients: verification, what refusals say, and certificates that change.
+/* Sets up TLS for Kafka clients, explains failed handshakes, and detects replaced certificate
+ * files.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -9,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { RECENT_MS = 15000, LOOK_MS = 1000 };
+enum { RECENT_MS = 15000, CHECK_MS = 1000 };
 
 void kafka_trouble_init(struct kafka_trouble *t)
 {
@@ -21,49 +22,50 @@ void kafka_trouble_done(struct kafka_trouble *t)
     pthread_mutex_destroy(&t->lock);
 }
 
-static void note(struct kafka_trouble *t, const char *words)
+static void record_tls_error(struct kafka_trouble *t, const char *message)
 {
     pthread_mutex_lock(&t->lock);
-    /* The verifier's reason is better than the handshake's failure that follows from it. */
-    if (t->at_ms == 0 || cs_monotonic_ms() - t->at_ms > LOOK_MS ||
-        strstr(words, "verify failed") == NULL) {
-        snprintf(t->text, sizeof(t->text), "%.*s", (int)sizeof(t->text) - 1, words);
+    /* Keep the verifier's specific reason instead of the generic handshake failure that follows
+     * it. */
+    if (t->at_ms == 0 || cs_monotonic_ms() - t->at_ms > CHECK_MS ||
+        strstr(message, "verify failed") == NULL) {
+        snprintf(t->text, sizeof(t->text), "%.*s", (int)sizeof(t->text) - 1, message);
         t->at_ms = cs_monotonic_ms();
     }
     pthread_mutex_unlock(&t->lock);
 }
 
-void kafka_tls_heard(const rd_kafka_t *rk, const char *words)
+void kafka_tls_heard(const rd_kafka_t *rk, const char *message)
 {
     struct kafka_trouble *t = rk == NULL ? NULL : rd_kafka_opaque(rk);
-    if (t == NULL || strstr(words, "verification callback") != NULL ||
-        (strstr(words, "SSL") == NULL && strstr(words, "ertificate") == NULL))
+    if (t == NULL || strstr(message, "verification callback") != NULL ||
+        (strstr(message, "SSL") == NULL && strstr(message, "ertificate") == NULL))
         return;
-    /* "[thrd:...]: host/1: SSL handshake failed: ...": the thread tells nobody anything. */
-    const char *from = strstr(words, "]: ");
-    note(t, from == NULL ? words : from + 3);
+    /* Strip the thread name from "[thrd:...]: host/1: SSL handshake failed: ...". */
+    const char *from = strstr(message, "]: ");
+    record_tls_error(t, from == NULL ? message : from + 3);
 }
 
 enum cs_rc kafka_unanswered(const rd_kafka_t *rk, rd_kafka_resp_err_t e, struct cs_err *err)
 {
     struct kafka_trouble *t = rd_kafka_opaque(rk);
-    char words[sizeof(t->text)] = "";
+    char message[sizeof(t->text)] = "";
     pthread_mutex_lock(&t->lock);
     if (t->at_ms != 0 && cs_monotonic_ms() - t->at_ms < RECENT_MS)
-        memcpy(words, t->text, sizeof(words));
+        memcpy(message, t->text, sizeof(message));
     pthread_mutex_unlock(&t->lock);
-    if (words[0] == '\0')
+    if (message[0] == '\0')
         return cs_err_set(err, CS_RETRY, "kafka does not answer: %s", rd_kafka_err2str(e));
-    const char *advice = cs_tls_advice(words);
-    return cs_err_code(err, CS_RETRY, "kafka.tls", "Kafka: no TLS link: %s%s%s", words,
+    const char *advice = cs_tls_advice(message);
+    return cs_err_code(err, CS_RETRY, "kafka.tls", "Kafka: no TLS link: %s%s%s", message,
                        advice[0] == '\0' ? "" : "; what to do: ", advice);
 }
 
-/* OpenSSL has decided; this only says why in words. */
+/* OpenSSL has already verified the certificate. This callback only records why that failed. */
 static int verified(rd_kafka_t *rk, const char *broker, int32_t id, int *x509_error, int depth,
                     const char *der, size_t size, char *why, size_t why_size, void *opaque)
 {
-    char words[256];
+    char message[256];
     (void)id;
     (void)der;
     (void)size;
@@ -71,10 +73,10 @@ static int verified(rd_kafka_t *rk, const char *broker, int32_t id, int *x509_er
     if (*x509_error == X509_V_OK)
         return 1;
     snprintf(why, why_size, "%s", X509_verify_cert_error_string(*x509_error));
-    snprintf(words, sizeof(words), "%.100s: certificate %d of the chain: %.100s", broker, depth,
+    snprintf(message, sizeof(message), "%.100s: certificate %d of the chain: %.100s", broker, depth,
              why);
     if (opaque != NULL)
-        note(opaque, words);
+        record_tls_error(opaque, message);
     return 0;
 }
 
@@ -92,7 +94,7 @@ static enum cs_rc set_verification(rd_kafka_conf_t *conf, struct cs_err *err)
         kafka_set(conf, "ssl.endpoint.identification.algorithm", verify ? "https" : "none", err));
     if (!verify)
         return CS_OK;
-    /* From the second level on OpenSSL speaks nothing older than TLS 1.2. */
+    /* At security level 2 and above, OpenSSL accepts nothing older than TLS 1.2. */
     CS_TRY(kafka_set(conf, "ssl.cipher.suites",
                      CS_GUARD("tls-minimum") ? "DEFAULT@SECLEVEL=2" : "DEFAULT@SECLEVEL=0", err));
     if (rd_kafka_conf_set_ssl_cert_verify_cb(conf, verified) != RD_KAFKA_CONF_OK)
@@ -124,7 +126,7 @@ enum cs_rc kafka_files_init(struct kafka_files *f, const struct cs_tls *t, struc
 {
     CS_TRY(cs_tls_copy(t, &f->copy, err));
     cs_tls_stamp(t, &f->stamp);
-    f->next_look_ms = cs_monotonic_ms() + LOOK_MS;
+    f->next_look_ms = cs_monotonic_ms() + CHECK_MS;
     return CS_OK;
 }
 
@@ -133,7 +135,7 @@ bool kafka_files_changed(struct kafka_files *f)
     struct cs_tls_stamp now;
     if (!f->copy.tls.on || cs_monotonic_ms() < f->next_look_ms)
         return false;
-    f->next_look_ms = cs_monotonic_ms() + LOOK_MS;
+    f->next_look_ms = cs_monotonic_ms() + CHECK_MS;
     cs_tls_stamp(&f->copy.tls, &now);
     if (cs_tls_same(&now, &f->stamp))
         return false;

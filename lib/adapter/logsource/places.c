@@ -1,4 +1,4 @@
-/* Questions to a log's index; see places.h.
+/* Queries the audit log's key index; see places.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/logsource/places.h"
 
@@ -10,7 +10,7 @@
 
 enum {
     INDEX_MAX = 1 << 30,
-    BEHIND = 64 /* bundles that the index may lack: each question reads them */
+    MAX_LAG = 64 /* how many bundles the index may lag; every lookup includes them */
 };
 
 void cs_log_places_init(struct cs_log_places *p, struct cs_log_source *source)
@@ -44,8 +44,8 @@ static enum cs_rc malformed(struct cs_err *err)
     return cs_err_set(err, CS_NOT_FOUND, "the log's index cannot be understood");
 }
 
-/* "leaves\nbundle\nbundle\n": how far the index goes, and what it found. */
-static enum cs_rc read_answer(struct cs_log_places *p, uint64_t *through, struct cs_err *err)
+/* Parses "leaves\nbundle\nbundle\n": the number of indexed leaves, then the matching bundles. */
+static enum cs_rc parse_response(struct cs_log_places *p, uint64_t *through, struct cs_err *err)
 {
     const char *at = cs_buf_cstr(&p->index);
     char *end = NULL;
@@ -59,16 +59,17 @@ static enum cs_rc read_answer(struct cs_log_places *p, uint64_t *through, struct
     return end != at && *end == '\n' ? CS_OK : malformed(err);
 }
 
-/* The auditor answers for one key; a copy of its directory, served or not, has the file. */
-static enum cs_rc ask(struct cs_log_places *p, const char *key, uint64_t *through,
-                      struct cs_err *err)
+/* The auditor serves a query per key. A copy of its directory, local or served over HTTP, has
+ * only the index file. */
+static enum cs_rc query_index(struct cs_log_places *p, const char *key, uint64_t *through,
+                              struct cs_err *err)
 {
     char name[160];
     if (!p->has_file) {
         CS_TRY(cs_strf(name, sizeof(name), err, "places/%s", key));
         const enum cs_rc rc = cs_log_source_fetch(p->source, name, &p->index, NULL);
         if (rc == CS_OK)
-            return read_answer(p, through, err);
+            return parse_response(p, through, err);
         if (cs_log_source_fetch(p->source, "places", &p->index, NULL) != CS_OK)
             return cs_err_set(err, CS_NOT_FOUND, "the log has no index");
         p->has_file = true;
@@ -77,7 +78,7 @@ static enum cs_rc ask(struct cs_log_places *p, const char *key, uint64_t *throug
     return CS_OK;
 }
 
-/* The answer, and the bundles behind the index. */
+/* The result is the index's matches plus all bundles that the index does not cover yet. */
 enum cs_rc cs_log_places_find(struct cs_log_places *p, const char *key, uint64_t size,
                               struct cs_err *err)
 {
@@ -85,8 +86,8 @@ enum cs_rc cs_log_places_find(struct cs_log_places *p, const char *key, uint64_t
     const uint64_t all = (size + CS_TLOG_TILE - 1) / CS_TLOG_TILE;
     p->n = 0;
     p->failed = (struct cs_err){0};
-    CS_TRY(ask(p, key, &through, err));
-    if (through + BEHIND < all)
+    CS_TRY(query_index(p, key, &through, err));
+    if (through + MAX_LAG < all)
         return cs_err_set(err, CS_NOT_FOUND, "the log's index ends at leaf %llu",
                           (unsigned long long)through * CS_TLOG_TILE);
     while (p->n > 0 && p->bundles[p->n - 1] >= all)

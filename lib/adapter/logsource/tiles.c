@@ -1,4 +1,4 @@
-/* Tiles from a log source; see tiles.h.
+/* Reads tiles and entry bundles from a log source; see tiles.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/logsource/tiles.h"
 
@@ -45,7 +45,8 @@ enum cs_rc cs_log_source_bundle(struct cs_log_source *s, uint64_t bundle, uint64
     out->n = cs_tlog_width(size, 0, bundle);
     const struct cs_tlog_tile t = {.entries = true, .index = bundle, .width = out->n};
     CS_TRY(cs_log_source_tile(s, t, bytes, err));
-    /* The full bundle stands in for a partial one: its first entries are the same. */
+    /* The source may have returned the full bundle instead of the partial one. Both begin with
+     * the same entries. */
     if (cs_tlog_bundle_read(cs_buf_view(bytes), out->n, out->list, NULL) == CS_OK)
         return CS_OK;
     return cs_tlog_bundle_read(cs_buf_view(bytes), CS_TLOG_TILE, out->list, err);

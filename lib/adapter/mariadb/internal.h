@@ -1,13 +1,15 @@
-/* Shared by the files of this folder.
+/* Declares the TLS helpers that the MariaDB adapter uses internally.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/mariadb/mariadb.h"
 
 #include <mysql.h>
 
-/* Before connecting to a host: TLS with verification, or CS_INVALID ("db.plain", "tls.files"). */
+/* Configures 'my' for verified TLS if o->tls.on is set. Call it before connecting to a host.
+ * Returns CS_INVALID with "db.plain" if an unencrypted connection to another machine is not
+ * allowed, or with "tls.files" if a TLS file cannot be used. */
 enum cs_rc mariadb_tls(MYSQL *my, const struct cs_db_options *o, struct cs_err *err) CS_MUST_CHECK;
-/* After connecting: CS_DENIED ("db.tls") when the connection is not encrypted after all. */
+/* Returns CS_DENIED ("db.tls") if the established connection is not encrypted. */
 enum cs_rc mariadb_tls_in_use(MYSQL *my, struct cs_err *err) CS_MUST_CHECK;
-/* Fills err with CS_RETRY ("db.tls"): the library's words and what to do. */
-void mariadb_tls_refused(const char *words, const struct cs_db_options *o, struct cs_err *err);
+/* Fills *err with CS_RETRY ("db.tls"), the client library's error 'message' and advice. */
+void mariadb_tls_refused(const char *message, const struct cs_db_options *o, struct cs_err *err);

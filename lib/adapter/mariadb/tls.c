@@ -1,4 +1,4 @@
-/* TLS of a connection to MariaDB's host.
+/* Sets up and checks TLS on connections to a MariaDB host; see internal.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-static void set(MYSQL *my, enum mysql_option option, const char *path)
+static void set_path(MYSQL *my, enum mysql_option option, const char *path)
 {
     if (path != NULL && *path != '\0')
         mysql_options(my, option, path);
@@ -17,7 +17,7 @@ static void set_minimum(MYSQL *my)
     const bool minimum = CS_GUARD("tls-minimum");
     mysql_options(my, MARIADB_OPT_TLS_VERSION,
                   minimum ? "TLSv1.2,TLSv1.3" : "TLSv1.1,TLSv1.2,TLSv1.3");
-    if (!minimum) /* OpenSSL's own minimum goes with it */
+    if (!minimum) /* lower OpenSSL's own minimum as well */
         mysql_options(my, MYSQL_OPT_SSL_CIPHER, "DEFAULT@SECLEVEL=0");
 }
 
@@ -32,20 +32,20 @@ enum cs_rc mariadb_tls(MYSQL *my, const struct cs_db_options *o, struct cs_err *
                              "encrypted: set mariadb.tls and mariadb.ca_file",
                              host));
     if (!o->tls.on)
-        return CS_OK; /* "localhost" means the socket, as for every client of MariaDB */
+        return CS_OK; /* "localhost" then means the Unix socket, as in every MariaDB client */
     mysql_options(my, MYSQL_OPT_PROTOCOL, &tcp);
     CS_TRY(cs_tls_check(&o->tls, "mariadb.", err));
     set_minimum(my);
     mysql_options(my, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);
     if (verify) {
-        set(my, MYSQL_OPT_SSL_CA, o->tls.ca_file);
-        set(my, MYSQL_OPT_SSL_CRL, o->tls.crl_file);
+        set_path(my, MYSQL_OPT_SSL_CA, o->tls.ca_file);
+        set_path(my, MYSQL_OPT_SSL_CRL, o->tls.crl_file);
     } else {
         static const my_bool on = 1;
         mysql_options(my, MYSQL_OPT_SSL_ENFORCE, &on);
     }
-    set(my, MYSQL_OPT_SSL_CERT, o->tls.certificate);
-    set(my, MYSQL_OPT_SSL_KEY, o->tls.key);
+    set_path(my, MYSQL_OPT_SSL_CERT, o->tls.certificate);
+    set_path(my, MYSQL_OPT_SSL_KEY, o->tls.key);
     return CS_OK;
 }
 
@@ -58,10 +58,10 @@ enum cs_rc mariadb_tls_in_use(MYSQL *my, struct cs_err *err)
                        "ssl_key");
 }
 
-void mariadb_tls_refused(const char *words, const struct cs_db_options *o, struct cs_err *err)
+void mariadb_tls_refused(const char *message, const struct cs_db_options *o, struct cs_err *err)
 {
-    const char *advice = cs_tls_advice(words);
+    const char *advice = cs_tls_advice(message);
     cs_err_code(err, CS_RETRY, "db.tls", "MariaDB at %.100s:%d: no TLS link: %s%s%s",
-                o->host == NULL ? "localhost" : o->host, o->port, words,
+                o->host == NULL ? "localhost" : o->host, o->port, message,
                 advice[0] == '\0' ? "" : "; what to do: ", advice);
 }

@@ -1,4 +1,4 @@
-/* Reads the claims that say whether a provider has verified a user's e-mail address.
+/* Reads the claims that state whether a provider has verified a user's e-mail address.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "openid.h"

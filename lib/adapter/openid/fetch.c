@@ -1,4 +1,4 @@
-/* Questions to a provider by HTTP; see internal.h.
+/* Sends HTTP requests to an identity provider and parses the JSON responses; see internal.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -7,7 +7,7 @@
 
 #include <curl/curl.h>
 
-enum { CONNECT_MS = 3000, TIMEOUT_MS = 10000, MOST = 512 * 1024 };
+enum { CONNECT_MS = 3000, TIMEOUT_MS = 10000, MAX_RESPONSE = 512 * 1024 };
 
 bool fetch_allowed(const char *url)
 {
@@ -19,7 +19,7 @@ static size_t receive(char *p, size_t size, size_t n, void *ctx)
     return cs_buf_add(ctx, p, size * n, NULL) == CS_OK ? size * n : 0;
 }
 
-static void prepare(CURL *c, const struct fetch *f, struct cs_buf *answer, char *detail)
+static void prepare(CURL *c, const struct fetch *f, struct cs_buf *response, char *detail)
 {
     curl_easy_setopt(c, CURLOPT_URL, f->url);
     curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, "http,https");
@@ -28,7 +28,7 @@ static void prepare(CURL *c, const struct fetch *f, struct cs_buf *answer, char 
     curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)TIMEOUT_MS);
     curl_easy_setopt(c, CURLOPT_ERRORBUFFER, detail);
     curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, receive);
-    curl_easy_setopt(c, CURLOPT_WRITEDATA, answer);
+    curl_easy_setopt(c, CURLOPT_WRITEDATA, response);
     cs_curl_tls(c, f->tls, true);
     if (f->form != NULL)
         curl_easy_setopt(c, CURLOPT_POSTFIELDS, f->form);
@@ -45,13 +45,13 @@ static void prepare(CURL *c, const struct fetch *f, struct cs_buf *answer, char 
 
 enum cs_rc fetch_json(const struct fetch *f, long *status, json_t **out, struct cs_err *err)
 {
-    CS_AUTO_BUF answer = CS_BUF_INIT(MOST);
+    CS_AUTO_BUF response = CS_BUF_INIT(MAX_RESPONSE);
     char detail[CURL_ERROR_SIZE] = "";
     struct curl_slist *headers = curl_slist_append(NULL, "Accept: application/json");
     CURL *c = curl_easy_init();
     CURLcode rc = CURLE_OUT_OF_MEMORY;
     if (c != NULL && headers != NULL) {
-        prepare(c, f, &answer, detail);
+        prepare(c, f, &response, detail);
         curl_easy_setopt(c, CURLOPT_HTTPHEADER, headers);
         rc = curl_easy_perform(c);
         curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, status);
@@ -63,7 +63,7 @@ enum cs_rc fetch_json(const struct fetch *f, long *status, json_t **out, struct 
     if (rc != CURLE_OK)
         return cs_err_code(err, CS_RETRY, "provider.away", "%s: %s%s", f->url,
                            curl_easy_strerror(rc), cs_curl_cut(rc, f->tls));
-    *out = json_loadb((const char *)answer.ptr, answer.len, JSON_REJECT_DUPLICATES, NULL);
+    *out = json_loadb((const char *)response.ptr, response.len, JSON_REJECT_DUPLICATES, NULL);
     if (json_is_object(*out))
         return CS_OK;
     json_decref(*out);

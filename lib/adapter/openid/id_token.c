@@ -1,4 +1,4 @@
-/* Whether an ID token counts (OpenID Connect Core, 3.1.3.7); see internal.h.
+/* Validates ID tokens as in OpenID Connect Core, section 3.1.3.7; see internal.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -8,7 +8,7 @@
 #include <jose/jws.h>
 #include <string.h>
 
-enum { LEEWAY_S = 60, MOST_TOKEN = 64 * 1024 };
+enum { LEEWAY_S = 60, MAX_TOKEN = 64 * 1024 };
 
 static enum cs_rc refuse(struct cs_err *err, const char *why)
 {
@@ -16,19 +16,20 @@ static enum cs_rc refuse(struct cs_err *err, const char *why)
                        why);
 }
 
-/* header.payload.signature as one JSON object. */
-static json_t *take_apart(const char *token)
+/* Converts "header.payload.signature" to a JWS in JSON form. Returns NULL if it is malformed. */
+static json_t *split_token(const char *token)
 {
     const char *payload = strchr(token, '.');
     const char *signature = payload == NULL ? NULL : strchr(payload + 1, '.');
-    if (signature == NULL || strchr(signature + 1, '.') != NULL || strlen(token) > MOST_TOKEN)
+    if (signature == NULL || strchr(signature + 1, '.') != NULL || strlen(token) > MAX_TOKEN)
         return NULL;
     return json_pack("{s:s%,s:s%,s:s}", "protected", token, (size_t)(payload - token), "payload",
                      payload + 1, (size_t)(signature - payload - 1), "signature", signature + 1);
 }
 
-/* With a public key only: a shared secret, or none, would be something that anybody can write. */
-static bool fits_algorithm(const char *alg)
+/* Allows only public-key algorithms. An attacker could forge a token that uses "none", or that
+ * uses a public key as a shared secret. */
+static bool is_allowed_algorithm(const char *alg)
 {
     static const char *const known[] = {"RS256", "RS384", "RS512", "PS256", "PS384",
                                         "PS512", "ES256", "ES384", "ES512"};
@@ -39,7 +40,7 @@ static bool fits_algorithm(const char *alg)
     return false;
 }
 
-static const char *text(const json_t *o, const char *name)
+static const char *string_member(const json_t *o, const char *name)
 {
     const char *s = json_string_value(json_object_get(o, name));
     return s == NULL ? "" : s;
@@ -48,8 +49,9 @@ static const char *text(const json_t *o, const char *name)
 static bool may_verify(const json_t *key, const char *kid, const char *alg)
 {
     const char *type = alg[0] == 'E' ? "EC" : "RSA";
-    return strcmp(text(key, "kty"), type) == 0 && strcmp(text(key, "use"), "enc") != 0 &&
-           (kid[0] == '\0' || strcmp(text(key, "kid"), kid) == 0);
+    return strcmp(string_member(key, "kty"), type) == 0 &&
+           strcmp(string_member(key, "use"), "enc") != 0 &&
+           (kid[0] == '\0' || strcmp(string_member(key, "kid"), kid) == 0);
 }
 
 static enum cs_rc check_signature(const json_t *jws, const json_t *keys, struct cs_err *err)
@@ -58,9 +60,9 @@ static enum cs_rc check_signature(const json_t *jws, const json_t *keys, struct 
     size_t i = 0;
     bool tried = false;
     json_t *header = jose_b64_dec_load(json_object_get(jws, "protected"));
-    const char *alg = text(header, "alg");
-    const char *kid = text(header, "kid");
-    if (!fits_algorithm(alg) && CS_GUARD("openid-algorithm")) {
+    const char *alg = string_member(header, "alg");
+    const char *kid = string_member(header, "kid");
+    if (!is_allowed_algorithm(alg) && CS_GUARD("openid-algorithm")) {
         json_decref(header);
         return refuse(err, "it is signed in a way that is not accepted");
     }
@@ -69,7 +71,7 @@ static enum cs_rc check_signature(const json_t *jws, const json_t *keys, struct 
     {
         if (good || !may_verify(key, kid, alg))
             continue;
-        json_t *own = json_deep_copy(key); /* the library may write into it */
+        json_t *own = json_deep_copy(key); /* the JOSE library may modify the key */
         good = jose_jws_ver(NULL, jws, NULL, own, false);
         json_decref(own);
         tried = true;
@@ -82,8 +84,9 @@ static enum cs_rc check_signature(const json_t *jws, const json_t *keys, struct 
                                "it is signed with a key that the provider does not publish");
 }
 
-/* One audience, or several with us as the party that asked. */
-static bool is_for(const json_t *claims, const char *client_id)
+/* Accepts a token whose only audience is this client, or one with several audiences whose
+ * authorized party (azp) is this client. */
+static bool audience_matches(const json_t *claims, const char *client_id)
 {
     const json_t *aud = json_object_get(claims, "aud");
     const json_t *one = NULL;
@@ -94,7 +97,7 @@ static bool is_for(const json_t *claims, const char *client_id)
         if (json_is_string(one) && strcmp(json_string_value(one), client_id) == 0)
             found = true;
     }
-    const char *azp = text(claims, "azp");
+    const char *azp = string_member(claims, "azp");
     return found && (azp[0] == '\0' ? json_array_size(aud) <= 1 : strcmp(azp, client_id) == 0);
 }
 
@@ -103,23 +106,23 @@ static enum cs_rc check_claims(const json_t *claims, const struct token_rules *r
 {
     if (!json_is_object(claims))
         return refuse(err, "it says nothing");
-    if (strcmp(text(claims, "iss"), r->issuer) != 0)
+    if (strcmp(string_member(claims, "iss"), r->issuer) != 0)
         return refuse(err, "it is another provider's");
-    if (!is_for(claims, r->client_id) && CS_GUARD("openid-audience"))
+    if (!audience_matches(claims, r->client_id) && CS_GUARD("openid-audience"))
         return refuse(err, "it was made for another application");
-    if (strcmp(text(claims, "nonce"), r->nonce) != 0 && CS_GUARD("openid-nonce"))
+    if (strcmp(string_member(claims, "nonce"), r->nonce) != 0 && CS_GUARD("openid-nonce"))
         return refuse(err, "it belongs to another attempt to sign in");
     if (json_integer_value(json_object_get(claims, "exp")) + LEEWAY_S < r->now_s &&
         CS_GUARD("openid-expiry"))
         return refuse(err, "its time is over; look at the clocks of both machines");
-    if (text(claims, "sub")[0] == '\0')
+    if (string_member(claims, "sub")[0] == '\0')
         return refuse(err, "it names nobody");
     return CS_OK;
 }
 
 json_t *id_token_unverified(const char *token)
 {
-    json_t *jws = take_apart(token);
+    json_t *jws = split_token(token);
     json_t *claims = jws == NULL ? NULL : jose_b64_dec_load(json_object_get(jws, "payload"));
     json_decref(jws);
     return claims;
@@ -128,7 +131,7 @@ json_t *id_token_unverified(const char *token)
 enum cs_rc id_token_signed(const char *token, const json_t *keys, json_t **claims,
                            struct cs_err *err)
 {
-    json_t *jws = take_apart(token);
+    json_t *jws = split_token(token);
     if (jws == NULL)
         return refuse(err, "it holds no token");
     const enum cs_rc rc = check_signature(jws, keys, err);

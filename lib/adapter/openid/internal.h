@@ -1,12 +1,13 @@
-/* Inside lib/adapter/openid only. SPDX-License-Identifier: Apache-2.0 */
+/* Declares the HTTP and token helpers that only lib/adapter/openid uses.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/openid/openid.h"
 
 #include <jansson.h>
 #include <stdint.h>
 
-/* One question. 'form' NULL: GET; 'user' with its secret, or 'bearer', or neither. *out is the JSON
- * object of the answer, whatever its status; the caller decrefs. CS_RETRY ("provider.away"). */
+/* One HTTP request. It is a POST of 'form', or a GET if 'form' is NULL. It authenticates with
+ * 'user' and 'secret' (HTTP Basic), with 'bearer', or not at all. */
 struct fetch {
     const struct cs_tls *tls;
     const char *url;
@@ -15,28 +16,36 @@ struct fetch {
     const char *secret;
     const char *bearer;
 };
+
+/* Sends the request 'f'. Sets *status to the HTTP status and *out to the response's JSON object,
+ * whatever the status is. The caller releases *out with json_decref. Returns CS_RETRY with
+ * "tls.refused" if TLS fails, or with "provider.away" if no JSON object arrives. */
 enum cs_rc fetch_json(const struct fetch *f, long *status, json_t **out,
                       struct cs_err *err) CS_MUST_CHECK;
-/* By TLS, or on this machine. */
+/* Returns true if 'url' uses https, or uses http to this machine. */
 bool fetch_allowed(const char *url);
 
-/* What an ID token has to say. */
+/* The values that a token's claims must match. */
 struct token_rules {
     const char *issuer;
     const char *client_id;
     const char *nonce;
     int64_t now_s;
 };
-/* Its claims; the caller decrefs. CS_NOT_FOUND: signed with a key that 'keys' (a JWK set) does not
- * have; CS_DENIED ("provider.token"): why it does not count. */
+/* Verifies the signature of 'token' against the JWK set 'keys', and checks its claims against
+ * 'r'. The caller releases *claims with json_decref. Returns CS_NOT_FOUND if 'keys' lacks the
+ * signing key, or CS_DENIED ("provider.token") with the reason why the token is invalid. */
 enum cs_rc id_token_read(const char *token, const json_t *keys, const struct token_rules *r,
                          json_t **claims, struct cs_err *err) CS_MUST_CHECK;
-/* The same, whatever its claims say. */
+/* Works like id_token_read, but verifies only the signature and not the claims. */
 enum cs_rc id_token_signed(const char *token, const json_t *keys, json_t **claims,
                            struct cs_err *err) CS_MUST_CHECK;
-/* Its claims, which anybody may have written; NULL: it has none. The caller decrefs. */
+/* Returns the claims of 'token' without verifying anything, so they may be forged. Returns NULL
+ * if the token is malformed. The caller releases the result with json_decref. */
 json_t *id_token_unverified(const char *token);
 
-/* job.c: whether signed claims are those of a job's token that counts here and now. */
+/* Checks the issuer, audience and validity period of a CI job's token whose signature has been
+ * verified, and copies its claims into the arena. Returns CS_DENIED ("identity.*") if a check
+ * fails. */
 enum cs_rc job_judge(json_t *claims, const struct token_rules *r, struct cs_arena *a,
                      struct cs_openid_claims *out, struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* The identity token of a CI job: whose it is, and whether it counts; see openid.h.
+/* Reads the issuer of a CI job's identity token and validates its claims; see openid.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -19,8 +19,8 @@ const char *cs_openid_issuer_of(const char *token, struct cs_arena *a)
     return copy == NULL ? "" : copy;
 }
 
-/* People write the address with a slash, or with /Api, at its end. */
-static bool is_ours(const json_t *one, const char *audience)
+/* Users often append "/" or "/Api" to the URL that is the audience, so accept these too. */
+static bool audience_matches(const json_t *one, const char *audience)
 {
     const char *text = json_string_value(one);
     if (text == NULL || !cs_str_starts(text, audience))
@@ -30,12 +30,12 @@ static bool is_ours(const json_t *one, const char *audience)
            cs_str_eq_nocase(rest, "/Api/");
 }
 
-/* A token for others too could be brought here by them. */
+/* Requires a single audience, because any other audience of the token could replay it here. */
 static enum cs_rc check_audience(const json_t *claims, const char *audience, struct cs_err *err)
 {
     const json_t *aud = json_object_get(claims, "aud");
     const json_t *only = json_array_size(aud) == 1 ? json_array_get(aud, 0) : aud;
-    if (is_ours(only, audience) || !CS_GUARD("build-audience"))
+    if (audience_matches(only, audience) || !CS_GUARD("build-audience"))
         return CS_OK;
     return cs_err_code(err, CS_DENIED, "identity.audience",
                        "this identity token was made for %.120s: ask for one whose only audience "
@@ -60,8 +60,8 @@ static enum cs_rc check_time(const json_t *claims, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc keep(json_t *claims, struct cs_arena *a, struct cs_openid_claims *out,
-                       struct cs_err *err)
+static enum cs_rc copy_claims(json_t *claims, struct cs_arena *a, struct cs_openid_claims *out,
+                              struct cs_err *err)
 {
     const char *name = NULL;
     const json_t *value = NULL;
@@ -94,7 +94,7 @@ enum cs_rc job_judge(json_t *claims, const struct token_rules *r, struct cs_aren
                            "this identity token is another issuer's");
     CS_TRY(check_audience(claims, r->client_id, err));
     CS_TRY(check_time(claims, err));
-    return keep(claims, a, out, err);
+    return copy_claims(claims, a, out, err);
 }
 
 const char *cs_openid_claim(const struct cs_openid_claims *c, const char *name)

@@ -1,5 +1,6 @@
-/* A provider: what it publishes of itself, kept for an hour, and the two steps of a journey; see
- * openid.h. SPDX-License-Identifier: Apache-2.0 */
+/* Caches a provider's discovery document and keys for an hour, and implements both steps of a
+ * sign-in; see openid.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "email_claims.h"
 #include "internal.h"
 
@@ -13,8 +14,9 @@
 #include <pthread.h>
 #include <string.h>
 
-/* Keys are asked for again when one is missing, but not for every forged token. */
-enum { KEEP_MS = 60 * 60 * 1000, AGAIN_MS = 10 * 1000, AWAY_MS = 2000, LONGEST = 4096 };
+/* An unknown key triggers a new fetch, but at most every REFETCH_MS, so that forged tokens
+ * cannot cause a request each. */
+enum { CACHE_MS = 60 * 60 * 1000, REFETCH_MS = 10 * 1000, FAILURE_MS = 2000, MAX_URL = 4096 };
 
 struct cs_openid {
     char *issuer;
@@ -22,81 +24,84 @@ struct cs_openid {
     char *client_secret;
     char *scopes;
     struct cs_tls_copy tls;
-    pthread_mutex_t lock; /* guards the rest, and is held while they are fetched */
-    json_t *about;        /* the discovery document; NULL: not known. Never changed, as the next */
+    pthread_mutex_t lock; /* guards the members below; held during fetches */
+    /* The discovery document, or NULL. It and 'keys' are replaced but never modified, so a
+     * reference can be used without the lock. */
+    json_t *discovery;
     json_t *keys;
     int64_t about_ms;
     int64_t keys_ms;
-    int64_t away_ms; /* when a job's token last found it away; 0: never */
+    int64_t failed_ms; /* time of the last failed fetch for a job's token; 0: none */
 };
 
-static enum cs_rc away(struct cs_err *err, const struct cs_openid *p, const char *why)
+static enum cs_rc provider_unavailable(struct cs_err *err, const struct cs_openid *p,
+                                       const char *why)
 {
     return cs_err_code(err, CS_RETRY, "provider.away", "%s: %s", p->issuer, why);
 }
 
-/* --- what it publishes --------------------------------------------------------------------------
- */
+/* --- discovery document and keys -------------------------------------------------------------- */
 
 static const char lacks_address[] =
     "its discovery document lacks an address, or has one without TLS";
 
-static const char *endpoint(const json_t *about, const char *name)
+static const char *endpoint(const json_t *discovery, const char *name)
 {
-    const char *url = json_string_value(json_object_get(about, name));
+    const char *url = json_string_value(json_object_get(discovery, name));
     return url != NULL && fetch_allowed(url) ? url : NULL;
 }
 
-/* Under the lock. */
+/* Fetches the discovery document unless the cached one is fresh. The caller holds the lock. */
 static enum cs_rc discover(struct cs_openid *p, struct cs_err *err)
 {
-    char url[LONGEST];
+    char url[MAX_URL];
     long status = 0;
-    json_t *about = NULL;
+    json_t *discovery = NULL;
     const size_t len = strlen(p->issuer);
-    if (p->about != NULL && cs_monotonic_ms() - p->about_ms < KEEP_MS)
+    if (p->discovery != NULL && cs_monotonic_ms() - p->about_ms < CACHE_MS)
         return CS_OK;
     CS_TRY(cs_strf(url, sizeof(url), err, "%s%s.well-known/openid-configuration", p->issuer,
                    p->issuer[len - 1] == '/' ? "" : "/"));
     const struct fetch f = {.tls = &p->tls.tls, .url = url};
-    CS_TRY(fetch_json(&f, &status, &about, err));
-    const char *issuer = json_string_value(json_object_get(about, "issuer"));
+    CS_TRY(fetch_json(&f, &status, &discovery, err));
+    const char *issuer = json_string_value(json_object_get(discovery, "issuer"));
     if (status != 200 || issuer == NULL || strcmp(issuer, p->issuer) != 0) {
-        json_decref(about);
-        return away(err, p, "its discovery document is none, or another issuer's");
+        json_decref(discovery);
+        return provider_unavailable(err, p, "its discovery document is none, or another issuer's");
     }
-    if (endpoint(about, "jwks_uri") == NULL) {
-        json_decref(about);
-        return away(err, p, lacks_address);
+    if (endpoint(discovery, "jwks_uri") == NULL) {
+        json_decref(discovery);
+        return provider_unavailable(err, p, lacks_address);
     }
-    json_decref(p->about);
-    p->about = about;
+    json_decref(p->discovery);
+    p->discovery = discovery;
     p->about_ms = cs_monotonic_ms();
     return CS_OK;
 }
 
-/* The issuer of a CI system's tokens signs nobody in. */
-static enum cs_rc signs_in(const struct cs_openid *p, struct cs_err *err)
+/* Only sign-in needs these endpoints. The issuer of a CI system's tokens does not have them. */
+static enum cs_rc check_signin_endpoints(const struct cs_openid *p, struct cs_err *err)
 {
-    return endpoint(p->about, "authorization_endpoint") != NULL &&
-                   endpoint(p->about, "token_endpoint") != NULL
+    return endpoint(p->discovery, "authorization_endpoint") != NULL &&
+                   endpoint(p->discovery, "token_endpoint") != NULL
                ? CS_OK
-               : away(err, p, lacks_address);
+               : provider_unavailable(err, p, lacks_address);
 }
 
-/* Under the lock. 'again': one was missing. */
+/* Fetches the keys unless the cached ones are fresh. 'again' means that a token named an unknown
+ * key. The caller holds the lock. */
 static enum cs_rc fetch_keys(struct cs_openid *p, bool again, struct cs_err *err)
 {
     const int64_t age_ms = cs_monotonic_ms() - p->keys_ms;
     json_t *keys = NULL;
     long status = 0;
-    if (p->keys != NULL && age_ms < (again ? AGAIN_MS : KEEP_MS))
+    if (p->keys != NULL && age_ms < (again ? REFETCH_MS : CACHE_MS))
         return CS_OK;
-    const struct fetch f = {.tls = &p->tls.tls, .url = endpoint(p->about, "jwks_uri")};
+    const struct fetch f = {.tls = &p->tls.tls, .url = endpoint(p->discovery, "jwks_uri")};
     CS_TRY(fetch_json(&f, &status, &keys, err));
     if (status != 200 || !json_is_array(json_object_get(keys, "keys"))) {
         json_decref(keys);
-        return away(err, p, "its keys are none");
+        return provider_unavailable(err, p, "its keys are none");
     }
     json_decref(p->keys);
     p->keys = keys;
@@ -104,26 +109,26 @@ static enum cs_rc fetch_keys(struct cs_openid *p, bool again, struct cs_err *err
     return CS_OK;
 }
 
-/* What it publishes, the keys only where they are asked for; the caller decrefs. */
-static enum cs_rc look(struct cs_openid *p, bool again, json_t **about, json_t **keys,
-                       struct cs_err *err)
+/* Returns the discovery document and the keys. Either pointer may be NULL if it is not needed.
+ * The caller releases the results with json_decref. */
+static enum cs_rc get_metadata(struct cs_openid *p, bool again, json_t **discovery, json_t **keys,
+                               struct cs_err *err)
 {
     pthread_mutex_lock(&p->lock);
     enum cs_rc rc = discover(p, err);
-    if (rc == CS_OK && about != NULL)
-        rc = signs_in(p, err);
+    if (rc == CS_OK && discovery != NULL)
+        rc = check_signin_endpoints(p, err);
     if (rc == CS_OK && keys != NULL)
         rc = fetch_keys(p, again, err);
     if (rc == CS_OK && keys != NULL)
         *keys = json_incref(p->keys);
-    if (rc == CS_OK && about != NULL)
-        *about = json_incref(p->about);
+    if (rc == CS_OK && discovery != NULL)
+        *discovery = json_incref(p->discovery);
     pthread_mutex_unlock(&p->lock);
     return rc;
 }
 
-/* --- there --------------------------------------------------------------------------------------
- */
+/* --- authorization request -------------------------------------------------------------------- */
 
 struct pair {
     const char *name;
@@ -149,7 +154,7 @@ static enum cs_rc add_pairs(const struct pair *pairs, size_t n, struct cs_buf *o
 enum cs_rc cs_openid_address(struct cs_openid *p, const struct cs_openid_journey *j,
                              struct cs_arena *a, const char **out, struct cs_err *err)
 {
-    CS_AUTO_BUF url = CS_BUF_INIT(2 * LONGEST);
+    CS_AUTO_BUF url = CS_BUF_INIT(2 * MAX_URL);
     uint8_t sha256[CS_SHA256_SIZE];
     cs_sha256(j->verifier, strlen(j->verifier), sha256);
     CS_AUTO_STR challenge = cs_base64url_encode(sha256, sizeof(sha256));
@@ -161,24 +166,23 @@ enum cs_rc cs_openid_address(struct cs_openid *p, const struct cs_openid_journey
                                  {"nonce", j->nonce},
                                  {"code_challenge", challenge},
                                  {"code_challenge_method", "S256"}};
-    json_t *about = NULL;
-    CS_TRY(look(p, false, &about, NULL, err));
-    const char *to = endpoint(about, "authorization_endpoint");
+    json_t *discovery = NULL;
+    CS_TRY(get_metadata(p, false, &discovery, NULL, err));
+    const char *to = endpoint(discovery, "authorization_endpoint");
     const enum cs_rc rc = cs_buf_addf(&url, err, "%s%s", to, strchr(to, '?') == NULL ? "?" : "&");
-    json_decref(about);
+    json_decref(discovery);
     CS_TRY(rc);
     CS_TRY(add_pairs(pairs, sizeof(pairs) / sizeof(pairs[0]), &url, err));
     *out = cs_arena_strdup(a, cs_buf_cstr(&url));
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-/* --- and back -----------------------------------------------------------------------------------
- */
+/* --- code exchange ---------------------------------------------------------------------------- */
 
-/* How the provider wants to see our secret: by HTTP's own way unless it takes only the other. */
-static bool wants_post(const json_t *about)
+/* Sends the client secret with HTTP Basic, unless the provider supports only client_secret_post. */
+static bool wants_post(const json_t *discovery)
 {
-    const json_t *methods = json_object_get(about, "token_endpoint_auth_methods_supported");
+    const json_t *methods = json_object_get(discovery, "token_endpoint_auth_methods_supported");
     const json_t *one = NULL;
     size_t i = 0;
     bool post = false;
@@ -192,14 +196,14 @@ static bool wants_post(const json_t *about)
     return post;
 }
 
-static enum cs_rc trade(const struct cs_openid *p, const json_t *about,
-                        const struct cs_openid_journey *j, const char *code, json_t **out,
-                        struct cs_err *err)
+static enum cs_rc exchange_code(const struct cs_openid *p, const json_t *discovery,
+                                const struct cs_openid_journey *j, const char *code, json_t **out,
+                                struct cs_err *err)
 {
-    CS_AUTO_BUF form = CS_BUF_INIT(2 * LONGEST);
+    CS_AUTO_BUF form = CS_BUF_INIT(2 * MAX_URL);
     long status = 0;
     const bool secret = p->client_secret[0] != '\0';
-    const bool basic = secret && !wants_post(about);
+    const bool basic = secret && !wants_post(discovery);
     const struct pair pairs[] = {{"grant_type", "authorization_code"},
                                  {"code", code},
                                  {"redirect_uri", j->redirect_uri},
@@ -210,7 +214,7 @@ static enum cs_rc trade(const struct cs_openid *p, const json_t *about,
     char *user = curl_easy_escape(NULL, p->client_id, 0); /* RFC 6749, 2.3.1 */
     char *password = curl_easy_escape(NULL, p->client_secret, 0);
     const struct fetch f = {.tls = &p->tls.tls,
-                            .url = endpoint(about, "token_endpoint"),
+                            .url = endpoint(discovery, "token_endpoint"),
                             .form = cs_buf_cstr(&form),
                             .user = basic ? user : NULL,
                             .secret = basic ? password : NULL};
@@ -240,7 +244,7 @@ static const char *claim(const json_t *claims, const char *name, struct cs_arena
     return copy == NULL ? "" : copy;
 }
 
-/* A key that is new to us is asked for once. */
+/* If the token names an unknown key, fetches the keys once more, because they may have rotated. */
 static enum cs_rc read_token(struct cs_openid *p, const char *token, const char *nonce,
                              json_t **claims, struct cs_err *err)
 {
@@ -251,19 +255,20 @@ static enum cs_rc read_token(struct cs_openid *p, const char *token, const char 
     enum cs_rc rc = CS_NOT_FOUND;
     for (int again = 0; again < 2 && rc == CS_NOT_FOUND; again++) {
         json_t *keys = NULL;
-        CS_TRY(look(p, again != 0, NULL, &keys, err));
+        CS_TRY(get_metadata(p, again != 0, NULL, &keys, err));
         rc = id_token_read(token, keys, &r, claims, err);
         json_decref(keys);
     }
     return rc == CS_NOT_FOUND ? CS_DENIED : rc;
 }
 
-/* Many providers tell an address only to who asks for it: it joins the claims. */
-static enum cs_rc ask_more(const struct cs_openid *p, const json_t *about, const json_t *answer,
-                           json_t *claims, struct cs_err *err)
+/* Many providers return the e-mail address only from the userinfo endpoint. Merges it into
+ * 'claims'. */
+static enum cs_rc merge_userinfo(const struct cs_openid *p, const json_t *discovery,
+                                 const json_t *response, json_t *claims, struct cs_err *err)
 {
-    const char *url = endpoint(about, "userinfo_endpoint");
-    const char *token = json_string_value(json_object_get(answer, "access_token"));
+    const char *url = endpoint(discovery, "userinfo_endpoint");
+    const char *token = json_string_value(json_object_get(response, "access_token"));
     json_t *more = NULL;
     long status = 0;
     if (json_object_get(claims, "email") != NULL || url == NULL || token == NULL)
@@ -280,18 +285,18 @@ enum cs_rc cs_openid_redeem(struct cs_openid *p, const struct cs_openid_journey 
                             const char *code, struct cs_arena *a, struct cs_openid_person *out,
                             struct cs_err *err)
 {
-    json_t *answer = NULL;
+    json_t *response = NULL;
     json_t *claims = NULL;
-    json_t *about = NULL;
-    CS_TRY(look(p, false, &about, NULL, err));
-    enum cs_rc rc = trade(p, about, j, code, &answer, err);
+    json_t *discovery = NULL;
+    CS_TRY(get_metadata(p, false, &discovery, NULL, err));
+    enum cs_rc rc = exchange_code(p, discovery, j, code, &response, err);
     if (rc == CS_OK)
-        rc = read_token(p, json_string_value(json_object_get(answer, "id_token")), j->nonce,
+        rc = read_token(p, json_string_value(json_object_get(response, "id_token")), j->nonce,
                         &claims, err);
     if (rc == CS_OK)
-        rc = ask_more(p, about, answer, claims, err);
-    json_decref(about);
-    json_decref(answer);
+        rc = merge_userinfo(p, discovery, response, claims, err);
+    json_decref(discovery);
+    json_decref(response);
     if (rc != CS_OK) {
         json_decref(claims);
         return rc;
@@ -306,23 +311,22 @@ enum cs_rc cs_openid_redeem(struct cs_openid *p, const struct cs_openid_journey 
     return out->subject[0] != '\0' ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-/* --- the tokens of jobs --------------------------------------------------------------------------
- */
+/* --- identity tokens of CI jobs --------------------------------------------------------------- */
 
-/* Every call of a job brings its token: those that queue behind a failure do not each wait for one.
- */
+/* Every API call of a job carries its token. A failed fetch is remembered briefly, so that the
+ * calls queued on the lock do not each wait for a timeout. */
 static enum cs_rc keys_for_job(struct cs_openid *p, bool again, json_t **keys, struct cs_err *err)
 {
     pthread_mutex_lock(&p->lock);
     const int64_t now = cs_monotonic_ms();
-    const bool kept = !again && p->keys != NULL && now - p->keys_ms < KEEP_MS;
+    const bool kept = !again && p->keys != NULL && now - p->keys_ms < CACHE_MS;
     enum cs_rc rc = CS_OK;
-    if (!kept && p->away_ms != 0 && now - p->away_ms < AWAY_MS) {
-        rc = away(err, p, "it did not answer a moment ago");
+    if (!kept && p->failed_ms != 0 && now - p->failed_ms < FAILURE_MS) {
+        rc = provider_unavailable(err, p, "it did not answer a moment ago");
     } else if (!kept) {
         rc = discover(p, err);
         rc = rc == CS_OK ? fetch_keys(p, again, err) : rc;
-        p->away_ms = rc == CS_OK ? 0 : cs_monotonic_ms();
+        p->failed_ms = rc == CS_OK ? 0 : cs_monotonic_ms();
     }
     *keys = rc == CS_OK ? json_incref(p->keys) : NULL;
     pthread_mutex_unlock(&p->lock);
@@ -351,8 +355,7 @@ enum cs_rc cs_openid_job(struct cs_openid *p, const char *token, struct cs_arena
     return rc;
 }
 
-/* --- begin and end ------------------------------------------------------------------------------
- */
+/* --- creation and cleanup --------------------------------------------------------------------- */
 
 enum cs_rc cs_openid_new(const struct cs_openid_options *o, struct cs_openid **out,
                          struct cs_err *err)
@@ -384,7 +387,7 @@ void cs_openid_free(struct cs_openid *p)
 {
     if (p == NULL)
         return;
-    json_decref(p->about);
+    json_decref(p->discovery);
     json_decref(p->keys);
     cs_free(p->issuer);
     cs_free(p->client_id);

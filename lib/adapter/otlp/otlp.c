@@ -1,4 +1,4 @@
-/* A bounded queue, a thread, one POST for what has queued; see otlp.h.
+/* Queues finished spans in a bounded ring, from which one thread posts them in batches; see otlp.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/otlp/otlp.h"
 
@@ -34,7 +34,7 @@ struct cs_metric cs_otlp_metrics[] = {
                       NULL},
     {NULL, CS_GAUGE, {NULL}, NULL, NULL}};
 
-struct ended {
+struct queued_span {
     struct cs_span span;
     char failure[FAILURE];
 };
@@ -45,27 +45,26 @@ struct cs_otlp {
     char *url;
     char *service;
     char *instance;
-    bool away; /* said */
+    bool failing; /* the last POST failed, and this has been logged */
     pthread_t thread;
     bool running;
     pthread_mutex_t lock; /* guards everything below */
     pthread_cond_t wake;
-    struct ended queue[QUEUE]; /* a ring */
+    struct queued_span queue[QUEUE]; /* a ring buffer */
     size_t first;
     size_t n;
     bool stop;
 };
 
-/* --- from any thread ----------------------------------------------------------------------------
- */
+/* --- queuing, from any thread ----------------------------------------------------------------- */
 
-static void take(void *ctx, const struct cs_span *s, const char *failure)
+static void enqueue_span(void *ctx, const struct cs_span *s, const char *failure)
 {
     struct cs_otlp *o = ctx;
     pthread_mutex_lock(&o->lock);
     const bool room = o->n < QUEUE;
     if (room) {
-        struct ended *e = &o->queue[(o->first + o->n++) % QUEUE];
+        struct queued_span *e = &o->queue[(o->first + o->n++) % QUEUE];
         e->span = *s;
         cs_ignore(cs_strf(e->failure, FAILURE, NULL, "%.47s", failure == NULL ? "" : failure),
                   "it is cut");
@@ -76,8 +75,7 @@ static void take(void *ctx, const struct cs_span *s, const char *failure)
         cs_metric_add(&cs_otlp_metrics[OTLP_DROPPED], CS_NO_LABEL, 1);
 }
 
-/* --- the request --------------------------------------------------------------------------------
- */
+/* --- encoding the request --------------------------------------------------------------------- */
 
 static enum cs_rc add_text(struct cs_buf *out, const char *text, struct cs_err *err)
 {
@@ -104,7 +102,7 @@ static enum cs_rc add_attribute(struct cs_buf *out, bool *first, const char *key
     return cs_buf_addf(out, err, "}}");
 }
 
-static enum cs_rc add_span(struct cs_buf *out, const struct ended *e, struct cs_err *err)
+static enum cs_rc add_span(struct cs_buf *out, const struct queued_span *e, struct cs_err *err)
 {
     const struct cs_span *s = &e->span;
     bool first = true;
@@ -124,7 +122,7 @@ static enum cs_rc add_span(struct cs_buf *out, const struct ended *e, struct cs_
     return cs_buf_addf(out, err, "],\"status\":{%s}}", e->failure[0] == '\0' ? "" : "\"code\":2");
 }
 
-static enum cs_rc write_request(const struct cs_otlp *o, const struct ended *batch, size_t n,
+static enum cs_rc write_request(const struct cs_otlp *o, const struct queued_span *batch, size_t n,
                                 struct cs_buf *out, struct cs_err *err)
 {
     bool first = true;
@@ -141,10 +139,9 @@ static enum cs_rc write_request(const struct cs_otlp *o, const struct ended *bat
     return cs_buf_addf(out, err, "]}]}]}");
 }
 
-/* --- the thread ---------------------------------------------------------------------------------
- */
+/* --- the exporter thread ---------------------------------------------------------------------- */
 
-/* The head of the answer, for the log: what does not fit is dropped. */
+/* Keeps the start of the response for the service log, and discards the rest. */
 static size_t keep_head(char *data, size_t size, size_t n, void *ctx)
 {
     struct cs_buf *head = ctx;
@@ -153,7 +150,7 @@ static size_t keep_head(char *data, size_t size, size_t n, void *ctx)
     return size * n;
 }
 
-/* What a collector takes it answers with 200; anything else is said once. */
+/* Returns true if the collector responded with 2xx. Logs only the first of consecutive failures. */
 static bool post(struct cs_otlp *o, const struct cs_buf *body)
 {
     char problem[CURL_ERROR_SIZE] = "";
@@ -166,27 +163,27 @@ static bool post(struct cs_otlp *o, const struct cs_buf *body)
     const CURLcode c = curl_easy_perform(o->curl);
     curl_easy_getinfo(o->curl, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_setopt(o->curl, CURLOPT_ERRORBUFFER, NULL);
-    const bool taken = c == CURLE_OK && status >= 200 && status < 300;
-    if (!taken && !o->away)
+    const bool accepted = c == CURLE_OK && status >= 200 && status < 300;
+    if (!accepted && !o->failing)
         cs_log_warn("trace.away", CS_KS("url", o->url), CS_KI("status", status),
                     CS_KS("msg", c == CURLE_OK ? cs_buf_cstr(&head) : problem));
-    if (taken && o->away)
+    if (accepted && o->failing)
         cs_log_info("trace.back", CS_KS("url", o->url));
-    o->away = !taken;
-    return taken;
+    o->failing = !accepted;
+    return accepted;
 }
 
-static void send_batch(struct cs_otlp *o, const struct ended *batch, size_t n)
+static void send_batch(struct cs_otlp *o, const struct queued_span *batch, size_t n)
 {
     CS_AUTO_BUF body = CS_BUF_INIT(MAX_BODY);
-    const bool taken = write_request(o, batch, n, &body, NULL) == CS_OK && post(o, &body);
-    cs_metric_add(&cs_otlp_metrics[taken ? OTLP_SENT : OTLP_DROPPED], CS_NO_LABEL, (int64_t)n);
+    const bool accepted = write_request(o, batch, n, &body, NULL) == CS_OK && post(o, &body);
+    cs_metric_add(&cs_otlp_metrics[accepted ? OTLP_SENT : OTLP_DROPPED], CS_NO_LABEL, (int64_t)n);
 }
 
 static void *run(void *arg)
 {
     struct cs_otlp *o = arg;
-    static struct ended batch[BATCH]; /* of the one exporter's thread */
+    static struct queued_span batch[BATCH]; /* static is safe: there is only one exporter thread */
     for (;;) {
         size_t n = 0;
         pthread_mutex_lock(&o->lock);
@@ -196,7 +193,7 @@ static void *run(void *arg)
             batch[n++] = o->queue[o->first];
             o->first = (o->first + 1) % QUEUE;
         }
-        const bool last = o->stop && (n == 0 || o->away);
+        const bool last = o->stop && (n == 0 || o->failing);
         pthread_mutex_unlock(&o->lock);
         if (n > 0)
             send_batch(o, batch, n);
@@ -260,7 +257,7 @@ enum cs_rc cs_otlp_start(const struct cs_otlp_options *options, struct cs_otlp *
         return rc;
     }
     o->running = true;
-    cs_trace_to(take, o);
+    cs_trace_to(enqueue_span, o);
     *out = o;
     return CS_OK;
 }

@@ -1,18 +1,18 @@
-/* What each return value of a token means for a job: try again, ask the operator, or give up.
+/* Maps each PKCS #11 return value to what a job should do: retry, wait for an operator, or fail.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include <p11-kit/p11-kit.h>
 
-/* AGAIN: a new session, a moment or a plug may cure it. OPERATOR: it waits until somebody does
- * something to the token. FINAL: the same call will always fail. */
+/* AGAIN: a new session, a short wait or reinserting the token may fix it. OPERATOR: an operator
+ * must act on the token first. FINAL: the same call will always fail. */
 enum meaning { AGAIN, OPERATOR, FINAL };
 
 struct code {
     CK_RV rv;
     const char *name;
     enum meaning meaning;
-    const char *advice; /* NULL: the name says it */
+    const char *advice; /* NULL if the name is clear enough */
 };
 
 #define CODE(rv, meaning, advice)                                                                  \
@@ -70,7 +70,7 @@ static const struct code codes[] = {
     CODE(CKR_OBJECT_HANDLE_INVALID, AGAIN, NULL),
     CODE(CKR_OPERATION_ACTIVE, AGAIN, NULL),
     CODE(CKR_OPERATION_NOT_INITIALIZED, AGAIN, NULL),
-    CODE(CKR_PIN_INCORRECT, OPERATOR, NULL), /* these five: pkcs11_fail */
+    CODE(CKR_PIN_INCORRECT, OPERATOR, NULL), /* pkcs11_fail handles these five PIN errors */
     CODE(CKR_PIN_INVALID, OPERATOR, NULL),
     CODE(CKR_PIN_LEN_RANGE, OPERATOR, NULL),
     CODE(CKR_PIN_EXPIRED, OPERATOR, set_pin),
@@ -95,7 +95,7 @@ static const struct code codes[] = {
     CODE(CKR_UNWRAPPING_KEY_TYPE_INCONSISTENT, FINAL, NULL),
     CODE(CKR_USER_ALREADY_LOGGED_IN, AGAIN, NULL),
     CODE(CKR_USER_NOT_LOGGED_IN, AGAIN, NULL),
-    /* SoftHSM2 says so for a moment, too, while others log in */
+    /* SoftHSM2 also returns this briefly while other processes log in. */
     CODE(CKR_USER_PIN_NOT_INITIALIZED, AGAIN, "if it stays so, set the token's user PIN"),
     CODE(CKR_USER_TYPE_INVALID, FINAL, NULL),
     CODE(CKR_USER_ANOTHER_ALREADY_LOGGED_IN, AGAIN,
@@ -142,16 +142,16 @@ enum cs_rc pkcs11_say(CK_RV rv, const char *what, struct cs_err *err)
     static const struct {
         enum cs_rc rc;
         const char *code;
-    } said[] = {[AGAIN] = {CS_RETRY, "keys.token"},
-                [OPERATOR] = {CS_DENIED, "keys.operator"},
-                [FINAL] = {CS_UNSUPPORTED, "keys.unsupported"}};
+    } outcomes[] = {[AGAIN] = {CS_RETRY, "keys.token"},
+                    [OPERATOR] = {CS_DENIED, "keys.operator"},
+                    [FINAL] = {CS_UNSUPPORTED, "keys.unsupported"}};
     const struct code *c = find(rv);
     const enum meaning m = c == NULL ? AGAIN : c->meaning;
-    if (c == NULL) /* a vendor's own */
-        return cs_err_code(err, said[m].rc, said[m].code,
+    if (c == NULL) /* a vendor-defined value */
+        return cs_err_code(err, outcomes[m].rc, outcomes[m].code,
                            "the token answered %s with its maker's own error 0x%lx: %s", what, rv,
                            vendor);
-    return cs_err_code(err, said[m].rc, said[m].code, "%s (%s at %s)%s%s", p11_kit_strerror(rv),
-                       c->name, what, c->advice == NULL ? "" : ": ",
+    return cs_err_code(err, outcomes[m].rc, outcomes[m].code, "%s (%s at %s)%s%s",
+                       p11_kit_strerror(rv), c->name, what, c->advice == NULL ? "" : ": ",
                        c->advice == NULL ? "" : c->advice);
 }

@@ -1,4 +1,5 @@
-/* Ed25519 keys of people in a token, and the URIs that name them.
+/* Generates and uses people's Ed25519 keys in an HSM token, and parses the PKCS #11 URIs that name
+ * them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -13,8 +14,8 @@ enum { POINT_ROOM = 64 };
 static CK_BBOOL yes = CK_TRUE;
 static CK_BBOOL no = CK_FALSE;
 
-/* CKA_EC_PARAMS: PKCS #11 v3.0 says the curve's name as a PrintableString; SoftHSM2 takes the
- * object id of RFC 8410. */
+/* Two encodings of CKA_EC_PARAMS. PKCS #11 v3.0 specifies the curve's name as a PrintableString,
+ * but SoftHSM2 expects the object identifier of RFC 8410. */
 static uint8_t by_oid[] = {0x06, 0x03, 0x2b, 0x65, 0x70};
 static uint8_t by_name[] = {0x13, 0x0c, 'e', 'd', 'w', 'a', 'r', 'd', 's', '2', '5', '5', '1', '9'};
 
@@ -24,7 +25,7 @@ static enum cs_rc unsupported(const char *label, struct cs_err *err)
                        "the key '%s' in the token is no Ed25519 key that can be used", label);
 }
 
-/* CKA_EC_POINT is an OCTET STRING around the 32 bytes; some tokens leave the string out. */
+/* CKA_EC_POINT is a DER OCTET STRING around the 32 key bytes. Some tokens return the bare bytes. */
 static enum cs_rc read_public(struct cs_pkcs11 *t, CK_OBJECT_HANDLE priv, const char *label,
                               uint8_t out[CS_PKCS11_ED25519_PUBLIC], struct cs_err *err)
 {
@@ -81,23 +82,23 @@ enum cs_rc cs_pkcs11_ed25519_generate(struct cs_pkcs11 *t, const char *label,
                                       uint8_t public_key[CS_PKCS11_ED25519_PUBLIC],
                                       struct cs_err *err)
 {
-    CK_OBJECT_HANDLE there = 0;
+    CK_OBJECT_HANDLE existing = 0;
     CS_TRY(pkcs11_session(t, err));
-    const enum cs_rc found = pkcs11_private_key(t, label, &there, err);
+    const enum cs_rc found = pkcs11_private_key(t, label, &existing, err);
     if (found == CS_OK)
         return cs_err_code(err, CS_EXISTS, "keys.exists", "a key labelled '%s' exists", label);
     if (found != CS_NOT_FOUND)
         return found;
-    CK_RV rv = generate(t, label, by_oid, sizeof(by_oid), &there);
+    CK_RV rv = generate(t, label, by_oid, sizeof(by_oid), &existing);
     if (rv != CKR_OK && rv != CKR_MECHANISM_INVALID)
-        rv = generate(t, label, by_name, sizeof(by_name), &there);
+        rv = generate(t, label, by_name, sizeof(by_name), &existing);
     if (rv == CKR_MECHANISM_INVALID)
         return cs_err_code(err, CS_UNSUPPORTED, "keys.unsupported",
                            "the token '%s' makes no Ed25519 keys (CKM_EC_EDWARDS_KEY_PAIR_GEN)",
                            t->token_label);
     if (rv != CKR_OK)
         return pkcs11_fail(t, rv, "C_GenerateKeyPair", err);
-    return read_public(t, there, label, public_key, err);
+    return read_public(t, existing, label, public_key, err);
 }
 
 enum cs_rc cs_pkcs11_ed25519_sign(struct cs_pkcs11 *t, const char *label, struct cs_bytes message,
@@ -119,7 +120,8 @@ enum cs_rc cs_pkcs11_ed25519_sign(struct cs_pkcs11 *t, const char *label, struct
     return n == CS_PKCS11_ED25519_SIGNATURE ? CS_OK : unsupported(label, err);
 }
 
-static enum cs_rc keep(char out[CS_PKCS11_TEXT], const void *text, size_t n, struct cs_err *err)
+static enum cs_rc copy_text(char out[CS_PKCS11_TEXT], const void *text, size_t n,
+                            struct cs_err *err)
 {
     return cs_strf(out, CS_PKCS11_TEXT, err, "%.*s", (int)n, n == 0 ? "" : (const char *)text);
 }
@@ -133,12 +135,12 @@ static enum cs_rc read_uri(P11KitUri *uri, struct cs_pkcs11_uri *out, struct cs_
     size_t n = sizeof(info->label);
     while (n > 0 && (info->label[n - 1] == ' ' || info->label[n - 1] == '\0'))
         n--;
-    CS_TRY(keep(out->token, info->label, n, err));
+    CS_TRY(copy_text(out->token, info->label, n, err));
     if (label != NULL)
-        CS_TRY(keep(out->object, label->pValue, label->ulValueLen, err));
+        CS_TRY(copy_text(out->object, label->pValue, label->ulValueLen, err));
     if (module != NULL)
-        CS_TRY(keep(out->module, module, strlen(module), err));
-    if (pin != NULL) /* "file:/path" and "/path" mean the same */
+        CS_TRY(copy_text(out->module, module, strlen(module), err));
+    if (pin != NULL) /* "file:/path" and "/path" are equivalent */
         CS_TRY(cs_strf(out->pin_file, CS_PKCS11_TEXT, err, "%s",
                        cs_str_starts(pin, "file:") ? pin + 5 : pin));
     if (out->token[0] == '\0' || out->object[0] == '\0')

@@ -1,4 +1,4 @@
-/* Keys that were made elsewhere, put into the token.
+/* Imports externally generated RSA and EC keys into an HSM token.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -11,26 +11,26 @@ enum { PARTS = 8, PART = 512, POINT = 100 };
 static CK_BBOOL yes = CK_TRUE;
 static CK_BBOOL no = CK_FALSE;
 
-/* The numbers of a key; all of them are wiped at the end. */
-struct numbers {
+/* Storage for a key's components. It is wiped after the import. */
+struct key_components {
     uint8_t bytes[PARTS][PART];
     uint8_t group[16];
-    uint8_t point[POINT]; /* a DER octet string */
+    uint8_t point[POINT]; /* a DER OCTET STRING */
 };
 
-static bool put(EVP_PKEY *key, const char *name, CK_ATTRIBUTE_TYPE type, uint8_t room[PART],
-                CK_ATTRIBUTE *out)
+static bool set_bignum(EVP_PKEY *key, const char *name, CK_ATTRIBUTE_TYPE type,
+                       uint8_t buffer[PART], CK_ATTRIBUTE *out)
 {
     BIGNUM *n = NULL;
     const bool ok = EVP_PKEY_get_bn_param(key, name, &n) == 1 && BN_num_bytes(n) <= PART;
     if (ok)
-        *out = (CK_ATTRIBUTE){type, room, (CK_ULONG)BN_bn2bin(n, room)};
+        *out = (CK_ATTRIBUTE){type, buffer, (CK_ULONG)BN_bn2bin(n, buffer)};
     BN_clear_free(n);
     return ok;
 }
 
-static enum cs_rc put_rsa(EVP_PKEY *key, struct numbers *n, CK_ATTRIBUTE priv[PARTS],
-                          size_t *n_priv, struct cs_err *err)
+static enum cs_rc set_rsa_attributes(EVP_PKEY *key, struct key_components *n,
+                                     CK_ATTRIBUTE priv[PARTS], size_t *n_priv, struct cs_err *err)
 {
     static const struct {
         const char *name;
@@ -44,31 +44,31 @@ static enum cs_rc put_rsa(EVP_PKEY *key, struct numbers *n, CK_ATTRIBUTE priv[PA
                       {OSSL_PKEY_PARAM_RSA_EXPONENT2, CKA_EXPONENT_2},
                       {OSSL_PKEY_PARAM_RSA_COEFFICIENT1, CKA_COEFFICIENT}};
     for (size_t i = 0; i < PARTS; i++) {
-        if (!put(key, parts[i].name, parts[i].type, n->bytes[i], &priv[i]))
+        if (!set_bignum(key, parts[i].name, parts[i].type, n->bytes[i], &priv[i]))
             return cs_err_code(err, CS_UNSUPPORTED, "keys.type", "this RSA key lacks its primes");
     }
     *n_priv = PARTS;
     return CS_OK;
 }
 
-/* 'pub': the curve and the point; 'priv': the curve and the secret number. */
-static enum cs_rc put_ec(EVP_PKEY *key, struct numbers *n, CK_ATTRIBUTE pub[2],
-                         CK_ATTRIBUTE priv[2], struct cs_err *err)
+/* Fills 'pub' with the curve and the point, and 'priv' with the curve and the private scalar. */
+static enum cs_rc set_ec_attributes(EVP_PKEY *key, struct key_components *n, CK_ATTRIBUTE pub[2],
+                                    CK_ATTRIBUTE priv[2], struct cs_err *err)
 {
     static const uint8_t p256[] = {0x06, 0x08, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x03, 0x01, 0x07};
     static const uint8_t p384[] = {0x06, 0x05, 0x2b, 0x81, 0x04, 0x00, 0x22};
     char name[32] = "";
     size_t point = 0;
     const bool known = EVP_PKEY_get_group_name(key, name, sizeof(name), NULL) == 1;
-    const bool small = known && strcmp(name, "prime256v1") == 0;
-    if (!small && (!known || strcmp(name, "secp384r1") != 0))
+    const bool is_p256 = known && strcmp(name, "prime256v1") == 0;
+    if (!is_p256 && (!known || strcmp(name, "secp384r1") != 0))
         return cs_err_code(err, CS_UNSUPPORTED, "keys.type",
                            "a key on the curve '%s': P-256 and P-384 sign here", name);
-    const size_t size = small ? sizeof(p256) : sizeof(p384);
-    memcpy(n->group, small ? p256 : p384, size);
+    const size_t size = is_p256 ? sizeof(p256) : sizeof(p384);
+    memcpy(n->group, is_p256 ? p256 : p384, size);
     if (EVP_PKEY_get_octet_string_param(key, OSSL_PKEY_PARAM_ENCODED_PUBLIC_KEY, n->point + 2,
                                         POINT - 2, &point) != 1 ||
-        !put(key, OSSL_PKEY_PARAM_PRIV_KEY, CKA_VALUE, n->bytes[0], &priv[1]))
+        !set_bignum(key, OSSL_PKEY_PARAM_PRIV_KEY, CKA_VALUE, n->bytes[0], &priv[1]))
         return cs_err_code(err, CS_UNSUPPORTED, "keys.type", "this EC key is not whole");
     n->point[0] = 0x04;
     n->point[1] = (uint8_t)point;
@@ -85,8 +85,8 @@ static enum cs_rc create(struct cs_pkcs11 *t, CK_ATTRIBUTE *of, size_t n, CK_OBJ
     return rv == CKR_OK ? CS_OK : pkcs11_fail(t, rv, "C_CreateObject", err);
 }
 
-static enum cs_rc import(struct cs_pkcs11 *t, const char *label, EVP_PKEY *key, struct numbers *n,
-                         struct cs_err *err)
+static enum cs_rc import(struct cs_pkcs11 *t, const char *label, EVP_PKEY *key,
+                         struct key_components *n, struct cs_err *err)
 {
     CK_OBJECT_CLASS private_class = CKO_PRIVATE_KEY;
     CK_OBJECT_CLASS public_class = CKO_PUBLIC_KEY;
@@ -107,30 +107,30 @@ static enum cs_rc import(struct cs_pkcs11 *t, const char *label, EVP_PKEY *key, 
                                priv[3],
                                priv[4],
                                {CKA_VERIFY, &yes, sizeof(yes)}};
-    CK_OBJECT_HANDLE made[2] = {0, 0};
+    CK_OBJECT_HANDLE created[2] = {0, 0};
     size_t n_priv = 2;
     if (!rsa && EVP_PKEY_is_a(key, "EC") != 1)
         return cs_err_code(err, CS_UNSUPPORTED, "keys.type", "neither an RSA nor an EC key");
     if (rsa) {
-        CS_TRY(put_rsa(key, n, priv + 9, &n_priv, err));
+        CS_TRY(set_rsa_attributes(key, n, priv + 9, &n_priv, err));
         memcpy(pub + 6, priv + 9, 2 * sizeof(pub[0])); /* modulus and exponent */
     } else {
-        CS_TRY(put_ec(key, n, pub + 6, priv + 9, err));
+        CS_TRY(set_ec_attributes(key, n, pub + 6, priv + 9, err));
     }
-    CS_TRY(create(t, pub, sizeof(pub) / sizeof(pub[0]), &made[0], err));
-    const enum cs_rc rc = create(t, priv, 9 + n_priv, &made[1], err);
+    CS_TRY(create(t, pub, sizeof(pub) / sizeof(pub[0]), &created[0], err));
+    const enum cs_rc rc = create(t, priv, 9 + n_priv, &created[1], err);
     if (rc != CS_OK && t->open)
-        t->fn->C_DestroyObject(t->session, made[0]);
+        t->fn->C_DestroyObject(t->session, created[0]);
     return rc;
 }
 
 enum cs_rc cs_pkcs11_import(struct cs_pkcs11 *t, const char *label, EVP_PKEY *key,
                             struct cs_err *err)
 {
-    CK_OBJECT_HANDLE there = 0;
-    struct numbers n;
+    CK_OBJECT_HANDLE existing = 0;
+    struct key_components n;
     CS_TRY(pkcs11_session(t, err));
-    const enum cs_rc found = pkcs11_private_key(t, label, &there, err);
+    const enum cs_rc found = pkcs11_private_key(t, label, &existing, err);
     if (found == CS_OK)
         return pkcs11_taken(label, err);
     if (found != CS_NOT_FOUND)

@@ -1,5 +1,6 @@
-/* Finds what belongs together in a token: the halves of a key pair by CKA_ID, as PKCS #11 pairs
- * them; labels are for people. SPDX-License-Identifier: Apache-2.0 */
+/* Finds keys and their related objects in an HSM token. The halves of a key pair are matched by
+ * CKA_ID, as PKCS #11 specifies. Labels are only names for people.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include <string.h>
@@ -13,7 +14,8 @@ static struct cs_bytes id_of(struct cs_pkcs11 *t, CK_OBJECT_HANDLE object, uint8
     return cs_bytes(id, rv == CKR_OK && a.ulValueLen <= MAX_ID ? a.ulValueLen : 0);
 }
 
-/* The first object of that class with all that is not empty. */
+/* Finds the first object of class 'cls' that matches 'id' and 'label'. An empty 'id' or a NULL
+ * 'label' matches anything. */
 static enum cs_rc find(struct cs_pkcs11 *t, CK_OBJECT_CLASS cls, struct cs_bytes id,
                        const char *label, CK_OBJECT_HANDLE *out, struct cs_err *err)
 {
@@ -44,16 +46,16 @@ enum cs_rc pkcs11_private_key(struct cs_pkcs11 *t, const char *label, CK_OBJECT_
     static const CK_OBJECT_CLASS named[] = {CKO_PUBLIC_KEY, CKO_CERTIFICATE};
     const struct cs_bytes any = cs_bytes(NULL, 0);
     struct cs_err why = {0};
-    uint8_t room[MAX_ID];
+    uint8_t id_buffer[MAX_ID];
     CK_OBJECT_HANDLE other = 0;
     enum cs_rc rc = find(t, CKO_PRIVATE_KEY, any, label, out, err);
     for (size_t i = 0; rc == CS_NOT_FOUND && i < 2; i++) {
-        const enum cs_rc there = find(t, named[i], any, label, &other, &why);
-        if (there != CS_OK && there != CS_NOT_FOUND) {
+        const enum cs_rc found = find(t, named[i], any, label, &other, &why);
+        if (found != CS_OK && found != CS_NOT_FOUND) {
             *err = why;
-            return there;
+            return found;
         }
-        const struct cs_bytes id = there == CS_OK ? id_of(t, other, room) : any;
+        const struct cs_bytes id = found == CS_OK ? id_of(t, other, id_buffer) : any;
         if (id.len > 0)
             rc = find(t, CKO_PRIVATE_KEY, id, NULL, out, &why);
     }
@@ -63,10 +65,10 @@ enum cs_rc pkcs11_private_key(struct cs_pkcs11 *t, const char *label, CK_OBJECT_
 enum cs_rc pkcs11_public_object(struct cs_pkcs11 *t, CK_OBJECT_HANDLE priv, const char *label,
                                 CK_OBJECT_HANDLE *out, struct cs_err *err)
 {
-    uint8_t room[MAX_ID];
-    const struct cs_bytes id = id_of(t, priv, room);
+    uint8_t id_buffer[MAX_ID];
+    const struct cs_bytes id = id_of(t, priv, id_buffer);
     enum cs_rc rc = CS_NOT_FOUND;
-    if (id.len > 0) /* with the label first: not every token's ids are different */
+    if (id.len > 0) /* try with the label first: some tokens do not keep IDs unique */
         rc = find(t, CKO_PUBLIC_KEY, id, label, out, err);
     if (rc == CS_NOT_FOUND && id.len > 0)
         rc = find(t, CKO_PUBLIC_KEY, id, NULL, out, err);
@@ -75,16 +77,17 @@ enum cs_rc pkcs11_public_object(struct cs_pkcs11 *t, CK_OBJECT_HANDLE priv, cons
     return rc;
 }
 
-/* A smart card often has no public key object, but the certificate. */
-static enum cs_rc without_object(struct cs_pkcs11 *t, struct token_key *k, const char *label,
-                                 struct cs_err *err)
+/* Smart cards often have no public key object. Reads the public key from the private key's
+ * CKA_PUBLIC_KEY_INFO or from the certificate instead. */
+static enum cs_rc public_key_fallback(struct cs_pkcs11 *t, struct token_key *k, const char *label,
+                                      struct cs_err *err)
 {
     uint8_t value[MAX_CERTIFICATE];
-    uint8_t room[MAX_ID];
+    uint8_t id_buffer[MAX_ID];
     CK_OBJECT_HANDLE certificate = 0;
     CK_ATTRIBUTE info = {CKA_PUBLIC_KEY_INFO, value, sizeof(value)};
     CK_ATTRIBUTE der = {CKA_VALUE, value, sizeof(value)};
-    const struct cs_bytes id = id_of(t, k->handle, room);
+    const struct cs_bytes id = id_of(t, k->handle, id_buffer);
     if (t->fn->C_GetAttributeValue(t->session, k->handle, &info, 1) == CKR_OK &&
         info.ulValueLen > 0 && info.ulValueLen <= sizeof(value))
         return pkcs11_public_info(cs_bytes(value, info.ulValueLen), k, err);
@@ -107,7 +110,7 @@ enum cs_rc pkcs11_public_half(struct cs_pkcs11 *t, struct token_key *k, const ch
     CK_OBJECT_HANDLE object = 0;
     const enum cs_rc rc = pkcs11_public_object(t, k->handle, label, &object, err);
     if (rc == CS_NOT_FOUND)
-        return without_object(t, k, label, err);
+        return public_key_fallback(t, k, label, err);
     return rc == CS_OK ? pkcs11_public_key(t, object, k, err) : rc;
 }
 
@@ -121,11 +124,12 @@ bool pkcs11_asks_each_time(struct cs_pkcs11 *t, CK_OBJECT_HANDLE key)
 
 bool pkcs11_has_id(struct cs_pkcs11 *t, CK_OBJECT_HANDLE object, const char *id)
 {
-    uint8_t room[MAX_ID];
-    return cs_bytes_eq(id_of(t, object, room), cs_bytes_str(id));
+    uint8_t id_buffer[MAX_ID];
+    return cs_bytes_eq(id_of(t, object, id_buffer), cs_bytes_str(id));
 }
 
-/* All of them first: nothing else may be looked for meanwhile. 'id' NULL: any. */
+/* Collects the handles of all private keys with 'id', or of all private keys if 'id' is NULL.
+ * They are collected first because a session can run only one search at a time. */
 static enum cs_rc private_keys(struct cs_pkcs11 *t, const char *id, struct cs_buf *out,
                                struct cs_err *err)
 {
@@ -155,7 +159,7 @@ enum cs_rc pkcs11_count(struct cs_pkcs11 *t, const char *id, size_t *out, struct
     return CS_OK;
 }
 
-static void show_key(struct cs_pkcs11 *t, CK_OBJECT_HANDLE handle, cs_key_seen *each, void *ctx)
+static void report_key(struct cs_pkcs11 *t, CK_OBJECT_HANDLE handle, cs_key_seen *each, void *ctx)
 {
     struct token_key k = {.handle = handle};
     char label[MAX_LABEL + 1] = "";
@@ -176,9 +180,9 @@ enum cs_rc pkcs11_list(void *self, cs_key_seen *each, void *ctx, struct cs_err *
     for (size_t at = 0; at < handles.len; at += sizeof(CK_OBJECT_HANDLE)) {
         CK_OBJECT_HANDLE handle = 0;
         memcpy(&handle, handles.ptr + at, sizeof(handle));
-        if (!t->open) /* the token went meanwhile */
+        if (!t->open) /* the session was lost while reading the previous key */
             return cs_err_code(err, CS_RETRY, "keys.token", "the token's session was lost");
-        show_key(t, handle, each, ctx);
+        report_key(t, handle, each, ctx);
     }
     return CS_OK;
 }

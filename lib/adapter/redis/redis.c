@@ -1,5 +1,6 @@
-/* hiredis, by one thread at a time; see redis.h. A timeout leaves an answer under way, so every
- * failure ends the connection. SPDX-License-Identifier: Apache-2.0 */
+/* Implements the cache with hiredis, one thread at a time; see redis.h. After a timeout, a late
+ * reply could be mistaken for the next command's, so every failure closes the connection.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include "base/clock.h"
@@ -33,7 +34,7 @@ struct cs_redis {
     redisContext *c;
     int64_t pause_ms;
     int64_t next_try_ms; /* monotonic */
-    bool away;
+    bool failing;
 };
 
 static const char count_script[] =
@@ -47,12 +48,12 @@ static void disconnect(struct cs_redis *r)
     r->c = NULL;
 }
 
-/* Said once, not with every call. */
-static enum cs_rc gone(struct cs_redis *r, const char *why, struct cs_err *err)
+/* Closes the connection and extends the back-off. Logs only the first of consecutive failures. */
+static enum cs_rc connection_failed(struct cs_redis *r, const char *why, struct cs_err *err)
 {
-    if (!r->away)
+    if (!r->failing)
         cs_log_warn("cache.away", CS_KS("reason", why));
-    r->away = true;
+    r->failing = true;
     cs_err_code(err, CS_RETRY, "cache.away", "Redis: %.300s%s", why,
                 r->socket[0] != '\0'
                     ? " (behind a TLS tunnel: its log says why; one that just closes "
@@ -72,13 +73,14 @@ static struct timeval timeout_of(const struct cs_redis *r)
                             .tv_usec = (r->o.timeout_ms % 1000) * 1000};
 }
 
-static enum cs_rc say(struct cs_redis *r, const char *what, const char *word, struct cs_err *err)
+static enum cs_rc setup_command(struct cs_redis *r, const char *what, const char *argument,
+                                struct cs_err *err)
 {
-    redisReply *reply = redisCommand(r->c, "%s %s", what, word);
+    redisReply *reply = redisCommand(r->c, "%s %s", what, argument);
     const bool ok = reply != NULL && reply->type != REDIS_REPLY_ERROR;
     enum cs_rc rc = CS_OK;
     if (!ok)
-        rc = gone(r, reply != NULL ? reply->str : r->c->errstr, err);
+        rc = connection_failed(r, reply != NULL ? reply->str : r->c->errstr, err);
     if (reply != NULL)
         freeReplyObject(reply);
     return rc;
@@ -94,35 +96,35 @@ static enum cs_rc connect_redis(struct cs_redis *r, struct cs_err *err)
     r->c = r->socket[0] != '\0' ? redisConnectUnixWithTimeout(r->socket, timeout_of(r))
                                 : redisConnectWithTimeout(r->host, r->o.port, timeout_of(r));
     if (r->c == NULL || r->c->err != 0 || redisSetTimeout(r->c, timeout_of(r)) != REDIS_OK)
-        return gone(r, r->c == NULL ? "no memory" : r->c->errstr, err);
+        return connection_failed(r, r->c == NULL ? "no memory" : r->c->errstr, err);
     if (r->password[0] != '\0')
-        CS_TRY(say(r, "AUTH", r->password, err));
+        CS_TRY(setup_command(r, "AUTH", r->password, err));
     if (r->o.database != 0) {
         CS_TRY(cs_strf(database, sizeof(database), err, "%d", r->o.database));
-        CS_TRY(say(r, "SELECT", database, err));
+        CS_TRY(setup_command(r, "SELECT", database, err));
     }
     return CS_OK;
 }
 
-/* Unless it says CS_OK the reply is gone, and the connection. */
-static enum cs_rc judge(struct cs_redis *r, redisReply *reply, struct cs_err *err)
+/* Checks a reply. On failure, frees the reply and closes the connection. */
+static enum cs_rc check_reply(struct cs_redis *r, redisReply *reply, struct cs_err *err)
 {
     if (reply == NULL)
-        return gone(r, r->c->errstr, err);
+        return connection_failed(r, r->c->errstr, err);
     if (reply->type == REDIS_REPLY_ERROR) {
-        const enum cs_rc rc = gone(r, reply->str, err);
+        const enum cs_rc rc = connection_failed(r, reply->str, err);
         freeReplyObject(reply);
         return rc;
     }
-    if (r->away)
+    if (r->failing)
         cs_log_info("cache.back", CS_KS("prefix", r->prefix));
-    r->away = false;
+    r->failing = false;
     r->pause_ms = 0;
     return CS_OK;
 }
 
-static enum cs_rc ask(struct cs_redis *r, const struct cs_bytes *args, size_t n, redisReply **out,
-                      struct cs_err *err)
+static enum cs_rc send_command(struct cs_redis *r, const struct cs_bytes *args, size_t n,
+                               redisReply **out, struct cs_err *err)
 {
     const char *argv[REDIS_ARGUMENTS];
     size_t len[REDIS_ARGUMENTS];
@@ -132,17 +134,17 @@ static enum cs_rc ask(struct cs_redis *r, const struct cs_bytes *args, size_t n,
         len[i] = args[i].len;
     }
     redisReply *reply = redisCommandArgv(r->c, (int)n, argv, len);
-    CS_TRY(judge(r, reply, err));
+    CS_TRY(check_reply(r, reply, err));
     *out = reply;
     return CS_OK;
 }
 
-/* Sends one command of whole arguments; the reply is the caller's. */
+/* Runs one command and records its latency. The caller holds the lock and frees the reply. */
 static enum cs_rc command(struct cs_redis *r, const struct cs_bytes *args, size_t n,
                           redisReply **out, struct cs_err *err)
 {
     const int64_t began = cs_monotonic_us();
-    const enum cs_rc rc = ask(r, args, n, out, err);
+    const enum cs_rc rc = send_command(r, args, n, out, err);
     cs_metric_since(&cs_redis_metrics[0], CS_LABEL(rc == CS_OK ? "ok" : "away"), began);
     return rc;
 }
@@ -160,7 +162,7 @@ static enum cs_rc get_locked(struct cs_redis *r, const char *key, struct cs_buf 
     return rc;
 }
 
-/* CS_EXISTS: 'absent' was asked for, and it is not. */
+/* Returns CS_EXISTS if 'absent' is true and the key already exists. */
 static enum cs_rc set_locked(struct cs_redis *r, const char *key, struct cs_bytes value,
                              int64_t ttl_ms, bool absent, struct cs_err *err)
 {
@@ -236,13 +238,13 @@ static enum cs_rc redis_claim(void *self, const char *key, struct cs_bytes value
     if (rc == CS_EXISTS)
         rc = get_locked(r, full, taken, err);
     else if (rc == CS_OK)
-        rc = CS_NOT_FOUND; /* nobody was there */
+        rc = CS_NOT_FOUND; /* the key was free */
     pthread_mutex_unlock(&r->lock);
-    /* It was there, and ended before it was read: nobody holds it now. */
+    /* A key that existed but expired before it could be read is also reported as free. */
     return rc == CS_OK ? CS_EXISTS : rc == CS_NOT_FOUND ? CS_OK : rc;
 }
 
-/* All commands are written before the first answer is read. */
+/* Pipelines the claims: sends all commands before it reads the first reply. */
 static enum cs_rc claim_all_locked(struct cs_redis *r, struct cs_cache_claim *claims, size_t n,
                                    int64_t ttl_ms, struct cs_err *err)
 {
@@ -253,12 +255,12 @@ static enum cs_rc claim_all_locked(struct cs_redis *r, struct cs_cache_claim *cl
         if (redis_key(r, "", claims[i].key, full, err) != CS_OK ||
             redisAppendCommand(r->c, "SET %s %b PX %lld NX", full, v.ptr, v.len,
                                (long long)ttl_ms) != REDIS_OK)
-            return gone(r, "no memory", err);
+            return connection_failed(r, "no memory", err);
     }
     for (size_t i = 0; i < n; i++) {
         void *reply = NULL;
         redisGetReply(r->c, &reply);
-        CS_TRY(judge(r, reply, err));
+        CS_TRY(check_reply(r, reply, err));
         claims[i].taken = ((const redisReply *)reply)->type == REDIS_REPLY_NIL;
         freeReplyObject(reply);
     }

@@ -1,5 +1,6 @@
-/* Redis behind port/cache.h and port/sessions.h: one connection, short timeouts, and a pause after
- * each failure.
+/* Implements port/cache.h and port/sessions.h with Redis. All threads share one connection with
+ * short timeouts. After a failure, calls fail immediately for a growing back-off period, so that an
+ * unavailable Redis costs little time.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/metric.h"
@@ -7,24 +8,33 @@
 #include "port/sessions.h"
 
 struct cs_redis_options {
-    const char *socket; /* a path; or host and port */
+    const char *socket; /* path of a Unix socket; if empty, host and port are used */
     const char *host;
     int port;
-    const char *password; /* NULL or "": none */
+    const char *password; /* NULL or "": no authentication */
     int database;
-    int timeout_ms;     /* of a connection and of each command */
-    const char *prefix; /* of every key; copied */
+    int timeout_ms;     /* for connecting, and for each command */
+    const char *prefix; /* prepended to every key */
 };
 
 struct cs_redis;
 
-/* For a daemon's metrics. */
+/* The command latency metric, for the daemon's metrics table. */
 extern struct cs_metric cs_redis_metrics[];
 
-/* Connects with the first call, and again after failures. All text is copied. NULL without memory.
- * The process ignores SIGPIPE (lib/service does that). */
+/* Creates a client and copies all strings of 'o'. The client connects on first use, and
+ * reconnects after failures. Returns NULL if out of memory. The process must ignore SIGPIPE,
+ * which lib/service arranges. */
 struct cs_redis *cs_redis_new(const struct cs_redis_options *o);
+
+/* Closes the connection and frees 'r', which may be NULL. */
 void cs_redis_free(struct cs_redis *r);
+
+/* Frees *r and sets it to NULL, for CS_AUTO. */
 void cs_redis_freep(struct cs_redis **r);
+
+/* Returns the cache interface, which is valid as long as 'r' is. */
 const struct cs_cache *cs_redis_port(struct cs_redis *r);
+
+/* Returns the session store interface, which is valid as long as 'r' is. */
 const struct cs_sessions *cs_redis_sessions(struct cs_redis *r);

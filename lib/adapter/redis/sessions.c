@@ -1,10 +1,11 @@
-/* Redis behind port/sessions.h: a value with a time of its own, and a set of each owner's.
+/* Implements port/sessions.h with Redis. Each session is a key with its own expiry, and each owner
+ * has a set of session IDs.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include "base/str.h"
 
-/* The owner's set lives as long as the longest that it names. */
+/* The owner's set expires no earlier than its longest-lived session. */
 static const char put_script[] =
     "if ARGV[4] == '0' and redis.call('EXISTS', KEYS[1]) == 0 then return 0 end "
     "redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) redis.call('SADD', KEYS[2], ARGV[3]) "
@@ -18,22 +19,22 @@ static const char list_script[] =
 static const char end_script[] =
     "redis.call('SREM', KEYS[2], ARGV[1]) return redis.call('DEL', KEYS[1])";
 
-static enum cs_rc put(void *self, const struct cs_session_entry *e, bool anew, struct cs_err *err)
+static enum cs_rc put(void *self, const struct cs_session_entry *e, bool create, struct cs_err *err)
 {
     char key[REDIS_KEY];
-    char of[REDIS_KEY];
+    char owner_key[REDIS_KEY];
     char ttl[24];
     redisReply *reply = NULL;
     if (e->value.len > CS_SESSION_VALUE || e->ttl_ms <= 0)
         return cs_err_set(err, CS_INVALID, "a session of %zu bytes for %lld ms", e->value.len,
                           (long long)e->ttl_ms);
     CS_TRY(redis_key(self, "session:", e->id, key, err));
-    CS_TRY(redis_key(self, "sessions-of:", e->owner, of, err));
+    CS_TRY(redis_key(self, "sessions-of:", e->owner, owner_key, err));
     CS_TRY(cs_strf(ttl, sizeof(ttl), err, "%lld", (long long)e->ttl_ms));
     const struct cs_bytes args[] = {
         cs_bytes_str("EVAL"), cs_bytes_str(put_script), cs_bytes_str("2"),
-        cs_bytes_str(key),    cs_bytes_str(of),         e->value,
-        cs_bytes_str(ttl),    cs_bytes_str(e->id),      cs_bytes_str(anew ? "1" : "0")};
+        cs_bytes_str(key),    cs_bytes_str(owner_key),  e->value,
+        cs_bytes_str(ttl),    cs_bytes_str(e->id),      cs_bytes_str(create ? "1" : "0")};
     CS_TRY(redis_command(self, args, sizeof(args) / sizeof(args[0]), &reply, err));
     const bool done = reply->integer == 1;
     freeReplyObject(reply);
@@ -57,13 +58,13 @@ static enum cs_rc get(void *self, const char *id, struct cs_buf *out, struct cs_
 static enum cs_rc end(void *self, const char *owner, const char *id, struct cs_err *err)
 {
     char key[REDIS_KEY];
-    char of[REDIS_KEY];
+    char owner_key[REDIS_KEY];
     redisReply *reply = NULL;
     CS_TRY(redis_key(self, "session:", id, key, err));
-    CS_TRY(redis_key(self, "sessions-of:", owner, of, err));
-    const struct cs_bytes args[] = {cs_bytes_str("EVAL"), cs_bytes_str(end_script),
-                                    cs_bytes_str("2"),    cs_bytes_str(key),
-                                    cs_bytes_str(of),     cs_bytes_str(id)};
+    CS_TRY(redis_key(self, "sessions-of:", owner, owner_key, err));
+    const struct cs_bytes args[] = {cs_bytes_str("EVAL"),    cs_bytes_str(end_script),
+                                    cs_bytes_str("2"),       cs_bytes_str(key),
+                                    cs_bytes_str(owner_key), cs_bytes_str(id)};
     CS_TRY(redis_command(self, args, sizeof(args) / sizeof(args[0]), &reply, err));
     freeReplyObject(reply);
     return CS_OK;
@@ -90,16 +91,16 @@ static enum cs_rc copy_all(const redisReply *reply, struct cs_arena *a, struct c
 static enum cs_rc list(void *self, const char *owner, struct cs_arena *a, struct cs_bytes **out,
                        size_t *n, struct cs_err *err)
 {
-    char of[REDIS_KEY];
-    char before[REDIS_KEY];
-    char most[24];
+    char owner_key[REDIS_KEY];
+    char key_prefix[REDIS_KEY];
+    char limit[24];
     redisReply *reply = NULL;
-    CS_TRY(redis_key(self, "sessions-of:", owner, of, err));
-    CS_TRY(redis_key(self, "session:", "", before, err));
-    CS_TRY(cs_strf(most, sizeof(most), err, "%d", CS_SESSIONS_MOST));
-    const struct cs_bytes args[] = {cs_bytes_str("EVAL"), cs_bytes_str(list_script),
-                                    cs_bytes_str("1"),    cs_bytes_str(of),
-                                    cs_bytes_str(before), cs_bytes_str(most)};
+    CS_TRY(redis_key(self, "sessions-of:", owner, owner_key, err));
+    CS_TRY(redis_key(self, "session:", "", key_prefix, err));
+    CS_TRY(cs_strf(limit, sizeof(limit), err, "%d", CS_SESSIONS_MOST));
+    const struct cs_bytes args[] = {cs_bytes_str("EVAL"),     cs_bytes_str(list_script),
+                                    cs_bytes_str("1"),        cs_bytes_str(owner_key),
+                                    cs_bytes_str(key_prefix), cs_bytes_str(limit)};
     CS_TRY(redis_command(self, args, sizeof(args) / sizeof(args[0]), &reply, err));
     const enum cs_rc rc = copy_all(reply, a, out, n, err);
     freeReplyObject(reply);

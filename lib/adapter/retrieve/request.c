@@ -1,4 +1,4 @@
-/* Reads addresses and headers; see request.h.
+/* Parses and validates the URL and the headers of a download; see request.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "request.h"
 
@@ -8,15 +8,15 @@
 #include <ctype.h>
 #include <string.h>
 
-enum { NAME_MOST = 128, VALUE_MOST = 8192, URL_MOST = 16384 };
+enum { MAX_NAME = 128, MAX_VALUE = 8192, MAX_URL = 16384 };
 
 static void text_freep(char **text)
 {
     curl_free(*text);
 }
 
-/* People write blanks and letters of any script into paths; browsers mend that, too. What is
- * escaped already stays: signed addresses depend on it. */
+/* Percent-encodes spaces and non-ASCII bytes after the host, as browsers do, because users type
+ * them. Existing escapes stay unchanged, because signed URLs depend on their exact form. */
 static enum cs_rc escape(const char *url, struct cs_buf *out)
 {
     const char *host = strstr(url, "://");
@@ -35,13 +35,13 @@ enum cs_rc cs_target_read(const char *url, bool allow_plain, struct cs_target *o
     CS_CLEANUP(text_freep) char *scheme = NULL;
     CS_CLEANUP(text_freep) char *host = NULL;
     CS_CLEANUP(text_freep) char *port = NULL;
-    CS_AUTO_BUF escaped = CS_BUF_INIT(URL_MOST + 1);
+    CS_AUTO_BUF escaped = CS_BUF_INIT(MAX_URL + 1);
     *out = (struct cs_target){.url = curl_url()};
     if (out->url == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (escape(url, &escaped) != CS_OK)
         return cs_err_code(err, CS_INVALID, "retrieval.url",
-                           "the address is longer than %d bytes: use a shorter one", URL_MOST);
+                           "the address is longer than %d bytes: use a shorter one", MAX_URL);
     const CURLUcode read =
         curl_url_set(out->url, CURLUPART_URL, cs_buf_cstr(&escaped), CURLU_NON_SUPPORT_SCHEME);
     if (read != CURLUE_OK || curl_url_get(out->url, CURLUPART_SCHEME, &scheme, 0) != CURLUE_OK)
@@ -70,23 +70,23 @@ void cs_target_done(struct cs_target *t)
     t->url = NULL;
 }
 
-/* RFC 9110, 5.6.2. */
+/* Checks the token syntax of RFC 9110, section 5.6.2. */
 static bool is_token(const char *name)
 {
     size_t n = 0;
     while (isalnum((unsigned char)name[n]) ||
            (name[n] != '\0' && strchr("!#$%&'*+-.^_`|~", name[n]) != NULL))
         n++;
-    return n > 0 && n <= NAME_MOST && name[n] == '\0';
+    return n > 0 && n <= MAX_NAME && name[n] == '\0';
 }
 
-/* These say who is asked, or where a message ends. */
-static bool is_ours(const char *name)
+/* Callers may not set these headers, because they select the server or control message framing. */
+static bool is_reserved(const char *name)
 {
-    static const char *const ours[] = {"Host",    "Content-Length", "Transfer-Encoding",
-                                       "Upgrade", "Connection",     "Expect"};
-    for (size_t i = 0; i < sizeof(ours) / sizeof(ours[0]); i++) {
-        if (cs_str_eq_nocase(name, ours[i]))
+    static const char *const reserved[] = {"Host",    "Content-Length", "Transfer-Encoding",
+                                           "Upgrade", "Connection",     "Expect"};
+    for (size_t i = 0; i < sizeof(reserved) / sizeof(reserved[0]); i++) {
+        if (cs_str_eq_nocase(name, reserved[i]))
             return true;
     }
     return false;
@@ -99,15 +99,15 @@ static bool has_control(const char *value)
     return *value != '\0';
 }
 
-/* A name that is none is not repeated: it may be a whole header with its secret. */
+/* An invalid name is not quoted in the error, because it may be a whole header with its secret. */
 static enum cs_rc check_header(const struct cs_retrieve_header *h, struct cs_err *err)
 {
     if (!is_token(h->name))
         return cs_err_code(err, CS_INVALID, "retrieval.header",
                            "the name of a header is empty, longer than %d bytes, or has a blank, "
                            "a colon or the like: write it like Authorization",
-                           NAME_MOST);
-    if (is_ours(h->name))
+                           MAX_NAME);
+    if (is_reserved(h->name))
         return cs_err_code(err, CS_INVALID, "retrieval.header",
                            "the header %s cannot be chosen: leave it out", h->name);
     if (has_control(h->value))
@@ -121,14 +121,14 @@ static enum cs_rc check_header(const struct cs_retrieve_header *h, struct cs_err
 static enum cs_rc add_line(const struct cs_retrieve_header *h, struct curl_slist **lines,
                            struct cs_err *err)
 {
-    char line[NAME_MOST + VALUE_MOST + sizeof(": ")];
+    char line[MAX_NAME + MAX_VALUE + sizeof(": ")];
     if (CS_GUARD("retrieval-header"))
         CS_TRY(check_header(h, err));
-    if (strlen(h->value) > VALUE_MOST)
+    if (strlen(h->value) > MAX_VALUE)
         return cs_err_code(err, CS_INVALID, "retrieval.header",
                            "the value of the header %s is longer than %d bytes: shorten it",
-                           h->name, VALUE_MOST);
-    if (h->value[strspn(h->value, " \t")] == '\0') /* libcurl's way to send an empty one */
+                           h->name, MAX_VALUE);
+    if (h->value[strspn(h->value, " \t")] == '\0') /* libcurl's syntax for an empty header */
         CS_TRY(cs_strf(line, sizeof(line), err, "%s;", h->name));
     else
         CS_TRY(cs_strf(line, sizeof(line), err, "%s: %s", h->name, h->value));

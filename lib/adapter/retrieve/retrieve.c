@@ -1,4 +1,4 @@
-/* GET by libcurl, one hop after the other; see retrieve.h.
+/* Downloads with libcurl and follows each redirect itself; see retrieve.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "retrieve.h"
 
@@ -14,7 +14,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-enum { CONNECT_MS = 15000, SILENT_S = 60, PIECE = 256 * 1024, OTHER_BODY_MOST = 65536 };
+enum { CONNECT_MS = 15000, SILENT_S = 60, PIECE = 256 * 1024, MAX_ERROR_BODY = 65536 };
 
 struct cs_retriever {
     struct cs_reach reach;
@@ -73,8 +73,8 @@ enum cs_rc cs_retrieve_check(const struct cs_retriever *r, const struct cs_retri
     return cs_header_lines(what, &lines, err);
 }
 
-/* One retrieval, over all its hops. */
-struct journey {
+/* The state of one download across all its redirects. */
+struct download {
     struct cs_retriever *r;
     uint64_t max_bytes;
     int64_t timeout_ms;
@@ -83,20 +83,20 @@ struct journey {
     void *ctx;
     struct cs_retrieved *out;
     struct cs_target target;
-    struct curl_slist *headers; /* NULL once the origin was left */
+    struct curl_slist *headers; /* NULL after a redirect to another origin */
 };
 
 struct hop {
-    struct journey *j;
+    struct download *j;
     CURL *curl;
-    const char *refused; /* why an address was */
-    bool tried;          /* another one was not */
-    size_t other;        /* bytes of a body that is not the file */
-    struct cs_err ours;  /* why we ended it */
+    const char *refused; /* why the filter refused an address, or NULL */
+    bool tried;          /* the filter allowed at least one address */
+    size_t other;        /* bytes received of a non-2xx body */
+    struct cs_err error; /* why the write callback aborted the transfer */
     char detail[CURL_ERROR_SIZE];
 };
 
-static void journey_done(struct journey *j)
+static void download_done(struct download *j)
 {
     cs_target_done(&j->target);
     cs_header_lines_freep(&j->headers);
@@ -107,8 +107,8 @@ static void hop_done(struct hop *h)
     curl_easy_cleanup(h->curl);
 }
 
-/* The address is judged where it is connected to: a name that means another one a moment later
- * changes nothing. */
+/* Checks the IP address at the moment of connecting, so that DNS rebinding cannot bypass the
+ * filter. */
 static curl_socket_t open_socket(void *ctx, curlsocktype purpose, struct curl_sockaddr *a)
 {
     struct hop *h = ctx;
@@ -122,9 +122,9 @@ static curl_socket_t open_socket(void *ctx, curlsocktype purpose, struct curl_so
     return socket(a->family, a->socktype | SOCK_CLOEXEC, a->protocol);
 }
 
-/* Asked at least once a second. */
-static int goes_on(void *ctx, curl_off_t total, curl_off_t now, curl_off_t up_total,
-                   curl_off_t up_now)
+/* Aborts the transfer after cs_retriever_stop. libcurl calls this at least once a second. */
+static int abort_if_stopped(void *ctx, curl_off_t total, curl_off_t now, curl_off_t up_total,
+                            curl_off_t up_now)
 {
     const struct hop *h = ctx;
     (void)total;
@@ -151,13 +151,13 @@ static bool keep_text(struct hop *h, struct cs_bytes piece)
         text[h->other + kept] = '\0';
     }
     h->other += piece.len;
-    return h->other <= OTHER_BODY_MOST;
+    return h->other <= MAX_ERROR_BODY;
 }
 
-/* What announces more than there is room for is not waited for. */
-static enum cs_rc hand_on(struct hop *h, struct cs_bytes piece, struct cs_err *err)
+/* Fails at once if Content-Length exceeds the limit, instead of waiting for the data. */
+static enum cs_rc write_to_sink(struct hop *h, struct cs_bytes piece, struct cs_err *err)
 {
-    struct journey *j = h->j;
+    struct download *j = h->j;
     curl_off_t announced = -1;
     curl_easy_getinfo(h->curl, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &announced);
     if (CS_GUARD("retrieval-size") && (j->out->size + piece.len > j->max_bytes ||
@@ -176,30 +176,30 @@ static size_t receive(char *p, size_t size, size_t n, void *ctx)
     const struct cs_bytes piece = cs_bytes(p, size * n);
     if (status_of(h) / 100 != 2)
         return keep_text(h, piece) ? piece.len : 0;
-    h->ours.rc = hand_on(h, piece, &h->ours);
-    return h->ours.rc == CS_OK ? piece.len : 0;
+    h->error.rc = write_to_sink(h, piece, &h->error);
+    return h->error.rc == CS_OK ? piece.len : 0;
 }
 
-static void settings(struct hop *h)
+static void set_options(struct hop *h)
 {
-    const struct journey *j = h->j;
+    const struct download *j = h->j;
     const int64_t left_ms = j->until_ms - cs_monotonic_ms();
     CURL *c = h->curl;
     curl_easy_setopt(c, CURLOPT_CURLU, j->target.url);
     curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, j->target.plain ? "http" : "https");
-    curl_easy_setopt(c, CURLOPT_FOLLOWLOCATION, 0L); /* libcurl would take the headers along */
-    curl_easy_setopt(c, CURLOPT_PROXY, "");          /* nor one of the environment */
+    curl_easy_setopt(c, CURLOPT_FOLLOWLOCATION, 0L); /* libcurl would forward the headers */
+    curl_easy_setopt(c, CURLOPT_PROXY, ""); /* also ignore proxies set in the environment */
     curl_easy_setopt(c, CURLOPT_OPENSOCKETFUNCTION, open_socket);
     curl_easy_setopt(c, CURLOPT_OPENSOCKETDATA, h);
     curl_easy_setopt(c, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(c, CURLOPT_QUICK_EXIT, 1L); /* a name server that hangs is not waited for */
+    curl_easy_setopt(c, CURLOPT_QUICK_EXIT, 1L); /* do not wait for a hanging DNS lookup */
     curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)(left_ms > 0 ? left_ms : 1));
     curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
     curl_easy_setopt(c, CURLOPT_LOW_SPEED_LIMIT, 1L);
     curl_easy_setopt(c, CURLOPT_LOW_SPEED_TIME, (long)SILENT_S);
     curl_easy_setopt(c, CURLOPT_NOPROGRESS, 0L);
-    curl_easy_setopt(c, CURLOPT_XFERINFOFUNCTION, goes_on);
+    curl_easy_setopt(c, CURLOPT_XFERINFOFUNCTION, abort_if_stopped);
     curl_easy_setopt(c, CURLOPT_XFERINFODATA, h);
     curl_easy_setopt(c, CURLOPT_ERRORBUFFER, h->detail);
     curl_easy_setopt(c, CURLOPT_USERAGENT, "Countersign");
@@ -217,7 +217,7 @@ static enum cs_rc stopped(struct cs_err *err)
 
 static enum cs_rc timed_out(const struct hop *h, struct cs_err *err)
 {
-    const struct journey *j = h->j;
+    const struct download *j = h->j;
     if (cs_monotonic_ms() + 1 < j->until_ms)
         return cs_err_code(err, CS_RETRY, "retrieval.timeout",
                            "%s took no connection for %d s, or sent nothing for %d s",
@@ -227,8 +227,8 @@ static enum cs_rc timed_out(const struct hop *h, struct cs_err *err)
                        (unsigned long long)j->out->size, (double)j->timeout_ms / 1000);
 }
 
-/* Why no whole answer came. */
-static enum cs_rc broken(const struct hop *h, CURLcode code, struct cs_err *err)
+/* Explains why no complete response arrived. */
+static enum cs_rc transfer_error(const struct hop *h, CURLcode code, struct cs_err *err)
 {
     const char *host = h->j->target.host;
     if (code == CURLE_ABORTED_BY_CALLBACK)
@@ -251,25 +251,25 @@ static enum cs_rc broken(const struct hop *h, CURLcode code, struct cs_err *err)
                        curl_easy_strerror(code));
 }
 
-/* A server that said no need not finish its sentence. */
-static enum cs_rc judge(const struct hop *h, CURLcode code, struct cs_err *err)
+/* An error status decides the result even if its body was cut short. */
+static enum cs_rc check_result(const struct hop *h, CURLcode code, struct cs_err *err)
 {
     const unsigned status = h->j->out->status;
-    if (h->ours.rc != CS_OK) {
+    if (h->error.rc != CS_OK) {
         if (err != NULL)
-            *err = h->ours;
-        return h->ours.rc;
+            *err = h->error;
+        return h->error.rc;
     }
     if (status >= 300)
         return cs_err_code(err,
                            status >= 500 || status == 408 || status == 429 ? CS_RETRY : CS_INVALID,
                            "retrieval.status", "%s answered %u", h->j->target.host, status);
     if (code == CURLE_OK && status == 0)
-        return broken(h, CURLE_WEIRD_SERVER_REPLY, err);
-    return code == CURLE_OK ? CS_OK : broken(h, code, err);
+        return transfer_error(h, CURLE_WEIRD_SERVER_REPLY, err);
+    return code == CURLE_OK ? CS_OK : transfer_error(h, code, err);
 }
 
-static enum cs_rc follow(struct journey *j, const char *location, struct cs_err *err)
+static enum cs_rc follow_redirect(struct download *j, const char *location, struct cs_err *err)
 {
     const struct cs_target *from = &j->target;
     CS_CLEANUP(cs_target_done) struct cs_target to = {.url = NULL};
@@ -293,8 +293,8 @@ static void keep_disposition(const struct hop *h)
         cs_str_cut(h->j->out->disposition, sizeof(h->j->out->disposition), found->value);
 }
 
-/* *moved: it is to be asked for where j->target says now. */
-static enum cs_rc ask(struct journey *j, bool *moved, struct cs_err *err)
+/* Sends one request. After a redirect, sets *moved and points j->target to the new URL. */
+static enum cs_rc send_request(struct download *j, bool *moved, struct cs_err *err)
 {
     CS_CLEANUP(hop_done) struct hop h = {.j = j, .curl = curl_easy_init()};
     char *location = NULL;
@@ -305,7 +305,7 @@ static enum cs_rc ask(struct journey *j, bool *moved, struct cs_err *err)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (atomic_load(&j->r->stopped))
         return stopped(err);
-    settings(&h);
+    set_options(&h);
     const CURLcode code = curl_easy_perform(h.curl);
     curl_easy_getinfo(h.curl, CURLINFO_RETRY_AFTER, &seconds);
     curl_easy_getinfo(h.curl, CURLINFO_REDIRECT_URL, &location);
@@ -313,7 +313,7 @@ static enum cs_rc ask(struct journey *j, bool *moved, struct cs_err *err)
     keep_disposition(&h);
     j->out->retry_after_ms = seconds > 0 && seconds < INT32_MAX ? (int64_t)seconds * 1000 : 0;
     *moved = j->out->status / 100 == 3 && location != NULL;
-    return *moved ? follow(j, location, err) : judge(&h, code, err);
+    return *moved ? follow_redirect(j, location, err) : check_result(&h, code, err);
 }
 
 enum cs_rc cs_retrieve(struct cs_retriever *r, const struct cs_retrieval *what,
@@ -322,20 +322,20 @@ enum cs_rc cs_retrieve(struct cs_retriever *r, const struct cs_retrieval *what,
 {
     const int64_t timeout_ms =
         what->timeout_ms > 0 && what->timeout_ms < r->timeout_ms ? what->timeout_ms : r->timeout_ms;
-    CS_CLEANUP(journey_done)
-    struct journey j = {.r = r,
-                        .max_bytes = what->max_bytes,
-                        .timeout_ms = timeout_ms,
-                        .until_ms = cs_monotonic_ms() + timeout_ms,
-                        .sink = sink,
-                        .ctx = ctx,
-                        .out = out};
+    CS_CLEANUP(download_done)
+    struct download j = {.r = r,
+                         .max_bytes = what->max_bytes,
+                         .timeout_ms = timeout_ms,
+                         .until_ms = cs_monotonic_ms() + timeout_ms,
+                         .sink = sink,
+                         .ctx = ctx,
+                         .out = out};
     *out = (struct cs_retrieved){.status = 0};
     CS_TRY(cs_target_read(what->url, r->reach.allow_plain, &j.target, err));
     CS_TRY(cs_header_lines(what, &j.headers, err));
     for (int redirects = 0; redirects <= CS_RETRIEVE_REDIRECTS; redirects++) {
         bool moved = false;
-        CS_TRY(ask(&j, &moved, err));
+        CS_TRY(send_request(&j, &moved, err));
         if (!moved)
             return CS_OK;
     }

@@ -1,5 +1,6 @@
-/* GET of an address that somebody else chose, within limits and only where webhooks could go
- * (adapter/webhook/reach.h). RFC 9110. SPDX-License-Identifier: Apache-2.0 */
+/* Downloads a user-supplied URL with HTTP GET (RFC 9110), within size and time limits. It connects
+ * only to addresses that pass the same filter as webhooks (adapter/webhook/reach.h).
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 #include "base/tls.h"
@@ -11,21 +12,25 @@
 struct cs_retriever;
 
 struct cs_retriever_options {
-    const char *networks; /* that may be reached although they are not public */
-    bool allow_plain;     /* development: http, and then to this machine alone */
-    struct cs_tls tls;    /* ca_file: authorities beside the system's */
-    int64_t timeout_ms;   /* for all of one retrieval, its redirects included */
+    const char *networks; /* non-public networks that may be reached */
+    bool allow_plain;     /* for development: allow http, but only to this machine */
+    struct cs_tls tls;    /* ca_file holds CAs in addition to the system's */
+    int64_t timeout_ms;   /* for one whole download, including redirects */
 };
 
-/* CS_INVALID for networks or files that cannot be read; it names them "retrieval.*". */
+/* Creates a retriever from a copy of 'o'. Returns CS_INVALID if the networks or the TLS files
+ * cannot be read; the message names the "retrieval.*" option. */
 enum cs_rc cs_retriever_open(const struct cs_retriever_options *o, struct cs_retriever **out,
                              struct cs_err *err) CS_MUST_CHECK;
-/* Any thread: what is under way ends within a moment, and nothing begins any more. */
+/* Makes running downloads fail shortly, and later ones fail at once. Thread-safe. */
 void cs_retriever_stop(struct cs_retriever *r);
-/* Nothing may be under way. */
+/* Frees 'r', which may be NULL. No download may be running. */
 void cs_retriever_close(struct cs_retriever *r);
+
+/* Closes *r and sets it to NULL, for CS_AUTO. */
 void cs_retriever_freep(struct cs_retriever **r);
 
+/* The limits on redirects and request headers, and the buffer sizes in struct cs_retrieved. */
 enum {
     CS_RETRIEVE_REDIRECTS = 5,
     CS_RETRIEVE_HEADERS = 32,
@@ -33,51 +38,62 @@ enum {
     CS_RETRIEVE_HOST = 272
 };
 
+/* One request header. */
 struct cs_retrieve_header {
     const char *name;
     const char *value;
 };
 
-/* Takes the next piece. What it fails with, the retrieval does. */
+/* Receives the next piece of the body. If it returns an error, the download fails with that
+ * error. */
 typedef enum cs_rc cs_retrieve_sink(void *ctx, struct cs_bytes piece, struct cs_err *err);
-/* The sink for small answers: 'ctx' is a struct cs_buf. */
+/* A sink for small responses that appends to 'ctx', which is a struct cs_buf. */
 enum cs_rc cs_retrieve_to_buf(void *ctx, struct cs_bytes piece, struct cs_err *err) CS_MUST_CHECK;
 
-/* What to get. Borrowed for the call. */
+/* Describes one download. Everything in it is borrowed for the duration of the call. */
 struct cs_retrieval {
     const char *url;
-    /* They go to the origin (scheme, host, port) of 'url' alone, and not again once a redirect has
-     * left it. */
+    /* These headers are sent only to the origin (scheme, host and port) of 'url'. Once a
+     * redirect has left that origin, they are never sent again. */
     const struct cs_retrieve_header *headers;
     size_t n_headers;
     uint64_t max_bytes;
-    int64_t timeout_ms; /* where it is less than the retriever's; 0: that one */
+    int64_t timeout_ms; /* used if shorter than the retriever's; 0: use the retriever's */
 };
 
-/* What came last; filled whatever is returned. */
+/* Describes the last response. It is filled even if the download fails. */
 struct cs_retrieved {
-    unsigned status;             /* 0: none came */
-    uint64_t size;               /* bytes that the sink took */
-    int64_t retry_after_ms;      /* as the server wishes; 0: it said nothing */
-    char host[CS_RETRIEVE_HOST]; /* "name:port" of who was asked */
-    char text[CS_RETRIEVE_TEXT]; /* the beginning of an answer that is not 2xx: foreign bytes */
-    char disposition[2 * CS_RETRIEVE_TEXT]; /* the beginning of its Content-Disposition, or "" */
+    unsigned status;                        /* HTTP status; 0: no response */
+    uint64_t size;                          /* bytes that the sink accepted */
+    int64_t retry_after_ms;                 /* from Retry-After; 0: not sent */
+    char host[CS_RETRIEVE_HOST];            /* "name:port" of the last request */
+    char text[CS_RETRIEVE_TEXT];            /* start of a non-2xx body; untrusted bytes */
+    char disposition[2 * CS_RETRIEVE_TEXT]; /* start of Content-Disposition, or "" */
 };
 
-/* Whether address and headers are such as cs_retrieve takes, without looking up or asking
- * anybody: CS_INVALID "retrieval.url" or "retrieval.header". */
+/* Checks the URL and headers of 'what' as cs_retrieve would, without any DNS lookup or
+ * connection. Returns CS_INVALID with "retrieval.url" or "retrieval.header". */
 enum cs_rc cs_retrieve_check(const struct cs_retriever *r, const struct cs_retrieval *what,
                              struct cs_err *err) CS_MUST_CHECK;
 
-/* Gives the body of a 2xx answer to the sink, and returns when it is whole. Any thread, several at
- * once. No proxy is asked; each address that is connected to is judged. Messages name the host and
- * nothing else of an address, no header's value and nothing of an answer: all may be secrets.
- *   CS_INVALID  retrieval.url, retrieval.header; retrieval.address (not public, not listed);
- *               retrieval.redirect (too many, or not to https); retrieval.host (no such name);
- *               tls.refused; retrieval.status (out->status is no 2xx, and none of those below)
- *   CS_LIMIT    retrieval.too_large
- *   CS_RETRY    retrieval.status (408, 429, 5xx), retrieval.unreachable, retrieval.timeout,
- *               retrieval.stopped */
+/* Downloads 'what', passes the body of a 2xx response to 'sink', and returns when the body is
+ * complete. Several threads may call this at once. No proxy is used, and every IP address is
+ * checked before connecting to it.
+ *
+ * Error messages name the host, but contain no other part of the URL, no header value and no
+ * response text, because all of these may be secrets. The errors are:
+ * CS_INVALID
+ *   retrieval.url, retrieval.header: see cs_retrieve_check
+ *   retrieval.address: the address is neither public nor in a listed network
+ *   retrieval.redirect: too many redirects, or a redirect that is not to https
+ *   retrieval.host: the host name does not resolve
+ *   retrieval.status: out->status is not 2xx and is not listed under CS_RETRY
+ *   tls.refused
+ * CS_LIMIT
+ *   retrieval.too_large
+ * CS_RETRY
+ *   retrieval.status: out->status is 408, 429 or 5xx
+ *   retrieval.unreachable, retrieval.timeout, retrieval.stopped */
 enum cs_rc cs_retrieve(struct cs_retriever *r, const struct cs_retrieval *what,
                        cs_retrieve_sink *sink, void *ctx, struct cs_retrieved *out,
                        struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* What a timestamp authority answered, and whether to believe it.
+/* Parses and validates the response of a timestamp authority (TSA); see internal.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -46,20 +46,22 @@ static enum cs_rc read_time(PKCS7 *token, int64_t *time_ms, struct cs_err *err)
     return CS_OK;
 }
 
-/* Granted, perhaps with changes that the checks judge; else in the authority's own words. */
+/* Accepts "granted" and "granted with modifications", because the token is verified afterward.
+ * For any other status, quotes the TSA's own text. */
 static enum cs_rc check_status(const TS_STATUS_INFO *status, struct cs_err *err)
 {
-    CS_AUTO_BUF words = CS_BUF_INIT(TSA_WORDS);
+    CS_AUTO_BUF text = CS_BUF_INIT(TSA_WORDS);
     const long n = ASN1_INTEGER_get(TS_STATUS_INFO_get0_status(status));
     if (n == TS_STATUS_GRANTED || n == TS_STATUS_GRANTED_WITH_MODS || !CS_GUARD("tsa-answer"))
         return CS_OK;
-    tsa_tell_status(status, &words);
-    return cs_err_code(err, CS_RETRY, "tsa.bad_answer", "it refused: %.*s", (int)words.len,
-                       (const char *)words.ptr);
+    tsa_tell_status(status, &text);
+    return cs_err_code(err, CS_RETRY, "tsa.bad_answer", "it refused: %.*s", (int)text.len,
+                       (const char *)text.ptr);
 }
 
-static enum cs_rc judge(const struct cs_tsa *t, TS_REQ *req, const TS_STATUS_INFO *status,
-                        struct cs_bytes token, int64_t *time_ms, struct cs_err *err)
+static enum cs_rc validate_response(const struct cs_tsa *t, TS_REQ *req,
+                                    const TS_STATUS_INFO *status, struct cs_bytes token,
+                                    int64_t *time_ms, struct cs_err *err)
 {
     CS_TRY(check_status(status, err));
     if (token.len == 0)
@@ -74,15 +76,15 @@ static enum cs_rc judge(const struct cs_tsa *t, TS_REQ *req, const TS_STATUS_INF
     return rc;
 }
 
-enum cs_rc tsa_take(const struct cs_tsa *t, TS_REQ *req, struct cs_bytes answer,
+enum cs_rc tsa_take(const struct cs_tsa *t, TS_REQ *req, struct cs_bytes response,
                     struct cs_buf *token, int64_t *time_ms, struct cs_err *err)
 {
     TS_STATUS_INFO *status = NULL;
     const size_t before = token->len;
-    if (cs_token_answer(answer, &status, token, NULL) != CS_OK)
+    if (cs_token_answer(response, &status, token, NULL) != CS_OK)
         return cs_err_code(err, CS_RETRY, "tsa.bad_answer", "the answer is not a TimeStampResp");
-    const enum cs_rc rc =
-        judge(t, req, status, cs_bytes(token->ptr + before, token->len - before), time_ms, err);
+    const enum cs_rc rc = validate_response(
+        t, req, status, cs_bytes(token->ptr + before, token->len - before), time_ms, err);
     if (rc != CS_OK)
         token->len = before;
     TS_STATUS_INFO_free(status);

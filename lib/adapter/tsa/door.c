@@ -1,5 +1,6 @@
-/* How much all threads together ask of an authority: so many questions at once, so many a second,
- * and none while it wants to be left alone. See internal.h.
+/* Limits the load that all threads together put on a TSA: concurrent requests, requests per second,
+ * and no requests during a back-off that the TSA asked for. Also pools the libcurl handles. See
+ * internal.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -7,8 +8,8 @@
 
 enum {
     SECOND_US = 1000000,
-    LOOK_AGAIN_MS = 60000,
-    LONGEST_REST_MS = 60000 /* whatever it says: it may be well again sooner */
+    RECHECK_MS = 60000,
+    MAX_BACKOFF_MS = 60000 /* cap on Retry-After: the TSA may recover sooner */
 };
 
 enum tsa_door_is tsa_door_enter(struct cs_tsa *t, size_t authority, int64_t *until_ms)
@@ -21,7 +22,7 @@ enum tsa_door_is tsa_door_enter(struct cs_tsa *t, size_t authority, int64_t *unt
         return TSA_DOOR_RESTS;
     }
     if (d->open >= t->parallel) {
-        *until_ms = now_ms + LOOK_AGAIN_MS;
+        *until_ms = now_ms + RECHECK_MS;
         return TSA_DOOR_FULL;
     }
     if (d->next_us > now_us) {
@@ -37,8 +38,7 @@ enum tsa_door_is tsa_door_enter(struct cs_tsa *t, size_t authority, int64_t *unt
 void tsa_door_leave(struct cs_tsa *t, size_t authority, int64_t rest_ms)
 {
     struct tsa_door *d = &t->doors[authority];
-    const int64_t until =
-        cs_monotonic_ms() + (rest_ms < LONGEST_REST_MS ? rest_ms : LONGEST_REST_MS);
+    const int64_t until = cs_monotonic_ms() + (rest_ms < MAX_BACKOFF_MS ? rest_ms : MAX_BACKOFF_MS);
     d->open--;
     if (rest_ms > 0 && until > d->rest_until_ms)
         d->rest_until_ms = until;

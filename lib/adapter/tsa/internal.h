@@ -1,4 +1,4 @@
-/* Shared by the files of this folder.
+/* Declares what the source files of the timestamp authority (TSA) client share.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/tsa/tsa.h"
@@ -10,74 +10,85 @@
 
 enum {
     TSA_AUTHORITIES = 8,
-    TSA_PARALLEL = 64, /* the most that tsa.parallel can be */
+    TSA_PARALLEL = 64, /* upper limit of the option tsa.parallel */
     TSA_ANSWER = 256 * 1024,
-    TSA_WORDS = 400 /* bytes of what an authority says */
+    TSA_WORDS = 400 /* bytes of error text kept from a TSA */
 };
 
-/* How busy we keep one authority. */
+/* The current load on one TSA. */
 struct tsa_door {
-    int open;              /* questions without an answer so far */
-    int64_t next_us;       /* the next one is not asked before */
-    int64_t rest_until_ms; /* it wants to be left alone until then */
+    int open;              /* requests in progress */
+    int64_t next_us;       /* earliest time for the next request (monotonic) */
+    int64_t rest_until_ms; /* end of the back-off that the TSA asked for (monotonic) */
 };
 
 struct cs_tsa {
-    char *urls; /* cut into words in place */
+    char *urls; /* the URL list, split in place; 'authority' points into it */
     const char *authority[TSA_AUTHORITIES];
     size_t n;
     int timeout_ms;
     struct cs_tls_copy tls;
-    ASN1_OBJECT *policy; /* NULL: any */
+    ASN1_OBJECT *policy; /* required TSA policy; NULL: any */
     X509_STORE *store;
     int parallel;
     int per_second;
-    pthread_mutex_t lock;   /* of what follows */
-    pthread_cond_t changed; /* a question got its answer */
+    pthread_mutex_t lock;   /* guards the members below */
+    pthread_cond_t changed; /* signaled when a request finishes */
     struct tsa_door doors[TSA_AUTHORITIES];
-    CURL *idle[TSA_PARALLEL]; /* with their open connections */
+    CURL *idle[TSA_PARALLEL]; /* unused handles, with their open connections */
     size_t n_idle;
 };
 
-/* One question at one authority, and what comes of it. */
+/* One request to one TSA, and its result. */
 struct tsa_question {
     const char *url;
-    struct cs_bytes data; /* what the token is about */
+    struct cs_bytes data; /* the data to timestamp */
     struct cs_buf *token;
     int64_t time_ms;
-    int64_t rest_ms; /* it is busy and wants to be left alone for so long; 0: it did not say so */
+    int64_t rest_ms; /* back-off that a busy TSA asked for; 0: none */
 };
 
-/* Asks and judges. CS_RETRY as tsa_post and tsa_take. */
+/* Requests a timestamp for q->data and validates the response. Appends the token to q->token and
+ * sets q->time_ms. Returns CS_RETRY as tsa_post and tsa_take do. */
 enum cs_rc tsa_ask(const struct cs_tsa *t, CURL *curl, struct tsa_question *q,
                    struct cs_err *err) CS_MUST_CHECK;
 
-/* Whether an authority may be asked now: by the limits of all threads, and by its own word. */
+/* Whether a request may be sent to a TSA now. FULL means that the limits shared by all threads
+ * are reached. BACKOFF means that the TSA asked for a pause. */
 enum tsa_door_is { TSA_DOOR_OPEN, TSA_DOOR_FULL, TSA_DOOR_RESTS };
-/* The lock is held. TSA_DOOR_OPEN: the caller asks at once and calls tsa_door_leave when it has the
- * answer. Otherwise *until_ms is when to look again, if nothing changes before. */
+/* Tries to reserve a request slot at TSA number 'authority'. The caller holds t->lock. After
+ * TSA_LIMIT_ACQUIRED, the caller sends its request at once and calls tsa_limit_release when it
+ * has finished. Otherwise *until_ms is the time to try again, unless t->changed is signaled
+ * earlier. */
 enum tsa_door_is tsa_door_enter(struct cs_tsa *t, size_t authority, int64_t *until_ms);
+
+/* Releases the slot and wakes waiting threads. A positive 'rest_ms' starts a back-off of at most
+ * 60 seconds. The caller holds t->lock. */
 void tsa_door_leave(struct cs_tsa *t, size_t authority, int64_t rest_ms);
 
-/* A handle whose connections may still be open, and back with it. NULL: no memory. Any thread. */
+/* Returns a pooled libcurl handle, which may have open connections, or a new one. Returns NULL
+ * if out of memory. Thread-safe. */
 CURL *tsa_line_take(struct cs_tsa *t);
+
+/* Returns 'curl', which may be NULL, to the pool, or frees it if the pool is full. Thread-safe. */
 void tsa_line_give(struct cs_tsa *t, CURL *curl);
 
-/* One question by HTTP, 'der'. A redirect within the same host is followed, another one is told
- * with its target. CS_RETRY: "tsa.unreachable", "tls.refused", or "tsa.bad_answer" when something
- * else than an answer came; the message quotes it. Sets q->rest_ms. */
+/* Posts the request 'der' to q->url, stores the response body in *answer and sets q->rest_ms.
+ * Follows redirects within the same host, and reports any other redirect with its target.
+ * Returns CS_RETRY with "tsa.unreachable", "tls.refused", or "tsa.bad_answer" if the body is not
+ * a timestamp response; the message then quotes the body. */
 enum cs_rc tsa_post(const struct cs_tsa *t, CURL *curl, struct tsa_question *q, struct cs_bytes der,
                     struct cs_buf *answer, struct cs_err *err) CS_MUST_CHECK;
 
-/* Appends a refusal in words: the authority's text, and what its failure bits mean. */
+/* Appends a readable description of a rejection to *out: the TSA's text, and the meaning of its
+ * failure bits. */
 void tsa_tell_status(const TS_STATUS_INFO *status, struct cs_buf *out);
-/* Appends the status line, the content type (may be NULL) and, if it is text, the page's first
- * words.
- */
+/* Appends a description of an HTTP response to *out: the status line, the content type (which
+ * may be NULL) and, if 'page' is text, its beginning. */
 void tsa_tell_page(const char *status_line, const char *type, struct cs_bytes page,
                    struct cs_buf *out);
 
-/* Judges an answer to this request and appends its token, byte for byte. CS_RETRY "tsa.bad_answer".
- */
+/* Validates 'answer' as the response to 'req', appends its token unchanged to *token, and sets
+ * *time_ms to the token's time. Returns CS_RETRY ("tsa.bad_answer") if it is invalid. */
 enum cs_rc tsa_take(const struct cs_tsa *t, TS_REQ *req, struct cs_bytes answer,
                     struct cs_buf *token, int64_t *time_ms, struct cs_err *err) CS_MUST_CHECK;

@@ -1,5 +1,5 @@
-/* Timestamps for many signatures: some threads ask, each keeps one signature until it has its
- * token, from whichever authority. See tsa.h.
+/* Timestamps many signatures in parallel; see tsa.h. Each thread works on one signature at a time,
+ * and tries the TSAs in order until one of them returns a token.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -9,78 +9,80 @@
 
 #include <string.h>
 
-/* What this call thinks of one authority. */
-struct opinion {
-    bool gone;             /* it is not asked again; 'why' says why */
-    int64_t busy_since_ms; /* without a token since then; 0: it is not busy */
+/* The state of one TSA during one call. */
+struct tsa_state {
+    bool failed;           /* this call no longer uses the TSA; 'why' has the reason */
+    int64_t busy_since_ms; /* busy and without a token since this time; 0: not busy */
     struct cs_err why;
 };
 
-/* One call; its cs_tsa's lock is held for all of it. */
+/* The state of one call. Its worker threads access it only while they hold t->lock. */
 struct run {
     struct cs_tsa *t;
     const struct cs_bytes *data;
     size_t n;
-    size_t next; /* all before it have a token or a thread */
+    size_t next; /* all earlier signatures have a token or a thread */
     struct cs_arena *arena;
     struct cs_tsa_stamp *out;
-    struct opinion of[TSA_AUTHORITIES];
+    struct tsa_state of[TSA_AUTHORITIES];
 };
 
-/* ---- whom to ask ---- */
+/* --- choosing a TSA --------------------------------------------------------------------------- */
 
-/* A busy authority is waited for as long as any other may take, from its last token on. */
-static void judge_rest(struct run *r, size_t authority, int64_t until_ms)
+/* Gives up on a busy TSA if its back-off ends more than the request timeout after it became
+ * busy. Each token that it returns resets that time. */
+static void check_backoff(struct run *r, size_t authority, int64_t until_ms)
 {
-    struct opinion *o = &r->of[authority];
+    struct tsa_state *o = &r->of[authority];
     const int64_t now_ms = cs_monotonic_ms();
     if (o->busy_since_ms == 0)
         o->busy_since_ms = now_ms;
-    o->gone = until_ms - o->busy_since_ms > r->t->timeout_ms;
-    if (o->gone && o->why.msg[0] == '\0')
+    o->failed = until_ms - o->busy_since_ms > r->t->timeout_ms;
+    if (o->failed && o->why.msg[0] == '\0')
         cs_err_code(&o->why, CS_RETRY, "tsa.unreachable", "it is busy: it is asked again in %lld s",
                     (long long)(until_ms - now_ms + 999) / 1000);
 }
 
-/* The first in the list that is neither gone nor busy: CS_OK, or CS_RETRY and when to look again,
- * or CS_NOT_FOUND. */
-static enum cs_rc choose(struct run *r, size_t *authority, int64_t *until_ms)
+/* Reserves a slot at the first TSA in the list that has not failed and is not backing off.
+ * Returns CS_OK, CS_RETRY with the time to try again, or CS_NOT_FOUND if all TSAs have failed. */
+static enum cs_rc choose_tsa(struct run *r, size_t *authority, int64_t *until_ms)
 {
     enum cs_rc rc = CS_NOT_FOUND;
     for (size_t i = 0; i < r->t->n; i++) {
         int64_t until = 0;
-        const enum tsa_door_is is =
-            r->of[i].gone ? TSA_DOOR_RESTS : tsa_door_enter(r->t, i, &until);
-        if (is == TSA_DOOR_RESTS && !r->of[i].gone)
-            judge_rest(r, i, until);
-        if (r->of[i].gone)
+        const enum tsa_door_is state =
+            r->of[i].failed ? TSA_DOOR_RESTS : tsa_door_enter(r->t, i, &until);
+        if (state == TSA_DOOR_RESTS && !r->of[i].failed)
+            check_backoff(r, i, until);
+        if (r->of[i].failed)
             continue;
         *authority = i;
-        if (is == TSA_DOOR_OPEN)
+        if (state == TSA_DOOR_OPEN)
             return CS_OK;
         *until_ms = rc == CS_NOT_FOUND || until < *until_ms ? until : *until_ms;
         rc = CS_RETRY;
-        if (is == TSA_DOOR_FULL)
+        if (state == TSA_DOOR_FULL)
             break;
     }
     return rc;
 }
 
-/* False: none is left. */
-static bool enter(struct run *r, size_t *authority)
+/* Waits for a slot at a TSA. Returns false if all TSAs have failed. */
+static bool acquire_slot(struct run *r, size_t *authority)
 {
     int64_t until_ms = 0;
-    enum cs_rc rc = choose(r, authority, &until_ms);
+    enum cs_rc rc = choose_tsa(r, authority, &until_ms);
     while (rc == CS_RETRY) {
         cs_cond_wait(&r->t->changed, &r->t->lock, until_ms);
-        rc = choose(r, authority, &until_ms);
+        rc = choose_tsa(r, authority, &until_ms);
     }
     return rc == CS_OK;
 }
 
-/* ---- asking ---- */
+/* --- sending requests ------------------------------------------------------------------------- */
 
-static enum cs_rc keep(struct run *r, size_t i, const struct tsa_question *q, struct cs_err *err)
+static enum cs_rc store_token(struct run *r, size_t i, const struct tsa_question *q,
+                              struct cs_err *err)
 {
     const void *copy = cs_arena_memdup(r->arena, q->token->ptr, q->token->len);
     if (copy == NULL)
@@ -90,11 +92,11 @@ static enum cs_rc keep(struct run *r, size_t i, const struct tsa_question *q, st
     return CS_OK;
 }
 
-/* True: signature i has its token. The lock is free while the authority thinks. */
-static bool ask(struct run *r, CURL *curl, size_t i, size_t authority)
+/* Returns true if signature 'i' got its token. Releases the lock during the request. */
+static bool request_token(struct run *r, CURL *curl, size_t i, size_t authority)
 {
     CS_AUTO_BUF token = CS_BUF_INIT(TSA_ANSWER);
-    struct opinion *o = &r->of[authority];
+    struct tsa_state *o = &r->of[authority];
     struct cs_err err = {0};
     struct tsa_question q = {
         .url = r->t->authority[authority], .data = r->data[i], .token = &token};
@@ -102,19 +104,19 @@ static bool ask(struct run *r, CURL *curl, size_t i, size_t authority)
     enum cs_rc rc = tsa_ask(r->t, curl, &q, &err);
     pthread_mutex_lock(&r->t->lock);
     if (rc == CS_OK)
-        rc = keep(r, i, &q, &err);
+        rc = store_token(r, i, &q, &err);
     if (rc == CS_OK) {
         o->busy_since_ms = 0;
     } else {
         o->why = err;
-        o->gone = o->gone || q.rest_ms == 0;
+        o->failed = o->failed || q.rest_ms == 0;
     }
     tsa_door_leave(r->t, authority, q.rest_ms);
     return rc == CS_OK;
 }
 
-/* The next signature without a token, which is this thread's from now on; r->n: there is none. */
-static size_t take(struct run *r)
+/* Claims the next signature without a token for this thread. Returns r->n if there is none. */
+static size_t claim_next(struct run *r)
 {
     while (r->next < r->n && r->out[r->next].token.len > 0)
         r->next++;
@@ -126,10 +128,10 @@ static void *work(void *arg)
     struct run *r = arg;
     CURL *curl = tsa_line_take(r->t);
     size_t authority = 0;
-    bool anybody = curl != NULL;
+    bool usable = curl != NULL;
     pthread_mutex_lock(&r->t->lock);
-    for (size_t i = take(r); i < r->n && anybody; i = take(r)) {
-        while ((anybody = enter(r, &authority)) && !ask(r, curl, i, authority))
+    for (size_t i = claim_next(r); i < r->n && usable; i = claim_next(r)) {
+        while ((usable = acquire_slot(r, &authority)) && !request_token(r, curl, i, authority))
             continue;
     }
     pthread_mutex_unlock(&r->t->lock);
@@ -145,8 +147,8 @@ static size_t missing(const struct run *r)
     return n;
 }
 
-/* The caller is one of the threads, and does it alone when there are no others. */
-static void ask_all(struct run *r)
+/* The calling thread is one of the workers, and works alone if no other thread can be started. */
+static void run_workers(struct run *r)
 {
     pthread_t helpers[TSA_PARALLEL];
     size_t n = 0;
@@ -160,40 +162,40 @@ static void ask_all(struct run *r)
         pthread_join(helpers[--n], NULL);
 }
 
-/* ---- the end ---- */
+/* --- reporting the result --------------------------------------------------------------------- */
 
-/* Each has its share of the message, so that the last one is named, too. */
-static void tell(const struct run *r, struct cs_buf *told, const char **code)
+/* Limits each TSA to an equal share of the message, so that the last one is named too. */
+static void describe_failures(const struct run *r, struct cs_buf *failures, const char **code)
 {
     for (size_t i = 0; i < r->t->n; i++) {
         const size_t share = (sizeof(r->of[0].why.msg) - 64) / r->t->n;
         const struct cs_err *why = &r->of[i].why;
-        const size_t begin = told->len;
+        const size_t begin = failures->len;
         if (why->msg[0] == '\0')
             continue;
         *code = why->code[0] == '\0' ? *code : why->code;
-        cs_ignore(cs_buf_addf(told, NULL, "%s%s: %s", begin == 0 ? "" : "; ", r->t->authority[i],
-                              why->msg),
+        cs_ignore(cs_buf_addf(failures, NULL, "%s%s: %s", begin == 0 ? "" : "; ",
+                              r->t->authority[i], why->msg),
                   "there is room for eight messages");
-        if (told->len - begin > share)
-            told->len =
-                begin + cs_utf8_fit((const char *)told->ptr + begin, told->len - begin, share);
+        if (failures->len - begin > share)
+            failures->len = begin + cs_utf8_fit((const char *)failures->ptr + begin,
+                                                failures->len - begin, share);
     }
 }
 
 enum cs_rc cs_tsa_stamp_all(struct cs_tsa *t, const struct cs_bytes *data, size_t n,
                             struct cs_arena *a, struct cs_tsa_stamp *out, struct cs_err *err)
 {
-    CS_AUTO_BUF told = CS_BUF_INIT(8192);
+    CS_AUTO_BUF failures = CS_BUF_INIT(8192);
     struct run r = {.t = t, .data = data, .n = n, .arena = a, .out = out};
     const char *code = "tsa.unreachable";
-    ask_all(&r);
+    run_workers(&r);
     const size_t left = missing(&r);
     if (left == 0)
         return CS_OK;
-    tell(&r, &told, &code);
-    const char *why = told.len == 0 ? "nobody could be asked" : (const char *)told.ptr;
-    const int len = (int)(told.len == 0 ? strlen(why) : told.len);
+    describe_failures(&r, &failures, &code);
+    const char *why = failures.len == 0 ? "nobody could be asked" : (const char *)failures.ptr;
+    const int len = (int)(failures.len == 0 ? strlen(why) : failures.len);
     if (n == 1)
         return cs_err_code(err, CS_RETRY, code, "no timestamp: %.*s", len, why);
     return cs_err_code(err, CS_RETRY, code, "%zu of %zu timestamps are missing: %.*s", left, n, len,

@@ -1,4 +1,4 @@
-/* One question to an authority by HTTP; see internal.h.
+/* Sends one timestamp request over HTTP; see internal.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
@@ -38,17 +38,18 @@ static size_t header(char *p, size_t size, size_t n, void *ctx)
     return size * n;
 }
 
-static void prepare(struct exchange *x, struct cs_bytes question, struct curl_slist *headers)
+static void prepare(struct exchange *x, struct cs_bytes request, struct curl_slist *headers)
 {
     CURL *c = x->curl;
     curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(c, CURLOPT_ERRORBUFFER, x->detail);
     cs_curl_tls(c, &x->t->tls.tls, CS_GUARD("tsa-verify"));
-    curl_easy_setopt(c, CURLOPT_MAXLIFETIME_CONN, (long)CONNECTION_S); /* files may be renewed */
+    /* Certificate files may be replaced. */
+    curl_easy_setopt(c, CURLOPT_MAXLIFETIME_CONN, (long)CONNECTION_S);
     curl_easy_setopt(c, CURLOPT_HTTPHEADER, headers);
-    curl_easy_setopt(c, CURLOPT_POSTFIELDS, question.ptr);
-    curl_easy_setopt(c, CURLOPT_POSTFIELDSIZE, (long)question.len);
+    curl_easy_setopt(c, CURLOPT_POSTFIELDS, request.ptr);
+    curl_easy_setopt(c, CURLOPT_POSTFIELDSIZE, (long)request.len);
     curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, receive);
     curl_easy_setopt(c, CURLOPT_WRITEDATA, x);
     curl_easy_setopt(c, CURLOPT_HEADERFUNCTION, header);
@@ -71,7 +72,7 @@ static enum cs_rc transfer(struct exchange *x, int64_t until_ms, struct cs_err *
     return CS_OK;
 }
 
-/* ---- redirects ---- */
+/* --- redirects -------------------------------------------------------------------------------- */
 
 static bool same_part(CURLU *a, CURLU *b, CURLUPart part, unsigned flags)
 {
@@ -84,8 +85,8 @@ static bool same_part(CURLU *a, CURLU *b, CURLUPart part, unsigned flags)
     return same;
 }
 
-/* 80 of http, 443 of https. */
-static bool usual_port(CURLU *u)
+/* Returns true if the URL names no port, which means 80 for http and 443 for https. */
+static bool has_default_port(CURLU *u)
 {
     char *port = NULL;
     const bool usual =
@@ -94,7 +95,8 @@ static bool usual_port(CURLU *u)
     return usual;
 }
 
-/* The authority itself at another path, or by TLS from now on: what was configured stays true. */
+/* Allows only a redirect to another path of the same server, or an upgrade to https. The request
+ * then still goes to the TSA that the operator configured. */
 static bool same_authority(const char *from, const char *to)
 {
     CURLU *a = curl_url();
@@ -105,14 +107,15 @@ static bool same_authority(const char *from, const char *to)
     if (same && same_part(a, b, CURLUPART_SCHEME, 0))
         same = same_part(a, b, CURLUPART_PORT, CURLU_DEFAULT_PORT);
     else if (same)
-        same = cs_str_starts(to, "https://") && usual_port(a) && usual_port(b);
+        same = cs_str_starts(to, "https://") && has_default_port(a) && has_default_port(b);
     curl_url_cleanup(a);
     curl_url_cleanup(b);
     return same;
 }
 
-/* Where the answer sends us with the same question (a 303 wants it forgotten); NULL: nowhere. */
-static const char *target(const struct exchange *x)
+/* Returns the redirect target for the same POST, or NULL. A 303 asks for a GET, so it is not
+ * followed. */
+static const char *redirect_target(const struct exchange *x)
 {
     long status = 0;
     const char *url = NULL;
@@ -121,10 +124,10 @@ static const char *target(const struct exchange *x)
     return status / 100 == 3 && status != 303 ? url : NULL;
 }
 
-/* ---- the end ---- */
+/* --- the response ----------------------------------------------------------------------------- */
 
-/* How long an authority that has no time now wants to be left alone; 0: it has, or does not say. */
-static int64_t rest_ms(const struct exchange *x)
+/* Returns the Retry-After time of a 429 or 503 response, and 0 otherwise. */
+static int64_t retry_after_ms(const struct exchange *x)
 {
     long status = 0;
     curl_off_t seconds = 0;
@@ -133,9 +136,9 @@ static int64_t rest_ms(const struct exchange *x)
     return status == 429 || status == 503 ? (int64_t)seconds * 1000 : 0;
 }
 
-static enum cs_rc finish(const struct exchange *x, struct cs_err *err)
+static enum cs_rc check_response(const struct exchange *x, struct cs_err *err)
 {
-    CS_AUTO_BUF words = CS_BUF_INIT(TSA_WORDS);
+    CS_AUTO_BUF text = CS_BUF_INIT(TSA_WORDS);
     const struct cs_bytes body = cs_buf_view(x->answer);
     const char *type = NULL;
     const char *to = NULL;
@@ -144,30 +147,30 @@ static enum cs_rc finish(const struct exchange *x, struct cs_err *err)
     curl_easy_getinfo(x->curl, CURLINFO_CONTENT_TYPE, &type);
     curl_easy_getinfo(x->curl, CURLINFO_REDIRECT_URL, &to);
     const bool good = status / 100 == 2;
-    if (good && body.len > 0 && body.ptr[0] == 0x30) /* a SEQUENCE, so no page */
+    if (good && body.len > 0 && body.ptr[0] == 0x30) /* a DER SEQUENCE, so not a web page */
         return CS_OK;
-    tsa_tell_page(x->status_line, type, to == NULL ? body : cs_bytes(NULL, 0), &words);
+    tsa_tell_page(x->status_line, type, to == NULL ? body : cs_bytes(NULL, 0), &text);
     if (to != NULL)
         return cs_err_code(err, CS_RETRY, "tsa.unreachable",
                            "%.*s: it sends us to %.200s; if that is its new address, write it into "
                            "tsa.urls",
-                           (int)words.len, (const char *)words.ptr, to);
+                           (int)text.len, (const char *)text.ptr, to);
     return cs_err_code(err, CS_RETRY, good ? "tsa.bad_answer" : "tsa.unreachable", "%s%.*s",
-                       good ? "no timestamp in its answer: " : "", (int)words.len,
-                       (const char *)words.ptr);
+                       good ? "no timestamp in its answer: " : "", (int)text.len,
+                       (const char *)text.ptr);
 }
 
-static enum cs_rc converse(struct exchange *x, struct cs_err *err)
+static enum cs_rc post_with_redirects(struct exchange *x, struct cs_err *err)
 {
     const int64_t until_ms = cs_monotonic_ms() + x->t->timeout_ms;
     CS_TRY(transfer(x, until_ms, err));
     for (int hop = 0; hop < HOPS; hop++) {
-        const char *to = target(x);
+        const char *to = redirect_target(x);
         if (to == NULL || !same_authority(x->url, to) || !cs_str_cut(x->url, URL_ROOM, to))
             break;
         CS_TRY(transfer(x, until_ms, err));
     }
-    return finish(x, err);
+    return check_response(x, err);
 }
 
 enum cs_rc tsa_post(const struct cs_tsa *t, CURL *curl, struct tsa_question *q, struct cs_bytes der,
@@ -183,10 +186,10 @@ enum cs_rc tsa_post(const struct cs_tsa *t, CURL *curl, struct tsa_question *q, 
         rc = cs_err_code(err, CS_RETRY, "tsa.unreachable", "its address is too long");
     } else {
         prepare(&x, der, headers);
-        rc = converse(&x, err);
-        q->rest_ms = rest_ms(&x);
+        rc = post_with_redirects(&x, err);
+        q->rest_ms = retry_after_ms(&x);
     }
-    curl_easy_reset(curl); /* keeps the connection; what it pointed to ends here */
+    curl_easy_reset(curl); /* keeps the connection, but drops the pointers to this call's data */
     curl_slist_free_all(headers);
     return rc;
 }

@@ -1,5 +1,6 @@
-/* What an authority says when it gives no timestamp, as a person reads it: the words of a refusal,
- * the first words of a web page. SPDX-License-Identifier: Apache-2.0 */
+/* Turns a TSA's failure into readable text: the reason in a rejection, or the beginning of an error
+ * page.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include "base/str.h"
@@ -8,9 +9,10 @@
 #include <string.h>
 #include <strings.h>
 
-enum { MOST_WORDS = 120 }; /* bytes that are quoted of one text */
+enum { MAX_QUOTE = 120 }; /* maximum bytes quoted from one text */
 
-/* One blank for any number of them; what is invisible or broken is left out. */
+/* Appends text, collapsing runs of white space and dropping invisible characters and invalid
+ * UTF-8. */
 static void add_clean(struct cs_buf *out, size_t from, const char *p, size_t n)
 {
     for (size_t step = 1; n > 0; p += step, n -= step) {
@@ -33,19 +35,19 @@ static void quote(struct cs_buf *out, const struct cs_buf *text)
     size_t n = text->len;
     while (n > 0 && text->ptr[n - 1] == ' ')
         n--;
-    const size_t kept = cs_utf8_fit((const char *)text->ptr, n, MOST_WORDS);
+    const size_t kept = cs_utf8_fit((const char *)text->ptr, n, MAX_QUOTE);
     cs_ignore(cs_buf_addf(out, NULL, "\"%.*s%s\"", (int)kept, (const char *)text->ptr,
                           kept < n ? "…" : ""),
               "what does not fit is left out");
 }
 
-/* ---- PKIStatusInfo (RFC 3161, 2.4.2) ---- */
+/* --- PKIStatusInfo (RFC 3161, 2.4.2) ---------------------------------------------------------- */
 
 void tsa_tell_status(const TS_STATUS_INFO *status, struct cs_buf *out)
 {
     static const struct {
         int bit;
-        const char *words;
+        const char *text;
     } failures[] = {{TS_INFO_BAD_ALG, "it does not take this hash algorithm"},
                     {TS_INFO_BAD_REQUEST, "it does not allow or understand this request"},
                     {TS_INFO_BAD_DATA_FORMAT, "it cannot read the request"},
@@ -64,18 +66,19 @@ void tsa_tell_status(const TS_STATUS_INFO *status, struct cs_buf *out)
     const ASN1_BIT_STRING *bits = TS_STATUS_INFO_get0_failure_info(status);
     const long state = ASN1_INTEGER_get(TS_STATUS_INFO_get0_status(status));
     const size_t begin = out->len;
-    CS_AUTO_BUF said = CS_BUF_INIT(4096);
+    CS_AUTO_BUF status_text = CS_BUF_INIT(4096);
     for (int i = 0; i < sk_ASN1_UTF8STRING_num(texts); i++) {
         const ASN1_UTF8STRING *s = sk_ASN1_UTF8STRING_value(texts, i);
-        add_clean(&said, 0, (const char *)ASN1_STRING_get0_data(s), (size_t)ASN1_STRING_length(s));
-        add_clean(&said, 0, " ", 1);
+        add_clean(&status_text, 0, (const char *)ASN1_STRING_get0_data(s),
+                  (size_t)ASN1_STRING_length(s));
+        add_clean(&status_text, 0, " ", 1);
     }
-    if (said.len > 0)
-        quote(out, &said);
+    if (status_text.len > 0)
+        quote(out, &status_text);
     for (size_t i = 0; bits != NULL && i < sizeof(failures) / sizeof(failures[0]); i++) {
         if (ASN1_BIT_STRING_get_bit(bits, failures[i].bit) == 1)
             cs_ignore(
-                cs_buf_addf(out, NULL, "%s%s", out->len == begin ? "" : ", ", failures[i].words),
+                cs_buf_addf(out, NULL, "%s%s", out->len == begin ? "" : ", ", failures[i].text),
                 "what does not fit is left out");
     }
     if (out->len == begin && state >= 0 && state < (long)(sizeof(states) / sizeof(states[0])))
@@ -84,9 +87,9 @@ void tsa_tell_status(const TS_STATUS_INFO *status, struct cs_buf *out)
         cs_ignore(cs_buf_addf(out, NULL, "status %ld, without a reason", state), "it fits");
 }
 
-/* ---- web pages ---- */
+/* --- web pages -------------------------------------------------------------------------------- */
 
-/* Past an element whose content nobody reads. */
+/* Skips one tag. For a script, a style sheet or a comment, also skips the content. */
 static const char *skip_element(const char *p, const char *end)
 {
     static const char *const unread[] = {"script", "style", "!--"};
@@ -107,7 +110,7 @@ static void page_text(struct cs_bytes page, struct cs_buf *out)
 {
     const char *p = (const char *)page.ptr;
     const char *end = p + page.len;
-    while (p < end && out->len < 4 * MOST_WORDS) {
+    while (p < end && out->len < 4 * MAX_QUOTE) {
         const char *tag = memchr(p, '<', (size_t)(end - p));
         add_clean(out, 0, p, (size_t)((tag == NULL ? end : tag) - p));
         add_clean(out, 0, " ", 1);
@@ -115,7 +118,8 @@ static void page_text(struct cs_bytes page, struct cs_buf *out)
     }
 }
 
-/* No control characters at its beginning but those of text. */
+/* Treats a page as text if it has no NUL byte and its first 64 bytes have no unusual control
+ * character. */
 static bool is_text(struct cs_bytes page)
 {
     for (size_t i = 0; i < page.len && i < 64; i++) {
@@ -128,16 +132,16 @@ static bool is_text(struct cs_bytes page)
 void tsa_tell_page(const char *status_line, const char *type, struct cs_bytes page,
                    struct cs_buf *out)
 {
-    CS_AUTO_BUF words = CS_BUF_INIT(1 << 18);
+    CS_AUTO_BUF text = CS_BUF_INIT(1 << 18);
     add_clean(out, out->len, status_line, strcspn(status_line, "\r\n"));
     if (type != NULL && type[0] != '\0') {
         cs_ignore(cs_buf_add_str(out, ", ", NULL), "what does not fit is left out");
         add_clean(out, out->len, type, strcspn(type, ";\r\n"));
     }
     if (is_text(page))
-        page_text(page, &words);
-    if (words.len > 0) {
+        page_text(page, &text);
+    if (text.len > 0) {
         cs_ignore(cs_buf_add_str(out, ": ", NULL), "what does not fit is left out");
-        quote(out, &words);
+        quote(out, &text);
     }
 }

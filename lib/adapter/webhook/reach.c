@@ -1,4 +1,4 @@
-/* Judges addresses; see reach.h.
+/* Classifies IP addresses as public, listed or refused; see reach.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "reach.h"
 
@@ -12,38 +12,37 @@
 
 enum { V4_BITS = 96, ADDRESS = 16 };
 
-/* What is no public address, from IANA's registries of special-purpose addresses (RFC 6890). */
+/* The non-public networks, from IANA's registries of special-purpose addresses (RFC 6890). */
 static const struct {
     const char *network;
     const char *what;
-} special[] = {
-    {"0.0.0.0/8", "an address of this machine"},
-    {"10.0.0.0/8", "an address of a private network"},
-    {"100.64.0.0/10", "an address of a provider's own network"},
-    {"127.0.0.0/8", "an address of this machine"},
-    {"168.63.129.16/32", "a cloud's own address"}, /* Azure's, though numbered like a public one */
-    {"169.254.0.0/16", "a link-local address, such as a cloud's metadata service has"},
-    {"172.16.0.0/12", "an address of a private network"},
-    {"192.0.0.0/24", "a reserved address"},
-    {"192.0.2.0/24", "an address for documentation"},
-    {"192.88.99.0/24", "a reserved address"},
-    {"192.168.0.0/16", "an address of a private network"},
-    {"198.18.0.0/15", "an address for measurements"},
-    {"198.51.100.0/24", "an address for documentation"},
-    {"203.0.113.0/24", "an address for documentation"},
-    {"224.0.0.0/4", "a multicast address"},
-    {"240.0.0.0/4", "a reserved address"},
-    {"::/127", "an address of this machine"},
-    {"2001::/23", "a reserved address"}, /* Teredo and ORCHID among them */
-    {"2001:db8::/32", "an address for documentation"},
-    {"2002::/16", "an IPv4 address in another form"}, /* 6to4 */
-    {"3fff::/20", "an address for documentation"},
-    {"fc00::/7", "an address of a private network"},
-    {"fe80::/10", "a link-local address"},
-    {"ff00::/8", "a multicast address"}};
+} special[] = {{"0.0.0.0/8", "an address of this machine"},
+               {"10.0.0.0/8", "an address of a private network"},
+               {"100.64.0.0/10", "an address of a provider's own network"},
+               {"127.0.0.0/8", "an address of this machine"},
+               {"168.63.129.16/32", "a cloud's own address"}, /* Azure; in a public range */
+               {"169.254.0.0/16", "a link-local address, such as a cloud's metadata service has"},
+               {"172.16.0.0/12", "an address of a private network"},
+               {"192.0.0.0/24", "a reserved address"},
+               {"192.0.2.0/24", "an address for documentation"},
+               {"192.88.99.0/24", "a reserved address"},
+               {"192.168.0.0/16", "an address of a private network"},
+               {"198.18.0.0/15", "an address for measurements"},
+               {"198.51.100.0/24", "an address for documentation"},
+               {"203.0.113.0/24", "an address for documentation"},
+               {"224.0.0.0/4", "a multicast address"},
+               {"240.0.0.0/4", "a reserved address"},
+               {"::/127", "an address of this machine"},
+               {"2001::/23", "a reserved address"}, /* includes Teredo and ORCHID */
+               {"2001:db8::/32", "an address for documentation"},
+               {"2002::/16", "an IPv4 address in another form"}, /* 6to4 */
+               {"3fff::/20", "an address for documentation"},
+               {"fc00::/7", "an address of a private network"},
+               {"fe80::/10", "a link-local address"},
+               {"ff00::/8", "a multicast address"}};
 
 static const struct cs_network v4 = {.prefix = {[10] = 0xff, [11] = 0xff}, .bits = V4_BITS};
-/* Translated by NAT64 (RFC 6052): who is reached is the IPv4 address at its end. */
+/* NAT64 (RFC 6052) translates these addresses to the IPv4 address in their last four bytes. */
 static const struct cs_network nat64 = {.prefix = {[1] = 0x64, [2] = 0xff, [3] = 0x9b},
                                         .bits = V4_BITS};
 static const struct cs_network global = {.prefix = {0x20}, .bits = 3}; /* RFC 4291, 2.4 */
@@ -57,7 +56,7 @@ static bool within(const uint8_t address[ADDRESS], const struct cs_network *n)
            (rest == 0 || (address[whole] & mask) == (n->prefix[whole] & mask));
 }
 
-/* "10.0.0.0/8", "fd00::/8", or one address. */
+/* Parses "10.0.0.0/8", "fd00::/8" or a single address. */
 static bool parse_network(const char *text, struct cs_network *out)
 {
     char address[INET6_ADDRSTRLEN];
@@ -70,12 +69,12 @@ static bool parse_network(const char *text, struct cs_network *out)
     const bool is_v4 = inet_pton(AF_INET, address, found.prefix + V4_BITS / 8) == 1;
     if (!is_v4 && inet_pton(AF_INET6, address, found.prefix) != 1)
         return false;
-    const unsigned long most = is_v4 ? 32 : 128;
-    unsigned long bits = most;
+    const unsigned long max_bits = is_v4 ? 32 : 128;
+    unsigned long bits = max_bits;
     if (text[n] == '/') {
         char *end = NULL;
         bits = strtoul(text + n + 1, &end, 10);
-        if (strspn(text + n + 1, "0123456789") == 0 || *end != '\0' || bits > most)
+        if (strspn(text + n + 1, "0123456789") == 0 || *end != '\0' || bits > max_bits)
             return false;
     }
     found.bits = (unsigned)bits + (is_v4 ? V4_BITS : 0);
@@ -85,11 +84,11 @@ static bool parse_network(const char *text, struct cs_network *out)
 
 enum cs_rc cs_reach_parse(const char *networks, struct cs_reach *out, struct cs_err *err)
 {
-    static const char *const between = ", \t";
+    static const char *const separators = ", \t";
     struct cs_reach r = {.allow_plain = out->allow_plain};
-    for (const char *p = networks + strspn(networks, between); *p != '\0';) {
+    for (const char *p = networks + strspn(networks, separators); *p != '\0';) {
         char one[INET6_ADDRSTRLEN + 4];
-        const size_t n = strcspn(p, between);
+        const size_t n = strcspn(p, separators);
         if (r.n == CS_NETWORKS)
             return cs_err_set(err, CS_INVALID, "more than %d networks", CS_NETWORKS);
         if (cs_strf(one, sizeof(one), NULL, "%.*s", (int)n, p) != CS_OK ||
@@ -98,13 +97,14 @@ enum cs_rc cs_reach_parse(const char *networks, struct cs_reach *out, struct cs_
                               "'%.*s' is not a network: write 10.1.0.0/16 or fd12::/32", (int)n, p);
         r.n++;
         p += n;
-        p += strspn(p, between);
+        p += strspn(p, separators);
     }
     *out = r;
     return CS_OK;
 }
 
-/* As 16 bytes, IPv4 addresses always in one form; false for what is no address of the Internet. */
+/* Converts an address to 16 bytes, with IPv4 and NAT64 addresses in IPv4-mapped form. Returns
+ * false for other address families. */
 static bool read_address(const struct sockaddr *from, uint8_t out[ADDRESS])
 {
     if (from->sa_family == AF_INET) {
@@ -134,12 +134,13 @@ static const char *not_public(const uint8_t address[ADDRESS])
     return within(address, &v4) || within(address, &global) ? NULL : "a reserved address";
 }
 
-/* "::/0" lists no IPv4 address. */
+/* An IPv6 network such as "::/0" does not match IPv4 addresses, although it contains their
+ * mapped form. */
 static bool is_listed(const struct cs_reach *r, const uint8_t address[ADDRESS])
 {
-    const unsigned least = within(address, &v4) ? V4_BITS : 0;
+    const unsigned min_bits = within(address, &v4) ? V4_BITS : 0;
     for (size_t i = 0; i < r->n; i++) {
-        if (r->listed[i].bits >= least && within(address, &r->listed[i]))
+        if (r->listed[i].bits >= min_bits && within(address, &r->listed[i]))
             return true;
     }
     return false;

@@ -1,4 +1,4 @@
-/* HTTP by libcurl's multi interface; see webhook.h.
+/* Sends webhooks with libcurl's multi interface; see webhook.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "webhook.h"
 
@@ -15,32 +15,32 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-enum { READ_MOST = 65536, CONNECTION_S = 600, HEADER_ROOM = 4096 };
+enum { MAX_RESPONSE = 65536, CONNECTION_S = 600, HEADER_ROOM = 4096 };
 
 struct cs_webhooks {
     CURLM *multi;
     struct cs_reach reach;
     struct cs_tls_copy tls;
     int64_t timeout_ms;
-    struct flight *flying[CS_WEBHOOKS];
+    struct transfer *active[CS_WEBHOOKS];
     atomic_bool woken;
 };
 
-struct flight {
+struct transfer {
     struct cs_webhooks *w;
-    struct flight **place; /* in w->flying */
+    struct transfer **slot; /* its slot in w->active */
     void *ctx;
     CURL *curl;
     struct curl_slist *headers;
     bool plain;
-    const char *refused; /* why the last address was */
-    size_t taken;        /* bytes of its answer */
+    const char *refused; /* why the filter last refused an address */
+    size_t received;     /* bytes of the response body so far */
     char text[CS_WEBHOOK_TEXT];
     size_t n;
     char detail[CURL_ERROR_SIZE];
 };
 
-static void flight_free(struct flight *f)
+static void transfer_free(struct transfer *f)
 {
     if (f == NULL)
         return;
@@ -49,9 +49,9 @@ static void flight_free(struct flight *f)
     cs_free(f);
 }
 
-static void flight_freep(struct flight **f)
+static void transfer_freep(struct transfer **f)
 {
-    flight_free(*f);
+    transfer_free(*f);
     *f = NULL;
 }
 
@@ -72,21 +72,21 @@ enum cs_rc cs_webhooks_open(const struct cs_webhooks_options *o, struct cs_webho
     return CS_OK;
 }
 
-/* NULL: there is none. */
-static struct flight **free_place(struct cs_webhooks *w)
+/* Returns NULL if all slots are in use. */
+static struct transfer **free_slot(struct cs_webhooks *w)
 {
     for (size_t i = 0; i < CS_WEBHOOKS; i++) {
-        if (w->flying[i] == NULL)
-            return &w->flying[i];
+        if (w->active[i] == NULL)
+            return &w->active[i];
     }
     return NULL;
 }
 
-/* The caller's again. */
-static struct flight *land(struct cs_webhooks *w, struct flight *f)
+/* Detaches a transfer from the sender. The caller then owns it. */
+static struct transfer *detach(struct cs_webhooks *w, struct transfer *f)
 {
     curl_multi_remove_handle(w->multi, f->curl);
-    *f->place = NULL;
+    *f->slot = NULL;
     return f;
 }
 
@@ -95,8 +95,8 @@ void cs_webhooks_close(struct cs_webhooks *w)
     if (w == NULL)
         return;
     for (size_t i = 0; i < CS_WEBHOOKS; i++) {
-        if (w->flying[i] != NULL)
-            flight_free(land(w, w->flying[i]));
+        if (w->active[i] != NULL)
+            transfer_free(detach(w, w->active[i]));
     }
     curl_multi_cleanup(w->multi);
     cs_tls_copy_done(&w->tls);
@@ -109,11 +109,11 @@ void cs_webhooks_freep(struct cs_webhooks **w)
     *w = NULL;
 }
 
-/* The address is judged where it is connected to: a name that means another one a moment later
- * changes nothing. */
+/* Checks the IP address at the moment of connecting, so that DNS rebinding cannot bypass the
+ * filter. */
 static curl_socket_t open_socket(void *ctx, curlsocktype purpose, struct curl_sockaddr *a)
 {
-    struct flight *f = ctx;
+    struct transfer *f = ctx;
     const char *why = cs_reach_refuses(&f->w->reach, &a->addr, f->plain);
     (void)purpose;
     if (why != NULL) {
@@ -123,19 +123,19 @@ static curl_socket_t open_socket(void *ctx, curlsocktype purpose, struct curl_so
     return socket(a->family, a->socktype | SOCK_CLOEXEC, a->protocol);
 }
 
-/* Whatever is longer than anybody needs is not waited for. */
+/* Keeps the start of the body, and aborts the transfer if the body is unreasonably long. */
 static size_t receive(char *p, size_t size, size_t n, void *ctx)
 {
-    struct flight *f = ctx;
+    struct transfer *f = ctx;
     const size_t room = sizeof(f->text) - f->n;
     const size_t kept = size * n < room ? size * n : room;
     memcpy(f->text + f->n, p, kept);
     f->n += kept;
-    f->taken += size * n;
-    return f->taken > READ_MOST ? 0 : size * n;
+    f->received += size * n;
+    return f->received > MAX_RESPONSE ? 0 : size * n;
 }
 
-/* A line end in a value would begin another header. */
+/* A line break in a value would inject another header. */
 static bool is_one_line(const char *value)
 {
     for (const char *c = value; *c != '\0'; c++) {
@@ -145,7 +145,7 @@ static bool is_one_line(const char *value)
     return true;
 }
 
-static enum cs_rc add_header(struct flight *f, const char *name, const char *value,
+static enum cs_rc add_header(struct transfer *f, const char *name, const char *value,
                              struct cs_err *err)
 {
     char line[HEADER_ROOM];
@@ -162,7 +162,7 @@ static enum cs_rc add_header(struct flight *f, const char *name, const char *val
     return CS_OK;
 }
 
-static enum cs_rc judge_url(struct flight *f, const char *url, struct cs_err *err)
+static enum cs_rc check_url(struct transfer *f, const char *url, struct cs_err *err)
 {
     CURLU *u = curl_url();
     char *scheme = NULL;
@@ -177,20 +177,22 @@ static enum cs_rc judge_url(struct flight *f, const char *url, struct cs_err *er
     return cs_err_code(err, CS_INVALID, "webhook.url", "only https:// is sent to");
 }
 
-static void settings(struct flight *f, const struct cs_webhook *h)
+static void set_options(struct transfer *f, const struct cs_webhook *h)
 {
     CURL *c = f->curl;
     curl_easy_setopt(c, CURLOPT_PRIVATE, f);
     curl_easy_setopt(c, CURLOPT_URL, h->url);
     curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, f->w->reach.allow_plain ? "http,https" : "https");
     curl_easy_setopt(c, CURLOPT_FOLLOWLOCATION, 0L);
-    curl_easy_setopt(c, CURLOPT_PROXY, ""); /* nor one of the environment: it would connect */
+    /* Also ignore environment proxies, which would bypass the filter. */
+    curl_easy_setopt(c, CURLOPT_PROXY, "");
     curl_easy_setopt(c, CURLOPT_OPENSOCKETFUNCTION, open_socket);
     curl_easy_setopt(c, CURLOPT_OPENSOCKETDATA, f);
     curl_easy_setopt(c, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)f->w->timeout_ms);
-    curl_easy_setopt(c, CURLOPT_MAXLIFETIME_CONN, (long)CONNECTION_S); /* files may be renewed */
+    /* Certificate files may be replaced. */
+    curl_easy_setopt(c, CURLOPT_MAXLIFETIME_CONN, (long)CONNECTION_S);
     curl_easy_setopt(c, CURLOPT_ERRORBUFFER, f->detail);
     curl_easy_setopt(c, CURLOPT_USERAGENT, "Countersign");
     cs_curl_tls(c, &f->w->tls.tls, CS_GUARD("webhook-verify"));
@@ -204,31 +206,32 @@ static void settings(struct flight *f, const struct cs_webhook *h)
 enum cs_rc cs_webhooks_begin(struct cs_webhooks *w, const struct cs_webhook *h, void *ctx,
                              struct cs_err *err)
 {
-    struct flight **place = free_place(w);
-    if (place == NULL)
+    struct transfer **slot = free_slot(w);
+    if (slot == NULL)
         return cs_err_set(err, CS_LIMIT, "%d webhooks are on their way", CS_WEBHOOKS);
-    CS_CLEANUP(flight_freep) struct flight *f = cs_calloc(1, sizeof(*f));
+    CS_CLEANUP(transfer_freep) struct transfer *f = cs_calloc(1, sizeof(*f));
     if (f == NULL || (f->curl = curl_easy_init()) == NULL)
         return cs_err_set(err, CS_NOMEM, "webhook");
     f->w = w;
-    f->place = place;
+    f->slot = slot;
     f->ctx = ctx;
-    CS_TRY(judge_url(f, h->url, err));
+    CS_TRY(check_url(f, h->url, err));
     CS_TRY(add_header(f, "Content-Type", "application/json", err));
     CS_TRY(add_header(f, "Authorization", h->authorization, err));
     CS_TRY(add_header(f, "Countersign-Delivery", h->delivery_id, err));
     CS_TRY(add_header(f, "Countersign-Signature", h->signature, err));
-    settings(f, h);
+    set_options(f, h);
     if (curl_multi_add_handle(w->multi, f->curl) != CURLM_OK)
         return cs_err_set(err, CS_NOMEM, "webhook");
-    *place = CS_STEAL(f);
+    *slot = CS_STEAL(f);
     return CS_OK;
 }
 
-/* A receiver that said how it went need not finish its sentence. */
-static enum cs_rc judge(const struct flight *f, CURLcode code, unsigned status, struct cs_err *err)
+/* The HTTP status decides the result even if the body was cut short. */
+static enum cs_rc check_result(const struct transfer *f, CURLcode code, unsigned status,
+                               struct cs_err *err)
 {
-    const char *words = f->detail[0] != '\0' ? f->detail : curl_easy_strerror(code);
+    const char *message = f->detail[0] != '\0' ? f->detail : curl_easy_strerror(code);
     if (status >= 200 && status < 300)
         return CS_OK;
     if (status >= 300 && status < 400)
@@ -246,10 +249,10 @@ static enum cs_rc judge(const struct flight *f, CURLcode code, unsigned status, 
             f->refused);
     return cs_err_code(err, CS_RETRY,
                        code == CURLE_OPERATION_TIMEDOUT ? "webhook.timeout" : "webhook.unreachable",
-                       "%.300s", words);
+                       "%.300s", message);
 }
 
-static void read_answer(const struct flight *f, CURLcode code, struct cs_webhook_answer *out)
+static void fill_result(const struct transfer *f, CURLcode code, struct cs_webhook_answer *out)
 {
     long status = 0;
     curl_off_t seconds = 0;
@@ -259,20 +262,20 @@ static void read_answer(const struct flight *f, CURLcode code, struct cs_webhook
     out->status = status >= 200 && status < 600 ? (unsigned)status : 0;
     out->retry_after_ms = seconds > 0 && seconds < INT32_MAX ? (int64_t)seconds * 1000 : 0;
     memcpy(out->text, f->text, f->n);
-    out->rc = judge(f, code, out->status, &out->why);
+    out->rc = check_result(f, code, out->status, &out->why);
 }
 
-static bool take_landed(struct cs_webhooks *w, struct cs_webhook_answer *out)
+static bool collect_finished(struct cs_webhooks *w, struct cs_webhook_answer *out)
 {
     int left = 0;
     for (CURLMsg *m = curl_multi_info_read(w->multi, &left); m != NULL;
          m = curl_multi_info_read(w->multi, &left)) {
         if (m->msg != CURLMSG_DONE)
             continue;
-        struct flight *f = NULL;
+        struct transfer *f = NULL;
         curl_easy_getinfo(m->easy_handle, CURLINFO_PRIVATE, &f);
-        read_answer(f, m->data.result, out);
-        flight_free(land(w, f));
+        fill_result(f, m->data.result, out);
+        transfer_free(detach(w, f));
         return true;
     }
     return false;
@@ -284,7 +287,7 @@ bool cs_webhooks_take(struct cs_webhooks *w, int wait_ms, struct cs_webhook_answ
     for (;;) {
         int running = 0;
         curl_multi_perform(w->multi, &running);
-        if (take_landed(w, out))
+        if (collect_finished(w, out))
             return true;
         const int64_t left = until - cs_monotonic_ms();
         if (atomic_exchange(&w->woken, false) || left <= 0)

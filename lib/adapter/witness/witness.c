@@ -18,13 +18,13 @@ struct cs_witness {
     char problem[CURL_ERROR_SIZE];
 };
 
-/* What arrives, and whether it was too much. */
+/* Collects the response body and records whether it exceeded the buffer's limit. */
 struct sink {
     struct cs_buf *out;
     bool too_large;
 };
 
-static size_t arrived(char *data, size_t size, size_t n, void *self)
+static size_t receive(char *data, size_t size, size_t n, void *self)
 {
     struct sink *s = self;
     if (cs_buf_add(s->out, data, size * n, NULL) == CS_OK)
@@ -46,7 +46,7 @@ static enum cs_rc set_up(struct cs_witness *w, const char *ca_file, int timeout_
     if (c == CURLE_OK)
         c = curl_easy_setopt(w->curl, CURLOPT_HTTPHEADER, w->headers);
     if (c == CURLE_OK)
-        c = curl_easy_setopt(w->curl, CURLOPT_WRITEFUNCTION, arrived);
+        c = curl_easy_setopt(w->curl, CURLOPT_WRITEFUNCTION, receive);
     if (c == CURLE_OK)
         c = curl_easy_setopt(w->curl, CURLOPT_ERRORBUFFER, w->problem);
     cs_curl_tls(w->curl, &(const struct cs_tls){.ca_file = ca_file}, true);
