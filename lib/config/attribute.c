@@ -1,4 +1,4 @@
-/* Reads attributes by a table; see attribute.h.
+/* Reads and validates XML attributes according to a table; see attribute.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/attribute.h"
 
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MOST_MATCHES = 1000000 };
+enum { MAX_MATCHES = 1000000 };
 
 static const char file_name[] = "file.name";
 
@@ -47,14 +47,14 @@ static const char *set_matches(unsigned *out, const char *text)
         *out = UINT_MAX;
         return NULL;
     }
-    if (digits == 0 || digits > 7 || text[digits] != '\0' || n > MOST_MATCHES)
+    if (digits == 0 || digits > 7 || text[digits] != '\0' || n > MAX_MATCHES)
         return "a number of files, up to 1000000, or \"unbounded\" is expected";
     *out = (unsigned)n;
     return NULL;
 }
 
-/* Folders without detours: "./a//b\\" is "a/b", and "." the folder itself. */
-static const char *even_path(const char *text, char *out)
+/* Normalizes a path: "./a//b\\" becomes "a/b", and "." stands for the folder itself. */
+static const char *normalize_path(const char *text, char *out)
 {
     size_t n = 0;
     for (const char *s = text; *s != '\0';) {
@@ -80,14 +80,14 @@ static const char *even_path(const char *text, char *out)
 
 static const char *set_path(const char **out, const char *text, struct cs_arena *a)
 {
-    char *even = cs_arena_alloc(a, strlen(text) + 2);
+    char *normalized = cs_arena_alloc(a, strlen(text) + 2);
     if (text[0] == '\0')
         return "it is empty";
     if (text[0] == '/' || text[0] == '\\' || (text[0] != '\0' && text[1] == ':'))
         return "paths begin in the archive, without a slash or a drive";
-    const char *why = even == NULL ? "no memory" : even_path(text, even);
+    const char *why = normalized == NULL ? "no memory" : normalize_path(text, normalized);
     if (why == NULL)
-        *out = even;
+        *out = normalized;
     return why;
 }
 
@@ -143,19 +143,20 @@ const char *attribute_set(const struct attribute *is, const char *text, struct c
     return NULL;
 }
 
-/* --- what waits for parameters ---------------------------------------------------------------- */
+/* --- attributes with parameters --------------------------------------------------------------- */
 
-/* Every ${name} must be one that somebody fills in. *open: a request does; else each file does. */
+/* Checks that every ${name} is a declared parameter or a permitted ${file.name}. Sets *open if
+ * the value needs a request's parameters. ${file.name} is filled in later for each file. */
 static enum cs_rc check_names(const struct reader *r, const xmlNode *n, const struct attribute *is,
                               const char *text, bool *open)
 {
-    const bool of_files = is->kind == ATTRIBUTE_TEXT || is->kind == ATTRIBUTE_OUTPUT;
+    const bool allows_file_name = is->kind == ATTRIBUTE_TEXT || is->kind == ATTRIBUTE_OUTPUT;
     for (const char *p = strstr(text, "${"); p != NULL; p = strstr(p + 2, "${")) {
         const int len = (int)strcspn(p + 2, "}");
         const bool file = len == (int)strlen(file_name) && memcmp(p + 2, file_name, 9) == 0;
         if (p[2 + len] != '}')
             break;
-        if (file && of_files)
+        if (file && allows_file_name)
             continue;
         if (file || attribute_parameter(r->out, p + 2, (size_t)len) == NULL)
             return cs_err_code(r->err, CS_INVALID, "artifact_configuration.parameter",
@@ -168,8 +169,8 @@ static enum cs_rc check_names(const struct reader *r, const xmlNode *n, const st
     return CS_OK;
 }
 
-static enum cs_rc wait_for_parameters(const struct reader *r, const xmlNode *n,
-                                      const struct attribute *is, const char *text)
+static enum cs_rc defer_attribute(const struct reader *r, const xmlNode *n,
+                                  const struct attribute *is, const char *text)
 {
     struct attribute_open *o = cs_arena_alloc(r->a, sizeof(*o));
     if (o == NULL)
@@ -207,7 +208,7 @@ static enum cs_rc read_one(const struct reader *r, const xmlNode *n, const xmlAt
     if (!is->fixed)
         CS_TRY(check_names(r, n, is, text, &open));
     if (open)
-        return wait_for_parameters(r, n, is, text);
+        return defer_attribute(r, n, is, text);
     const char *why = attribute_set(is, text, r->a);
     if (why == NULL)
         return CS_OK;

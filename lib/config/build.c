@@ -1,5 +1,6 @@
-/* Bodies of entities out of words, what there was before, and the order in which they are built;
- * see build.h. SPDX-License-Identifier: Apache-2.0 */
+/* Builds an organization's entities in dependency order, and compares each with its previous
+ * revision; see build.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "config/building.h"
 
 #include "base/nearest.h"
@@ -111,7 +112,7 @@ enum cs_rc building_id(struct cs_build *b, const char *kind, const char *parent,
     return CS_OK;
 }
 
-static struct cs_build_head *head_of(struct cs_build *b, const char *id)
+static struct cs_build_head *find_head(struct cs_build *b, const char *id)
 {
     for (size_t i = 0; i < b->n_heads; i++) {
         if (strcmp(b->heads[i].id, id) == 0)
@@ -124,17 +125,15 @@ const ProtobufCMessage *building_before(struct cs_build *b, const char *id,
                                         const ProtobufCMessageDescriptor *d)
 {
     ProtobufCMessage *m = NULL;
-    const struct cs_build_head *h = head_of(b, id);
+    const struct cs_build_head *h = find_head(b, id);
     if (h == NULL || h->deleted || cs_message_unpack(d, h->body, b->a, &m, NULL) != CS_OK)
         return NULL;
     return m;
 }
 
-/* Whether this is what there is already. A signing policy's place among its revisions does not
- * count.
- */
-static enum cs_rc is_there(struct cs_build *b, const struct cs_build_head *h,
-                           const ProtobufCMessage *m, bool *out, struct cs_err *err)
+/* Sets *out if 'm' equals the head's body. Ignores a signing policy's revision order fields. */
+static enum cs_rc is_unchanged(struct cs_build *b, const struct cs_build_head *h,
+                               const ProtobufCMessage *m, bool *out, struct cs_err *err)
 {
     struct cs_bytes bytes;
     *out = false;
@@ -156,13 +155,13 @@ enum cs_rc building_put(struct cs_build *b, const struct building_entity *e, Pro
                         struct cs_err *err)
 {
     struct cs_bytes bytes;
-    struct cs_build_head *h = head_of(b, e->id);
+    struct cs_build_head *h = find_head(b, e->id);
     const uint64_t have = h == NULL ? 0 : h->revision;
     const bool policy = e->kind == CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY;
     bool same = false;
     if (h != NULL)
         h->named = true;
-    CS_TRY(is_there(b, h, m, &same, err));
+    CS_TRY(is_unchanged(b, h, m, &same, err));
     if (same && !(policy && b->renew_policies) && !(b->signs && h->unbound))
         return CS_OK;
     if (policy) {
@@ -172,7 +171,8 @@ enum cs_rc building_put(struct cs_build *b, const struct building_entity *e, Pro
         CS_TRY(cs_succession_set(p, before, b->a, err));
     }
     CS_TRY(cs_message_pack(m, b->a, &bytes, err));
-    const char *slug = strrchr(e->what, ' '); /* "signing policy release": no slug has a blank */
+    /* As in "signing policy release"; slugs have no spaces. */
+    const char *slug = strrchr(e->what, ' ');
     const struct cs_build_revision r = {.kind = e->kind,
                                         .id = e->id,
                                         .slug = slug == NULL ? e->what : slug + 1,
@@ -190,7 +190,7 @@ enum cs_rc building_name(struct cs_build *b, const char *kind, const char *slug,
     return *out == NULL ? building_nomem(err) : CS_OK;
 }
 
-/* A user of the same words, or one who is there already. */
+/* Returns true if 'slug' is a user in these definitions or an existing user. */
 static bool is_user(const struct cs_organization *o, const struct built *w, const char *slug)
 {
     for (size_t i = 0; i < o->n_users; i++) {
@@ -228,8 +228,8 @@ enum cs_rc building_organization(struct cs_build *b, const struct cs_organizatio
     return building_put(b, &e, &m.base, err);
 }
 
-static enum cs_rc all_of(struct cs_build *b, const struct cs_organization *o, struct built *w,
-                         struct cs_err *err)
+static enum cs_rc build_all_entities(struct cs_build *b, const struct cs_organization *o,
+                                     struct built *w, struct cs_err *err)
 {
     for (size_t i = 0; i < o->n_users; i++)
         CS_TRY(building_go_on(b, building_user(b, &o->users[i], w, err), err));
@@ -252,7 +252,7 @@ enum cs_rc cs_build_organization(struct cs_build *b, const struct cs_organizatio
     struct built w = {0};
     CS_TRY(building_room(b, o, &w, err));
     CS_TRY(building_go_on(b, building_organization(b, o, &w, err), err));
-    CS_TRY(all_of(b, o, &w, err));
+    CS_TRY(build_all_entities(b, o, &w, err));
     return b->n_wrong == 0 ? CS_OK
                            : cs_err_code(err, CS_INVALID, "config.invalid",
                                          "%zu mistakes: nothing was changed", b->n_wrong);

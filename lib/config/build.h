@@ -1,14 +1,19 @@
-/* From words (organization.h) to revisions of entities and back: checked, and compared with what
- * there is. The command line makes a whole organisation so, the gateway one entity at a time.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Converts entity definitions (the structs of organization.h) to configuration revisions, and back.
+ * The command line builds a whole organization, and the gateway builds one entity at a time.
+ * SPDX-License-Identifier: Apache-2.0
+ *
+ * The caller supplies the head, that is the newest revision, of every existing entity. The builder
+ * validates each definition, encodes it as a protobuf body and compares it with the head. It passes
+ * a new revision to the caller only if something changed. All I/O goes through struct
+ * cs_build_port. */
 #pragma once
 #include "base/arena.h"
 #include "config/fields.h"
 #include "config/organization.h"
 
-enum { CS_BUILD_MAX = 2048 }; /* entities of an organisation */
+enum { CS_BUILD_MAX = 2048 }; /* maximum number of entities in an organization */
 
-/* The newest revision that there is of one entity. */
+/* The newest existing revision of one entity. */
 struct cs_build_head {
     int kind; /* cs.config.EntityKind */
     const char *id;
@@ -16,15 +21,15 @@ struct cs_build_head {
     uint64_t revision;
     bool deleted;
     struct cs_bytes body;
-    bool named;   /* the words name it */
-    bool unbound; /* a policy: it binds nobody before more administrators have signed it */
-    /* A policy's last revision that administrators signed, and its body; 0: none, or nobody said.
-     */
+    bool named;   /* set by the builder if the definitions include this entity */
+    bool unbound; /* a policy that needs more administrators' signatures to take effect */
+    /* A policy's last revision that administrators signed, and its body. 0 if there is none or
+     * it is unknown. */
     uint64_t signed_revision;
     struct cs_bytes signed_body;
 };
 
-/* A new one; lives in the arena. */
+/* A new revision. It is allocated in the arena. */
 struct cs_build_revision {
     int kind;
     const char *id;
@@ -33,34 +38,41 @@ struct cs_build_revision {
     struct cs_bytes body;
 };
 
-/* What the builder gives to its caller, and asks him for. Text is borrowed. */
+/* The callbacks through which the builder delivers results and requests data. Strings are
+ * borrowed. */
 struct cs_build_port {
     void *self;
-    /* To be sent, or written. */
+    /* Receives a new revision to send or store. */
     enum cs_rc (*revision)(void *self, const struct cs_build_revision *r, struct cs_err *err);
-    /* Name and address of a user, which are in no revision. */
+    /* Receives a user's name and e-mail address, which revisions do not contain. */
     enum cs_rc (*person)(void *self, const char *user_id, const char *name, const char *email,
                          struct cs_err *err);
-    /* The same of somebody whom the words do not name; NULL: they name everybody. In the arena, ""
-     * for what nobody knows. */
+    /* Looks up the name and address of a user that the definitions do not include. The results
+     * are allocated in the arena, and are "" if unknown. May be NULL if the definitions include
+     * all users. */
     enum cs_rc (*known)(void *self, const char *user_id, const char **name, const char **email,
                         struct cs_err *err);
-    /* What only the receiver of a webhook may know, in no revision either; NULL: as it was. */
+    /* Receives a webhook's secrets, which revisions do not contain either. A NULL argument means
+     * that the secret is unchanged. */
     enum cs_rc (*webhook)(void *self, const char *webhook_id, const char *authorization,
                           const char *secret, struct cs_err *err);
-    /* Of a new token: nobody can ask for it again. */
+    /* Receives the new secret of an API token. It cannot be retrieved later. */
     enum cs_rc (*secret)(void *self, const char *token, const char *secret, struct cs_err *err);
-    /* A mistake, at the value of the words (NULL: nobody knows which); what comes after it is still
-     * looked at. NULL: the first one ends it. */
+    /* Receives a validation error, after which the builder continues. 'at' points to the
+     * offending value in the definition, or is NULL if that is unknown. If this callback is
+     * NULL, the first error ends the build. */
     void (*wrong)(void *self, const void *at, const struct cs_err *err);
-    /* A file that the words name; *path (in the arena) says which it is. */
+    /* Reads a file that a definition names into *out. Sets *path, in the arena, to the file's
+     * path. */
     enum cs_rc (*read)(void *self, const char *name, struct cs_buf *out, const char **path,
                        struct cs_err *err);
-    /* 'change' is new, changed or warning; 'detail' may be NULL, and revision is 0 for nobody. */
+    /* Reports progress. 'change' is "new", "changed" or "warning". 'detail' may be NULL, and
+     * 'revision' is 0 if no revision applies. */
     void (*tell)(void *self, const char *change, const char *what, uint64_t revision,
                  const char *detail);
 };
 
+/* The input and state of one build. */
 struct cs_build {
     struct cs_arena *a;
     const char *environment;
@@ -68,31 +80,33 @@ struct cs_build {
     const struct cs_build_port *port;
     struct cs_build_head *heads;
     size_t n_heads;
-    bool renew_policies; /* new revisions even where nothing changed, to be signed anew */
-    bool signs;          /* an administrator's key is at hand: what is unbound is made anew, too */
-    bool alone;          /* one entity: the others are among the heads */
-    int64_t
-        renews_token_until_ms; /* the token gets a new secret, and the old one works until then */
-    const void *at;            /* where the last mistake is; see wrong */
+    bool renew_policies; /* create policy revisions even if unchanged, to sign them again */
+    bool signs;          /* an administrator's key is available, so rebuild 'unbound' policies */
+    bool alone;          /* building one entity; all others come from 'heads' */
+    /* If not 0, rotate the token's secret; the old one works until this time. */
+    int64_t renews_token_until_ms;
+    const void *at; /* location of the last error; see cs_build_port.wrong */
     size_t n_wrong;
 };
 
-/* Everything that the words say. CS_INVALID names the entity and what is wrong with it; of several
- * mistakes each was told, and the result only says so ("config.invalid"). */
+/* Builds every entity that 'o' defines. Returns CS_INVALID with the entity and its problem. If
+ * the port has a 'wrong' callback, each error is reported there, and the result is only a
+ * summary ("config.invalid"). */
 enum cs_rc cs_build_organization(struct cs_build *b, const struct cs_organization *o,
                                  struct cs_err *err) CS_MUST_CHECK;
-/* One entity out of the words of its kind. 'parent' is the id of the project that it stands in; of
- * other kinds it does not matter. What names it and has a part of it (the address of an approver,
- * the members of a group, a certificate) gets its new revision, too. After CS_INVALID b->at is the
- * value that is wrong, or NULL. */
+/* Builds one entity from 'definition', which is the struct for kind 'k'. 'parent' is the ID of
+ * the enclosing project, and is ignored for kinds that are not part of a project. Entities that
+ * embed data of this one (an approver's address, a group's members, a certificate) get new
+ * revisions too. After CS_INVALID, b->at points to the offending value or is NULL. */
 enum cs_rc cs_build_entity(struct cs_build *b, const struct cs_kind *k, const char *parent,
-                           const void *words, struct cs_err *err) CS_MUST_CHECK;
+                           const void *definition, struct cs_err *err) CS_MUST_CHECK;
 
-/* The words that would make this revision: of its kind, and zeroed before. They borrow from the
- * arena and the heads. */
-enum cs_rc cs_build_words(struct cs_build *b, const struct cs_build_head *h, void *words,
+/* Fills 'definition' with the values that would produce the revision 'h'. It must be a zeroed
+ * struct of the revision's kind. Its strings point into the arena and the heads. */
+enum cs_rc cs_build_words(struct cs_build *b, const struct cs_build_head *h, void *definition,
                           struct cs_err *err) CS_MUST_CHECK;
-/* The slug of what the head stands in: a project, the user of a token; "" for anything else. */
+/* Returns the slug of the project that contains 'h', or of the user who owns the token 'h'.
+ * Returns "" for other kinds. */
 const char *cs_build_parent(struct cs_build *b, const struct cs_build_head *h);
-/* The slug that an id had last; "" for an unknown one. */
+/* Returns the most recent slug of the entity 'id', or "" if it is unknown. */
 const char *cs_build_slug(const struct cs_build *b, const char *id);

@@ -1,4 +1,5 @@
-/* Certificates out of words: their chains read, judged and compared; see build.h.
+/* Builds certificate revisions: reads each chain, validates it and compares it with the other
+ * certificates; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/building.h"
 
@@ -11,20 +12,20 @@
 
 enum { SOON_DAYS = 30, DAY_MS = 86400000 };
 
-/* PEM in place of a file's name. */
-static bool is_text(const char *chain)
+/* Returns true if 'chain' is PEM text instead of a file name. */
+static bool is_pem(const char *chain)
 {
     return strstr(chain, "-----BEGIN ") != NULL;
 }
 
-/* The file's certificates in their order, whatever order they have in it. */
+/* Reads the chain with the leaf first, whatever order the certificates have in the file. */
 static enum cs_rc read_chain(struct cs_build *b, const char *what, const char *name,
                              Cs__Config__Certificate *m, struct cs_err *err)
 {
     CS_AUTO_BUF file = CS_BUF_INIT(CS_CHAIN_MAX_FILE);
     struct cs_chain chain;
     const char *path = "the chain";
-    if (is_text(name))
+    if (is_pem(name))
         CS_TRY(cs_buf_add_str(&file, name, err));
     else if (b->port->read(b->port->self, name, &file, &path, err) != CS_OK)
         return cs_err_wrap(err, "%s: its chain file", what);
@@ -56,18 +57,19 @@ static bool has_policy(const struct cs_organization *o, const char *certificate)
     return false;
 }
 
-/* What could not verify is refused, unless the gateway has had it for long: then the rest of the
- * file still counts. A certificate for later may lie ready as long as no policy signs with it. */
-static enum cs_rc judge_certificate(struct cs_build *b, const struct cs_organization *o,
-                                    const struct cs_org_certificate *c, const char *what,
-                                    const struct built_certificate *at, struct cs_err *err)
+/* Rejects a certificate whose signatures would not verify. A certificate that is already
+ * configured causes only a warning, so that the rest of the file can still be applied. A
+ * certificate that is not valid yet is accepted as long as no signing policy uses it. */
+static enum cs_rc validate_certificate(struct cs_build *b, const struct cs_organization *o,
+                                       const struct cs_org_certificate *c, const char *what,
+                                       const struct built_certificate *at, struct cs_err *err)
 {
     const int64_t now = cs_now_ms();
     const int64_t left_ms = at->facts.not_after_ms - now;
     struct cs_err why = {0};
     const enum cs_rc rc = cs_certificate_accept(&at->m, now, &why);
-    const bool later = strcmp(why.code, "certificate.not_yet_valid") == 0;
-    if (rc != CS_OK && !at->known && !(later && !has_policy(o, c->slug))) {
+    const bool not_yet_valid = strcmp(why.code, "certificate.not_yet_valid") == 0;
+    if (rc != CS_OK && !at->known && !(not_yet_valid && !has_policy(o, c->slug))) {
         *err = why;
         return cs_err_wrap(err, "%s", what);
     }
@@ -88,7 +90,8 @@ static enum cs_rc judge_certificate(struct cs_build *b, const struct cs_organiza
     return CS_OK;
 }
 
-/* One key has one public half: of two certificates that name it and differ there, one is wrong. */
+/* A key has only one public key. If two certificates name the same key but have different public
+ * keys, one of them is wrong. */
 static enum cs_rc check_key(struct cs_build *b, const char *what, const struct built *w,
                             const struct built_certificate *at, struct cs_err *err)
 {
@@ -112,8 +115,8 @@ static enum cs_rc check_key(struct cs_build *b, const char *what, const struct b
     return CS_OK;
 }
 
-/* Another one of the file, or one that is there. */
-static enum cs_rc put_successor(struct cs_build *b, const struct cs_organization *o,
+/* The successor must be another certificate in the file, or an existing one. */
+static enum cs_rc set_successor(struct cs_build *b, const struct cs_organization *o,
                                 const struct cs_org_certificate *c, const struct built *w,
                                 Cs__Config__Certificate *m, struct cs_err *err)
 {
@@ -137,18 +140,19 @@ static enum cs_rc put_successor(struct cs_build *b, const struct cs_organization
     return c->takes_over == NULL ? CS_OK : cs_time_parse(c->takes_over, &m->successor_from_ms, err);
 }
 
-/* The member to correct. One that a file lacks is at no line of it: there it is the other one. */
+/* Returns the member that the user must correct. A member that is absent from a file has no line
+ * number, so in that case returns the other revocation member. */
 static const void *revocation_at(const struct cs_build *b, const struct cs_org_certificate *c,
                                  const char *code)
 {
     if (strcmp(code, "revocation.chain") == 0)
         return &c->chain;
     const bool reason = strcmp(code, "revocation.reason") == 0;
-    const bool said = (reason ? c->revocation_reason : c->revoked) != NULL;
-    return reason == (said || b->alone) ? (const void *)&c->revocation_reason : &c->revoked;
+    const bool is_set = (reason ? c->revocation_reason : c->revoked) != NULL;
+    return reason == (is_set || b->alone) ? (const void *)&c->revocation_reason : &c->revoked;
 }
 
-static enum cs_rc put_revocation(struct cs_build *b, const struct cs_org_certificate *c,
+static enum cs_rc set_revocation(struct cs_build *b, const struct cs_org_certificate *c,
                                  const char *what, const Cs__Config__Certificate *before,
                                  Cs__Config__Certificate *m, struct cs_err *err)
 {
@@ -196,9 +200,9 @@ enum cs_rc building_certificate(struct cs_build *b, const struct cs_organization
     const Cs__Config__Certificate *before = (const Cs__Config__Certificate *)building_before(
         b, id, &cs__config__certificate__descriptor);
     out->known = cs_certificate_same(before, &out->m);
-    CS_TRY(put_revocation(b, c, what, before, &out->m, err));
-    CS_TRY(building_at(b, &c->successor, put_successor(b, o, c, w, &out->m, err)));
-    CS_TRY(building_at(b, &c->chain, judge_certificate(b, o, c, what, out, err)));
+    CS_TRY(set_revocation(b, c, what, before, &out->m, err));
+    CS_TRY(building_at(b, &c->successor, set_successor(b, o, c, w, &out->m, err)));
+    CS_TRY(building_at(b, &c->chain, validate_certificate(b, o, c, what, out, err)));
     CS_TRY(building_at(b, &c->key, check_key(b, what, w, out, err)));
     const struct building_entity e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, .id = id, .what = what};

@@ -1,4 +1,4 @@
-/* Users and tokens out of words; see build.h.
+/* Builds the revisions of users, groups and API tokens; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/building.h"
 
@@ -16,8 +16,8 @@
 
 enum { SALT = 16 };
 
-/* The salt stays as long as the address does, so that nothing changes when nothing changed. */
-static enum cs_rc put_address(struct cs_build *b, const char *id, const char *email,
+/* Keeps the salt while the address is unchanged, so that an unchanged user gets no new revision. */
+static enum cs_rc set_address(struct cs_build *b, const char *id, const char *email,
                               Cs__Config__User *m, struct cs_err *err)
 {
     uint8_t hash[CS_SHA256_SIZE];
@@ -62,8 +62,8 @@ struct built_user *building_find_user(const struct built *w, const char *slug)
     return NULL;
 }
 
-/* Whoever waits for a mail that cannot be sent would wait for ever: it is said here. */
-static enum cs_rc mailable(const char *what, const char *email, struct cs_err *err)
+/* Rejects an undeliverable address now. Otherwise the user would wait forever for mail. */
+static enum cs_rc check_email(const char *what, const char *email, struct cs_err *err)
 {
     char address[CS_MAIL_ADDRESS];
     return cs_mail_address(email, address, err) == CS_OK ? CS_OK
@@ -88,8 +88,8 @@ static bool had_role(const Cs__Config__User *before, const char *role)
     return false;
 }
 
-/* A misspelt role allows nothing, and nobody notices. One that was there before anybody asked
- * stays, with a warning. */
+/* A misspelled role would silently grant nothing, so it is rejected. An unknown role that the
+ * user already had is kept, with a warning. */
 static enum cs_rc check_role(struct cs_build *b, const char *id, const char *what, const char *role,
                              struct cs_err *err)
 {
@@ -108,7 +108,7 @@ static enum cs_rc check_role(struct cs_build *b, const char *id, const char *wha
                        near.name == NULL ? "" : near.name, near.name == NULL ? "" : "'?");
 }
 
-static enum cs_rc put_roles(struct cs_build *b, const struct cs_org_user *u, const char *what,
+static enum cs_rc set_roles(struct cs_build *b, const struct cs_org_user *u, const char *what,
                             Cs__Config__User *m, struct cs_err *err)
 {
     m->roles = cs_arena_alloc(b->a, (u->roles.n + 1) * sizeof(*m->roles));
@@ -121,7 +121,7 @@ static enum cs_rc put_roles(struct cs_build *b, const struct cs_org_user *u, con
     return CS_OK;
 }
 
-static enum cs_rc put_responsible(struct cs_build *b, const struct cs_org_user *u,
+static enum cs_rc set_responsible(struct cs_build *b, const struct cs_org_user *u,
                                   const struct built *w, const char *what, Cs__Config__User *m,
                                   struct cs_err *err)
 {
@@ -143,9 +143,9 @@ static enum cs_rc put_responsible(struct cs_build *b, const struct cs_org_user *
     return CS_OK;
 }
 
-/* Wherever people are named a group may stand, too. */
-static enum cs_rc no_group(struct cs_build *b, const struct built *w, const char *slug,
-                           const char *what, struct cs_err *err)
+/* Users and groups share one namespace, because a group can be named wherever a user can. */
+static enum cs_rc check_no_group(struct cs_build *b, const struct built *w, const char *slug,
+                                 const char *what, struct cs_err *err)
 {
     size_t i = 0;
     while (i < w->n_groups && strcmp(w->groups[i].slug, slug) != 0)
@@ -176,14 +176,14 @@ enum cs_rc building_user(struct cs_build *b, const struct cs_org_user *u, struct
     m->is_ci = u->ci;
     m->disabled = u->disabled || u->forgotten;
     m->forgotten = u->forgotten;
-    CS_TRY(put_roles(b, u, what, m, err));
-    CS_TRY(building_at(b, &u->slug, no_group(b, w, u->slug, what, err)));
-    CS_TRY(put_responsible(b, u, w, what, m, err));
+    CS_TRY(set_roles(b, u, what, m, err));
+    CS_TRY(building_at(b, &u->slug, check_no_group(b, w, u->slug, what, err)));
+    CS_TRY(set_responsible(b, u, w, what, m, err));
     if (!u->ci && u->email == NULL && !u->forgotten)
         return building_at(b, u, cs_err_set(err, CS_INVALID, "%s: a person needs 'email'", what));
     if (u->email != NULL) {
-        CS_TRY(building_at(b, &u->email, mailable(what, u->email, err)));
-        CS_TRY(put_address(b, id, u->email, m, err));
+        CS_TRY(building_at(b, &u->email, check_email(what, u->email, err)));
+        CS_TRY(set_address(b, id, u->email, m, err));
     }
     if (!u->forgotten)
         CS_TRY(b->port->person(b->port->self, id, u->name, u->email == NULL ? "" : u->email, err));
@@ -195,7 +195,7 @@ enum cs_rc building_user(struct cs_build *b, const struct cs_org_user *u, struct
 /* --- groups -------------------------------------------------------------------------------------
  */
 
-static enum cs_rc put_members(struct cs_build *b, const struct cs_org_group *g,
+static enum cs_rc set_members(struct cs_build *b, const struct cs_org_group *g,
                               const struct built *w, const char *what, Cs__Config__Group *m,
                               struct cs_err *err)
 {
@@ -233,13 +233,13 @@ enum cs_rc building_group(struct cs_build *b, const struct cs_org_group *g, stru
         return building_at(
             b, &g->slug,
             cs_err_set(err, CS_INVALID, "%s: a user has this slug: take another one", what));
-    CS_TRY(building_at(b, &g->members, put_members(b, g, w, what, &out->m, err)));
+    CS_TRY(building_at(b, &g->members, set_members(b, g, w, what, &out->m, err)));
     const struct building_entity e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_GROUP, .id = id, .what = what};
     return building_put(b, &e, &out->m.base, err);
 }
 
-/* 'once': somebody may be in several of the groups. */
+/* 'once' skips duplicates, which occur when a user is in several groups. */
 static void add_id(struct building_named *out, char *id, bool once)
 {
     size_t i = 0;
@@ -257,18 +257,18 @@ static const struct built_group *find_group(const struct built *w, const char *s
     return i < w->n_groups ? &w->groups[i] : NULL;
 }
 
-/* Room for everybody, however many groups they are in. */
-static enum cs_rc begin_named(struct cs_build *b, const struct built *w,
-                              const struct cs_org_texts *slugs, struct building_named *out,
-                              struct cs_err *err)
+/* Allocates enough room for every member of every named group. */
+static enum cs_rc allocate_user_list(struct cs_build *b, const struct built *w,
+                                     const struct cs_org_texts *slugs, struct building_named *out,
+                                     struct cs_err *err)
 {
-    size_t most = slugs->n + 1;
+    size_t capacity = slugs->n + 1;
     for (size_t i = 0; i < slugs->n; i++) {
         const struct built_group *g = find_group(w, slugs->list[i]);
-        most += g == NULL ? 0 : g->m.n_member_ids;
+        capacity += g == NULL ? 0 : g->m.n_member_ids;
     }
-    *out = (struct building_named){.ids = cs_arena_alloc(b->a, most * sizeof(*out->ids)),
-                                   .named = cs_arena_alloc(b->a, most * sizeof(*out->named))};
+    *out = (struct building_named){.ids = cs_arena_alloc(b->a, capacity * sizeof(*out->ids)),
+                                   .named = cs_arena_alloc(b->a, capacity * sizeof(*out->named))};
     return out->ids == NULL || out->named == NULL ? building_nomem(err) : CS_OK;
 }
 
@@ -277,7 +277,7 @@ enum cs_rc building_named(struct cs_build *b, const struct built *w,
                           struct building_named *out, struct cs_err *err)
 {
     bool grouped = false;
-    CS_TRY(begin_named(b, w, slugs, out, err));
+    CS_TRY(allocate_user_list(b, w, slugs, out, err));
     for (size_t i = 0; i < slugs->n; i++) {
         const struct built_user *u = building_find_user(w, slugs->list[i]);
         const struct built_group *g = u != NULL ? NULL : find_group(w, slugs->list[i]);
@@ -313,7 +313,8 @@ static enum cs_rc new_secret(struct cs_build *b, const struct cs_org_token *t,
     return b->port->secret(b->port->self, t->name, full, err);
 }
 
-/* "project/policy" to an id: of the words, or of what there is. */
+/* Resolves "project/policy" to an ID. The policy is in the definitions or, when building one
+ * entity, exists already. */
 static enum cs_rc policy_id(struct cs_build *b, const struct cs_organization *o, const char *name,
                             const char **out, struct cs_err *err)
 {
@@ -339,8 +340,9 @@ static enum cs_rc policy_id(struct cs_build *b, const struct cs_organization *o,
                               name, b->alone ? "" : " in the file");
 }
 
-static enum cs_rc put_limits(struct cs_build *b, const struct cs_organization *o,
-                             const struct cs_org_token *t, Cs__Config__Token *m, struct cs_err *err)
+static enum cs_rc set_restrictions(struct cs_build *b, const struct cs_organization *o,
+                                   const struct cs_org_token *t, Cs__Config__Token *m,
+                                   struct cs_err *err)
 {
     m->policy_ids = cs_arena_alloc(b->a, (t->policies.n + 1) * sizeof(*m->policy_ids));
     m->networks = cs_arena_alloc(b->a, (t->networks.n + 1) * sizeof(*m->networks));
@@ -359,8 +361,8 @@ static enum cs_rc put_limits(struct cs_build *b, const struct cs_organization *o
     return CS_OK;
 }
 
-/* The secret that it has, and the one before it. */
-static enum cs_rc put_secret(struct cs_build *b, const struct cs_org_token *t,
+/* Sets the hashes of the token's current secret and of its previous one. */
+static enum cs_rc set_secret(struct cs_build *b, const struct cs_org_token *t,
                              const Cs__Config__Token *old, Cs__Config__Token *m, struct cs_err *err)
 {
     if (old == NULL)
@@ -395,8 +397,8 @@ enum cs_rc building_token(struct cs_build *b, const struct cs_organization *o,
     m.revoked = t->revoked;
     if (t->expires != NULL)
         CS_TRY(cs_time_parse(t->expires, &m.expires_at_ms, err));
-    CS_TRY(put_limits(b, o, t, &m, err));
-    CS_TRY(put_secret(b, t, old, &m, err));
+    CS_TRY(set_restrictions(b, o, t, &m, err));
+    CS_TRY(set_secret(b, t, old, &m, err));
     const struct building_entity e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN, .id = id, .what = what};
     return building_put(b, &e, &m.base, err);

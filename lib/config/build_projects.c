@@ -1,4 +1,4 @@
-/* Projects, artifact configurations and signing policies out of words; see build.h.
+/* Builds the revisions of projects, artifact configurations and signing policies; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/building.h"
 
@@ -11,8 +11,9 @@
 
 #include <string.h>
 
-/* What cannot be read is refused by the gateway, with the reason. */
-static uint32_t reader_of(struct cs_build *b, const ProtobufCBinaryData *xml)
+/* Returns the reader version that the XML needs, or 0 if it cannot be parsed. The gateway then
+ * rejects it with the reason. */
+static uint32_t required_reader(struct cs_build *b, const ProtobufCBinaryData *xml)
 {
     struct cs_artifact *c = cs_arena_alloc(b->a, sizeof(*c));
     return c != NULL && cs_artifact_parse(cs_field_bytes(xml), b->a, c, NULL) == CS_OK
@@ -47,15 +48,15 @@ enum cs_rc building_configuration(struct cs_build *b, const char *project_id,
     } else {
         m.xml = cs_field_data(cs_bytes_str(c->xml));
     }
-    m.reader = reader_of(b, &m.xml);
+    m.reader = required_reader(b, &m.xml);
     const struct building_entity e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_ARTIFACT_CONFIGURATION, .id = id, .what = what};
     return building_put(b, &e, &m.base, err);
 }
 
-/* By which keyd tells whether two users are one person. */
-static enum cs_rc person(struct cs_build *b, const char *policy_id, const char *email,
-                         Cs__Config__Approver *out, struct cs_err *err)
+/* keyd uses the person hash to detect that two approvers are the same person. */
+static enum cs_rc set_person_hash(struct cs_build *b, const char *policy_id, const char *email,
+                                  Cs__Config__Approver *out, struct cs_err *err)
 {
     out->person_hash.data = cs_arena_alloc(b->a, CS_SHA256_SIZE);
     out->person_hash.len = CS_SHA256_SIZE;
@@ -64,8 +65,8 @@ static enum cs_rc person(struct cs_build *b, const char *policy_id, const char *
     return cs_person_hash(policy_id, email == NULL ? "" : email, out->person_hash.data, err);
 }
 
-/* Of somebody whom the words do not name. */
-static enum cs_rc address_of(struct cs_build *b, struct built_user *u, struct cs_err *err)
+/* Looks up the address of a user that the definitions do not include. */
+static enum cs_rc load_address(struct cs_build *b, struct built_user *u, struct cs_err *err)
 {
     const char *name = NULL;
     return u->email != NULL || b->port->known == NULL
@@ -73,9 +74,9 @@ static enum cs_rc address_of(struct cs_build *b, struct built_user *u, struct cs
                : b->port->known(b->port->self, u->m.id, &name, &u->email, err);
 }
 
-static enum cs_rc approvers(struct cs_build *b, const struct built *w,
-                            const struct cs_org_policy *p, const char *what,
-                            Cs__Config__SigningPolicy *m, struct cs_err *err)
+static enum cs_rc set_approvers(struct cs_build *b, const struct built *w,
+                                const struct cs_org_policy *p, const char *what,
+                                Cs__Config__SigningPolicy *m, struct cs_err *err)
 {
     struct building_named named;
     CS_TRY(building_named(b, w, &p->approvers, what, &named, err));
@@ -87,9 +88,9 @@ static enum cs_rc approvers(struct cs_build *b, const struct built *w,
     m->n_named_approver_ids = named.n_named;
     for (size_t i = 0; i < named.n; i++) {
         struct built_user *u = building_user_of(w, named.ids[i]);
-        if (u == NULL) /* of a group that has a mistake itself */
+        if (u == NULL) /* a member of a group that itself has an error */
             continue;
-        CS_TRY(address_of(b, u, err));
+        CS_TRY(load_address(b, u, err));
         if (u->m.is_ci)
             return cs_err_set(err, CS_INVALID, "%s: the CI user '%s' cannot approve", what,
                               u->slug);
@@ -98,14 +99,14 @@ static enum cs_rc approvers(struct cs_build *b, const struct built *w,
         all[i].user_id = u->m.id;
         all[i].address_hash = u->m.address_hash;
         all[i].address_salt = u->m.address_salt;
-        CS_TRY(person(b, m->id, u->email, &all[i], err));
+        CS_TRY(set_person_hash(b, m->id, u->email, &all[i], err));
         m->approvers[m->n_approvers++] = &all[i];
     }
     return CS_OK;
 }
 
-static enum cs_rc assurance(const char *name, const char *what, Cs__Trust__Assurance *out,
-                            struct cs_err *err)
+static enum cs_rc parse_assurance(const char *name, const char *what, Cs__Trust__Assurance *out,
+                                  struct cs_err *err)
 {
     static const char *const names[] = {"none", "session", "email-token", "session+email-token",
                                         "passkey"};
@@ -121,8 +122,9 @@ static enum cs_rc assurance(const char *name, const char *what, Cs__Trust__Assur
                       what, name);
 }
 
-/* No words say it: it stays as it was. */
-static char *timestamps(struct cs_build *b, const char *id)
+/* Definitions have no field for the timestamp policy, so a single-entity change keeps the
+ * previous value. Otherwise it is "required". */
+static char *timestamp_policy_of(struct cs_build *b, const char *id)
 {
     const Cs__Config__SigningPolicy *before = (const Cs__Config__SigningPolicy *)building_before(
         b, id, &cs__config__signing_policy__descriptor);
@@ -131,9 +133,9 @@ static char *timestamps(struct cs_build *b, const char *id)
                              : "required");
 }
 
-/* The certificate that signs now: its successor, once that has taken over. */
-static const struct built_certificate *present(const struct built *w,
-                                               const struct built_certificate *c)
+/* Returns the certificate that signs now, by following every successor that has taken over. */
+static const struct built_certificate *current_certificate(const struct built *w,
+                                                           const struct built_certificate *c)
 {
     const int64_t now = cs_now_ms();
     for (size_t steps = 0; steps < w->n_certificates; steps++) {
@@ -147,7 +149,7 @@ static const struct built_certificate *present(const struct built *w,
             return c;
         c = next;
     }
-    return c; /* they follow each other in a circle */
+    return c; /* the successors form a cycle */
 }
 
 enum cs_rc building_policy(struct cs_build *b, const struct built *w, const char *project_id,
@@ -167,16 +169,17 @@ enum cs_rc building_policy(struct cs_build *b, const struct built *w, const char
     if (c == NULL)
         return building_at(b, &p->certificate,
                            building_unknown(b, w, what, "certificate", p->certificate, err));
-    c = present(w, c);
+    c = current_certificate(w, c);
     m.id = building_text(id);
-    CS_TRY(building_at(b, &p->approvers, approvers(b, w, p, what, &m, err)));
+    CS_TRY(building_at(b, &p->approvers, set_approvers(b, w, p, what, &m, err)));
     CS_TRY(building_named(b, w, &p->submitters, what, &submitters, err));
     m.submitter_ids = submitters.ids;
     m.n_submitter_ids = submitters.n;
     m.named_submitter_ids = submitters.named;
     m.n_named_submitter_ids = submitters.n_named;
     CS_TRY(building_trust(b, w, p, what, &m, err));
-    CS_TRY(building_at(b, &p->assurance, assurance(p->assurance, what, &m.min_assurance, err)));
+    CS_TRY(
+        building_at(b, &p->assurance, parse_assurance(p->assurance, what, &m.min_assurance, err)));
     if ((uint64_t)p->quorum > m.n_approvers)
         return building_at(b, &p->quorum,
                            cs_err_set(err, CS_INVALID,
@@ -196,15 +199,15 @@ enum cs_rc building_policy(struct cs_build *b, const struct built *w, const char
     m.revokes_older = p->revokes_older;
     m.signatures_per_hour = (uint32_t)p->signatures_per_hour;
     m.pool = c->m.pool;
-    m.timestamp_policy = timestamps(b, id);
+    m.timestamp_policy = timestamp_policy_of(b, id);
     m.retention_days = (uint32_t)p->retention_days;
     const struct building_entity e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, .id = id, .what = what};
     return building_put(b, &e, &m.base, err);
 }
 
-static enum cs_rc parts(struct cs_build *b, const struct built *w, const char *id,
-                        const struct cs_org_project *p, struct cs_err *err)
+static enum cs_rc build_children(struct cs_build *b, const struct built *w, const char *id,
+                                 const struct cs_org_project *p, struct cs_err *err)
 {
     for (size_t i = 0; i < p->n_configurations; i++)
         CS_TRY(building_go_on(b, building_configuration(b, id, &p->configurations[i], err), err));
@@ -213,9 +216,9 @@ static enum cs_rc parts(struct cs_build *b, const struct built *w, const char *i
     return CS_OK;
 }
 
-static enum cs_rc put_people(struct cs_build *b, const struct built *w,
-                             const struct cs_org_project *p, const char *what,
-                             Cs__Config__Project *m, struct cs_err *err)
+static enum cs_rc set_project_users(struct cs_build *b, const struct built *w,
+                                    const struct cs_org_project *p, const char *what,
+                                    Cs__Config__Project *m, struct cs_err *err)
 {
     struct building_named readers;
     struct building_named configurators;
@@ -245,7 +248,7 @@ enum cs_rc building_project(struct cs_build *b, struct built *w, const struct cs
                        building_slot(b, BUILDING_LIST(w, projects), p->slug, what, &slot, err)));
     *(struct built_project *)slot =
         (struct built_project){.slug = p->slug, .id = building_text(id), .words = p};
-    CS_TRY(building_go_on(b, put_people(b, w, p, what, &m, err), err));
+    CS_TRY(building_go_on(b, set_project_users(b, w, p, what, &m, err), err));
     m.id = building_text(id);
     m.organization_id = building_text(b->organization_id);
     m.slug = building_text(p->slug);
@@ -255,5 +258,5 @@ enum cs_rc building_project(struct cs_build *b, struct built *w, const struct cs
     const struct building_entity e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT, .id = id, .what = what};
     CS_TRY(building_put(b, &e, &m.base, err));
-    return b->alone ? CS_OK : parts(b, w, id, p, err);
+    return b->alone ? CS_OK : build_children(b, w, id, p, err);
 }

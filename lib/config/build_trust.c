@@ -1,4 +1,5 @@
-/* The builds and build systems that a signing policy trusts, out of words and back; see building.h.
+/* Parses and formats a signing policy's trusted-build rules, and resolves its build systems; see
+ * building.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/building.h"
 
@@ -13,37 +14,38 @@
 enum { LONGEST_RULE = 1000, LONGEST_EVENT = 60 };
 
 #define AT(member) offsetof(Cs__Config__TrustedBuild, member)
-static const struct word {
+static const struct rule_field {
     const char *name;
     size_t at;
-} words[] = {{"user", AT(user_id)},
-             {"issuer", AT(issuer)},
-             {"repository", AT(repository)},
-             {"repository-id", AT(repository_id)},
-             {"branch", AT(branch)},
-             {"tag", AT(tag)},
-             {"environment", AT(environment)},
-             {"event", AT(event)},
-             {"workflow", AT(workflow)},
-             {"protected", AT(protected_)}};
-enum { WORDS = sizeof(words) / sizeof(words[0]) };
+} rule_fields[] = {{"user", AT(user_id)},
+                   {"issuer", AT(issuer)},
+                   {"repository", AT(repository)},
+                   {"repository-id", AT(repository_id)},
+                   {"branch", AT(branch)},
+                   {"tag", AT(tag)},
+                   {"environment", AT(environment)},
+                   {"event", AT(event)},
+                   {"workflow", AT(workflow)},
+                   {"protected", AT(protected_)}};
+enum { RULE_FIELDS = sizeof(rule_fields) / sizeof(rule_fields[0]) };
 
 static const char blanks[] = " \t\r\n";
 
-static char **member(Cs__Config__TrustedBuild *r, const struct word *w)
+static char **member(Cs__Config__TrustedBuild *r, const struct rule_field *w)
 {
     return (char **)(void *)((char *)r + w->at);
 }
 
-/* name=value or name="some value"; *at moves behind it. */
-static enum cs_rc take_word(struct cs_build *b, const char **at, Cs__Config__TrustedBuild *r,
-                            struct cs_err *err)
+/* Parses name=value or name="some value", and advances *at past it. */
+static enum cs_rc parse_field(struct cs_build *b, const char **at, Cs__Config__TrustedBuild *r,
+                              struct cs_err *err)
 {
     const size_t n = strcspn(*at, "= \t\r\n");
-    const struct word *w = words;
-    while (w < words + WORDS && (strlen(w->name) != n || strncasecmp(w->name, *at, n) != 0))
+    const struct rule_field *w = rule_fields;
+    while (w < rule_fields + RULE_FIELDS &&
+           (strlen(w->name) != n || strncasecmp(w->name, *at, n) != 0))
         w++;
-    if (w == words + WORDS || (*at)[n] != '=')
+    if (w == rule_fields + RULE_FIELDS || (*at)[n] != '=')
         return cs_err_set(err, CS_INVALID,
                           "'%.*s' is none of user=, issuer=, repository=, repository-id=, branch=, "
                           "tag=, environment=, event=, workflow=, protected=",
@@ -60,7 +62,7 @@ static enum cs_rc take_word(struct cs_build *b, const char **at, Cs__Config__Tru
     return *member(r, w) != NULL ? CS_OK : building_nomem(err);
 }
 
-/* Anybody can have a repository at a public CI system: its owner is never a pattern. */
+/* Anyone can create a repository on a public CI system, so the owner must not be a pattern. */
 static enum cs_rc check_rule(const Cs__Config__TrustedBuild *r, struct cs_err *err)
 {
     const size_t owner = strcspn(r->repository, "/*:");
@@ -125,8 +127,8 @@ static enum cs_rc apply_restrictions(Cs__Config__TrustedBuild *r, struct cs_err 
     return CS_OK;
 }
 
-static enum cs_rc ci_user(struct cs_build *b, const struct built *w, const char *slug, char **id,
-                          struct cs_err *err)
+static enum cs_rc resolve_ci_user(struct cs_build *b, const struct built *w, const char *slug,
+                                  char **id, struct cs_err *err)
 {
     const struct built_user *u = building_find_user(w, slug);
     if (slug[0] == '\0')
@@ -146,13 +148,13 @@ static enum cs_rc read_rule(struct cs_build *b, const struct built *w, const cha
     if (strlen(line) > LONGEST_RULE)
         return cs_err_set(err, CS_INVALID, "it is longer than %d letters", LONGEST_RULE);
     for (const char *at = line; *(at += strspn(at, blanks)) != '\0';)
-        CS_TRY(take_word(b, &at, r, err));
+        CS_TRY(parse_field(b, &at, r, err));
     CS_TRY(check_rule(r, err));
     CS_TRY(apply_restrictions(r, err));
-    return ci_user(b, w, r->user_id, &r->user_id, err);
+    return resolve_ci_user(b, w, r->user_id, &r->user_id, err);
 }
 
-static bool submits(const Cs__Config__SigningPolicy *m, const char *user_id)
+static bool is_submitter(const Cs__Config__SigningPolicy *m, const char *user_id)
 {
     size_t i = 0;
     while (i < m->n_submitter_ids && strcmp(m->submitter_ids[i], user_id) != 0)
@@ -160,7 +162,8 @@ static bool submits(const Cs__Config__SigningPolicy *m, const char *user_id)
     return i < m->n_submitter_ids;
 }
 
-/* A rule whose user is no submitter is no mistake: nothing may hold up taking that right away. */
+/* A rule whose user is not a submitter causes only a warning, so that it never blocks removing
+ * that user from the submitters. */
 enum cs_rc building_trust(struct cs_build *b, const struct built *w, const struct cs_org_policy *p,
                           const char *what, Cs__Config__SigningPolicy *m, struct cs_err *err)
 {
@@ -174,13 +177,13 @@ enum cs_rc building_trust(struct cs_build *b, const struct built *w, const struc
         if (read_rule(b, w, p->trusted_builds.list[i], &all[i], err) != CS_OK)
             return building_at(b, &p->trusted_builds.list[i],
                                cs_err_wrap(err, "%s: trusted build %zu", what, i + 1));
-        if (!submits(m, all[i].user_id))
+        if (!is_submitter(m, all[i].user_id))
             building_warn(b, what, "the user of trusted build %zu is none of the submitters",
                           i + 1);
         m->trusted_builds[m->n_trusted_builds++] = &all[i];
     }
     for (size_t i = 0; i < p->build_systems.n; i++) {
-        if (ci_user(b, w, p->build_systems.list[i], &m->build_system_ids[i], err) != CS_OK)
+        if (resolve_ci_user(b, w, p->build_systems.list[i], &m->build_system_ids[i], err) != CS_OK)
             return building_at(b, &p->build_systems.list[i],
                                cs_err_wrap(err, "%s: build-systems", what));
         m->n_build_system_ids++;
@@ -195,12 +198,12 @@ const char *building_trust_words(const struct cs_build *b, const Cs__Config__Tru
     r.user_id = building_text(cs_build_slug(b, r.user_id));
     if (r.restricted_repository[0] != '\0')
         r.repository = r.restricted_repository;
-    for (size_t i = 0; i < WORDS && line != NULL; i++) {
-        const char *value = *member(&r, &words[i]);
+    for (size_t i = 0; i < RULE_FIELDS && line != NULL; i++) {
+        const char *value = *member(&r, &rule_fields[i]);
         const char *quote = strpbrk(value, blanks) != NULL ? "\"" : "";
         if (value[0] != '\0')
             line = cs_arena_printf(b->a, "%s%s%s=%s%s%s", line, line[0] == '\0' ? "" : " ",
-                                   words[i].name, quote, value, quote);
+                                   rule_fields[i].name, quote, value, quote);
     }
     return line;
 }

@@ -1,4 +1,4 @@
-/* Webhooks out of words; see build.h.
+/* Builds the revisions of webhooks; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/building.h"
 
@@ -7,12 +7,12 @@
 
 #include <string.h>
 
-/* The ends of a request that clients know. */
-static const char *const ends[] = {"Completed", "Failed", "Denied", "Canceled"};
-enum { ENDS = sizeof(ends) / sizeof(ends[0]) };
+/* The final statuses of a signing request, by their API names. */
+static const char *const final_statuses[] = {"Completed", "Failed", "Denied", "Canceled"};
+enum { FINAL_STATUSES = sizeof(final_statuses) / sizeof(final_statuses[0]) };
 
-/* Which address it leads to, the notifier judges each time that it sends something there.
- * The messages do not quote the URL, because it can be a secret. */
+/* Checks only the syntax. The notifier checks the IP address on every delivery. The messages do
+ * not quote the URL, because it can be a secret. */
 static enum cs_rc check_url(const char *what, const char *url, struct cs_err *err)
 {
     const char *host = strstr(url, "://");
@@ -29,7 +29,7 @@ static enum cs_rc check_url(const char *what, const char *url, struct cs_err *er
     return CS_OK;
 }
 
-static enum cs_rc put_statuses(struct cs_build *b, const struct cs_org_webhook *h, const char *what,
+static enum cs_rc set_statuses(struct cs_build *b, const struct cs_org_webhook *h, const char *what,
                                Cs__Config__Webhook *m, struct cs_err *err)
 {
     m->statuses = cs_arena_alloc(b->a, (h->statuses.n + 1) * sizeof(*m->statuses));
@@ -38,19 +38,19 @@ static enum cs_rc put_statuses(struct cs_build *b, const struct cs_org_webhook *
     for (size_t i = 0; i < h->statuses.n; i++) {
         struct cs_nearest near = {.typed = h->statuses.list[i]};
         size_t k = 0;
-        while (k < ENDS && strcmp(ends[k], near.typed) != 0)
-            cs_nearest_try(&near, ends[k++]);
-        if (k == ENDS)
+        while (k < FINAL_STATUSES && strcmp(final_statuses[k], near.typed) != 0)
+            cs_nearest_try(&near, final_statuses[k++]);
+        if (k == FINAL_STATUSES)
             return cs_err_set(err, CS_INVALID,
                               "%s: '%.60s' is none of Completed, Failed, Denied, Canceled%s%s%s",
                               what, near.typed, near.name == NULL ? "" : ", did you mean '",
                               near.name == NULL ? "" : near.name, near.name == NULL ? "" : "'?");
-        m->statuses[m->n_statuses++] = building_text(ends[k]);
+        m->statuses[m->n_statuses++] = building_text(final_statuses[k]);
     }
     return CS_OK;
 }
 
-static enum cs_rc put_projects(struct cs_build *b, const struct cs_org_webhook *h,
+static enum cs_rc set_projects(struct cs_build *b, const struct cs_org_webhook *h,
                                const struct built *w, const char *what, Cs__Config__Webhook *m,
                                struct cs_err *err)
 {
@@ -83,8 +83,8 @@ enum cs_rc building_webhook(struct cs_build *b, const struct cs_org_webhook *h,
     m.url = building_text(h->url);
     m.disabled = h->disabled;
     CS_TRY(building_at(b, &h->url, check_url(what, h->url, err)));
-    CS_TRY(building_at(b, &h->statuses, put_statuses(b, h, what, &m, err)));
-    CS_TRY(building_at(b, &h->projects, put_projects(b, h, w, what, &m, err)));
+    CS_TRY(building_at(b, &h->statuses, set_statuses(b, h, what, &m, err)));
+    CS_TRY(building_at(b, &h->projects, set_projects(b, h, w, what, &m, err)));
     if ((h->authorization != NULL || h->secret != NULL) && b->port->webhook != NULL)
         CS_TRY(b->port->webhook(b->port->self, id, h->authorization, h->secret, err));
     const struct building_entity e = {

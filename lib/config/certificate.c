@@ -1,4 +1,4 @@
-/* Judges a configured certificate; see certificate.h.
+/* Validates a configured certificate and its revocation; see certificate.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/certificate.h"
 
@@ -53,12 +53,12 @@ bool cs_certificate_ended(const struct cs_err *err)
     return cs_chain_out_of_time(err) || strcmp(err->code, "certificate.revoked") == 0;
 }
 
-/* One line that people can read. */
-static bool is_reason(const char *text)
+/* A reason must be one line of valid UTF-8 that is not blank. */
+static bool is_valid_reason(const char *text)
 {
     const size_t n = strlen(text);
     size_t characters = 0;
-    bool words = false;
+    bool has_text = false;
     if (!cs_utf8_valid(text, n))
         return false;
     for (size_t i = 0; i < n; characters++) {
@@ -66,9 +66,9 @@ static bool is_reason(const char *text)
         i += cs_utf8_next(text + i, n - i, &cp);
         if (cp < ' ' || cp == 0x7f)
             return false;
-        words = words || cp != ' ';
+        has_text = has_text || cp != ' ';
     }
-    return words && characters <= CS_REVOCATION_REASON;
+    return has_text && characters <= CS_REVOCATION_REASON;
 }
 
 enum cs_rc cs_certificate_revocation(const Cs__Config__Certificate *before,
@@ -94,7 +94,7 @@ enum cs_rc cs_certificate_revocation(const Cs__Config__Certificate *before,
                            "freeze of its key stops it",
                            since);
     }
-    return is_reason(c->revocation_reason)
+    return is_valid_reason(c->revocation_reason)
                ? CS_OK
                : cs_err_code(err, CS_INVALID, "revocation.reason",
                              "say why it was revoked, in one line of at most %d characters: "

@@ -1,4 +1,5 @@
-/* Kinds of entities and their bodies; see entity.h. SPDX-License-Identifier: Apache-2.0 */
+/* Maps entity kinds to their bodies; see entity.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "config/entity.h"
 
 #include <stddef.h>

@@ -1,9 +1,11 @@
-/* What is configured, by its kind: what messages its bodies are, and what they call it.
+/* Maps each kind of configuration entity to its protobuf message, and extracts an entity's slug.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "proto/config.pb-c.h"
 
-/* NULL for an unknown kind. */
+/* Returns the descriptor of the body of 'kind' (a cs.config.EntityKind), or NULL if it is
+ * unknown. */
 const ProtobufCMessageDescriptor *cs_entity_body(int kind);
-/* The slug in a parsed body; a token's name, what a freeze stops. */
+/* Returns the slug in a parsed body. For a token this is its name, and for a freeze its target.
+ * The result points into 'body'. */
 const char *cs_entity_slug(const ProtobufCMessage *body);

@@ -1,4 +1,4 @@
-/* The table of what can be configured; see fields.h.
+/* Defines the table of configurable entities and their fields; see fields.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/fields.h"
 
@@ -287,14 +287,15 @@ const struct cs_field *cs_field_find(const struct cs_field *fields, const char *
     return fields->name == NULL ? NULL : fields;
 }
 
-const struct cs_field *cs_field_at(const struct cs_field *fields, const void *words, const void *at)
+const struct cs_field *cs_field_at(const struct cs_field *fields, const void *definition,
+                                   const void *at)
 {
-    const uint8_t *base = words;
-    const uint8_t *there = at;
+    const uint8_t *base = definition;
+    const uint8_t *target = at;
     for (const struct cs_field *f = fields; f->name != NULL; f++) {
         const uint8_t *value = base + f->at;
-        if (there == value || (f->kind == CS_FIELD_TEXTS && there >= value &&
-                               there < value + sizeof(struct cs_org_texts)))
+        if (target == value || (f->kind == CS_FIELD_TEXTS && target >= value &&
+                                target < value + sizeof(struct cs_org_texts)))
             return f;
     }
     return NULL;

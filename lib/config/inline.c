@@ -1,4 +1,4 @@
-/* Checks the XML that somebody typed before anything is sent; see inline.h.
+/* Checks user-written artifact configuration XML before it is sent; see inline.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/inline.h"
 
@@ -11,25 +11,25 @@
 /* --- parameters --------------------------------------------------------------------------------
  */
 
-static bool named(const xmlNode *n, const char *name)
+static bool is_element(const xmlNode *n, const char *name)
 {
     return n->type == XML_ELEMENT_NODE && strcmp((const char *)n->name, name) == 0;
 }
 
-static bool same(const xmlChar *have, const char *name, size_t len)
+static bool name_equals(const xmlChar *have, const char *name, size_t len)
 {
     return have != NULL && strlen((const char *)have) == len && memcmp(have, name, len) == 0;
 }
 
-static bool declared(xmlNode *root, const char *name, size_t len)
+static bool is_declared(xmlNode *root, const char *name, size_t len)
 {
-    bool found = same((const xmlChar *)"file.name", name, len);
+    bool found = name_equals((const xmlChar *)"file.name", name, len);
     for (xmlNode *list = xmlFirstElementChild(root); list != NULL && !found;
          list = xmlNextElementSibling(list)) {
-        xmlNode *p = named(list, "parameters") ? xmlFirstElementChild(list) : NULL;
+        xmlNode *p = is_element(list, "parameters") ? xmlFirstElementChild(list) : NULL;
         for (; p != NULL && !found; p = xmlNextElementSibling(p)) {
             xmlChar *have = xmlGetProp(p, (const xmlChar *)"name");
-            found = same(have, name, len);
+            found = name_equals(have, name, len);
             xmlFree(have);
         }
     }
@@ -41,7 +41,7 @@ static enum cs_rc check_value(xmlNode *root, const xmlNode *n, const char *value
 {
     for (const char *p = strstr(value, "${"); p != NULL; p = strstr(p + 2, "${")) {
         const size_t len = strcspn(p + 2, "}");
-        if (p[2 + len] == '}' && !declared(root, p + 2, len))
+        if (p[2 + len] == '}' && !is_declared(root, p + 2, len))
             return cs_err_code(
                 err, CS_INVALID, "artifact_configuration.parameter",
                 "line %ld: '${%.*s}' is not declared: put <parameter name=\"%.*s\"/> "
@@ -64,8 +64,8 @@ static enum cs_rc check_element(xmlNode *root, const xmlNode *n, struct cs_err *
     return CS_OK;
 }
 
-/* The next element in the order of the text; NULL after the last. */
-static xmlNode *following(xmlNode *root, xmlNode *n)
+/* Returns the next element in document order, or NULL after the last one. */
+static xmlNode *next_element(xmlNode *root, xmlNode *n)
 {
     xmlNode *next = xmlFirstElementChild(n);
     for (; next == NULL && n != root; n = n->parent)
@@ -79,7 +79,7 @@ enum cs_rc cs_artifact_check(struct cs_bytes xml, struct cs_err *err)
     enum cs_rc rc = CS_OK;
     CS_TRY(document_read(xml, &doc, err));
     xmlNode *root = xmlDocGetRootElement(doc);
-    for (xmlNode *n = root; n != NULL && rc == CS_OK; n = following(root, n))
+    for (xmlNode *n = root; n != NULL && rc == CS_OK; n = next_element(root, n))
         rc = check_element(root, n, err);
     xmlFreeDoc(doc);
     return rc;
@@ -88,7 +88,7 @@ enum cs_rc cs_artifact_check(struct cs_bytes xml, struct cs_err *err)
 /* --- the declaration ---------------------------------------------------------------------------
  */
 
-/* The value of encoding="..." in the declaration that xml begins with. */
+/* Finds the value of encoding="..." in the XML declaration at the start of 'xml'. */
 static bool find_encoding(const char *xml, const char **value, size_t *len)
 {
     const char *end = cs_str_starts(xml, "<?xml") ? strstr(xml, "?>") : NULL;
@@ -120,7 +120,8 @@ enum cs_rc cs_artifact_inline(const char *xml, struct cs_arena *a, const char **
     *out = cs_str_starts(start, "<?xml") ? start : xml;
     if (!find_encoding(start, &value, &len) || (len == 5 && strncasecmp(value, "UTF-8", 5) == 0))
         return CS_OK;
-    /* Code pages and ASCII agree on ASCII; UTF-16 and the like on nothing. */
+    /* ASCII text is the same in any code page, so the declaration can stay. That is not true of
+     * UTF-16 and similar encodings. */
     if (is_ascii(xml) && strncasecmp(value, "UTF-", 4) != 0 && strncasecmp(value, "UCS", 3) != 0 &&
         strncasecmp(value, "ISO-10646", 9) != 0)
         return CS_OK;

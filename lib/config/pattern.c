@@ -1,5 +1,6 @@
-/* Patterns of paths; see artifact.h. Both wildcards that match anything go back only to the last of
- * their kind: time grows with pattern times path, never faster.
+/* Matches paths against wildcard patterns; see artifact.h. "*" and "**" each backtrack only to the
+ * last wildcard of their kind, so the time is at most proportional to pattern length times path
+ * length.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/artifact.h"
 
@@ -8,7 +9,7 @@
 
 #include <string.h>
 
-/* A folder or file name within a path; at == NULL: there is none any more. */
+/* One folder or file name in a path. 'at' is NULL past the last segment. */
 struct segment {
     const char *at;
     const char *end;
@@ -25,7 +26,8 @@ static struct segment next_segment(struct segment s)
     return *s.end == '\0' ? none : segment_at(s.end + 1);
 }
 
-/* One [...], whose text begins at *p and has an end; *p is set behind it. */
+/* Returns true if 'c' matches the character class whose contents start at *p. The class must
+ * have a closing bracket. Advances *p past it. */
 static bool in_class(const char **p, const char *end, uint32_t c)
 {
     const char *s = *p;
@@ -46,9 +48,9 @@ static bool in_class(const char **p, const char *end, uint32_t c)
     return hit != negate;
 }
 
-/* Whether the pattern's next item takes the name's next character; both move on. 'last' is the last
- * ']' of the pattern: a bracket that has no end stands for itself. */
-static bool takes_one(const char **p, const char *p_end, const char *last, const char **s,
+/* Matches the pattern's next item against the name's next character, and advances both. 'last'
+ * is the pattern's last ']'. A '[' without a closing bracket is a literal. */
+static bool match_one(const char **p, const char *p_end, const char *last, const char **s,
                       const char *s_end)
 {
     const uint32_t c = cs_fold_next(s, s_end);
@@ -70,13 +72,13 @@ static bool name_matches(struct segment pattern, struct segment name)
     const char *p = pattern.at;
     const char *s = name.at;
     const char *last = memrchr(p, ']', (size_t)(pattern.end - p));
-    const char *star = NULL; /* behind the last '*' */
+    const char *star = NULL; /* the position after the last '*' */
     const char *retry = NULL;
     while (s < name.end) {
         if (p < pattern.end && *p == '*') {
             star = ++p;
             retry = s;
-        } else if (!takes_one(&p, pattern.end, last, &s, name.end)) {
+        } else if (!match_one(&p, pattern.end, last, &s, name.end)) {
             if (star == NULL)
                 return false;
             cs_fold_next(&retry, name.end);
@@ -89,7 +91,7 @@ static bool name_matches(struct segment pattern, struct segment name)
     return p == pattern.end;
 }
 
-static bool any_folders(struct segment p)
+static bool is_double_star(struct segment p)
 {
     return p.at != NULL && p.end - p.at == 2 && p.at[0] == '*' && p.at[1] == '*';
 }
@@ -98,10 +100,10 @@ bool cs_artifact_matches(const char *pattern, const char *path)
 {
     struct segment p = segment_at(pattern);
     struct segment s = segment_at(path);
-    struct segment stars = {0}; /* behind the last "**" */
+    struct segment stars = {0}; /* the segment after the last "**" */
     struct segment retry = {0};
     while (s.at != NULL) {
-        if (any_folders(p)) {
+        if (is_double_star(p)) {
             p = stars = next_segment(p);
             retry = s;
             if (p.at == NULL)

@@ -1,4 +1,5 @@
-/* Words as text; see show.h. SPDX-License-Identifier: Apache-2.0 */
+/* Formats entity definitions as text and as YAML; see show.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "config/show.h"
 
 #include "base/str.h"
@@ -10,9 +11,9 @@
 
 enum { HOUR = 3600, DAY = 86400, INDENT = 2 };
 
-static const void *value_of(const struct cs_field *f, const void *words)
+static const void *value_of(const struct cs_field *f, const void *definition)
 {
-    return (const uint8_t *)words + f->at;
+    return (const uint8_t *)definition + f->at;
 }
 
 void cs_duration_show(int64_t seconds, char out[CS_FIELD_SHORT])
@@ -37,7 +38,7 @@ void cs_size_show(int64_t bytes, char out[CS_FIELD_SHORT])
     snprintf(out, CS_FIELD_SHORT, "%lld%s", (long long)bytes, units[i]);
 }
 
-static const char *show_number(const struct cs_field *f, int64_t v, struct cs_arena *a)
+static const char *format_number(const struct cs_field *f, int64_t v, struct cs_arena *a)
 {
     char text[CS_FIELD_SHORT] = "";
     if (v == 0 && (f->flags & CS_FIELD_REQUIRED) == 0)
@@ -51,7 +52,7 @@ static const char *show_number(const struct cs_field *f, int64_t v, struct cs_ar
     return cs_arena_strdup(a, text);
 }
 
-static const char *show_texts(const struct cs_org_texts *t, struct cs_arena *a)
+static const char *format_texts(const struct cs_org_texts *t, struct cs_arena *a)
 {
     const char *all = "";
     for (size_t i = 0; i < t->n && all != NULL; i++)
@@ -59,9 +60,9 @@ static const char *show_texts(const struct cs_org_texts *t, struct cs_arena *a)
     return all;
 }
 
-const char *cs_field_show(const struct cs_field *f, const void *words, struct cs_arena *a)
+const char *cs_field_show(const struct cs_field *f, const void *definition, struct cs_arena *a)
 {
-    const void *at = value_of(f, words);
+    const void *at = value_of(f, definition);
     const char *text = NULL;
     switch (f->kind) {
     case CS_FIELD_TEXT:
@@ -78,9 +79,9 @@ const char *cs_field_show(const struct cs_field *f, const void *words, struct cs
     case CS_FIELD_COUNT:
     case CS_FIELD_DURATION:
     case CS_FIELD_SIZE:
-        return show_number(f, *(const int64_t *)at, a);
+        return format_number(f, *(const int64_t *)at, a);
     case CS_FIELD_TEXTS:
-        return show_texts(at, a);
+        return format_texts(at, a);
     case CS_FIELD_OBJECTS:
     default:
         return "";
@@ -90,14 +91,14 @@ const char *cs_field_show(const struct cs_field *f, const void *words, struct cs
 /* --- YAML ---------------------------------------------------------------------------------------
  */
 
-/* Whether readers of YAML agree that it is this text, without quotes. */
+/* Returns true if all YAML parsers read 's' as this same string without quotes. */
 static bool is_plain(const char *s)
 {
     static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-    static const char *const others[] = {"null", "true", "false", "yes", "no",
-                                         "on",   "off",  "y",     "n"};
-    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-        if (strcasecmp(s, others[i]) == 0)
+    static const char *const keywords[] = {"null", "true", "false", "yes", "no",
+                                           "on",   "off",  "y",     "n"};
+    for (size_t i = 0; i < sizeof(keywords) / sizeof(keywords[0]); i++) {
+        if (strcasecmp(s, keywords[i]) == 0)
             return false;
     }
     const size_t n = strlen(s);
@@ -108,7 +109,7 @@ static bool is_plain(const char *s)
     return n > 0 && i == n && strchr(letters, s[0]) != NULL;
 }
 
-/* Several lines stay lines, if nothing of them can get lost so. */
+/* Returns true if 's' can be written as a literal block without losing anything. */
 static bool is_block(const char *s)
 {
     const size_t n = strlen(s);
@@ -118,7 +119,7 @@ static bool is_block(const char *s)
         if (((unsigned char)s[i] < ' ' && s[i] != '\n') || s[i] == 0x7f)
             return false;
     }
-    /* What some readers take for the end of a line: NEL, LS, PS. */
+    /* Some parsers treat NEL, LS and PS as line breaks. */
     return strstr(s, "\xc2\x85") == NULL && strstr(s, "\xe2\x80\xa8") == NULL &&
            strstr(s, "\xe2\x80\xa9") == NULL;
 }
@@ -148,13 +149,13 @@ static enum cs_rc write_texts(const struct cs_org_texts *t, struct cs_buf *out, 
     return cs_buf_add_str(out, t->n == 0 ? "[]" : "]", err);
 }
 
-static enum cs_rc write_fields(const struct cs_kind *k, const void *words, int indent,
+static enum cs_rc write_fields(const struct cs_kind *k, const void *definition, int indent,
                                struct cs_buf *out, struct cs_err *err);
 
-static enum cs_rc write_objects(const struct cs_field *f, const void *words, int indent,
+static enum cs_rc write_objects(const struct cs_field *f, const void *definition, int indent,
                                 struct cs_buf *out, struct cs_err *err)
 {
-    const uint8_t *base = words;
+    const uint8_t *base = definition;
     const uint8_t *all = *(const uint8_t *const *)(const void *)(base + f->at);
     const size_t n = *(const size_t *)(const void *)(base + f->count_at);
     CS_TRY(cs_buf_addf(out, err, "%*s%s:%s\n", indent, "", f->name, n == 0 ? " []" : ""));
@@ -166,11 +167,11 @@ static enum cs_rc write_objects(const struct cs_field *f, const void *words, int
     return CS_OK;
 }
 
-static enum cs_rc write_field(const struct cs_field *f, const void *words, int indent,
+static enum cs_rc write_field(const struct cs_field *f, const void *definition, int indent,
                               struct cs_buf *out, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
-    const char *text = a == NULL ? NULL : cs_field_show(f, words, a);
+    const char *text = a == NULL ? NULL : cs_field_show(f, definition, a);
     if (text == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (*text == '\0' && (f->flags & CS_FIELD_REQUIRED) == 0)
@@ -181,7 +182,7 @@ static enum cs_rc write_field(const struct cs_field *f, const void *words, int i
                           "%s '%.100s': the file would take ${ for a variable; change it first",
                           f->name, text);
     if (f->kind == CS_FIELD_TEXTS)
-        CS_TRY(write_texts(value_of(f, words), out, err));
+        CS_TRY(write_texts(value_of(f, definition), out, err));
     else if (f->kind > CS_FIELD_ZONE)
         CS_TRY(cs_buf_add_str(out, text, err));
     else if (is_block(text))
@@ -191,16 +192,17 @@ static enum cs_rc write_field(const struct cs_field *f, const void *words, int i
     return cs_buf_add_str(out, "\n", err);
 }
 
-static enum cs_rc write_fields(const struct cs_kind *k, const void *words, int indent,
+static enum cs_rc write_fields(const struct cs_kind *k, const void *definition, int indent,
                                struct cs_buf *out, struct cs_err *err)
 {
-    const struct cs_field *gone = cs_field_find(k->fields, "forgotten");
-    const bool forgotten = gone != NULL && *(const bool *)value_of(gone, words);
+    const struct cs_field *forgotten_field = cs_field_find(k->fields, "forgotten");
+    const bool forgotten =
+        forgotten_field != NULL && *(const bool *)value_of(forgotten_field, definition);
     for (const struct cs_field *f = k->fields; f->name != NULL; f++) {
         if (f->kind == CS_FIELD_OBJECTS)
-            CS_TRY(write_objects(f, words, indent, out, err));
+            CS_TRY(write_objects(f, definition, indent, out, err));
         else if (f->kind != CS_FIELD_PERSONAL || !forgotten)
-            CS_TRY(write_field(f, words, indent, out, err));
+            CS_TRY(write_field(f, definition, indent, out, err));
     }
     return CS_OK;
 }

@@ -1,4 +1,5 @@
-/* A revision's place among the others; see succession.h. SPDX-License-Identifier: Apache-2.0 */
+/* Links a signing policy's revision to its predecessor; see succession.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "config/succession.h"
 
 #include "base/clock.h"
@@ -32,10 +33,10 @@ bool cs_succession_follows(const Cs__Config__SigningPolicy *p, struct cs_bytes b
     return cs_bytes_eq(cs_field_bytes(&p->previous_sha256), cs_bytes(hash, sizeof(hash)));
 }
 
-/* The bytes of what it means. Approvers had no person_hash in the first versions: it follows from
- * what they had. */
-static enum cs_rc meaning(const Cs__Config__SigningPolicy *p, bool persons, struct cs_arena *a,
-                          struct cs_bytes *out, struct cs_err *err)
+/* Serializes 'p' without its order fields. Early versions stored no person_hash for approvers.
+ * It is derived from data that they did store, so it is left out unless 'persons' is set. */
+static enum cs_rc pack_comparable(const Cs__Config__SigningPolicy *p, bool persons,
+                                  struct cs_arena *a, struct cs_bytes *out, struct cs_err *err)
 {
     Cs__Config__SigningPolicy m = *p;
     Cs__Config__Approver *approvers =
@@ -64,8 +65,8 @@ enum cs_rc cs_succession_same(const Cs__Config__SigningPolicy *old,
     bool persons = true;
     for (size_t i = 0; i < old->n_approvers; i++)
         persons = persons && old->approvers[i]->person_hash.len > 0;
-    CS_TRY(meaning(old, persons, a, &was, err));
-    CS_TRY(meaning(fresh, persons, a, &is, err));
+    CS_TRY(pack_comparable(old, persons, a, &was, err));
+    CS_TRY(pack_comparable(fresh, persons, a, &is, err));
     *out = cs_bytes_eq(was, is);
     return CS_OK;
 }

@@ -1,12 +1,14 @@
-/* Secrets of API tokens: "cst_" and 48 letters, so that scanners for secrets find them. The last
- * ones are a checksum, by which a mistyped one is told from an unknown one. Tokens of the first
- * version have 43 and no checksum. SPDX-License-Identifier: Apache-2.0 */
+/* Generates the secrets of API tokens. A secret is "cst_" plus 48 characters, so that secret
+ * scanners can find it. It ends with a checksum, which distinguishes a mistyped token from an
+ * unknown one. Tokens of the first version have 43 characters and no checksum.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 
+/* The buffer size for a secret, with its prefix and the terminating NUL. */
 enum { CS_TOKEN_TEXT = 4 + 48 + 1 };
 
-/* A new one. False without memory. */
+/* Writes a new random secret to 'out'. Returns false if out of memory. */
 bool cs_token_make(char out[CS_TOKEN_TEXT]);
-/* It looks like one of ours, and letters are missing or changed. */
+/* Returns true if 'text' starts with "cst_" but has a wrong length or checksum. */
 bool cs_token_mistyped(const char *text);

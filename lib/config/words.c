@@ -1,4 +1,4 @@
-/* Back from revisions to the words that would make them; see build.h.
+/* Exports revisions as the definitions that would produce them; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/building.h"
 
@@ -19,24 +19,25 @@ const char *cs_build_slug(const struct cs_build *b, const char *id)
     return "";
 }
 
-/* What is empty in a message was not said. */
-static const char *said(const char *text)
+/* An empty string in a message means that the field was not set. */
+static const char *null_if_empty(const char *text)
 {
     return text[0] == '\0' ? NULL : text;
 }
 
-static void slugs(const struct cs_build *b, char *const *ids, size_t n, struct cs_org_texts *out)
+static void ids_to_slugs(const struct cs_build *b, char *const *ids, size_t n,
+                         struct cs_org_texts *out)
 {
     out->n = 0;
     for (size_t i = 0; i < n && out->n < CS_ORG_MAX; i++)
         out->list[out->n++] = cs_build_slug(b, ids[i]);
 }
 
-/* As they were named, where groups are among them. */
-static void people(const struct cs_build *b, char *const *named, size_t n_named, char *const *ids,
-                   size_t n, struct cs_org_texts *out)
+/* Prefers the list as the user wrote it, which is stored only if it contains groups. */
+static void export_user_list(const struct cs_build *b, char *const *named, size_t n_named,
+                             char *const *ids, size_t n, struct cs_org_texts *out)
 {
-    slugs(b, n_named > 0 ? named : ids, n_named > 0 ? n_named : n, out);
+    ids_to_slugs(b, n_named > 0 ? named : ids, n_named > 0 ? n_named : n, out);
 }
 
 static enum cs_rc organization(struct cs_build *b, const void *body, void *out, struct cs_err *err)
@@ -46,8 +47,8 @@ static enum cs_rc organization(struct cs_build *b, const void *body, void *out, 
     (void)err;
     o->slug = m->slug;
     o->name = m->name;
-    o->contact = said(cs_build_slug(b, m->contact_id));
-    o->time_zone = said(m->time_zone);
+    o->contact = null_if_empty(cs_build_slug(b, m->contact_id));
+    o->time_zone = null_if_empty(m->time_zone);
     o->largest_file = (int64_t)m->largest_file;
     o->requests_per_day = m->requests_per_day;
     o->retention_days = m->retention_days;
@@ -58,18 +59,19 @@ static enum cs_rc user(struct cs_build *b, const void *body, void *out, struct c
 {
     const Cs__Config__User *m = body;
     struct cs_org_user *u = out;
-    *u = (struct cs_org_user){.slug = m->slug,
-                              .name = "",
-                              .ci = m->is_ci,
-                              .responsible = said(cs_build_slug(b, m->responsible_user_id)),
-                              .disabled = m->disabled && !m->forgotten,
-                              .forgotten = m->forgotten};
+    *u =
+        (struct cs_org_user){.slug = m->slug,
+                             .name = "",
+                             .ci = m->is_ci,
+                             .responsible = null_if_empty(cs_build_slug(b, m->responsible_user_id)),
+                             .disabled = m->disabled && !m->forgotten,
+                             .forgotten = m->forgotten};
     for (size_t i = 0; i < m->n_roles && i < CS_ORG_MAX; i++)
         u->roles.list[u->roles.n++] = m->roles[i];
     if (b->port->known == NULL || m->forgotten)
         return CS_OK;
     CS_TRY(b->port->known(b->port->self, m->id, &u->name, &u->email, err));
-    u->email = said(u->email);
+    u->email = null_if_empty(u->email);
     return CS_OK;
 }
 
@@ -80,11 +82,11 @@ static enum cs_rc group(struct cs_build *b, const void *body, void *out, struct 
     (void)err;
     g->slug = m->slug;
     g->name = m->name;
-    slugs(b, m->member_ids, m->n_member_ids, &g->members);
+    ids_to_slugs(b, m->member_ids, m->n_member_ids, &g->members);
     return CS_OK;
 }
 
-static enum cs_rc moment(struct cs_build *b, int64_t ms, const char **out, struct cs_err *err)
+static enum cs_rc format_time(struct cs_build *b, int64_t ms, const char **out, struct cs_err *err)
 {
     char text[CS_TIME_TEXT];
     *out = NULL;
@@ -95,7 +97,7 @@ static enum cs_rc moment(struct cs_build *b, int64_t ms, const char **out, struc
     return *out == NULL ? building_nomem(err) : CS_OK;
 }
 
-/* "project/policy"; "" for one that is unknown. */
+/* Sets *out to "project/policy", or to "" if the policy is unknown. */
 static enum cs_rc policy_name(struct cs_build *b, const char *id, const char **out,
                               struct cs_err *err)
 {
@@ -119,15 +121,15 @@ static enum cs_rc token(struct cs_build *b, const void *body, void *out, struct 
         CS_TRY(policy_name(b, m->policy_ids[i], &t->policies.list[t->policies.n++], err));
     for (size_t i = 0; i < m->n_networks && i < CS_ORG_MAX; i++)
         t->networks.list[t->networks.n++] = m->networks[i];
-    return moment(b, m->expires_at_ms, &t->expires, err);
+    return format_time(b, m->expires_at_ms, &t->expires, err);
 }
 
-/* One certificate after the other, as files have them. */
-static enum cs_rc chain(struct cs_build *b, const Cs__Config__Certificate *m, const char **out,
-                        struct cs_err *err)
+/* Formats the chain as concatenated PEM certificates. */
+static enum cs_rc format_chain(struct cs_build *b, const Cs__Config__Certificate *m,
+                               const char **out, struct cs_err *err)
 {
-    enum { LINE = 64, MOST = 1 << 20 };
-    CS_AUTO_BUF pem = CS_BUF_INIT(MOST);
+    enum { LINE = 64, MAX_PEM = 1 << 20 };
+    CS_AUTO_BUF pem = CS_BUF_INIT(MAX_PEM);
     for (size_t i = 0; i < m->n_chain; i++) {
         CS_AUTO_STR text = cs_base64_encode(m->chain[i].data, m->chain[i].len);
         if (text == NULL)
@@ -150,12 +152,12 @@ static enum cs_rc certificate(struct cs_build *b, const void *body, void *out, s
     c->pool = m->pool;
     c->key = m->key_label;
     c->purpose = m->purpose;
-    c->successor = said(cs_build_slug(b, m->successor_id));
+    c->successor = null_if_empty(cs_build_slug(b, m->successor_id));
     if (m->successor_from_ms > 1)
-        CS_TRY(moment(b, m->successor_from_ms, &c->takes_over, err));
-    CS_TRY(moment(b, m->revoked_ms, &c->revoked, err));
-    c->revocation_reason = said(m->revocation_reason);
-    return chain(b, m, &c->chain, err);
+        CS_TRY(format_time(b, m->successor_from_ms, &c->takes_over, err));
+    CS_TRY(format_time(b, m->revoked_ms, &c->revoked, err));
+    c->revocation_reason = null_if_empty(m->revocation_reason);
+    return format_chain(b, m, &c->chain, err);
 }
 
 static enum cs_rc project(struct cs_build *b, const void *body, void *out, struct cs_err *err)
@@ -165,12 +167,12 @@ static enum cs_rc project(struct cs_build *b, const void *body, void *out, struc
     (void)err;
     p->slug = m->slug;
     p->name = m->name;
-    p->description = said(m->description);
-    p->repository = said(m->repository_url);
-    people(b, m->named_reader_ids, m->n_named_reader_ids, m->reader_ids, m->n_reader_ids,
-           &p->readers);
-    people(b, m->named_configurator_ids, m->n_named_configurator_ids, m->configurator_ids,
-           m->n_configurator_ids, &p->configurators);
+    p->description = null_if_empty(m->description);
+    p->repository = null_if_empty(m->repository_url);
+    export_user_list(b, m->named_reader_ids, m->n_named_reader_ids, m->reader_ids, m->n_reader_ids,
+                     &p->readers);
+    export_user_list(b, m->named_configurator_ids, m->n_named_configurator_ids, m->configurator_ids,
+                     m->n_configurator_ids, &p->configurators);
     return CS_OK;
 }
 
@@ -200,10 +202,10 @@ static enum cs_rc policy(struct cs_build *b, const void *body, void *out, struct
     p->name = m->name;
     p->certificate = cs_build_slug(b, m->certificate_id);
     p->quorum = m->quorum;
-    people(b, m->named_approver_ids, m->n_named_approver_ids, approvers, m->n_approvers,
-           &p->approvers);
-    people(b, m->named_submitter_ids, m->n_named_submitter_ids, m->submitter_ids,
-           m->n_submitter_ids, &p->submitters);
+    export_user_list(b, m->named_approver_ids, m->n_named_approver_ids, approvers, m->n_approvers,
+                     &p->approvers);
+    export_user_list(b, m->named_submitter_ids, m->n_named_submitter_ids, m->submitter_ids,
+                     m->n_submitter_ids, &p->submitters);
     p->assurance = (size_t)m->min_assurance < sizeof(assurances) / sizeof(assurances[0])
                        ? assurances[m->min_assurance]
                        : "none";
@@ -213,7 +215,7 @@ static enum cs_rc policy(struct cs_build *b, const void *body, void *out, struct
     p->retention_days = m->retention_days;
     p->signatures_per_hour = m->signatures_per_hour;
     p->revokes_older = m->revokes_older;
-    slugs(b, m->build_system_ids, m->n_build_system_ids, &p->build_systems);
+    ids_to_slugs(b, m->build_system_ids, m->n_build_system_ids, &p->build_systems);
     for (size_t i = 0; i < m->n_trusted_builds && i < CS_ORG_MAX; i++) {
         p->trusted_builds.list[i] = building_trust_words(b, m->trusted_builds[i]);
         if (p->trusted_builds.list[p->trusted_builds.n++] == NULL)
@@ -233,14 +235,14 @@ static enum cs_rc webhook(struct cs_build *b, const void *body, void *out, struc
     h->disabled = m->disabled;
     for (size_t i = 0; i < m->n_statuses && i < CS_ORG_MAX; i++)
         h->statuses.list[h->statuses.n++] = m->statuses[i];
-    slugs(b, m->project_ids, m->n_project_ids, &h->projects);
+    ids_to_slugs(b, m->project_ids, m->n_project_ids, &h->projects);
     return CS_OK;
 }
 
 static const struct {
     int kind;
     const ProtobufCMessageDescriptor *body;
-    enum cs_rc (*say)(struct cs_build *b, const void *body, void *out, struct cs_err *err);
+    enum cs_rc (*export)(struct cs_build *b, const void *body, void *out, struct cs_err *err);
 } rows[] = {{CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION, &cs__config__organization__descriptor,
              organization},
             {CS__CONFIG__ENTITY_KIND__ENTITY_USER, &cs__config__user__descriptor, user},
@@ -255,7 +257,7 @@ static const struct {
              &cs__config__signing_policy__descriptor, policy},
             {CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK, &cs__config__webhook__descriptor, webhook}};
 
-enum cs_rc cs_build_words(struct cs_build *b, const struct cs_build_head *h, void *words,
+enum cs_rc cs_build_words(struct cs_build *b, const struct cs_build_head *h, void *definition,
                           struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
@@ -266,7 +268,7 @@ enum cs_rc cs_build_words(struct cs_build *b, const struct cs_build_head *h, voi
         return cs_err_set(err, CS_UNSUPPORTED, "there are no words for entities of kind %d",
                           h->kind);
     CS_TRY(cs_message_unpack(rows[i].body, h->body, b->a, &m, err));
-    return rows[i].say(b, m, words, err);
+    return rows[i].export(b, m, definition, err);
 }
 
 const char *cs_build_parent(struct cs_build *b, const struct cs_build_head *h)
