@@ -1,4 +1,4 @@
-/* Failures between processes; see failure.h.
+/* Converts errors to and from Failure messages; see failure.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/failure.h"
 #include "codec/field.h"

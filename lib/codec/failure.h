@@ -1,13 +1,15 @@
-/* The error that a function returned, as the message that a user sees, and back.
+/* Converts a struct cs_err to the Failure message that other processes and users see, and back.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
 
 #include "proto/common.pb-c.h"
 
+/* The maximum number of detail lines in a Failure. */
 enum { CS_FAILURE_DETAILS = 8 };
 
-/* A Failure with room for its lines. 'message' points into itself and into the error. */
+/* A Failure message with storage for its strings. 'message' points into this struct and into the
+ * error that it was made from. */
 struct cs_failure {
     Cs__Common__Failure message;
     char code[48];
@@ -15,9 +17,10 @@ struct cs_failure {
     char *lines[CS_FAILURE_DETAILS];
 };
 
-/* Fills *out from *err, which must outlive it; an error without a code gets 'fallback'. *out must
- * not be copied. */
+/* Fills *out from *err, which must outlive it. Uses the code 'fallback' if *err has none. *out
+ * must not be copied, because it points into itself. */
 void cs_failure_of(const struct cs_err *err, const char *fallback, struct cs_failure *out);
 
-/* Puts what another process said into *err: code, message, details. Returns rc. */
+/* Fills *err with 'rc' and with the code, message and details of another process's Failure.
+ * Returns 'rc'. */
 enum cs_rc cs_failure_err(const Cs__Common__Failure *f, enum cs_rc rc, struct cs_err *err);

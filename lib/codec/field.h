@@ -1,12 +1,12 @@
-/* Fields of protobuf messages and our own types: the same memory seen from both sides, nothing is
- * copied. protobuf-c has no const; what is behind a field made here is never written through it.
+/* Converts between protobuf-c fields and the project's own types without copying. protobuf-c has no
+ * const fields, so these functions cast const away. Never write through a field that they return.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
 #include <protobuf-c/protobuf-c.h>
 
-/* A text as a field; it must outlive the message. NULL stays NULL. */
+/* Returns 's' as a string field. 's' must outlive the message, and may be NULL. */
 static inline char *cs_field_text(const char *s)
 {
     union {
@@ -16,7 +16,7 @@ static inline char *cs_field_text(const char *s)
     return u.out;
 }
 
-/* Bytes as a field; they must outlive the message. */
+/* Returns 'b' as a bytes field. The bytes must outlive the message. */
 static inline ProtobufCBinaryData cs_field_data(struct cs_bytes b)
 {
     union {
@@ -26,7 +26,7 @@ static inline ProtobufCBinaryData cs_field_data(struct cs_bytes b)
     return (ProtobufCBinaryData){.data = u.out, .len = b.len};
 }
 
-/* A field's bytes; they live as long as the message. */
+/* Returns a view of a bytes field, valid as long as the message is. */
 static inline struct cs_bytes cs_field_bytes(const ProtobufCBinaryData *d)
 {
     return cs_bytes(d->data, d->len);

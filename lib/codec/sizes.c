@@ -1,4 +1,4 @@
-/* Sizes in events; see sizes.h.
+/* Computes the size of data in events; see sizes.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/sizes.h"
 

@@ -1,4 +1,4 @@
-/* Reads both forms of an announcement; see uses.h.
+/* Reads signing operations from both the single form and the list form of an event; see uses.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/uses.h"
 
@@ -8,8 +8,8 @@
 #include "proto/results.pb-c.h"
 #include <string.h>
 
-static bool started(const Cs__Results__SigningStarted *m, const struct cs_uses *at,
-                    struct cs_use *out)
+static bool read_started(const Cs__Results__SigningStarted *m, const struct cs_uses *at,
+                         struct cs_use *out)
 {
     out->boot = m->keyd_boot_id;
     if (m->n_jobs == 0) {
@@ -46,7 +46,8 @@ static bool started(const Cs__Results__SigningStarted *m, const struct cs_uses *
     return true;
 }
 
-static bool made(const Cs__Results__SignatureMade *m, const struct cs_uses *at, struct cs_use *out)
+static bool read_signature_made(const Cs__Results__SignatureMade *m, const struct cs_uses *at,
+                                struct cs_use *out)
 {
     out->boot = m->keyd_boot_id;
     if (m->n_jobs == 0) {
@@ -72,14 +73,15 @@ static bool made(const Cs__Results__SignatureMade *m, const struct cs_uses *at, 
     return true;
 }
 
-/* A certificate request, and the certificate that may come with it. */
-static const char *const certified[] = {"request", "certificate"};
+/* Key generation signs a certificate signing request, and optionally a certificate. */
+static const char *const keygen_items[] = {"request", "certificate"};
 
-static bool certifies(struct cs_uses *at, uint32_t uses, struct cs_use *out)
+static bool next_keygen_item(struct cs_uses *at, uint32_t uses, struct cs_use *out)
 {
-    if (at->job > 0 || at->item >= uses || at->item >= sizeof(certified) / sizeof(certified[0]))
+    if (at->job > 0 || at->item >= uses ||
+        at->item >= sizeof(keygen_items) / sizeof(keygen_items[0]))
         return false;
-    out->item_id = certified[at->item];
+    out->item_id = keygen_items[at->item];
     out->number += at->item++;
     return true;
 }
@@ -91,7 +93,7 @@ static bool key_making(const Cs__Results__KeyMaking *m, struct cs_uses *at, stru
                            .boot = m->keyd_boot_id,
                            .key_spki_sha256 = cs_field_bytes(&m->key_spki_sha256),
                            .number = m->first_use_number};
-    return certifies(at, m->uses, out);
+    return next_keygen_item(at, m->uses, out);
 }
 
 static bool key_made(const Cs__Results__KeyMade *m, struct cs_uses *at, struct cs_use *out)
@@ -101,7 +103,7 @@ static bool key_made(const Cs__Results__KeyMade *m, struct cs_uses *at, struct c
                            .boot = m->keyd_boot_id,
                            .key_spki_sha256 = cs_field_bytes(&m->key_spki_sha256),
                            .number = m->first_use_number};
-    return certifies(at, m->uses, out);
+    return next_keygen_item(at, m->uses, out);
 }
 
 bool cs_uses_announces(const struct ProtobufCMessage *m)
@@ -121,11 +123,11 @@ bool cs_uses_next(const struct ProtobufCMessage *m, struct cs_uses *at, struct c
         return false;
     const size_t n = is_started ? ((const Cs__Results__SigningStarted *)m)->n_jobs
                                 : ((const Cs__Results__SignatureMade *)m)->n_jobs;
-    /* A job without items says nothing: the next one is looked at. */
+    /* Skip jobs that have no items. */
     for (; at->job <= n; at->job++, at->item = 0) {
         *out = (struct cs_use){.job = at->job, .item_id = ""};
-        if (is_started ? started((const Cs__Results__SigningStarted *)m, at, out)
-                       : made((const Cs__Results__SignatureMade *)m, at, out)) {
+        if (is_started ? read_started((const Cs__Results__SigningStarted *)m, at, out)
+                       : read_signature_made((const Cs__Results__SignatureMade *)m, at, out)) {
             at->item++;
             return true;
         }

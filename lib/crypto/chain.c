@@ -1,4 +1,5 @@
-/* Whether signatures by a certificate verify elsewhere; see chain.h.
+/* Checks whether signatures made with a certificate chain will verify on other machines; see
+ * chain.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/guard.h"
@@ -13,11 +14,11 @@
 #include <string.h>
 #include <time.h>
 
-enum { MOMENT = 24, TEXT = 160 };
+enum { TIME_TEXT = 24, TEXT = 160 };
 
-static void pile_done(STACK_OF(X509) * *pile)
+static void certs_done(STACK_OF(X509) * *certs)
 {
-    sk_X509_pop_free(*pile, X509_free);
+    sk_X509_pop_free(*certs, X509_free);
 }
 
 static void store_done(X509_STORE **store)
@@ -58,23 +59,23 @@ const char *chain_subject(const X509 *x, char out[CHAIN_NAME])
 
 bool chain_issued(X509 *issuer, X509 *subject)
 {
-    const int said = X509_check_issued(issuer, subject);
-    const bool ok = (said == X509_V_OK || said == X509_V_ERR_KEYUSAGE_NO_CERTSIGN) &&
+    const int status = X509_check_issued(issuer, subject);
+    const bool ok = (status == X509_V_OK || status == X509_V_ERR_KEYUSAGE_NO_CERTSIGN) &&
                     X509_verify(subject, X509_get0_pubkey(issuer)) == 1;
     ERR_clear_error();
     return ok;
 }
 
-size_t chain_climb(STACK_OF(X509) * pile, X509 *chain[CS_CHAIN_MAX])
+size_t chain_climb(STACK_OF(X509) * certs, X509 *chain[CS_CHAIN_MAX])
 {
     size_t n = 1;
     for (size_t at = 0; at < n; at++) {
-        for (int i = 0; i < sk_X509_num(pile) && n < CS_CHAIN_MAX; i++) {
-            X509 *x = sk_X509_value(pile, i);
-            bool there = false;
+        for (int i = 0; i < sk_X509_num(certs) && n < CS_CHAIN_MAX; i++) {
+            X509 *x = sk_X509_value(certs, i);
+            bool found = false;
             for (size_t k = 0; k < n; k++)
-                there = there || X509_cmp(chain[k], x) == 0;
-            if (!there && chain_issued(x, chain[at]))
+                found = found || X509_cmp(chain[k], x) == 0;
+            if (!found && chain_issued(x, chain[at]))
                 chain[n++] = x;
         }
     }
@@ -87,12 +88,12 @@ static int64_t ms_of(const ASN1_TIME *t)
     return ASN1_TIME_to_tm(t, &tm) == 1 ? (int64_t)timegm(&tm) * 1000 : 0;
 }
 
-/* "2026-01-31 12:34 UTC" */
-static const char *moment(const ASN1_TIME *t, char out[MOMENT])
+/* Formats a time as "2026-01-31 12:34 UTC". */
+static const char *format_time(const ASN1_TIME *t, char out[TIME_TEXT])
 {
     char text[CS_TIME_TEXT];
     cs_time_format(ms_of(t), text);
-    cs_ignore(cs_strf(out, MOMENT, NULL, "%.10s %.5s UTC", text, text + 11), "it fits");
+    cs_ignore(cs_strf(out, TIME_TEXT, NULL, "%.10s %.5s UTC", text, text + 11), "it fits");
     return out;
 }
 
@@ -102,29 +103,29 @@ static const char *moment(const ASN1_TIME *t, char out[MOMENT])
 static enum cs_rc check_times(const X509 *x, const X509 *leaf, int64_t at_ms, struct cs_err *err)
 {
     char name[CHAIN_NAME];
-    char when[MOMENT];
-    const bool over = ms_of(X509_get0_notAfter(x)) < at_ms;
+    char when[TIME_TEXT];
+    const bool expired = ms_of(X509_get0_notAfter(x)) < at_ms;
     const bool early = ms_of(X509_get0_notBefore(x)) > at_ms;
-    if (over && x == leaf)
+    if (expired && x == leaf)
         return cs_err_code(err, CS_INVALID, "certificate.expired",
                            "the certificate '%s' expired on %s: have the authority issue a new one "
                            "and configure that (countersign config apply)",
-                           chain_subject(x, name), moment(X509_get0_notAfter(x), when));
-    if (over)
+                           chain_subject(x, name), format_time(X509_get0_notAfter(x), when));
+    if (expired)
         return cs_err_code(err, CS_INVALID, "certificate.expired",
                            "the issuer's certificate '%s' expired on %s: put the authority's "
                            "current one into the chain",
-                           chain_subject(x, name), moment(X509_get0_notAfter(x), when));
+                           chain_subject(x, name), format_time(X509_get0_notAfter(x), when));
     if (early)
         return cs_err_code(err, CS_INVALID, "certificate.not_yet_valid",
                            "the certificate '%s' is not valid before %s: use the present one until "
                            "then",
-                           chain_subject(x, name), moment(X509_get0_notBefore(x), when));
+                           chain_subject(x, name), format_time(X509_get0_notBefore(x), when));
     return CS_OK;
 }
 
-/* What its extended key usage lists, for people. */
-static void usages(const EXTENDED_KEY_USAGE *all, char out[TEXT])
+/* Formats the extended key usages as a readable list. */
+static void format_usages(const EXTENDED_KEY_USAGE *all, char out[TEXT])
 {
     size_t n = 0;
     out[0] = '\0';
@@ -137,7 +138,8 @@ static void usages(const EXTENDED_KEY_USAGE *all, char out[TEXT])
     }
 }
 
-/* Windows wants code signing of each certificate below the root that lists purposes at all. */
+/* Windows requires the code signing purpose in every certificate below the root that lists any
+ * purposes. */
 static enum cs_rc check_purpose(X509 *x, const X509 *leaf, struct cs_err *err)
 {
     char name[CHAIN_NAME];
@@ -146,7 +148,7 @@ static enum cs_rc check_purpose(X509 *x, const X509 *leaf, struct cs_err *err)
     const uint32_t usage = X509_get_key_usage(x);
     if ((extended & (XKU_CODE_SIGN | XKU_ANYEKU)) == 0) {
         EXTENDED_KEY_USAGE *all = X509_get_ext_d2i(x, NID_ext_key_usage, NULL, NULL);
-        usages(all, listed);
+        format_usages(all, listed);
         EXTENDED_KEY_USAGE_free(all);
         return cs_err_code(err, CS_INVALID, "certificate.purpose",
                            "the %s '%s' is not for code signing, but for: %s. Ask the authority "
@@ -162,10 +164,10 @@ static enum cs_rc check_purpose(X509 *x, const X509 *leaf, struct cs_err *err)
     return CS_OK;
 }
 
-/* --- up to the root -----------------------------------------------------------------------------
- */
+/* --- the path to the root --------------------------------------------------------------------- */
 
-/* The policies of the CA/Browser Forum for code signing: roots never issue such certificates. */
+/* Looks for the CA/Browser Forum's code signing policies. Roots never issue such certificates
+ * directly. */
 static bool is_public_signer(const X509 *x)
 {
     CERTIFICATEPOLICIES *all = X509_get_ext_d2i(x, NID_certificate_policies, NULL, NULL);
@@ -179,7 +181,8 @@ static bool is_public_signer(const X509 *x)
     return found;
 }
 
-/* 1: x says that its issuer issued itself, 0: that another one did, -1: it says nothing. */
+/* Returns 1 if 'x' shows that its issuer is self-issued, 0 if it shows that another CA issued
+ * its issuer, and -1 if it shows neither. */
 static int issuer_is_root(const X509 *x, bool is_leaf)
 {
     X509 *copy = X509_dup(x);
@@ -194,7 +197,8 @@ static int issuer_is_root(const X509 *x, bool is_leaf)
     return known;
 }
 
-/* Where the authority keeps its own certificate (RFC 5280, 4.2.2.1); never asked by us. */
+/* Finds the URL of the issuer's certificate (RFC 5280, 4.2.2.1). It is only shown, never
+ * fetched. */
 static void issuer_url(X509 *x, char out[TEXT])
 {
     AUTHORITY_INFO_ACCESS *all = X509_get_ext_d2i(x, NID_info_access, NULL, NULL);
@@ -237,8 +241,10 @@ static bool has_issuer(X509 *const chain[CS_CHAIN_MAX], size_t n, size_t i)
     return false;
 }
 
-/* Where the ways up from the leaf end. The root may be absent. Most certificates do not say whether
- * their issuer is one: that of an issuing authority will be, that of a leaf is open. */
+/* Adds the last certificate of each path from the leaf to 'tops'. The root may be absent, and
+ * most certificates do not show whether their issuer is a root. In that case, the issuer of a CA
+ * certificate is assumed to be a root, and the issuer of a leaf is recorded as unknown
+ * (issuer_open). */
 static enum cs_rc find_tops(STACK_OF(X509) * all, X509_STORE *tops, struct cs_chain_window *w,
                             struct cs_err *err)
 {
@@ -262,7 +268,7 @@ static enum cs_rc find_tops(STACK_OF(X509) * all, X509_STORE *tops, struct cs_ch
     return complete || !CS_GUARD("certificate-complete") ? CS_OK : incomplete(open_end, err);
 }
 
-static void narrow(struct cs_chain_window *w, STACK_OF(X509) * path)
+static void set_validity_window(struct cs_chain_window *w, STACK_OF(X509) * path)
 {
     for (int i = 0; i < sk_X509_num(path); i++) {
         const int64_t from = ms_of(X509_get0_notBefore(sk_X509_value(path, i)));
@@ -272,7 +278,8 @@ static void narrow(struct cs_chain_window *w, STACK_OF(X509) * path)
     }
 }
 
-/* OpenSSL's own path building: signatures, authorities, path lengths, name constraints, times. */
+/* Uses OpenSSL's path validation for signatures, CA flags, path lengths, name constraints and
+ * validity periods. */
 static enum cs_rc verify(STACK_OF(X509) * all, X509_STORE *tops, int64_t at_ms,
                          struct cs_chain_window *w, struct cs_err *err)
 {
@@ -294,7 +301,7 @@ static enum cs_rc verify(STACK_OF(X509) * all, X509_STORE *tops, int64_t at_ms,
                            "authority delivered with the certificate",
                            at == NULL ? "?" : chain_subject(at, name),
                            X509_verify_cert_error_string(X509_STORE_CTX_get_error(ctx)));
-    narrow(w, X509_STORE_CTX_get0_chain(ctx));
+    set_validity_window(w, X509_STORE_CTX_get0_chain(ctx));
     for (int i = 0; i < sk_X509_num(X509_STORE_CTX_get0_chain(ctx)); i++) {
         X509 *x = sk_X509_value(X509_STORE_CTX_get0_chain(ctx), i);
         if (CS_GUARD("certificate-purpose") && (i == 0 || !chain_issued(x, x)))
@@ -323,7 +330,7 @@ enum cs_rc cs_chain_check(const struct cs_bytes *chain, size_t n, int64_t at_ms,
                           struct cs_chain_window *window, struct cs_err *err)
 {
     struct cs_chain_window w = {0};
-    CS_CLEANUP(pile_done) STACK_OF(X509) *all = sk_X509_new_null();
+    CS_CLEANUP(certs_done) STACK_OF(X509) *all = sk_X509_new_null();
     CS_CLEANUP(store_done) X509_STORE *tops = X509_STORE_new();
     if (all == NULL || tops == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");

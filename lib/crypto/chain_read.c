@@ -1,4 +1,4 @@
-/* Certificate files as authorities deliver them and people save them; see chain.h.
+/* Reads certificate files in the forms that CAs deliver and users save; see chain.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hex.h"
 #include "chain_x509.h"
@@ -16,20 +16,20 @@ enum { MAX_CERTIFICATES = 100 };
 /* --- the file's certificates --------------------------------------------------------------------
  */
 
-/* Takes over x. The same one twice is one. */
-static void put(STACK_OF(X509) * pile, X509 *x)
+/* Takes ownership of 'x' and adds it, unless it is a duplicate or the list is full. */
+static void add_certificate(STACK_OF(X509) * certs, X509 *x)
 {
-    for (int i = 0; i < sk_X509_num(pile); i++) {
-        if (X509_cmp(sk_X509_value(pile, i), x) == 0) {
+    for (int i = 0; i < sk_X509_num(certs); i++) {
+        if (X509_cmp(sk_X509_value(certs, i), x) == 0) {
             X509_free(x);
             return;
         }
     }
-    if (sk_X509_num(pile) >= MAX_CERTIFICATES || sk_X509_push(pile, x) <= 0)
+    if (sk_X509_num(certs) >= MAX_CERTIFICATES || sk_X509_push(certs, x) <= 0)
         X509_free(x);
 }
 
-static bool put_pkcs7(STACK_OF(X509) * pile, struct cs_bytes der)
+static bool add_pkcs7(STACK_OF(X509) * certs, struct cs_bytes der)
 {
     const unsigned char *p = der.ptr;
     PKCS7 *p7 = d2i_PKCS7(NULL, &p, (long)der.len);
@@ -39,22 +39,22 @@ static bool put_pkcs7(STACK_OF(X509) * pile, struct cs_bytes der)
     for (int i = 0; i < sk_X509_num(all); i++) {
         X509 *x = sk_X509_value(all, i);
         if (X509_up_ref(x) == 1)
-            put(pile, x);
+            add_certificate(certs, x);
     }
     PKCS7_free(p7);
     return all != NULL;
 }
 
-/* One certificate, one with OpenSSL's trust settings behind it, or a PKCS #7 bag of them: the label
- * around it is not always right. */
-static bool put_der(STACK_OF(X509) * pile, struct cs_bytes der)
+/* Accepts a certificate, a certificate followed by OpenSSL's trust settings, or a PKCS #7
+ * bundle. The PEM label is not used to choose between them, because it is sometimes wrong. */
+static bool add_der(STACK_OF(X509) * certs, struct cs_bytes der)
 {
     const unsigned char *p = der.ptr;
     X509 *x = d2i_X509_AUX(NULL, &p, (long)der.len);
     ERR_clear_error();
     if (x == NULL)
-        return put_pkcs7(pile, der);
-    put(pile, x);
+        return add_pkcs7(certs, der);
+    add_certificate(certs, x);
     return true;
 }
 
@@ -72,8 +72,8 @@ static bool begins_with(struct cs_bytes file, const char *mark)
     return file.len >= strlen(mark) && memcmp(file.ptr, mark, strlen(mark)) == 0;
 }
 
-/* Where the first character is, behind a byte order mark; *step: from one to the next. Of UTF-16
- * only the lower halves are read. */
+/* Returns the offset of the first character after any byte order mark, and sets *step to the
+ * bytes per character. For UTF-16, only the low byte of each unit is read. */
 static size_t first_character(struct cs_bytes file, size_t *step)
 {
     *step = 2;
@@ -85,9 +85,9 @@ static size_t first_character(struct cs_bytes file, size_t *step)
     return begins_with(file, "\xef\xbb\xbf") ? 3 : 0;
 }
 
-/* What editors and mail programs do to text is undone: UTF-16, a byte order mark, indentation, and
- * the line ends of other systems. */
-static enum cs_rc plain_text(struct cs_bytes file, struct cs_buf *out, struct cs_err *err)
+/* Undoes what editors and mail programs do to text: UTF-16, a byte order mark, indentation and
+ * foreign line endings. */
+static enum cs_rc normalize_text(struct cs_bytes file, struct cs_buf *out, struct cs_err *err)
 {
     size_t step = 1;
     bool begins = true;
@@ -111,7 +111,7 @@ static bool is_bag_label(const char *label)
     return strncmp(label, "PKCS", 4) == 0 || strcmp(label, "CMS") == 0;
 }
 
-static enum cs_rc put_pem(STACK_OF(X509) * pile, const struct cs_buf *text, bool *private_key,
+static enum cs_rc add_pem(STACK_OF(X509) * certs, const struct cs_buf *text, bool *private_key,
                           struct cs_err *err)
 {
     char *label = NULL;
@@ -127,7 +127,7 @@ static enum cs_rc put_pem(STACK_OF(X509) * pile, const struct cs_buf *text, bool
         blocks++;
         *private_key = *private_key || strstr(label, "PRIVATE KEY") != NULL;
         if ((is_certificate_label(label) || is_bag_label(label)) &&
-            !put_der(pile, cs_bytes(der, (size_t)n)))
+            !add_der(certs, cs_bytes(der, (size_t)n)))
             rc = cs_err_code(err, CS_INVALID, "certificate.malformed",
                              "its PEM block %zu (%.40s) holds no certificate that can be read: "
                              "export it again",
@@ -146,8 +146,8 @@ static enum cs_rc put_pem(STACK_OF(X509) * pile, const struct cs_buf *text, bool
     return rc;
 }
 
-/* Base64 without the lines around it, as portals and interfaces hand it out. */
-static void put_base64(STACK_OF(X509) * pile, const struct cs_buf *text)
+/* Reads base64 without BEGIN and END lines, as web portals and APIs return it. */
+static void add_base64(STACK_OF(X509) * certs, const struct cs_buf *text)
 {
     CS_AUTO_BUF packed = CS_BUF_INIT(CS_CHAIN_MAX_FILE);
     CS_AUTO_BUF der = CS_BUF_INIT(CS_CHAIN_MAX_FILE);
@@ -158,40 +158,39 @@ static void put_base64(STACK_OF(X509) * pile, const struct cs_buf *text)
     }
     if (packed.len > 0 &&
         cs_base64_decode((const char *)packed.ptr, packed.len, &der, NULL) == CS_OK)
-        put_der(pile, cs_buf_view(&der));
+        add_der(certs, cs_buf_view(&der));
 }
 
-static enum cs_rc collect(STACK_OF(X509) * pile, struct cs_bytes file, bool *private_key,
+static enum cs_rc collect(STACK_OF(X509) * certs, struct cs_bytes file, bool *private_key,
                           struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(CS_CHAIN_MAX_FILE + 1);
     if (file.len > CS_CHAIN_MAX_FILE)
         return cs_err_code(err, CS_LIMIT, "certificate.malformed",
                            "it has %zu bytes: that is no certificate file", file.len);
-    if (file.len > 0 && file.ptr[0] == 0x30 && put_der(pile, file))
+    if (file.len > 0 && file.ptr[0] == 0x30 && add_der(certs, file))
         return CS_OK;
     if (file.len > 0 && is_pkcs12(file))
         return cs_err_code(
             err, CS_INVALID, "certificate.malformed",
             "it is a PFX (PKCS #12) file, which holds a private key: keys live in the token. "
             "Export its certificates alone: openssl pkcs12 -nokeys -in FILE -out chain.pem");
-    CS_TRY(plain_text(file, &text, err));
-    CS_TRY(put_pem(pile, &text, private_key, err));
-    if (sk_X509_num(pile) == 0)
-        put_base64(pile, &text);
-    if (sk_X509_num(pile) == 0)
+    CS_TRY(normalize_text(file, &text, err));
+    CS_TRY(add_pem(certs, &text, private_key, err));
+    if (sk_X509_num(certs) == 0)
+        add_base64(certs, &text);
+    if (sk_X509_num(certs) == 0)
         return cs_err_code(err, CS_INVALID, "certificate.malformed",
                            "it holds no certificate (PEM, DER and PKCS #7 are read)");
     return CS_OK;
 }
 
-/* --- their order --------------------------------------------------------------------------------
- */
+/* --- sorting the chain ------------------------------------------------------------------------ */
 
-static bool issued_another(STACK_OF(X509) * pile, X509 *x)
+static bool issued_another(STACK_OF(X509) * certs, X509 *x)
 {
-    for (int i = 0; i < sk_X509_num(pile); i++) {
-        X509 *other = sk_X509_value(pile, i);
+    for (int i = 0; i < sk_X509_num(certs); i++) {
+        X509 *other = sk_X509_value(certs, i);
         if (other != x && chain_issued(x, other) && !chain_issued(other, x))
             return true;
     }
@@ -203,17 +202,17 @@ static bool same_key(X509 *a, X509 *b)
     return EVP_PKEY_eq(X509_get0_pubkey(a), X509_get0_pubkey(b)) == 1;
 }
 
-/* The certificate that signs is the one that issued none of the others and is no authority's; of
- * several for one key it is the newest. An authority's only when it is alone (a self-signed one of
- * a test). */
-static enum cs_rc find_leaf(STACK_OF(X509) * pile, X509 **out, struct cs_err *err)
+/* The signing certificate is the one that is not a CA and issued none of the others. Among
+ * several for the same key, the one that expires last wins. A CA certificate is accepted only if
+ * it is alone and self-signed, as test certificates often are. */
+static enum cs_rc find_leaf(STACK_OF(X509) * certs, X509 **out, struct cs_err *err)
 {
     X509 *leaf = NULL;
     char a[CHAIN_NAME];
     char b[CHAIN_NAME];
-    for (int i = 0; i < sk_X509_num(pile); i++) {
-        X509 *x = sk_X509_value(pile, i);
-        if (X509_check_ca(x) != 0 || issued_another(pile, x))
+    for (int i = 0; i < sk_X509_num(certs); i++) {
+        X509 *x = sk_X509_value(certs, i);
+        if (X509_check_ca(x) != 0 || issued_another(certs, x))
             continue;
         if (leaf != NULL && !same_key(leaf, x))
             return cs_err_code(err, CS_INVALID, "certificate.ambiguous",
@@ -223,8 +222,8 @@ static enum cs_rc find_leaf(STACK_OF(X509) * pile, X509 **out, struct cs_err *er
         if (leaf == NULL || ASN1_TIME_compare(X509_get0_notAfter(x), X509_get0_notAfter(leaf)) > 0)
             leaf = x;
     }
-    X509 *first = sk_X509_value(pile, 0);
-    if (leaf == NULL && sk_X509_num(pile) == 1 && chain_issued(first, first))
+    X509 *first = sk_X509_value(certs, 0);
+    if (leaf == NULL && sk_X509_num(certs) == 1 && chain_issued(first, first))
         leaf = first;
     if (leaf == NULL)
         return cs_err_code(err, CS_INVALID, "certificate.no_leaf",
@@ -235,12 +234,12 @@ static enum cs_rc find_leaf(STACK_OF(X509) * pile, X509 **out, struct cs_err *er
     return CS_OK;
 }
 
-static enum cs_rc sort(STACK_OF(X509) * pile, struct cs_arena *a, struct cs_chain *out,
+static enum cs_rc sort(STACK_OF(X509) * certs, struct cs_arena *a, struct cs_chain *out,
                        struct cs_err *err)
 {
     X509 *chain[CS_CHAIN_MAX];
-    CS_TRY(find_leaf(pile, &chain[0], err));
-    const size_t n = chain_climb(pile, chain);
+    CS_TRY(find_leaf(certs, &chain[0], err));
+    const size_t n = chain_climb(certs, chain);
     for (size_t i = 0; i < n; i++) {
         unsigned char *der = NULL;
         const int len = i2d_X509(chain[i], &der);
@@ -251,7 +250,7 @@ static enum cs_rc sort(STACK_OF(X509) * pile, struct cs_arena *a, struct cs_chai
             return cs_err_set(err, CS_NOMEM, "no memory");
     }
     out->n = n;
-    out->others = (size_t)sk_X509_num(pile) - n;
+    out->others = (size_t)sk_X509_num(certs) - n;
     return CS_OK;
 }
 
@@ -259,14 +258,14 @@ enum cs_rc cs_chain_read(struct cs_bytes file, struct cs_arena *a, struct cs_cha
                          struct cs_err *err)
 {
     struct cs_chain sorted = {.n = 0};
-    STACK_OF(X509) *pile = sk_X509_new_null();
-    if (pile == NULL)
+    STACK_OF(X509) *certs = sk_X509_new_null();
+    if (certs == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     bool private_key = false;
-    enum cs_rc rc = collect(pile, file, &private_key, err);
+    enum cs_rc rc = collect(certs, file, &private_key, err);
     if (rc == CS_OK)
-        rc = sort(pile, a, &sorted, err);
-    sk_X509_pop_free(pile, X509_free);
+        rc = sort(certs, a, &sorted, err);
+    sk_X509_pop_free(certs, X509_free);
     sorted.private_key = private_key;
     if (rc == CS_OK)
         *out = sorted;

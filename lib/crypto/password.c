@@ -1,4 +1,4 @@
-/* Passwords and codes; see password.h.
+/* Hashes and verifies passwords and TOTP codes; see password.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "crypto/password.h"
 
@@ -14,27 +14,28 @@
 _Static_assert(CS_PASSWORD_HASH == crypto_pwhash_STRBYTES, "size of a hash");
 enum { STEP_S = 30, DIGITS = 6 };
 
-/* A password that nobody has: it costs what a real one does. */
-static const char nobodys[] = "$argon2id$v=19$m=65536,t=2,p=1$Kp5nwJDYVQq9bnjkkyJTBw$"
-                              "k1dqtqrA6xHPeCyWnUfcvGfQ6JQTSvS6nkl3YHpZ8oE";
+/* Verified in place of a missing hash, so that the time taken does not reveal that it is
+ * missing. */
+static const char dummy_hash[] = "$argon2id$v=19$m=65536,t=2,p=1$Kp5nwJDYVQq9bnjkkyJTBw$"
+                                 "k1dqtqrA6xHPeCyWnUfcvGfQ6JQTSvS6nkl3YHpZ8oE";
 
-static size_t characters(const char *s)
+static size_t count_characters(const char *s)
 {
     uint32_t cp = 0;
     size_t n = 0;
     for (size_t left = strlen(s), k = 0; left > 0; left -= k, s += k, n++) {
         k = cs_utf8_next(s, left, &cp);
-        k += k == 0; /* no UTF-8: it is refused later */
+        k += k == 0; /* invalid UTF-8 is rejected later */
     }
     return n;
 }
 
-/* One form for what one types (RFC 8265, OpaqueString): letters may be composed in several ways,
- * and there is more than one blank. */
-static enum cs_rc normal_form(const char *password, gnutls_datum_t *out, struct cs_err *err)
+/* Normalizes a password (RFC 8265, OpaqueString), because Unicode has several ways to compose a
+ * character and several kinds of space. */
+static enum cs_rc normalize(const char *password, gnutls_datum_t *out, struct cs_err *err)
 {
     const size_t n = strlen(password);
-    if (n > 4 * (size_t)CS_PASSWORD_MOST || characters(password) > CS_PASSWORD_MOST)
+    if (n > 4 * (size_t)CS_PASSWORD_MOST || count_characters(password) > CS_PASSWORD_MOST)
         return cs_err_code(err, CS_INVALID, "password.long", "at most %d characters",
                            CS_PASSWORD_MOST);
     if (gnutls_utf8_password_normalize((const unsigned char *)password, (unsigned)n, out, 0) !=
@@ -55,13 +56,13 @@ static void wipe(gnutls_datum_t *d)
 enum cs_rc cs_password_fits(const char *password, struct cs_err *err)
 {
     gnutls_datum_t plain = {0};
-    if (characters(password) < CS_PASSWORD_LEAST)
+    if (count_characters(password) < CS_PASSWORD_LEAST)
         return cs_err_code(
             err, CS_INVALID, "password.short",
             "at least %d characters; three or four words that do not belong together "
             "are easy to remember",
             CS_PASSWORD_LEAST);
-    CS_TRY(normal_form(password, &plain, err));
+    CS_TRY(normalize(password, &plain, err));
     wipe(&plain);
     return CS_OK;
 }
@@ -69,7 +70,7 @@ enum cs_rc cs_password_fits(const char *password, struct cs_err *err)
 enum cs_rc cs_password_hash(const char *password, char out[CS_PASSWORD_HASH], struct cs_err *err)
 {
     gnutls_datum_t plain = {0};
-    CS_TRY(normal_form(password, &plain, err));
+    CS_TRY(normalize(password, &plain, err));
     const int rc =
         crypto_pwhash_str(out, (const char *)plain.data, plain.size,
                           crypto_pwhash_OPSLIMIT_INTERACTIVE, crypto_pwhash_MEMLIMIT_INTERACTIVE);
@@ -80,13 +81,13 @@ enum cs_rc cs_password_hash(const char *password, char out[CS_PASSWORD_HASH], st
 bool cs_password_is(const char *password, const char *hash)
 {
     gnutls_datum_t plain = {0};
-    const bool any = hash != NULL && hash[0] != '\0';
-    if (normal_form(password, &plain, NULL) != CS_OK)
+    const bool has_hash = hash != NULL && hash[0] != '\0';
+    if (normalize(password, &plain, NULL) != CS_OK)
         return false;
-    const int rc =
-        crypto_pwhash_str_verify(any ? hash : nobodys, (const char *)plain.data, plain.size);
+    const int rc = crypto_pwhash_str_verify(has_hash ? hash : dummy_hash, (const char *)plain.data,
+                                            plain.size);
     wipe(&plain);
-    return rc == 0 && any;
+    return rc == 0 && has_hash;
 }
 
 void cs_totp_text(const uint8_t secret[CS_TOTP_SECRET], char out[CS_TOTP_TEXT])
@@ -103,7 +104,7 @@ bool cs_totp_is(const uint8_t secret[CS_TOTP_SECRET], const char *code, int64_t 
 {
     char digits[DIGITS + 1];
     size_t n = 0;
-    int away = 0;
+    int drift = 0;
     for (; *code != '\0'; code++) {
         if (*code == ' ')
             continue;
@@ -114,5 +115,5 @@ bool cs_totp_is(const uint8_t secret[CS_TOTP_SECRET], const char *code, int64_t 
     digits[n] = '\0';
     return n == DIGITS &&
            oath_totp_validate4((const char *)secret, CS_TOTP_SECRET, (time_t)(now_ms / 1000),
-                               STEP_S, 0, 1, &away, step, 0, digits) >= 0;
+                               STEP_S, 0, 1, &drift, step, 0, digits) >= 0;
 }

@@ -1,4 +1,4 @@
-/* Addresses compared as people; see person.h.
+/* Canonicalizes and hashes e-mail addresses; see person.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "crypto/person.h"
 
@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-static bool dots_are_nothing(const char *domain)
+static bool ignores_dots(const char *domain)
 {
     return strcmp(domain, "@gmail.com") == 0 || strcmp(domain, "@googlemail.com") == 0;
 }
@@ -38,7 +38,7 @@ enum cs_rc cs_address_plain(const char *email, char out[CS_ADDRESS_TEXT], struct
     }
     domain[d] = '\0';
     for (const char *p = email; p < at && *p != '+'; p++) {
-        if (!is_space(*p) && !(*p == '.' && dots_are_nothing(domain)))
+        if (!is_space(*p) && !(*p == '.' && ignores_dots(domain)))
             out[n++] = lower(*p);
     }
     memcpy(out + n, domain, d + 1);

@@ -1,4 +1,4 @@
-/* Certificates that are their own issuer, around a foreign signature; see request.h.
+/* Creates self-signed certificates whose signature comes from an external key; see request.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "elsewhere.h"
 
@@ -8,7 +8,7 @@
 #include <string.h>
 #include <time.h>
 
-enum { MOST_SERIAL = 20 };
+enum { MAX_SERIAL = 20 };
 
 static void certificate_done(X509 **x)
 {
@@ -33,7 +33,7 @@ static enum cs_rc nomem(struct cs_err *err)
 
 static bool set_serial(X509 *x, struct cs_bytes serial)
 {
-    uint8_t bytes[MOST_SERIAL];
+    uint8_t bytes[MAX_SERIAL];
     if (serial.len == 0 || serial.len > sizeof(bytes))
         return false;
     memcpy(bytes, serial.ptr, serial.len);
@@ -44,7 +44,7 @@ static bool set_serial(X509 *x, struct cs_bytes serial)
     return ok;
 }
 
-static bool extend(X509 *x, int nid, const char *value)
+static bool add_extension(X509 *x, int nid, const char *value)
 {
     X509V3_CTX ctx;
     X509V3_set_ctx(&ctx, x, x, NULL, NULL, 0);
@@ -54,13 +54,13 @@ static bool extend(X509 *x, int nid, const char *value)
     return ok;
 }
 
-/* What chain.c wants of a certificate that signs code. */
-static bool say_purpose(X509 *x)
+/* Adds the extensions that chain.c expects of a code signing certificate. */
+static bool add_code_signing_extensions(X509 *x)
 {
-    return extend(x, NID_basic_constraints, "critical,CA:FALSE") &&
-           extend(x, NID_key_usage, "critical,digitalSignature") &&
-           extend(x, NID_ext_key_usage, "codeSigning") &&
-           extend(x, NID_subject_key_identifier, "hash");
+    return add_extension(x, NID_basic_constraints, "critical,CA:FALSE") &&
+           add_extension(x, NID_key_usage, "critical,digitalSignature") &&
+           add_extension(x, NID_ext_key_usage, "codeSigning") &&
+           add_extension(x, NID_subject_key_identifier, "hash");
 }
 
 static enum cs_rc fill(X509 *x, EVP_PKEY *key, const struct cs_csr *in,
@@ -74,14 +74,15 @@ static enum cs_rc fill(X509 *x, EVP_PKEY *key, const struct cs_csr *in,
         X509_set_subject_name(x, name) != 1 || X509_set_issuer_name(x, name) != 1 ||
         ASN1_TIME_set(X509_getm_notBefore(x), (time_t)(as->from_ms / 1000)) == NULL ||
         ASN1_TIME_set(X509_getm_notAfter(x), (time_t)(as->until_ms / 1000)) == NULL ||
-        X509_set_pubkey(x, key) != 1 || !say_purpose(x))
+        X509_set_pubkey(x, key) != 1 || !add_code_signing_extensions(x))
         return nomem(err);
     return CS_OK;
 }
 
-/* OpenSSL hands out a certificate's algorithms and signature to look at only, and sets them when it
- * signs itself. These are the ones of a certificate that we are building. */
-static void *to_be_set(const void *p)
+/* OpenSSL exposes a certificate's algorithms and signature only as const, because it sets them
+ * when it signs by itself. Casting const away is safe for a certificate that this file is
+ * building. */
+static void *unconst(const void *p)
 {
     union {
         const void *in;
@@ -97,13 +98,13 @@ static enum cs_rc sign_certificate(const struct cs_csr *in, X509 *x, EVP_PKEY *k
     const X509_ALGOR *outer = NULL;
     unsigned char *tbs = NULL;
     X509_get0_signature(&signature, &outer, x);
-    CS_TRY(elsewhere_algorithm(key, to_be_set(outer), err));
-    CS_TRY(elsewhere_algorithm(key, to_be_set(X509_get0_tbs_sigalg(x)), err));
+    CS_TRY(elsewhere_algorithm(key, unconst(outer), err));
+    CS_TRY(elsewhere_algorithm(key, unconst(X509_get0_tbs_sigalg(x)), err));
     const int n = i2d_re_X509_tbs(x, &tbs);
     if (n <= 0)
         return nomem(err);
     const enum cs_rc rc =
-        elsewhere_sign(in, key, cs_bytes(tbs, (size_t)n), to_be_set(signature), err);
+        elsewhere_sign(in, key, cs_bytes(tbs, (size_t)n), unconst(signature), err);
     OPENSSL_free(tbs);
     CS_TRY(rc);
     return X509_verify(x, key) == 1 ? CS_OK : elsewhere_wrong(err);

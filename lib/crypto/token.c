@@ -1,4 +1,5 @@
-/* Templates that look no deeper than they have to; see token.h.
+/* Parses timestamp responses with ASN.1 templates that decode only the outer structure; see
+ * token.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "token.h"
 
@@ -56,8 +57,8 @@ ASN1_SEQUENCE(TOKEN) = {
 } static_ASN1_SEQUENCE_END(TOKEN);
 /* clang-format on */
 
-static enum cs_rc take(const ANSWER *a, TS_STATUS_INFO **status, struct cs_buf *token,
-                       struct cs_err *err)
+static enum cs_rc split_response(const ANSWER *a, TS_STATUS_INFO **status, struct cs_buf *token,
+                                 struct cs_err *err)
 {
     if (a != NULL && a->status->type == V_ASN1_SEQUENCE) {
         const unsigned char *p = a->status->value.sequence->data;
@@ -79,7 +80,7 @@ enum cs_rc cs_token_answer(struct cs_bytes answer, TS_STATUS_INFO **status, stru
     ANSWER *a = NULL;
     if (answer.len > 0)
         a = (ANSWER *)ASN1_item_d2i(NULL, &p, (long)answer.len, ASN1_ITEM_rptr(ANSWER));
-    const enum cs_rc rc = take(a, &found, token, err);
+    const enum cs_rc rc = split_response(a, &found, token, err);
     ASN1_item_free((ASN1_VALUE *)a, ASN1_ITEM_rptr(ANSWER));
     ERR_clear_error();
     if (rc != CS_OK)
@@ -89,7 +90,7 @@ enum cs_rc cs_token_answer(struct cs_bytes answer, TS_STATUS_INFO **status, stru
     return rc;
 }
 
-/* A revocation list is a SEQUENCE; everything else there has a tag of its own. */
+/* An X.509 revocation list is a SEQUENCE. Every other choice in the set has its own tag. */
 static void keep_sequences(STACK_OF(ASN1_TYPE) * set)
 {
     for (int i = sk_ASN1_TYPE_num(set) - 1; i >= 0; i--) {
@@ -98,7 +99,7 @@ static void keep_sequences(STACK_OF(ASN1_TYPE) * set)
     }
 }
 
-static PKCS7 *read_rest(const TOKEN *t)
+static PKCS7 *reparse_as_pkcs7(const TOKEN *t)
 {
     unsigned char *der = NULL;
     const int n = ASN1_item_i2d((const ASN1_VALUE *)t, &der, ASN1_ITEM_rptr(TOKEN));
@@ -108,7 +109,7 @@ static PKCS7 *read_rest(const TOKEN *t)
     return p7;
 }
 
-/* X.509 certificates, too, are SEQUENCEs. */
+/* X.509 certificates are also the only SEQUENCEs in their set. */
 static bool add_certificates(PKCS7 *p7, const STACK_OF(ASN1_TYPE) * set)
 {
     bool ok = true;
@@ -124,7 +125,8 @@ static bool add_certificates(PKCS7 *p7, const STACK_OF(ASN1_TYPE) * set)
     return ok;
 }
 
-/* The certificates are read apart from the rest: an authority sends the same with every token. */
+/* The certificates are parsed separately, through the cache of cs_x509_read, because a TSA sends
+ * the same ones with every token. */
 PKCS7 *cs_token_read(struct cs_bytes token)
 {
     const unsigned char *p = token.ptr;
@@ -137,7 +139,7 @@ PKCS7 *cs_token_read(struct cs_bytes token)
         certificates = t->data->certificates;
         t->data->certificates = NULL;
         keep_sequences(t->data->lists);
-        p7 = read_rest(t);
+        p7 = reparse_as_pkcs7(t);
     }
     if (p7 != NULL && !add_certificates(p7, certificates)) {
         PKCS7_free(p7);

@@ -1,17 +1,20 @@
-/* RFC 3161 answers and tokens as authorities really send them. OpenSSL's PKCS #7 reader, which its
- * timestamp functions build on, refuses a token that carries anything but X.509 certificates (some
- * hardware adds an attribute certificate), though nothing of that set is signed.
+/* Parses RFC 3161 responses and timestamp tokens as real TSAs send them. OpenSSL's timestamp
+ * functions use its PKCS #7 parser, which rejects a token whose certificate set holds anything but
+ * X.509 certificates. Some TSA hardware adds an attribute certificate. That set is not signed, so
+ * such entries can be dropped for verification.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
 #include <openssl/ts.h>
 
-/* A TimeStampResp in parts: its status, which the caller frees, and the token's very bytes, which
- * are appended (nothing: it has none). CS_INVALID: it is no such answer. */
+/* Splits a TimeStampResp. Sets *status, which the caller frees, and appends the token's exact
+ * bytes to *token. Appends nothing if there is no token. Returns CS_INVALID if 'answer' is not a
+ * TimeStampResp. */
 enum cs_rc cs_token_answer(struct cs_bytes answer, TS_STATUS_INFO **status, struct cs_buf *token,
                            struct cs_err *err) CS_MUST_CHECK;
 
-/* The token for OpenSSL's functions: without certificates and revocation lists of other kinds. What
- * goes into a signature is the original. NULL: it is no SignedData. The caller frees it. */
+/* Parses 'token' for OpenSSL's functions, dropping certificates and revocation lists that are
+ * not X.509. Embed the original bytes in a signature, not this result. Returns NULL if 'token'
+ * is not a SignedData. The caller frees the result. */
 PKCS7 *cs_token_read(struct cs_bytes token);

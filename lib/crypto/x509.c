@@ -1,4 +1,4 @@
-/* Certificates that were read lately; see x509.h.
+/* Parses certificates through a cache of recent ones; see x509.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "x509.h"
 
