@@ -1,4 +1,4 @@
-/* Links from options; see links.h.
+/* Builds connection settings from a daemon's options; see links.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "links/links.h"
 
@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-static const char *text(const struct cs_options *o, const char *prefix, const char *name)
+static const char *prefixed_option(const struct cs_options *o, const char *prefix, const char *name)
 {
     char whole[64];
     if (cs_strf(whole, sizeof(whole), NULL, "%s%s", prefix, name) != CS_OK)
@@ -18,10 +18,10 @@ static const char *text(const struct cs_options *o, const char *prefix, const ch
 struct cs_tls cs_link_tls(const struct cs_options *o, const char *prefix, bool on)
 {
     return (struct cs_tls){.on = on,
-                           .ca_file = text(o, prefix, "ca_file"),
-                           .crl_file = text(o, prefix, "crl_file"),
-                           .certificate = text(o, prefix, "certificate"),
-                           .key = text(o, prefix, "key")};
+                           .ca_file = prefixed_option(o, prefix, "ca_file"),
+                           .crl_file = prefixed_option(o, prefix, "crl_file"),
+                           .certificate = prefixed_option(o, prefix, "certificate"),
+                           .key = prefixed_option(o, prefix, "key")};
 }
 
 enum cs_plain cs_link_plain(const struct cs_options *o, const char *name)
@@ -31,8 +31,8 @@ enum cs_plain cs_link_plain(const struct cs_options *o, const char *name)
     return cs_option_number(o, name) != 0 ? CS_PLAIN_ALLOWED : CS_PLAIN_REFUSED;
 }
 
-/* The process id in the default is another one after a restart. */
-static const char *lasting_name(const struct cs_options *o)
+/* Ignores the default instance name, because it contains the process ID and changes on restart. */
+static const char *stable_instance_name(const struct cs_options *o)
 {
     return cs_option_given(o, "service.instance") ? cs_option_text(o, "service.instance") : "";
 }
@@ -44,7 +44,7 @@ struct cs_kafka_options cs_link_kafka(const struct cs_options *o, const char *cl
         .client_id = client,
         .message_timeout_ms = (int)cs_option_number(o, "kafka.message_timeout"),
         .session_timeout_ms = (int)cs_option_number(o, "kafka.session_timeout"),
-        .instance = lasting_name(o),
+        .instance = stable_instance_name(o),
         .given_up = cs_option_text(o, "kafka.given_up"),
         .tls = cs_link_tls(o, "kafka.", cs_option_number(o, "kafka.tls") != 0),
         .plain = cs_link_plain(o, "kafka.allow_plain")};

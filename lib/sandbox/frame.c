@@ -1,4 +1,5 @@
-/* Length-prefixed messages between a parent and its child, each within its time; see sandbox.h.
+/* Sends and receives length-prefixed messages between a parent and its child, optionally with a
+ * deadline; see sandbox.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sandbox/sandbox.h"
 
@@ -13,8 +14,9 @@
 
 enum { HEAD = 4 };
 
-/* Waits until the socket can be read or written. The other side may be slow; it may not hang. */
-static enum cs_rc await(int fd, short what, int64_t deadline_ms, struct cs_err *err)
+/* Waits until the socket is readable or writable. The deadline tolerates a slow peer, but not
+ * one that hangs. */
+static enum cs_rc wait_ready(int fd, short what, int64_t deadline_ms, struct cs_err *err)
 {
     struct pollfd p = {.fd = fd, .events = what};
     const bool bounded = deadline_ms > 0 && CS_GUARD("sandbox-deadline");
@@ -29,7 +31,7 @@ static enum cs_rc await(int fd, short what, int64_t deadline_ms, struct cs_err *
                       : cs_err_set(err, CS_RETRY, "poll: %s", strerror(errno));
 }
 
-static bool again(ssize_t n)
+static bool should_retry(ssize_t n)
 {
     return n < 0 && (errno == EINTR || errno == EAGAIN || errno == EWOULDBLOCK);
 }
@@ -39,9 +41,9 @@ static enum cs_rc send_all(int fd, const void *bytes, size_t n, int64_t deadline
 {
     const uint8_t *p = bytes;
     while (n > 0) {
-        CS_TRY(await(fd, POLLOUT, deadline_ms, err));
+        CS_TRY(wait_ready(fd, POLLOUT, deadline_ms, err));
         const ssize_t k = send(fd, p, n, MSG_NOSIGNAL | MSG_DONTWAIT);
-        if (again(k))
+        if (should_retry(k))
             continue;
         if (k <= 0)
             return cs_err_set(err, CS_RETRY, "the other side ended: %s", strerror(errno));
@@ -56,9 +58,9 @@ static enum cs_rc receive_all(int fd, void *bytes, size_t n, int64_t deadline_ms
 {
     uint8_t *p = bytes;
     while (n > 0) {
-        CS_TRY(await(fd, POLLIN, deadline_ms, err));
+        CS_TRY(wait_ready(fd, POLLIN, deadline_ms, err));
         const ssize_t k = recv(fd, p, n, MSG_DONTWAIT);
-        if (again(k))
+        if (should_retry(k))
             continue;
         if (k <= 0)
             return cs_err_set(err, CS_RETRY, "the other side ended%s",
@@ -69,7 +71,7 @@ static enum cs_rc receive_all(int fd, void *bytes, size_t n, int64_t deadline_ms
     return CS_OK;
 }
 
-static void put_length(uint8_t head[HEAD], size_t n)
+static void encode_length(uint8_t head[HEAD], size_t n)
 {
     for (unsigned i = 0; i < 4; i++)
         head[i] = (uint8_t)(n >> (24 - 8 * i));
@@ -78,12 +80,12 @@ static void put_length(uint8_t head[HEAD], size_t n)
 enum cs_rc cs_frame_send(int fd, struct cs_bytes bytes, struct cs_err *err)
 {
     uint8_t head[HEAD];
-    put_length(head, bytes.len);
+    encode_length(head, bytes.len);
     CS_TRY(cs_fd_write_all(fd, head, sizeof(head), err));
     return cs_fd_write_all(fd, bytes.ptr, bytes.len, err);
 }
 
-static size_t length_of(const uint8_t head[HEAD])
+static size_t decode_length(const uint8_t head[HEAD])
 {
     return (size_t)head[0] << 24 | (size_t)head[1] << 16 | (size_t)head[2] << 8 | head[3];
 }
@@ -91,7 +93,7 @@ static size_t length_of(const uint8_t head[HEAD])
 static enum cs_rc receive_body(int fd, const uint8_t head[HEAD], struct cs_buf *out,
                                struct cs_err *err)
 {
-    const size_t n = length_of(head);
+    const size_t n = decode_length(head);
     size_t got = 0;
     CS_TRY(cs_buf_reserve(out, n, err));
     CS_TRY(cs_fd_read_full(fd, out->ptr + out->len, n, &got, err));
@@ -116,7 +118,7 @@ enum cs_rc cs_frame_receive_by(int sock, int64_t deadline_ms, struct cs_buf *out
 {
     uint8_t head[HEAD];
     CS_TRY(receive_all(sock, head, sizeof(head), deadline_ms, err));
-    const size_t n = length_of(head);
+    const size_t n = decode_length(head);
     CS_TRY(cs_buf_reserve(out, n, err));
     CS_TRY(receive_all(sock, out->ptr + out->len, n, deadline_ms, err));
     out->len += n;
@@ -138,7 +140,7 @@ enum cs_rc cs_frame_send_by(int sock, struct cs_bytes bytes, const int fds[CS_FR
     union control control = {.bytes = {0}};
     struct iovec iov = {.iov_base = head, .iov_len = sizeof(head)};
     struct msghdr msg = {.msg_iov = &iov, .msg_iovlen = 1};
-    put_length(head, bytes.len);
+    encode_length(head, bytes.len);
     if (n > 0) {
         msg.msg_control = control.bytes;
         msg.msg_controllen = CMSG_SPACE(n * sizeof(int));
@@ -148,7 +150,7 @@ enum cs_rc cs_frame_send_by(int sock, struct cs_bytes bytes, const int fds[CS_FR
         c->cmsg_len = CMSG_LEN(n * sizeof(int));
         memcpy(CMSG_DATA(c), fds, n * sizeof(int));
     }
-    CS_TRY(await(sock, POLLOUT, deadline_ms, err));
+    CS_TRY(wait_ready(sock, POLLOUT, deadline_ms, err));
     if (sendmsg(sock, &msg, MSG_NOSIGNAL) != (ssize_t)sizeof(head))
         return cs_err_set(err, CS_RETRY, "the other side ended: %s", strerror(errno));
     return send_all(sock, bytes.ptr, bytes.len, deadline_ms, err);

@@ -1,4 +1,5 @@
-/* An argument and descriptors in, a process id back; see nursery.h.
+/* Implements the fork server protocol: the parent sends an argument and descriptors, and receives a
+ * process ID; see nursery.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sandbox/nursery.h"
 
@@ -15,17 +16,17 @@
 #include <unistd.h>
 
 enum { ARGUMENT = 32, ANSWER_S = 20 };
-static const char as_nursery[] = "nursery";
+static const char server_argument[] = "nursery";
 
-/* One message that asks for a child. */
-struct order {
+/* The message that requests a child. */
+struct spawn_request {
     char argument[ARGUMENT];
     _Alignas(struct cmsghdr) char rights[CMSG_SPACE(CS_NURSERY_FDS * sizeof(int))];
     struct iovec text;
     struct msghdr m;
 };
 
-static void order_init(struct order *o, size_t n_fds)
+static void request_init(struct spawn_request *o, size_t n_fds)
 {
     memset(o, 0, sizeof(*o));
     o->text = (struct iovec){.iov_base = o->argument, .iov_len = ARGUMENT - 1};
@@ -46,16 +47,16 @@ void cs_nursery_end(struct cs_nursery *n)
     n->born = 0;
 }
 
-static bool begin(struct cs_nursery *n, const char *path)
+static bool start_server(struct cs_nursery *n, const char *path)
 {
-    const char *const argv[] = {path, as_nursery, NULL};
-    const struct timeval patience = {.tv_sec = ANSWER_S};
+    const char *const argv[] = {path, server_argument, NULL};
+    const struct timeval timeout = {.tv_sec = ANSWER_S};
     int pair[2];
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) != 0)
         return false;
     const int fds[] = {pair[1], STDERR_FILENO, STDERR_FILENO};
     const bool runs =
-        setsockopt(pair[0], SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience)) == 0 &&
+        setsockopt(pair[0], SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout)) == 0 &&
         cs_child_spawn(path, argv, fds, 3, &n->process, NULL) == CS_OK;
     close(pair[1]);
     n->sock = pair[0];
@@ -64,14 +65,14 @@ static bool begin(struct cs_nursery *n, const char *path)
     return runs;
 }
 
-static bool order(const struct cs_nursery *n, const char *argument, const int *fds, size_t n_fds,
-                  pid_t *out)
+static bool request_child(const struct cs_nursery *n, const char *argument, const int *fds,
+                          size_t n_fds, pid_t *out)
 {
-    struct order o;
+    struct spawn_request o;
     ssize_t got = 0;
     if (n_fds > CS_NURSERY_FDS || strlen(argument) >= ARGUMENT)
         return false;
-    order_init(&o, n_fds);
+    request_init(&o, n_fds);
     memcpy(o.argument, argument, strlen(argument));
     struct cmsghdr *c = o.m.msg_control;
     *c = (struct cmsghdr){.cmsg_len = CMSG_LEN(n_fds * sizeof(int)),
@@ -92,7 +93,8 @@ enum cs_rc cs_nursery_spawn(struct cs_nursery *n, const char *const argv[], cons
     pid_t pid = 0;
     if (n->born == CS_NURSERY_CHILDREN)
         cs_nursery_end(n);
-    if ((n->process.pid > 0 || begin(n, argv[0])) && order(n, argv[1], fds, n_fds, &pid)) {
+    if ((n->process.pid > 0 || start_server(n, argv[0])) &&
+        request_child(n, argv[1], fds, n_fds, &pid)) {
         n->born++;
         out->pid = pid;
         return CS_OK;
@@ -101,13 +103,13 @@ enum cs_rc cs_nursery_spawn(struct cs_nursery *n, const char *const argv[], cons
     return cs_child_spawn(argv[0], argv, fds, n_fds, out, err);
 }
 
-/* --- the nursery -------------------------------------------------------------------------------
- */
+/* --- the fork server -------------------------------------------------------------------------- */
 
-/* How many descriptors came. Ends the process when the parent has gone. */
-static size_t await_order(struct order *o, int fds[CS_NURSERY_FDS])
+/* Waits for a request and returns the number of descriptors received. Exits if the parent is
+ * gone. */
+static size_t receive_request(struct spawn_request *o, int fds[CS_NURSERY_FDS])
 {
-    order_init(o, CS_NURSERY_FDS);
+    request_init(o, CS_NURSERY_FDS);
     if (recvmsg(STDIN_FILENO, &o->m, 0) <= 0)
         _exit(0);
     struct cmsghdr *c = CMSG_FIRSTHDR(&o->m);
@@ -118,8 +120,9 @@ static size_t await_order(struct order *o, int fds[CS_NURSERY_FDS])
     return (c->cmsg_len - CMSG_LEN(0)) / sizeof(int);
 }
 
-/* It does not when a script stands between them: children would be the script's. */
-static bool orders(pid_t parent)
+/* Returns true if the socket's peer is this process's parent. It is not if a wrapper script runs
+ * between them, and the forked children would then belong to the script. */
+static bool peer_is_parent(pid_t parent)
 {
     struct ucred peer = {0};
     socklen_t size = sizeof(peer);
@@ -127,20 +130,20 @@ static bool orders(pid_t parent)
            peer.pid == parent;
 }
 
-/* The child itself says that it is there: so there is none that its parent has not heard of. */
+/* Each child sends its own process ID, so no child can run without the parent learning of it. */
 const char *cs_nursery_main(const char *argument, void (*prepare)(void))
 {
-    static struct order o;
+    static struct spawn_request o;
     const pid_t parent = getppid();
-    if (strcmp(argument, as_nursery) != 0)
+    if (strcmp(argument, server_argument) != 0)
         return argument;
-    if (!orders(parent) || prctl(PR_SET_DUMPABLE, 0) != 0 || sandbox_compile_filter() != 0)
+    if (!peer_is_parent(parent) || prctl(PR_SET_DUMPABLE, 0) != 0 || sandbox_compile_filter() != 0)
         _exit(1);
     sandbox_leave_namespaces();
     prepare();
     for (;;) {
         int fds[CS_NURSERY_FDS];
-        size_t n = await_order(&o, fds);
+        size_t n = receive_request(&o, fds);
         const long born = syscall(SYS_clone, CLONE_PARENT | SIGCHLD, 0L, 0L, 0L, 0L);
         const pid_t me = getpid();
         if (born < 0 || (born == 0 && send(STDIN_FILENO, &me, sizeof(me), MSG_NOSIGNAL) < 0))

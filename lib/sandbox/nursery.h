@@ -1,26 +1,34 @@
-/* Loading a program and its libraries costs several times a child's work with a small file. A
- * nursery is that program, loaded: it reads no artifact, and forks a child for each question.
- * Children of one nursery have the same addresses, so it is not kept for long, and not after one of
- * them crashed. SPDX-License-Identifier: Apache-2.0 */
+/* Starts sandboxed children quickly through a fork server. Loading a program and its libraries
+ * takes several times longer than a child's work on a small file. The fork server is that program,
+ * already loaded. It never reads an artifact, and forks one child per request.
+ * SPDX-License-Identifier: Apache-2.0
+ *
+ * All children of one server share the same address space layout, which weakens ASLR. So the server
+ * is replaced after CS_FORK_SERVER_CHILDREN children, and the caller must end it after a child has
+ * crashed. */
 #pragma once
 #include "sandbox/sandbox.h"
 
+/* The children that one server forks, and the descriptors that one child can receive. */
 enum { CS_NURSERY_CHILDREN = 256, CS_NURSERY_FDS = 5 };
 
-/* Begins as zeros. Of one program and one thread; it ends with that thread. */
+/* A fork server for one program, used by one thread. Initialize it with zeros. The server
+ * process exits when that thread does. */
 struct cs_nursery {
     struct cs_child process;
     int sock;
     unsigned born;
 };
 
-/* As cs_child_spawn, for a program with one argument: the child is the caller's own, to wait for or
- * to kill. Where there is no nursery to be had, the program is started. */
+/* Works like cs_child_spawn for a program with exactly one argument, and starts the server if
+ * needed. The new process is the caller's own child, which the caller waits for or kills. If the
+ * server cannot be used, executes the program directly. */
 enum cs_rc cs_nursery_spawn(struct cs_nursery *n, const char *const argv[], const int *fds,
                             size_t n_fds, struct cs_child *out, struct cs_err *err) CS_MUST_CHECK;
-/* Ends the process; the next child gets a new one. */
+/* Kills the server process. The next cs_fork_server_spawn starts a new one. */
 void cs_nursery_end(struct cs_nursery *n);
 
-/* In that program, first thing in main(): returns the argument that this process is to go by. A
- * nursery calls 'prepare' once, and only its children return. */
+/* The child program calls this first in main(), with its argument. Returns the argument that the
+ * process should act on. If the program was started as a fork server, this calls 'prepare' once
+ * and returns only in the forked children. */
 const char *cs_nursery_main(const char *argument, void (*prepare)(void));

@@ -1,4 +1,5 @@
-/* Walks a daemon's YAML file; see file.h. SPDX-License-Identifier: Apache-2.0 */
+/* Flattens a daemon's YAML file into dotted option names; see file.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "service/file.h"
 
 #include "base/arena.h"
@@ -17,15 +18,15 @@ struct walk {
     void *ctx;
 };
 
-static void tell_yaml(void *ctx, size_t line, size_t column, const char *what)
+static void report_yaml_error(void *ctx, size_t line, size_t column, const char *what)
 {
     const struct walk *w = ctx;
-    char place[60];
-    snprintf(place, sizeof(place), "line %zu, column %zu", line, column);
-    w->tell(w->ctx, w->path, place, what);
+    char position[60];
+    snprintf(position, sizeof(position), "line %zu, column %zu", line, column);
+    w->tell(w->ctx, w->path, position, what);
 }
 
-static void take_value(const struct walk *w, const struct cs_yaml *value, struct file_option *o)
+static void report_value(const struct walk *w, const struct cs_yaml *value, struct file_option *o)
 {
     if (value->kind == CS_YAML_MAP || value->kind == CS_YAML_LIST) {
         w->tell(w->ctx, o->where, o->name,
@@ -48,7 +49,7 @@ static void walk_map(const struct walk *w, const struct cs_yaml *map, const char
         char where[400];
         struct file_option o = {.name = name, .where = where, .line = map->names[i]->line};
         snprintf(where, sizeof(where), "%s:%zu", w->path, o.line);
-        if (depth == 0 && cs_str_starts(last, "x-")) /* whatever anchors are for */
+        if (depth == 0 && cs_str_starts(last, "x-")) /* "x-" keys only hold YAML anchors */
             continue;
         if (cs_strf(name, sizeof(name), NULL, "%s%s%s", prefix, *prefix == '\0' ? "" : ".", last) !=
             CS_OK) {
@@ -58,7 +59,7 @@ static void walk_map(const struct walk *w, const struct cs_yaml *map, const char
         if (value->kind == CS_YAML_MAP && depth < MAX_NESTING)
             walk_map(w, value, name, depth + 1);
         else
-            take_value(w, value, &o);
+            report_value(w, value, &o);
     }
 }
 
@@ -67,7 +68,7 @@ bool file_read(const char *path, void (*take)(void *ctx, const struct file_optio
                void *ctx)
 {
     struct walk w = {.path = path, .take = take, .tell = tell, .ctx = ctx};
-    struct cs_yaml_problems problems = {.tell = tell_yaml, .ctx = &w};
+    struct cs_yaml_problems problems = {.tell = report_yaml_error, .ctx = &w};
     const struct cs_yaml *root = NULL;
     struct cs_err err = {0};
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
@@ -80,7 +81,7 @@ bool file_read(const char *path, void (*take)(void *ctx, const struct file_optio
         a == NULL ? CS_NOMEM : cs_yaml_read(cs_buf_view(&text), a, &root, &problems);
     if (rc == CS_OK && root->kind == CS_YAML_MAP)
         walk_map(&w, root, "", 0);
-    else if (rc == CS_OK && root->kind != CS_YAML_NOTHING) /* empty is a configuration, too */
+    else if (rc == CS_OK && root->kind != CS_YAML_NOTHING) /* an empty file is valid */
         cs_yaml_problem(&problems, root, "options are expected, 'name: value' each");
     else if (rc != CS_OK && problems.n == 0)
         tell(ctx, path, "YAML", "no memory");

@@ -1,19 +1,21 @@
-/* Options as a YAML file gives them. Inside lib/service only.
+/* Reads a daemon's options from a YAML file. Only lib/service uses this header.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
-/* One option: its whole name ("kafka.bootstrap", however the file nests it) and its value. */
+/* One option, with its full dotted name ("kafka.bootstrap") however the file nests it. The
+ * strings are valid only during the callback. */
 struct file_option {
     const char *name;
-    const char *value; /* NULL: null or ~, as if it were not there */
-    bool blank;        /* nothing stands behind the colon; value is "" */
+    const char *value; /* NULL for null or ~, which means not set */
+    bool blank;        /* nothing follows the colon; 'value' is "" */
     const char *where; /* "FILE:LINE" */
     size_t line;
 };
 
-/* 'take' gets every option of the file; 'tell' every mistake: where, at what, and why. False: the
- * file could not be read, or is no YAML, so nobody knows what it says. */
-bool file_read(const char *path, void (*take)(void *ctx, const struct file_option *o),
-               void (*tell)(void *ctx, const char *where, const char *name, const char *what),
+/* Reads the file 'path'. Calls 'on_option' for every option, and 'on_error' for every problem
+ * with its location, the option's name and a description. Returns false if the file cannot be
+ * read or is not a YAML mapping, so that its contents are unknown. An empty file is valid. */
+bool file_read(const char *path, void (*on_option)(void *ctx, const struct file_option *o),
+               void (*on_error)(void *ctx, const char *where, const char *name, const char *what),
                void *ctx);

@@ -1,4 +1,4 @@
-/* Reads acl.yaml and makes a cluster's rules equal to it; see acl.h.
+/* Parses acl.yaml and makes a cluster's rules match it; see acl.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "topics/acl.h"
 
@@ -9,15 +9,15 @@
 
 enum { MAX_RULES = 2000 };
 
-static const char ours[] = "cs.";
+static const char topic_prefix[] = "cs.";
 
 struct reader {
     struct cs_arena *arena;
     struct cs_acls *out;
     const char *pools;
-    /* of the role in hand */
+    /* The members below describe the role that is being read. */
     const char *principal;
-    const char *pool; /* NULL: no principal of one pool */
+    const char *pool; /* the principal's pool; NULL if it is not specific to a pool */
     size_t pool_len;
     const char *operation;
     const char *resource;
@@ -46,7 +46,8 @@ static enum cs_rc add_name(void *ctx, const char *name, struct cs_err *err)
     return add(r, r->resource, name, "LITERAL", r->operation, err);
 }
 
-/* A list of names: read, write, groups. A principal of one pool gets that pool's only. */
+/* Adds a rule for each name in the role's list 'member' (read, write or groups). A pool's
+ * principal gets only that pool's names. */
 static enum cs_rc add_list(struct reader *r, const struct cs_yaml *role, const char *member,
                            const char *resource, const char *operation, struct cs_err *err)
 {
@@ -72,12 +73,12 @@ static enum cs_rc add_list(struct reader *r, const struct cs_yaml *role, const c
 static enum cs_rc add_common(struct reader *r, bool manage, struct cs_err *err)
 {
     static const char *const manager[] = {"CREATE", "ALTER", "ALTER_CONFIGS"};
-    CS_TRY(add(r, "TOPIC", ours, "PREFIXED", "DESCRIBE", err));
-    CS_TRY(add(r, "TOPIC", ours, "PREFIXED", "DESCRIBE_CONFIGS", err));
-    /* Readers of explicit positions have this name for a group that they never join. */
+    CS_TRY(add(r, "TOPIC", topic_prefix, "PREFIXED", "DESCRIBE", err));
+    CS_TRY(add(r, "TOPIC", topic_prefix, "PREFIXED", "DESCRIBE_CONFIGS", err));
+    /* Consumers with explicit positions use "none" as the name of a group that they never join. */
     CS_TRY(add(r, "GROUP", "none", "LITERAL", "DESCRIBE", err));
     for (size_t i = 0; manage && i < sizeof(manager) / sizeof(manager[0]); i++)
-        CS_TRY(add(r, "TOPIC", ours, "PREFIXED", manager[i], err));
+        CS_TRY(add(r, "TOPIC", topic_prefix, "PREFIXED", manager[i], err));
     return manage ? add(r, "BROKER", "kafka-cluster", "LITERAL", "DESCRIBE", err) : CS_OK;
 }
 
@@ -139,8 +140,7 @@ enum cs_rc cs_acls_parse(struct cs_bytes text, const char *pools, struct cs_aren
     return CS_OK;
 }
 
-/* --- a cluster ----------------------------------------------------------------------------------
- */
+/* --- comparing with a cluster ----------------------------------------------------------------- */
 
 struct found {
     struct cs_arena *arena;
@@ -148,7 +148,7 @@ struct found {
     bool full;
 };
 
-static void remember(void *ctx, const struct cs_kafka_acl *a)
+static void collect_rule(void *ctx, const struct cs_kafka_acl *a)
 {
     struct found *f = ctx;
     struct cs_kafka_acl *copy = &f->list.rules[f->list.n];
@@ -171,14 +171,14 @@ static enum cs_rc list_all(const struct cs_kafka_options *o, struct cs_arena *a,
                       .list = {.rules = cs_arena_alloc(a, MAX_RULES * sizeof(*f.list.rules))}};
     if (f.list.rules == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_kafka_acl_list(o, remember, &f, err));
+    CS_TRY(cs_kafka_acl_list(o, collect_rule, &f, err));
     if (f.full)
         return cs_err_set(err, CS_LIMIT, "the cluster has more than %d access rules", MAX_RULES);
     *out = f.list;
     return CS_OK;
 }
 
-static bool same(const struct cs_kafka_acl *a, const struct cs_kafka_acl *b)
+static bool rules_equal(const struct cs_kafka_acl *a, const struct cs_kafka_acl *b)
 {
     return strcmp(a->resource, b->resource) == 0 && strcmp(a->name, b->name) == 0 &&
            strcmp(a->pattern, b->pattern) == 0 && strcmp(a->principal, b->principal) == 0 &&
@@ -189,13 +189,13 @@ static bool same(const struct cs_kafka_acl *a, const struct cs_kafka_acl *b)
 static bool contains(const struct cs_acls *list, const struct cs_kafka_acl *a)
 {
     for (size_t i = 0; i < list->n; i++) {
-        if (same(&list->rules[i], a))
+        if (rules_equal(&list->rules[i], a))
             return true;
     }
     return false;
 }
 
-static bool knows(const struct cs_acls *want, const char *principal)
+static bool has_principal(const struct cs_acls *want, const char *principal)
 {
     for (size_t i = 0; i < want->n; i++) {
         if (strcmp(want->rules[i].principal, principal) == 0)
@@ -204,19 +204,20 @@ static bool knows(const struct cs_acls *want, const char *principal)
     return false;
 }
 
-/* A rule of somebody else that reaches our topics along with all others. */
-static bool wide(const struct cs_kafka_acl *a)
+/* Returns true for a wildcard or short-prefix rule that grants access to the "cs." topics along
+ * with others. */
+static bool covers_all_topics(const struct cs_kafka_acl *a)
 {
     if (strcmp(a->resource, "TOPIC") != 0 || strcmp(a->permission, "ALLOW") != 0)
         return false;
-    return strcmp(a->name, "*") == 0 ||
-           (strcmp(a->pattern, "PREFIXED") == 0 && strncmp(ours, a->name, strlen(a->name)) == 0);
+    return strcmp(a->name, "*") == 0 || (strcmp(a->pattern, "PREFIXED") == 0 &&
+                                         strncmp(topic_prefix, a->name, strlen(a->name)) == 0);
 }
 
-static bool concerns(const struct cs_acls *want, const struct cs_kafka_acl *a)
+static bool is_relevant(const struct cs_acls *want, const struct cs_kafka_acl *a)
 {
-    return (strcmp(a->resource, "TOPIC") == 0 && cs_str_starts(a->name, ours)) ||
-           knows(want, a->principal) || wide(a);
+    return (strcmp(a->resource, "TOPIC") == 0 && cs_str_starts(a->name, topic_prefix)) ||
+           has_principal(want, a->principal) || covers_all_topics(a);
 }
 
 enum cs_rc cs_acls_compare(const struct cs_kafka_options *o, const struct cs_acls *want,
@@ -230,7 +231,7 @@ enum cs_rc cs_acls_compare(const struct cs_kafka_options *o, const struct cs_acl
             differ(ctx, &want->rules[i], false);
     }
     for (size_t i = 0; i < have.n; i++) {
-        if (concerns(want, &have.rules[i]) && !contains(want, &have.rules[i]))
+        if (is_relevant(want, &have.rules[i]) && !contains(want, &have.rules[i]))
             differ(ctx, &have.rules[i], true);
     }
     return CS_OK;
@@ -238,20 +239,20 @@ enum cs_rc cs_acls_compare(const struct cs_kafka_options *o, const struct cs_acl
 
 struct difference {
     const struct cs_acls *want;
-    struct cs_acls lacks;
+    struct cs_acls missing;
     struct cs_acls extra;
-    const struct cs_kafka_acl *stranger;
+    const struct cs_kafka_acl *foreign;
 };
 
-static void sort_out(void *ctx, const struct cs_kafka_acl *a, bool extra)
+static void classify_difference(void *ctx, const struct cs_kafka_acl *a, bool extra)
 {
     struct difference *d = ctx;
-    if (extra && !cs_str_starts(a->name, ours) && !knows(d->want, a->principal))
-        d->stranger = a;
+    if (extra && !cs_str_starts(a->name, topic_prefix) && !has_principal(d->want, a->principal))
+        d->foreign = a;
     else if (extra)
         d->extra.rules[d->extra.n++] = *a;
     else
-        d->lacks.rules[d->lacks.n++] = *a;
+        d->missing.rules[d->missing.n++] = *a;
 }
 
 enum cs_rc cs_acls_apply(const struct cs_kafka_options *o, const struct cs_acls *want,
@@ -259,20 +260,20 @@ enum cs_rc cs_acls_apply(const struct cs_kafka_options *o, const struct cs_acls 
 {
     const size_t bytes = MAX_RULES * sizeof(struct cs_kafka_acl);
     struct difference d = {.want = want,
-                           .lacks = {.rules = cs_arena_alloc(a, bytes)},
+                           .missing = {.rules = cs_arena_alloc(a, bytes)},
                            .extra = {.rules = cs_arena_alloc(a, bytes)}};
-    if (d.lacks.rules == NULL || d.extra.rules == NULL)
+    if (d.missing.rules == NULL || d.extra.rules == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_acls_compare(o, want, a, sort_out, &d, err));
-    CS_TRY(cs_kafka_acl_add(o, d.lacks.rules, d.lacks.n, err));
+    CS_TRY(cs_acls_compare(o, want, a, classify_difference, &d, err));
+    CS_TRY(cs_kafka_acl_add(o, d.missing.rules, d.missing.n, err));
     CS_TRY(cs_kafka_acl_remove(o, d.extra.rules, d.extra.n, err));
-    *added = d.lacks.n;
+    *added = d.missing.n;
     *removed = d.extra.n;
-    if (d.stranger != NULL)
+    if (d.foreign != NULL)
         return cs_err_code(
             err, CS_INVALID, "kafka.wide_acl",
             "%s may %s topics '%s', ours among them: take that rule away, or give it "
             "for narrower names",
-            d.stranger->principal, d.stranger->operation, d.stranger->name);
+            d.foreign->principal, d.foreign->operation, d.foreign->name);
     return CS_OK;
 }

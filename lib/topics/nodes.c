@@ -1,4 +1,4 @@
-/* YAML nodes and names with POOL in them; see nodes.h.
+/* Loads YAML and expands POOL in names; see nodes.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "topics/nodes.h"
 

@@ -1,4 +1,4 @@
-/* A daemon's eye on Kafka; see watch.h.
+/* Monitors Kafka and reports a daemon's readiness; see watch.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "topics/watch.h"
 
@@ -16,8 +16,8 @@
 #include <string.h>
 
 enum { MAX_FILE = 1 << 20, ARENA = 1 << 20, FIRST_PAUSE_MS = 250, LONGEST_PAUSE_MS = 5000 };
-/* Together less than 10 s: that a broker is dead, or hangs, is known in that time. */
-enum { LOOK_EVERY_MS = 1500, ANSWER_MS = 5000 };
+/* The sum is below 10 seconds, the promised time to detect a dead or hanging broker. */
+enum { POLL_MS = 1500, TIMEOUT_MS = 5000 };
 
 struct cs_topics_watch {
     struct cs_app *app;
@@ -25,7 +25,7 @@ struct cs_topics_watch {
     struct cs_kafka_pulse *pulse;
     struct cs_arena *a;
     struct cs_topics topics;
-    bool comparing; /* with topics.file, until it was done once */
+    bool comparing; /* the comparison with topics.file is still pending */
     pthread_t thread;
     bool running;
     pthread_mutex_t lock; /* guards the wait for stop */
@@ -51,7 +51,8 @@ static enum cs_rc compare(const struct cs_topics_watch *w, struct cs_err *err)
     return CS_OK;
 }
 
-/* A back-off (a broker that is away announces nothing), ended early by stop. */
+/* Sleeps until the next poll, or until the watch is stopped. Polling is needed because an
+ * unavailable broker sends no notification. */
 static void pause_ms(struct cs_topics_watch *w, int ms)
 {
     const int64_t until = cs_monotonic_ms() + ms;
@@ -61,7 +62,7 @@ static void pause_ms(struct cs_topics_watch *w, int ms)
     pthread_mutex_unlock(&w->lock);
 }
 
-/* False: the daemon cannot go on. */
+/* Returns false if the daemon must stop. */
 static bool compare_once(struct cs_topics_watch *w)
 {
     struct cs_err err = {0};
@@ -79,30 +80,30 @@ static bool compare_once(struct cs_topics_watch *w)
     return true;
 }
 
-static void tell_alarm(struct cs_topics_watch *w, enum cs_kafka_alarm kind, const char *check)
+static void report_alarm(struct cs_topics_watch *w, enum cs_kafka_alarm kind, const char *check)
 {
     char why[256] = "";
     const bool on = cs_kafka_alarmed(kind, why, sizeof(why));
     cs_app_check(w->app, check, !on, why);
 }
 
-/* Whether a broker answers. */
-static bool look(struct cs_topics_watch *w)
+/* Updates the broker, writes and offsets checks. Returns true if a broker responded. */
+static bool probe_broker(struct cs_topics_watch *w)
 {
     struct cs_err err = {0};
-    const enum cs_rc rc = cs_kafka_pulse_ask(w->pulse, ANSWER_MS, &err);
+    const enum cs_rc rc = cs_kafka_pulse_ask(w->pulse, TIMEOUT_MS, &err);
     const bool ok = rc == CS_OK || !CS_GUARD("kafka-dead-not-ready");
     cs_app_check(w->app, "broker", ok, ok ? "" : err.msg);
     if (rc == CS_CONFLICT)
         cs_app_fail(w->app, &err);
     if (rc == CS_OK)
-        cs_kafka_pulse_refused(w->pulse, ANSWER_MS / 5);
-    tell_alarm(w, CS_KAFKA_REFUSED, "writes");
-    tell_alarm(w, CS_KAFKA_LOST, "offsets");
+        cs_kafka_pulse_refused(w->pulse, TIMEOUT_MS / 5);
+    report_alarm(w, CS_KAFKA_REFUSED, "writes");
+    report_alarm(w, CS_KAFKA_LOST, "offsets");
     return rc == CS_OK;
 }
 
-static bool broken_for_good(struct cs_topics_watch *w)
+static bool check_fatal_error(struct cs_topics_watch *w)
 {
     struct cs_err err = {0};
     char why[256];
@@ -117,11 +118,11 @@ static void *run(void *arg)
 {
     struct cs_topics_watch *w = arg;
     int ms = FIRST_PAUSE_MS;
-    while (!atomic_load(&w->stop) && !broken_for_good(w)) {
-        const bool answers = look(w);
-        if (w->comparing && answers && !compare_once(w))
+    while (!atomic_load(&w->stop) && !check_fatal_error(w)) {
+        const bool responds = probe_broker(w);
+        if (w->comparing && responds && !compare_once(w))
             return NULL;
-        pause_ms(w, w->comparing ? ms : LOOK_EVERY_MS);
+        pause_ms(w, w->comparing ? ms : POLL_MS);
         ms = 2 * ms > LONGEST_PAUSE_MS ? LONGEST_PAUSE_MS : 2 * ms;
     }
     return NULL;

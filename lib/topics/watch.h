@@ -1,22 +1,29 @@
-/* A daemon's eye on Kafka: it works on none that could lose what it acknowledges, and is not ready
- * while no broker answers or takes its records. SPDX-License-Identifier: Apache-2.0 */
+/* Monitors Kafka for a daemon. The daemon refuses to run on a cluster that could lose acknowledged
+ * records, and is not ready while no broker responds or accepts its records.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "service/service.h"
 #include "topics/file.h"
 
-/* topics.file, topics.pools and topics.development of the options. CS_INVALID names the line. */
+/* Reads the topic list according to the options topics.file, topics.pools and
+ * topics.development. The list is allocated in 'a'. Returns CS_INVALID with the line of an
+ * error. */
 enum cs_rc cs_topics_read(const struct cs_options *o, struct cs_arena *a, struct cs_topics *out,
                           struct cs_err *err) CS_MUST_CHECK;
 
 struct cs_topics_watch;
-/* A thread of its own; the same checks in every daemon:
- * "topics"   compared with topics.file as soon as Kafka answers; a weaker cluster ends the daemon
- *            with the topic and the setting (cs_app_fail). Without topics.file there is no check.
- * "broker"   a broker answers; that it does not, or hangs, is known within 10 s. One of another
- *            cluster ends the daemon.
- * "writes"   the brokers take our records.
- * "offsets"  what is to be read next is still there.
- * A Kafka client that is broken for good ends the daemon. */
+/* Starts a thread that maintains these readiness checks, which are the same in every daemon:
+ *   "topics": The topics are compared with topics.file as soon as Kafka responds. Weaker
+ *     settings stop the daemon (cs_app_fail) with the topic and the setting in the message.
+ *     Without topics.file, this check does not exist.
+ *   "broker": A broker responds. A dead or hanging broker is detected within 10 seconds. A
+ *     response from a different cluster stops the daemon.
+ *   "writes": The brokers accept this daemon's records.
+ *   "offsets": The next offsets to read still exist.
+ * A fatal error in any Kafka client also stops the daemon. Call cs_topics_watch_stop on *out
+ * even if this function fails. */
 enum cs_rc cs_topics_watch_start(struct cs_app *app, struct cs_topics_watch **out,
                                  struct cs_err *err) CS_MUST_CHECK;
+
+/* Stops the thread and frees 'w', which may be NULL. */
 void cs_topics_watch_stop(struct cs_topics_watch *w);
