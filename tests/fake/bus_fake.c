@@ -1,4 +1,4 @@
-/* See bus_fake.h.
+/* Implements the in-memory message bus; see bus_fake.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "fake/bus_fake.h"
 
@@ -29,7 +29,7 @@ static void *must(void *p)
     return p;
 }
 
-/* -1: not declared. */
+/* Returns the topic's index, or -1 if it is not declared. */
 static int topic_of(const struct bus_fake *f, const char *name)
 {
     for (int i = 0; i < f->n_topics; i++) {
@@ -173,7 +173,7 @@ void bus_fake_put(struct bus_fake *f, const struct cs_record *r)
 /* --- consumers ----------------------------------------------------------------------------------
  */
 
-/* The next record of one of its positions, in the order in which they were sent. */
+/* Returns the consumer's next record in sending order, or NULL. */
 static const struct bus_fake_record *next_record(struct consumer *c)
 {
     const struct bus_fake *f = c->f;

@@ -1,4 +1,4 @@
-/* See cache_fake.h.
+/* Implements the in-memory cache; see cache_fake.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "fake/cache_fake.h"
 
@@ -14,7 +14,8 @@ static enum cs_rc check(const struct cache_fake *f, const char *key, size_t len,
     return f->away ? cs_err_code(err, CS_RETRY, "cache.away", "taken away") : CS_OK;
 }
 
-/* Its place, or NULL; what has ended is forgotten here. */
+/* Returns the index of 'key', or CACHE_FAKE_ENTRIES if it is absent. Drops expired entries on
+ * the way. */
 static size_t find(struct cache_fake *f, const char *key)
 {
     for (size_t i = 0; i < f->n; i++) {

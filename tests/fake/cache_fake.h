@@ -1,4 +1,4 @@
-/* port/cache.h in memory, with a switch that takes it away.
+/* Implements port/cache.h in memory for tests. Setting 'away' simulates an outage.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "port/cache.h"
@@ -20,5 +20,5 @@ struct cache_fake {
     } entries[CACHE_FAKE_ENTRIES];
 };
 
-/* One thread. */
+/* Initializes 'f' as an empty cache. The fake is not thread-safe. */
 void cache_fake_init(struct cache_fake *f);

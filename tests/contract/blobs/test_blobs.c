@@ -1,5 +1,6 @@
-/* What the artifact store promises: blobs appear whole or not at all, the first one under a name
- * stays, and no name leads out of the store. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the artifact store's contract: a blob appears completely or not at all, the first blob
+ * stored under a name is kept, and no name can escape the store.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "adapter/fsblob/fsblob.h"
@@ -52,7 +53,7 @@ static void assert_blob(struct store *s, const char *name, const char *want)
     assert_true(cs_bytes_eq(cs_buf_view(&got), cs_bytes_str(want)));
 }
 
-static void the_first_one_under_a_name_stays(void **state)
+static void keeps_first_blob_under_a_name(void **state)
 {
     struct store *s = *state;
     struct cs_err err = {0};
@@ -66,7 +67,7 @@ static void the_first_one_under_a_name_stays(void **state)
     assert_blob(s, "empty", "");
 }
 
-static void what_is_not_there_is_missing(void **state)
+static void reports_missing_blob(void **state)
 {
     struct store *s = *state;
     struct cs_err err = {0};
@@ -82,7 +83,7 @@ static void what_is_not_there_is_missing(void **state)
     assert_rc(CS_NOT_FOUND, cs_blob_get(s->b, "something", &got, &err));
 }
 
-static void a_blob_too_large_for_memory_is_refused_and_read_by_descriptor(void **state)
+static void reads_oversized_blob_only_by_descriptor(void **state)
 {
     struct store *s = *state;
     struct cs_err err = {0};
@@ -99,7 +100,7 @@ static void a_blob_too_large_for_memory_is_refused_and_read_by_descriptor(void *
     close(fd);
 }
 
-static void no_name_leads_out_of_the_store(void **state)
+static void rejects_names_outside_the_store(void **state)
 {
     static const char *const names[] = {
         "",  "/",   "/etc/passwd", "..",   "../outside", "a/../../outside", "a/..", ".", "a b",
@@ -121,8 +122,8 @@ static void no_name_leads_out_of_the_store(void **state)
     assert_int_equal(access(secret, F_OK), 0);
 }
 
-/* A writer that dies leaves nothing under the name, and its draft is swept. */
-static void a_dead_writer_leaves_nothing(void **state)
+/* A writer that is killed leaves nothing under the name, and its draft is swept later. */
+static void killed_writer_leaves_no_blob(void **state)
 {
     struct store *s = *state;
     struct cs_err err = {0};
@@ -145,15 +146,15 @@ static void a_dead_writer_leaves_nothing(void **state)
     close(ready[0]);
     close(ready[1]);
     assert_rc(CS_NOT_FOUND, cs_blob_get(s->b, "name", &got, &err));
-    assert_int_equal(cs_blobs_sweep(s->b, 3600 * 1000), 0); /* it is young: it may be somebody's */
+    assert_int_equal(cs_blobs_sweep(s->b, 3600 * 1000), 0); /* a recent draft may be in use */
     assert_int_equal(cs_blobs_sweep(s->b, -1000), 1);
     assert_ok(cs_blob_put(s->b, "name", cs_bytes_str("whole"), NULL, &err), &err);
     assert_blob(s, "name", "whole");
 }
 
-/* An artifact between two levels of signatures, whose job was canceled, is made again if need be.
- */
-static void what_can_be_made_again_is_swept(void **state)
+/* A canceled job may leave an artifact that is partly signed. It can be recreated, so it is
+ * swept. */
+static void sweeps_intermediate_artifacts(void **state)
 {
     struct store *s = *state;
     struct cs_err err = {0};
@@ -166,8 +167,8 @@ static void what_can_be_made_again_is_swept(void **state)
     assert_blob(s, "signatures/job-0", "kept");
 }
 
-/* Who waits for a key or an authority keeps the room for what will come of it. */
-static void reserved_room_is_kept_longer(void **state)
+/* A job that waits for a key or a TSA keeps the space that it reserved for its result. */
+static void keeps_reserved_drafts_longer(void **state)
 {
     struct store *s = *state;
     struct cs_err err = {0};
@@ -208,7 +209,7 @@ static void *write_one(void *arg)
     return NULL;
 }
 
-static void one_of_many_writers_wins_whole(void **state)
+static void one_concurrent_writer_wins(void **state)
 {
     static uint8_t bytes[WRITERS][LARGE];
     pthread_t t[WRITERS];
@@ -231,7 +232,7 @@ static void one_of_many_writers_wins_whole(void **state)
         assert_int_equal(got.ptr[i], got.ptr[0]);
 }
 
-static void room_is_there_or_nothing_is(void **state)
+static void reserves_space_or_leaves_no_draft(void **state)
 {
     struct store *s = *state;
     struct cs_err err = {0};
@@ -245,23 +246,23 @@ static void room_is_there_or_nothing_is(void **state)
     assert_true(st.st_blocks * 512 >= 4096);
     assert_ok(cs_blob_put_reserved(s->b, &d, "rooms/one", cs_bytes_str("small"), &err), &err);
     assert_blob(s, "rooms/one", "small");
-    cs_blob_abort(&d); /* nothing to remove any more */
+    cs_blob_abort(&d); /* the draft is already committed */
     assert_blob(s, "rooms/one", "small");
 }
 
 int main(void)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, begin, end)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
-        PROMISE(the_first_one_under_a_name_stays),
-        PROMISE(what_is_not_there_is_missing),
-        PROMISE(a_blob_too_large_for_memory_is_refused_and_read_by_descriptor),
-        PROMISE(no_name_leads_out_of_the_store),
-        PROMISE(a_dead_writer_leaves_nothing),
-        PROMISE(what_can_be_made_again_is_swept),
-        PROMISE(reserved_room_is_kept_longer),
-        PROMISE(one_of_many_writers_wins_whole),
-        PROMISE(room_is_there_or_nothing_is),
+        TEST(keeps_first_blob_under_a_name),
+        TEST(reports_missing_blob),
+        TEST(reads_oversized_blob_only_by_descriptor),
+        TEST(rejects_names_outside_the_store),
+        TEST(killed_writer_leaves_no_blob),
+        TEST(sweeps_intermediate_artifacts),
+        TEST(keeps_reserved_drafts_longer),
+        TEST(one_concurrent_writer_wins),
+        TEST(reserves_space_or_leaves_no_draft),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* See suite.h.
+/* Implements the contract tests for port/bus.h; see suite.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "contract/bus/suite.h"
 
@@ -62,10 +62,11 @@ void bus_send_some(const struct cs_bus_producer *out, const char *topic, int par
     assert_true(harness_wait(all_answered, &e, WAIT_MS));
     assert_int_equal(atomic_load(&a.other), 0);
     for (int i = 1; i < n; i++)
-        assert_int_equal(a.offsets[i], a.offsets[i - 1] + 1); /* in the order of the calls */
+        assert_int_equal(a.offsets[i], a.offsets[i - 1] + 1); /* in sending order */
 }
 
-/* Reads until n came or nothing does any more; the number. Checks order, offsets and values. */
+/* Reads until 'n' records have arrived or time runs out, and returns their number. Checks their
+ * order, offsets and values. */
 static int read_all(const struct cs_bus_consumer *c, int partition, int64_t offset, int first,
                     int n)
 {
@@ -100,7 +101,7 @@ static int read_from(const struct bus_under_test *b, const struct cs_bus_positio
     return got;
 }
 
-static void topics_have_partitions(const struct bus_under_test *b)
+static void reports_partition_count(const struct bus_under_test *b)
 {
     struct cs_err err = {0};
     int n = 0;
@@ -109,7 +110,7 @@ static void topics_have_partitions(const struct bus_under_test *b)
     assert_rc(CS_NOT_FOUND, b->out->partitions(b->out->self, "no-such-topic", &n, &err));
 }
 
-static void what_is_acknowledged_is_there_in_order(const struct bus_under_test *b)
+static void reads_acknowledged_records_in_order(const struct bus_under_test *b)
 {
     bus_send_some(b->out, b->topic, 0, 0, 3 * SOME);
     const struct cs_bus_position all = {.topic = b->topic, .start = CS_BUS_BEGINNING};
@@ -119,7 +120,7 @@ static void what_is_acknowledged_is_there_in_order(const struct bus_under_test *
     assert_int_equal(read_from(b, &other, 0, 0), 0);
 }
 
-static void reading_starts_where_it_is_told(const struct bus_under_test *b)
+static void starts_reading_at_given_position(const struct bus_under_test *b)
 {
     const struct cs_bus_position middle = {
         .topic = b->topic, .start = CS_BUS_OFFSET, .offset = SOME};
@@ -132,15 +133,16 @@ static void reading_starts_where_it_is_told(const struct bus_under_test *b)
     assert_ok(c->watermarks(c->self, b->topic, 0, &low, &high, &err), &err);
     assert_int_equal(low, 0);
     assert_int_equal(high, 3 * SOME);
-    bus_send_some(b->out, b->topic, 0, 3 * SOME, SOME); /* the end is where it was at the opening */
+    /* The end was fixed when the consumer opened. */
+    bus_send_some(b->out, b->topic, 0, 3 * SOME, SOME);
     assert_int_equal(read_all(c, 0, 3 * SOME, 3 * SOME, SOME), SOME);
     assert_ok(c->seek(c->self, b->topic, 0, 7, &err), &err);
     assert_int_equal(read_all(c, 0, 7, 7, 4 * SOME - 7), 4 * SOME - 7);
     b->close(b->ctx, c);
 }
 
-/* It is refused alone; what comes behind it arrives. */
-static void a_record_too_large_is_refused(const struct bus_under_test *b)
+/* Only the oversized record is rejected. The next record is delivered. */
+static void rejects_oversized_record(const struct bus_under_test *b)
 {
     static struct answers a;
     struct cs_err err = {0};
@@ -161,8 +163,8 @@ static void a_record_too_large_is_refused(const struct bus_under_test *b)
 
 void bus_suite(const struct bus_under_test *b)
 {
-    topics_have_partitions(b);
-    what_is_acknowledged_is_there_in_order(b);
-    reading_starts_where_it_is_told(b);
-    a_record_too_large_is_refused(b);
+    reports_partition_count(b);
+    reads_acknowledged_records_in_order(b);
+    starts_reading_at_given_position(b);
+    rejects_oversized_record(b);
 }

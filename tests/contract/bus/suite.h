@@ -1,9 +1,9 @@
-/* What port/bus.h promises, whatever is behind it.
+/* Declares the contract tests that every implementation of port/bus.h must pass.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "port/bus.h"
 
-/* A bus with a fresh topic of two partitions. */
+/* The bus to test, with a new topic that has two partitions. */
 struct bus_under_test {
     const struct cs_bus_producer *out;
     const char *topic;
@@ -12,8 +12,9 @@ struct bus_under_test {
     void (*close)(void *ctx, const struct cs_bus_consumer *c);
 };
 
-/* Fails the test. */
+/* Runs all contract tests against 'b'. A violation fails the current cmocka test. */
 void bus_suite(const struct bus_under_test *b);
-/* Sends n records "FROM", "FROM+1"... to a partition and waits until all are acknowledged. */
+/* Sends 'n' records to a partition and waits until all are acknowledged. Their values are the
+ * numbers from 'from' upward, as text. */
 void bus_send_some(const struct cs_bus_producer *out, const char *topic, int partition, int from,
                    int n);

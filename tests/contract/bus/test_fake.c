@@ -1,4 +1,4 @@
-/* The fake bus keeps the contract that Kafka keeps, and can be taken away.
+/* Tests that the fake bus meets the same contract as Kafka, and that it can simulate an outage.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "contract/bus/suite.h"
 #include "fake/bus_fake.h"
@@ -18,7 +18,7 @@ static void close_fake(void *ctx, const struct cs_bus_consumer *c)
     bus_fake_close(c);
 }
 
-static void the_fake_keeps_the_contract(void **state)
+static void fake_meets_contract(void **state)
 {
     static struct bus_fake f;
     const struct cs_record r = {.topic = "contract", .value = cs_bytes_str("x")};
@@ -35,6 +35,6 @@ static void the_fake_keeps_the_contract(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(the_fake_keeps_the_contract)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(fake_meets_contract)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
-/* What port/cache.h and port/sessions.h promise, asked of the fake and of a real redis-server of
- * its own; and what it is like when Redis is gone. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the contracts of port/cache.h and port/sessions.h against the fake and against a private
+ * redis-server. Also tests the behavior while Redis is unavailable.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "fake/cache_fake.h"
 #include "harness/harness.h"
 
@@ -16,7 +17,7 @@
 
 enum { TIMEOUT_MS = 200, LONG_MS = 60000 };
 
-/* A server on a socket in a directory of its own. */
+/* A redis-server that listens on a Unix socket in a temporary directory. */
 struct server {
     char dir[200];
     char socket[256];
@@ -86,7 +87,7 @@ static void assert_value(const struct cs_cache *c, const char *key, const char *
     assert_true(cs_bytes_eq(cs_buf_view(&b), cs_bytes_str(want)));
 }
 
-static void keeps_what_it_was_given(const struct cs_cache *c)
+static void returns_stored_values(const struct cs_cache *c)
 {
     struct cs_err err = {0};
     CS_AUTO_BUF b = CS_BUF_INIT(CS_CACHE_VALUE);
@@ -112,7 +113,7 @@ static void the_first_claim_wins(const struct cs_cache *c)
     assert_value(c, "claim", "me");
 }
 
-static void claims_in_a_list_follow_one_another(const struct cs_cache *c)
+static void applies_batched_claims_in_order(const struct cs_cache *c)
 {
     struct cs_err err = {0};
     struct cs_cache_claim claims[] = {{.key = "new", .value = cs_bytes_str("first")},
@@ -129,24 +130,24 @@ struct waiting {
     const char *key;
 };
 
-static bool is_forgotten(void *ctx)
+static bool is_expired(void *ctx)
 {
     const struct waiting *w = ctx;
     CS_AUTO_BUF b = CS_BUF_INIT(CS_CACHE_VALUE);
     return w->c->get(w->c->self, w->key, &b, NULL) == CS_NOT_FOUND;
 }
 
-static void what_has_ended_is_gone(const struct cs_cache *c)
+static void expires_values(const struct cs_cache *c)
 {
     struct cs_err err = {0};
     CS_AUTO_BUF b = CS_BUF_INIT(CS_CACHE_VALUE);
     struct waiting w = {.c = c, .key = "brief"};
     assert_ok(c->set(c->self, "brief", cs_bytes_str("x"), 30, &err), &err);
-    assert_true(harness_wait(is_forgotten, &w, 5000));
+    assert_true(harness_wait(is_expired, &w, 5000));
     assert_ok(c->claim(c->self, "brief", cs_bytes_str("y"), LONG_MS, &b, &err), &err);
 }
 
-static bool counts_anew(void *ctx)
+static bool counter_restarted(void *ctx)
 {
     const struct waiting *w = ctx;
     int64_t n = 0;
@@ -162,14 +163,14 @@ static void counts_within_a_window(const struct cs_cache *c)
         assert_ok(c->count(c->self, "counter", LONG_MS, &n, &err), &err);
         assert_int_equal(n, i);
     }
-    assert_value(c, "counter", "3"); /* whoever only looks does not count */
+    assert_value(c, "counter", "3"); /* reading does not increment the counter */
     assert_ok(c->count(c->self, "other", LONG_MS, &n, &err), &err);
     assert_int_equal(n, 1);
     assert_ok(c->count(c->self, "short", 100, &n, &err), &err);
-    assert_true(harness_wait(counts_anew, &w, 5000));
+    assert_true(harness_wait(counter_restarted, &w, 5000));
 }
 
-static void refuses_what_is_too_long(const struct cs_cache *c)
+static void rejects_invalid_sizes_and_ttl(const struct cs_cache *c)
 {
     static uint8_t large[CS_CACHE_VALUE + 1];
     char key[CS_CACHE_KEY + 2];
@@ -185,15 +186,15 @@ static void refuses_what_is_too_long(const struct cs_cache *c)
 
 static void suite(const struct cs_cache *c)
 {
-    keeps_what_it_was_given(c);
+    returns_stored_values(c);
     the_first_claim_wins(c);
-    claims_in_a_list_follow_one_another(c);
-    what_has_ended_is_gone(c);
+    applies_batched_claims_in_order(c);
+    expires_values(c);
     counts_within_a_window(c);
-    refuses_what_is_too_long(c);
+    rejects_invalid_sizes_and_ttl(c);
 }
 
-static void the_fake_keeps_the_contract(void **state)
+static void fake_meets_contract(void **state)
 {
     static struct cache_fake f;
     int64_t n = 0;
@@ -204,7 +205,7 @@ static void the_fake_keeps_the_contract(void **state)
     assert_rc(CS_RETRY, f.port.count(&f, "counter", LONG_MS, &n, NULL));
 }
 
-static void redis_keeps_the_contract(void **state)
+static void redis_meets_contract(void **state)
 {
     struct server s;
     (void)state;
@@ -217,11 +218,11 @@ static void redis_keeps_the_contract(void **state)
  */
 
 static enum cs_rc put(const struct cs_sessions *s, const char *id, const char *value,
-                      int64_t ttl_ms, bool anew)
+                      int64_t ttl_ms, bool create)
 {
     const struct cs_session_entry e = {
         .owner = "ada", .id = id, .value = cs_bytes_str(value), .ttl_ms = ttl_ms};
-    return s->put(s->self, &e, anew, NULL);
+    return s->put(s->self, &e, create, NULL);
 }
 
 static size_t how_many(const struct cs_sessions *s, const char *owner, struct cs_arena *a)
@@ -240,7 +241,7 @@ static bool ended(void *ctx)
     return s->get(s->self, "brief", &b, NULL) == CS_NOT_FOUND;
 }
 
-static void redis_keeps_sessions_of_their_owners(void **state)
+static void redis_stores_sessions_by_owner(void **state)
 {
     struct server server;
     CS_AUTO_BUF b = CS_BUF_INIT(CS_SESSION_VALUE);
@@ -256,7 +257,7 @@ static void redis_keeps_sessions_of_their_owners(void **state)
     assert_int_equal(how_many(s, "ada", a), 2);
     assert_int_equal(how_many(s, "bob", a), 0);
 
-    /* What has ended comes back by no late change. */
+    /* A late update does not revive a deleted session. */
     assert_rc(CS_OK, s->end(s->self, "ada", "one", NULL));
     assert_rc(CS_OK, s->end(s->self, "ada", "one", NULL));
     assert_rc(CS_NOT_FOUND, put(s, "one", "1", LONG_MS, false));
@@ -271,10 +272,9 @@ static void redis_keeps_sessions_of_their_owners(void **state)
     close_redis(&server);
 }
 
-/* --- Redis comes and goes -----------------------------------------------------------------------
- */
+/* --- Redis outages ---------------------------------------------------------------------------- */
 
-static void a_dead_redis_costs_next_to_nothing_and_is_found_again(void **state)
+static void fails_fast_and_reconnects_after_outage(void **state)
 {
     struct server s;
     struct cs_err err = {0};
@@ -290,12 +290,12 @@ static void a_dead_redis_costs_next_to_nothing_and_is_found_again(void **state)
     start(&s);
     assert_true(harness_wait(answers, &s, 20000));
     assert_ok(s.cache->count(s.cache->self, "c", LONG_MS, &n, &err), &err);
-    assert_int_equal(n, 1); /* it forgot */
+    assert_int_equal(n, 1); /* the restart lost the counter */
     close_redis(&s);
 }
 
-/* It holds the connection and says nothing. */
-static void a_redis_that_hangs_is_given_up(void **state)
+/* A stopped server keeps the connection open but never replies. */
+static void times_out_on_hanging_redis(void **state)
 {
     struct server s;
     struct cs_err err = {0};
@@ -315,11 +315,11 @@ static void a_redis_that_hangs_is_given_up(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(the_fake_keeps_the_contract),
-        cmocka_unit_test(redis_keeps_the_contract),
-        cmocka_unit_test(redis_keeps_sessions_of_their_owners),
-        cmocka_unit_test(a_dead_redis_costs_next_to_nothing_and_is_found_again),
-        cmocka_unit_test(a_redis_that_hangs_is_given_up),
+        cmocka_unit_test(fake_meets_contract),
+        cmocka_unit_test(redis_meets_contract),
+        cmocka_unit_test(redis_stores_sessions_by_owner),
+        cmocka_unit_test(fails_fast_and_reconnects_after_outage),
+        cmocka_unit_test(times_out_on_hanging_redis),
     };
     signal(SIGPIPE, SIG_IGN); /* as every daemon does */
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,6 @@
-/* countersign-keys openpgp: gpg and sqv take the public key of a key in the token, and verify with
- * it what that key signs. SPDX-License-Identifier: Apache-2.0 */
+/* Tests 'countersign-keys openpgp': gpg and sqv must import the exported public key of an HSM key,
+ * and verify that key's signatures with it.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "adapter/pkcs11/pkcs11.h"
@@ -21,13 +22,13 @@
 
 static char dir[256];
 
-/* Works in the test's directory; 'good': the status that is wanted. */
+/* Runs a command in the test's directory. 'good' selects whether it must succeed or fail. */
 static void run(bool good, const char *const argv[])
 {
-    CS_AUTO_BUF said = CS_BUF_INIT(1 << 16);
-    const int status = harness_run(argv, &said);
+    CS_AUTO_BUF output = CS_BUF_INIT(1 << 16);
+    const int status = harness_run(argv, &output);
     if ((status == 0) != good)
-        fail_msg("%s %s: %d\n%s", argv[0], argv[1], status, cs_buf_cstr(&said));
+        fail_msg("%s %s: %d\n%s", argv[0], argv[1], status, cs_buf_cstr(&output));
 }
 #define RUN(good, ...) run(good, (const char *const[]){__VA_ARGS__, NULL})
 #define KEYS                                                                                       \
@@ -81,7 +82,7 @@ static void hash_with(struct cs_bytes suffix, uint8_t digest[EVP_MAX_MD_SIZE], c
     assert_int_equal(EVP_Digest(all.ptr, all.len, digest, n, EVP_get_digestbyname(hash), NULL), 1);
 }
 
-/* What the signer does for create-gpg-signature. */
+/* Signs the file as the signer does for create-gpg-signature. */
 static void sign_file(const char *label)
 {
     struct cs_err err = {0};
@@ -121,7 +122,7 @@ static void sign_file(const char *label)
     write_file("file.asc", cs_buf_cstr(&out));
 }
 
-static void others_take_the_key_and_verify_with_it(void **state)
+static void gpg_and_sqv_verify_with_exported_key(void **state)
 {
     static const char *const types[] = {"rsa-3072", "ec-p256", "ec-p384"};
     (void)state;
@@ -147,7 +148,7 @@ static void others_take_the_key_and_verify_with_it(void **state)
     }
 }
 
-static void another_keys_certificate_is_refused(void **state)
+static void rejects_certificate_of_another_key(void **state)
 {
     (void)state;
     RUN(false, KEYS, "openpgp", "--label", "ec-p256", "--certificate", "ec-p384.pem", "--user-id",
@@ -158,8 +159,8 @@ static void another_keys_certificate_is_refused(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(others_take_the_key_and_verify_with_it),
-        cmocka_unit_test(another_keys_certificate_is_refused),
+        cmocka_unit_test(gpg_and_sqv_verify_with_exported_key),
+        cmocka_unit_test(rejects_certificate_of_another_key),
     };
     return cmocka_run_group_tests(tests, start, stop);
 }

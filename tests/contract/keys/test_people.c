@@ -1,5 +1,6 @@
-/* Keys of people: the root key in an encrypted file and in SoftHSM2, and the trust directory that
- * it signs; openssl judges a signature of the token. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the keys that people hold: the root key in an encrypted file and in SoftHSM2, and the trust
+ * directory that it signs. OpenSSL independently verifies a signature of the HSM token.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "base/clock.h"
@@ -15,7 +16,7 @@
 
 static const char passphrase[] = "correct horse battery";
 
-struct place {
+struct fixture {
     char dir[256];
     char trust[300];
     char pin[300];
@@ -29,7 +30,7 @@ static void write_file(const char *path, const char *text)
     assert_ok(cs_file_write_atomic(path, text, strlen(text), 0600, &err), &err);
 }
 
-static void begin(struct place *p)
+static void begin(struct fixture *p)
 {
     harness_tmpdir(p->dir, sizeof(p->dir));
     snprintf(p->trust, sizeof(p->trust), "%s/trust", p->dir);
@@ -42,7 +43,7 @@ static void begin(struct place *p)
     setenv("COUNTERSIGN_ROOT_PASSPHRASE", passphrase, 1);
 }
 
-static void make_token(const struct place *p)
+static void make_token(const struct fixture *p)
 {
     char conf[320];
     char text[640];
@@ -59,12 +60,12 @@ static void make_token(const struct place *p)
     assert_int_equal(harness_run(init, &out), 0);
 }
 
-static void end(const struct place *p)
+static void end(const struct fixture *p)
 {
     harness_tmpdir_remove(p->dir);
 }
 
-static void create(const struct place *p, const char *where)
+static void create(const struct fixture *p, const char *where)
 {
     struct trust_store s;
     struct cs_err err = {0};
@@ -74,8 +75,8 @@ static void create(const struct place *p, const char *where)
     trust_store_done(&s);
 }
 
-/* A change under the root key, and what became of it. */
-static enum cs_rc change(const struct place *p, const char *where, struct cs_err *err)
+/* Changes the trust registry with the root key at 'where', and returns the result. */
+static enum cs_rc change(const struct fixture *p, const char *where, struct cs_err *err)
 {
     struct trust_store s;
     const struct trust_root root = {.where = where};
@@ -89,7 +90,7 @@ static enum cs_rc change(const struct place *p, const char *where, struct cs_err
     return rc;
 }
 
-static uint64_t version(const struct place *p)
+static uint64_t version(const struct fixture *p)
 {
     struct trust_store s;
     struct cs_err err = {0};
@@ -102,7 +103,7 @@ static uint64_t version(const struct place *p)
 static void an_encrypted_file_opens_with_its_passphrase(void **state)
 {
     (void)state;
-    struct place p;
+    struct fixture p;
     struct cs_err err = {0};
     char key[400];
     bool sealed = false;
@@ -117,7 +118,7 @@ static void an_encrypted_file_opens_with_its_passphrase(void **state)
     assert_rc(CS_DENIED, change(&p, NULL, &err));
     assert_non_null(strstr(err.msg, "wrong passphrase"));
     assert_int_equal(version(&p), 2);
-    /* From a file, as a quickstart has it. */
+    /* Read the passphrase from a file, as the quickstart does. */
     unsetenv("COUNTERSIGN_ROOT_PASSPHRASE");
     write_file(p.pin, "correct horse battery\n");
     setenv("COUNTERSIGN_ROOT_PASSPHRASE_FILE", p.pin, 1);
@@ -126,10 +127,10 @@ static void an_encrypted_file_opens_with_its_passphrase(void **state)
     end(&p);
 }
 
-static void a_short_passphrase_from_the_environment_counts(void **state)
+static void accepts_short_passphrase_from_environment(void **state)
 {
     (void)state;
-    struct place p;
+    struct fixture p;
     struct cs_err err = {0};
     struct trust_store s;
     const struct trust_root root = {.where = NULL};
@@ -148,7 +149,7 @@ static void a_short_passphrase_from_the_environment_counts(void **state)
 static void an_administrator_is_added_once(void **state)
 {
     (void)state;
-    struct place p;
+    struct fixture p;
     struct cs_err err = {0};
     struct trust_store s;
     const struct trust_root root = {.where = NULL};
@@ -165,10 +166,10 @@ static void an_administrator_is_added_once(void **state)
     end(&p);
 }
 
-static void another_root_key_changes_nothing(void **state)
+static void rejects_wrong_root_key(void **state)
 {
     (void)state;
-    struct place p;
+    struct fixture p;
     struct cs_err err = {0};
     char other[400];
     CS_AUTO(cs_signing_key) key = cs_signing_key_generate();
@@ -182,17 +183,17 @@ static void another_root_key_changes_nothing(void **state)
     end(&p);
 }
 
-static void a_root_in_a_token_signs(void **state)
+static void signs_with_root_key_in_hsm(void **state)
 {
     (void)state;
-    struct place p;
+    struct fixture p;
     struct cs_err err = {0};
     begin(&p);
     make_token(&p);
     create(&p, p.uri);
     assert_ok(change(&p, p.uri, &err), &err);
     assert_int_equal(version(&p), 2);
-    /* Nothing is left on the disk but the public half. */
+    /* Only the public key is on disk. */
     assert_rc(CS_NOT_FOUND, change(&p, NULL, &err));
     assert_non_null(strstr(err.msg, "--root-key"));
     write_file(p.pin, "654321\n");
@@ -202,7 +203,7 @@ static void a_root_in_a_token_signs(void **state)
     end(&p);
 }
 
-static bool openssl_says(const uint8_t *public_key, const char *message, const uint8_t *sig)
+static bool openssl_verifies(const uint8_t *public_key, const char *message, const uint8_t *sig)
 {
     EVP_PKEY *key = EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, NULL, public_key, 32);
     EVP_MD_CTX *c = EVP_MD_CTX_new();
@@ -213,10 +214,10 @@ static bool openssl_says(const uint8_t *public_key, const char *message, const u
     return ok;
 }
 
-static void a_bad_signature_never_leaves(void **state)
+static void withholds_invalid_signature(void **state)
 {
     (void)state;
-    struct place p;
+    struct fixture p;
     struct cs_err err = {0};
     CS_AUTO(cli_signer) s = NULL;
     uint8_t sig[CS_ED25519_SIGNATURE];
@@ -230,7 +231,7 @@ static void a_bad_signature_never_leaves(void **state)
     const struct cs_signing_key *k = cli_signer_key(s);
     cs_sign(k, message, strlen(message), sig);
     assert_ok(cli_signer_check(s, &err), &err);
-    assert_true(openssl_says(cs_signing_key_public(k), message, sig));
+    assert_true(openssl_verifies(cs_signing_key_public(k), message, sig));
     write_file(p.fault, "wrong-signature\n");
     cs_sign(k, message, strlen(message), sig);
     assert_rc(CS_FATAL, cli_signer_check(s, &err));
@@ -239,12 +240,12 @@ static void a_bad_signature_never_leaves(void **state)
     end(&p);
 }
 
-static void a_token_that_is_not_there_says_so(void **state)
+static void reports_bad_uri_and_missing_key(void **state)
 {
     (void)state;
     static const char *const bad[] = {"pkcs11:token=people", "pkcs11:object=root",
                                       "pkcs11:;;=", "pkcs11:token=%zz;object=a"};
-    struct place p;
+    struct fixture p;
     struct cs_err err = {0};
     begin(&p);
     make_token(&p);
@@ -258,14 +259,14 @@ static void a_token_that_is_not_there_says_so(void **state)
     CS_AUTO(cli_signer) s = NULL;
     const struct cli_signer_options o = {
         .where = p.uri, .passphrase = "COUNTERSIGN_KEY_PASSPHRASE", .what = "a key"};
-    assert_rc(CS_NOT_FOUND, cli_signer_open(&o, &s, &err)); /* no such key, and none is made */
+    assert_rc(CS_NOT_FOUND, cli_signer_open(&o, &s, &err)); /* a missing key is not created */
     end(&p);
 }
 
-static void two_at_once_are_one(void **state)
+static void rejects_concurrent_change(void **state)
 {
     (void)state;
-    struct place p;
+    struct fixture p;
     struct cs_err err = {0};
     struct trust_store s;
     const struct trust_root root = {.where = NULL};
@@ -278,10 +279,10 @@ static void two_at_once_are_one(void **state)
     end(&p);
 }
 
-static void keys_end_and_are_revoked(void **state)
+static void expires_and_revokes_keys(void **state)
 {
     (void)state;
-    struct place p;
+    struct fixture p;
     struct cs_err err = {0};
     struct trust_store s;
     const struct trust_root root = {.where = NULL};
@@ -299,12 +300,12 @@ static void keys_end_and_are_revoked(void **state)
     assert_int_equal(trust_store_end_services(&s, "signer", "a", now + 1000000), 1);
     assert_int_equal(s.registry.service_keys[0]->not_after_ms, now + 1000000);
     assert_int_equal(trust_store_end_services(&s, "signer", "a", now + 9000000), 1);
-    assert_int_equal(s.registry.service_keys[0]->not_after_ms, now + 1000000); /* never longer */
+    assert_int_equal(s.registry.service_keys[0]->not_after_ms, now + 1000000); /* never extended */
     assert_ok(trust_store_add_administrator(&s, cs_signing_key_public(two), "ada", "", &err), &err);
     assert_ok(trust_store_revoke(&s, cs_signing_key_id(two), now, &what, &err), &err);
     assert_string_equal(what, "ada");
     assert_rc(CS_EXISTS, trust_store_revoke(&s, cs_signing_key_id(two), now, &what, &err));
-    /* It turns out that it was stolen earlier. */
+    /* A revocation can be moved to an earlier time, for a key that was stolen earlier. */
     assert_ok(trust_store_revoke(&s, cs_signing_key_id(two), now - 5, &what, &err), &err);
     assert_rc(CS_NOT_FOUND, trust_store_revoke(&s, "0000000000000000", now, &what, &err));
     trust_store_done(&s);
@@ -315,14 +316,14 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_encrypted_file_opens_with_its_passphrase),
-        cmocka_unit_test(a_short_passphrase_from_the_environment_counts),
+        cmocka_unit_test(accepts_short_passphrase_from_environment),
         cmocka_unit_test(an_administrator_is_added_once),
-        cmocka_unit_test(another_root_key_changes_nothing),
-        cmocka_unit_test(a_root_in_a_token_signs),
-        cmocka_unit_test(a_bad_signature_never_leaves),
-        cmocka_unit_test(a_token_that_is_not_there_says_so),
-        cmocka_unit_test(two_at_once_are_one),
-        cmocka_unit_test(keys_end_and_are_revoked),
+        cmocka_unit_test(rejects_wrong_root_key),
+        cmocka_unit_test(signs_with_root_key_in_hsm),
+        cmocka_unit_test(withholds_invalid_signature),
+        cmocka_unit_test(reports_bad_uri_and_missing_key),
+        cmocka_unit_test(rejects_concurrent_change),
+        cmocka_unit_test(expires_and_revokes_keys),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
-/* Tokens as other tools fill them and people plug them: pkcs11-tool and openssl make what is in
- * them. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the PKCS #11 adapter with HSM tokens that pkcs11-tool and openssl have filled, and with
+ * tokens that are removed and inserted.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "adapter/pkcs11/internal.h"
@@ -11,7 +12,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* A SoftHSM2 token behind the shim, in a directory of its own. */
+/* A SoftHSM2 token behind the fault-injecting shim, in a temporary directory. */
 struct card {
     char dir[256];
     char fault[300];
@@ -21,7 +22,8 @@ struct card {
     const struct cs_keys *keys;
 };
 
-/* A shell line in the card's directory; 'tool' logs in to the card with OpenSC's pkcs11-tool. */
+/* Runs a shell command in the card's directory. In it, 'tool' runs OpenSC's pkcs11-tool logged
+ * in to the card. */
 static void sh(const struct card *c, const char *line)
 {
     static const char prelude[] =
@@ -71,7 +73,7 @@ static int insert(void **state)
     return 0;
 }
 
-static int take_out(void **state)
+static int remove_card(void **state)
 {
     struct card *c = *state;
     cs_pkcs11_close(c->t);
@@ -87,7 +89,7 @@ static off_t counted(const struct card *c, const char *suffix)
     return stat(path, &st) == 0 ? st.st_size : 0;
 }
 
-/* The adapter itself compares each signature with the public half that it found. */
+/* The adapter itself verifies each signature with the public key that it found. */
 static enum cs_rc sign(struct card *c, const char *label, struct cs_err *err)
 {
     static const uint8_t digest[32] = {1};
@@ -100,7 +102,8 @@ static enum cs_rc sign(struct card *c, const char *label, struct cs_err *err)
     return c->keys->sign(c->keys->self, key, &in, &sig, err);
 }
 
-/* What an import leaves: one label on the private half, another on the public one. */
+/* Creates key files to import. An import often leaves different labels on the private and the
+ * public key. */
 static const char import[] =
     "make() { openssl ecparam -name prime256v1 -genkey -noout -out $1.pem; "
     "openssl ec -in $1.pem -outform DER -out $1.der; "
@@ -108,7 +111,7 @@ static const char import[] =
     "openssl req -x509 -key $1.pem -subj /CN=$1 -outform DER -out $1.crt; }\n"
     "make a; make b\n";
 
-static void halves_belong_together_by_their_id(void **state)
+static void pairs_keys_by_id(void **state)
 {
     struct card *c = *state;
     struct cs_err err = {0};
@@ -119,13 +122,13 @@ static void halves_belong_together_by_their_id(void **state)
              "tool --write-object a.pub --type pubkey --id 01 --label 'Public key of 2026'\n");
     sh(c, line);
     assert_ok(sign(c, "release", &err), &err);
-    /* The name on either half will do. */
+    /* The label of either half finds the key. */
     assert_ok(sign(c, "Public key of 2026", &err), &err);
     assert_rc(CS_NOT_FOUND, sign(c, "nobody", &err));
     assert_string_equal(err.code, "keys.not_found");
 }
 
-static void a_card_may_hold_the_certificate_instead(void **state)
+static void reads_public_key_from_certificate(void **state)
 {
     struct card *c = *state;
     struct cs_err err = {0};
@@ -148,7 +151,7 @@ static const char strict[] =
     "tool --keypairgen --key-type EC:prime256v1 --id 01 --label strict --always-auth\n"
     "tool --keypairgen --key-type EC:prime256v1 --id 02 --label plain\n";
 
-static void a_key_that_asks_each_time_is_logged_in_to_each_time(void **state)
+static void logs_in_per_signature_for_always_authenticate(void **state)
 {
     struct card *c = *state;
     struct cs_err err = {0};
@@ -156,12 +159,12 @@ static void a_key_that_asks_each_time_is_logged_in_to_each_time(void **state)
     assert_ok(sign(c, "strict", &err), &err);
     assert_ok(sign(c, "strict", &err), &err);
     assert_int_equal(counted(c, ""), 2);
-    assert_int_equal(counted(c, ".logins"), 3); /* the session's, and one for each use */
+    assert_int_equal(counted(c, ".logins"), 3); /* one for the session, one per signature */
     assert_ok(sign(c, "plain", &err), &err);
     assert_int_equal(counted(c, ".logins"), 3);
 }
 
-static void a_pin_refused_at_a_use_is_not_tried_again(void **state)
+static void does_not_retry_rejected_pin(void **state)
 {
     struct card *c = *state;
     struct cs_err err = {0};
@@ -178,10 +181,9 @@ static void a_pin_refused_at_a_use_is_not_tried_again(void **state)
     assert_ok(sign(c, "strict", &err), &err);
 }
 
-/* --- tokens that come and go --------------------------------------------------------------------
- */
+/* --- removing and inserting tokens ------------------------------------------------------------ */
 
-static void a_token_that_is_plugged_in_again_is_seen(void **state)
+static void finds_reinserted_token(void **state)
 {
     struct card *c = *state;
     struct cs_err err = {0};
@@ -193,11 +195,11 @@ static void a_token_that_is_plugged_in_again_is_seen(void **state)
     const off_t starts = counted(c, ".starts");
     write_text(c->fault, "");
     assert_ok(sign(c, "plain", &err), &err);
-    assert_int_equal(counted(c, ".starts"), starts); /* C_GetSlotList said it */
+    assert_int_equal(counted(c, ".starts"), starts); /* found by C_GetSlotList, without a restart */
 }
 
-/* SoftHSM2 reads its tokens when it is initialized, and at no other time. */
-static void a_module_that_looks_only_once_is_asked_to_look_again(void **state)
+/* SoftHSM2 scans for tokens only when it is initialized. */
+static void reinitializes_module_to_find_token(void **state)
 {
     struct card *c = *state;
     struct cs_err err = {0};
@@ -210,11 +212,10 @@ static void a_module_that_looks_only_once_is_asked_to_look_again(void **state)
     assert_ok(sign(c, "plain", &err), &err);
 }
 
-/* --- what a token answers -----------------------------------------------------------------------
- */
+/* --- PKCS #11 return values ------------------------------------------------------------------- */
 
-/* Each return value of PKCS #11's header is known by name. */
-static void every_answer_has_words(void **state)
+/* The error message must name every return value that the PKCS #11 header defines. */
+static void names_every_return_value(void **state)
 {
     static const char *const list[] = {
         "sh", "-c",
@@ -243,17 +244,17 @@ static void every_answer_has_words(void **state)
     assert_true(n > 80);
 }
 
-static void an_answer_says_whether_to_try_again(void **state)
+static void classifies_return_values(void **state)
 {
     static const struct {
         const char *fault;
         enum cs_rc rc;
         const char *code;
-        const char *words;
+        const char *message;
     } rows[] = {
-        {"rv:0x32", CS_RETRY, "keys.token", "put the token back in"},        /* DEVICE_REMOVED */
-        {"rv:0x80000123", CS_RETRY, "keys.token", "0x80000123"},             /* a vendor's */
-        {"rv:0x102", CS_RETRY, "keys.token", "set the token's user PIN"},    /* no PIN, it says */
+        {"rv:0x32", CS_RETRY, "keys.token", "put the token back in"},     /* DEVICE_REMOVED */
+        {"rv:0x80000123", CS_RETRY, "keys.token", "0x80000123"},          /* vendor-defined */
+        {"rv:0x102", CS_RETRY, "keys.token", "set the token's user PIN"}, /* PIN not initialized */
         {"rv:0x200", CS_DENIED, "keys.operator", "confirm it at the token"}, /* FUNCTION_REJECTED */
         {"rv:0xa3", CS_DENIED, "keys.pin_expired", "set the token's user PIN"},
         {"rv:0xa4", CS_DENIED, "keys.pin_locked", "unlock"},
@@ -266,7 +267,7 @@ static void an_answer_says_whether_to_try_again(void **state)
         write_text(c->fault, rows[i].fault);
         assert_rc(rows[i].rc, sign(c, "plain", &err));
         assert_string_equal(err.code, rows[i].code);
-        if (strstr(err.msg, rows[i].words) == NULL)
+        if (strstr(err.msg, rows[i].message) == NULL)
             fail_msg("%s: %s", rows[i].fault, err.msg);
         write_text(c->fault, "");
         if (rows[i].rc != CS_RETRY)
@@ -277,16 +278,16 @@ static void an_answer_says_whether_to_try_again(void **state)
 
 int main(void)
 {
-#define WITH_CARD(name) cmocka_unit_test_setup_teardown(name, insert, take_out)
+#define WITH_CARD(name) cmocka_unit_test_setup_teardown(name, insert, remove_card)
     const struct CMUnitTest tests[] = {
-        WITH_CARD(halves_belong_together_by_their_id),
-        WITH_CARD(a_card_may_hold_the_certificate_instead),
-        WITH_CARD(a_key_that_asks_each_time_is_logged_in_to_each_time),
-        WITH_CARD(a_pin_refused_at_a_use_is_not_tried_again),
-        WITH_CARD(a_token_that_is_plugged_in_again_is_seen),
-        WITH_CARD(a_module_that_looks_only_once_is_asked_to_look_again),
-        cmocka_unit_test(every_answer_has_words),
-        WITH_CARD(an_answer_says_whether_to_try_again),
+        WITH_CARD(pairs_keys_by_id),
+        WITH_CARD(reads_public_key_from_certificate),
+        WITH_CARD(logs_in_per_signature_for_always_authenticate),
+        WITH_CARD(does_not_retry_rejected_pin),
+        WITH_CARD(finds_reinserted_token),
+        WITH_CARD(reinitializes_module_to_find_token),
+        cmocka_unit_test(names_every_return_value),
+        WITH_CARD(classifies_return_values),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
-/* Many timestamps at once: no authority is asked more than it may be, whoever asks; what one has no
- * time for is another's; and what was made is kept. SPDX-License-Identifier: Apache-2.0 */
+/* Tests timestamping many signatures at once. The limits per TSA hold across all threads, the next
+ * TSA takes over from a busy or failing one, and tokens already obtained are kept.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "adapter/tsa/tsa.h"
@@ -93,7 +94,7 @@ static void *stamp(void *arg)
     return NULL;
 }
 
-static size_t made(const struct set *s)
+static size_t count_tokens(const struct set *s)
 {
     size_t n = 0;
     for (size_t i = 0; i < MANY; i++)
@@ -119,7 +120,7 @@ static struct cs_tsa *open_tsa(const char *paths, struct cs_tsa_options o)
     return t;
 }
 
-/* What an authority counted. */
+/* The counters that a test TSA keeps. */
 struct counts {
     int asked;
     int most_at_once;
@@ -135,7 +136,7 @@ static struct counts counts_of(const char *path)
     struct counts c = {0};
     assert_ok(cs_strf(file, sizeof(file), &err, "%s/%s", dir, path), &err);
     if (cs_file_read(file, &text, &err) != CS_OK)
-        return c; /* nobody asked it */
+        return c; /* it received no request */
     assert_int_equal(sscanf(cs_buf_cstr(&text), "%d %d %d %d", &c.asked, &c.most_at_once,
                             &c.connections, &c.early),
                      4);
@@ -144,7 +145,7 @@ static struct counts counts_of(const char *path)
 
 /* ---- the tests ---- */
 
-/* Each token is about its own signature, for openssl too. */
+/* OpenSSL must verify each token against its own signature. */
 static void each_signature_has_a_token_of_its_own(void **state)
 {
     struct set s;
@@ -173,8 +174,9 @@ static void each_signature_has_a_token_of_its_own(void **state)
     cs_arena_free(s.arena);
 }
 
-/* The authority answers nobody until four ask, and waits whether a fifth one does. */
-static void all_threads_together_keep_to_the_limit(void **state)
+/* The TSA holds its responses until four requests are open, then waits to see whether a fifth
+ * arrives. */
+static void limits_concurrency_across_threads(void **state)
 {
     struct set s[3];
     pthread_t threads[3];
@@ -192,10 +194,10 @@ static void all_threads_together_keep_to_the_limit(void **state)
     const struct counts c = counts_of("gather-4");
     assert_int_equal(c.asked, 3 * MANY);
     assert_int_equal(c.most_at_once, PARALLEL);
-    assert_in_range(c.connections, 1, 3 * PARALLEL); /* they stay open */
+    assert_in_range(c.connections, 1, 3 * PARALLEL); /* connections are reused */
 }
 
-static void no_second_has_more_questions_than_it_may(void **state)
+static void limits_requests_per_second(void **state)
 {
     enum { PER_SECOND = 100 };
     struct set s;
@@ -210,8 +212,9 @@ static void no_second_has_more_questions_than_it_may(void **state)
     cs_arena_free(s.arena);
 }
 
-/* "Retry-After: 1" after every 25 tokens. The questions that are on their way cannot know. */
-static void a_busy_authority_is_left_alone_for_a_while(void **state)
+/* The TSA sends "Retry-After: 1" after every 25 tokens. Requests already in progress may still
+ * arrive early. */
+static void honors_retry_after(void **state)
 {
     struct set s;
     CS_AUTO(cs_tsa) t = open_tsa("rests-25", (struct cs_tsa_options){.parallel = PARALLEL});
@@ -225,7 +228,7 @@ static void a_busy_authority_is_left_alone_for_a_while(void **state)
     cs_arena_free(s.arena);
 }
 
-static void the_next_one_gets_what_is_left(void **state)
+static void fails_over_to_next_tsa(void **state)
 {
     struct set s;
     CS_AUTO(cs_tsa)
@@ -243,7 +246,7 @@ static void the_next_one_gets_what_is_left(void **state)
     cs_arena_free(s.arena);
 }
 
-static void what_was_made_is_kept(void **state)
+static void keeps_tokens_after_partial_failure(void **state)
 {
     struct set s;
     CS_AUTO(cs_tsa) t = open_tsa("fails-9", (struct cs_tsa_options){.parallel = 1});
@@ -253,18 +256,18 @@ static void what_was_made_is_kept(void **state)
     assert_rc(CS_RETRY, s.rc);
     assert_string_equal(s.err.code, "tsa.unreachable");
     assert_non_null(strstr(s.err.msg, "31 of 40 timestamps are missing: http://127.0.0.1:"));
-    assert_int_equal(made(&s), 9);
+    assert_int_equal(count_tokens(&s), 9);
     const struct cs_tsa_stamp first = s.out[0];
     stamp(&s);
     assert_ok(s.rc, &s.err);
-    assert_int_equal(made(&s), MANY);
+    assert_int_equal(count_tokens(&s), MANY);
     assert_memory_equal(&first, &s.out[0], sizeof(first));
     assert_int_equal(counts_of("fails-9").asked, MANY + 1);
     cs_arena_free(s.arena);
 }
 
-/* It says how long; nobody waits for that, and nobody asks again. */
-static void an_authority_that_is_closed_is_not_waited_for(void **state)
+/* The TSA asks for a long back-off. The client neither waits for it nor sends another request. */
+static void does_not_wait_for_long_backoff(void **state)
 {
     struct set s;
     CS_AUTO(cs_tsa)
@@ -288,12 +291,12 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_signature_has_a_token_of_its_own),
-        cmocka_unit_test(all_threads_together_keep_to_the_limit),
-        cmocka_unit_test(no_second_has_more_questions_than_it_may),
-        cmocka_unit_test(a_busy_authority_is_left_alone_for_a_while),
-        cmocka_unit_test(the_next_one_gets_what_is_left),
-        cmocka_unit_test(what_was_made_is_kept),
-        cmocka_unit_test(an_authority_that_is_closed_is_not_waited_for),
+        cmocka_unit_test(limits_concurrency_across_threads),
+        cmocka_unit_test(limits_requests_per_second),
+        cmocka_unit_test(honors_retry_after),
+        cmocka_unit_test(fails_over_to_next_tsa),
+        cmocka_unit_test(keeps_tokens_after_partial_failure),
+        cmocka_unit_test(does_not_wait_for_long_backoff),
     };
     cs_tsa_global();
     return cmocka_run_group_tests(tests, start, stop);

@@ -1,6 +1,6 @@
-/* Timestamp authorities that lie, hang or fall over: no bad token is ever taken, the reason names
- * each one that was asked, and the next in the list is tried. SPDX-License-Identifier: Apache-2.0
- */
+/* Tests the client against TSAs that send invalid responses, hang or fail. No invalid token is
+ * accepted, the error names each TSA that was tried, and the next TSA in the list is used.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "adapter/tsa/tsa.h"
@@ -18,7 +18,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* For the authorities that never end; a busy machine takes its time for a good answer, too. */
+/* SHORT_MS is for TSAs that never finish. The others get LONG_MS, because even a valid response
+ * can be slow on a busy machine. */
 enum { SHORT_MS = 3000, LONG_MS = 30000 };
 
 static char dir[200];
@@ -61,7 +62,7 @@ static int stop(void **state)
     return 0;
 }
 
-/* Asks authorities of these paths, in order. */
+/* Requests a timestamp from the TSAs at these paths, in order. */
 static enum cs_rc stamp(const char *const paths[], const char *text, struct cs_buf *token,
                         char authority[200], struct cs_err *err)
 {
@@ -88,7 +89,7 @@ static enum cs_rc stamp(const char *const paths[], const char *text, struct cs_b
     return rc;
 }
 
-static void a_good_token_is_one_for_openssl_too(void **state)
+static void openssl_verifies_accepted_token(void **state)
 {
     static const char *const paths[] = {"good", NULL};
     char authority[200];
@@ -110,7 +111,7 @@ static void a_good_token_is_one_for_openssl_too(void **state)
     PKCS7_free(p7);
 }
 
-static void no_bad_answer_is_taken(void **state)
+static void rejects_every_invalid_response(void **state)
 {
     static const char *const bad[] = {"wrong-imprint",
                                       "wrong-nonce",
@@ -150,8 +151,8 @@ static void no_bad_answer_is_taken(void **state)
     }
 }
 
-/* The right data, the right key, an older nonce. */
-static void an_older_answer_is_not_taken_again(void **state)
+/* The replayed response has the right data and key, but an old nonce. */
+static void rejects_replayed_response(void **state)
 {
     static const char *const paths[] = {"replay", NULL};
     char authority[200];
@@ -176,12 +177,12 @@ static void each_authority_that_failed_is_named(void **state)
     assert_non_null(strstr(err.msg, "/unavailable"));
 }
 
-/* Why there is no timestamp is read where the request waits: the authority's own words. */
-static void what_an_authority_says_is_quoted(void **state)
+/* The error is shown on the waiting signing request, so it quotes the TSA's own text. */
+static void quotes_tsa_error_text(void **state)
 {
     static const struct {
         const char *mode;
-        const char *words;
+        const char *message;
     } rows[] = {
         {"words",
          "it refused: \"Heute keine Zeit \u23f0\", it does not take this hash algorithm, its "
@@ -200,7 +201,7 @@ static void what_an_authority_says_is_quoted(void **state)
         struct cs_err err = {0};
         CS_AUTO_BUF token = CS_BUF_INIT(65536);
         assert_rc(CS_RETRY, stamp(paths, "data", &token, authority, &err));
-        if (strstr(err.msg, rows[i].words) == NULL)
+        if (strstr(err.msg, rows[i].message) == NULL)
             fail_msg("%s: '%s'", rows[i].mode, err.msg);
     }
 }
@@ -213,18 +214,18 @@ static void a_redirect_within_the_host_is_followed(void **state)
     CS_AUTO_BUF token = CS_BUF_INIT(65536);
     (void)state;
     assert_ok(stamp(paths, "data", &token, authority, &err), &err);
-    assert_non_null(strstr(authority, "/moved")); /* as it was configured */
+    assert_non_null(strstr(authority, "/moved")); /* the configured URL, not the target */
 }
 
-/* OpenSSL's PKCS #7 reader refuses such a token; its CMS reader tells what is in it. */
-static void a_token_with_an_attribute_certificate_stays_as_it_is(void **state)
+/* OpenSSL's PKCS #7 parser rejects such a token, so its CMS parser is used to show the contents. */
+static void preserves_token_with_attribute_certificate(void **state)
 {
     static const char *const paths[] = {"attributes", NULL};
     char authority[200];
     char file[256];
     struct cs_err err = {0};
     CS_AUTO_BUF token = CS_BUF_INIT(65536);
-    CS_AUTO_BUF said = CS_BUF_INIT(1 << 20);
+    CS_AUTO_BUF output = CS_BUF_INIT(1 << 20);
     (void)state;
     assert_ok(stamp(paths, "signature value", &token, authority, &err), &err);
     const uint8_t *p = token.ptr;
@@ -233,12 +234,13 @@ static void a_token_with_an_attribute_certificate_stays_as_it_is(void **state)
     assert_ok(cs_file_write_atomic(file, token.ptr, token.len, 0600, &err), &err);
     const char *const argv[] = {"openssl", "cms", "-cmsout", "-print", "-noout",
                                 "-inform", "DER", "-in",     file,     NULL};
-    assert_int_equal(harness_run(argv, &said), 0);
-    assert_non_null(strstr(cs_buf_cstr(&said), "v1AttrCert"));
+    assert_int_equal(harness_run(argv, &output), 0);
+    assert_non_null(strstr(cs_buf_cstr(&output), "v1AttrCert"));
 }
 
-/* What the bad answers of some kinds are made by makes good ones, too. */
-static void a_token_signed_again_is_as_good(void **state)
+/* A control: the re-signing that produces some of the invalid responses can also produce a valid
+ * one. */
+static void accepts_resigned_token(void **state)
 {
     static const char *const paths[] = {"resigned", NULL};
     char authority[200];
@@ -248,7 +250,7 @@ static void a_token_signed_again_is_as_good(void **state)
     assert_ok(stamp(paths, "data", &token, authority, &err), &err);
 }
 
-static void a_policy_is_an_object_id(void **state)
+static void rejects_policy_that_is_not_an_oid(void **state)
 {
     struct cs_err err = {0};
     CS_AUTO(cs_tsa) t = NULL;
@@ -262,15 +264,15 @@ static void a_policy_is_an_object_id(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_good_token_is_one_for_openssl_too),
-        cmocka_unit_test(no_bad_answer_is_taken),
-        cmocka_unit_test(an_older_answer_is_not_taken_again),
+        cmocka_unit_test(openssl_verifies_accepted_token),
+        cmocka_unit_test(rejects_every_invalid_response),
+        cmocka_unit_test(rejects_replayed_response),
         cmocka_unit_test(each_authority_that_failed_is_named),
-        cmocka_unit_test(what_an_authority_says_is_quoted),
+        cmocka_unit_test(quotes_tsa_error_text),
         cmocka_unit_test(a_redirect_within_the_host_is_followed),
-        cmocka_unit_test(a_token_with_an_attribute_certificate_stays_as_it_is),
-        cmocka_unit_test(a_token_signed_again_is_as_good),
-        cmocka_unit_test(a_policy_is_an_object_id),
+        cmocka_unit_test(preserves_token_with_attribute_certificate),
+        cmocka_unit_test(accepts_resigned_token),
+        cmocka_unit_test(rejects_policy_that_is_not_an_oid),
     };
     cs_tsa_global();
     return cmocka_run_group_tests(tests, start, stop);

@@ -1,4 +1,4 @@
-/* What retention does, at once; see delete_records.h.
+/* Deletes Kafka records through the admin API; see delete_records.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "delete_records.h"
 

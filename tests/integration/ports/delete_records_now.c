@@ -1,4 +1,5 @@
-/* delete_records BOOTSTRAP TOPIC PARTITION OFFSET: for tests of whole installations.
+/* Deletes a partition's records before an offset, for tests of whole installations.
+ * Usage: delete_records BOOTSTRAP TOPIC PARTITION OFFSET
  * SPDX-License-Identifier: Apache-2.0 */
 #include "delete_records.h"
 

@@ -1,4 +1,4 @@
-/* Topics for tests; see fresh_topic.h.
+/* Creates topics for tests; see fresh_topic.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "fresh_topic.h"
 
@@ -11,17 +11,18 @@
 
 enum { WAIT_MS = 30000 };
 
-struct asked {
+struct topic_request {
     const struct cs_kafka_options *o;
     const struct cs_kafka_topic *t;
     unsigned tries;
     bool created;
 };
 
-/* A broker that a test froze makes none until its controller believes in it again. */
-static bool is_made(void *ctx)
+/* A broker that a test has suspended creates no topics until its controller considers it alive
+ * again. */
+static bool try_create(void *ctx)
 {
-    struct asked *a = ctx;
+    struct topic_request *a = ctx;
     struct cs_err err = {0};
     a->tries++;
     const enum cs_rc rc = cs_kafka_topic_apply(a->o, a->t, &a->created, &err);
@@ -29,10 +30,10 @@ static bool is_made(void *ctx)
     return rc == CS_OK;
 }
 
-/* A broker tells of a new topic a moment after it made it. */
-static bool as_wanted(void *ctx)
+/* A broker reports a new topic only a moment after creating it. */
+static bool topic_matches(void *ctx)
 {
-    const struct asked *a = ctx;
+    const struct topic_request *a = ctx;
     return cs_kafka_topic_check(a->o, a->t, NULL) == CS_OK;
 }
 
@@ -45,10 +46,10 @@ void make_topic(const struct cs_kafka_options *o, const char *name, int partitio
                                      .replication = 1,
                                      .min_insync = 1,
                                      .retention_ms = -1};
-    struct asked a = {.o = o, .t = &t};
-    assert_true(harness_wait(is_made, &a, WAIT_MS));
+    struct topic_request a = {.o = o, .t = &t};
+    assert_true(harness_wait(try_create, &a, WAIT_MS));
     assert_true(a.created || a.tries > 1);
-    assert_true(harness_wait(as_wanted, &a, WAIT_MS));
+    assert_true(harness_wait(topic_matches, &a, WAIT_MS));
     assert_ok(cs_kafka_topic_apply(o, &t, &created, &err), &err);
     assert_false(created);
 }

@@ -1,5 +1,7 @@
-/* Kafka behind port/bus.h: the contract suite, groups that hand partitions over, and a broker that
- * dies. ports_on_kafka BOOTSTRAP SERVER-SCRIPT. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the Kafka implementation of port/bus.h: the contract suite, partition handover in a
+ * consumer group, and broker failures.
+ * Usage: ports_on_kafka BOOTSTRAP SERVER-SCRIPT
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "contract/bus/suite.h"
 #include "fresh_topic.h"
 #include "harness/harness.h"
@@ -47,7 +49,7 @@ static void close_kafka(void *ctx, const struct cs_bus_consumer *c)
     cs_kafka_consumer_close(k->consumer);
 }
 
-static void kafka_keeps_the_contract(void **state)
+static void kafka_meets_contract(void **state)
 {
     struct kafka *k = *state;
     const struct bus_under_test b = {
@@ -93,7 +95,7 @@ static void join_group(struct kafka *k, struct member *m, const char *group)
     m->in = cs_kafka_consumer_port(m->c);
 }
 
-/* Reads what comes, in order without holes, and commits it. */
+/* Polls once, checks that the records are in order and without gaps, and commits them. */
 static void read_some(struct member *m)
 {
     static struct cs_record r[64];
@@ -110,7 +112,7 @@ static void read_some(struct member *m)
     }
 }
 
-static void members_share_and_take_over(void **state)
+static void members_share_and_take_over_partitions(void **state)
 {
     struct kafka *k = *state;
     struct member m[MEMBERS];
@@ -130,7 +132,7 @@ static void members_share_and_take_over(void **state)
         read_some(&m[0]);
         read_some(&m[1]);
     }
-    /* One leaves: the other goes on exactly behind what was committed. */
+    /* After one member leaves, the other continues exactly at the committed offset. */
     cs_kafka_consumer_close(m[0].c);
     bus_send_some(k->out, k->topic, 0, 20, 20);
     bus_send_some(k->out, k->topic, 1, 20, 20);
@@ -143,15 +145,14 @@ static void members_share_and_take_over(void **state)
     cs_kafka_consumer_close(m[1].c);
 }
 
-/* --- a broker that dies -------------------------------------------------------------------------
- */
+/* --- broker failures -------------------------------------------------------------------------- */
 
 struct in_doubt {
     atomic_int answers;
     atomic_int rc;
 };
 
-static void note(void *ctx, enum cs_rc rc, int64_t offset, const char *detail)
+static void on_delivery(void *ctx, enum cs_rc rc, int64_t offset, const char *detail)
 {
     struct in_doubt *d = ctx;
     (void)offset, (void)detail;
@@ -164,24 +165,24 @@ static bool was_answered(void *ctx)
     return atomic_load(&((struct in_doubt *)ctx)->answers) > 0;
 }
 
-static void tell_server(const char *verb)
+static void control_server(const char *verb)
 {
     CS_AUTO_BUF out = CS_BUF_INIT(65536);
     const char *const argv[] = {server, verb, NULL};
     assert_int_equal(harness_run(argv, &out), 0);
 }
 
-static bool takes_records(void *ctx)
+static bool accepts_records(void *ctx)
 {
     struct kafka *k = ctx;
     struct in_doubt d = {0};
     const struct cs_record r = {
         .topic = k->topic, .partition = 1, .key = cs_bytes_str("key"), .value = cs_bytes_str("0")};
-    return k->out->send(k->out->self, &r, note, &d, NULL) == CS_OK &&
+    return k->out->send(k->out->self, &r, on_delivery, &d, NULL) == CS_OK &&
            harness_wait(was_answered, &d, WAIT_MS) && atomic_load(&d.rc) == CS_OK;
 }
 
-static void what_a_dead_broker_does_not_acknowledge_is_in_doubt(void **state)
+static void reports_retry_when_broker_is_killed(void **state)
 {
     struct kafka *k = *state;
     struct in_doubt d = {0};
@@ -191,13 +192,13 @@ static void what_a_dead_broker_does_not_acknowledge_is_in_doubt(void **state)
     const struct cs_record r = {
         .topic = k->topic, .partition = 0, .key = cs_bytes_str("key"), .value = cs_bytes_str("0")};
     bus_send_some(k->out, k->topic, 0, 0, 10);
-    tell_server("kill");
-    assert_ok(k->out->send(k->out->self, &r, note, &d, &err), &err);
+    control_server("kill");
+    assert_ok(k->out->send(k->out->self, &r, on_delivery, &d, &err), &err);
     assert_true(harness_wait(was_answered, &d, WAIT_MS));
     assert_int_equal(atomic_load(&d.rc), CS_RETRY);
-    tell_server("up");
-    assert_true(harness_wait(takes_records, k, WAIT_MS));
-    /* What was acknowledged survived the broker's death. */
+    control_server("up");
+    assert_true(harness_wait(accepts_records, k, WAIT_MS));
+    /* The acknowledged records survived the crash. */
     const struct cs_bus_position all = {.topic = k->topic, .start = CS_BUS_BEGINNING};
     const struct cs_bus_consumer *c = open_kafka(k, &all, 1);
     assert_ok(c->watermarks(c->self, k->topic, 0, &low, &high, &err), &err);
@@ -210,9 +211,9 @@ static bool waited_most_of_its_time(void *ctx)
     return cs_monotonic_ms() > *(const int64_t *)ctx + MESSAGE_TIMEOUT_MS * 3 / 4;
 }
 
-/* A record that still has time left does not arrive behind one that was given up: in the log that
- * would be a hole in the numbers of a boot. */
-static void what_waits_behind_a_record_is_given_up_with_it(void **state)
+/* When a record times out, later records must fail too, even if they have time left. Otherwise
+ * the audit log would have a gap in the sequence numbers of a producer session. */
+static void fails_records_queued_behind_a_timeout(void **state)
 {
     struct kafka *k = *state;
     struct in_doubt first = {0};
@@ -220,21 +221,21 @@ static void what_waits_behind_a_record_is_given_up_with_it(void **state)
     struct cs_err err = {0};
     const struct cs_record r = {
         .topic = k->topic, .partition = 0, .key = cs_bytes_str("key"), .value = cs_bytes_str("0")};
-    assert_true(takes_records(k));
-    tell_server("freeze");
+    assert_true(accepts_records(k));
+    control_server("freeze");
     int64_t sent_ms = cs_monotonic_ms();
-    assert_ok(k->out->send(k->out->self, &r, note, &first, &err), &err);
+    assert_ok(k->out->send(k->out->self, &r, on_delivery, &first, &err), &err);
     assert_true(harness_wait(waited_most_of_its_time, &sent_ms, WAIT_MS));
-    assert_ok(k->out->send(k->out->self, &r, note, &second, &err), &err);
+    assert_ok(k->out->send(k->out->self, &r, on_delivery, &second, &err), &err);
     assert_true(harness_wait(was_answered, &first, WAIT_MS));
-    tell_server("thaw");
+    control_server("thaw");
     assert_true(harness_wait(was_answered, &second, WAIT_MS));
     assert_int_equal(atomic_load(&first.rc), CS_RETRY);
     assert_int_equal(atomic_load(&second.rc), CS_RETRY);
-    assert_true(harness_wait(takes_records, k, WAIT_MS));
+    assert_true(harness_wait(accepts_records, k, WAIT_MS));
 }
 
-static void a_weaker_topic_than_asked_for_is_named(void **state)
+static void reports_weak_topic(void **state)
 {
     struct kafka *k = *state;
     struct cs_err err = {0};
@@ -253,13 +254,13 @@ static void a_weaker_topic_than_asked_for_is_named(void **state)
 
 int main(int argc, char **argv)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, begin, fresh_topic_end)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, fresh_topic_end)
     const struct CMUnitTest tests[] = {
-        PROMISE(kafka_keeps_the_contract),
-        PROMISE(members_share_and_take_over),
-        PROMISE(a_weaker_topic_than_asked_for_is_named),
-        PROMISE(what_waits_behind_a_record_is_given_up_with_it),
-        PROMISE(what_a_dead_broker_does_not_acknowledge_is_in_doubt),
+        TEST(kafka_meets_contract),
+        TEST(members_share_and_take_over_partitions),
+        TEST(reports_weak_topic),
+        TEST(fails_records_queued_behind_a_timeout),
+        TEST(reports_retry_when_broker_is_killed),
     };
     if (argc != 3)
         return 64;

@@ -1,6 +1,7 @@
-/* Groups on a real Kafka whose members die and come back, and offsets that are gone.
- * kafka_members BOOTSTRAP SERVER-SCRIPT; kafka_members read BOOTSTRAP TOPIC: a member that is told
- * apart by its process. SPDX-License-Identifier: Apache-2.0 */
+/* Tests consumer groups on a real Kafka: members that crash and restart, and lost offsets.
+ * Usage: kafka_members BOOTSTRAP SERVER-SCRIPT
+ * The test runs each member as its own process: kafka_members read BOOTSTRAP TOPIC
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "delete_records.h"
 #include "fresh_topic.h"
 #include "harness/harness.h"
@@ -91,11 +92,11 @@ static int read_until_the_end(const char *topic)
 struct member {
     pid_t pid;
     int out;
-    char text[65536]; /* what was read and is no whole line yet */
+    char text[65536]; /* output that is not yet a complete line */
     size_t len;
-    int64_t read_ms; /* when it last read something */
+    int64_t read_ms; /* when it last read a record */
     int64_t longest_ms;
-    int has; /* partitions */
+    int has; /* number of partition assignments */
 };
 
 static void start_member(struct member *m, const char *topic)
@@ -106,7 +107,7 @@ static void start_member(struct member *m, const char *topic)
     m->pid = fork();
     assert_true(m->pid >= 0);
     if (m->pid == 0) {
-        prctl(PR_SET_PDEATHSIG, SIGKILL); /* when the test fails */
+        prctl(PR_SET_PDEATHSIG, SIGKILL); /* do not outlive a failed test */
         dup2(fds[1], STDOUT_FILENO);
         close(fds[0]);
         execl(self, self, "read", bootstrap, topic, (char *)NULL);
@@ -127,7 +128,7 @@ static void end_member(struct member *m, int signal_number)
         assert_true(WIFEXITED(status) && WEXITSTATUS(status) == 0);
 }
 
-static void take_lines(struct member *m)
+static void parse_lines(struct member *m)
 {
     const int64_t now = cs_monotonic_ms();
     char *line = m->text;
@@ -154,7 +155,7 @@ static void listen_to(struct member *m)
         if (n <= 0)
             return;
         m->len += (size_t)n;
-        take_lines(m);
+        parse_lines(m);
     }
 }
 
@@ -163,7 +164,7 @@ struct group {
     struct member *members; /* PARTITIONS of them */
 };
 
-/* Each partition gets a record every now and then: whoever owns one has something to read. */
+/* Sends a record to each partition, so that every member with a partition has something to read. */
 static void feed(struct group *g)
 {
     const struct timespec pause = {.tv_nsec = 50000000};
@@ -197,7 +198,7 @@ static void feed_for(struct group *g, int64_t ms)
         feed(g);
 }
 
-static void nobody_waits_for_a_member_that_died_and_comes_back(void **state)
+static void member_restart_does_not_pause_others(void **state)
 {
     static struct member m[PARTITIONS];
     struct group g = {.k = *state, .members = m};
@@ -209,12 +210,12 @@ static void nobody_waits_for_a_member_that_died_and_comes_back(void **state)
     end_member(&m[0], SIGKILL);
     start_member(&m[0], g.k->topic);
     assert_true(harness_wait(all_read, &g, WAIT_MS));
-    feed_for(&g, SESSION_MS + 2000); /* until the dead one's session would have ended */
+    feed_for(&g, SESSION_MS + 2000); /* until the killed member's session would expire */
     print_message("the longest pause of the others: %lld and %lld ms\n", (long long)m[1].longest_ms,
                   (long long)m[2].longest_ms);
     assert_true(m[1].longest_ms < PAUSE_MS && m[2].longest_ms < PAUSE_MS);
     assert_int_equal(m[0].has, 1);
-    /* One that ends hands its partition over at once. */
+    /* A member that exits cleanly hands its partition over at once. */
     const int64_t before = cs_monotonic_ms();
     const int has = m[1].has + m[2].has;
     end_member(&m[0], SIGTERM);
@@ -229,8 +230,7 @@ static void nobody_waits_for_a_member_that_died_and_comes_back(void **state)
     end_member(&m[2], SIGTERM);
 }
 
-/* --- offsets that are gone ----------------------------------------------------------------------
- */
+/* --- lost offsets ----------------------------------------------------------------------------- */
 
 struct sent {
     atomic_int left;
@@ -261,7 +261,7 @@ static void send_some(struct kafka *k, const char *topic, int n)
 
 struct reader {
     struct cs_kafka_consumer *c;
-    int64_t first; /* offset that was read first; -1: none */
+    int64_t first; /* first offset read; -1: none */
     int64_t next;
 };
 
@@ -313,14 +313,14 @@ static void read_up_to(struct reader *r, int64_t next)
     assert_int_equal(r->next, next);
 }
 
-static void records_that_kafka_lost_are_not_jumped_over(void **state)
+static void does_not_skip_lost_records(void **state)
 {
     struct kafka *k = *state;
     struct reader r;
     char why[256];
-    char words[128];
+    char text[128];
     send_some(k, k->topic, 10);
-    join(k, &r, k->topic, NULL); /* a group without offsets begins at the beginning */
+    join(k, &r, k->topic, NULL); /* a new group starts at the beginning */
     read_up_to(&r, 10);
     assert_int_equal(r.first, 0);
     cs_kafka_consumer_close(r.c);
@@ -331,22 +331,22 @@ static void records_that_kafka_lost_are_not_jumped_over(void **state)
     join(k, &r, k->topic, NULL);
     assert_true(harness_wait(is_alarmed, &r, WAIT_MS));
     assert_true(cs_kafka_alarmed(CS_KAFKA_LOST, why, sizeof(why)));
-    snprintf(words, sizeof(words), "%s/0: offset 10 is gone, Kafka has 20 to 30", k->topic);
-    assert_non_null(strstr(why, words));
+    snprintf(text, sizeof(text), "%s/0: offset 10 is gone, Kafka has 20 to 30", k->topic);
+    assert_non_null(strstr(why, text));
     for (int i = 0; i < 20; i++)
         read_once(&r);
     assert_int_equal(r.first, -1);
     cs_kafka_consumer_close(r.c);
     assert_false(cs_kafka_alarmed(CS_KAFKA_LOST, why, sizeof(why)));
 
-    snprintf(words, sizeof(words), "other/0@10,%s/0@10", k->topic);
-    join(k, &r, k->topic, words);
+    snprintf(text, sizeof(text), "other/0@10,%s/0@10", k->topic);
+    join(k, &r, k->topic, text);
     read_up_to(&r, 30);
     assert_int_equal(r.first, 20);
     cs_kafka_consumer_close(r.c);
 }
 
-static void records_that_expire_are_left_behind_loudly(void **state)
+static void skips_expired_records_with_alarm(void **state)
 {
     struct kafka *k = *state;
     struct reader r;
@@ -366,7 +366,7 @@ static void records_that_expire_are_left_behind_loudly(void **state)
     cs_kafka_consumer_close(r.c);
 }
 
-/* Another machine that was made from a copy of this one. */
+/* Joins with this machine's member name, as a clone of this machine would. */
 static rd_kafka_t *join_as_a_copy(const char *topic)
 {
     char why[256];
@@ -393,7 +393,7 @@ struct copied {
     rd_kafka_t *copy;
 };
 
-/* Only a group that both belong to gives the reader some partitions and the copy others. */
+/* The partitions are split only once both the reader and the clone are in the group. */
 static bool both_have_some(void *ctx)
 {
     struct copied *c = ctx;
@@ -408,7 +408,7 @@ static bool both_have_some(void *ctx)
     return n > 0 && n < PARTITIONS;
 }
 
-static void a_name_that_another_machine_has_is_given_up(void **state)
+static void renames_member_on_name_conflict(void **state)
 {
     struct kafka *k = *state;
     struct reader r;
@@ -424,16 +424,16 @@ static void a_name_that_another_machine_has_is_given_up(void **state)
 
 int main(int argc, char **argv)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, begin, fresh_topic_end)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, fresh_topic_end)
     const struct CMUnitTest tests[] = {
-        PROMISE(records_that_kafka_lost_are_not_jumped_over),
-        PROMISE(records_that_expire_are_left_behind_loudly),
-        PROMISE(a_name_that_another_machine_has_is_given_up),
-        PROMISE(nobody_waits_for_a_member_that_died_and_comes_back),
+        TEST(does_not_skip_lost_records),
+        TEST(skips_expired_records_with_alarm),
+        TEST(renames_member_on_name_conflict),
+        TEST(member_restart_does_not_pause_others),
     };
     if (argc == 4 && strcmp(argv[1], "read") == 0) {
         bootstrap = argv[2];
-        if (getenv("DYNAMIC") != NULL) /* to compare with */
+        if (getenv("DYNAMIC") != NULL) /* dynamic membership, for comparison */
             instance = NULL;
         return read_until_the_end(argv[3]);
     }

@@ -1,5 +1,6 @@
-/* Topics that somebody else made, or changed, on a real Kafka: kafka_topics BOOTSTRAP
- * SERVER-SCRIPT. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the handling of topics that were created or changed by hand, on a real Kafka.
+ * Usage: kafka_topics BOOTSTRAP SERVER-SCRIPT
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "adapter/kafka/kafka.h"
@@ -53,7 +54,7 @@ static int end(void **state)
     return 0;
 }
 
-/* As somebody makes it who has not read topics.yaml. */
+/* Creates the topic as an operator might who has not read topics.yaml. */
 static void make_by_hand(struct kafka *k, const char *const settings[][2])
 {
     char why[256];
@@ -113,8 +114,8 @@ static bool names_it(void *ctx)
     return is_weak(s->k, s->name);
 }
 
-static void one_setting_is_mended(struct kafka *k, const char *name, const char *value,
-                                  const char *mended)
+static void assert_setting_fixed(struct kafka *k, const char *name, const char *value,
+                                 const char *expected)
 {
     char changes[400];
     char now[64] = "";
@@ -128,29 +129,29 @@ static void one_setting_is_mended(struct kafka *k, const char *name, const char 
     assert_non_null(strstr(changes, name));
     assert_true(harness_wait(as_wanted, k, WAIT_MS));
     value_of(k, name, now, sizeof(now));
-    assert_string_equal(now, mended);
-    value_of(k, "segment.bytes", now, sizeof(now)); /* not ours to say */
+    assert_string_equal(now, expected);
+    value_of(k, "segment.bytes", now, sizeof(now)); /* other settings are preserved */
     assert_string_equal(now, "2097152");
     assert_ok(cs_kafka_topic_settle(&k->o, &k->want, changes, sizeof(changes), &err), &err);
     assert_string_equal(changes, "");
 }
 
-static void a_compacted_topic_is_mended(void **state)
+static void fixes_cleanup_policy(void **state)
 {
-    one_setting_is_mended(*state, "cleanup.policy", "compact", "delete");
+    assert_setting_fixed(*state, "cleanup.policy", "compact", "delete");
 }
 
-static void a_topic_that_forgets_by_size_is_mended(void **state)
+static void fixes_retention_bytes(void **state)
 {
-    one_setting_is_mended(*state, "retention.bytes", "1000000", "-1");
+    assert_setting_fixed(*state, "retention.bytes", "1000000", "-1");
 }
 
-static void a_topic_that_forgets_too_soon_is_mended(void **state)
+static void fixes_retention_time(void **state)
 {
-    one_setting_is_mended(*state, "retention.ms", "3600000", "-1");
+    assert_setting_fixed(*state, "retention.ms", "3600000", "-1");
 }
 
-static void heard(rd_kafka_t *rk, const rd_kafka_message_t *m, void *opaque)
+static void on_delivery(rd_kafka_t *rk, const rd_kafka_message_t *m, void *opaque)
 {
     (void)rk, (void)m, (void)opaque;
 }
@@ -160,14 +161,14 @@ static void write_one(struct kafka *k)
     char why[256];
     rd_kafka_conf_t *conf = rd_kafka_conf_new();
     rd_kafka_conf_set(conf, "bootstrap.servers", bootstrap, why, sizeof(why));
-    rd_kafka_conf_set_dr_msg_cb(conf, heard);
+    rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
     rd_kafka_t *rk = rd_kafka_new(RD_KAFKA_PRODUCER, conf, why, sizeof(why));
     rd_kafka_producev(rk, RD_KAFKA_V_TOPIC(k->topic), RD_KAFKA_V_PARTITION(1), RD_KAFKA_V_END);
     assert_int_equal(rd_kafka_flush(rk, WAIT_MS), 0);
     rd_kafka_destroy(rk);
 }
 
-static void partitions_are_not_added_under_records(void **state)
+static void does_not_add_partitions_to_nonempty_topic(void **state)
 {
     struct kafka *k = *state;
     struct cs_err err = {0};
@@ -175,7 +176,7 @@ static void partitions_are_not_added_under_records(void **state)
     assert_ok(cs_kafka_topic_apply(&k->o, &k->want, &created, &err), &err);
     assert_true(created);
     assert_true(harness_wait(as_wanted, k, WAIT_MS));
-    k->want.partitions++; /* nobody has written yet */
+    k->want.partitions++; /* allowed while the topic is empty */
     assert_ok(cs_kafka_topic_apply(&k->o, &k->want, &created, &err), &err);
     assert_true(harness_wait(as_wanted, k, WAIT_MS));
     write_one(k);
@@ -193,7 +194,7 @@ struct asked {
     const struct cs_bus_consumer *c;
 };
 
-static bool tells_the_end(void *ctx)
+static bool reports_end_offset(void *ctx)
 {
     const struct asked *a = ctx;
     int64_t low = -1;
@@ -202,8 +203,9 @@ static bool tells_the_end(void *ctx)
            high == 0;
 }
 
-/* A client that looked while a broker was coming up knows too little, and would for minutes. */
-static void a_partition_that_was_not_there_before_is_found(void **state)
+/* A client that fetched metadata while a broker was starting has an incomplete view, and would
+ * keep it for minutes. */
+static void finds_newly_added_partition(void **state)
 {
     struct kafka *k = *state;
     struct cs_kafka_consumer *c = NULL;
@@ -214,11 +216,11 @@ static void a_partition_that_was_not_there_before_is_found(void **state)
     assert_true(harness_wait(as_wanted, k, WAIT_MS));
     assert_ok(cs_kafka_consumer_assign(&k->o, &p, 1, &c, &err), &err);
     struct asked a = {.k = k, .c = cs_kafka_consumer_port(c)};
-    assert_false(tells_the_end(&a));
+    assert_false(reports_end_offset(&a));
     k->want.partitions++;
     assert_ok(cs_kafka_topic_apply(&k->o, &k->want, &created, &err), &err);
     assert_true(harness_wait(as_wanted, k, WAIT_MS));
-    assert_true(harness_wait(tells_the_end, &a, WAIT_MS / 2));
+    assert_true(harness_wait(reports_end_offset, &a, WAIT_MS / 2));
     cs_kafka_consumer_close(c);
 }
 
@@ -236,7 +238,7 @@ static bool is_drained(void *ctx)
     return cs_kafka_drained(&k->o, k->topic, NULL) == CS_OK;
 }
 
-static void readers_and_what_they_have_not_read_are_named(void **state)
+static void reports_active_members_and_unread_records(void **state)
 {
     struct kafka *k = *state;
     struct cs_kafka_consumer *c = NULL;
@@ -272,14 +274,11 @@ static void readers_and_what_they_have_not_read_are_named(void **state)
 
 int main(int argc, char **argv)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, begin, end)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
-        PROMISE(a_compacted_topic_is_mended),
-        PROMISE(a_topic_that_forgets_by_size_is_mended),
-        PROMISE(a_topic_that_forgets_too_soon_is_mended),
-        PROMISE(partitions_are_not_added_under_records),
-        PROMISE(a_partition_that_was_not_there_before_is_found),
-        PROMISE(readers_and_what_they_have_not_read_are_named),
+        TEST(fixes_cleanup_policy),        TEST(fixes_retention_bytes),
+        TEST(fixes_retention_time),        TEST(does_not_add_partitions_to_nonempty_topic),
+        TEST(finds_newly_added_partition), TEST(reports_active_members_and_unread_records),
     };
     if (argc != 3)
         return 64;

@@ -1,6 +1,8 @@
-/* MariaDB behind lib/adapter/mariadb: transactions, classes of errors, and a server that dies.
- * There is no fake: what is asked here is the server's own behaviour, and tests of our rules need
- * none. ports_on_mariadb SOCKET SERVER-SCRIPT. SPDX-License-Identifier: Apache-2.0 */
+/* Tests lib/adapter/mariadb on a real server: transactions, error classes and a server crash. There
+ * is no fake, because these tests are about the server's own behavior, and tests of the product's
+ * rules need no database.
+ * Usage: ports_on_mariadb SOCKET SERVER-SCRIPT
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "adapter/mariadb/mariadb.h"
@@ -79,7 +81,7 @@ static int64_t count(struct two *t, struct cs_db *db)
     return cs_cell_int(&rows, 0, 0);
 }
 
-static void values_come_back_as_they_went(void **state)
+static void round_trips_values(void **state)
 {
     static const uint8_t odd[] = {0, 255, '\'', '\\', '%', 0};
     struct two *t = *state;
@@ -98,8 +100,9 @@ static void values_come_back_as_they_went(void **state)
     assert_int_equal(cs_cell_int(&rows, 2, 0), 3);
 }
 
-/* The same statement alone, for many rows, and alone again; more bytes than one message takes. */
-static void many_rows_go_as_one(void **state)
+/* Runs one statement for a single row, for many rows, and for a single row again. The rows
+ * exceed the size of one protocol message. */
+static void executes_statement_for_many_rows(void **state)
 {
     enum { ROWS = 300, LARGE = 60000 };
     static const char sql[] = "INSERT IGNORE INTO large(id, n, v) VALUES(?,?,?)";
@@ -122,7 +125,7 @@ static void many_rows_go_as_one(void **state)
         v[i * 3 + 2] = i == 7 ? CS_VB(cs_bytes(NULL, 0)) : CS_VB(cs_bytes(text, sizeof(text)));
         changes[i * 3] = CS_VI(1000 + i);
         changes[i * 3 + 1] = CS_VI(i);
-        changes[i * 3 + 2] = i == 1 ? CS_VI(5) : CS_VI(-i); /* another one than it has */
+        changes[i * 3 + 2] = i == 1 ? CS_VI(5) : CS_VI(-i); /* row 1 must not match */
     }
     assert_ok(cs_db_exec(t->a, sql, v, 3, &affected, &err), &err);
     assert_ok(cs_db_exec_rows(t->a, sql, &all, &affected, &err), &err);
@@ -145,13 +148,13 @@ static void many_rows_go_as_one(void **state)
     must(t->a, "DROP TABLE large");
 }
 
-static void a_transaction_is_whole_or_not_at_all(void **state)
+static void transactions_are_atomic(void **state)
 {
     struct two *t = *state;
     struct cs_err err = {0};
     assert_ok(cs_db_begin(t->a, &err), &err);
     assert_ok(insert(t->a, 1, "x", &err), &err);
-    assert_int_equal(count(t, t->b), 0); /* nobody else sees it yet */
+    assert_int_equal(count(t, t->b), 0); /* not visible to other connections yet */
     cs_db_rollback(t->a);
     assert_int_equal(count(t, t->a), 0);
     assert_ok(cs_db_begin(t->a, &err), &err);
@@ -160,7 +163,7 @@ static void a_transaction_is_whole_or_not_at_all(void **state)
     assert_int_equal(count(t, t->b), 1);
 }
 
-static void errors_have_classes(void **state)
+static void classifies_errors(void **state)
 {
     struct two *t = *state;
     struct cs_err err = {0};
@@ -175,8 +178,7 @@ static void errors_have_classes(void **state)
     assert_true(rc != CS_OK && rc != CS_RETRY && rc != CS_CONFLICT);
 }
 
-/* --- two that wait for each other ---------------------------------------------------------------
- */
+/* --- deadlocks -------------------------------------------------------------------------------- */
 
 struct crossing {
     struct cs_db *db;
@@ -184,7 +186,7 @@ struct crossing {
     enum cs_rc rc;
 };
 
-static void *take_second(void *arg)
+static void *update_second_row(void *arg)
 {
     struct crossing *c = arg;
     struct cs_err err = {0};
@@ -192,7 +194,7 @@ static void *take_second(void *arg)
     return NULL;
 }
 
-static void one_of_two_that_wait_for_each_other_gives_way(void **state)
+static void deadlock_fails_one_transaction(void **state)
 {
     struct two *t = *state;
     struct cs_err err = {0};
@@ -204,7 +206,7 @@ static void one_of_two_that_wait_for_each_other_gives_way(void **state)
     assert_ok(cs_db_begin(t->b, &err), &err);
     assert_ok(update(t->a, 1, "a", NULL, &err), &err);
     assert_ok(update(t->b, 2, "b", NULL, &err), &err);
-    assert_int_equal(pthread_create(&thread, NULL, take_second, &other), 0);
+    assert_int_equal(pthread_create(&thread, NULL, update_second_row, &other), 0);
     const enum cs_rc rc = update(t->a, 2, "a", NULL, &err);
     if (rc == CS_CONFLICT)
         cs_db_rollback(t->a);
@@ -215,10 +217,9 @@ static void one_of_two_that_wait_for_each_other_gives_way(void **state)
     cs_db_rollback(t->b);
 }
 
-/* --- a server that dies -------------------------------------------------------------------------
- */
+/* --- a server crash --------------------------------------------------------------------------- */
 
-static void tell_server(const char *verb)
+static void control_server(const char *verb)
 {
     CS_AUTO_BUF out = CS_BUF_INIT(65536);
     const char *const argv[] = {server, verb, NULL};
@@ -230,19 +231,19 @@ static bool answers(void *ctx)
     return cs_db_ping(ctx, NULL) == CS_OK;
 }
 
-static void a_lost_connection_loses_what_was_not_committed(void **state)
+static void lost_connection_discards_open_transaction(void **state)
 {
     struct two *t = *state;
     struct cs_err err = {0};
     assert_ok(insert(t->a, 1, "committed", &err), &err);
     assert_ok(cs_db_begin(t->a, &err), &err);
     assert_ok(insert(t->a, 2, "open", &err), &err);
-    tell_server("kill");
+    control_server("kill");
     assert_rc(CS_RETRY, insert(t->a, 3, "open", &err));
-    assert_rc(CS_RETRY, cs_db_commit(t->a, &err)); /* never silently in a new connection */
+    assert_rc(CS_RETRY, cs_db_commit(t->a, &err)); /* must not commit on a new connection */
     cs_db_rollback(t->a);
     assert_rc(CS_RETRY, cs_db_ping(t->a, &err));
-    tell_server("up");
+    control_server("up");
     assert_true(harness_wait(answers, t->a, WAIT_MS));
     assert_int_equal(count(t, t->a), 1);
     assert_ok(insert(t->a, 2, "again", &err), &err);
@@ -250,7 +251,7 @@ static void a_lost_connection_loses_what_was_not_committed(void **state)
     assert_int_equal(count(t, t->b), 2);
 }
 
-/* A server that would lose commits is refused, and the setting is named. */
+/* A server that could lose commits is rejected, and the error names the setting. */
 static void a_weak_server_is_refused(void **state)
 {
     struct two *t = *state;
@@ -273,7 +274,7 @@ static void a_weak_server_is_refused(void **state)
 
 static const char *sql_directory;
 
-/* Migrations are applied once, in order, however often they are asked for. */
+/* Migrations are applied once and in order, however often they are requested. */
 static void migrations_are_applied_once(void **state)
 {
     struct two *t = *state;
@@ -293,16 +294,16 @@ static void migrations_are_applied_once(void **state)
 
 int main(int argc, char **argv)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, begin, end)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
-        PROMISE(values_come_back_as_they_went),
-        PROMISE(many_rows_go_as_one),
-        PROMISE(a_transaction_is_whole_or_not_at_all),
-        PROMISE(errors_have_classes),
-        PROMISE(one_of_two_that_wait_for_each_other_gives_way),
-        PROMISE(migrations_are_applied_once),
-        PROMISE(a_weak_server_is_refused),
-        PROMISE(a_lost_connection_loses_what_was_not_committed),
+        TEST(round_trips_values),
+        TEST(executes_statement_for_many_rows),
+        TEST(transactions_are_atomic),
+        TEST(classifies_errors),
+        TEST(deadlock_fails_one_transaction),
+        TEST(migrations_are_applied_once),
+        TEST(a_weak_server_is_refused),
+        TEST(lost_connection_discards_open_transaction),
     };
     static char sql[200];
     if (argc != 3)

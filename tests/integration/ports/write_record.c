@@ -1,5 +1,7 @@
-/* write_record BOOTSTRAP TOPIC PARTITION TEXT: for tests of whole installations, somebody who may
- * write what he likes. SPDX-License-Identifier: Apache-2.0 */
+/* Writes an arbitrary record to a topic, so that tests of whole installations can play a client
+ * with write access.
+ * Usage: write_record BOOTSTRAP TOPIC PARTITION TEXT
+ * SPDX-License-Identifier: Apache-2.0 */
 #include <librdkafka/rdkafka.h>
 #include <stdbool.h>
 #include <stdio.h>

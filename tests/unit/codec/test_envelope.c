@@ -1,5 +1,6 @@
-/* Envelopes: sealed alone or in a batch, each verifies alone; a changed bit, another key, a wrong
- * place in the batch or too many bytes are refused. SPDX-License-Identifier: Apache-2.0 */
+/* Tests envelopes. Each one verifies on its own, whether it was sealed alone or in a batch. A
+ * changed bit, another key, a wrong position in the batch or an excessive size is rejected.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "codec/envelope.h"
@@ -38,7 +39,7 @@ static int teardown(void **state)
     return 0;
 }
 
-static void each_of_a_batch_verifies_alone(void **state)
+static void verifies_each_envelope_of_a_batch(void **state)
 {
     const struct world *w = *state;
     struct cs_err err = {0};
@@ -60,9 +61,9 @@ static void each_of_a_batch_verifies_alone(void **state)
     }
 }
 
-/* Whatever bit changes: it is no envelope any more, or its signature does not fit. What only names
- * the key is judged by who looks the key up. */
-static void no_changed_bit_verifies(void **state)
+/* After any bit flip, the envelope must fail to parse or to verify. A change to the key ID is
+ * the exception here, because the caller detects it when it looks the key up. */
+static void rejects_any_flipped_bit(void **state)
 {
     const struct world *w = *state;
     struct cs_err err = {0};
@@ -95,7 +96,7 @@ static void another_key_does_not_verify(void **state)
     assert_false(cs_envelope_check(&raw, cs_signing_key_public(other)));
 }
 
-static void too_large_is_neither_sealed_nor_parsed(void **state)
+static void rejects_oversized_envelope(void **state)
 {
     const struct world *w = *state;
     struct cs_err err = {0};
@@ -147,10 +148,10 @@ static void a_failure_keeps_code_message_and_details(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_of_a_batch_verifies_alone),
-        cmocka_unit_test(no_changed_bit_verifies),
+        cmocka_unit_test(verifies_each_envelope_of_a_batch),
+        cmocka_unit_test(rejects_any_flipped_bit),
         cmocka_unit_test(another_key_does_not_verify),
-        cmocka_unit_test(too_large_is_neither_sealed_nor_parsed),
+        cmocka_unit_test(rejects_oversized_envelope),
         cmocka_unit_test(a_failure_keeps_code_message_and_details),
     };
     return cmocka_run_group_tests(tests, setup, teardown);

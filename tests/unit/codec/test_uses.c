@@ -1,4 +1,4 @@
-/* What announcements of uses of keys tell, in both forms.
+/* Tests reading signing operations from the single form and the list form of events.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
 #include "codec/uses.h"
@@ -16,7 +16,7 @@ static void same(struct cs_bytes have, const char *want)
     assert_true(cs_bytes_eq(have, cs_bytes_str(want)));
 }
 
-static void a_use_alone_is_told_by_the_event_itself(void **state)
+static void reads_single_form(void **state)
 {
     Cs__Results__SigningStarted s = CS__RESULTS__SIGNING_STARTED__INIT;
     Cs__Results__SignatureMade m = CS__RESULTS__SIGNATURE_MADE__INIT;
@@ -54,7 +54,7 @@ static void a_use_alone_is_told_by_the_event_itself(void **state)
     assert_false(cs_uses_next(&m.base, &at, &u));
 }
 
-/* Two jobs; between and around them are some that say nothing. */
+/* Two jobs with items, between and around which are jobs without items. */
 struct many {
     Cs__Results__SigningStarted s;
     Cs__Results__SignatureMade m;
@@ -96,7 +96,7 @@ static void fill(struct many *x)
     x->s.request_id = x->m.request_id = cs_field_text("nothing stands here");
 }
 
-static void many_uses_are_told_job_by_job(void **state)
+static void reads_list_form_job_by_job(void **state)
 {
     static const struct {
         size_t job;
@@ -122,15 +122,15 @@ static void many_uses_are_told_job_by_job(void **state)
             same(e == 0 ? u.digest : u.signature_sha256, rows[i].bytes);
         }
         assert_false(cs_uses_next(events[e], &at, &u));
-        assert_false(cs_uses_next(events[e], &at, &u)); /* and it stays so */
+        assert_false(cs_uses_next(events[e], &at, &u)); /* stays at the end */
         assert_int_equal(cs_uses_count(events[e]), 3);
     }
 }
 
-/* Whatever number the event says: a loop over them ends. */
-static void a_key_signs_a_request_and_a_certificate_for_itself(void **state)
+/* The iteration must end whatever count the event claims. */
+static void reads_key_generation_operations(void **state)
 {
-    static const uint32_t said[] = {0, 1, 2, 4000000000U};
+    static const uint32_t claimed[] = {0, 1, 2, 4000000000U};
     static const char *const items[] = {"request", "certificate"};
     Cs__Results__KeyMaking making = CS__RESULTS__KEY_MAKING__INIT;
     Cs__Results__KeyMade made = CS__RESULTS__KEY_MADE__INIT;
@@ -139,7 +139,7 @@ static void a_key_signs_a_request_and_a_certificate_for_itself(void **state)
     making.key_id = made.key_id = cs_field_text("key");
     making.first_use_number = made.first_use_number = 7;
     for (size_t i = 0; i < 4; i++) {
-        making.uses = made.uses = said[i];
+        making.uses = made.uses = claimed[i];
         for (size_t e = 0; e < 2; e++) {
             struct cs_uses at = {0};
             struct cs_use u;
@@ -149,13 +149,13 @@ static void a_key_signs_a_request_and_a_certificate_for_itself(void **state)
                 assert_string_equal(u.request_id, "key");
                 assert_int_equal(u.number, 7 + n);
             }
-            assert_int_equal(n, said[i] < 2 ? said[i] : 2);
+            assert_int_equal(n, claimed[i] < 2 ? claimed[i] : 2);
             assert_int_equal(cs_uses_announces(events[e]), e == 0);
         }
     }
 }
 
-static void what_tells_of_no_use_has_none(void **state)
+static void counts_zero_for_events_without_operations(void **state)
 {
     Cs__Results__SigningCompleted other = CS__RESULTS__SIGNING_COMPLETED__INIT;
     struct many x;
@@ -170,10 +170,10 @@ static void what_tells_of_no_use_has_none(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_use_alone_is_told_by_the_event_itself),
-        cmocka_unit_test(many_uses_are_told_job_by_job),
-        cmocka_unit_test(a_key_signs_a_request_and_a_certificate_for_itself),
-        cmocka_unit_test(what_tells_of_no_use_has_none),
+        cmocka_unit_test(reads_single_form),
+        cmocka_unit_test(reads_list_form_job_by_job),
+        cmocka_unit_test(reads_key_generation_operations),
+        cmocka_unit_test(counts_zero_for_events_without_operations),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

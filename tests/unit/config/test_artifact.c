@@ -1,4 +1,4 @@
-/* The artifact configuration language: what is understood, and how mistakes are told.
+/* Tests parsing of the artifact configuration language, and its error messages.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -21,7 +21,7 @@ static enum cs_rc parse(const char *xml, struct cs_artifact *out, struct cs_aren
     return cs_artifact_parse(cs_bytes_str(xml), a, out, err);
 }
 
-static void a_configuration_is_understood(void **state)
+static void parses_simple_configuration(void **state)
 {
     struct cs_artifact c;
     struct cs_err err = {0};
@@ -94,12 +94,12 @@ static void containers_hold_files_folders_and_sets(void **state)
     assert_null(c.root.children[3].directives[0].output_encoding);
 }
 
-static void mistakes_are_told_with_their_place(void **state)
+static void reports_errors_with_line_numbers(void **state)
 {
     static const struct {
         const char *xml;
         enum cs_rc rc;
-        const char *says;
+        const char *message;
     } rows[] = {
         {"", CS_INVALID, "line 1"},
         {"<artifact-configuration>", CS_INVALID, "line 1"},
@@ -182,7 +182,7 @@ static void mistakes_are_told_with_their_place(void **state)
         struct cs_err err = {0};
         CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
         const enum cs_rc rc = parse(rows[i].xml, &c, a, &err);
-        if (rc != rows[i].rc || strstr(err.msg, rows[i].says) == NULL)
+        if (rc != rows[i].rc || strstr(err.msg, rows[i].message) == NULL)
             fail_msg("%s\n%s: %s", rows[i].xml, cs_rc_name(rc), err.msg);
     }
 }
@@ -211,12 +211,12 @@ static void depth_and_size_are_limited(void **state)
     assert_rc(CS_LIMIT, parse(xml, &c, a, &err));
 }
 
-/* The whole language is in the schema, also what is not supported yet. */
-static void the_schema_knows_the_language(void **state)
+/* The schema covers the whole language, including elements that are not supported yet. */
+static void schema_validates_whole_language(void **state)
 {
     static const struct {
         const char *xml;
-        const char *says; /* NULL: it is valid */
+        const char *message; /* the expected error; NULL if valid */
     } rows[] = {
         {WRAP("<pe-file><authenticode-verify/><authenticode-sign append=\"${x}\"/></pe-file>"),
          NULL},
@@ -243,13 +243,13 @@ static void the_schema_knows_the_language(void **state)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         struct cs_err err = {0};
         const enum cs_rc rc = cs_artifact_validate(cs_bytes_str(rows[i].xml), &err);
-        if ((rc == CS_OK) != (rows[i].says == NULL) ||
-            (rows[i].says != NULL && strstr(err.msg, rows[i].says) == NULL))
+        if ((rc == CS_OK) != (rows[i].message == NULL) ||
+            (rows[i].message != NULL && strstr(err.msg, rows[i].message) == NULL))
             fail_msg("%s\n%s: %s", rows[i].xml, cs_rc_name(rc), err.msg);
     }
 }
 
-static void parameters_must_fit(void **state)
+static void rejects_missing_and_unknown_parameters(void **state)
 {
     struct cs_artifact c;
     struct cs_err err = {0};
@@ -267,8 +267,9 @@ static void parameters_must_fit(void **state)
     assert_non_null(strstr(err.msg, "other"));
 }
 
-/* Numbers, words and answers, too; and what a request gives opens no pattern. */
-static void parameters_stand_in_any_attribute(void **state)
+/* Parameters also work in numbers, keywords and booleans. A value from a request cannot
+ * introduce wildcards. */
+static void substitutes_parameters_in_any_attribute(void **state)
 {
     struct cs_artifact c;
     struct cs_err err = {0};
@@ -304,13 +305,13 @@ static void parameters_stand_in_any_attribute(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_configuration_is_understood),
+        cmocka_unit_test(parses_simple_configuration),
         cmocka_unit_test(containers_hold_files_folders_and_sets),
-        cmocka_unit_test(mistakes_are_told_with_their_place),
+        cmocka_unit_test(reports_errors_with_line_numbers),
         cmocka_unit_test(depth_and_size_are_limited),
-        cmocka_unit_test(the_schema_knows_the_language),
-        cmocka_unit_test(parameters_must_fit),
-        cmocka_unit_test(parameters_stand_in_any_attribute),
+        cmocka_unit_test(schema_validates_whole_language),
+        cmocka_unit_test(rejects_missing_and_unknown_parameters),
+        cmocka_unit_test(substitutes_parameters_in_any_attribute),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* What may be said of a certificate's revocation, and what follows from it.
+/* Tests the validation of a certificate's revocation fields, and the effects of a revocation.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
 #include "config/certificate.h"
@@ -11,8 +11,9 @@
 
 enum { NOW = 1000000 };
 
-/* Of a certificate with this chain; what was there before had the same one. */
-static void assert_judged(int64_t revoked_ms, const char *reason, const char *code)
+/* Validates a revocation of a certificate without a previous revision. 'code' is the expected
+ * error code, or NULL. */
+static void assert_revocation(int64_t revoked_ms, const char *reason, const char *code)
 {
     struct cs_err err = {0};
     Cs__Config__Certificate c = CS__CONFIG__CERTIFICATE__INIT;
@@ -24,29 +25,29 @@ static void assert_judged(int64_t revoked_ms, const char *reason, const char *co
         fail_msg("%lld '%s': %s %s", (long long)revoked_ms, reason, err.code, err.msg);
 }
 
-static void a_revocation_has_a_time_and_a_reason(void **state)
+static void revocation_requires_time_and_reason(void **state)
 {
     char longest[4 * CS_REVOCATION_REASON + 5];
     (void)state;
-    assert_judged(0, "", NULL);
-    assert_judged(NOW, "the key was stolen", NULL);
-    assert_judged(NOW + 1, "the key was stolen", "revocation.time");
-    assert_judged(-1, "the key was stolen", "revocation.time");
-    assert_judged(0, "the key was stolen", "revocation.time");
-    assert_judged(1, "", "revocation.reason");
-    assert_judged(1, "  ", "revocation.reason");
-    assert_judged(1, "stolen\nsurely", "revocation.reason");
-    assert_judged(1, "\xff", "revocation.reason");
-    for (size_t i = 0; i < sizeof(longest) - 1; i++) /* characters, not bytes */
+    assert_revocation(0, "", NULL);
+    assert_revocation(NOW, "the key was stolen", NULL);
+    assert_revocation(NOW + 1, "the key was stolen", "revocation.time");
+    assert_revocation(-1, "the key was stolen", "revocation.time");
+    assert_revocation(0, "the key was stolen", "revocation.time");
+    assert_revocation(1, "", "revocation.reason");
+    assert_revocation(1, "  ", "revocation.reason");
+    assert_revocation(1, "stolen\nsurely", "revocation.reason");
+    assert_revocation(1, "\xff", "revocation.reason");
+    for (size_t i = 0; i < sizeof(longest) - 1; i++) /* the limit is in characters */
         longest[i] = "\xf0\x9f\x94\x91"[i % 4];
     longest[sizeof(longest) - 1] = '\0';
-    assert_judged(1, longest, "revocation.reason");
+    assert_revocation(1, longest, "revocation.reason");
     longest[sizeof(longest) - 5] = '\0';
-    assert_judged(1, longest, NULL);
+    assert_revocation(1, longest, NULL);
 }
 
-/* Else nobody would know any more what was signed with the revoked one. */
-static void a_revoked_certificate_keeps_its_place(void **state)
+/* Replacing it would lose the record of what was signed with the revoked certificate. */
+static void rejects_replacing_revoked_certificate(void **state)
 {
     ProtobufCBinaryData one = cs_field_data(cs_bytes_str("one"));
     ProtobufCBinaryData other = cs_field_data(cs_bytes_str("other"));
@@ -61,11 +62,11 @@ static void a_revoked_certificate_keeps_its_place(void **state)
     before.revoked_ms = 1;
     assert_rc(CS_INVALID, cs_certificate_revocation(&before, &c, NOW, &err));
     assert_string_equal(err.code, "revocation.chain");
-    c.chain = &one; /* it was a mistake */
+    c.chain = &one; /* a mistaken revocation can be undone */
     assert_ok(cs_certificate_revocation(&before, &c, NOW, &err), &err);
 }
 
-static void nothing_is_signed_with_a_revoked_one(void **state)
+static void rejects_revoked_certificate(void **state)
 {
     Cs__Config__Certificate c = CS__CONFIG__CERTIFICATE__INIT;
     struct cs_err err = {0};
@@ -85,9 +86,9 @@ static void nothing_is_signed_with_a_revoked_one(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_revocation_has_a_time_and_a_reason),
-        cmocka_unit_test(a_revoked_certificate_keeps_its_place),
-        cmocka_unit_test(nothing_is_signed_with_a_revoked_one),
+        cmocka_unit_test(revocation_requires_time_and_reason),
+        cmocka_unit_test(rejects_replacing_revoked_certificate),
+        cmocka_unit_test(rejects_revoked_certificate),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

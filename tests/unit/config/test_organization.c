@@ -1,4 +1,5 @@
-/* organization.yaml as people type it: a line in its place, and what the product makes of it.
+/* Tests parsing of organization.yaml. Each case inserts user-typed text into a fixed document and
+ * checks the resulting values or errors.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -16,7 +17,7 @@
 #define UNDECLARED                                                                                 \
     "<artifact-configuration " NS "><pe-file path=\"${version}\"/></artifact-configuration>"
 
-/* The environment of whoever applies the file. */
+/* The environment of the user who applies the file. */
 static const char *lookup(const char *name)
 {
     static const char *const known[][2] = {{"version", "of the shell"},
@@ -32,8 +33,8 @@ static const char *lookup(const char *name)
 }
 
 struct row {
-    const char *typed; /* one line of a place, see below */
-    const char *want;  /* what it says then, or "! " and every problem */
+    const char *typed; /* the text to insert */
+    const char *want;  /* the expected values, or "! " followed by all errors */
 };
 
 static void read_file(const char *yaml, struct cs_arena *a, struct cs_organization **out,
@@ -52,7 +53,7 @@ static const char *shown(const char *s)
     return s == NULL ? "-" : s;
 }
 
-/* The line goes between the two. */
+/* Parses each row's text between 'before' and 'after'. */
 static void compare(const char *before, const char *after, const struct row *rows, size_t n,
                     void (*show)(const struct cs_organization *o, char *out, size_t size))
 {
@@ -86,7 +87,7 @@ static void show_project(const struct cs_organization *o, char *out, size_t size
     snprintf(out, size, "%s %s %zu", shown(p->description), shown(p->repository), p->readers.n);
 }
 
-static void null_is_no_value(void **state)
+static void treats_null_as_unset(void **state)
 {
     (void)state;
     static const struct row rows[] = {
@@ -106,7 +107,7 @@ static void null_is_no_value(void **state)
         {"description: a\n      description: b", "! line 11, column 7: 'description' stands here "
                                                  "twice, first in line 10: keep one of them"},
         {"description: ${DIR}/${DIR}", "/certificates//certificates - 0"},
-        {"description: ${ODD}", "${DIR} - 0"}, /* a value is taken as it is */
+        {"description: ${ODD}", "${DIR} - 0"}, /* values are not expanded again */
         {"description: ${NOPE}", "! line 10, column 20: ${NOPE} is not set in the environment"},
         {"description: ${DIR:-/tmp}",
          "! line 10, column 20: ${DIR:-/tmp}: only ${NAME} is replaced, "
@@ -123,7 +124,7 @@ static void show_policy(const struct cs_organization *o, char *out, size_t size)
     snprintf(out, size, "%d %d %d", (int)p->quorum, (int)p->approval_ttl_s, p->hashes ? 1 : 0);
 }
 
-static void values_are_what_they_look_like(void **state)
+static void parses_numbers_booleans_and_durations(void **state)
 {
     (void)state;
     static const struct row rows[] = {
@@ -156,8 +157,8 @@ static void show_user(const struct cs_organization *o, char *out, size_t size)
     snprintf(out, size, "%s %s %d", shown(u->name), shown(u->email), u->forgotten ? 1 : 0);
 }
 
-/* The file that has somebody forgotten does not name him any more. */
-static void who_is_forgotten_has_no_name(void **state)
+/* A user marked as forgotten must have no name or address in the file. */
+static void forgotten_user_has_no_personal_data(void **state)
 {
     (void)state;
     static const struct row rows[] = {
@@ -180,7 +181,7 @@ static void show_xml(const struct cs_organization *o, char *out, size_t size)
     snprintf(out, size, "%s", shown(o->projects[0].configurations[0].xml));
 }
 
-/* The shell has a 'version', too: it never gets in. */
+/* The environment also defines 'version', which must never be substituted into XML. */
 static void xml_keeps_its_parameters(void **state)
 {
     (void)state;
@@ -198,7 +199,7 @@ static void xml_keeps_its_parameters(void **state)
         {"|\n            <x>\n            </y>",
          "! line 13, column 16: 'xml', line 2, column 5: Opening and ending tag mismatch: x line 1 "
          "and y"},
-        /* Copied out of a file: the text's encoding is the one of the YAML around it. */
+        /* XML pasted from a file has the encoding of the surrounding YAML. */
         {"|\n\n            <?xml version=\"1.0\" encoding=\"utf-16\"?>\n            <x/>",
          "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<x/>\n"},
         {"<?xml version=\"1.0\" encoding='windows-1252'?><x a=\"ü\"/>",
@@ -218,7 +219,7 @@ static void show_name(const struct cs_organization *o, char *out, size_t size)
 
 #define REST "  users: []\n  certificates: []\n  projects: []\n"
 
-static void the_whole_file_counts(void **state)
+static void validates_document_structure(void **state)
 {
     (void)state;
     static const struct row rows[] = {
@@ -246,9 +247,10 @@ static void the_whole_file_counts(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(null_is_no_value), cmocka_unit_test(values_are_what_they_look_like),
-        cmocka_unit_test(xml_keeps_its_parameters), cmocka_unit_test(the_whole_file_counts),
-        cmocka_unit_test(who_is_forgotten_has_no_name)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(treats_null_as_unset),
+                                       cmocka_unit_test(parses_numbers_booleans_and_durations),
+                                       cmocka_unit_test(xml_keeps_its_parameters),
+                                       cmocka_unit_test(validates_document_structure),
+                                       cmocka_unit_test(forgotten_user_has_no_personal_data)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,5 @@
-/* Patterns of paths: what they match, that capitals do not count in any alphabet that people name
- * files in, and that none takes long.
+/* Tests path patterns: what they match, that they ignore case in the alphabets common in file
+ * names, and that no pattern is slow.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -19,7 +19,7 @@ static void patterns_match_whole_paths(void **state)
 {
     static const struct {
         const char *pattern;
-        const char *yes; /* separated by blanks */
+        const char *yes; /* paths separated by spaces */
         const char *no;
     } rows[] = {
         {"*.dll", "a.dll .dll A.DLL", "lib/a.dll a.dll.bak"},
@@ -57,8 +57,9 @@ static void patterns_match_whole_paths(void **state)
     }
 }
 
-/* The C library knows all capitals, in a locale that programs need not have. */
-static void capitals_are_alike_in_every_alphabet(void **state)
+/* Compares with the C library's case mapping, which needs a locale that the product cannot rely
+ * on. */
+static void ignores_case_in_common_alphabets(void **state)
 {
     const locale_t unicode = newlocale(LC_CTYPE_MASK, "C.UTF-8", NULL);
     (void)state;
@@ -80,8 +81,8 @@ static void capitals_are_alike_in_every_alphabet(void **state)
     freelocale(unicode);
 }
 
-/* As macOS writes names into archives: letters and accents apart. */
-static void accents_may_stand_apart(void **state)
+/* macOS stores names in archives with letters and accents decomposed. */
+static void matches_decomposed_accents(void **state)
 {
     static const char *const same[][2] = {{"prüfung/*é.dll", "Pru\u0308fung/Cafe\u0301.dll"},
                                           {"ậ", "a\u0323\u0302"},
@@ -101,8 +102,8 @@ static void accents_may_stand_apart(void **state)
     assert_string_equal(cs_artifact_fold("E\u0301\u0323", 5, a), "é\u0323");
 }
 
-/* Who folds a name has room for as many bytes as it had. */
-static void no_name_grows(void **state)
+/* Callers allocate only as many bytes for a folded name as the original has. */
+static void folding_never_lengthens_a_name(void **state)
 {
     (void)state;
     for (uint32_t c = 1; c < 0x110000; c++) {
@@ -130,8 +131,8 @@ static void folded_paths_are_equal(void **state)
     assert_false(cs_artifact_matches("\xff", "\xfe"));
 }
 
-/* Each doubles the work for a matcher that goes back to every wildcard. */
-static void no_pattern_takes_long(void **state)
+/* In a matcher that backtracks to every wildcard, each wildcard would double the work. */
+static void matches_pathological_patterns_quickly(void **state)
 {
     char stars[2001];
     char folders[2001];
@@ -160,11 +161,11 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(patterns_match_whole_paths),
-        cmocka_unit_test(capitals_are_alike_in_every_alphabet),
-        cmocka_unit_test(accents_may_stand_apart),
-        cmocka_unit_test(no_name_grows),
+        cmocka_unit_test(ignores_case_in_common_alphabets),
+        cmocka_unit_test(matches_decomposed_accents),
+        cmocka_unit_test(folding_never_lengthens_a_name),
         cmocka_unit_test(folded_paths_are_equal),
-        cmocka_unit_test(no_pattern_takes_long),
+        cmocka_unit_test(matches_pathological_patterns_quickly),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
-/* An organisation written out and read again is the same one, whatever people call things.
+/* Tests that an organization survives being written as YAML and read back, whatever characters its
+ * values contain.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -8,14 +9,14 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Small numbers that are the same on every machine. */
+/* Returns small pseudo-random numbers that are the same on every machine. */
 static unsigned next(unsigned *seed, unsigned below)
 {
     *seed = *seed * 1103515245U + 12345U;
     return (*seed >> 16) % below;
 }
 
-/* What YAML has a meaning for, and what its readers disagree about. */
+/* Fragments that are special in YAML, or that YAML parsers disagree about. */
 static const char *const pieces[] = {"a",
                                      "Ab",
                                      "0",
@@ -82,10 +83,10 @@ static void texts(struct cs_arena *a, unsigned *seed, struct cs_org_texts *t)
         t->list[i] = text(a, seed);
 }
 
-static void fill(const struct cs_kind *k, void *words, struct cs_arena *a, unsigned *seed)
+static void fill(const struct cs_kind *k, void *definition, struct cs_arena *a, unsigned *seed)
 {
     for (const struct cs_field *f = k->fields; f->name != NULL; f++) {
-        uint8_t *at = (uint8_t *)words + f->at;
+        uint8_t *at = (uint8_t *)definition + f->at;
         const bool needed = (f->flags & CS_FIELD_REQUIRED) != 0 || strcmp(f->name, "email") == 0;
         if (!needed && next(seed, 2) == 0)
             continue;
@@ -129,7 +130,7 @@ static void fill(const struct cs_kind *k, void *words, struct cs_arena *a, unsig
             for (size_t i = 0; i < n; i++)
                 fill(f->of, all + i * f->of->size, a, seed);
             *(void **)(void *)at = all;
-            *(size_t *)(void *)((uint8_t *)words + f->count_at) = n;
+            *(size_t *)(void *)((uint8_t *)definition + f->count_at) = n;
         }
         }
     }
@@ -161,7 +162,7 @@ static const char *no_variable(const char *name)
     return NULL;
 }
 
-static void what_is_written_is_read_again(void **state)
+static void round_trips_random_organizations(void **state)
 {
     unsigned seed = 18;
     (void)state;
@@ -172,7 +173,8 @@ static void what_is_written_is_read_again(void **state)
         struct cs_organization *was = cs_arena_alloc(a, sizeof(*was));
         struct cs_organization *is = cs_arena_alloc(a, sizeof(*is));
         fill(cs_kind_at("organization"), was, a, &seed);
-        for (size_t i = 0; i < was->n_projects; i++) { /* either of them, and defaults */
+        /* Use 'xml' without 'file', and set fields that have defaults. */
+        for (size_t i = 0; i < was->n_projects; i++) {
             for (size_t n = 0; n < was->projects[i].n_configurations; n++) {
                 was->projects[i].configurations[n].file = NULL;
                 was->projects[i].configurations[n].xml = "<x>\n  <y/>\n</x>\n";
@@ -196,7 +198,7 @@ static void what_is_written_is_read_again(void **state)
     }
 }
 
-static void a_variable_is_no_text(void **state)
+static void rejects_value_that_looks_like_a_variable(void **state)
 {
     const struct cs_organization o = {.slug = "acme", .name = "A ${B}"};
     CS_AUTO_BUF yaml = CS_BUF_INIT(1 << 16);
@@ -204,7 +206,7 @@ static void a_variable_is_no_text(void **state)
     assert_rc(CS_UNSUPPORTED, cs_organization_write(&o, &yaml, NULL));
 }
 
-static void values_are_short(void **state)
+static void formats_durations_and_sizes(void **state)
 {
     static const struct {
         int64_t seconds;
@@ -229,8 +231,8 @@ static void values_are_short(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(what_is_written_is_read_again),
-                                       cmocka_unit_test(a_variable_is_no_text),
-                                       cmocka_unit_test(values_are_short)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(round_trips_random_organizations),
+                                       cmocka_unit_test(rejects_value_that_looks_like_a_variable),
+                                       cmocka_unit_test(formats_durations_and_sizes)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* A policy revision's place: which one it follows, and what is the same policy all the same.
+/* Tests how a policy revision names its predecessor, and which revisions are considered equal.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "codec/field.h"
@@ -9,19 +9,19 @@
 
 #define DAY_MS INT64_C(86400000)
 
-static void a_revision_follows_one_body(void **state)
+static void revision_follows_exactly_one_predecessor(void **state)
 {
     (void)state;
     struct cs_err err = {0};
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 16);
     Cs__Config__SigningPolicy p = CS__CONFIG__SIGNING_POLICY__INIT;
-    assert_true(cs_succession_follows(&p, cs_bytes_str("whatever"))); /* it does not say */
+    assert_true(cs_succession_follows(&p, cs_bytes_str("whatever"))); /* it names no predecessor */
     assert_ok(cs_succession_set(&p, cs_bytes_str("the one before"), a, &err), &err);
     assert_true(cs_succession_follows(&p, cs_bytes_str("the one before")));
     assert_false(cs_succession_follows(&p, cs_bytes_str("another one")));
     assert_false(cs_succession_follows(&p, cs_bytes(NULL, 0)));
     const int64_t days = (p.not_after_ms + 1) / DAY_MS - cs_now_ms() / DAY_MS;
-    assert_int_equal((p.not_after_ms + 1) % DAY_MS, 0); /* a whole day, the last one too */
+    assert_int_equal((p.not_after_ms + 1) % DAY_MS, 0); /* ends with a whole day */
     assert_in_range(days, CS_SUCCESSION_DAYS, CS_SUCCESSION_DAYS + 1);
     assert_ok(cs_succession_set(&p, cs_bytes(NULL, 0), a, &err), &err);
     assert_int_equal(p.previous_sha256.len, 0);
@@ -36,7 +36,7 @@ static bool same(const Cs__Config__SigningPolicy *old, const Cs__Config__Signing
     return out;
 }
 
-static void places_are_no_meaning(void **state)
+static void comparison_ignores_order_fields(void **state)
 {
     (void)state;
     uint8_t hash[32] = {7};
@@ -55,7 +55,7 @@ static void places_are_no_meaning(void **state)
     assert_false(same(&old, &fresh));
     fresh.quorum = 1;
     with.person_hash = fresh.previous_sha256;
-    old.approvers = lists[0]; /* as the first versions wrote them */
+    old.approvers = lists[0]; /* the format of early versions */
     fresh.approvers = lists[1];
     old.n_approvers = fresh.n_approvers = 1;
     assert_true(same(&old, &fresh));
@@ -67,8 +67,8 @@ static void places_are_no_meaning(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_revision_follows_one_body),
-        cmocka_unit_test(places_are_no_meaning),
+        cmocka_unit_test(revision_follows_exactly_one_predecessor),
+        cmocka_unit_test(comparison_ignores_order_fields),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
-/* Certificate files as authorities deliver them, made by openssl (authority.sh): what is read out
- * of them, and what is said of chains that could not verify. SPDX-License-Identifier: Apache-2.0 */
+/* Tests reading certificate files in the forms that CAs deliver, and the errors for chains that
+ * would not verify. authority.sh creates the files with openssl.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "base/clock.h"
@@ -55,7 +56,7 @@ static enum cs_rc check(const char *name, int64_t at_ms, struct cs_chain_window 
     return cs_chain_check(chain.list, chain.n, at_ms, w, err);
 }
 
-/* "leaf int root": the subjects' common names, in the order in which the chain has them. */
+/* Checks that the subjects of 'chain' contain 'names', in that order. */
 static void is_in_order(const struct cs_chain *chain, const char *const names[])
 {
     size_t i = 0;
@@ -70,7 +71,7 @@ static void is_in_order(const struct cs_chain *chain, const char *const names[])
     assert_int_equal(chain->n, i);
 }
 
-static void what_authorities_deliver_is_read_and_sorted(void **state)
+static void reads_and_sorts_all_file_formats(void **state)
 {
     static const char *const whole[] = {"CN=Größe", "issuing CA", "Test root", NULL};
     static const char *const two[] = {"CN=Größe", "issuing CA", NULL};
@@ -99,7 +100,7 @@ static void what_authorities_deliver_is_read_and_sorted(void **state)
     }
 }
 
-static void what_holds_no_such_certificate_is_refused(void **state)
+static void rejects_files_without_one_signing_certificate(void **state)
 {
     static const char *const rows[][3] = {
         {"cut.txt", "certificate.malformed", "damaged"},
@@ -118,7 +119,7 @@ static void what_holds_no_such_certificate_is_refused(void **state)
     }
 }
 
-static void what_could_not_verify_is_refused_by_name(void **state)
+static void rejects_unverifiable_chains(void **state)
 {
     static const char *const rows[][3] = {
         {"public.pem", "certificate.incomplete", "'Public' was issued by 'Test issuing CA'"},
@@ -137,7 +138,8 @@ static void what_could_not_verify_is_refused_by_name(void **state)
     }
 }
 
-/* No root in the file: one that is known to be the issuer, or above an issuing authority. */
+/* The root may be omitted if it is known to be the direct issuer, or if it is above an issuing
+ * CA. */
 static void the_root_may_be_absent(void **state)
 {
     static const char *const files[] = {"direct.pem", "mailed.txt", "deep.txt", "plain.txt",
@@ -150,9 +152,9 @@ static void the_root_may_be_absent(void **state)
     }
 }
 
-/* It may be a root, and then signatures verify: what is configured goes on, what is new brings it.
- */
-static void an_issuer_that_may_be_a_root_is_asked_for_once(void **state)
+/* The missing issuer may be a root, in which case signatures verify. So a configured chain keeps
+ * working, but a new one must include the issuer. */
+static void requires_unknown_issuer_only_for_new_chains(void **state)
 {
     struct cs_chain chain;
     struct cs_chain_window w;
@@ -172,7 +174,7 @@ static void an_issuer_that_may_be_a_root_is_asked_for_once(void **state)
     }
 }
 
-static void a_chain_is_good_while_all_of_it_is_valid(void **state)
+static void checks_validity_of_every_certificate(void **state)
 {
     const int64_t now = cs_now_ms();
     struct cs_chain_window w;
@@ -187,7 +189,7 @@ static void a_chain_is_good_while_all_of_it_is_valid(void **state)
     assert_non_null(strstr(err.msg, "'Größe & Söhne' expired on 20"));
     assert_rc(CS_INVALID, check("whole.txt", w.from_ms - DAY, NULL, &err));
     assert_string_equal(err.code, "certificate.not_yet_valid");
-    /* The renewed certificate lives a day longer than its issuer. */
+    /* The renewed certificate is valid one day longer than its issuer. */
     assert_ok(check("renewed.txt", now, &w, &err), &err);
     assert_rc(CS_INVALID, check("renewed.txt", w.until_ms + 60000, NULL, &err));
     assert_string_equal(err.code, "certificate.expired");
@@ -196,7 +198,7 @@ static void a_chain_is_good_while_all_of_it_is_valid(void **state)
     assert_true(w.self_signed);
 }
 
-static void a_good_chain_is_remembered_for_its_time(void **state)
+static void caches_chain_only_while_valid(void **state)
 {
     struct cs_chain_memory memory = {0};
     struct cs_chain chain;
@@ -214,8 +216,8 @@ static void a_good_chain_is_remembered_for_its_time(void **state)
     assert_rc(CS_INVALID, cs_chain_check_again(&memory, chain.list, chain.n, now, &err));
 }
 
-/* The same certificate is read once, whoever asks, until many others have been read. */
-static void a_certificate_is_read_once(void **state)
+/* A certificate stays cached for all callers until many others have been parsed. */
+static void caches_parsed_certificates(void **state)
 {
     struct cs_chain chain;
     struct cs_err err = {0};
@@ -230,7 +232,7 @@ static void a_certificate_is_read_once(void **state)
     assert_ptr_equal(one, two);
     longer[der.len] = 0;
     assert_null(cs_x509_read(cs_bytes(longer, der.len + 1)));
-    for (unsigned i = 0; i < CS_RECENT; i++) { /* of other bytes: in the signature's last ones */
+    for (unsigned i = 0; i < CS_RECENT; i++) { /* vary the signature's last byte */
         longer[der.len - 1] = (uint8_t)(der.ptr[der.len - 1] + 1U + i);
         X509 *other = cs_x509_read(cs_bytes(longer, der.len));
         assert_non_null(other);
@@ -248,14 +250,14 @@ static void a_certificate_is_read_once(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(what_authorities_deliver_is_read_and_sorted),
-        cmocka_unit_test(what_holds_no_such_certificate_is_refused),
-        cmocka_unit_test(what_could_not_verify_is_refused_by_name),
+        cmocka_unit_test(reads_and_sorts_all_file_formats),
+        cmocka_unit_test(rejects_files_without_one_signing_certificate),
+        cmocka_unit_test(rejects_unverifiable_chains),
         cmocka_unit_test(the_root_may_be_absent),
-        cmocka_unit_test(an_issuer_that_may_be_a_root_is_asked_for_once),
-        cmocka_unit_test(a_chain_is_good_while_all_of_it_is_valid),
-        cmocka_unit_test(a_good_chain_is_remembered_for_its_time),
-        cmocka_unit_test(a_certificate_is_read_once),
+        cmocka_unit_test(requires_unknown_issuer_only_for_new_chains),
+        cmocka_unit_test(checks_validity_of_every_certificate),
+        cmocka_unit_test(caches_chain_only_while_valid),
+        cmocka_unit_test(caches_parsed_certificates),
     };
     return cmocka_run_group_tests(tests, authority, remove_it);
 }

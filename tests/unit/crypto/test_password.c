@@ -1,4 +1,4 @@
-/* Passwords as people type them, and the codes of authenticators by RFC 6238's own examples.
+/* Tests password hashing and normalization, and TOTP codes with the test vectors of RFC 6238.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include <string.h>
 
-static void only_the_password_opens(void **state)
+static void verifies_only_the_right_password(void **state)
 {
     struct cs_err err = {0};
     char hash[CS_PASSWORD_HASH];
@@ -21,7 +21,7 @@ static void only_the_password_opens(void **state)
     assert_true(cs_password_is("Gr\xC3\xB6\xC3\x9F"
                                "e passt immer",
                                hash));
-    /* The same letter out of two, as some keyboards send it. */
+    /* The same letter in decomposed form, as some keyboards send it. */
     assert_true(cs_password_is("Gro\xCC\x88\xC3\x9F"
                                "e passt immer",
                                hash));
@@ -37,10 +37,10 @@ static void only_the_password_opens(void **state)
                                "e passt immer",
                                other, &err),
               &err);
-    assert_string_not_equal(hash, other); /* a salt of its own */
+    assert_string_not_equal(hash, other); /* each hash has its own salt */
 }
 
-static void what_nobody_may_choose_is_named(void **state)
+static void rejects_unacceptable_passwords(void **state)
 {
     struct cs_err err = {0};
     char long_one[CS_PASSWORD_MOST + 2];
@@ -56,7 +56,7 @@ static void what_nobody_may_choose_is_named(void **state)
     assert_rc(CS_OK, cs_password_fits("twelve chars", &err));
 }
 
-static void codes_are_those_of_the_standard(void **state)
+static void matches_rfc6238_vectors(void **state)
 {
     static const struct {
         int64_t at_s;
@@ -74,7 +74,7 @@ static void codes_are_those_of_the_standard(void **state)
         const int64_t ms = rows[i].at_s * 1000;
         assert_true(cs_totp_is(secret, rows[i].code, ms, &step));
         assert_int_equal(step, rows[i].at_s / 30);
-        /* Clocks differ a little; the step stays that of the code. */
+        /* A small clock difference is tolerated, and the reported step is still the code's own. */
         assert_true(cs_totp_is(secret, rows[i].code, ms + 30000, &step));
         assert_int_equal(step, rows[i].at_s / 30);
         assert_false(cs_totp_is(secret, rows[i].code, ms + 60000, &step));
@@ -86,8 +86,8 @@ static void codes_are_those_of_the_standard(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(only_the_password_opens),
-                                       cmocka_unit_test(what_nobody_may_choose_is_named),
-                                       cmocka_unit_test(codes_are_those_of_the_standard)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(verifies_only_the_right_password),
+                                       cmocka_unit_test(rejects_unacceptable_passwords),
+                                       cmocka_unit_test(matches_rfc6238_vectors)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
-/* Certificate requests and certificates that sign themselves, by a key that is elsewhere: openssl
- * says what they are worth. SPDX-License-Identifier: Apache-2.0 */
+/* Tests certificate signing requests and self-signed certificates made with an external key. The
+ * openssl command verifies them independently.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "base/clock.h"
@@ -19,19 +20,19 @@
 
 enum { PEM = 16384, DAY_MS = 86400000 };
 
-/* A key that signs as a token does. */
-struct elsewhere {
+/* A key that signs as an HSM token does. */
+struct external_key {
     EVP_PKEY *key;
     uint8_t *spki;
     int n;
-    bool lies; /* it signs something else */
+    bool faulty; /* sign the wrong digest */
     unsigned asked;
 };
 
 static enum cs_rc sign(void *self, const char *hash, struct cs_bytes digest, struct cs_buf *out,
                        struct cs_err *err)
 {
-    struct elsewhere *e = self;
+    struct external_key *e = self;
     uint8_t sig[1024];
     uint8_t other[64] = {1};
     size_t n = sizeof(sig);
@@ -41,7 +42,7 @@ static enum cs_rc sign(void *self, const char *hash, struct cs_bytes digest, str
     assert_int_equal(EVP_PKEY_sign_init(c), 1);
     assert_true(ec || EVP_PKEY_CTX_set_rsa_padding(c, RSA_PKCS1_PADDING) == 1);
     assert_int_equal(EVP_PKEY_CTX_set_signature_md(c, EVP_get_digestbyname(hash)), 1);
-    assert_int_equal(EVP_PKEY_sign(c, sig, &n, e->lies ? other : digest.ptr, digest.len), 1);
+    assert_int_equal(EVP_PKEY_sign(c, sig, &n, e->faulty ? other : digest.ptr, digest.len), 1);
     EVP_PKEY_CTX_free(c);
     if (!ec)
         return cs_buf_add(out, sig, n, err);
@@ -54,29 +55,29 @@ static enum cs_rc sign(void *self, const char *hash, struct cs_bytes digest, str
     return cs_buf_add(out, sig, 2 * (size_t)half, err);
 }
 
-static struct elsewhere take(EVP_PKEY *key)
+static struct external_key wrap_key(EVP_PKEY *key)
 {
-    struct elsewhere e = {.key = key};
+    struct external_key e = {.key = key};
     e.n = i2d_PUBKEY(key, &e.spki);
     assert_true(e.n > 0);
     return e;
 }
 
-static void drop(struct elsewhere *e)
+static void drop(struct external_key *e)
 {
     EVP_PKEY_free(e->key);
     OPENSSL_free(e->spki);
 }
 
-static struct cs_csr ask(struct elsewhere *e, const char *subject)
+static struct cs_csr csr_input(struct external_key *e, const char *subject)
 {
     return (struct cs_csr){
         .spki = cs_bytes(e->spki, (size_t)e->n), .subject = subject, .self = e, .sign = sign};
 }
 
-/* What openssl prints about that PEM; the test fails when it refuses. */
-static void openssl_says(const char *directory, const struct cs_buf *pem, const char *const *words,
-                         struct cs_buf *out)
+/* Runs openssl on 'pem' and captures its output. Fails the test if openssl fails. */
+static void run_openssl(const char *directory, const struct cs_buf *pem, const char *const *args,
+                        struct cs_buf *out)
 {
     char path[300];
     struct cs_err err = {0};
@@ -84,14 +85,14 @@ static void openssl_says(const char *directory, const struct cs_buf *pem, const 
     size_t n = 1;
     assert_ok(cs_strf(path, sizeof(path), &err, "%s/pem", directory), &err);
     assert_ok(cs_file_write_atomic(path, pem->ptr, pem->len, 0644, &err), &err);
-    for (; *words != NULL; words++)
-        argv[n++] = strcmp(*words, "FILE") == 0 ? path : *words;
+    for (; *args != NULL; args++)
+        argv[n++] = strcmp(*args, "FILE") == 0 ? path : *args;
     out->len = 0;
     if (harness_run(argv, out) != 0)
         fail_msg("openssl %s: %s", argv[1], cs_buf_cstr(out));
 }
 
-static void both_are_what_openssl_takes(void **state)
+static void openssl_accepts_csr_and_certificate(void **state)
 {
     static const char *const request[] = {"req",     "-in",      "FILE", "-noout",
                                           "-verify", "-subject", NULL};
@@ -105,7 +106,7 @@ static void both_are_what_openssl_takes(void **state)
     (void)state;
     harness_tmpdir(directory, sizeof(directory));
     for (size_t i = 0; i < 3; i++) {
-        struct elsewhere e = take(keys[i]);
+        struct external_key e = wrap_key(keys[i]);
         struct cs_err err = {0};
         struct cs_csr_facts facts;
         uint8_t spki_sha256[32];
@@ -113,9 +114,9 @@ static void both_are_what_openssl_takes(void **state)
         CS_AUTO_BUF pem = CS_BUF_INIT(PEM);
         CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
         struct cs_chain chain;
-        const struct cs_csr in = ask(&e, "CN=Example\\, Inc.,O=Gr\xc3\xbc\xc3\x9f,C=AT");
+        const struct cs_csr in = csr_input(&e, "CN=Example\\, Inc.,O=Gr\xc3\xbc\xc3\x9f,C=AT");
         assert_ok(cs_csr_make(&in, &csr, &err), &err);
-        openssl_says(directory, &csr, request, &out);
+        run_openssl(directory, &csr, request, &out);
         assert_non_null(strstr(cs_buf_cstr(&out), "verify OK"));
         assert_ok(cs_csr_read(cs_buf_view(&csr), &facts, &err), &err);
         assert_string_equal(facts.subject, "C=AT,O=Gr\xc3\xbc\xc3\x9f,CN=Example\\, Inc.");
@@ -128,11 +129,11 @@ static void both_are_what_openssl_takes(void **state)
                                           .until_ms = now + DAY_MS};
         assert_ok(cs_self_signed_make(&in, &as, &pem, &err), &err);
         assert_int_equal(e.asked, 2);
-        openssl_says(directory, &pem, verify, &out);
-        openssl_says(directory, &pem, certificate, &out);
+        run_openssl(directory, &pem, verify, &out);
+        run_openssl(directory, &pem, certificate, &out);
         assert_non_null(strstr(cs_buf_cstr(&out), "Code Signing"));
         assert_non_null(strstr(cs_buf_cstr(&out), "CA:FALSE"));
-        /* Our own judge takes it for signatures, too. */
+        /* The product's own chain check accepts it for signing too. */
         assert_ok(cs_chain_read(cs_buf_view(&pem), a, &chain, &err), &err);
         assert_ok(cs_chain_accept(chain.list, chain.n, now, &err), &err);
         drop(&e);
@@ -140,15 +141,15 @@ static void both_are_what_openssl_takes(void **state)
     harness_tmpdir_remove(directory);
 }
 
-static void a_signature_that_does_not_verify_goes_nowhere(void **state)
+static void rejects_invalid_signature(void **state)
 {
-    struct elsewhere e = take(EVP_EC_gen("P-256"));
-    const struct cs_csr in = ask(&e, "CN=x");
+    struct external_key e = wrap_key(EVP_EC_gen("P-256"));
+    const struct cs_csr in = csr_input(&e, "CN=x");
     const struct cs_self_signed as = {.serial = cs_bytes("1", 1), .from_ms = 0, .until_ms = DAY_MS};
     struct cs_err err = {0};
     CS_AUTO_BUF pem = CS_BUF_INIT(PEM);
     (void)state;
-    e.lies = true;
+    e.faulty = true;
     assert_rc(CS_FATAL, cs_csr_make(&in, &pem, &err));
     assert_rc(CS_FATAL, cs_self_signed_make(&in, &as, &pem, &err));
     assert_string_equal(err.code, "csr.signature");
@@ -156,12 +157,12 @@ static void a_signature_that_does_not_verify_goes_nowhere(void **state)
     drop(&e);
 }
 
-static void subjects_are_said_or_made_of_the_label(void **state)
+static void uses_given_subject_or_label(void **state)
 {
     static const struct {
-        const char *said;
+        const char *given;
         const char *label;
-        const char *subject; /* NULL: refused */
+        const char *subject; /* NULL: rejected */
     } rows[] = {{"", "release 2026", "CN=release 2026"},
                 {"CN=A,C=AT", "x", "CN=A,C=AT"},
                 {"/CN=A/C=AT", "x", "/CN=A/C=AT"},
@@ -175,9 +176,9 @@ static void subjects_are_said_or_made_of_the_label(void **state)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         char out[CS_CSR_SUBJECT] = "";
         struct cs_err err = {0};
-        const enum cs_rc rc = cs_csr_subject(rows[i].said, rows[i].label, out, &err);
+        const enum cs_rc rc = cs_csr_subject(rows[i].given, rows[i].label, out, &err);
         if ((rc == CS_OK) != (rows[i].subject != NULL))
-            fail_msg("'%s' of '%s': %s", rows[i].said, rows[i].label, cs_rc_name(rc));
+            fail_msg("'%s' of '%s': %s", rows[i].given, rows[i].label, cs_rc_name(rc));
         if (rc == CS_OK)
             assert_string_equal(out, rows[i].subject);
         else
@@ -185,10 +186,10 @@ static void subjects_are_said_or_made_of_the_label(void **state)
     }
 }
 
-static void what_was_changed_is_no_request(void **state)
+static void rejects_modified_csr(void **state)
 {
-    struct elsewhere e = take(EVP_EC_gen("P-256"));
-    const struct cs_csr in = ask(&e, "CN=x");
+    struct external_key e = wrap_key(EVP_EC_gen("P-256"));
+    const struct cs_csr in = csr_input(&e, "CN=x");
     struct cs_csr_facts facts;
     struct cs_err err = {0};
     CS_AUTO_BUF pem = CS_BUF_INIT(PEM);
@@ -204,10 +205,9 @@ static void what_was_changed_is_no_request(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(both_are_what_openssl_takes),
-        cmocka_unit_test(a_signature_that_does_not_verify_goes_nowhere),
-        cmocka_unit_test(subjects_are_said_or_made_of_the_label),
-        cmocka_unit_test(what_was_changed_is_no_request)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(openssl_accepts_csr_and_certificate),
+                                       cmocka_unit_test(rejects_invalid_signature),
+                                       cmocka_unit_test(uses_given_subject_or_label),
+                                       cmocka_unit_test(rejects_modified_csr)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,5 @@
-/* A blob is promised only after its bytes are on the disk: a disk that cannot say so gets no
- * promise. SPDX-License-Identifier: Apache-2.0 */
+/* Tests that a blob is reported as stored only after fsync has succeeded.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "adapter/fsblob/fsblob.h"
@@ -11,7 +11,7 @@
 
 static bool broken;
 
-/* Instead of the C library's: this program's disk. */
+/* Replaces the C library's fsync to simulate a failing disk. */
 int fsync(int fd)
 {
     (void)fd;
@@ -21,7 +21,7 @@ int fsync(int fd)
     return -1;
 }
 
-static void what_is_not_on_the_disk_is_not_promised(void **state)
+static void fails_commit_when_fsync_fails(void **state)
 {
     char dir[256];
     struct cs_err err = {0};
@@ -42,6 +42,6 @@ static void what_is_not_on_the_disk_is_not_promised(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(what_is_not_on_the_disk_is_not_promised)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(fails_commit_when_fsync_fails)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

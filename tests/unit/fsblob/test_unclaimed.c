@@ -1,4 +1,4 @@
-/* Folders of blobs that nobody came to own: what is swept, and what never is.
+/* Tests which unclaimed blob folders are swept and which are kept.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -22,7 +22,7 @@ struct store {
     struct cs_blobs *b;
     int asked;
     enum cs_folder_fate fate;
-    bool commits_again; /* while the file is on its way out */
+    bool commits_again; /* commit the blob again during the sweep */
 };
 static struct store s;
 
@@ -54,7 +54,7 @@ static void commit_again(void)
     assert_true(existed);
 }
 
-/* Instead of the C library's: somebody is faster. */
+/* Replaces the C library's renameat to let another writer win the race. */
 int renameat(int from_dir, const char *from, int to_dir, const char *to)
 {
     if (s.commits_again) {
@@ -79,7 +79,7 @@ static bool is_there(const char *name)
     return access(path, F_OK) == 0;
 }
 
-static enum cs_folder_fate judge(void *ctx, const char *what)
+static enum cs_folder_fate decide_fate(void *ctx, const char *what)
 {
     (void)ctx;
     assert_string_equal(what, folder);
@@ -89,7 +89,7 @@ static enum cs_folder_fate judge(void *ctx, const char *what)
 
 static int sweep(void)
 {
-    return cs_folders_sweep(s.b, HOUR_MS, judge, NULL);
+    return cs_folders_sweep(s.b, HOUR_MS, decide_fate, NULL);
 }
 
 static void all_old(void)
@@ -98,7 +98,7 @@ static void all_old(void)
     make_old(blob);
 }
 
-static void what_is_forsaken_goes(void **state)
+static void deletes_abandoned_folder(void **state)
 {
     (void)state;
     all_old();
@@ -109,19 +109,19 @@ static void what_is_forsaken_goes(void **state)
     assert_int_equal(s.asked, 1);
 }
 
-static void nobody_asks_about_a_young_mark(void **state)
+static void ignores_recent_mark(void **state)
 {
     struct cs_err err = {0};
     (void)state;
     assert_int_equal(sweep(), 0);
     all_old();
-    assert_ok(cs_folder_mark(s.b, folder, &err), &err); /* another attempt */
+    assert_ok(cs_folder_mark(s.b, folder, &err), &err); /* a retry renews the mark */
     assert_int_equal(sweep(), 0);
     assert_int_equal(s.asked, 0);
     assert_true(is_there(blob));
 }
 
-static void what_is_owned_or_unknown_stays(void **state)
+static void keeps_owned_or_undecided_folder(void **state)
 {
     (void)state;
     all_old();
@@ -134,7 +134,7 @@ static void what_is_owned_or_unknown_stays(void **state)
     assert_false(is_there("unclaimed/org_request"));
 }
 
-static void an_unmarked_folder_is_nobodys_business(void **state)
+static void ignores_unmarked_folder(void **state)
 {
     (void)state;
     all_old();
@@ -144,8 +144,8 @@ static void an_unmarked_folder_is_nobodys_business(void **state)
     assert_true(is_there(blob));
 }
 
-/* Before we looked, and between our look and our hand. */
-static void a_blob_that_is_committed_again_stays(void **state)
+/* Commits the blob again before the age check, and then between the check and the rename. */
+static void keeps_recommitted_blob(void **state)
 {
     (void)state;
     all_old();
@@ -160,7 +160,7 @@ static void a_blob_that_is_committed_again_stays(void **state)
     assert_true(is_there(blob));
 }
 
-static void a_blob_can_come_back(void **state)
+static void stores_blob_again_after_sweep(void **state)
 {
     struct cs_err err = {0};
     bool existed = true;
@@ -172,7 +172,7 @@ static void a_blob_can_come_back(void **state)
     assert_true(is_there(blob));
 }
 
-static void only_folders_are_marked(void **state)
+static void rejects_invalid_folder_names(void **state)
 {
     static const char *const names[] = {"org", "org/request/aa", "../x", "a_b/c", ""};
     (void)state;
@@ -184,12 +184,10 @@ static void only_folders_are_marked(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {TEST(what_is_forsaken_goes),
-                                       TEST(nobody_asks_about_a_young_mark),
-                                       TEST(what_is_owned_or_unknown_stays),
-                                       TEST(an_unmarked_folder_is_nobodys_business),
-                                       TEST(a_blob_that_is_committed_again_stays),
-                                       TEST(a_blob_can_come_back),
-                                       TEST(only_folders_are_marked)};
+    const struct CMUnitTest tests[] = {
+        TEST(deletes_abandoned_folder),        TEST(ignores_recent_mark),
+        TEST(keeps_owned_or_undecided_folder), TEST(ignores_unmarked_folder),
+        TEST(keeps_recommitted_blob),          TEST(stores_blob_again_after_sweep),
+        TEST(rejects_invalid_folder_names)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* What a broker refuses lastingly, against librdkafka's own cluster of one process.
+/* Tests the alarms for persistent broker errors, against librdkafka's in-process mock cluster.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -62,7 +62,7 @@ struct sent {
     atomic_int rc;
 };
 
-static void note(void *ctx, enum cs_rc rc, int64_t offset, const char *detail)
+static void on_delivery(void *ctx, enum cs_rc rc, int64_t offset, const char *detail)
 {
     struct sent *s = ctx;
     (void)offset, (void)detail;
@@ -75,7 +75,7 @@ static bool was_answered(void *ctx)
     return atomic_load(&((struct sent *)ctx)->answers) > 0;
 }
 
-/* The class of the answer, or of the refusal to send. */
+/* Returns the error of the send call, or else the result of the delivery. */
 static enum cs_rc send_one(struct cluster *c)
 {
     struct sent s = {0};
@@ -83,7 +83,7 @@ static enum cs_rc send_one(struct cluster *c)
     const struct cs_bus_producer *out = cs_kafka_producer_port(c->producer);
     const struct cs_record r = {
         .topic = "cs.events", .key = cs_bytes_str("key"), .value = cs_bytes_str("value")};
-    const enum cs_rc rc = out->send(out->self, &r, note, &s, &err);
+    const enum cs_rc rc = out->send(out->self, &r, on_delivery, &s, &err);
     if (rc != CS_OK)
         return rc;
     assert_true(harness_wait(was_answered, &s, WAIT_MS));
@@ -114,7 +114,7 @@ static bool may_write_again(void *ctx)
     return !cs_kafka_alarmed(CS_KAFKA_REFUSED, why, sizeof(why));
 }
 
-static void a_right_that_is_missing_is_an_alarm_until_it_is_back(void **state)
+static void raises_alarm_until_write_permission_returns(void **state)
 {
     struct cluster *c = *state;
     char why[256];
@@ -125,12 +125,12 @@ static void a_right_that_is_missing_is_an_alarm_until_it_is_back(void **state)
     assert_false(may_write_again(c));
     assert_false(cs_kafka_alarmed(CS_KAFKA_FATAL, why, sizeof(why)));
     rd_kafka_mock_clear_request_errors(c->mock, PRODUCE);
-    /* Nobody sends to a daemon that is not ready: the pulse alone finds out. */
+    /* A daemon that is not ready gets no work, so the probe alone must clear the alarm. */
     assert_true(harness_wait(may_write_again, c, WAIT_MS));
     assert_true(harness_wait(goes_through, c, WAIT_MS));
 }
 
-static void numbers_that_a_killed_broker_forgot_are_cured(void **state)
+static void recovers_from_one_sequence_error(void **state)
 {
     struct cluster *c = *state;
     char why[256];
@@ -147,7 +147,7 @@ static bool is_fatal(void *ctx)
     return send_one(ctx) == CS_FATAL;
 }
 
-static void a_fatal_error_that_stays_ends_the_producer_with_its_reason(void **state)
+static void reports_persistent_fatal_error(void **state)
 {
     struct cluster *c = *state;
     fail_requests(c, PRODUCE, RD_KAFKA_RESP_ERR_OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -157,11 +157,11 @@ static void a_fatal_error_that_stays_ends_the_producer_with_its_reason(void **st
 
 int main(void)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, begin, end)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
-        PROMISE(a_right_that_is_missing_is_an_alarm_until_it_is_back),
-        PROMISE(numbers_that_a_killed_broker_forgot_are_cured),
-        PROMISE(a_fatal_error_that_stays_ends_the_producer_with_its_reason),
+        TEST(raises_alarm_until_write_permission_returns),
+        TEST(recovers_from_one_sequence_error),
+        TEST(reports_persistent_fatal_error),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

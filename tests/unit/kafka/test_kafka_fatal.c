@@ -1,5 +1,5 @@
-/* A daemon whose producer is broken for good, against librdkafka's own cluster of one process:
- * test_kafka_fatal runs it as test_kafka_fatal --kafka.bootstrap=...
+/* Tests that a daemon exits when its producer fails permanently, against librdkafka's in-process
+ * mock cluster. The test runs itself as the daemon: test_kafka_fatal --kafka.bootstrap=...
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -21,7 +21,7 @@ enum { PRODUCE = 0, MANY = 1000, OUTPUT = 1 << 20 };
 
 static const char *self;
 
-static void *send_on_and_on(void *arg)
+static void *send_forever(void *arg)
 {
     const struct cs_bus_producer *out = cs_kafka_producer_port(arg);
     const struct timespec pause = {.tv_nsec = 50000000};
@@ -42,7 +42,7 @@ static enum cs_rc start(struct cs_app *app, void **state, struct cs_err *err)
     (void)state;
     CS_TRY(cs_topics_watch_start(app, &watch, err));
     CS_TRY(cs_kafka_producer_open(&k, &producer, err));
-    return pthread_create(&thread, NULL, send_on_and_on, producer) == 0
+    return pthread_create(&thread, NULL, send_forever, producer) == 0
                ? CS_OK
                : cs_err_set(err, CS_FATAL, "no thread");
 }
@@ -52,7 +52,7 @@ static void nothing(void *state)
     (void)state;
 }
 
-static int be_a_daemon(int argc, char **argv)
+static int run_daemon(int argc, char **argv)
 {
     static const struct cs_option *const tables[] = {cs_options_kafka, cs_options_topics,
                                                      cs_options_common, NULL};
@@ -62,9 +62,9 @@ static int be_a_daemon(int argc, char **argv)
             .name = "test", .tables = tables, .start = start, .drain = nothing, .stop = nothing});
 }
 
-static void a_daemon_ends_with_the_reason_of_its_producer(void **state)
+static void daemon_exits_with_producer_error(void **state)
 {
-    CS_AUTO_BUF said = CS_BUF_INIT(OUTPUT);
+    CS_AUTO_BUF output = CS_BUF_INIT(OUTPUT);
     char why[256];
     char bootstrap[300];
     rd_kafka_resp_err_t all[MANY];
@@ -78,9 +78,9 @@ static void a_daemon_ends_with_the_reason_of_its_producer(void **state)
     snprintf(bootstrap, sizeof(bootstrap), "--kafka.bootstrap=%s",
              rd_kafka_mock_cluster_bootstraps(mock));
     const char *const argv[] = {self, bootstrap, NULL};
-    assert_int_equal(harness_run(argv, &said), 1);
-    assert_int_equal(cs_buf_add(&said, "", 1, NULL), CS_OK);
-    const char *last = strstr((const char *)said.ptr, "event=service.failed");
+    assert_int_equal(harness_run(argv, &output), 1);
+    assert_int_equal(cs_buf_add(&output, "", 1, NULL), CS_OK);
+    const char *last = strstr((const char *)output.ptr, "event=service.failed");
     assert_non_null(last);
     assert_non_null(strstr(last, "broken for good: OUT_OF_ORDER_SEQUENCE_NUMBER"));
     rd_kafka_mock_cluster_destroy(mock);
@@ -89,10 +89,9 @@ static void a_daemon_ends_with_the_reason_of_its_producer(void **state)
 
 int main(int argc, char **argv)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_daemon_ends_with_the_reason_of_its_producer)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(daemon_exits_with_producer_error)};
     if (argc > 1)
-        return be_a_daemon(argc, argv);
+        return run_daemon(argc, argv);
     self = argv[0];
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
-/* acl.yaml: a principal of one pool gets that pool's topics only, mistakes are named by their line.
+/* Tests parsing of acl.yaml: a pool's principal gets only that pool's topics, and errors name their
+ * line.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -20,7 +21,7 @@ static bool has(const struct cs_acls *l, const char *principal, const char *oper
     return false;
 }
 
-static void each_pool_has_its_own(void **state)
+static void expands_rules_per_pool(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -44,12 +45,12 @@ static void each_pool_has_its_own(void **state)
     assert_false(has(&l, "User:scheduler", "READ", "cs.jobs.a.fast"));
 }
 
-static void mistakes_are_named(void **state)
+static void reports_errors_with_line_numbers(void **state)
 {
     (void)state;
     static const struct {
         const char *text;
-        const char *says;
+        const char *message;
     } rows[] = {{"topics: []\n", "roles"},
                 {"roles:\n  - name: x\n    principal: gateway\n", "line 2"},
                 {"roles:\n  - principal: User:x\n    read: cs.events\n", "line 3"},
@@ -59,14 +60,14 @@ static void mistakes_are_named(void **state)
         struct cs_acls l;
         CS_AUTO(cs_arena) a = cs_arena_new(8 << 20);
         assert_rc(CS_INVALID, cs_acls_parse(cs_bytes_str(rows[i].text), "a", a, &l, &err));
-        if (strstr(err.msg, rows[i].says) == NULL)
-            fail_msg("'%s' does not say '%s'", err.msg, rows[i].says);
+        if (strstr(err.msg, rows[i].message) == NULL)
+            fail_msg("'%s' does not say '%s'", err.msg, rows[i].message);
     }
 }
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(each_pool_has_its_own),
-                                       cmocka_unit_test(mistakes_are_named)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(expands_rules_per_pool),
+                                       cmocka_unit_test(reports_errors_with_line_numbers)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,6 @@
-/* Links from options: what goes to another machine without TLS is refused or warned of, what stays
- * here may be plain; files that are not there, and what refusals advise. SPDX-License-Identifier:
- * Apache-2.0 */
+/* Tests connection settings. An unencrypted connection to another machine is rejected or causes a
+ * warning, and a local one is allowed. Also tests missing TLS files and the advice for TLS errors.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "adapter/http/http.h"
@@ -46,7 +46,8 @@ static void refused(enum cs_rc rc, const struct cs_err *err, const char *code, c
         fail_msg("'%s' does not say %s", err->msg, option);
 }
 
-/* This machine, spelled so that nobody sees it: taken for another one, and nothing leaves. */
+/* A loopback address in a spelling that the product treats as remote, so no traffic leaves this
+ * machine. */
 #define FAR "127.1"
 
 static enum cs_rc open_kafka(const struct cs_options *o, struct cs_err *err)
@@ -90,7 +91,7 @@ static void mariadb_on_another_machine_without_tls_can_be_refused(void **state)
     struct cs_err err = {0};
     const enum cs_rc rc = open_mariadb("--mariadb.host=" FAR, "--mariadb.allow_plain=false", &err);
     refused(rc, &err, "db.plain", "mariadb.tls");
-    /* Tried, and nobody is there. */
+    /* The connection is attempted, but no server is listening. */
     assert_rc(CS_RETRY,
               open_mariadb("--mariadb.host=127.0.0.1", "--mariadb.allow_plain=false", &err));
     assert_rc(CS_RETRY, open_mariadb("--mariadb.host=" FAR, "--mariadb.allow_plain=true", &err));
@@ -104,12 +105,12 @@ static size_t count(const char *text, const char *word)
     return n;
 }
 
-static void a_link_that_nobody_spoke_about_is_used_with_one_warning(void **state)
+static void warns_once_if_allow_plain_is_unset(void **state)
 {
     (void)state;
     struct cs_err err = {0};
     int ends[2];
-    char said[65536] = "";
+    char output[65536] = "";
     CS_AUTO(cs_options) o = load((const char *const[]){"--kafka.bootstrap=" FAR ":1", NULL});
     assert_int_equal(pipe2(ends, O_CLOEXEC | O_NONBLOCK), 0);
     cs_log_to_fd(ends[1]);
@@ -118,16 +119,16 @@ static void a_link_that_nobody_spoke_about_is_used_with_one_warning(void **state
     const enum cs_rc other = cs_plain_link(cs_link_plain(o, "mariadb.allow_plain"), "other",
                                            "o.plain", &err, "another link");
     cs_log_to_fd(STDERR_FILENO);
-    const ssize_t n = read(ends[0], said, sizeof(said) - 1);
+    const ssize_t n = read(ends[0], output, sizeof(output) - 1);
     close(ends[0]);
     close(ends[1]);
     assert_ok(first, &err);
     assert_ok(second, &err);
     assert_ok(other, &err);
     assert_true(n > 0);
-    assert_int_equal(count(said, " warn countersign event=link.plain code=kafka.plain"), 1);
-    assert_int_equal(count(said, "set kafka.tls"), 1);
-    assert_int_equal(count(said, "event=link.plain code=o.plain"), 1);
+    assert_int_equal(count(output, " warn countersign event=link.plain code=kafka.plain"), 1);
+    assert_int_equal(count(output, "set kafka.tls"), 1);
+    assert_int_equal(count(output, "event=link.plain code=o.plain"), 1);
 }
 
 static void redis_on_another_machine_needs_a_tunnel(void **state)
@@ -191,7 +192,7 @@ static void the_gateway_can_refuse_to_serve_other_machines_without_tls(void **st
     http_server_stop(s);
 }
 
-static void a_relay_that_only_begins_like_this_machine_is_another(void **state)
+static void treats_localhost_prefix_as_remote(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -204,7 +205,7 @@ static void a_relay_that_only_begins_like_this_machine_is_another(void **state)
     refused(rc, &err, "mail.url", "password");
 }
 
-static void this_machine_is_known(void **state)
+static void recognizes_local_hosts(void **state)
 {
     (void)state;
     static const struct {
@@ -230,7 +231,7 @@ static void this_machine_is_known(void **state)
     assert_true(cs_hosts_local("localhost:1 , [::1]:2"));
 }
 
-static void files_that_are_not_there_are_named(void **state)
+static void names_missing_tls_files(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -242,19 +243,19 @@ static void files_that_are_not_there_are_named(void **state)
     refused(rc, &err, "tls.files", "tsa.tls_key");
 }
 
-static void a_refusal_comes_with_advice(void **state)
+static void gives_advice_for_tls_errors(void **state)
 {
     (void)state;
-    static const char *const words[] = {"certificate has expired",
-                                        "certificate revoked",
-                                        "unable to get local issuer certificate",
-                                        "Hostname mismatch",
-                                        "tlsv1 alert protocol version",
-                                        "tlsv13 alert certificate required"};
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+    static const char *const messages[] = {"certificate has expired",
+                                           "certificate revoked",
+                                           "unable to get local issuer certificate",
+                                           "Hostname mismatch",
+                                           "tlsv1 alert protocol version",
+                                           "tlsv13 alert certificate required"};
+    for (size_t i = 0; i < sizeof(messages) / sizeof(messages[0]); i++) {
         for (size_t k = 0; k < i; k++)
-            assert_string_not_equal(cs_tls_advice(words[i]), cs_tls_advice(words[k]));
-        assert_string_not_equal(cs_tls_advice(words[i]), "");
+            assert_string_not_equal(cs_tls_advice(messages[i]), cs_tls_advice(messages[k]));
+        assert_string_not_equal(cs_tls_advice(messages[i]), "");
     }
     assert_string_equal(cs_tls_advice("Connection refused"), "");
 }
@@ -264,13 +265,13 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(kafka_on_another_machine_without_tls_can_be_refused),
         cmocka_unit_test(mariadb_on_another_machine_without_tls_can_be_refused),
-        cmocka_unit_test(a_link_that_nobody_spoke_about_is_used_with_one_warning),
+        cmocka_unit_test(warns_once_if_allow_plain_is_unset),
         cmocka_unit_test(redis_on_another_machine_needs_a_tunnel),
         cmocka_unit_test(timestamps_from_another_machine_without_tls_can_be_refused),
         cmocka_unit_test(the_gateway_can_refuse_to_serve_other_machines_without_tls),
-        cmocka_unit_test(a_relay_that_only_begins_like_this_machine_is_another),
-        cmocka_unit_test(this_machine_is_known),
-        cmocka_unit_test(files_that_are_not_there_are_named),
-        cmocka_unit_test(a_refusal_comes_with_advice)};
+        cmocka_unit_test(treats_localhost_prefix_as_remote),
+        cmocka_unit_test(recognizes_local_hosts),
+        cmocka_unit_test(names_missing_tls_files),
+        cmocka_unit_test(gives_advice_for_tls_errors)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* Which ID tokens count: made by libjose's own signer, then bent.
+/* Tests ID token validation with tokens that libjose signs and the tests then alter.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -18,8 +18,8 @@ static const struct token_rules rules = {
     .issuer = "https://id.example", .client_id = "us", .nonce = "n", .now_s = NOW};
 
 struct world {
-    json_t *key; /* with its private half */
-    json_t *set; /* as it is published */
+    json_t *key; /* includes the private key */
+    json_t *set; /* the public JWK set */
 };
 
 static json_t *new_key(const char *alg, const char *kid)
@@ -68,7 +68,7 @@ static void sign(const json_t *what, json_t *key, const char *alg, char out[TOKE
     json_decref(jws);
 }
 
-static enum cs_rc judge(const struct world *w, const char *token)
+static enum cs_rc validate(const struct world *w, const char *token)
 {
     struct cs_err err = {0};
     json_t *got = NULL;
@@ -78,7 +78,7 @@ static enum cs_rc judge(const struct world *w, const char *token)
     return rc;
 }
 
-static enum cs_rc judge_with(const struct world *w, const char *name, json_t *value)
+static enum cs_rc validate_with(const struct world *w, const char *name, json_t *value)
 {
     char token[TOKEN];
     json_t *c = claims();
@@ -88,53 +88,53 @@ static enum cs_rc judge_with(const struct world *w, const char *name, json_t *va
         json_object_set_new(c, name, value);
     sign(c, w->key, "ES256", token);
     json_decref(c);
-    return judge(w, token);
+    return validate(w, token);
 }
 
-static void a_good_one_counts(void **state)
+static void accepts_valid_token(void **state)
 {
     const struct world *w = *state;
-    assert_rc(CS_OK, judge_with(w, "more", json_string("whatever")));
-    assert_rc(CS_OK, judge_with(w, "aud", json_pack("[s]", "us")));
-    assert_rc(CS_OK, judge_with(w, "exp", json_integer(NOW - 30))); /* clocks differ */
+    assert_rc(CS_OK, validate_with(w, "more", json_string("whatever")));
+    assert_rc(CS_OK, validate_with(w, "aud", json_pack("[s]", "us")));
+    assert_rc(CS_OK, validate_with(w, "exp", json_integer(NOW - 30))); /* clock skew */
 }
 
-static void what_is_not_for_us_now_does_not(void **state)
+static void rejects_wrong_or_expired_claims(void **state)
 {
     const struct world *w = *state;
-    assert_rc(CS_DENIED, judge_with(w, "iss", json_string("https://id.example.evil")));
-    assert_rc(CS_DENIED, judge_with(w, "aud", json_string("them")));
-    assert_rc(CS_DENIED, judge_with(w, "aud", json_pack("[s,s]", "us", "them")));
-    assert_rc(CS_DENIED, judge_with(w, "azp", json_string("them")));
-    assert_rc(CS_DENIED, judge_with(w, "nonce", json_string("another")));
-    assert_rc(CS_DENIED, judge_with(w, "nonce", NULL));
-    assert_rc(CS_DENIED, judge_with(w, "exp", json_integer(NOW - 61)));
-    assert_rc(CS_DENIED, judge_with(w, "exp", NULL));
-    assert_rc(CS_DENIED, judge_with(w, "sub", NULL));
+    assert_rc(CS_DENIED, validate_with(w, "iss", json_string("https://id.example.evil")));
+    assert_rc(CS_DENIED, validate_with(w, "aud", json_string("them")));
+    assert_rc(CS_DENIED, validate_with(w, "aud", json_pack("[s,s]", "us", "them")));
+    assert_rc(CS_DENIED, validate_with(w, "azp", json_string("them")));
+    assert_rc(CS_DENIED, validate_with(w, "nonce", json_string("another")));
+    assert_rc(CS_DENIED, validate_with(w, "nonce", NULL));
+    assert_rc(CS_DENIED, validate_with(w, "exp", json_integer(NOW - 61)));
+    assert_rc(CS_DENIED, validate_with(w, "exp", NULL));
+    assert_rc(CS_DENIED, validate_with(w, "sub", NULL));
 }
 
-static void only_a_published_key_vouches(void **state)
+static void requires_signature_of_published_key(void **state)
 {
     const struct world *w = *state;
     char token[TOKEN];
     json_t *c = claims();
     json_t *other = new_key("ES256", "two");
     sign(c, other, "ES256", token);
-    assert_rc(CS_NOT_FOUND, judge(w, token)); /* ask for the keys again */
+    assert_rc(CS_NOT_FOUND, validate(w, token)); /* the caller must refetch the keys */
     json_object_set_new(other, "kid", json_string("one"));
     sign(c, other, "ES256", token);
-    assert_rc(CS_DENIED, judge(w, token));
+    assert_rc(CS_DENIED, validate(w, token));
     json_decref(other);
 
     sign(c, w->key, "ES256", token);
     char *payload = strchr(token, '.') + 1;
     payload[10] = payload[10] == 'A' ? 'B' : 'A';
-    assert_rc(CS_DENIED, judge(w, token));
+    assert_rc(CS_DENIED, validate(w, token));
     json_decref(c);
 }
 
-/* "none", and a public key taken as a secret that both know. */
-static void nobody_signs_without_a_private_key(void **state)
+/* Tries the algorithm "none", and a public key used as an HMAC secret. */
+static void rejects_none_and_hmac_algorithms(void **state)
 {
     const struct world *w = *state;
     char token[TOKEN];
@@ -144,11 +144,11 @@ static void nobody_signs_without_a_private_key(void **state)
     json_t *none = jose_b64_enc_dump(head);
     assert_true(snprintf(token, TOKEN, "%s.%s.", json_string_value(none), json_string_value(body)) <
                 TOKEN);
-    assert_rc(CS_DENIED, judge(w, token));
+    assert_rc(CS_DENIED, validate(w, token));
     json_t *secret =
         json_pack("{s:s,s:s,s:O}", "kty", "oct", "kid", "one", "k", json_object_get(w->key, "x"));
     sign(c, secret, "HS256", token);
-    assert_rc(CS_DENIED, judge(w, token));
+    assert_rc(CS_DENIED, validate(w, token));
     json_decref(secret);
     json_decref(none);
     json_decref(head);
@@ -156,19 +156,19 @@ static void nobody_signs_without_a_private_key(void **state)
     json_decref(c);
 }
 
-static void anything_else_is_no_token(void **state)
+static void rejects_malformed_tokens(void **state)
 {
     static const char *const rows[] = {"", ".", "..", "a.b", "a.b.c.d", "e30.e30.e30", "a b.c.d"};
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-        assert_rc(CS_DENIED, judge(*state, rows[i]));
+        assert_rc(CS_DENIED, validate(*state, rows[i]));
 }
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(a_good_one_counts),
-                                       cmocka_unit_test(what_is_not_for_us_now_does_not),
-                                       cmocka_unit_test(only_a_published_key_vouches),
-                                       cmocka_unit_test(nobody_signs_without_a_private_key),
-                                       cmocka_unit_test(anything_else_is_no_token)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(accepts_valid_token),
+                                       cmocka_unit_test(rejects_wrong_or_expired_claims),
+                                       cmocka_unit_test(requires_signature_of_published_key),
+                                       cmocka_unit_test(rejects_none_and_hmac_algorithms),
+                                       cmocka_unit_test(rejects_malformed_tokens)};
     return cmocka_run_group_tests(tests, begin, end);
 }

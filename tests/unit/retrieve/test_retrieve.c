@@ -1,5 +1,5 @@
-/* Downloads from servers of the test's own, on two addresses of this machine of which one is
- * listed. Which addresses are public, tests/unit/notifier/test_reach.c asks.
+/* Tests downloads from the test's own servers on two loopback addresses, of which only one is
+ * allowed. tests/unit/notifier/test_reach.c tests which addresses are public.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -21,7 +21,7 @@ enum { ANSWERS = 8, TEXT = 4096 };
 
 #define FILE_ANSWER "HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nthe file"
 
-/* Gives its answers in their order, one for a connection, and keeps what it was asked. */
+/* A server that sends its responses in order, one per connection, and records the requests. */
 struct server {
     int fd;
     unsigned port;
@@ -31,8 +31,8 @@ struct server {
     char asked[ANSWERS][TEXT];
     size_t n_answers;
     size_t connections;
-    bool hangs;                 /* after its answer, until the client goes */
-    struct cs_retriever *stops; /* once it was asked */
+    bool hangs;                 /* after responding, wait for the client to close */
+    struct cs_retriever *stops; /* stopped once a request has arrived */
 };
 
 static void *serve(void *arg)
@@ -70,7 +70,7 @@ static struct server *server_new(const char *address)
     return s;
 }
 
-static void says(struct server *s, const char *answer)
+static void add_response(struct server *s, const char *answer)
 {
     snprintf(s->answers[s->n_answers++], TEXT, "%s", answer);
 }
@@ -81,8 +81,8 @@ static void redirects(struct server *s, const char *to)
              "HTTP/1.1 302 Found\r\nLocation: %.200s\r\nContent-Length: 5\r\n\r\nmoved", to);
 }
 
-/* Two servers at a listed address, one at another; and one retrieval from them. */
-struct scene {
+/* Two servers at the allowed address, one at the other address, and one download. */
+struct fixture {
     struct server *first, *second, *unlisted;
     struct cs_retriever *r;
     struct cs_retrieval what;
@@ -106,7 +106,7 @@ static struct cs_retriever *retriever(const char *networks, bool allow_plain)
 
 static int begin(void **state)
 {
-    struct scene *s = calloc(1, sizeof(*s));
+    struct fixture *s = calloc(1, sizeof(*s));
     assert_non_null(s);
     s->first = server_new("127.0.0.1");
     s->second = server_new("127.0.0.1");
@@ -121,7 +121,7 @@ static int begin(void **state)
 
 static int end(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     struct server *all[] = {s->first, s->second, s->unlisted};
     for (size_t i = 0; i < 3; i++) {
         close(all[i]->fd);
@@ -133,8 +133,9 @@ static int end(void **state)
     return 0;
 }
 
-/* The servers run for just this long. Code "": it brings the file. */
-static void expect(struct scene *s, enum cs_rc rc, const char *code)
+/* Runs the servers for the duration of one download, and checks its result. With CS_OK, the file
+ * must have arrived. */
+static void expect(struct fixture *s, enum cs_rc rc, const char *code)
 {
     struct server *all[] = {s->first, s->second, s->unlisted};
     for (size_t i = 0; i < 3; i++)
@@ -152,10 +153,10 @@ static void expect(struct scene *s, enum cs_rc rc, const char *code)
         assert_string_equal(cs_buf_cstr(&s->file), "the file");
 }
 
-static void brings_the_file_past_any_proxy(void **state)
+static void ignores_environment_proxy(void **state)
 {
-    struct scene *s = *state;
-    says(s->first, FILE_ANSWER);
+    struct fixture *s = *state;
+    add_response(s->first, FILE_ANSWER);
     setenv("http_proxy", s->second->url, 1);
     unsetenv("no_proxy");
     unsetenv("NO_PROXY");
@@ -169,33 +170,33 @@ static void brings_the_file_past_any_proxy(void **state)
     assert_int_equal(s->second->connections, 0);
 }
 
-static void mends_blanks_and_leaves_what_is_escaped(void **state)
+static void encodes_spaces_and_keeps_escapes(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     char url[TEXT];
     snprintf(url, sizeof(url), "http://127.0.0.1:%u/job/a%%2Fb/My App \xc3\xa4.exe?x=%%3D+1",
              s->first->port);
     s->what.url = url;
-    says(s->first, FILE_ANSWER);
+    add_response(s->first, FILE_ANSWER);
     expect(s, CS_OK, "");
     *strchr(s->first->asked[0], '\r') = '\0';
     assert_string_equal(s->first->asked[0],
                         "GET /job/a%2Fb/My%20App%20%C3%A4.exe?x=%3D+1 HTTP/1.1");
 }
 
-static void connects_to_nothing_that_is_not_listed(void **state)
+static void rejects_unlisted_address(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     s->what.url = s->unlisted->url;
-    says(s->unlisted, FILE_ANSWER);
+    add_response(s->unlisted, FILE_ANSWER);
     expect(s, CS_INVALID, "retrieval.address");
     assert_non_null(strstr(s->err.msg, "retrieval.networks"));
     assert_int_equal(s->unlisted->connections, 0);
 }
 
-static void judges_a_name_by_its_address(void **state)
+static void filters_host_name_by_resolved_address(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     char url[TEXT];
     snprintf(url, sizeof(url), "https://localhost:%u/", s->first->port);
     cs_retriever_close(s->r);
@@ -206,18 +207,18 @@ static void judges_a_name_by_its_address(void **state)
     assert_int_equal(s->first->connections, 0);
 }
 
-static void judges_every_hop(void **state)
+static void filters_redirect_targets(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     redirects(s->first, s->unlisted->url);
-    says(s->unlisted, FILE_ANSWER);
+    add_response(s->unlisted, FILE_ANSWER);
     expect(s, CS_INVALID, "retrieval.address");
     assert_int_equal(s->unlisted->connections, 0);
 }
 
 static void headers_stay_with_their_origin(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     char url[TEXT];
     char other[TEXT];
     snprintf(url, sizeof(url), "http://user:secret@127.0.0.1:%u/", s->first->port);
@@ -227,7 +228,7 @@ static void headers_stay_with_their_origin(void **state)
     redirects(s->first, "/b");
     redirects(s->first, other);
     redirects(s->second, s->first->url);
-    says(s->first, FILE_ANSWER);
+    add_response(s->first, FILE_ANSWER);
     expect(s, CS_OK, "");
     assert_non_null(strstr(s->first->asked[1], "X-Api-Key: secret"));
     assert_non_null(strstr(s->first->asked[1], "Authorization: Basic"));
@@ -239,26 +240,26 @@ static void headers_stay_with_their_origin(void **state)
 
 static void follows_five_redirects(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     for (int i = 0; i < CS_RETRIEVE_REDIRECTS; i++)
         redirects(s->first, "/again");
-    says(s->first, FILE_ANSWER);
+    add_response(s->first, FILE_ANSWER);
     expect(s, CS_OK, "");
 }
 
-static void follows_no_sixth(void **state)
+static void rejects_sixth_redirect(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     for (int i = 0; i <= CS_RETRIEVE_REDIRECTS; i++)
         redirects(s->first, "/again");
-    says(s->first, FILE_ANSWER);
+    add_response(s->first, FILE_ANSWER);
     expect(s, CS_INVALID, "retrieval.redirect");
     assert_int_equal(s->first->connections, CS_RETRIEVE_REDIRECTS + 1);
 }
 
-static void follows_to_no_other_protocol(void **state)
+static void rejects_redirect_to_other_protocol(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     char url[TEXT];
     snprintf(url, sizeof(url), "ftp://127.0.0.1:%u/secret", s->second->port);
     redirects(s->first, url);
@@ -266,58 +267,58 @@ static void follows_to_no_other_protocol(void **state)
     assert_int_equal(s->second->connections, 0);
 }
 
-static void waits_for_nothing_that_announces_too_much(void **state)
+static void rejects_oversized_content_length(void **state)
 {
-    struct scene *s = *state;
-    says(s->first, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nt");
+    struct fixture *s = *state;
+    add_response(s->first, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nt");
     expect(s, CS_LIMIT, "retrieval.too_large");
     assert_int_equal(s->file.len, 0);
 }
 
-static void counts_what_announces_nothing(void **state)
+static void limits_size_of_chunked_body(void **state)
 {
-    struct scene *s = *state;
-    says(s->first, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
-                   "8\r\nthe file\r\n1\r\n!\r\n0\r\n\r\n");
+    struct fixture *s = *state;
+    add_response(s->first, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
+                           "8\r\nthe file\r\n1\r\n!\r\n0\r\n\r\n");
     expect(s, CS_LIMIT, "retrieval.too_large");
 }
 
-static void half_a_file_is_none(void **state)
+static void rejects_truncated_body(void **state)
 {
-    struct scene *s = *state;
-    says(s->first, "HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nthe");
+    struct fixture *s = *state;
+    add_response(s->first, "HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nthe");
     expect(s, CS_RETRY, "retrieval.unreachable");
 }
 
-static void fails_as_its_sink_does(void **state)
+static void returns_sink_error(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     s->file = CS_BUF_INIT(2);
-    says(s->first, FILE_ANSWER);
+    add_response(s->first, FILE_ANSWER);
     expect(s, CS_LIMIT, "");
 }
 
-static void keeps_a_refusal_apart(void **state)
+static void keeps_error_body_out_of_sink(void **state)
 {
-    struct scene *s = *state;
-    says(s->first, "HTTP/1.1 404 No\r\nContent-Length: 14\r\n\r\nno secret here");
+    struct fixture *s = *state;
+    add_response(s->first, "HTTP/1.1 404 No\r\nContent-Length: 14\r\n\r\nno secret here");
     expect(s, CS_INVALID, "retrieval.status");
     assert_int_equal(s->got.status, 404);
     assert_string_equal(s->got.text, "no secret here");
     assert_int_equal(s->file.len, 0);
 }
 
-static void tells_when_to_come_again(void **state)
+static void reports_retry_after(void **state)
 {
-    struct scene *s = *state;
-    says(s->first, "HTTP/1.1 503 Busy\r\nRetry-After: 7\r\nContent-Length: 0\r\n\r\n");
+    struct fixture *s = *state;
+    add_response(s->first, "HTTP/1.1 503 Busy\r\nRetry-After: 7\r\nContent-Length: 0\r\n\r\n");
     expect(s, CS_RETRY, "retrieval.status");
     assert_int_equal(s->got.retry_after_ms, 7000);
 }
 
-static void ends_in_time(void **state)
+static void times_out(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     const int64_t began = cs_monotonic_ms();
     s->first->hangs = true;
     s->what.timeout_ms = 200;
@@ -325,9 +326,9 @@ static void ends_in_time(void **state)
     assert_true(cs_monotonic_ms() - began < 30000);
 }
 
-static void ends_when_it_is_stopped(void **state)
+static void aborts_when_stopped(void **state)
 {
-    struct scene *s = *state;
+    struct fixture *s = *state;
     s->first->hangs = true;
     s->first->stops = s->r;
     expect(s, CS_RETRY, "retrieval.stopped");
@@ -346,7 +347,7 @@ static const char *checked(const struct cs_retriever *r, const char *url, const 
     return err.code;
 }
 
-static void takes_https_and_headers_of_one_line(void **state)
+static void validates_url_and_headers(void **state)
 {
     static const char good[] = "HTTPS://build.example/a";
     static const char *const urls[] = {"http://build.example/secret",
@@ -368,27 +369,27 @@ static void takes_https_and_headers_of_one_line(void **state)
     assert_string_equal(checked(r, good, "X-Key", "secret\r\nX-Other: b"), "retrieval.header");
 }
 
-#define SCENE(test) cmocka_unit_test_setup_teardown(test, begin, end)
+#define TEST(test) cmocka_unit_test_setup_teardown(test, begin, end)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {SCENE(brings_the_file_past_any_proxy),
-                                       SCENE(mends_blanks_and_leaves_what_is_escaped),
-                                       SCENE(connects_to_nothing_that_is_not_listed),
-                                       SCENE(judges_a_name_by_its_address),
-                                       SCENE(judges_every_hop),
-                                       SCENE(headers_stay_with_their_origin),
-                                       SCENE(follows_five_redirects),
-                                       SCENE(follows_no_sixth),
-                                       SCENE(follows_to_no_other_protocol),
-                                       SCENE(waits_for_nothing_that_announces_too_much),
-                                       SCENE(counts_what_announces_nothing),
-                                       SCENE(half_a_file_is_none),
-                                       SCENE(fails_as_its_sink_does),
-                                       SCENE(keeps_a_refusal_apart),
-                                       SCENE(tells_when_to_come_again),
-                                       SCENE(ends_in_time),
-                                       SCENE(ends_when_it_is_stopped),
-                                       cmocka_unit_test(takes_https_and_headers_of_one_line)};
+    const struct CMUnitTest tests[] = {TEST(ignores_environment_proxy),
+                                       TEST(encodes_spaces_and_keeps_escapes),
+                                       TEST(rejects_unlisted_address),
+                                       TEST(filters_host_name_by_resolved_address),
+                                       TEST(filters_redirect_targets),
+                                       TEST(headers_stay_with_their_origin),
+                                       TEST(follows_five_redirects),
+                                       TEST(rejects_sixth_redirect),
+                                       TEST(rejects_redirect_to_other_protocol),
+                                       TEST(rejects_oversized_content_length),
+                                       TEST(limits_size_of_chunked_body),
+                                       TEST(rejects_truncated_body),
+                                       TEST(returns_sink_error),
+                                       TEST(keeps_error_body_out_of_sink),
+                                       TEST(reports_retry_after),
+                                       TEST(times_out),
+                                       TEST(aborts_when_stopped),
+                                       cmocka_unit_test(validates_url_and_headers)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

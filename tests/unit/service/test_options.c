@@ -1,4 +1,4 @@
-/* Option tables: values, units, bounds, and how they are printed.
+/* Tests option tables: values, units, bounds, and how they appear in help and reference text.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -28,7 +28,7 @@ static enum cs_rc load(const char *flag, struct cs_options **o, struct cs_buf *p
     return cs_options_load("test", tables, 2, argv, o, problems);
 }
 
-static void numbers_have_units(void **state)
+static void parses_values_with_units(void **state)
 {
     (void)state;
     static const struct {
@@ -52,7 +52,7 @@ static void numbers_have_units(void **state)
     }
 }
 
-static void what_is_no_value_is_refused(void **state)
+static void rejects_invalid_values(void **state)
 {
     (void)state;
     static const char *const bad[] = {"--old=11",
@@ -96,8 +96,8 @@ static void ranges_are_in_help_and_reference(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(numbers_have_units),
-        cmocka_unit_test(what_is_no_value_is_refused),
+        cmocka_unit_test(parses_values_with_units),
+        cmocka_unit_test(rejects_invalid_values),
         cmocka_unit_test(ranges_are_in_help_and_reference),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

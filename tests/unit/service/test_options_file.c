@@ -1,4 +1,4 @@
-/* A daemon's YAML file as people type it: what an option is then, or why not.
+/* Tests reading a daemon's options from user-written YAML, and the resulting errors.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -37,7 +37,7 @@ static void options_are_read_or_refused(void **state)
     (void)state;
     static const struct {
         const char *yaml;
-        const char *want; /* number time size switch lanes, or every problem without the path */
+        const char *want; /* "number time size switch lanes", or all errors without the path */
     } files[] = {
         {"needed: x\n", "5 30000 0 0 fast,bulk"},
         {"needed: x\na:\n  number: 0x10\n  size: 1e3\n  switch: True\n",
@@ -45,7 +45,7 @@ static void options_are_read_or_refused(void **state)
         {"needed: x\na.number: 7\na: {time: 1m, switch: on}\n", "7 60000 0 1 fast,bulk"},
         {"needed: x\na: {number: null, time: ~, size: , switch: \"\"}\nlanes: null\n",
          "5 30000 0 0 fast,bulk"},
-        {"needed: x\nlanes:\n", "5 30000 0 0 "}, /* none at all: an empty text */
+        {"needed: x\nlanes:\n", "5 30000 0 0 "}, /* nothing after the colon is an empty string */
         {"x-same: &same {number: 6}\na: {<<: *same}\nneeded: x\n", "6 30000 0 0 fast,bulk"},
         {"", "missing: needed: A path.\n"},
         {"needed:\n", "missing: needed: A path.\n"},
@@ -92,8 +92,8 @@ static void options_are_read_or_refused(void **state)
     }
 }
 
-/* --print-config gives a file with the same meaning. */
-static void what_is_printed_can_be_read(void **state)
+/* The output of --print-config must load with the same values. */
+static void printed_config_round_trips(void **state)
 {
     (void)state;
     static const char yaml[] = "needed: 'C:\\x \"y\"'\nlanes: \"a\\tb\"\na.number: 0x07\n";
@@ -130,6 +130,6 @@ static int remove_folder(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(options_are_read_or_refused),
-                                       cmocka_unit_test(what_is_printed_can_be_read)};
+                                       cmocka_unit_test(printed_config_round_trips)};
     return cmocka_run_group_tests(tests, make_folder, remove_folder);
 }

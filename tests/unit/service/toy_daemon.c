@@ -1,4 +1,5 @@
-/* A daemon with nothing but lib/service in it. It takes as long to drain as a file says.
+/* Implements a minimal daemon for testing lib/service. It keeps draining as long as the file named
+ * by busy_file exists.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "service/service.h"
 
