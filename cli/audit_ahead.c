@@ -1,4 +1,4 @@
-/* A ring of bundles between reading threads and the one that judges; see audit_ahead.h.
+/* Passes bundles from the worker threads to the verifying thread through a ring buffer.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_ahead.h"
 
@@ -18,8 +18,9 @@ enum {
     THREADS = 16,
     TILE_BYTES = CS_TLOG_TILE * 32,
     BUNDLE_BYTES = CS_TLOG_TILE * (CS_TLOG_ENTRY_MAX + 2),
-    LEAF_ARENA = 64 << 20,  /* what one leaf may take */
-    BUNDLE_ARENA = 16 << 20 /* leaves that begin behind it are left to the caller's thread */
+    LEAF_ARENA = 64 << 20, /* memory limit for one leaf */
+    /* Past this much memory, the caller's thread parses the remaining leaves. */
+    BUNDLE_ARENA = 16 << 20
 };
 
 struct worker {
@@ -30,8 +31,8 @@ struct worker {
 
 struct audit_ahead {
     struct audit_ahead_plan plan;
-    struct audit_hand mine; /* the caller's thread */
-    struct cs_arena *late;  /* for leaves that were left to it */
+    struct audit_hand mine; /* for the caller's thread */
+    struct cs_arena *late;  /* for leaves that the caller's thread parses */
     struct cs_arena *judging;
     struct worker workers[THREADS];
     size_t n_workers;
@@ -41,13 +42,13 @@ struct audit_ahead {
     pthread_cond_t room;
     pthread_cond_t filled;
     uint64_t claimed; /* the next bundle to read */
-    uint64_t given;   /* the next bundle to hand out; the one before it is in use */
+    uint64_t given;   /* the next bundle to return; the caller is using the previous one */
     bool stopped;
-    bool *full; /* by place in the ring */
+    bool *full; /* indexed by ring slot */
 };
 
-/* Takes entries out; returns how many of 'width' there are. More than that is the full bundle,
- * which stands in for a partial one: its first entries are the same. */
+/* Splits a bundle into entries and returns how many of the expected 'width' it has. A full
+ * bundle may replace a partial one, because their first entries are the same. */
 static unsigned split(struct cs_bytes all, unsigned width, struct cs_bytes entries[CS_TLOG_TILE])
 {
     size_t at = 0;
@@ -62,10 +63,10 @@ static unsigned split(struct cs_bytes all, unsigned width, struct cs_bytes entri
         entries[n] = cs_bytes(all.ptr + at + 2, len);
         at += 2 + len;
     }
-    return n < width ? n : width - 1; /* something behind the last one: nobody knows where it is */
+    return n < width ? n : width - 1; /* trailing bytes: the last entry's end is uncertain */
 }
 
-static void take_apart(const struct audit_ahead *a, const struct audit_hand *hand,
+static void parse_leaf(const struct audit_ahead *a, const struct audit_hand *hand,
                        struct cs_arena *kept, struct audit_leaf *l)
 {
     ProtobufCMessage *m = NULL;
@@ -98,12 +99,12 @@ static void read_entries(const struct audit_ahead *a, const struct audit_hand *h
             continue;
         b->hashes[i] = cs_tlog_leaf(entries[i]);
         if (b->ready[i])
-            take_apart(a, hand, b->kept, &b->leaves[i]);
+            parse_leaf(a, hand, b->kept, &b->leaves[i]);
     }
 }
 
-static void fill(const struct audit_ahead *a, const struct audit_hand *hand, uint64_t index,
-                 struct audit_bundle *b)
+static void fetch_bundle(const struct audit_ahead *a, const struct audit_hand *hand, uint64_t index,
+                         struct audit_bundle *b)
 {
     const unsigned width = cs_tlog_width(a->plan.size, 0, index);
     const struct cs_tlog_tile entries = {.entries = true, .index = index, .width = width};
@@ -124,20 +125,20 @@ static uint64_t bundles(const struct audit_ahead *a)
     return a->plan.size / CS_TLOG_TILE + (a->plan.size % CS_TLOG_TILE != 0 ? 1 : 0);
 }
 
-static void *work(void *self)
+static void *run_worker(void *self)
 {
     const struct worker *w = self;
     struct audit_ahead *a = w->a;
     pthread_mutex_lock(&a->lock);
     for (;;) {
-        /* One place of the ring is in the caller's hands. */
+        /* The caller is still using one slot of the ring. */
         while (!a->stopped && a->claimed < bundles(a) && a->claimed + 1 >= a->given + a->n_ring)
             pthread_cond_wait(&a->room, &a->lock);
         if (a->stopped || a->claimed >= bundles(a))
             break;
         const uint64_t index = a->claimed++;
         pthread_mutex_unlock(&a->lock);
-        fill(a, &w->hand, index, &a->ring[index % a->n_ring]);
+        fetch_bundle(a, &w->hand, index, &a->ring[index % a->n_ring]);
         pthread_mutex_lock(&a->lock);
         a->full[index % a->n_ring] = true;
         pthread_cond_signal(&a->filled);
@@ -155,7 +156,7 @@ static size_t processors(void)
     return n < THREADS ? n : THREADS;
 }
 
-/* As many as there are processors; less when something is not to be had. */
+/* Starts one worker per processor, or fewer if resources run out. */
 static void start_workers(struct audit_ahead *a)
 {
     const size_t n = processors();
@@ -165,7 +166,7 @@ static void start_workers(struct audit_ahead *a)
         w->hand.scratch = cs_arena_new(LEAF_ARENA);
         if (w->hand.scratch == NULL ||
             cs_log_source_again(a->plan.source, &w->hand.source, NULL) != CS_OK ||
-            pthread_create(&w->thread, NULL, work, w) != 0) {
+            pthread_create(&w->thread, NULL, run_worker, w) != 0) {
             cs_arena_free(w->hand.scratch);
             cs_log_source_close(w->hand.source);
             break;
@@ -247,7 +248,7 @@ struct audit_bundle *audit_ahead_next(struct audit_ahead *a)
 {
     const size_t at = a->given % a->n_ring;
     if (a->n_workers == 0) {
-        fill(a, &a->mine, a->given++, &a->ring[at]);
+        fetch_bundle(a, &a->mine, a->given++, &a->ring[at]);
         return &a->ring[at];
     }
     pthread_mutex_lock(&a->lock);
@@ -265,7 +266,7 @@ struct audit_leaf *audit_ahead_leaf(struct audit_ahead *a, struct audit_bundle *
     struct audit_leaf *l = &b->leaves[i];
     if (!b->ready[i]) {
         cs_arena_reset(a->late);
-        take_apart(a, &a->mine, a->late, l);
+        parse_leaf(a, &a->mine, a->late, l);
     }
     cs_arena_reset(a->judging);
     l->arena = a->judging;

@@ -1,5 +1,8 @@
-/* Bundles of a log, read ahead by several threads, handed out in order: fetching, hashing, and what
- * needs no order are done before anybody asks. SPDX-License-Identifier: Apache-2.0 */
+/* Reads the entry bundles of an audit log ahead of the verifier.
+ *
+ * Worker threads fetch the bundles, hash and parse their leaves, and do any other work that does
+ * not depend on order. The caller receives the bundles in log order, on one thread.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/logsource/logsource.h"
 #include "audit_report.h"
@@ -9,46 +12,49 @@
 
 struct Cs__Audit__LogEntry;
 
-/* One leaf, taken apart. Valid during the call. */
+/* One parsed leaf. It is valid only during the call that receives it. */
 struct audit_leaf {
     uint64_t index;
     struct cs_bytes bytes;
-    const struct Cs__Audit__LogEntry *entry; /* NULL when it is none (a finding says so) */
+    /* NULL if the leaf holds no log entry; a finding reports that */
+    const struct Cs__Audit__LogEntry *entry;
     struct audit_place place;
-    struct cs_arena *arena; /* emptied after each leaf */
-    const void *prepared;   /* what audit_prepare made of it */
+    struct cs_arena *arena; /* reset after each leaf */
+    const void *prepared;   /* result of the audit_prepare callback */
 };
 
-/* What one thread has for itself. */
+/* The resources that belong to one thread. */
 struct audit_hand {
     struct cs_log_source *source;
-    struct cs_arena *scratch; /* emptied after each leaf */
+    struct cs_arena *scratch; /* reset after each leaf */
 };
 
-/* Work on a leaf that needs no order: its result, in l->arena, which lives until the leaf was
- * handed out. Called by several threads at once. */
+/* Does the work on a leaf that does not depend on order. Returns a result allocated in l->arena,
+ * which lives until the leaf has been passed to the caller. Several threads call this at once. */
 typedef const void *audit_prepare(void *self, const struct audit_hand *hand,
                                   const struct audit_leaf *l);
 
+/* Describes what to read. */
 struct audit_ahead_plan {
     struct cs_log_source *source;
-    uint64_t size;  /* leaves of the log */
-    uint64_t first; /* leaf to begin with */
-    bool tiles;     /* the hash tiles beside the bundles, too */
+    uint64_t size;  /* number of leaves in the log */
+    uint64_t first; /* index of the first leaf to process */
+    bool tiles;     /* also fetch the hash tile of each bundle */
     void *self;
-    audit_prepare *prepare; /* NULL: nothing more */
+    audit_prepare *prepare; /* optional; receives 'self' */
 };
 
+/* One fetched bundle, with its leaf hashes and, if requested, its hash tile. */
 struct audit_bundle {
     uint64_t index;
-    enum cs_rc rc; /* of fetching it */
+    enum cs_rc rc; /* result of fetching the bundle */
     struct cs_err err;
     struct cs_buf bytes;
-    unsigned width; /* entries that it should have */
-    unsigned n;     /* that it has */
+    unsigned width; /* number of entries expected */
+    unsigned n;     /* number of entries found */
     struct audit_leaf leaves[CS_TLOG_TILE];
     struct cs_hash hashes[CS_TLOG_TILE];
-    bool ready[CS_TLOG_TILE]; /* taken apart and prepared; else audit_ahead_leaf does it */
+    bool ready[CS_TLOG_TILE]; /* already parsed and prepared; if not, audit_prefetch_leaf does it */
     struct cs_arena *kept;
     enum cs_rc tile_rc;
     struct cs_err tile_err;
@@ -57,14 +63,16 @@ struct audit_bundle {
 
 struct audit_ahead;
 
-/* The plan is copied, what it points to is borrowed. Where threads or a second source are not to be
- * had, the caller's thread does the work. */
+/* Starts the worker threads. The plan is copied; what it points to is borrowed. If no thread or
+ * no second connection to the source is available, the caller's thread does the work. Returns
+ * CS_NOMEM without memory. */
 enum cs_rc audit_ahead_start(const struct audit_ahead_plan *plan, struct audit_ahead **out,
                              struct cs_err *err) CS_MUST_CHECK;
-/* Ends the threads. */
+/* Stops the threads and frees the prefetcher. Accepts NULL. */
 void audit_ahead_stop(struct audit_ahead *a);
 
-/* The next bundle; it stays valid until the next call. */
+/* Waits for the next bundle and returns it. It is valid until the next call. Check its 'rc', and
+ * do not call this again after the last bundle. */
 struct audit_bundle *audit_ahead_next(struct audit_ahead *a);
-/* Its i-th leaf. l->arena is the caller's then, and empty. */
+/* Returns leaf 'i' of the bundle. The leaf's arena is empty and free for the caller to use. */
 struct audit_leaf *audit_ahead_leaf(struct audit_ahead *a, struct audit_bundle *b, unsigned i);

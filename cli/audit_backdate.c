@@ -1,4 +1,4 @@
-/* Changes behind the revocation of their signers; see audit_backdate.h.
+/* Detects changes that were published after their signer's key was revoked.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_backdate.h"
 
@@ -8,14 +8,14 @@
 
 #include <string.h>
 
-/* Two clocks in one installation may differ by so much. */
+/* The largest allowed difference between two clocks of one installation. */
 enum { SKEW_MS = 60000 };
 
 typedef enum cs_rc find_key(const struct cs_trust *t, const char *key_id, int64_t at_ms,
                             struct cs_trust_key *out, struct cs_err *err);
 
-static void take_registry(struct audit_backdate *b, const struct audit_place *where,
-                          const struct cs_event *e)
+static void record_registry(struct audit_backdate *b, const struct audit_place *where,
+                            const struct cs_event *e)
 {
     const Cs__Config__RegistryPublished *m = (const Cs__Config__RegistryPublished *)e->message;
     for (size_t i = 0; i < b->trust->n; i++) {
@@ -30,8 +30,8 @@ static void take_registry(struct audit_backdate *b, const struct audit_place *wh
     }
 }
 
-static void judge(struct audit_backdate *b, const struct audit_place *where,
-                  const struct cs_event *e, const char *key_id, find_key *find)
+static void check_signer(struct audit_backdate *b, const struct audit_place *where,
+                         const struct cs_event *e, const char *key_id, find_key *find)
 {
     struct cs_trust_key key;
     struct cs_err why = {0};
@@ -52,13 +52,13 @@ void audit_backdate_event(struct audit_backdate *b, const struct audit_place *wh
                           const struct cs_event *e)
 {
     if (strcmp(e->type->name, "cs.config.RegistryPublished") == 0)
-        take_registry(b, where, e);
+        record_registry(b, where, e);
     if (strcmp(e->type->name, "cs.config.ConfigChanged") != 0 || b->published == NULL)
         return;
     const Cs__Config__ConfigChanged *m = (const Cs__Config__ConfigChanged *)e->message;
-    judge(b, where, e, e->key_id, cs_trust_service_key);
+    check_signer(b, where, e, e->key_id, cs_trust_service_key);
     for (size_t i = 0; i < m->n_signatures; i++)
-        judge(b, where, e, m->signatures[i]->key_id, cs_trust_administrator_key);
+        check_signer(b, where, e, m->signatures[i]->key_id, cs_trust_administrator_key);
 }
 
 void audit_backdate_state(struct audit_backdate *b, struct audit_state *s)

@@ -1,4 +1,4 @@
-/* Revisions, compared and told; see audit_changes.h.
+/* Compares configuration revisions and prints the differences as text, CSV or JSON.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_changes.h"
 
@@ -26,8 +26,7 @@
 
 enum { VALUE_MAX = 1 << 20, SHORT_KEY = 8 };
 
-/* --- bodies as fields that can be compared -----------------------------------------------------
- */
+/* --- converting bodies to comparable fields --------------------------------------------------- */
 
 static json_t *time_json(int64_t ms)
 {
@@ -36,7 +35,7 @@ static json_t *time_json(int64_t ms)
     return json_string(at);
 }
 
-/* Certificates by what people know of them. */
+/* Describes each certificate of the chain by subject, serial number and fingerprint. */
 static json_t *chain_json(const Cs__Config__Certificate *m)
 {
     json_t *list = json_array();
@@ -54,7 +53,7 @@ static json_t *chain_json(const Cs__Config__Certificate *m)
     return list;
 }
 
-/* Line by line, so that only what changed is told. */
+/* Splits text into lines, so that only changed lines are reported. */
 static json_t *lines_json(const ProtobufCBinaryData *text)
 {
     json_t *list = json_array();
@@ -74,7 +73,7 @@ static json_t *lines_json(const ProtobufCBinaryData *text)
     return list;
 }
 
-/* The fields of a body: ids of the entity itself, and what only machines need, are left out. */
+/* Returns the fields of a body, without the entity's own ids and internal fields. */
 static json_t *fields_of(const struct audit_revision *r)
 {
     static const char *const dull[] = {"id",           "organization_id", "revision",
@@ -168,7 +167,7 @@ static void add_ownership(json_t *j, const Cs__Trust__Registry *r)
     }
 }
 
-/* NULL: the root key did not sign it, or it cannot be read. */
+/* Returns NULL if the registry is unreadable or the root key did not sign it. */
 static json_t *registry_fields(const struct audit_config *c, struct cs_bytes envelope,
                                uint64_t *version)
 {
@@ -192,10 +191,9 @@ static json_t *registry_fields(const struct audit_config *c, struct cs_bytes env
     return j;
 }
 
-/* --- the difference ----------------------------------------------------------------------------
- */
+/* --- comparing fields ------------------------------------------------------------------------- */
 
-static json_t *words(const struct audit_config *c, const json_t *v)
+static json_t *value_text(const struct audit_config *c, const json_t *v)
 {
     const struct policy_context context = {.names = c->names};
     CS_AUTO_BUF text = CS_BUF_INIT(VALUE_MAX);
@@ -203,7 +201,7 @@ static json_t *words(const struct audit_config *c, const json_t *v)
     return json_string(s == NULL ? "(too long)" : s);
 }
 
-static bool has(const json_t *list, const json_t *item)
+static bool list_contains(const json_t *list, const json_t *item)
 {
     const json_t *e = NULL;
     size_t i = 0;
@@ -215,21 +213,21 @@ static bool has(const json_t *list, const json_t *item)
     return false;
 }
 
-/* What 'list' has and 'other' lacks, in words. */
-static json_t *beyond(const struct audit_config *c, const json_t *list, const json_t *other)
+/* Returns, as text, the items of 'list' that 'other' lacks. */
+static json_t *items_not_in(const struct audit_config *c, const json_t *list, const json_t *other)
 {
     json_t *out = json_array();
     const json_t *e = NULL;
     size_t i = 0;
     json_array_foreach(list, i, e)
     {
-        if (!has(other, e))
-            json_array_append_new(out, words(c, e));
+        if (!list_contains(other, e))
+            json_array_append_new(out, value_text(c, e));
     }
     return out;
 }
 
-/* An approver with a new address reads the same before and after. */
+/* Labels the two entries of an approver whose address changed, which would look identical. */
 static void mark_same(json_t *added, json_t *removed)
 {
     for (size_t i = json_array_size(removed); i > 0; i--) {
@@ -248,8 +246,8 @@ static void mark_same(json_t *added, json_t *removed)
 static json_t *list_difference(const struct audit_config *c, const char *name, const json_t *was,
                                const json_t *now)
 {
-    json_t *added = beyond(c, now, was);
-    json_t *removed = beyond(c, was, now);
+    json_t *added = items_not_in(c, now, was);
+    json_t *removed = items_not_in(c, was, now);
     mark_same(added, removed);
     return json_pack("{s:s,s:o,s:o}", "field", name, "added", added, "removed", removed);
 }
@@ -265,13 +263,13 @@ static void compare(const struct audit_config *c, const char *name, const json_t
     }
     json_t *one = json_pack("{s:s}", "field", name);
     if (was != NULL)
-        json_object_set_new(one, "old", words(c, was));
+        json_object_set_new(one, "old", value_text(c, was));
     if (now != NULL)
-        json_object_set_new(one, "new", words(c, now));
+        json_object_set_new(one, "new", value_text(c, now));
     json_array_append_new(out, one);
 }
 
-/* Takes both. */
+/* Returns the fields that differ. Takes ownership of 'was' and 'now'. */
 static json_t *difference(const struct audit_config *c, json_t *was, json_t *now)
 {
     json_t *out = json_array();
@@ -288,10 +286,9 @@ static json_t *difference(const struct audit_config *c, json_t *was, json_t *now
     return out;
 }
 
-/* --- one change --------------------------------------------------------------------------------
- */
+/* --- one change ------------------------------------------------------------------------------- */
 
-/* Who signed with a key of his own; one that does not count is said to be none. */
+/* Lists the administrators who signed the change. An invalid signature is labeled as such. */
 static json_t *signers(const struct audit_config *c, const struct audit_revision *r)
 {
     json_t *list = json_array();
@@ -307,7 +304,7 @@ static json_t *signers(const struct audit_config *c, const struct audit_revision
             !CS_GUARD("audit-change-signers") || counts
                 ? json_string(names)
                 : json_sprintf("key %.16s, which does not count", one.signatures[0]->key_id);
-        if (has(list, name))
+        if (list_contains(list, name))
             json_decref(name);
         else
             json_array_append_new(list, name);
@@ -325,7 +322,8 @@ static const char *verb_of(const struct audit_revision *r)
                                                                                         : "changed";
 }
 
-static void tell_change(const struct audit_config *c, const struct audit_revision *r, json_t *out)
+static void describe_change(const struct audit_config *c, const struct audit_revision *r,
+                            json_t *out)
 {
     const struct audit_revision *b = r->before;
     const Cs__Common__Principal *by = r->change->changed_by;
@@ -339,18 +337,20 @@ static void tell_change(const struct audit_config *c, const struct audit_revisio
         b == NULL || b->change == NULL || b->change->deleted ? json_object() : fields_of(b);
     json_t *now = r->change->deleted ? json_object() : fields_of(r);
     if (r->change->deleted) {
-        json_decref(was); /* everything is gone: that is said */
+        json_decref(was); /* a deletion is reported without its fields */
         was = json_object();
     }
     json_t *fields = difference(c, was, now);
-    if (r->change->rename != NULL) /* only the gateway's database has the key to the names */
+    /* Only the gateway's database holds the key that decrypts names. */
+    if (r->change->rename != NULL)
         json_array_append_new(
             fields, json_pack("{s:s,s:s,s:s}", "field", "name", "old", "(encrypted)", "new",
                               "(encrypted; see the user's history in the web application)"));
     json_object_set_new(out, "fields", fields);
 }
 
-static void tell_registry(const struct audit_config *c, const struct audit_revision *r, json_t *out)
+static void describe_registry(const struct audit_config *c, const struct audit_revision *r,
+                              json_t *out)
 {
     uint64_t version = 0;
     uint64_t earlier = 0;
@@ -380,9 +380,9 @@ static json_t *change_json(const struct audit_config *c, const struct audit_revi
     json_object_set_new(out, "kind", json_string(audit_config_kind(r)));
     json_object_set_new(out, "name", json_string(name));
     if (r->registry.len > 0)
-        tell_registry(c, r, out);
+        describe_registry(c, r, out);
     else if (r->change != NULL)
-        tell_change(c, r, out);
+        describe_change(c, r, out);
     else
         json_object_set_new(
             out, "change",
@@ -394,8 +394,7 @@ static json_t *change_json(const struct audit_config *c, const struct audit_revi
     return out;
 }
 
-/* --- on paper ----------------------------------------------------------------------------------
- */
+/* --- printing --------------------------------------------------------------------------------- */
 
 static const char *text_of(const json_t *j, const char *name)
 {
@@ -476,7 +475,8 @@ static void print_text(const json_t *ch)
            (long long)json_integer_value(json_object_get(ch, "offset")));
 }
 
-/* One line a field, so that a column can be filtered; of a list, what went and what came. */
+/* Prints one line per field, so that a spreadsheet can filter by column. For a list, "old" holds
+ * the removed items and "new" the added ones. */
 static void print_csv_line(const json_t *ch, const json_t *f)
 {
     char revision[24];
@@ -487,8 +487,8 @@ static void print_csv_line(const json_t *ch, const json_t *f)
     join(json_object_get(ch, "signedBy"), "; ", &signed_by);
     join(json_object_get(f, "removed"), "; ", &old);
     join(json_object_get(f, "added"), "; ", &fresh);
-    cs_ignore(cs_buf_add_str(&old, text_of(f, "old"), NULL), "it is the first");
-    cs_ignore(cs_buf_add_str(&fresh, text_of(f, "new"), NULL), "it is the first");
+    cs_ignore(cs_buf_add_str(&old, text_of(f, "old"), NULL), "the buffer is still empty");
+    cs_ignore(cs_buf_add_str(&fresh, text_of(f, "new"), NULL), "the buffer is still empty");
     snprintf(revision, sizeof(revision), "%lld",
              (long long)json_integer_value(json_object_get(ch, "revision")));
     snprintf(leaf, sizeof(leaf), "%lld",
@@ -524,11 +524,11 @@ static void print_json(json_t *document)
     json_decref(document);
 }
 
-/* --- the story of one entity -------------------------------------------------------------------
- */
+/* --- the history of one entity ---------------------------------------------------------------- */
 
-/* Freezes belong to the story of what they stop. */
-static bool stops(const struct audit_config *c, const struct audit_revision *r, const json_t *ids)
+/* Returns whether 'r' freezes one of 'ids'. A freeze is part of its target's history. */
+static bool freezes_any(const struct audit_config *c, const struct audit_revision *r,
+                        const json_t *ids)
 {
     const struct audit_revision *stopped = audit_config_stopped(c, r);
     return stopped != NULL && json_object_get(ids, audit_config_id(stopped)) != NULL;
@@ -549,7 +549,8 @@ static void try_names(const struct audit_config *c, struct cs_nearest *near,
     }
 }
 
-static enum cs_rc nobody(const struct audit_config *c, const char *what, struct cs_err *err)
+static enum cs_rc unknown_entity_error(const struct audit_config *c, const char *what,
+                                       struct cs_err *err)
 {
     struct cs_nearest near = {.typed = what};
     char(*names)[AUDIT_CONFIG_NAME] = cs_calloc(c->n + 1, sizeof(*names));
@@ -564,18 +565,18 @@ static enum cs_rc nobody(const struct audit_config *c, const char *what, struct 
     return CS_NOT_FOUND;
 }
 
-/* An id stands for all revisions of an entity, also for those that had another name. */
-static enum cs_rc mark(const struct audit_config *c, const char *what, json_t *ids,
-                       struct cs_err *err)
+/* Collects the matching ids. Selecting by id also finds revisions that had another name. */
+static enum cs_rc collect_ids(const struct audit_config *c, const char *what, json_t *ids,
+                              struct cs_err *err)
 {
     for (size_t i = 0; i < c->n; i++) {
         if (audit_config_is(c, &c->revisions[i], what))
             json_object_set_new(ids, audit_config_id(&c->revisions[i]), json_true());
     }
     if (json_object_size(ids) == 0)
-        return nobody(c, what, err);
+        return unknown_entity_error(c, what, err);
     for (size_t i = 0; i < c->n; i++) {
-        if (c->revisions[i].doubt == NULL && stops(c, &c->revisions[i], ids))
+        if (c->revisions[i].doubt == NULL && freezes_any(c, &c->revisions[i], ids))
             json_object_set_new(ids, audit_config_id(&c->revisions[i]), json_true());
     }
     return CS_OK;
@@ -586,7 +587,7 @@ enum cs_rc audit_changes_show(const struct audit_config *c, const char *what, bo
 {
     json_t *ids = json_object();
     json_t *list = json_array();
-    const enum cs_rc rc = mark(c, what, ids, err);
+    const enum cs_rc rc = collect_ids(c, what, ids, err);
     for (size_t i = 0; rc == CS_OK && i < c->n; i++) {
         const struct audit_revision *r = &c->revisions[i];
         if (json_object_get(ids, audit_config_id(r)) != NULL)
@@ -606,8 +607,7 @@ enum cs_rc audit_changes_show(const struct audit_config *c, const char *what, bo
     return CS_OK;
 }
 
-/* --- all of them -------------------------------------------------------------------------------
- */
+/* --- the history of all entities -------------------------------------------------------------- */
 
 static void print_all(const struct audit_config *c, const struct audit_filter *f,
                       const struct audit_telling *t)

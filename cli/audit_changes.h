@@ -1,10 +1,12 @@
-/* Changes of the configuration for people: who changed what, from which value to which, signed by
- * whom. SPDX-License-Identifier: Apache-2.0 */
+/* Prints the history of the configuration: who changed which field, from which value to which,
+ * and who signed the change.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "audit_config.h"
 #include "audit_show.h"
 
-/* Prints the story of everything configured that is called 'what': an id, a slug, "project/policy",
- * "registry"; with its freezes. CS_NOT_FOUND names what is near. */
+/* Prints to stdout the changes and freezes of every entity that matches 'what': an id, a slug,
+ * "project/policy" or "registry". If none matches, returns CS_NOT_FOUND ("audit.unknown") and
+ * suggests a similar name. */
 enum cs_rc audit_changes_show(const struct audit_config *c, const char *what, bool json,
                               struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,5 @@
-/* Judging proof files by the trust root alone; see audit_prove.h.
+/* Verifies a proof file offline, using only the trust root. audit_prove.h declares the
+ * interface.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_prove.h"
 
@@ -30,13 +31,13 @@ struct checking {
     struct cs_proof p;
     struct audit_opened o;
     struct audit_report *report;
-    struct cs_arena *a; /* emptied after each leaf */
+    struct cs_arena *a; /* reset after each leaf */
     struct audit_uses uses;
     struct audit_chain chain;
     uint64_t made;
 };
 
-/* bundles/HEX, out of the file; audit_blob compares the digest again. */
+/* Serves bundles/HEX from the proof file. audit_blob checks the digest again. */
 static enum cs_rc fetch_blob(void *self, const char *name, struct cs_buf *out, struct cs_err *err)
 {
     const struct cs_proof *p = self;
@@ -49,7 +50,7 @@ static enum cs_rc fetch_blob(void *self, const char *name, struct cs_buf *out, s
     return cs_err_set(err, CS_NOT_FOUND, "%s is not in the proof", name);
 }
 
-static void tell_digest(struct checking *c, const char *name, const ProtobufCBinaryData *sha256)
+static void report_digest(struct checking *c, const char *name, const ProtobufCBinaryData *sha256)
 {
     char hex[2 * CS_SHA256_SIZE + 1];
     if (sha256->len != CS_SHA256_SIZE)
@@ -58,8 +59,8 @@ static void tell_digest(struct checking *c, const char *name, const ProtobufCBin
     audit_fact(c->report, name, "sha256 %s", hex);
 }
 
-/* What whoever holds the file wants to compare. */
-static void tell(struct checking *c, const struct cs_event *e)
+/* Reports the times and digests that the holder of the proof will want to compare. */
+static void report_facts(struct checking *c, const struct cs_event *e)
 {
     char at[CS_TIME_TEXT];
     cs_time_format(e->header->occurred_at_ms, at);
@@ -68,11 +69,11 @@ static void tell(struct checking *c, const struct cs_event *e)
             (const Cs__Commands__RequestSubmitted *)e->message;
         audit_fact(c->report, "submitted", "%s", at);
         if (m->artifact != NULL)
-            tell_digest(c, "artifact", &m->artifact->sha256);
+            report_digest(c, "artifact", &m->artifact->sha256);
     } else if (strcmp(e->type->name, "cs.results.SigningCompleted") == 0) {
         const Cs__Results__SigningCompleted *m = (const Cs__Results__SigningCompleted *)e->message;
         if (m->signed_artifact != NULL)
-            tell_digest(c, "signed", &m->signed_artifact->sha256);
+            report_digest(c, "signed", &m->signed_artifact->sha256);
     } else if (strcmp(e->type->name, "cs.events.RequestStateChanged") == 0 && c->uses.finished) {
         const Cs__Events__RequestStateChanged *m =
             (const Cs__Events__RequestStateChanged *)e->message;
@@ -82,19 +83,19 @@ static void tell(struct checking *c, const struct cs_event *e)
     }
 }
 
-static enum cs_rc judge_event(struct checking *c, const struct audit_place *where,
+static enum cs_rc check_event(struct checking *c, const struct audit_place *where,
                               const struct cs_event *e, struct cs_err *err)
 {
     if (strcmp(e->type->name, "cs.results.SignatureMade") == 0)
         c->made += cs_uses_count(e->message);
     CS_TRY(audit_uses_event(&c->uses, where, e, err));
-    tell(c, e);
-    /* A receipt says that the end is in the log, no more. */
+    report_facts(c, e);
+    /* A receipt proves only that the request's final state is in the log. */
     return c->p.kind == CS_PROOF_RECEIPT ? CS_OK
                                          : audit_chain_event(&c->chain, where, e, c->a, err);
 }
 
-static enum cs_rc judge_leaf(struct checking *c, const struct cs_proof_leaf *l, struct cs_err *err)
+static enum cs_rc check_leaf(struct checking *c, const struct cs_proof_leaf *l, struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
     struct cs_event e;
@@ -121,15 +122,15 @@ static enum cs_rc judge_leaf(struct checking *c, const struct cs_proof_leaf *l, 
                 entry->partition, c->a, &e, &why) == CS_OK &&
         cs_open_carried(opener, &e, c->a, &carried, &why) == CS_OK) {
         if (carried.type != NULL)
-            CS_TRY(judge_event(c, &where, &carried, err));
-        return judge_event(c, &where, &e, err);
+            CS_TRY(check_event(c, &where, &carried, err));
+        return check_event(c, &where, &e, err);
     }
     audit_finding(c->report, AUDIT_UNAUTHORIZED, &where, why.code,
                   "a record that nobody may believe: %s", why.msg);
     return CS_OK;
 }
 
-static enum cs_rc take_registries(struct checking *c, struct cs_err *err)
+static enum cs_rc load_registries(struct checking *c, struct cs_err *err)
 {
     for (size_t i = 0; i < c->p.n_registries; i++)
         CS_TRY(audit_trust_add(&c->o.trust, c->p.registries[i], err));
@@ -156,10 +157,10 @@ static enum cs_rc check_head(struct checking *c, const struct audit_question *q,
     return audit_witness(q, c->o.source, c->p.checkpoint, c->report, &c->o.cosigned, err);
 }
 
-static enum cs_rc judge_all(struct checking *c, struct cs_err *err)
+static enum cs_rc check_all_leaves(struct checking *c, struct cs_err *err)
 {
     for (size_t i = 0; i < c->p.n_leaves; i++)
-        CS_TRY(judge_leaf(c, &c->p.leaves[i], err));
+        CS_TRY(check_leaf(c, &c->p.leaves[i], err));
     if (CS_GUARD("proof-finished") && !c->uses.finished)
         audit_finding(c->report, AUDIT_INCOMPLETE, NULL, "audit.request_missing",
                       "the end of request %.64s is not in the proof", c->p.request);
@@ -169,7 +170,7 @@ static enum cs_rc judge_all(struct checking *c, struct cs_err *err)
                                              : "the whole chain of the request");
     if (c->p.kind == CS_PROOF_RECEIPT)
         return CS_OK;
-    /* Nothing can still be arriving in a file. */
+    /* A file is complete, so no record can still be in transit. */
     CS_TRY(audit_uses_end(&c->uses, INT64_MAX, err));
     CS_TRY(audit_chain_end(&c->chain, INT64_MAX, err));
     if (c->made > 0 && c->chain.verified == 0 && audit_findings(c->report, AUDIT_UNAUTHORIZED) == 0)
@@ -181,17 +182,17 @@ static enum cs_rc judge_all(struct checking *c, struct cs_err *err)
 static enum cs_rc check(struct checking *c, const struct audit_question *q, struct cs_err *err)
 {
     CS_TRY(audit_trust_open(&c->o.trust, q->trust_root, err));
-    CS_TRY(take_registries(c, err));
+    CS_TRY(load_registries(c, err));
     CS_TRY(cs_log_source_virtual(&c->p, fetch_blob, &c->o.source, err));
     CS_TRY(check_head(c, q, err));
     CS_TRY(audit_uses_init(&c->uses, c->report, err));
     c->uses.some = true;
     c->uses.request = c->p.request;
     CS_TRY(audit_chain_init(&c->chain, c->report, c->o.source, &c->o.trust, err));
-    c->chain.request = c->p.request; /* one announcement may tell of others, too */
+    c->chain.request = c->p.request; /* a write-ahead record may cover other requests too */
     if (audit_findings(c->report, AUDIT_INTEGRITY) > 0)
         return CS_OK;
-    return judge_all(c, err);
+    return check_all_leaves(c, err);
 }
 
 enum cs_rc audit_check(const struct audit_question *q, struct cs_bytes file,

@@ -1,4 +1,4 @@
-/* Revisions out of a log; see audit_config.h.
+/* Collects and verifies the configuration revisions in an audit log.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_config.h"
 
@@ -18,7 +18,7 @@
 
 static const struct {
     const char *name;
-    const char *parent; /* field of the body */
+    const char *parent; /* the body's field that holds the parent's id */
 } kinds[] = {[CS__CONFIG__ENTITY_KIND__ENTITY_UNSPECIFIED] = {"entity", NULL},
              [CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION] = {"organization", NULL},
              [CS__CONFIG__ENTITY_KIND__ENTITY_USER] = {"user", NULL},
@@ -61,8 +61,8 @@ const char *audit_config_called(const struct audit_config *c, const char *id)
     return name != NULL ? name : id;
 }
 
-/* The newest revision of what a freeze stops; of a key only its digest is said, the certificate has
- * a name. */
+/* A freeze identifies a key only by its digest, so return the key's certificate, which has a
+ * name. */
 const struct audit_revision *audit_config_stopped(const struct audit_config *c,
                                                   const struct audit_revision *r)
 {
@@ -140,8 +140,7 @@ bool audit_config_is(const struct audit_config *c, const struct audit_revision *
     return false;
 }
 
-/* --- taking and opening ------------------------------------------------------------------------
- */
+/* --- collecting and verifying records --------------------------------------------------------- */
 
 enum cs_rc audit_config_init(struct audit_config *c, struct cs_err *err)
 {
@@ -160,7 +159,7 @@ void audit_config_done(struct audit_config *c)
     c->revisions = NULL;
 }
 
-/* cs.config has one partition and is kept for ever: its offsets begin with 0. */
+/* cs.config has one partition and unlimited retention, so its offsets start at 0. */
 enum cs_rc audit_config_take(struct audit_config *c, const struct audit_leaf *l, struct cs_err *err)
 {
     if (l->entry == NULL || strcmp(l->entry->topic, "cs.config") != 0)
@@ -173,7 +172,8 @@ enum cs_rc audit_config_take(struct audit_config *c, const struct audit_leaf *l,
     return audit_keep(&c->kept, l, err);
 }
 
-static void fill(struct audit_config *c, struct audit_revision *r, const struct cs_event *e)
+static void fill_revision(struct audit_config *c, struct audit_revision *r,
+                          const struct cs_event *e)
 {
     ProtobufCMessage *body = NULL;
     r->at_ms = e->header->occurred_at_ms;
@@ -189,8 +189,8 @@ static void fill(struct audit_config *c, struct audit_revision *r, const struct 
         r->body = body;
 }
 
-/* What is deleted keeps its last name; a body may come without it then. */
-static void learn_name(struct audit_config *c, const struct audit_revision *r)
+/* A deleted entity keeps its last name, because the body of a deletion may lack it. */
+static void record_name(struct audit_config *c, const struct audit_revision *r)
 {
     const char *slug = audit_config_text(r, "slug");
     const char *name = *slug != '\0' ? slug : audit_config_text(r, "name");
@@ -201,10 +201,10 @@ static void learn_name(struct audit_config *c, const struct audit_revision *r)
 struct opening {
     struct audit_config *c;
     struct audit_table *heads; /* entity -> index of its last revision + 1 */
-    struct audit_table *seen;  /* event ids: what was sent twice is one */
+    struct audit_table *seen;  /* event ids, to skip duplicates */
 };
 
-static enum cs_rc chain(struct opening *o, struct audit_revision *r, struct cs_err *err)
+static enum cs_rc link_revision(struct opening *o, struct audit_revision *r, struct cs_err *err)
 {
     const char *id = audit_config_id(r);
     size_t *head = audit_table_add(o->heads, id, strlen(id), NULL);
@@ -213,7 +213,7 @@ static enum cs_rc chain(struct opening *o, struct audit_revision *r, struct cs_e
     r->before = *head == 0 ? NULL : &o->c->revisions[*head - 1];
     *head = (size_t)(r - o->c->revisions) + 1;
     if (r->change != NULL)
-        learn_name(o->c, r);
+        record_name(o->c, r);
     return CS_OK;
 }
 
@@ -253,9 +253,9 @@ static enum cs_rc open_one(struct opening *o, const struct audit_kept_leaf *l, s
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (!fresh)
         return CS_OK;
-    fill(c, r, &e);
+    fill_revision(c, r, &e);
     c->n++;
-    return chain(o, r, err);
+    return link_revision(o, r, err);
 }
 
 static enum cs_rc open_all(struct opening *o, struct cs_err *err)
@@ -284,10 +284,9 @@ enum cs_rc audit_config_open(struct audit_config *c, const struct audit_trust *t
     return rc;
 }
 
-/* --- out of a log ------------------------------------------------------------------------------
- */
+/* --- reading a log ---------------------------------------------------------------------------- */
 
-static enum cs_rc take(void *self, const struct audit_leaf *l, struct cs_err *err)
+static enum cs_rc collect_leaf(void *self, const struct audit_leaf *l, struct cs_err *err)
 {
     return audit_config_take(self, l, err);
 }
@@ -297,11 +296,11 @@ static enum cs_rc by_index(const struct audit_question *q, struct audit_opened *
 {
     CS_AUTO(audit_pick) p = NULL;
     CS_TRY(audit_pick_open(q, o, &p, err));
-    CS_TRY(audit_pick(p, "cs.config", c, take, err));
+    CS_TRY(audit_pick(p, "cs.config", c, collect_leaf, err));
     if (c->missing)
         return cs_err_set(err, CS_NOT_FOUND, "the log's index leaves something out");
     CS_TRY(audit_config_open(c, &o->trust, err));
-    /* A registry may be hidden. */
+    /* The index may have omitted the registry that would verify these records. */
     return c->doubtful == 0
                ? CS_OK
                : cs_err_set(err, CS_DENIED, "something configured is not to be believed");
@@ -316,11 +315,11 @@ static enum cs_rc by_reading(const struct audit_question *q, struct audit_report
                                  .progress = report,
                                  .what = "configuration",
                                  .self = c,
-                                 .leaf = take};
+                                 .leaf = collect_leaf};
     return audit_walk(&w, err);
 }
 
-static void tell_missing(const struct audit_config *c, struct audit_report *report)
+static void report_missing(const struct audit_config *c, struct audit_report *report)
 {
     const struct audit_place where = {
         .topic = "cs.config", .partition = 0, .offset = c->missing_offset};
@@ -343,6 +342,6 @@ enum cs_rc audit_config_read(const struct audit_question *q, bool whole,
         CS_TRY(audit_config_init(c, err));
     }
     CS_TRY(by_reading(q, report, o, c, err));
-    tell_missing(c, report);
+    report_missing(c, report);
     return audit_config_open(c, &o->trust, err);
 }

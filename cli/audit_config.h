@@ -1,5 +1,9 @@
-/* The configuration as a log tells it: every revision of everything, in order, and what its ids are
- * called. SPDX-License-Identifier: Apache-2.0 */
+/* Reconstructs the configuration from an audit log: every revision of every entity in log order,
+ * and the name of each id.
+ *
+ * After audit_config_init, either call audit_config_read, or pass each leaf to
+ * audit_config_add_leaf and then call audit_config_open.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "audit_kept.h"
 #include "audit_pick.h"
@@ -10,62 +14,71 @@
 
 enum { AUDIT_CONFIG_NAME = 320 };
 
+/* One record of cs.config: a change to an entity, or a trust registry. */
 struct audit_revision {
     uint64_t leaf;
     int64_t offset;
     int64_t at_ms;
     int partition;
-    const char *key;                         /* of the record: the entity's id */
-    const char *doubt;                       /* why nobody may believe it; NULL: it is good */
-    bool lost;                               /* with Kafka: that is the doubt */
-    const Cs__Config__ConfigChanged *change; /* NULL: a registry */
-    const ProtobufCMessage *body;            /* NULL: there is none that could be read */
-    struct cs_bytes registry;                /* its envelope */
-    const struct audit_revision *before;     /* of the same entity; NULL: it is the first */
+    const char *key; /* the record's key, which is the entity's id */
+    /* Why the record is not trusted; NULL if it is valid. */
+    const char *doubt;
+    /* The record was lost with Kafka; 'doubt' is set too. */
+    bool lost;
+    const Cs__Config__ConfigChanged *change; /* NULL for a registry or an untrusted record */
+    const ProtobufCMessage *body;            /* NULL if absent or unreadable */
+    struct cs_bytes registry;                /* the registry's envelope */
+    const struct audit_revision *before;     /* the entity's previous revision, or NULL */
 };
 
+/* All revisions. 'doubtful' is the number of records that failed verification. */
 struct audit_config {
     struct audit_kept kept;
     const struct audit_trust *trust; /* borrowed */
     struct audit_revision *revisions;
     size_t n;
     size_t doubtful;
-    json_t *names;          /* id -> slug, the newest one */
-    bool missing;           /* records of cs.config are missing, ... */
-    int64_t missing_offset; /* ... from this one on */
+    json_t *names;          /* maps each id to its newest slug */
+    bool missing;           /* some records of cs.config are missing */
+    int64_t missing_offset; /* the first missing offset */
     int64_t next;
 };
 
+/* Initializes an empty configuration. Returns CS_NOMEM without memory. */
 enum cs_rc audit_config_init(struct audit_config *c, struct cs_err *err) CS_MUST_CHECK;
+/* Frees the configuration's contents. */
 void audit_config_done(struct audit_config *c);
-/* Any leaf with an entry; what is no configuration is left. */
+/* Copies the leaf if it belongs to cs.config, and ignores it otherwise. */
 enum cs_rc audit_config_take(struct audit_config *c, const struct audit_leaf *l,
                              struct cs_err *err) CS_MUST_CHECK;
-/* After the last leaf: opens what was taken, with the newest registry. 'trust' is borrowed. */
+/* Verifies the collected records with the newest registry and fills 'revisions'. Call it after
+ * the last leaf. 'trust' is borrowed. Returns CS_NOT_FOUND ("audit.no_registry") if 'trust' has
+ * no registry. */
 enum cs_rc audit_config_open(struct audit_config *c, const struct audit_trust *trust,
                              struct cs_err *err) CS_MUST_CHECK;
 
-/* All of it out of a log: by its index, else (or when 'whole') by reading everything. 'o' is
- * opened. */
+/* Opens the log into 'o' and reads its configuration into 'c'. Uses the log's index, but reads
+ * the whole log if that fails or if 'whole' is set. */
 enum cs_rc audit_config_read(const struct audit_question *q, bool whole,
                              struct audit_report *report, struct audit_opened *o,
                              struct audit_config *c, struct cs_err *err) CS_MUST_CHECK;
 
-/* "signing policy", "registry". Static. */
+/* Returns the kind of entity as a static string, such as "signing policy" or "registry". */
 const char *audit_config_kind(const struct audit_revision *r);
-/* Of what it is a revision: an id, "registry". Borrowed. */
+/* Returns the entity's id, or "registry". The string is borrowed. */
 const char *audit_config_id(const struct audit_revision *r);
-/* Whether it is that: its id, the name or slug that it had then, or a path to it; in either case.
- */
+/* Returns whether 'text' is the entity's id, its name, its slug in this revision, or its path.
+ * The comparison ignores case. */
 bool audit_config_is(const struct audit_config *c, const struct audit_revision *r,
                      const char *text);
-/* How people call it: "project/policy", "user/token", a slug. */
+/* Writes the entity's display name: "project/policy", "user/token" or a slug. */
 void audit_config_name(const struct audit_config *c, const struct audit_revision *r,
                        char out[AUDIT_CONFIG_NAME]);
-/* The newest revision of what a freeze stops; NULL when it is none, or stops something unknown. */
+/* Returns the newest revision of the entity that the freeze 'r' applies to, or NULL if 'r' is
+ * not a freeze or its target is unknown. */
 const struct audit_revision *audit_config_stopped(const struct audit_config *c,
                                                   const struct audit_revision *r);
-/* The slug, or the id itself. Borrowed. */
+/* Returns the slug for 'id', or 'id' itself if it is unknown. The string is borrowed. */
 const char *audit_config_called(const struct audit_config *c, const char *id);
-/* A text field of a revision's body; "" when it has none. Borrowed. */
+/* Returns a text field of the revision's body, or "" if it has none. The string is borrowed. */
 const char *audit_config_text(const struct audit_revision *r, const char *field);

@@ -1,4 +1,4 @@
-/* Cells; see audit_csv.h.
+/* Quotes and escapes CSV cells.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_csv.h"
 
@@ -11,7 +11,7 @@
 
 enum { CELL_MAX = 1 << 20, SMALL = 11 };
 
-/* Some take the wide signs of East Asian fonts for a formula, too. */
+/* Some spreadsheets also start a formula at the full-width East Asian forms of these signs. */
 static bool is_formula(const char *text)
 {
     static const char *const signs[] = {"=",  "+",      "-",      "@",      "\t",
@@ -23,8 +23,8 @@ static bool is_formula(const char *text)
     return false;
 }
 
-/* A word that may stand in a number or a date: "1e5", "3-Mar", "12:00 pm". */
-static bool of_numbers(const char *word, size_t n)
+/* Returns whether the word can occur in a number or date, as in "1e5", "3-Mar" or "12:00 pm". */
+static bool is_numeric_word(const char *word, size_t n)
 {
     static const char *const words[] = {
         "e",   "am",   "pm",   "t",      "z",         "january", "february", "march",   "april",
@@ -37,14 +37,14 @@ static bool of_numbers(const char *word, size_t n)
     return false;
 }
 
-/* Shown as it is, also when it is taken for a number. */
+/* A short integer without leading zeros is displayed unchanged even when read as a number. */
 static bool is_small(const char *text)
 {
     const size_t n = strlen(text);
     return n > 0 && n <= SMALL && strspn(text, "0123456789") == n && (n == 1 || *text != '0');
 }
 
-/* Digits, and nothing that speaks against a number or a date. */
+/* Returns whether the text has digits and nothing that rules out a number or date. */
 static bool is_number(const char *text)
 {
     bool digits = false;
@@ -54,7 +54,7 @@ static bool is_number(const char *text)
         size_t n = 0;
         while (isalpha((unsigned char)p[n]) != 0)
             n++;
-        if (n > 0 && !of_numbers(p, n))
+        if (n > 0 && !is_numeric_word(p, n))
             return false;
         if (n == 0 && strchr("0123456789.,:/+-% $()", *p) == NULL)
             return false;

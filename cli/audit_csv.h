@@ -1,15 +1,18 @@
-/* Cells of comma-separated values as spreadsheets take them: RFC 4180, and text that stays text.
+/* Writes CSV cells (RFC 4180) so that spreadsheets do not reinterpret text.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 
-/* Before the head line: spreadsheets take text without it for their own code page. */
+/* The byte order mark. Without it before the header line, spreadsheets assume the local code
+ * page. */
 #define AUDIT_CSV_MARK "\ufeff"
 
-/* Whether a spreadsheet would make something else of it: a formula, a number, a date, a truth. */
+/* Returns whether a spreadsheet would read 'text' as a formula, number, date or Boolean. */
 bool audit_csv_mangled(const char *text);
-/* One cell on stdout, and what follows it. People's text gets a quote (') before it where a
- * spreadsheet would mangle it; hidden characters are written out. */
+/* Prints a cell of user-supplied text to stdout, followed by a comma, or by CRLF if 'last'.
+ * Prefixes an apostrophe if a spreadsheet would reinterpret the text, and escapes invisible
+ * characters. */
 void audit_csv_text(const char *text, bool last);
-/* A cell of our own making, as it is: a number, a time, a digest. */
+/* Like audit_csv_text, but prints the text unaltered. Use it for numbers, times and digests that
+ * the program generated. */
 void audit_csv_plain(const char *text, bool last);

@@ -1,4 +1,4 @@
-/* Filters as people write them; see audit_filter.h.
+/* Parses digests, serial numbers and times for the audit filters.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_filter.h"
 
@@ -11,10 +11,9 @@
 
 enum { DIGITS = 200, DAY_MS = 86400000, SERIAL_BYTES = 32 };
 
-/* --- digits ------------------------------------------------------------------------------------
- */
+/* --- digits ----------------------------------------------------------------------------------- */
 
-/* The digits alone, in lower case; false when something else is among them. */
+/* Copies only the digits, in lowercase. Returns false on anything but digits and separators. */
 static bool strip(const char *text, char out[DIGITS])
 {
     size_t n = 0;
@@ -59,7 +58,7 @@ void audit_serial_trim(char *hex)
     memmove(hex, hex + zeros, strlen(hex + zeros) + 1);
 }
 
-/* false when the number is larger than any serial. */
+/* Returns false if the number is too large for a serial number. */
 static bool from_decimal(const char *digits, char out[CS_SERIAL_TEXT])
 {
     uint8_t bytes[SERIAL_BYTES] = {0};
@@ -94,11 +93,10 @@ enum cs_rc audit_filter_serial(const char *text, char out[2][CS_SERIAL_TEXT], st
     return CS_OK;
 }
 
-/* --- times -------------------------------------------------------------------------------------
- */
+/* --- times ------------------------------------------------------------------------------------ */
 
-/* 'n' digits at *p, between the limits; -1: there are none. */
-static int number(const char **p, size_t n, int least, int most)
+/* Reads 'n' digits at *p. Returns -1 if they are missing or out of range. */
+static int read_number(const char **p, size_t n, int least, int most)
 {
     int v = 0;
     for (size_t i = 0; i < n; i++) {
@@ -110,7 +108,7 @@ static int number(const char **p, size_t n, int least, int most)
     return v < least || v > most ? -1 : v;
 }
 
-static bool sign(const char **p, char c)
+static bool skip_char(const char **p, char c)
 {
     if (**p != c)
         return false;
@@ -118,48 +116,48 @@ static bool sign(const char **p, char c)
     return true;
 }
 
-/* Z, +01:00, +0100, +01; false when it is none of them. */
+/* Parses Z, +01:00, +0100 or +01, and returns false for anything else. */
 static bool read_zone(const char **p, int *seconds)
 {
     *seconds = 0;
-    if (sign(p, 'Z') || sign(p, 'z'))
+    if (skip_char(p, 'Z') || skip_char(p, 'z'))
         return true;
     const int west = **p == '-' ? -1 : 1;
-    if (!sign(p, '+') && !sign(p, '-'))
+    if (!skip_char(p, '+') && !skip_char(p, '-'))
         return false;
-    const int hours = number(p, 2, 0, 14);
-    const int minutes = sign(p, ':') || **p != '\0' ? number(p, 2, 0, 59) : 0;
+    const int hours = read_number(p, 2, 0, 14);
+    const int minutes = skip_char(p, ':') || **p != '\0' ? read_number(p, 2, 0, 59) : 0;
     *seconds = west * (hours * 3600 + minutes * 60);
     return hours >= 0 && minutes >= 0;
 }
 
 static bool read_day(const char **p, struct tm *tm)
 {
-    const int year = number(p, 4, 1970, 9999);
-    const int month = sign(p, '-') ? number(p, 2, 1, 12) : -1;
-    const int day = sign(p, '-') ? number(p, 2, 1, 31) : -1;
+    const int year = read_number(p, 4, 1970, 9999);
+    const int month = skip_char(p, '-') ? read_number(p, 2, 1, 12) : -1;
+    const int day = skip_char(p, '-') ? read_number(p, 2, 1, 31) : -1;
     if (year < 0 || month < 0 || day < 0)
         return false;
     *tm = (struct tm){.tm_year = year - 1900, .tm_mon = month - 1, .tm_mday = day};
     struct tm same = *tm;
-    timegm(&same); /* 31 February is another day */
+    timegm(&same); /* normalizes February 31 to another day */
     return same.tm_mday == day;
 }
 
-/* 12:34, 12:34:56, 12:34:56.789 */
+/* Parses 12:34, 12:34:56 or 12:34:56.789. */
 static bool read_clock(const char **p, struct tm *tm, int *ms, bool *exact)
 {
     int scale = 100;
-    tm->tm_hour = number(p, 2, 0, 23);
-    tm->tm_min = sign(p, ':') ? number(p, 2, 0, 59) : -1;
-    tm->tm_sec = sign(p, ':') ? number(p, 2, 0, 59) : 0;
-    *exact = sign(p, '.');
+    tm->tm_hour = read_number(p, 2, 0, 23);
+    tm->tm_min = skip_char(p, ':') ? read_number(p, 2, 0, 59) : -1;
+    tm->tm_sec = skip_char(p, ':') ? read_number(p, 2, 0, 59) : 0;
+    *exact = skip_char(p, '.');
     for (; *exact && isdigit((unsigned char)**p) != 0; (*p)++, scale /= 10)
         *ms += (**p - '0') * scale;
     return tm->tm_hour >= 0 && tm->tm_min >= 0 && tm->tm_sec >= 0;
 }
 
-static enum cs_rc no_time(const char *text, struct cs_err *err)
+static enum cs_rc invalid_time(const char *text, struct cs_err *err)
 {
     return cs_err_set(
         err, CS_INVALID,
@@ -176,12 +174,12 @@ enum cs_rc audit_filter_time(const char *text, bool last, int64_t *ms, struct cs
     int zone = 0;
     bool exact = false;
     if (!read_day(&p, &tm))
-        return no_time(text, err);
-    const bool clock = sign(&p, 'T') || sign(&p, 't') || sign(&p, ' ');
+        return invalid_time(text, err);
+    const bool clock = skip_char(&p, 'T') || skip_char(&p, 't') || skip_char(&p, ' ');
     if (clock && !read_clock(&p, &tm, &more, &exact))
-        return no_time(text, err);
+        return invalid_time(text, err);
     if ((clock || *p != '\0') && (!read_zone(&p, &zone) || *p != '\0'))
-        return no_time(text, err);
+        return invalid_time(text, err);
     *ms = ((int64_t)timegm(&tm) - zone) * 1000 + more;
     if (last && !exact)
         *ms += clock ? 999 : DAY_MS - 1;

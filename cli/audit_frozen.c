@@ -1,4 +1,4 @@
-/* Uses of keys against freezes; see audit_frozen.h.
+/* Compares signing operations with the periods in which freezes were in effect.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_frozen.h"
 
@@ -14,16 +14,16 @@
 
 #include <string.h>
 
-/* Two clocks in one installation may differ by so much, and so long a thaw may be on its way into
- * the log behind a use that it allowed. */
+/* SKEW_MS is the largest allowed difference between two clocks of one installation. It is also
+ * how long a thaw may reach the log after an operation that it allowed. */
 enum { SKEW_MS = 60000, KEY = 128, PARSE_ARENA = 1 << 20, REACH_MAX = 64 << 20 };
 
 /* A freeze takes effect this long after Kafka stored it: all older leases have expired by then. */
 enum { LAPSE_MS = 2500 };
 
-struct spell {
+struct freeze_period {
     int64_t from_ms;
-    int64_t until_ms; /* INT64_MAX while it lasts */
+    int64_t until_ms; /* INT64_MAX until it is lifted */
     char id[CS_UUID_TEXT];
     char organization[CS_UUID_TEXT];
     char kind[16];
@@ -35,7 +35,7 @@ struct use {
     int64_t at_ms;
     struct audit_kept_place where;
     struct audit_under under;
-    struct audit_release release; /* zeros for an announcement */
+    struct audit_release release; /* all zero for a write-ahead record */
 };
 
 enum cs_rc audit_frozen_init(struct audit_frozen *f, struct audit_report *report,
@@ -44,7 +44,7 @@ enum cs_rc audit_frozen_init(struct audit_frozen *f, struct audit_report *report
     *f = (struct audit_frozen){
         .report = report,
         .trust = trust,
-        .spells = audit_table_new(sizeof(struct spell)),
+        .spells = audit_table_new(sizeof(struct freeze_period)),
         .recent = {audit_table_new(sizeof(struct use)), audit_table_new(sizeof(struct use))}};
     return f->spells == NULL || f->recent[0] == NULL || f->recent[1] == NULL
                ? cs_err_set(err, CS_NOMEM, "no memory")
@@ -59,41 +59,40 @@ void audit_frozen_done(struct audit_frozen *f)
     reach_free(f->reach);
 }
 
-/* --- when what was frozen ----------------------------------------------------------------------
- */
+/* --- freeze periods --------------------------------------------------------------------------- */
 
 struct search {
     const char *id;
-    struct spell *found;
+    struct freeze_period *found;
 };
 
-static void try_spell(void *ctx, const void *key, size_t len, void *value)
+static void match_open_period(void *ctx, const void *key, size_t len, void *value)
 {
     struct search *s = ctx;
-    struct spell *one = value;
+    struct freeze_period *one = value;
     (void)key;
     (void)len;
     if (one->until_ms == INT64_MAX && strcmp(one->id, s->id) == 0)
         s->found = one;
 }
 
-/* NULL: it is not frozen. */
-static struct spell *lasting(const struct audit_frozen *f, const char *id)
+/* Returns the period of freeze 'id' that is still open, or NULL. */
+static struct freeze_period *find_open_period(const struct audit_frozen *f, const char *id)
 {
     struct search s = {.id = id};
-    audit_table_each(f->spells, try_spell, &s);
+    audit_table_each(f->spells, match_open_period, &s);
     return s.found;
 }
 
-static enum cs_rc begin(struct audit_frozen *f, const Cs__Config__Freeze *m, int64_t from_ms,
-                        struct cs_err *err)
+static enum cs_rc begin_period(struct audit_frozen *f, const Cs__Config__Freeze *m, int64_t from_ms,
+                               struct cs_err *err)
 {
     char key[KEY];
     CS_TRY(cs_strf(key, sizeof(key), err, "%.40s %llu", m->id, (unsigned long long)m->revision));
-    struct spell *s = audit_table_add(f->spells, key, strlen(key), NULL);
+    struct freeze_period *s = audit_table_add(f->spells, key, strlen(key), NULL);
     if (s == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    *s = (struct spell){.from_ms = from_ms, .until_ms = INT64_MAX};
+    *s = (struct freeze_period){.from_ms = from_ms, .until_ms = INT64_MAX};
     cs_str_cut(s->id, sizeof(s->id), m->id);
     cs_str_cut(s->organization, sizeof(s->organization), m->organization_id);
     cs_str_cut(s->kind, sizeof(s->kind), m->kind);
@@ -102,26 +101,27 @@ static enum cs_rc begin(struct audit_frozen *f, const Cs__Config__Freeze *m, int
     return CS_OK;
 }
 
-/* One that waited for Kafka held nobody before Kafka had it. */
-static enum cs_rc take_freeze(struct audit_frozen *f, const struct audit_place *where,
-                              const struct cs_event *e, const Cs__Config__Freeze *m,
-                              struct cs_err *err)
+/* A freeze that was delayed on its way to Kafka starts only when Kafka stored it. */
+static enum cs_rc record_freeze(struct audit_frozen *f, const struct audit_place *where,
+                                const struct cs_event *e, const Cs__Config__Freeze *m,
+                                struct cs_err *err)
 {
     const int64_t at_ms = e->header->occurred_at_ms;
     const struct audit_version *then = audit_trust_at(f->trust, at_ms);
-    struct spell *now = lasting(f, m->id);
+    struct freeze_period *now = find_open_period(f, m->id);
     if (then == NULL ||
         cs_freeze_judge(then->trust, f->reach, (const Cs__Config__ConfigChanged *)e->message, m,
                         now != NULL, NULL) != CS_OK)
         return CS_OK;
     if (m->thawed && now != NULL)
         now->until_ms = at_ms;
-    return !m->thawed && now == NULL ? begin(f, m, where->at_ms > at_ms ? where->at_ms : at_ms, err)
-                                     : CS_OK;
+    return !m->thawed && now == NULL
+               ? begin_period(f, m, where->at_ms > at_ms ? where->at_ms : at_ms, err)
+               : CS_OK;
 }
 
-static enum cs_rc take_policy(struct audit_frozen *f, const struct cs_event *e,
-                              const Cs__Config__SigningPolicy *m, struct cs_err *err)
+static enum cs_rc record_policy(struct audit_frozen *f, const struct cs_event *e,
+                                const Cs__Config__SigningPolicy *m, struct cs_err *err)
 {
     const struct audit_version *then = audit_trust_at(f->trust, e->header->occurred_at_ms);
     return then == NULL ? CS_OK
@@ -143,15 +143,14 @@ enum cs_rc audit_frozen_event(struct audit_frozen *f, const struct audit_place *
     if (cs_message_unpack(freeze ? &cs__config__freeze__descriptor
                                  : &cs__config__signing_policy__descriptor,
                           cs_field_bytes(&m->body), a, &body, NULL) != CS_OK)
-        return CS_OK; /* it freezes nothing */
-    return freeze ? take_freeze(f, where, e, (const Cs__Config__Freeze *)body, err)
-                  : take_policy(f, e, (const Cs__Config__SigningPolicy *)body, err);
+        return CS_OK; /* an unreadable body freezes nothing */
+    return freeze ? record_freeze(f, where, e, (const Cs__Config__Freeze *)body, err)
+                  : record_policy(f, e, (const Cs__Config__SigningPolicy *)body, err);
 }
 
-/* --- uses of keys ------------------------------------------------------------------------------
- */
+/* --- signing operations ----------------------------------------------------------------------- */
 
-static bool covers(const struct spell *s, const struct audit_under *u)
+static bool covers(const struct freeze_period *s, const struct audit_under *u)
 {
     const struct {
         const char *kind;
@@ -170,24 +169,24 @@ static bool covers(const struct spell *s, const struct audit_under *u)
     return false;
 }
 
-struct judging {
+struct use_check {
     struct audit_frozen *f;
     int64_t settled_ms;
     const struct use *use;
-    const struct spell *under; /* the one that it was used under */
+    const struct freeze_period *under; /* the freeze that the operation violated */
 };
 
 /* A release under a valid lease gets the full allowance for clock skew, so a correct key daemon is
  * never reported. Without a valid lease, only the lifetime of a lease is allowed. */
-static bool is_during(const struct spell *s, const struct use *u)
+static bool is_during(const struct freeze_period *s, const struct use *u)
 {
     const int64_t margin = u->release.lease == AUDIT_LEASE_VALID ? SKEW_MS : LAPSE_MS;
     if (u->release.released_ms != 0 && u->release.announced_ms - margin > s->from_ms)
-        return false; /* the check of the announcement covers it */
+        return false; /* already reported for the write-ahead record */
     return u->at_ms - margin > s->from_ms && u->at_ms + margin < s->until_ms;
 }
 
-static void report_release(const struct judging *j, const struct audit_place *where,
+static void report_release(const struct use_check *j, const struct audit_place *where,
                            const char *since)
 {
     char text[512];
@@ -207,19 +206,19 @@ static void report_release(const struct judging *j, const struct audit_place *wh
         audit_finding(j->f->report, AUDIT_UNAUTHORIZED, where, "audit.frozen_release", "%s", text);
 }
 
-static void hold_against(void *ctx, const void *key, size_t len, void *value)
+static void match_period(void *ctx, const void *key, size_t len, void *value)
 {
-    struct judging *j = ctx;
-    const struct spell *s = value;
+    struct use_check *j = ctx;
+    const struct freeze_period *s = value;
     (void)key;
     (void)len;
     if (is_during(s, j->use) && covers(s, &j->use->under))
         j->under = s;
 }
 
-static void judge_use(void *ctx, const void *key, size_t len, void *value)
+static void check_use(void *ctx, const void *key, size_t len, void *value)
 {
-    struct judging *j = ctx;
+    struct use_check *j = ctx;
     const struct audit_frozen *f = j->f;
     char since[CS_TIME_TEXT];
     (void)key;
@@ -228,10 +227,10 @@ static void judge_use(void *ctx, const void *key, size_t len, void *value)
     j->under = NULL;
     if (j->use->at_ms >= j->settled_ms)
         return;
-    audit_table_each(f->spells, hold_against, j);
+    audit_table_each(f->spells, match_period, j);
     if (j->under == NULL || !CS_GUARD("audit-frozen") ||
         (f->recovered != NULL &&
-         audit_recovered_event(f->recovered, "cs.config.ConfigChanged"))) /* perhaps the thaw */
+         audit_recovered_event(f->recovered, "cs.config.ConfigChanged"))) /* the thaw may be lost */
         return;
     const struct audit_place where = audit_place_of(&j->use->where);
     cs_time_format(j->under->from_ms, since);
@@ -244,22 +243,22 @@ static void judge_use(void *ctx, const void *key, size_t len, void *value)
                   j->use->under.request, j->under->kind, j->under->target, since, j->under->by);
 }
 
-static void judge_all(struct audit_frozen *f, const struct audit_table *uses, int64_t settled_ms)
+static void check_uses(struct audit_frozen *f, const struct audit_table *uses, int64_t settled_ms)
 {
-    struct judging j = {.f = f, .settled_ms = settled_ms};
+    struct use_check j = {.f = f, .settled_ms = settled_ms};
     if (audit_table_count(f->spells) > 0)
-        audit_table_each(uses, judge_use, &j);
+        audit_table_each(uses, check_use, &j);
 }
 
-/* After a minute every thaw that came before them is there. */
-static enum cs_rc turn(struct audit_frozen *f, int64_t now_ms, struct cs_err *err)
+/* Rotates the tables and checks the older one: after a minute, all earlier thaws are in the log. */
+static enum cs_rc rotate_tables(struct audit_frozen *f, int64_t now_ms, struct cs_err *err)
 {
     if (now_ms - f->turned_ms < SKEW_MS)
         return CS_OK;
     struct audit_table *fresh = audit_table_new(sizeof(struct use));
     if (fresh == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    judge_all(f, f->recent[1], INT64_MAX);
+    check_uses(f, f->recent[1], INT64_MAX);
     audit_table_free(f->recent[1]);
     f->recent[1] = f->recent[0];
     f->recent[0] = fresh;
@@ -271,7 +270,7 @@ static enum cs_rc add_use(struct audit_frozen *f, const struct audit_place *wher
                           const struct use *use, struct cs_err *err)
 {
     char key[KEY];
-    CS_TRY(turn(f, where->at_ms, err));
+    CS_TRY(rotate_tables(f, where->at_ms, err));
     CS_TRY(cs_strf(key, sizeof(key), err, "%llu %s", (unsigned long long)where->leaf,
                    use->under.request));
     struct use *u = audit_table_add(f->recent[0], key, strlen(key), NULL);
@@ -298,8 +297,8 @@ enum cs_rc audit_frozen_release(struct audit_frozen *f, const struct audit_place
 
 void audit_frozen_end(struct audit_frozen *f, int64_t settled_ms)
 {
-    judge_all(f, f->recent[1], settled_ms);
-    judge_all(f, f->recent[0], settled_ms);
+    check_uses(f, f->recent[1], settled_ms);
+    check_uses(f, f->recent[0], settled_ms);
 }
 
 void audit_frozen_state(struct audit_frozen *f, struct audit_state *s)

@@ -1,4 +1,4 @@
-/* Kept leaves; see audit_kept.h.
+/* Stores copies of leaves in an arena.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_kept.h"
 

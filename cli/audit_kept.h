@@ -1,24 +1,28 @@
-/* Copies of some leaves, until everything is known that it takes to tell them.
+/* Keeps copies of selected leaves until the audit has read enough to report on them.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "audit_log.h"
 
+/* A copied leaf and its index in the log. */
 struct audit_kept_leaf {
     uint64_t index;
     const struct Cs__Audit__LogEntry *entry;
 };
 
+/* The copied leaves, in the order in which they were added. */
 struct audit_kept {
-    struct cs_arena *a; /* of what is kept, and of what is made of it */
+    struct cs_arena *a; /* holds the copies and anything derived from them */
     struct audit_kept_leaf *leaves;
     size_t n;
     size_t room;
 };
 
+/* Initializes an empty cache. Returns CS_NOMEM without memory. */
 enum cs_rc audit_kept_init(struct audit_kept *k, struct cs_err *err) CS_MUST_CHECK;
+/* Frees the cache's contents. */
 void audit_kept_done(struct audit_kept *k);
-/* Forgets all leaves. */
+/* Removes all leaves and resets the arena. */
 void audit_kept_forget(struct audit_kept *k);
-/* The leaf must have an entry. CS_LIMIT past a gigabyte. */
+/* Adds a copy of the leaf, which must have an entry. Returns CS_LIMIT beyond 1 GiB. */
 enum cs_rc audit_keep(struct audit_kept *k, const struct audit_leaf *l,
                       struct cs_err *err) CS_MUST_CHECK;

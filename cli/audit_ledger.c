@@ -1,5 +1,5 @@
-/* Sorting more marks than fit into memory: sorted runs in a file, merged by a heap; see
- * audit_ledger.h. SPDX-License-Identifier: Apache-2.0 */
+/* Implements an external merge sort: sorted runs are written to a file and merged with a heap.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_ledger.h"
 
 #include "base/file.h"
@@ -15,32 +15,32 @@
 
 enum { RUN = 1 << 15, READ = 64, TOPICS = 4096, TOPIC = 128 };
 
-/* What is left of the marks of a key that needs no more. */
+/* The summary of a key whose marks are fully matched. */
 struct closed {
     uint8_t key[AUDIT_LEDGER_KEY];
     uint64_t detail;
 };
 
-/* A sorted part of a file, and what of it is at hand. */
+/* A sorted range of a file, with its read buffer. */
 struct run {
     int fd;          /* borrowed */
     uint64_t offset; /* of the file's first mark */
-    bool closed;     /* it holds those */
-    uint64_t next;   /* mark in the file that is read next */
+    bool closed;     /* the records are struct closed */
+    uint64_t next;   /* index of the next mark to read */
     uint64_t end;
     size_t at;
     size_t n;
     struct audit_mark buffer[READ];
 };
 
-/* Records for the next audit. */
+/* A temporary file of records for the next audit. */
 struct kept {
     FILE *file;
     uint64_t n;
 };
 
 struct audit_ledger {
-    struct audit_mark *marks; /* RUN of them, not in the file yet */
+    struct audit_mark *marks; /* up to RUN marks that are not in the file yet */
     size_t n;
     int fd; /* -1: everything is in memory */
     uint64_t written;
@@ -48,11 +48,11 @@ struct audit_ledger {
     size_t n_runs;
     char (*topics)[TOPIC];
     size_t n_topics;
-    int earlier; /* the file of the last audit; -1: there is none */
+    int earlier; /* the previous audit's resume file, or -1 */
     uint8_t closed_kind;
-    struct run *closed; /* of it */
+    struct run *closed; /* the closed keys in that file */
     bool remembers;
-    bool lost; /* what was to be remembered could not be written */
+    bool lost; /* writing a record for the next audit failed */
     struct kept open;
     struct kept done;
 };
@@ -97,9 +97,9 @@ uint64_t audit_ledger_detail(const char *text)
     return out;
 }
 
-/* Topics are few; the one that was named last is usually named again. */
-static enum cs_rc name_topic(struct audit_ledger *l, const char *topic, uint16_t *out,
-                             struct cs_err *err)
+/* Finds or adds a topic name. Topics are few, and the newest is the most likely match. */
+static enum cs_rc intern_topic(struct audit_ledger *l, const char *topic, uint16_t *out,
+                               struct cs_err *err)
 {
     for (size_t i = l->n_topics; i-- > 0;) {
         if (strncmp(l->topics[i], topic, TOPIC - 1) == 0) {
@@ -154,7 +154,7 @@ static struct run *add_run(struct audit_ledger *l)
     return l->runs[l->n_runs++] = r;
 }
 
-/* The marks at hand become a run of the file. */
+/* Sorts the marks in memory and appends them to the file as a run. */
 static enum cs_rc spill(struct audit_ledger *l, struct cs_err *err)
 {
     struct run *r = add_run(l);
@@ -182,7 +182,7 @@ enum cs_rc audit_ledger_add(struct audit_ledger *l, const struct audit_mark *mar
     m.leaf = where->leaf;
     m.offset = where->offset;
     m.partition = where->partition;
-    CS_TRY(name_topic(l, where->topic, &m.topic, err));
+    CS_TRY(intern_topic(l, where->topic, &m.topic, err));
     l->marks[l->n++] = m;
     return CS_OK;
 }
@@ -242,15 +242,15 @@ static void sift_down(struct run **heap, size_t n, size_t i)
     }
 }
 
-/* Hands a mark on once it is known whether the next one is of the same key. */
-struct handing {
+/* Delays each mark until it is known whether the next one has the same key. */
+struct lookahead {
     void (*fn)(void *ctx, const struct audit_mark *m, bool last);
     void *ctx;
     struct audit_mark held;
     bool holds;
 };
 
-static void hand(struct handing *h, const struct audit_mark *m)
+static void emit_mark(struct lookahead *h, const struct audit_mark *m)
 {
     if (h->holds)
         h->fn(h->ctx, &h->held, m == NULL || memcmp(h->held.key, m->key, sizeof(m->key)) != 0);
@@ -259,7 +259,7 @@ static void hand(struct handing *h, const struct audit_mark *m)
         h->held = *m;
 }
 
-static enum cs_rc merge(struct audit_ledger *l, struct handing *h, struct cs_err *err)
+static enum cs_rc merge(struct audit_ledger *l, struct lookahead *h, struct cs_err *err)
 {
     size_t n = 0;
     struct run **heap = cs_calloc(l->n_runs, sizeof(struct run *));
@@ -272,7 +272,7 @@ static enum cs_rc merge(struct audit_ledger *l, struct handing *h, struct cs_err
         sift_down(heap, n, i);
     while (rc == CS_OK && n > 0) {
         struct run *r = heap[0];
-        hand(h, &r->buffer[r->at++]);
+        emit_mark(h, &r->buffer[r->at++]);
         if (r->at == r->n)
             rc = refill(l, r, err);
         if (r->n == 0)
@@ -287,7 +287,7 @@ enum cs_rc audit_ledger_each(struct audit_ledger *l,
                              void (*fn)(void *ctx, const struct audit_mark *m, bool last),
                              void *ctx, struct cs_err *err)
 {
-    struct handing h = {.fn = fn, .ctx = ctx};
+    struct lookahead h = {.fn = fn, .ctx = ctx};
     if (l->n_runs > 0 && l->n > 0)
         CS_TRY(spill(l, err));
     if (l->n_runs > 0)
@@ -295,12 +295,12 @@ enum cs_rc audit_ledger_each(struct audit_ledger *l,
     if (l->n > 0)
         qsort(l->marks, l->n, sizeof(l->marks[0]), by_key);
     for (size_t i = 0; i < l->n; i++)
-        hand(&h, &l->marks[i]);
-    hand(&h, NULL);
+        emit_mark(&h, &l->marks[i]);
+    emit_mark(&h, NULL);
     return CS_OK;
 }
 
-/* --- for the next audit ----------------------------------------------------------------------- */
+/* --- resuming in a later audit ---------------------------------------------------------------- */
 
 void audit_ledger_remember(struct audit_ledger *l)
 {
@@ -331,7 +331,7 @@ void audit_ledger_close(struct audit_ledger *l, const struct audit_mark *m)
     write_kept(l, &l->done, &c, sizeof(c));
 }
 
-static void put_kept(struct audit_state *s, struct kept *k, size_t size)
+static void save_records(struct audit_state *s, struct kept *k, size_t size)
 {
     uint8_t block[8192];
     uint64_t left = k->n * size;
@@ -347,7 +347,7 @@ static void put_kept(struct audit_state *s, struct kept *k, size_t size)
     }
 }
 
-static struct run *get_kept(struct audit_ledger *l, struct audit_state *s, bool closed)
+static struct run *restore_run(struct audit_ledger *l, struct audit_state *s, bool closed)
 {
     uint64_t n = 0;
     const size_t size = closed ? sizeof(struct closed) : sizeof(struct audit_mark);
@@ -364,7 +364,7 @@ static struct run *get_kept(struct audit_ledger *l, struct audit_state *s, bool 
     return r;
 }
 
-static void pass_topics(struct audit_ledger *l, struct audit_state *s)
+static void transfer_topics(struct audit_ledger *l, struct audit_state *s)
 {
     uint64_t n = l->n_topics;
     audit_state_bytes(s, &n, sizeof(n));
@@ -380,20 +380,20 @@ static void pass_topics(struct audit_ledger *l, struct audit_state *s)
 
 void audit_ledger_state(struct audit_ledger *l, struct audit_state *s, uint8_t closed)
 {
-    pass_topics(l, s);
+    transfer_topics(l, s);
     l->closed_kind = closed;
     if (!audit_state_reads(s)) {
         if (l->lost)
             audit_state_fail(s);
-        put_kept(s, &l->done, sizeof(struct closed));
-        put_kept(s, &l->open, sizeof(struct audit_mark));
+        save_records(s, &l->done, sizeof(struct closed));
+        save_records(s, &l->open, sizeof(struct audit_mark));
         return;
     }
     l->earlier = audit_state_file(s);
     if (l->earlier < 0)
         audit_state_fail(s);
-    l->closed = get_kept(l, s, true);
-    get_kept(l, s, false);
+    l->closed = restore_run(l, s, true);
+    restore_run(l, s, false);
 }
 
 bool audit_ledger_closed(const struct audit_ledger *l, const uint8_t key[AUDIT_LEDGER_KEY])

@@ -1,4 +1,4 @@
-/* The remembered checkpoint; see audit_memory.h.
+/* Reads and writes the header of the resume file, and decides whether an audit may resume.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_memory.h"
 
@@ -47,8 +47,8 @@ static enum cs_rc digest_file(const char *path, uint8_t out[CS_SHA256_SIZE], str
     return CS_OK;
 }
 
-/* What must be the same for going on: the program (another one may judge otherwise), the trust
- * root, and the place, since a copy of the log elsewhere was never read. */
+/* Fills in what must be unchanged for an audit to resume: the program (another build may apply
+ * other rules), the trust root, and the log's location (a copy elsewhere has never been read). */
 static enum cs_rc describe(const struct audit_question *q, struct audit_memory *m,
                            struct cs_err *err)
 {
@@ -59,11 +59,11 @@ static enum cs_rc describe(const struct audit_question *q, struct audit_memory *
     char *real = realpath(q->log, NULL);
     const enum cs_rc rc = real == NULL ? cs_err_set(err, CS_NOT_FOUND, "%s is not there", q->log)
                                        : cs_strf(m->where, sizeof(m->where), err, "%s", real);
-    free(real); /* NOLINT: realpath's */
+    free(real); /* NOLINT: allocated by realpath */
     return rc;
 }
 
-static void pass_edge(struct audit_state *s, struct cs_tlog_edge *e)
+static void transfer_edge(struct audit_state *s, struct cs_tlog_edge *e)
 {
     audit_state_bytes(s, &e->size, sizeof(e->size));
     for (unsigned level = 0; level < CS_TLOG_LEVELS; level++)
@@ -71,7 +71,7 @@ static void pass_edge(struct audit_state *s, struct cs_tlog_edge *e)
                           cs_tlog_edge_width(e, level) * sizeof(e->tiles[level][0]));
 }
 
-static void pass_head(struct audit_state *s, struct audit_memory *m)
+static void transfer_header(struct audit_state *s, struct audit_memory *m)
 {
     char begin[sizeof(magic)] = "";
     memcpy(begin, magic, sizeof(magic));
@@ -83,10 +83,10 @@ static void pass_head(struct audit_state *s, struct audit_memory *m)
     audit_state_text(s, m->origin, sizeof(m->origin));
     audit_state_text(s, m->where, sizeof(m->where));
     audit_state_bytes(s, &m->at_ms, sizeof(m->at_ms));
-    pass_edge(s, &m->edge);
+    transfer_edge(s, &m->edge);
 }
 
-static const char *differs(const struct audit_memory *m, const struct audit_memory *now)
+static const char *mismatch_reason(const struct audit_memory *m, const struct audit_memory *now)
 {
     if (memcmp(m->program, now->program, sizeof(m->program)) != 0)
         return "another build of this program made the last audit";
@@ -97,14 +97,14 @@ static enum cs_rc read_head(const struct audit_question *q, struct audit_memory 
                             const struct audit_memory *now, struct cs_err *err)
 {
     CS_TRY(audit_state_open(q->remember, &m->state, err));
-    pass_head(m->state, m);
+    transfer_header(m->state, m);
     if (audit_state_failed(m->state))
         return cs_err_set(err, CS_INVALID, "%s is nothing that this program wrote", q->remember);
     if (memcmp(m->root, now->root, sizeof(m->root)) != 0)
         return cs_err_set(err, CS_INVALID, "the last audit had another trust root");
     m->head = (struct cs_tlog_head){.size = m->edge.size, .root = cs_tlog_edge_root(&m->edge)};
     m->known = true;
-    cs_str_cut(m->why, sizeof(m->why), differs(m, now));
+    cs_str_cut(m->why, sizeof(m->why), mismatch_reason(m, now));
     return CS_OK;
 }
 
@@ -141,6 +141,6 @@ enum cs_rc audit_memory_create(const struct audit_question *q, const char *origi
     m->at_ms = cs_now_ms();
     m->edge = *edge;
     CS_TRY(audit_state_create(q->remember, out, err));
-    pass_head(*out, m);
+    transfer_header(*out, m);
     return CS_OK;
 }

@@ -1,4 +1,4 @@
-/* Is a story whole? See audit_numbers.h.
+/* Finds gaps in the sequence numbers and causes of a request's events.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_numbers.h"
 
@@ -31,7 +31,7 @@ void audit_numbers_done(struct audit_numbers *n)
     audit_table_free(n->numbers);
 }
 
-/* Time, or a free place among the signers, makes the others happen too. */
+/* Only these events require a cause. A timer or a free signer slot can trigger the others. */
 static bool has_cause(const struct cs_event *e)
 {
     static const char *const types[] = {
@@ -76,7 +76,7 @@ enum cs_rc audit_numbers_note(struct audit_numbers *n, const struct cs_event *e,
 
 uint64_t audit_numbers_missing(const struct audit_numbers *n)
 {
-    /* There are 'last' numbers from 1 on, or some are missing. */
+    /* Numbers start at 1, so there is no gap if their count equals the highest one. */
     if (!CS_GUARD("audit-story-numbers") || audit_table_count(n->numbers) == n->last)
         return 0;
     uint64_t number = 1;
@@ -85,22 +85,22 @@ uint64_t audit_numbers_missing(const struct audit_numbers *n)
     return number;
 }
 
-struct asking {
+struct cause_search {
     const struct audit_numbers *n;
     const char *type;
 };
 
-static void look(void *ctx, const void *key, size_t len, void *value)
+static void check_cause(void *ctx, const void *key, size_t len, void *value)
 {
-    struct asking *a = ctx;
+    struct cause_search *a = ctx;
     if (audit_table_get(a->n->ids, key, len) == NULL)
         a->type = ((const struct caused *)value)->type;
 }
 
 const char *audit_numbers_uncaused(const struct audit_numbers *n)
 {
-    struct asking a = {.n = n};
+    struct cause_search a = {.n = n};
     if (CS_GUARD("audit-story-causes"))
-        audit_table_each(n->causes, look, &a);
+        audit_table_each(n->causes, check_cause, &a);
     return a.type;
 }

@@ -1,24 +1,29 @@
-/* Whether all events of one request are there: the scheduler numbers what becomes of it, and each
- * event names the one that made it happen. SPDX-License-Identifier: Apache-2.0 */
+/* Checks that no event of one request is missing. The scheduler numbers its events for each
+ * request, and events carry the id of the event that caused them.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "audit_table.h"
 #include "trust/opener.h"
 
+/* The events of one request seen so far. */
 struct audit_numbers {
-    struct audit_table *ids;     /* of the events that are there */
-    struct audit_table *causes;  /* ids that must be there -> what they made happen */
-    struct audit_table *numbers; /* of the scheduler */
+    struct audit_table *ids;     /* ids of the events seen */
+    struct audit_table *causes;  /* required event id -> type of the event it caused */
+    struct audit_table *numbers; /* the scheduler's sequence numbers */
     uint64_t last;
-    bool begun; /* the submission is among them */
-    bool ended; /* a final state is */
+    bool begun; /* the submission was seen */
+    bool ended; /* a final state was seen */
 };
 
+/* Initializes an empty set. Returns CS_NOMEM without memory. */
 enum cs_rc audit_numbers_init(struct audit_numbers *n, struct cs_err *err) CS_MUST_CHECK;
+/* Frees the set's contents. */
 void audit_numbers_done(struct audit_numbers *n);
 
+/* Adds one event of the request, in any order. Returns CS_NOMEM without memory. */
 enum cs_rc audit_numbers_note(struct audit_numbers *n, const struct cs_event *e,
                               struct cs_err *err) CS_MUST_CHECK;
-/* The first number that is missing; 0: none. */
+/* Returns the first missing sequence number, or 0 if there is no gap. */
 uint64_t audit_numbers_missing(const struct audit_numbers *n);
-/* An event whose cause is missing, by its type; NULL: none. */
+/* Returns the type of an event whose cause is missing, or NULL if there is none. */
 const char *audit_numbers_uncaused(const struct audit_numbers *n);

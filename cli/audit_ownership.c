@@ -1,4 +1,4 @@
-/* The audit's key ownership check; see audit_ownership.h.
+/* Groups signing operations and checks each group against the key ownership records.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_ownership.h"
 
@@ -105,13 +105,13 @@ enum cs_rc audit_ownership_event(struct audit_ownership *o, const struct audit_p
 
 /* --- the verdict ------------------------------------------------------------------------------ */
 
-struct ending {
+struct final_check {
     const struct audit_ownership *o;
     int64_t settled_ms;
 };
 
-static bool is_permitted(const struct ending *e, const struct group_id *id, const struct sample *s,
-                         struct cs_err *why)
+static bool is_permitted(const struct final_check *e, const struct group_id *id,
+                         const struct sample *s, struct cs_err *why)
 {
     const bool csr = id->certificate_id[0] == '\0';
     const struct cs_key_access access = {.organization_id = id->organization_id,
@@ -145,7 +145,7 @@ static const char *reason_of(const char *code)
 
 static void check_group(void *ctx, const void *key, size_t len, void *value)
 {
-    const struct ending *e = ctx;
+    const struct final_check *e = ctx;
     const struct group_id *id = key;
     const struct group *g = value;
     const struct sample *s = &g->first;
@@ -176,7 +176,7 @@ static void check_group(void *ctx, const void *key, size_t len, void *value)
 
 void audit_ownership_end(struct audit_ownership *o, int64_t settled_ms)
 {
-    struct ending e = {.o = o, .settled_ms = settled_ms};
+    struct final_check e = {.o = o, .settled_ms = settled_ms};
     if (CS_GUARD("audit-foreign-key"))
         audit_table_each(o->uses, check_group, &e);
 }

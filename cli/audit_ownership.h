@@ -7,6 +7,7 @@
 #include "audit_trust.h"
 #include "trust/ownership.h"
 
+/* The ownership records and signing operations collected so far. */
 struct audit_ownership {
     struct audit_report *report;
     const struct audit_trust *trust;
@@ -23,15 +24,17 @@ struct audit_key_use {
     bool before_ownership; /* a version without key ownership allowed it */
 };
 
-/* Borrows the report and the trust. CS_NOMEM. */
+/* Initializes the check. 'report' and 'trust' are borrowed. Returns CS_NOMEM without memory. */
 enum cs_rc audit_ownership_init(struct audit_ownership *o, struct audit_report *report,
                                 const struct audit_trust *trust, struct cs_err *err) CS_MUST_CHECK;
+/* Frees the state of the check. */
 void audit_ownership_done(struct audit_ownership *o);
 
-/* Collects ownership records and CSRs. Call it for every verified event. CS_NOMEM. */
+/* Collects ownership records and CSRs. Call it for every verified event. Returns CS_NOMEM
+ * without memory. */
 enum cs_rc audit_ownership_event(struct audit_ownership *o, const struct audit_place *where,
                                  const struct cs_event *e, struct cs_err *err) CS_MUST_CHECK;
-/* Collects a use whose evidence verified. CS_NOMEM. */
+/* Collects a signing operation whose evidence is valid. Returns CS_NOMEM without memory. */
 enum cs_rc audit_ownership_use(struct audit_ownership *o, const struct audit_place *where,
                                const struct audit_key_use *use, struct cs_err *err) CS_MUST_CHECK;
 /* Reports "audit.foreign_key": as a warning if an older version allowed the use, and as an

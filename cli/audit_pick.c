@@ -1,4 +1,4 @@
-/* Leaves by their index; see audit_pick.h.
+/* Looks up leaves in the log's index and verifies their inclusion proofs.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_pick.h"
 
@@ -18,7 +18,7 @@
 enum { LEAF_ARENA = 64 << 20, TILES = 64 };
 static const char registries[] = "cs.config.RegistryPublished";
 
-/* Proofs ask for the same few tiles again and again. */
+/* A cached tile. Inclusion proofs read the same few tiles repeatedly. */
 struct kept_tile {
     struct cs_tlog_tile t;
     struct cs_hash hashes[CS_TLOG_TILE];
@@ -64,8 +64,7 @@ static enum cs_rc prove(struct audit_pick *p, const struct audit_leaf *l, struct
                : CS_OK;
 }
 
-/* --- leaves ------------------------------------------------------------------------------------
- */
+/* --- leaves ----------------------------------------------------------------------------------- */
 
 static bool is_registry(const Cs__Audit__LogEntry *e, struct cs_arena *a)
 {
@@ -85,8 +84,8 @@ static bool wanted(const Cs__Audit__LogEntry *e, const char *key, struct cs_aren
            cs_uses_name(cs_bytes(e->value.data, e->value.len), key, a);
 }
 
-/* What every reader of these leaves wants to know; false when it is none of them. */
-static bool take_apart(struct audit_pick *p, const char *key, struct audit_leaf *l)
+/* Parses the leaf. Returns false if it is unreadable or does not match 'key'. */
+static bool parse_if_wanted(struct audit_pick *p, const char *key, struct audit_leaf *l)
 {
     ProtobufCMessage *m = NULL;
     cs_arena_reset(p->arena);
@@ -114,7 +113,7 @@ enum cs_rc audit_pick(struct audit_pick *p, const char *key, void *self,
         CS_TRY(cs_log_source_bundle(p->source, bundle, p->head.size, &p->bundle, &entries, err));
         for (unsigned i = 0; i < entries.n; i++) {
             struct audit_leaf l = {.index = bundle * CS_TLOG_TILE + i, .bytes = entries.list[i]};
-            if (!take_apart(p, key, &l))
+            if (!parse_if_wanted(p, key, &l))
                 continue;
             CS_TRY(prove(p, &l, err));
             CS_TRY(fn(self, &l, err));
@@ -123,17 +122,16 @@ enum cs_rc audit_pick(struct audit_pick *p, const char *key, void *self,
     return CS_OK;
 }
 
-/* --- opening -----------------------------------------------------------------------------------
- */
+/* --- opening ---------------------------------------------------------------------------------- */
 
-static enum cs_rc learn(void *self, const struct audit_leaf *l, struct cs_err *err)
+static enum cs_rc collect_registry(void *self, const struct audit_leaf *l, struct cs_err *err)
 {
     struct audit_opened *o = self;
     return audit_trust_learn(&o->trust, cs_bytes(l->entry->value.data, l->entry->value.len),
                              l->arena, err);
 }
 
-/* Findings are for whoever reads everything: here they only say that this way does not do. */
+/* Findings are left to a full read of the log. Here they only mean that the index is unusable. */
 static enum cs_rc check_signature(struct audit_opened *o, const struct audit_question *q,
                                   struct cs_err *err)
 {
@@ -155,7 +153,7 @@ static enum cs_rc prepare(struct audit_pick *p, const struct audit_question *q,
     p->source = o->source;
     cs_log_places_init(&p->places, p->source);
     p->head = o->checkpoint.head;
-    CS_TRY(audit_pick(p, registries, o, learn, err));
+    CS_TRY(audit_pick(p, registries, o, collect_registry, err));
     CS_TRY(audit_registry(o, q, err));
     return check_signature(o, q, err);
 }

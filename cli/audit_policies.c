@@ -1,4 +1,4 @@
-/* Revisions of signing policies and what rests on them; see audit_policies.h.
+/* Tracks signing policy revisions and the authorizations that rely on them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_policies.h"
 
@@ -13,17 +13,17 @@
 
 #include <string.h>
 
-/* Two clocks in one installation may differ by so much before it is called backdating. */
+/* SKEW_MS is the clock difference that is tolerated before a time is treated as backdated. */
 enum { KEY = 128, SKEW_MS = 60000, PARSE_ARENA = 1 << 20 };
 
 struct revision {
     int64_t at_ms;
     uint8_t body_sha256[CS_SHA256_SIZE];
-    bool misplaced; /* its signers saw another revision than the one before it */
+    bool misplaced; /* signed over a different predecessor than the log has */
     bool binds;
 };
 
-struct rest {
+struct latest_authorization {
     int64_t at_ms;
     uint64_t revision;
     struct audit_kept_place where;
@@ -36,7 +36,7 @@ enum cs_rc audit_policies_init(struct audit_policies *p, struct audit_report *re
     *p = (struct audit_policies){.report = report,
                                  .trust = trust,
                                  .revisions = audit_table_new(sizeof(struct revision)),
-                                 .rested = audit_table_new(sizeof(struct rest))};
+                                 .rested = audit_table_new(sizeof(struct latest_authorization))};
     return p->revisions == NULL || p->rested == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
                                                      : CS_OK;
 }
@@ -70,8 +70,8 @@ static bool is_misplaced(const struct audit_policies *p, const Cs__Config__Confi
                                            cs_bytes(before->body_sha256, CS_SHA256_SIZE)));
 }
 
-static void judge(const struct audit_policies *p, const Cs__Config__ConfigChanged *m,
-                  struct revision *r)
+static void validate_revision(const struct audit_policies *p, const Cs__Config__ConfigChanged *m,
+                              struct revision *r)
 {
     ProtobufCMessage *body = NULL;
     CS_AUTO(cs_arena) a = cs_arena_new(PARSE_ARENA);
@@ -103,17 +103,17 @@ enum cs_rc audit_policies_event(struct audit_policies *p, const struct cs_event 
         return CS_OK;
     r->at_ms = e->header->occurred_at_ms;
     cs_sha256(m->body.data, m->body.len, r->body_sha256);
-    judge(p, m, r);
+    validate_revision(p, m, r);
     return CS_OK;
 }
 
-/* The latest one under each revision is enough. */
+/* Only the latest authorization under each revision needs to be checked. */
 enum cs_rc audit_policies_rest(struct audit_policies *p, const struct audit_rest *r,
                                struct cs_err *err)
 {
     char key[KEY];
     write_key(r->policy, r->revision, key);
-    struct rest *latest = audit_table_add(p->rested, key, strlen(key), NULL);
+    struct latest_authorization *latest = audit_table_add(p->rested, key, strlen(key), NULL);
     if (latest == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (r->at_ms < latest->at_ms)
@@ -124,8 +124,9 @@ enum cs_rc audit_policies_rest(struct audit_policies *p, const struct audit_rest
     return cs_strf(latest->policy, sizeof(latest->policy), err, "%.39s", r->policy);
 }
 
-/* The next one that binds; what does not leaves the older one in force. */
-static const struct revision *successor(const struct audit_policies *p, const struct rest *r)
+/* Returns the next revision that took effect. An invalid one leaves its predecessor in force. */
+static const struct revision *successor(const struct audit_policies *p,
+                                        const struct latest_authorization *r)
 {
     const struct revision *next = NULL;
     uint64_t n = r->revision;
@@ -135,10 +136,10 @@ static const struct revision *successor(const struct audit_policies *p, const st
     return next;
 }
 
-static void judge_rest(void *ctx, const void *key, size_t len, void *value)
+static void check_authorization(void *ctx, const void *key, size_t len, void *value)
 {
     const struct audit_policies *p = ctx;
-    const struct rest *r = value;
+    const struct latest_authorization *r = value;
     const struct audit_place where = audit_place_of(&r->where);
     const struct revision *own = find(p, r->policy, r->revision);
     const struct revision *next = successor(p, r);
@@ -157,7 +158,7 @@ static void judge_rest(void *ctx, const void *key, size_t len, void *value)
 
 void audit_policies_end(struct audit_policies *p)
 {
-    audit_table_each(p->rested, judge_rest, p);
+    audit_table_each(p->rested, check_authorization, p);
 }
 
 void audit_policies_state(struct audit_policies *p, struct audit_state *s)

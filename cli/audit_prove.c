@@ -1,4 +1,4 @@
-/* Making proof files; see audit_prove.h.
+/* Builds a proof file in two passes over the log.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_prove.h"
 
@@ -30,21 +30,21 @@ enum { ARENA = 512 << 20, BLOB_MAX = 64 << 20, DIGESTS = 1024, RESULT_MS = 60000
 struct proving {
     struct audit_opened *o;
     const char *request;
-    struct cs_arena *a; /* of what is kept */
+    struct cs_arena *a; /* holds the copied leaves and blobs */
     struct cs_proof p;
     struct cs_proof_leaf leaves[CS_PROOF_LEAVES];
     struct cs_bytes blobs[CS_PROOF_BLOBS];
     struct cs_bytes registries[CS_PROOF_REGISTRIES];
-    /* Of the configuration: payloads that the evidence holds, and the body that its policy follows.
-     */
+    /* Digests of the configuration records to include: the payloads in the evidence, and the
+     * body of the policy's previous revision. */
     uint8_t digests[DIGESTS][CS_SHA256_SIZE];
     size_t n_digests;
     bool finished;
     bool has_result;
-    int64_t result_until_ms; /* so long it is waited for; 0: nothing was signed */
+    int64_t result_until_ms; /* how long to wait for the signer's result; 0 if nothing was signed */
 };
 
-static enum cs_rc keep(struct proving *v, const struct audit_leaf *l, struct cs_err *err)
+static enum cs_rc add_leaf(struct proving *v, const struct audit_leaf *l, struct cs_err *err)
 {
     const void *copy = cs_arena_memdup(v->a, l->bytes.ptr, l->bytes.len);
     if (copy == NULL || v->p.n_leaves == CS_PROOF_LEAVES)
@@ -62,8 +62,8 @@ static bool raw_of(const struct audit_leaf *l, struct cs_raw_envelope *out)
                              NULL) == CS_OK;
 }
 
-static void note_end(struct proving *v, const struct cs_raw_envelope *raw,
-                     const struct audit_leaf *l)
+static void record_final_state(struct proving *v, const struct cs_raw_envelope *raw,
+                               const struct audit_leaf *l)
 {
     ProtobufCMessage *m = NULL;
     v->has_result = v->has_result || strcmp(raw->type, "cs.results.SigningCompleted") == 0;
@@ -77,8 +77,9 @@ static void note_end(struct proving *v, const struct cs_raw_envelope *raw,
         v->result_until_ms = l->entry->timestamp_ms + RESULT_MS;
 }
 
-/* The signer's result is of another topic, and may be logged after the state that it led to. One
- * that was lost with Kafka never is: the rest can be proved all the same. */
+/* The signer's result is on another topic and may be logged after the state change that it
+ * caused. A result lost with Kafka never arrives, so after a timeout the rest is proved without
+ * it. */
 static bool result_is_to_come(const struct proving *v)
 {
     return CS_GUARD("proof-result") && !v->has_result && cs_now_ms() < v->result_until_ms;
@@ -110,7 +111,7 @@ static const Cs__Config__ConfigChanged *change_in(struct cs_bytes payload, struc
                : NULL;
 }
 
-/* Whoever checks the policy's place among its revisions needs the one before it. */
+/* The verifier needs the previous revision to check the policy's position in its history. */
 static void add_previous(struct proving *v, struct cs_bytes payload, struct cs_arena *a)
 {
     const Cs__Config__ConfigChanged *c = change_in(payload, a);
@@ -135,7 +136,7 @@ static void add_digest(struct proving *v, const ProtobufCBinaryData *envelope, s
     add_previous(v, raw.payload, a);
 }
 
-/* Of a use, its evidence; of the evidence, the configuration whose records are looked for. */
+/* Adds an operation's evidence, and notes the configuration records that the evidence refers to. */
 static enum cs_rc add_evidence(struct proving *v, struct cs_bytes evidence, struct cs_arena *a,
                                struct cs_err *err)
 {
@@ -160,31 +161,31 @@ static enum cs_rc add_manifest(struct proving *v, const struct cs_raw_envelope *
                     &blob, err);
 }
 
-/* One record may tell of several requests, under the key of one of them. */
-static enum cs_rc of_uses(struct proving *v, const struct audit_leaf *l, struct cs_err *err)
+/* One record may cover several requests while it has the key of only one of them. */
+static enum cs_rc collect_uses(struct proving *v, const struct audit_leaf *l, struct cs_err *err)
 {
     struct cs_use use = {0};
     const ProtobufCMessage *m = cs_uses_in(cs_field_bytes(&l->entry->value), l->arena);
     if (m == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_uses_of(m, v->request, &use);
-    CS_TRY(keep(v, l, err));
+    CS_TRY(add_leaf(v, l, err));
     return use.blob_sha256.len == 0 ? CS_OK : add_evidence(v, use.blob_sha256, l->arena, err);
 }
 
-/* The first reading: what is about the request. */
-static enum cs_rc of_request(void *self, const struct audit_leaf *l, struct cs_err *err)
+/* First pass: collects the records of the request. */
+static enum cs_rc collect_request(void *self, const struct audit_leaf *l, struct cs_err *err)
 {
     struct proving *v = self;
     struct cs_raw_envelope raw;
     if (!raw_of(l, &raw))
         return CS_OK;
     if (cs_uses_name(cs_field_bytes(&l->entry->value), v->request, l->arena))
-        return of_uses(v, l, err);
+        return collect_uses(v, l, err);
     if (!cs_bytes_eq(cs_field_bytes(&l->entry->key), cs_bytes_str(v->request)))
         return CS_OK;
-    CS_TRY(keep(v, l, err));
-    note_end(v, &raw, l);
+    CS_TRY(add_leaf(v, l, err));
+    record_final_state(v, &raw, l);
     if (strcmp(raw.type, "cs.results.InspectionCompleted") == 0)
         return add_manifest(v, &raw, l->arena, err);
     return CS_OK;
@@ -201,8 +202,8 @@ static bool is_wanted(const struct proving *v, struct cs_bytes of)
     return false;
 }
 
-/* The second: the configuration, and every registry. */
-static enum cs_rc of_configuration(void *self, const struct audit_leaf *l, struct cs_err *err)
+/* Second pass: collects the referenced configuration and every registry. */
+static enum cs_rc collect_configuration(void *self, const struct audit_leaf *l, struct cs_err *err)
 {
     struct proving *v = self;
     struct cs_raw_envelope raw;
@@ -213,7 +214,7 @@ static enum cs_rc of_configuration(void *self, const struct audit_leaf *l, struc
         const Cs__Config__ConfigChanged *c = change_in(raw.payload, l->arena);
         wanted = c != NULL && is_wanted(v, cs_field_bytes(&c->body));
     }
-    return wanted ? keep(v, l, err) : CS_OK;
+    return wanted ? add_leaf(v, l, err) : CS_OK;
 }
 
 static int by_index(const void *a, const void *b)
@@ -228,7 +229,7 @@ static enum cs_rc prove_leaves(struct proving *v, struct cs_err *err)
     const struct cs_tlog_tiles tiles = cs_log_source_tiles(v->o->source);
     const struct cs_tlog_head *head = &v->o->checkpoint.head;
     qsort(v->leaves, v->p.n_leaves, sizeof(v->leaves[0]), by_index);
-    /* The checkpoint that witnesses cosigned, when it is another one and old enough a request. */
+    /* Prefer the checkpoint that witnesses cosigned, if it differs and covers all the leaves. */
     if (v->o->cosigned.other && v->leaves[v->p.n_leaves - 1].index < v->o->cosigned.head.size) {
         head = &v->o->cosigned.head;
         v->p.checkpoint = cs_buf_view(&v->o->cosigned.note);
@@ -255,13 +256,13 @@ static enum cs_rc add_registries(struct proving *v, struct cs_err *err)
 static enum cs_rc collect(struct proving *v, struct cs_err *err)
 {
     struct audit_walk w = {
-        .source = v->o->source, .head = v->o->checkpoint.head, .self = v, .leaf = of_request};
+        .source = v->o->source, .head = v->o->checkpoint.head, .self = v, .leaf = collect_request};
     CS_TRY(audit_walk(&w, err));
     if (!v->finished || result_is_to_come(v))
         return cs_err_code(err, CS_NOT_FOUND, "audit.request_missing",
                            "the log has %s of request %s",
                            v->p.n_leaves == 0 ? "nothing" : "not the end yet", v->request);
-    w.leaf = of_configuration;
+    w.leaf = collect_configuration;
     CS_TRY(audit_walk(&w, err));
     CS_TRY(prove_leaves(v, err));
     return add_registries(v, err);
@@ -298,7 +299,7 @@ enum cs_rc audit_prove(const struct audit_question *q, const char *request_id, s
     if (o == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     enum cs_rc rc = audit_open(q, report, o, err);
-    /* What damaged bytes seem to say is not worth proving. */
+    /* Do not build a proof from a damaged log. */
     if (rc == CS_OK && audit_findings(report, AUDIT_INTEGRITY) == 0)
         rc = prove(o, request_id, out, err);
     audit_opened_done(o);

@@ -1,4 +1,4 @@
-/* Declared losses; see audit_recovered.h.
+/* Matches gaps in the log against the losses that the auditor declared.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_recovered.h"
 
@@ -21,7 +21,7 @@ enum { IN_WORDS = 12, WORDS = 400 };
 
 struct lost_range {
     struct cs_recovered where;
-    int64_t numbers; /* missing ones that it explains */
+    int64_t numbers; /* how many more missing event numbers it can explain */
     int64_t events;
 };
 
@@ -119,7 +119,7 @@ static bool is_declared(const struct audit_recovered *r, const char *topic, int 
     return false;
 }
 
-/* A run that was interrupted declares some of it again. */
+/* Skips known ranges, because an interrupted recovery declares some of them again. */
 static enum cs_rc declare_offsets(struct audit_recovered *r, struct cs_bytes text,
                                   struct cs_err *err)
 {
@@ -197,7 +197,7 @@ bool audit_recovered_event(struct audit_recovered *r, const char *type)
     return false;
 }
 
-static void name_offsets(const struct audit_recovered *r)
+static void report_lost_offsets(const struct audit_recovered *r)
 {
     char when[32] = "";
     struct tm tm;
@@ -210,7 +210,7 @@ static void name_offsets(const struct audit_recovered *r)
         if (i < IN_WORDS)
             cs_ignore(cs_buf_addf(&words, NULL, "%s%s/%d %lld to %lld", i == 0 ? "" : ", ",
                                   k->topic, k->partition, (long long)k->first, (long long)k->last),
-                      "the number says the rest");
+                      "the total is reported anyway");
     }
     if (gmtime_r(&at, &tm) != NULL)
         strftime(when, sizeof(when), "%Y-%m-%d %H:%M UTC", &tm);
@@ -222,14 +222,14 @@ static void name_offsets(const struct audit_recovered *r)
                r->n_ranges > IN_WORDS ? ", ..." : "");
 }
 
-struct judging {
+struct evidence_check {
     const struct audit_recovered *r;
-    size_t named; /* declared, and still missing */
+    size_t named; /* evidence that is both declared lost and missing */
 };
 
-static void judge_evidence(void *ctx, const void *key, size_t len, void *value)
+static void check_missing_evidence(void *ctx, const void *key, size_t len, void *value)
 {
-    struct judging *j = ctx;
+    struct evidence_check *j = ctx;
     const struct audit_place where = audit_place_of(value);
     if (audit_table_get(j->r->declared, key, len) != NULL && CS_GUARD("audit-evidence-declared"))
         j->named++;
@@ -241,7 +241,7 @@ static void judge_evidence(void *ctx, const void *key, size_t len, void *value)
 
 void audit_recovered_end(struct audit_recovered *r)
 {
-    struct judging j = {.r = r};
+    struct evidence_check j = {.r = r};
     for (size_t i = 0; i < r->n_padding; i++) {
         const struct audit_kept_place *p = &r->padding[i];
         const struct audit_place where = audit_place_of(p);
@@ -250,9 +250,9 @@ void audit_recovered_end(struct audit_recovered *r)
             audit_finding(r->report, AUDIT_INCOMPLETE, &where, "audit.padding",
                           "the record that stood here is lost, and nobody declared it");
     }
-    audit_table_each(r->missing, judge_evidence, &j);
+    audit_table_each(r->missing, check_missing_evidence, &j);
     if (r->n_ranges > 0)
-        name_offsets(r);
+        report_lost_offsets(r);
     if (j.named > 0)
         audit_fact(r->report, "evidence",
                    "%zu pieces are lost, as the auditor declared: nobody can judge again what "
@@ -260,9 +260,9 @@ void audit_recovered_end(struct audit_recovered *r)
                    j.named);
 }
 
-/* --- for the next audit ----------------------------------------------------------------------- */
+/* --- resuming in a later audit ---------------------------------------------------------------- */
 
-static void *pass_array(struct audit_state *s, void *old, size_t *n, size_t size)
+static void *transfer_array(struct audit_state *s, void *old, size_t *n, size_t size)
 {
     uint64_t count = *n;
     audit_state_bytes(s, &count, sizeof(count));
@@ -284,8 +284,8 @@ static void *pass_array(struct audit_state *s, void *old, size_t *n, size_t size
 void audit_recovered_state(struct audit_recovered *r, struct audit_state *s)
 {
     audit_state_bytes(s, &r->at_ms, sizeof(r->at_ms));
-    r->ranges = pass_array(s, r->ranges, &r->n_ranges, sizeof(*r->ranges));
-    r->padding = pass_array(s, r->padding, &r->n_padding, sizeof(*r->padding));
+    r->ranges = transfer_array(s, r->ranges, &r->n_ranges, sizeof(*r->ranges));
+    r->padding = transfer_array(s, r->padding, &r->n_padding, sizeof(*r->padding));
     audit_state_table(s, r->declared);
     audit_state_table(s, r->missing);
 }

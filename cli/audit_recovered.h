@@ -1,6 +1,8 @@
-/* What a disaster took, as it was declared under an auditor's key: losses that are named each time
- * and are no findings. What is missing and was not declared is one. SPDX-License-Identifier:
- * Apache-2.0 */
+/* Tracks data that was lost in a disaster.
+ *
+ * A loss declared in a note signed with an auditor's key is listed in every audit, but is not a
+ * finding. Anything that is missing without a declaration is a finding.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "audit_log.h"
 #include "audit_state.h"
@@ -10,47 +12,53 @@
 struct audit_backdate;
 struct lost_range;
 
+/* The declarations and the gaps seen so far. */
 struct audit_recovered {
     struct audit_report *report;
-    const struct cs_trust *trust; /* whose auditors' keys count; borrowed, set before any leaf */
+    /* Supplies the auditors' keys; borrowed; set it before the first leaf. */
+    const struct cs_trust *trust;
     const struct audit_backdate
-        *backdate;             /* knows the registry that the log has published so far */
-    struct lost_range *ranges; /* declared: offsets that Kafka lost */
+        *backdate;             /* tracks the newest registry published in the log so far */
+    struct lost_range *ranges; /* Kafka offsets declared lost */
     size_t n_ranges;
-    struct audit_kept_place *padding; /* leaves that are only padding */
+    struct audit_kept_place *padding; /* leaves that hold only padding */
     size_t n_padding;
-    struct audit_table *declared; /* digests of evidence that is lost */
-    struct audit_table *missing;  /* digests of evidence that is not there -> the use it is of */
-    int64_t at_ms;                /* of the newest declaration of offsets */
+    struct audit_table *declared; /* digests of evidence declared lost */
+    struct audit_table *missing;  /* digest of missing evidence -> position of its operation */
+    int64_t at_ms;                /* time of the newest declaration of offsets */
 };
 
+/* Initializes the tracker. 'report' is borrowed. Returns CS_NOMEM without memory. */
 enum cs_rc audit_recovered_init(struct audit_recovered *r, struct audit_report *report,
                                 struct cs_err *err) CS_MUST_CHECK;
+/* Frees the tracker's contents. */
 void audit_recovered_done(struct audit_recovered *r);
 
-/* Whether the leaf is padding; it is judged at the end. */
+/* Sets *is to whether the leaf is padding, and records padding for the final check. */
 enum cs_rc audit_recovered_padding(struct audit_recovered *r, const struct audit_leaf *l, bool *is,
                                    struct cs_err *err) CS_MUST_CHECK;
-/* A use of a key whose evidence (or manifest) with that digest is not there; judged at the end. */
+/* Records, for the final check, a signing operation whose evidence or manifest with the digest
+ * 'sha256' is missing. */
 enum cs_rc audit_recovered_missing(struct audit_recovered *r, const struct audit_place *where,
                                    const char *sha256, struct cs_err *err) CS_MUST_CHECK;
-/* The signed note of a declaration: offsets (CS_RECOVERED), or evidence (CS_MISSING). CS_DENIED
- * when no auditor's key signed it, or when the key was revoked by then; CS_INVALID. 'at_ms' is the
- * time of the declaration. */
+/* Adds the declaration in the signed 'note', made at 'at_ms'. 'code' is CS_RECOVERED for offsets
+ * or CS_MISSING for evidence. Returns CS_DENIED if no auditor's key signed the note or the key
+ * was already revoked, and CS_INVALID if the note is malformed. */
 enum cs_rc audit_recovered_declare(struct audit_recovered *r, const char *code,
                                    struct cs_bytes note, int64_t at_ms,
                                    struct cs_err *err) CS_MUST_CHECK;
 
-/* Every leaf was taken. */
+/* Prepares for the two functions below. Call it after the last leaf. */
 void audit_recovered_settle(struct audit_recovered *r);
-/* Whether an event number that is missing between offset 'first' and that record is of one that was
- * declared lost; each of them explains one. */
+/* Returns whether a declared loss explains an event number that is missing between offset
+ * 'first' and the record at 'before'. Each lost record explains only one number. */
 bool audit_recovered_number(struct audit_recovered *r, const struct audit_place *before,
                             int64_t first);
-/* The same of an event of that type, of which nobody knows where it stood. */
+/* Returns whether a declared loss explains a missing event of this type whose position is
+ * unknown. Each lost record explains only one event. */
 bool audit_recovered_event(struct audit_recovered *r, const char *type);
-/* Names the losses; what nobody declared becomes findings. */
+/* Lists the declared losses in the report, and reports undeclared ones as findings. */
 void audit_recovered_end(struct audit_recovered *r);
 
-/* Everything above, for an audit that goes on from here: written, or read into a new one. */
+/* Saves the state for a later audit, or restores it into a newly initialized tracker. */
 void audit_recovered_state(struct audit_recovered *r, struct audit_state *s);

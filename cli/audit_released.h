@@ -3,8 +3,8 @@
 #pragma once
 #include "audit_frozen.h"
 
-/* Returns an empty table of announcements whose signatures are not in the log yet, or NULL without
- * memory. The caller frees it with audit_table_free. */
+/* Returns an empty table for write-ahead records whose signatures are not in the log yet, or
+ * NULL without memory. The caller frees it with audit_table_free. */
 struct audit_table *audit_released_new(void);
 
 /* Records that the SigningStarted 'e' announced signatures for the request in 'under'. Returns

@@ -1,4 +1,4 @@
-/* Writing and reading what an audit remembers; see audit_state.h.
+/* Implements buffered, checksummed I/O for the resume file.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_state.h"
 
@@ -15,16 +15,16 @@
 enum { BLOCK = 1 << 16, KEY_MAX = 4096 };
 
 struct audit_state {
-    struct cs_output out; /* of a writer */
+    struct cs_output out; /* used when writing */
     bool writing;         /* 'out' is still open */
-    int fd;               /* of a reader; -1 */
-    uint64_t end;         /* where its digest begins */
-    uint64_t at;          /* behind what the block holds */
+    int fd;               /* used when reading; otherwise -1 */
+    uint64_t end;         /* offset of the trailing digest */
+    uint64_t at;          /* file offset just past the buffered block */
     struct cs_sha256_stream *digest;
     bool failed;
-    size_t used; /* of the block: written to it, or taken from it */
+    size_t used; /* bytes of the block written or consumed */
     size_t have;
-    size_t value_size; /* of the table that is written */
+    size_t value_size; /* of the table being written */
     uint8_t block[BLOCK];
 };
 
@@ -33,7 +33,7 @@ void audit_state_free(struct audit_state *s)
     if (s == NULL)
         return;
     if (s->writing)
-        cs_ignore(cs_output_end(&s->out, false, NULL), "nothing was promised");
+        cs_ignore(cs_output_end(&s->out, false, NULL), "the output is discarded");
     cs_close_fd(&s->fd);
     cs_sha256_stream_free(s->digest);
     cs_free(s);
@@ -45,7 +45,7 @@ void audit_state_freep(struct audit_state **s)
     *s = NULL;
 }
 
-static enum cs_rc make(struct audit_state **out, struct cs_err *err)
+static enum cs_rc new_file(struct audit_state **out, struct cs_err *err)
 {
     struct audit_state *s = cs_calloc(1, sizeof(*s));
     if (s == NULL)
@@ -86,7 +86,7 @@ static enum cs_rc check_digest(struct audit_state *s, const char *path, struct c
 enum cs_rc audit_state_open(const char *path, struct audit_state **out, struct cs_err *err)
 {
     CS_AUTO(audit_state) s = NULL;
-    CS_TRY(make(&s, err));
+    CS_TRY(new_file(&s, err));
     s->fd = open(path, O_RDONLY | O_CLOEXEC);
     if (s->fd < 0)
         return cs_err_set(err, errno == ENOENT ? CS_NOT_FOUND : CS_RETRY, "%s: %s", path,
@@ -96,7 +96,7 @@ enum cs_rc audit_state_open(const char *path, struct audit_state **out, struct c
     return CS_OK;
 }
 
-static void take(struct audit_state *s, uint8_t *p, size_t n)
+static void read_bytes(struct audit_state *s, uint8_t *p, size_t n)
 {
     while (n > 0 && !s->failed) {
         if (s->used == s->have) {
@@ -121,7 +121,7 @@ static void take(struct audit_state *s, uint8_t *p, size_t n)
 enum cs_rc audit_state_create(const char *path, struct audit_state **out, struct cs_err *err)
 {
     CS_AUTO(audit_state) s = NULL;
-    CS_TRY(make(&s, err));
+    CS_TRY(new_file(&s, err));
     CS_TRY(cs_output_begin(&s->out, path, 0644, err));
     s->writing = true;
     *out = CS_STEAL(s);
@@ -135,7 +135,7 @@ static void flush(struct audit_state *s)
     s->used = 0;
 }
 
-static void give(struct audit_state *s, const uint8_t *p, size_t n)
+static void write_bytes(struct audit_state *s, const uint8_t *p, size_t n)
 {
     while (n > 0) {
         const size_t some = n < BLOCK - s->used ? n : BLOCK - s->used;
@@ -160,7 +160,7 @@ enum cs_rc audit_state_commit(struct audit_state *s, struct cs_err *err)
     return s->failed ? cs_err_set(err, CS_RETRY, "it could not be written as a whole") : rc;
 }
 
-/* --- both ------------------------------------------------------------------------------------- */
+/* --- transfers in either direction ------------------------------------------------------------ */
 
 bool audit_state_reads(const struct audit_state *s)
 {
@@ -180,9 +180,9 @@ void audit_state_fail(struct audit_state *s)
 void audit_state_bytes(struct audit_state *s, void *p, size_t n)
 {
     if (audit_state_reads(s))
-        take(s, p, n);
+        read_bytes(s, p, n);
     else
-        give(s, p, n);
+        write_bytes(s, p, n);
 }
 
 void audit_state_text(struct audit_state *s, char *text, size_t size)
@@ -211,30 +211,30 @@ void audit_state_buf(struct audit_state *s, struct cs_buf *b)
     audit_state_bytes(s, b->ptr, b->len);
 }
 
-static void give_entry(void *ctx, const void *key, size_t len, void *value)
+static void write_entry(void *ctx, const void *key, size_t len, void *value)
 {
     struct audit_state *s = ctx;
     const uint32_t n = (uint32_t)len;
-    give(s, (const uint8_t *)&n, sizeof(n));
-    give(s, key, len);
-    give(s, value, s->value_size);
+    write_bytes(s, (const uint8_t *)&n, sizeof(n));
+    write_bytes(s, key, len);
+    write_bytes(s, value, s->value_size);
 }
 
-static void take_entry(struct audit_state *s, struct audit_table *t, size_t size)
+static void read_entry(struct audit_state *s, struct audit_table *t, size_t size)
 {
     uint32_t n = 0;
     uint8_t key[KEY_MAX];
-    take(s, (uint8_t *)&n, sizeof(n));
+    read_bytes(s, (uint8_t *)&n, sizeof(n));
     if (n > sizeof(key)) {
         audit_state_fail(s);
         return;
     }
-    take(s, key, n);
+    read_bytes(s, key, n);
     void *value = s->failed ? NULL : audit_table_add(t, key, n, NULL);
     if (value == NULL)
         audit_state_fail(s);
     else
-        take(s, value, size);
+        read_bytes(s, value, size);
 }
 
 void audit_state_table(struct audit_state *s, struct audit_table *t)
@@ -244,17 +244,17 @@ void audit_state_table(struct audit_state *s, struct audit_table *t)
     uint64_t n = audit_table_count(t);
     audit_state_bytes(s, &there, sizeof(there));
     audit_state_bytes(s, &n, sizeof(n));
-    if (there != size) { /* another program wrote it */
+    if (there != size) { /* written by a different build */
         audit_state_fail(s);
         return;
     }
     if (!audit_state_reads(s)) {
         s->value_size = (size_t)size;
-        audit_table_each(t, give_entry, s);
+        audit_table_each(t, write_entry, s);
         return;
     }
     for (uint64_t i = 0; i < n && !s->failed; i++)
-        take_entry(s, t, (size_t)size);
+        read_entry(s, t, (size_t)size);
 }
 
 uint64_t audit_state_skip(struct audit_state *s, uint64_t n)

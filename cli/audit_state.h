@@ -1,36 +1,47 @@
-/* The file in which an audit remembers what the next one goes on with: values, tables and runs of
- * records one after the other, under their own digest. One function for each, which writes or
- * reads, so that both agree. SPDX-License-Identifier: Apache-2.0 */
+/* Reads and writes the file from which the next audit resumes.
+ *
+ * The file is a sequence of values, tables and runs of records, followed by its SHA-256. Each
+ * transfer function reads or writes, depending on how the file was opened. A module therefore
+ * saves and restores its state with the same code, and the two cannot diverge.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "audit_table.h"
 #include "base/buf.h"
 
 struct audit_state;
 
-/* Reads; the digest is checked first. CS_NOT_FOUND, CS_INVALID "audit.state_damaged", CS_RETRY. */
+/* Opens a file for reading and verifies its digest. Returns CS_NOT_FOUND, CS_INVALID
+ * ("audit.state_damaged"), or CS_RETRY on an I/O error. */
 enum cs_rc audit_state_open(const char *path, struct audit_state **out,
                             struct cs_err *err) CS_MUST_CHECK;
-/* Writes a new file, which takes the place of the old one when audit_state_commit says so. */
+/* Starts writing a new file. It replaces 'path' only when it is committed. */
 enum cs_rc audit_state_create(const char *path, struct audit_state **out,
                               struct cs_err *err) CS_MUST_CHECK;
+/* Appends the digest and replaces the old file. Returns CS_RETRY if any transfer failed. */
 enum cs_rc audit_state_commit(struct audit_state *s, struct cs_err *err) CS_MUST_CHECK;
+/* Closes the file and discards uncommitted output. Accepts NULL. */
 void audit_state_free(struct audit_state *s);
+/* Frees *s and sets it to NULL, for CS_AUTO. */
 void audit_state_freep(struct audit_state **s);
 
+/* Returns whether the file was opened for reading. */
 bool audit_state_reads(const struct audit_state *s);
-/* Failures stick: what is read behind one is zeros, and this says so. */
+/* Returns whether a transfer has failed. Failure is permanent, and later reads return zeros. */
 bool audit_state_failed(const struct audit_state *s);
-/* For a reader that finds something impossible. */
+/* Marks the file as failed, for example when a reader finds an impossible value. */
 void audit_state_fail(struct audit_state *s);
 
+/* Transfers the 'n' bytes at 'p'. */
 void audit_state_bytes(struct audit_state *s, void *p, size_t n);
-/* Text in a field of that size. */
+/* Transfers a string that is stored in a buffer of 'size' bytes. */
 void audit_state_text(struct audit_state *s, char *text, size_t size);
+/* Transfers the contents of a buffer. Reading fails if they exceed the buffer's limit. */
 void audit_state_buf(struct audit_state *s, struct cs_buf *b);
-/* Values are bytes without pointers. */
+/* Transfers a table. Its values must not contain pointers. */
 void audit_state_table(struct audit_state *s, struct audit_table *t);
-/* n bytes of a long part, which are read later: their offset in the file, for audit_state_file. */
+/* Skips 'n' bytes when reading and returns their file offset, or 0 on failure. Read them later
+ * through audit_resume_file_dup_fd. */
 uint64_t audit_state_skip(struct audit_state *s, uint64_t n);
-/* A descriptor of the file that is read, the caller's; -1 without. It shows the same bytes when the
- * file was replaced. */
+/* Returns a new descriptor for the file being read, or -1. The caller closes it. It still reads
+ * the old contents after the file has been replaced. */
 int audit_state_file(const struct audit_state *s);

@@ -1,4 +1,4 @@
-/* Counting cosignatures; see audit_witness.h.
+/* Counts the witnesses' cosignatures on a checkpoint.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_witness.h"
 
@@ -26,7 +26,7 @@ static enum cs_rc read_key(const char *given, struct cs_note_key *out, struct cs
                         : cs_cosigner_parse(line, out, err);
 }
 
-/* A key that was named twice counts once. */
+/* A key that is listed twice is counted once. */
 static bool named_before(const struct cs_note_key keys[AUDIT_WITNESSES], size_t i)
 {
     for (size_t k = 0; k < i; k++) {
@@ -58,9 +58,9 @@ static enum cs_rc count_on(const struct audit_question *q, struct cs_bytes note,
     return CS_OK;
 }
 
-/* The checkpoint that the log keeps for its witnesses; it may be a little older. */
-static enum cs_rc read_kept(struct cs_log_source *source, const struct cs_checkpoint *now,
-                            struct cs_buf *note, struct cs_checkpoint *out, struct cs_err *err)
+/* Reads the checkpoint that the log keeps for its witnesses, which may be slightly older. */
+static enum cs_rc read_cosigned(struct cs_log_source *source, const struct cs_checkpoint *now,
+                                struct cs_buf *note, struct cs_checkpoint *out, struct cs_err *err)
 {
     CS_TRY(cs_log_source_fetch(source, "checkpoint.cosigned", note, err));
     CS_TRY(cs_checkpoint_open(cs_buf_view(note), NULL, out, err));
@@ -69,8 +69,8 @@ static enum cs_rc read_kept(struct cs_log_source *source, const struct cs_checkp
                : cs_err_set(err, CS_INVALID, "the cosigned checkpoint is of another log");
 }
 
-static void tell(struct audit_report *report, const struct audit_question *q, const struct count *n,
-                 uint64_t size)
+static void report_witnesses(struct audit_report *report, const struct audit_question *q,
+                             const struct count *n, uint64_t size)
 {
     char at[CS_TIME_TEXT] = "never";
     if (n->newest_s > 0 && n->newest_s < INT64_MAX / 1000)
@@ -93,7 +93,7 @@ enum cs_rc audit_witness(const struct audit_question *q, struct cs_log_source *s
     CS_TRY(cs_checkpoint_open(note, NULL, &now, err));
     CS_TRY(count_on(q, note, report, &n, err));
     out->head = now.head;
-    if (n.good < quorum && read_kept(source, &now, &out->note, &kept, NULL) == CS_OK) {
+    if (n.good < quorum && read_cosigned(source, &now, &out->note, &kept, NULL) == CS_OK) {
         struct count older;
         CS_TRY(count_on(q, cs_buf_view(&out->note), report, &older, err));
         out->other = older.good > n.good;
@@ -102,7 +102,7 @@ enum cs_rc audit_witness(const struct audit_question *q, struct cs_log_source *s
             out->head = kept.head;
         }
     }
-    tell(report, q, &n, out->head.size);
+    report_witnesses(report, q, &n, out->head.size);
     if (CS_GUARD("audit-witness-quorum") && n.good < quorum)
         audit_finding(report, AUDIT_INTEGRITY, NULL, "audit.witness_quorum",
                       "%zu of the %zu witnesses that are wanted cosigned it: a log that shows "

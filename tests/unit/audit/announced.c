@@ -1,4 +1,4 @@
-/* Announcements of many uses; see announced.h.
+/* Builds SigningStarted and SignatureMade events that cover several signing operations.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "announced.h"
 
@@ -13,20 +13,20 @@
 
 #include <cmocka.h>
 
-enum { JOBS = 4, SEVERAL = 2 /* the reader that knows them */ };
+enum { JOBS = 4, SEVERAL = 2 /* first reader version that supports them */ };
 
-/* Of one job: what the event in hand tells of. */
+/* The items of one job that the current event covers. */
 struct part {
     const struct announced_job *job;
     struct cs_authorized *authorized;
     const struct cs_authorized_item *items;
     size_t at[CS_SIGNED_TOGETHER];
     size_t n;
-    size_t next; /* where the following event goes on */
+    size_t next; /* where the next event continues */
     uint64_t number;
 };
 
-static void *room(struct story *s, size_t n)
+static void *allocate(struct story *s, size_t n)
 {
     void *p = cs_arena_alloc(s->a, n);
     assert_non_null(p);
@@ -36,7 +36,7 @@ static void *room(struct story *s, size_t n)
 static ProtobufCBinaryData hash(struct story *s, struct cs_bytes b, const char *more)
 {
     const struct cs_bytes parts[] = {b, cs_bytes_str(more)};
-    uint8_t *out = room(s, CS_SHA256_SIZE);
+    uint8_t *out = allocate(s, CS_SHA256_SIZE);
     cs_sha256_parts(parts, 2, out);
     return (ProtobufCBinaryData){.data = out, .len = CS_SHA256_SIZE};
 }
@@ -56,17 +56,16 @@ struct cs_authorized *announced_authorized(const struct story *s, struct cs_byte
     return out;
 }
 
-/* --- one event ----------------------------------------------------------------------------------
- */
+/* --- one event -------------------------------------------------------------------------------- */
 
-/* Above level 0 a file has other bytes than those that were submitted. */
+/* Above level 0, a file's bytes differ from those submitted. */
 static Cs__Results__ItemUse *use_of(struct story *s, const struct part *p, size_t i)
 {
     const struct cs_authorized_item *it = &p->items[p->at[i]];
     uint8_t digest[CS_SIGNATURE_DIGEST];
     size_t n = 0;
     struct cs_err err = {0};
-    Cs__Results__ItemUse *u = room(s, sizeof(*u));
+    Cs__Results__ItemUse *u = allocate(s, sizeof(*u));
     cs__results__item_use__init(u);
     u->item_id = cs_field_text(it->item_id);
     if (p->job->r->hash) {
@@ -91,7 +90,7 @@ static Cs__Results__ItemUse *use_of(struct story *s, const struct part *p, size_
 
 static Cs__Results__JobUses *uses_of(struct story *s, const struct part *p)
 {
-    Cs__Results__JobUses *j = room(s, sizeof(*j));
+    Cs__Results__JobUses *j = allocate(s, sizeof(*j));
     cs__results__job_uses__init(j);
     j->request_id = cs_field_text(p->job->r->id);
     j->job_id = cs_field_text(p->job->job_id);
@@ -105,7 +104,7 @@ static Cs__Results__JobUses *uses_of(struct story *s, const struct part *p)
     }
     j->key_spki_sha256 = cs_field_data(cs_bytes(s->spki_sha256, sizeof(s->spki_sha256)));
     j->first_use_number = p->number;
-    j->items = room(s, p->n * sizeof(*j->items));
+    j->items = allocate(s, p->n * sizeof(*j->items));
     for (size_t i = 0; i < p->n; i++)
         j->items[j->n_items++] = use_of(s, p, i);
     return j;
@@ -113,15 +112,15 @@ static Cs__Results__JobUses *uses_of(struct story *s, const struct part *p)
 
 static Cs__Results__JobSignatures *signatures_of(struct story *s, const struct part *p)
 {
-    Cs__Results__JobSignatures *j = room(s, sizeof(*j));
+    Cs__Results__JobSignatures *j = allocate(s, sizeof(*j));
     cs__results__job_signatures__init(j);
     j->request_id = cs_field_text(p->job->r->id);
     j->job_id = cs_field_text(p->job->job_id);
     j->key_spki_sha256 = cs_field_data(cs_bytes(s->spki_sha256, sizeof(s->spki_sha256)));
     j->first_use_number = p->number;
-    j->items = room(s, p->n * sizeof(*j->items));
+    j->items = allocate(s, p->n * sizeof(*j->items));
     for (size_t i = 0; i < p->n; i++) {
-        Cs__Results__ItemSignature *made = room(s, sizeof(*made));
+        Cs__Results__ItemSignature *made = allocate(s, sizeof(*made));
         cs__results__item_signature__init(made);
         made->item_id = cs_field_text(p->items[p->at[i]].item_id);
         made->signature_sha256 = hash(s, cs_bytes_str("signature of "), made->item_id);
@@ -130,7 +129,7 @@ static Cs__Results__JobSignatures *signatures_of(struct story *s, const struct p
     return j;
 }
 
-static struct cs_bytes tell(struct story *s, const struct part *parts, size_t n)
+static struct cs_bytes emit_events(struct story *s, const struct part *parts, size_t n)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Results__SigningStarted started = CS__RESULTS__SIGNING_STARTED__INIT;
@@ -157,11 +156,10 @@ static struct cs_bytes tell(struct story *s, const struct part *parts, size_t n)
     return (struct cs_bytes){0};
 }
 
-/* --- all of them --------------------------------------------------------------------------------
- */
+/* --- all events ------------------------------------------------------------------------------- */
 
-/* False when nothing of that level is left. */
-static bool choose(struct story *s, struct part *parts, size_t n, unsigned level)
+/* Selects the items for the next event. Returns false if the level has none left. */
+static bool select_items(struct story *s, struct part *parts, size_t n, unsigned level)
 {
     size_t all = 0;
     for (size_t i = 0; i < n; i++) {
@@ -194,8 +192,8 @@ struct cs_bytes announced_uses(struct story *s, const struct announced_job *jobs
     for (unsigned level = 0; level < levels; level++) {
         for (size_t i = 0; i < n; i++)
             parts[i].next = 0;
-        while (choose(s, parts, n, level))
-            cargo = tell(s, parts, n);
+        while (select_items(s, parts, n, level))
+            cargo = emit_events(s, parts, n);
     }
     for (size_t i = 0; i < n; i++)
         cs_authorized_free(parts[i].authorized);

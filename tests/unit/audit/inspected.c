@@ -1,4 +1,4 @@
-/* Manifests of archives; see inspected.h.
+/* Builds synthetic manifests of programs and archives.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "inspected.h"
 

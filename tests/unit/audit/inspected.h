@@ -1,5 +1,6 @@
-/* What inspection says of archives: manifests of rules 1, made up or filled with what is true by
- * whoever has a real file. SPDX-License-Identifier: Apache-2.0 */
+/* Builds inspection manifests for tests. Archives use rules version 1. Their values are
+ * synthetic; a test with a real file may overwrite them.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
 #include "base/buf.h"
@@ -8,22 +9,23 @@
 
 enum { INSPECTED_ITEMS = 1024 };
 
-/* A program alone, under the first rules; 'image' is what its signature is over. */
+/* Returns the manifest of a single program under the original rules. 'image' is the digest to
+ * sign. */
 Cs__Evidence__Manifest *inspected_program(struct cs_arena *a, ProtobufCBinaryData image);
-/* A ZIP archive with nothing in it: items[0]. Everything lives in the arena. */
+/* Returns the manifest of an empty ZIP archive, which is items[0]. Everything is in the arena. */
 Cs__Evidence__Manifest *inspected_archive(struct cs_arena *a);
-/* A file, 'name' in the container 'in' (an index); 'content' names its made-up bytes: the same text
- * is the same file. */
+/* Adds the file 'name' to the container at index 'in'. Its digests are derived from 'content',
+ * so equal text means an identical file. */
 Cs__Evidence__ManifestItem *inspected_file(struct cs_arena *a, Cs__Evidence__Manifest *m, size_t in,
                                            const char *name, const char *format,
                                            const char *content);
-/* It gets an Authenticode signature of level 0. */
+/* Marks the item for an Authenticode signature at level 0. */
 void inspected_sign(struct cs_arena *a, Cs__Evidence__ManifestItem *it);
-/* A CMS signature beside the file 'of' (an index), one level above that file's own. */
+/* Adds a detached CMS signature for the file at index 'of', one level above that file's own. */
 Cs__Evidence__ManifestItem *inspected_beside(struct cs_arena *a, Cs__Evidence__Manifest *m,
                                              size_t of, const char *name);
-/* An archive of 'programs' (at least two, of which the last one is the first one again), a page,
- * and an archive with a program that gets a signature beside it, too. */
+/* Returns an archive with a text file, 'programs' programs (at least two; the last duplicates
+ * the first), and a nested archive whose program also gets a detached signature. */
 Cs__Evidence__Manifest *inspected_suite(struct cs_arena *a, unsigned programs);
-/* How many of them are signed. */
+/* Returns the number of items that are signed. */
 uint32_t inspected_signed(const Cs__Evidence__Manifest *m);

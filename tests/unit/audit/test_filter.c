@@ -1,4 +1,4 @@
-/* Filters as people write them, and cells as spreadsheets take them.
+/* Tests the parsing of audit filters and the escaping of CSV cells for spreadsheets.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_csv.h"
 #include "audit_filter.h"
@@ -10,11 +10,11 @@
 #include <cmocka.h>
 #include <string.h>
 
-static void times_say_their_zone(void **state)
+static void times_require_a_zone(void **state)
 {
     static const struct {
         const char *typed;
-        const char *since; /* NULL: refused */
+        const char *since; /* NULL if rejected */
         const char *until;
     } rows[] = {
         {"2026-01-31", "2026-01-31T00:00:00.000Z", "2026-01-31T23:59:59.999Z"},
@@ -27,7 +27,7 @@ static void times_say_their_zone(void **state)
         {"2026-02-29", NULL, NULL},
         {"2026-13-01", NULL, NULL},
         {"2026-1-1", NULL, NULL},
-        {"2026-01-31T12:00", NULL, NULL}, /* whose noon? */
+        {"2026-01-31T12:00", NULL, NULL}, /* no time zone */
         {"2026-01-31T25:00Z", NULL, NULL},
         {"2026-01-31T12:00Zulu", NULL, NULL},
         {"31.01.2026", NULL, NULL},
@@ -52,7 +52,7 @@ static void times_say_their_zone(void **state)
     }
 }
 
-static void serials_are_read_as_programs_print_them(void **state)
+static void parses_common_serial_notations(void **state)
 {
     static const struct {
         const char *typed;
@@ -62,8 +62,8 @@ static void serials_are_read_as_programs_print_them(void **state)
                 {"0A1B2C", "a1b2c", ""},   /* openssl x509 -serial */
                 {"0x0a1b2c", "a1b2c", ""},
                 {"00 0a 1b 2c", "a1b2c", ""},
-                {"\u200e0a1b2c", "a1b2c", ""}, /* copied from a dialog of Windows */
-                {"4096", "4096", "1000"},      /* nobody can tell: both */
+                {"\u200e0a1b2c", "a1b2c", ""}, /* copied from a Windows dialog */
+                {"4096", "4096", "1000"},      /* ambiguous, so both */
                 {"00", "0", "0"},
                 {"69830427463451329784273190428790431", "69830427463451329784273190428790431",
                  "d72e7e8540eb439fdab53b4c2ce9f"}};
@@ -83,7 +83,7 @@ static void serials_are_read_as_programs_print_them(void **state)
     }
 }
 
-static void digests_have_their_length(void **state)
+static void digests_require_exact_length(void **state)
 {
     char out[65];
     struct cs_err err = {0};
@@ -96,7 +96,7 @@ static void digests_have_their_length(void **state)
     assert_rc(CS_INVALID, audit_filter_digest("", 64, 64, out, &err));
 }
 
-static void spreadsheets_leave_text_alone(void **state)
+static void detects_text_that_spreadsheets_reinterpret(void **state)
 {
     static const char *const mangled[] = {"=1+1",  "+49 1",        "-x",         "@SUM(A1)", "\t=1",
                                           "\r=1",  "\uff1d1",      "007",        "1e5",      "1.10",
@@ -119,10 +119,10 @@ static void spreadsheets_leave_text_alone(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(times_say_their_zone),
-        cmocka_unit_test(serials_are_read_as_programs_print_them),
-        cmocka_unit_test(digests_have_their_length),
-        cmocka_unit_test(spreadsheets_leave_text_alone),
+        cmocka_unit_test(times_require_a_zone),
+        cmocka_unit_test(parses_common_serial_notations),
+        cmocka_unit_test(digests_require_exact_length),
+        cmocka_unit_test(detects_text_that_spreadsheets_reinterpret),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

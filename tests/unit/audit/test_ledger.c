@@ -1,4 +1,5 @@
-/* The ledger: more marks than it keeps in memory come back once each, by key, then by leaf.
+/* Tests that the disk sort returns every mark once, by key and then by leaf, even when the marks
+ * do not fit in memory.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_ledger.h"
 
@@ -8,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { KEYS = 50000, EACH = 4 }; /* several runs of the file */
+enum { KEYS = 50000, EACH = 4 }; /* enough for several runs on disk */
 
 struct seen {
     const struct audit_ledger *ledger;
@@ -58,7 +59,7 @@ static void fill(struct audit_ledger *l, size_t keys)
     }
 }
 
-static void marks_come_back_sorted(void **state)
+static void returns_marks_sorted(void **state)
 {
     static const size_t sizes[] = {0, 1, 100, KEYS};
     (void)state;
@@ -76,6 +77,6 @@ static void marks_come_back_sorted(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(marks_come_back_sorted)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(returns_marks_sorted)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

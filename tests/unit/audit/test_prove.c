@@ -1,5 +1,5 @@
-/* Proof files: what `audit prove` writes `audit check` believes, and nothing that was changed
- * afterwards. SPDX-License-Identifier: Apache-2.0 */
+/* Tests that `audit check` accepts the proof files of `audit prove`, and rejects modified ones.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_prove.h"
 #include "inspected.h"
 #include "story.h"
@@ -27,7 +27,7 @@ struct proved {
     json_t *file;
 };
 
-/* Proves the request out of a story; the log is removed afterwards: checking is offline. */
+/* Builds a proof from the test log, then deletes the log, because checking must work offline. */
 static void prove(struct proved *p, const struct story *s, const char *id, enum cs_rc expected)
 {
     struct cs_err err = {0};
@@ -50,7 +50,7 @@ static void done(struct proved *p)
     harness_tmpdir_remove(p->directory);
 }
 
-/* The exit status; the first finding's code goes to 'code', its leaf to *leaf (-1: none). */
+/* Returns the exit status. Sets 'code' and *leaf (-1 for none) from the first finding. */
 static int check(const struct proved *p, const json_t *file, char code[64], json_int_t *leaf)
 {
     char *said = NULL;
@@ -97,7 +97,7 @@ static struct story *a_story(void)
     return s;
 }
 
-static void a_proof_stands_without_the_log(void **state)
+static void verifies_proof_without_the_log(void **state)
 {
     CS_AUTO(story) s = a_story();
     struct proved p;
@@ -110,8 +110,8 @@ static void a_proof_stands_without_the_log(void **state)
     done(&p);
 }
 
-/* The policy names the revision before it, which comes along. */
-static void a_later_revision_is_proved_with_the_one_before(void **state)
+/* The policy refers to its previous revision, so the proof must include that too. */
+static void includes_previous_policy_revision(void **state)
 {
     CS_AUTO(story) s = a_story();
     struct proved p;
@@ -131,13 +131,13 @@ static void unknown_and_unfinished_requests_have_no_proof(void **state)
     size_t last = 0;
     for (size_t i = 0; i < s->n; i++)
         last = cs_bytes_eq(s->records[i].key, cs_bytes_str(request)) ? i : last;
-    s->n = last; /* its end is not there yet */
+    s->n = last; /* drop the final state */
     prove(&p, s, request, CS_NOT_FOUND);
     done(&p);
 }
 
-/* Each record left out, each blob left out. */
-static void everything_in_it_is_needed(void **state)
+/* Removes each record and each blob in turn. */
+static void rejects_proof_with_missing_parts(void **state)
 {
     CS_AUTO(story) s = a_story();
     struct proved p;
@@ -153,8 +153,8 @@ static void everything_in_it_is_needed(void **state)
         missed += check(&p, file, code, &leaf) == AUDIT_PASS ? 0 : 1;
         json_decref(file);
     }
-    /* Not missed: the registry's record (the file has the registry), two state changes on the way,
-     * the job, that the signature was made and the job's completion: nothing rests on them. */
+    /* Nothing depends on these six: the registry's record (the file has the registry), two
+     * intermediate state changes, the job, the SignatureMade and the job's completion. */
     assert_int_equal(leaves - missed, 6);
     for (size_t i = 0; i < 2; i++) {
         json_t *file = json_deep_copy(p.file);
@@ -165,7 +165,7 @@ static void everything_in_it_is_needed(void **state)
     done(&p);
 }
 
-/* Another character of the text, still base64. */
+/* Changes one character, keeping the text valid base64. */
 static void change(json_t *list, size_t i, const char *member)
 {
     json_t *at = json_array_get(list, i);
@@ -179,7 +179,7 @@ static void change(json_t *list, size_t i, const char *member)
     cs_free(copy);
 }
 
-static void nothing_in_it_can_be_changed(void **state)
+static void rejects_modified_proof(void **state)
 {
     CS_AUTO(story) s = a_story();
     struct proved p;
@@ -214,7 +214,7 @@ static void nothing_in_it_can_be_changed(void **state)
     done(&p);
 }
 
-static void a_checkpoint_that_nobody_signed_is_refused(void **state)
+static void rejects_unsigned_checkpoint(void **state)
 {
     CS_AUTO(story) s = a_story();
     struct proved p;
@@ -231,7 +231,7 @@ static void a_checkpoint_that_nobody_signed_is_refused(void **state)
     done(&p);
 }
 
-static void another_root_does_not_believe_it(void **state)
+static void rejects_proof_under_another_root(void **state)
 {
     CS_AUTO(story) s = a_story();
     CS_AUTO(story) other = a_story();
@@ -245,8 +245,8 @@ static void another_root_does_not_believe_it(void **state)
     done(&p);
 }
 
-/* What was not allowed is proved as well, and judged. */
-static void a_request_without_its_votes_is_unauthorized(void **state)
+/* An unauthorized request can be proved too; the check then reports it. */
+static void reports_request_without_approvals(void **state)
 {
     CS_AUTO(story) s = story_new(1);
     struct proved p;
@@ -257,7 +257,7 @@ static void a_request_without_its_votes_is_unauthorized(void **state)
     done(&p);
 }
 
-static void a_result_that_is_not_logged_yet_is_waited_for_a_while(void **state)
+static void waits_briefly_for_unlogged_result(void **state)
 {
     (void)state;
     for (int64_t hours_ago = 0; hours_ago < 2; hours_ago++) {
@@ -272,8 +272,8 @@ static void a_result_that_is_not_logged_yet_is_waited_for_a_while(void **state)
     }
 }
 
-/* keyd may tell of both in one event, under the key of the first one. */
-static void a_request_that_was_signed_with_another_is_proved_alone(void **state)
+/* keyd may cover both requests in one event, which has the key of the first. */
+static void proves_one_request_of_a_batch(void **state)
 {
     struct story_request r[] = {{.id = "1a000000-0000-8000-8000-000000000001", .approvals = 1},
                                 approved};
@@ -286,13 +286,13 @@ static void a_request_that_was_signed_with_another_is_proved_alone(void **state)
         story_sign_together(s, r, 2);
         prove(&p, s, r[i].id, CS_OK);
         assert_found(&p, p.file, AUDIT_PASS, NULL);
-        /* Its own evidence and manifest, nothing of the other one. */
+        /* Only this request's evidence and manifest are included. */
         assert_int_equal(json_array_size(json_object_get(p.file, "blobs")), 2);
         done(&p);
     }
 }
 
-static void each_hash_of_a_list_is_proved_alone(void **state)
+static void proves_one_hash_of_a_batch(void **state)
 {
     static const struct story_request r[] = {
         {.id = "1a000000-0000-8000-8000-000000000001", .hash = true},
@@ -310,7 +310,7 @@ static void each_hash_of_a_list_is_proved_alone(void **state)
     }
 }
 
-static void files_that_are_no_proofs(void **state)
+static void rejects_malformed_files(void **state)
 {
     static const char *const texts[] = {
         "",
@@ -333,18 +333,18 @@ static void files_that_are_no_proofs(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_proof_stands_without_the_log),
-        cmocka_unit_test(a_later_revision_is_proved_with_the_one_before),
+        cmocka_unit_test(verifies_proof_without_the_log),
+        cmocka_unit_test(includes_previous_policy_revision),
         cmocka_unit_test(unknown_and_unfinished_requests_have_no_proof),
-        cmocka_unit_test(everything_in_it_is_needed),
-        cmocka_unit_test(nothing_in_it_can_be_changed),
-        cmocka_unit_test(a_checkpoint_that_nobody_signed_is_refused),
-        cmocka_unit_test(another_root_does_not_believe_it),
-        cmocka_unit_test(a_request_without_its_votes_is_unauthorized),
-        cmocka_unit_test(a_request_that_was_signed_with_another_is_proved_alone),
-        cmocka_unit_test(a_result_that_is_not_logged_yet_is_waited_for_a_while),
-        cmocka_unit_test(each_hash_of_a_list_is_proved_alone),
-        cmocka_unit_test(files_that_are_no_proofs),
+        cmocka_unit_test(rejects_proof_with_missing_parts),
+        cmocka_unit_test(rejects_modified_proof),
+        cmocka_unit_test(rejects_unsigned_checkpoint),
+        cmocka_unit_test(rejects_proof_under_another_root),
+        cmocka_unit_test(reports_request_without_approvals),
+        cmocka_unit_test(proves_one_request_of_a_batch),
+        cmocka_unit_test(waits_briefly_for_unlogged_result),
+        cmocka_unit_test(proves_one_hash_of_a_batch),
+        cmocka_unit_test(rejects_malformed_files),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
-/* Replay against a Kafka that tells something else than the log: in cs.audit, in a source topic, or
- * by leaving records out. SPDX-License-Identifier: Apache-2.0 */
+/* Tests `audit replay` against a Kafka that disagrees with the log: in cs.audit, in a source
+ * topic, or by missing records.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_replay.h"
 #include "fake/bus_fake.h"
 #include "story.h"
@@ -56,7 +57,8 @@ static struct cs_bytes leaf(struct story *s, uint64_t index)
     return out;
 }
 
-/* What Kafka would hold after the story; for one record of a source topic 'other', or nothing. */
+/* Fills Kafka with the test log's records. Source record 'changed_one' is replaced by 'other',
+ * or omitted if that is NULL. */
 static void fill(struct bus_fake *k, struct story *s, size_t changed_one,
                  const struct cs_record *other)
 {
@@ -75,7 +77,7 @@ static void fill(struct bus_fake *k, struct story *s, size_t changed_one,
     }
 }
 
-/* The verdict: exit status, and the first finding's code in 'said'. */
+/* Runs the replay, asserts that its report contains 'code', and returns the exit status. */
 static int replay(struct story *s, struct bus_fake *k, const char *code)
 {
     char directory[200];
@@ -116,7 +118,7 @@ static struct bus_fake kafka;
 
 enum { NONE = STORY_RECORDS };
 
-static void what_kafka_has_is_what_the_log_has(void **state)
+static void passes_when_kafka_matches_the_log(void **state)
 {
     CS_AUTO(story) s = signed_story();
     (void)state;
@@ -125,7 +127,7 @@ static void what_kafka_has_is_what_the_log_has(void **state)
     bus_fake_done(&kafka);
 }
 
-static void another_record_in_a_source_topic_is_named(void **state)
+static void reports_changed_source_record(void **state)
 {
     CS_AUTO(story) s = signed_story();
     (void)state;
@@ -136,8 +138,8 @@ static void another_record_in_a_source_topic_is_named(void **state)
     bus_fake_done(&kafka);
 }
 
-/* The same wrong bytes on both topics: only the checkpoint's root tells. */
-static void another_leaf_does_not_hash_to_the_root(void **state)
+/* Both topics have the same wrong bytes, so only the checkpoint's root reveals the change. */
+static void reports_leaf_that_changes_the_root(void **state)
 {
     CS_AUTO(story) s = signed_story();
     (void)state;
@@ -149,7 +151,7 @@ static void another_leaf_does_not_hash_to_the_root(void **state)
     bus_fake_done(&kafka);
 }
 
-/* Followed by another one of its partition, so that the loss is a hole. */
+/* Finds a record with a successor in its partition, so that its loss leaves a gap. */
 static size_t one_in_the_middle(const struct story *s)
 {
     for (size_t i = 1; i < s->n; i++) {
@@ -163,7 +165,7 @@ static size_t one_in_the_middle(const struct story *s)
     return 0;
 }
 
-static void a_record_that_kafka_lost_is_named(void **state)
+static void reports_record_lost_by_kafka(void **state)
 {
     CS_AUTO(story) s = signed_story();
     (void)state;
@@ -175,10 +177,10 @@ static void a_record_that_kafka_lost_is_named(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(what_kafka_has_is_what_the_log_has),
-        cmocka_unit_test(another_record_in_a_source_topic_is_named),
-        cmocka_unit_test(another_leaf_does_not_hash_to_the_root),
-        cmocka_unit_test(a_record_that_kafka_lost_is_named),
+        cmocka_unit_test(passes_when_kafka_matches_the_log),
+        cmocka_unit_test(reports_changed_source_record),
+        cmocka_unit_test(reports_leaf_that_changes_the_root),
+        cmocka_unit_test(reports_record_lost_by_kafka),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

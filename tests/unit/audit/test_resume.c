@@ -1,6 +1,7 @@
-/* An audit that goes on where the last one ended says what one of everything says: logs with random
- * flaws, cut at random places. And what it remembers finds a log that was rolled back or rewritten.
- * AUDIT_SEEDS=N tries more. SPDX-License-Identifier: Apache-2.0 */
+/* Tests that a resumed audit reports the same as a full one, on logs with random flaws that are
+ * cut at random points. Also tests that the saved state detects a log that was rolled back or
+ * rewritten. Set AUDIT_SEEDS=N to try more logs.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_log.h"
 #include "audit_verify.h"
 #include "story.h"
@@ -62,7 +63,7 @@ static const char *fact(const json_t *said, const char *name)
     return text == NULL ? "" : text;
 }
 
-static bool went_on(const json_t *said)
+static bool resumed(const json_t *said)
 {
     return cs_str_starts(fact(said, "verified"), "earlier: ");
 }
@@ -73,7 +74,7 @@ static void assert_finds(const struct world *w, int status, const char *code, bo
     char *text = json_dumps(said, JSON_INDENT(1));
     const json_t *first = json_array_get(json_object_get(said, "findings"), 0);
     const char *got = json_string_value(json_object_get(first, "code"));
-    if (json_integer_value(json_object_get(said, "exitStatus")) != status || went_on(said) != on ||
+    if (json_integer_value(json_object_get(said, "exitStatus")) != status || resumed(said) != on ||
         (code != NULL && (got == NULL || strcmp(got, code) != 0)))
         fail_msg("expected %d %s, %s, got %s", status, code == NULL ? "" : code,
                  on ? "going on" : "anew", text);
@@ -81,13 +82,13 @@ static void assert_finds(const struct world *w, int status, const char *code, bo
     json_decref(said);
 }
 
-/* Passes, and says that, too. */
+/* Asserts that the audit passes and that its fact 'name' contains 'text'. */
 static void assert_names(const struct world *w, const char *name, const char *text, bool on)
 {
     json_t *said = verify(w, false, NULL);
     assert_int_equal(json_integer_value(json_object_get(said, "exitStatus")), AUDIT_PASS);
     assert_non_null(strstr(fact(said, name), text));
-    assert_int_equal(went_on(said), on);
+    assert_int_equal(resumed(said), on);
     json_decref(said);
 }
 
@@ -98,8 +99,9 @@ static int by_text(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* Findings in one order (tables have none), without what says how much was read. */
-static char *normal(const json_t *said)
+/* Normalizes a report: sorts the findings, whose order is undefined, and drops the fact that
+ * states how much was read. */
+static char *normalize(const json_t *said)
 {
     char *lines[256];
     const json_t *findings = json_object_get(said, "findings");
@@ -129,13 +131,13 @@ static unsigned roll(unsigned n)
     return (unsigned)(rolled >> 33) % n;
 }
 
-/* Once in a while something is wrong. */
+/* Decides whether to inject a flaw. */
 static bool rarely(void)
 {
     return roll(60) == 0;
 }
 
-static void happen(struct story *s, unsigned i, char id[40])
+static void add_random_events(struct story *s, unsigned i, char id[40])
 {
     snprintf(id, 40, "%08x-0000-8000-8000-%012x", roll(1U << 31), i);
     story_sign(s, &(struct story_request){.id = id,
@@ -170,7 +172,7 @@ static void happen(struct story *s, unsigned i, char id[40])
     }
 }
 
-/* Partitions are read side by side: neighbours of different ones change places. */
+/* Swaps neighboring records of different partitions, as concurrent reading would. */
 static void shuffle(struct story *s)
 {
     for (size_t i = 8; i + 1 < s->n; i++) {
@@ -184,7 +186,7 @@ static void shuffle(struct story *s)
     }
 }
 
-/* How many audits went on. */
+/* Compares resumed and full audits at each cut. Returns how many audits resumed. */
 static unsigned compare(const struct world *w, struct story *s, const char *request, unsigned seed)
 {
     unsigned on = 0;
@@ -195,12 +197,12 @@ static unsigned compare(const struct world *w, struct story *s, const char *requ
         const char *asked = roll(3) == 0 ? request : NULL;
         json_t *quick = verify(w, false, asked);
         json_t *anew = verify(w, true, asked);
-        char *got = normal(quick);
-        char *want = normal(anew);
+        char *got = normalize(quick);
+        char *want = normalize(anew);
         if (strcmp(got, want) != 0)
             fail_msg("seed %u, %zu leaves, %s:\n%s\nbut everything:\n%s", seed, s->n,
                      fact(quick, "verified"), got, want);
-        on += went_on(quick) ? 1 : 0;
+        on += resumed(quick) ? 1 : 0;
         free(got);
         free(want);
         json_decref(quick);
@@ -209,9 +211,9 @@ static unsigned compare(const struct world *w, struct story *s, const char *requ
     return on;
 }
 
-static void what_is_new_is_judged_as_in_a_whole_audit(void **state)
+static void resumed_audit_matches_full_audit(void **state)
 {
-    const char *more = getenv("AUDIT_SEEDS"); /* NOLINT(concurrency-mt-unsafe): nobody sets it */
+    const char *more = getenv("AUDIT_SEEDS"); /* NOLINT(concurrency-mt-unsafe): no setenv */
     const unsigned seeds = more == NULL ? SEEDS : (unsigned)strtoul(more, NULL, 10);
     unsigned on = 0;
     (void)state;
@@ -222,7 +224,7 @@ static void what_is_new_is_judged_as_in_a_whole_audit(void **state)
         CS_AUTO(story) s = story_new(roll(2));
         begin(&w);
         for (unsigned i = 0; i < REQUESTS; i++)
-            happen(s, i, id);
+            add_random_events(s, i, id);
         shuffle(s);
         on += compare(&w, s, id, seed);
         harness_tmpdir_remove(w.directory);
@@ -230,7 +232,7 @@ static void what_is_new_is_judged_as_in_a_whole_audit(void **state)
     assert_true(on >= seeds);
 }
 
-/* --- a log that went back --------------------------------------------------------------------- */
+/* --- a rolled-back log ------------------------------------------------------------------------ */
 
 static struct story *two_requests(void)
 {
@@ -249,7 +251,7 @@ static void remove_log(const struct world *w)
     assert_int_equal(harness_run(rm, NULL), 0);
 }
 
-static void a_log_that_went_back_is_found_unasked(void **state)
+static void detects_rollback_and_fork(void **state)
 {
     struct world w;
     CS_AUTO(story) s = two_requests();
@@ -263,7 +265,7 @@ static void a_log_that_went_back_is_found_unasked(void **state)
     s->n = all - 5;
     story_write(s, w.directory, 0);
     assert_finds(&w, AUDIT_INTEGRITY, "audit.rolled_back", false);
-    /* It was being restored: once it is whole again, it is gone on with. */
+    /* The log was only being restored. Once it is complete again, the audit resumes. */
     s->n = all;
     story_write(s, w.directory, 0);
     assert_finds(&w, AUDIT_PASS, NULL, true);
@@ -278,9 +280,8 @@ static void a_log_that_went_back_is_found_unasked(void **state)
     harness_tmpdir_remove(w.directory);
 }
 
-/* What a key signed since a time that has passed counts no more: all of it, not only what is new.
- */
-static void a_new_registry_judges_the_old_leaves_too(void **state)
+/* A revocation with a past date also invalidates leaves that were already verified. */
+static void new_registry_rechecks_old_leaves(void **state)
 {
     struct world w;
     CS_AUTO(story) s = two_requests();
@@ -296,9 +297,9 @@ static void a_new_registry_judges_the_old_leaves_too(void **state)
     harness_tmpdir_remove(w.directory);
 }
 
-/* A disaster behind what was verified: what it took is named by the next audit, and by each one
- * that goes on from there. */
-static void losses_since_the_last_audit_are_named(void **state)
+/* Losses after the verified part are listed by the next audit and by every audit that resumes
+ * from it. */
+static void reports_losses_since_last_audit(void **state)
 {
     struct world w;
     char path[400];
@@ -326,7 +327,7 @@ static void losses_since_the_last_audit_are_named(void **state)
     harness_tmpdir_remove(w.directory);
 }
 
-static void without_a_whole_memory_everything_is_read(void **state)
+static void damaged_state_forces_full_audit(void **state)
 {
     struct world w;
     struct cs_err err = {0};
@@ -343,7 +344,7 @@ static void without_a_whole_memory_everything_is_read(void **state)
     assert_finds(&w, AUDIT_PASS, NULL, true);
     assert_ok(cs_file_write_atomic(w.remember, bytes.ptr, 20, 0644, &err), &err);
     assert_finds(&w, AUDIT_PASS, NULL, false);
-    /* No folder to write to: an audit all the same, which says so. */
+    /* If the state cannot be saved, the audit still passes, with a warning. */
     assert_ok(cs_strf(w.remember, sizeof(w.remember), &err, "%s/none/x", w.directory), &err);
     json_t *said = verify(&w, false, NULL);
     assert_int_equal(json_integer_value(json_object_get(said, "exitStatus")), AUDIT_PASS);
@@ -354,7 +355,7 @@ static void without_a_whole_memory_everything_is_read(void **state)
 
 /* --- two readings ----------------------------------------------------------------------------- */
 
-static enum cs_rc look(void *self, const struct audit_leaf *l, struct cs_err *err)
+static enum cs_rc ignore_leaf(void *self, const struct audit_leaf *l, struct cs_err *err)
 {
     (void)self;
     (void)l;
@@ -362,7 +363,7 @@ static enum cs_rc look(void *self, const struct audit_leaf *l, struct cs_err *er
     return CS_OK;
 }
 
-static void a_log_that_changes_between_two_readings_is_noticed(void **state)
+static void detects_change_between_two_passes(void **state)
 {
     struct world w;
     struct cs_err err = {0};
@@ -374,7 +375,7 @@ static void a_log_that_changes_between_two_readings_is_noticed(void **state)
     story_write(s, w.directory, 0);
     assert_ok(cs_log_source_open(w.log, NULL, &source, &err), &err);
     assert_ok(audit_checkpoint(source, NULL, &c, &err), &err);
-    struct audit_walk walk = {.source = source, .head = c.head, .again = true, .leaf = look};
+    struct audit_walk walk = {.source = source, .head = c.head, .again = true, .leaf = ignore_leaf};
     assert_ok(audit_walk(&walk, &err), &err);
     walk.head.root.b[0] ^= 1;
     assert_rc(audit_walk(&walk, &err), CS_INVALID);
@@ -386,12 +387,12 @@ static void a_log_that_changes_between_two_readings_is_noticed(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(what_is_new_is_judged_as_in_a_whole_audit),
-        cmocka_unit_test(a_log_that_went_back_is_found_unasked),
-        cmocka_unit_test(a_new_registry_judges_the_old_leaves_too),
-        cmocka_unit_test(losses_since_the_last_audit_are_named),
-        cmocka_unit_test(without_a_whole_memory_everything_is_read),
-        cmocka_unit_test(a_log_that_changes_between_two_readings_is_noticed),
+        cmocka_unit_test(resumed_audit_matches_full_audit),
+        cmocka_unit_test(detects_rollback_and_fork),
+        cmocka_unit_test(new_registry_rechecks_old_leaves),
+        cmocka_unit_test(reports_losses_since_last_audit),
+        cmocka_unit_test(damaged_state_forces_full_audit),
+        cmocka_unit_test(detects_change_between_two_passes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

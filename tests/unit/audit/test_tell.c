@@ -1,6 +1,6 @@
-/* What `audit show` and `audit list` tell: the same whether the log's index is used or everything
- * is read, every signature, and every change of the configuration. SPDX-License-Identifier:
- * Apache-2.0 */
+/* Tests `audit show` and `audit list`. Their output must be the same with and without the log's
+ * index, and must include every signature and every configuration change.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_pick.h"
 #include "audit_show.h"
 #include "index.h"
@@ -33,20 +33,20 @@
 #include <unistd.h>
 
 /* A log, and what a command printed about it. */
-struct told {
+struct fixture {
     char directory[200];
     char log[300];
     char root[300];
     char registry[300];
-    const char *asked; /* the log's URL; NULL: its directory */
+    const char *asked; /* the log's URL; NULL to use its directory */
     struct cs_buf out;
     struct cs_buf notes; /* stderr */
 };
 
-static void begin(struct told *t, const struct story *s)
+static void begin(struct fixture *t, const struct story *s)
 {
     struct cs_err err = {0};
-    *t = (struct told){.out = CS_BUF_INIT(64 << 20), .notes = CS_BUF_INIT(1 << 20)};
+    *t = (struct fixture){.out = CS_BUF_INIT(64 << 20), .notes = CS_BUF_INIT(1 << 20)};
     harness_tmpdir(t->directory, sizeof(t->directory));
     assert_ok(cs_strf(t->log, sizeof(t->log), &err, "%s/log", t->directory), &err);
     assert_ok(cs_strf(t->root, sizeof(t->root), &err, "%s/root.pub", t->directory), &err);
@@ -56,15 +56,16 @@ static void begin(struct told *t, const struct story *s)
     story_write(s, t->directory, 0);
 }
 
-static void end(struct told *t)
+static void end(struct fixture *t)
 {
     cs_buf_done(&t->out);
     cs_buf_done(&t->notes);
     harness_tmpdir_remove(t->directory);
 }
 
-/* As the auditor does at its start. */
-static struct index *open_index(const struct told *t, const struct story *s, struct store **store)
+/* Opens the index as the auditor does at startup. */
+static struct index *open_index(const struct fixture *t, const struct story *s,
+                                struct store **store)
 {
     struct cs_err err = {0};
     struct index *x = NULL;
@@ -75,15 +76,14 @@ static struct index *open_index(const struct told *t, const struct story *s, str
     return x;
 }
 
-static void make_index(const struct told *t, const struct story *s)
+static void make_index(const struct fixture *t, const struct story *s)
 {
     struct store *store = NULL;
     index_close(open_index(t, s, &store));
     store_close(store);
 }
 
-/* --- running a command -------------------------------------------------------------------------
- */
+/* --- running a command ------------------------------------------------------------------------ */
 
 struct diverted {
     int fd;
@@ -91,7 +91,7 @@ struct diverted {
     char path[300];
 };
 
-static void divert(struct diverted *d, const struct told *t, int fd, const char *name)
+static void divert(struct diverted *d, const struct fixture *t, int fd, const char *name)
 {
     struct cs_err err = {0};
     assert_ok(cs_strf(d->path, sizeof(d->path), &err, "%s/%s", t->directory, name), &err);
@@ -117,8 +117,8 @@ static void restore(struct diverted *d, struct cs_buf *out)
 
 enum command { SHOW, LIST, CHANGES };
 
-/* The exit status. */
-static int run(struct told *t, enum command c, const char *what, const struct audit_filter *f,
+/* Runs a command, captures its output and returns its exit status. */
+static int run(struct fixture *t, enum command c, const char *what, const struct audit_filter *f,
                const struct audit_telling *how)
 {
     struct diverted out;
@@ -147,7 +147,7 @@ static int run(struct told *t, enum command c, const char *what, const struct au
     return AUDIT_PASS;
 }
 
-static int show(struct told *t, const char *what, bool whole)
+static int show(struct fixture *t, const char *what, bool whole)
 {
     return run(t, SHOW, what, NULL, &(struct audit_telling){.whole = whole});
 }
@@ -164,9 +164,9 @@ static void assert_has_not(struct cs_buf *b, const char *text)
         fail_msg("'%s' is in:\n%s", text, cs_buf_cstr(b));
 }
 
-/* The story is the one that reading everything gives; 'noted' is said on the way (NULL: nothing).
- */
-static void assert_same_story(struct told *t, const char *id, const char *noted)
+/* Asserts that the indexed read prints the same history as a full read, and that stderr contains
+ * 'noted' (or is empty if 'noted' is NULL). */
+static void assert_same_story(struct fixture *t, const char *id, const char *noted)
 {
     CS_AUTO_BUF whole = CS_BUF_INIT(1 << 20);
     struct cs_err err = {0};
@@ -182,8 +182,7 @@ static void assert_same_story(struct told *t, const char *id, const char *noted)
         assert_string_equal(cs_buf_cstr(&t->notes), "");
 }
 
-/* --- requests ----------------------------------------------------------------------------------
- */
+/* --- requests --------------------------------------------------------------------------------- */
 
 enum { REQUESTS = 100, LOOKED_AT = 30 };
 
@@ -203,10 +202,10 @@ static struct story *many_requests(void)
     return s;
 }
 
-static void stories_are_found_by_the_index(void **state)
+static void finds_history_through_the_index(void **state)
 {
     CS_AUTO(story) s = many_requests();
-    struct told t;
+    struct fixture t;
     struct store *store = NULL;
     struct serve *serve = NULL;
     struct cs_err err = {0};
@@ -239,8 +238,8 @@ static void stories_are_found_by_the_index(void **state)
     end(&t);
 }
 
-/* Writes an index of our own: of the request only these bundles are known. */
-static void forge_index(const struct told *t, const struct story *s, uint64_t hidden)
+/* Writes a forged index that omits the request keys of bundle 'hidden'. */
+static void forge_index(const struct fixture *t, const struct story *s, uint64_t hidden)
 {
     char path[400];
     struct cs_err err = {0};
@@ -257,7 +256,7 @@ static void forge_index(const struct told *t, const struct story *s, uint64_t hi
     assert_ok(cs_file_write_atomic(path, file.ptr, file.len, 0644, &err), &err);
 }
 
-/* The request with records on both sides of where this bundle begins. */
+/* Finds the request whose records span the start of this bundle. */
 static void find_split(const struct story *s, size_t bundle, char id[CS_UUID_TEXT])
 {
     const struct cs_record *r = &s->records[bundle * CS_TLOG_TILE];
@@ -265,30 +264,30 @@ static void find_split(const struct story *s, size_t bundle, char id[CS_UUID_TEX
     snprintf(id, CS_UUID_TEXT, "%.*s", (int)r->key.len, (const char *)r->key.ptr);
 }
 
-static void an_index_that_hides_events_is_noticed(void **state)
+static void detects_index_that_omits_events(void **state)
 {
     CS_AUTO(story) s = many_requests();
-    struct told t;
+    struct fixture t;
     char id[CS_UUID_TEXT];
     (void)state;
     begin(&t, s);
-    find_split(s, 1, id); /* of this one the first bundle has the submission only */
+    find_split(s, 1, id); /* only its submission is in the first bundle */
     forge_index(&t, s, 0);
     assert_same_story(&t, id, "the log's index lacks the submission of this request");
     find_split(s, 3, id);
     forge_index(&t, s, 2);
     assert_same_story(&t, id, "the log's index lacks event 1 of this request");
-    forge_index(&t, s, 3); /* the end is hidden: nothing in what is left says so */
+    forge_index(&t, s, 3); /* hides the final state, which is undetectable */
     assert_int_equal(show(&t, id, false), AUDIT_PASS);
     assert_has(&t.notes, "knows no end of this request yet; --whole");
     end(&t);
 }
 
-/* The signer's result is in another bundle than all else. */
-static void a_hidden_cause_is_noticed(void **state)
+/* The signer's result is in a different bundle from the request's other events. */
+static void detects_omitted_cause(void **state)
 {
     CS_AUTO(story) s = many_requests();
-    struct told t;
+    struct fixture t;
     char id[CS_UUID_TEXT];
     (void)state;
     id_of(LOOKED_AT, id);
@@ -312,13 +311,13 @@ static enum cs_rc count_leaf(void *self, const struct audit_leaf *l, struct cs_e
     return CS_OK;
 }
 
-/* A leaf that was changed on the way, in a field that nobody's signature covers. */
-static void a_changed_leaf_is_not_picked(void **state)
+/* The leaf is modified in a field that no event signature covers. */
+static void rejects_modified_leaf(void **state)
 {
     CS_AUTO(story) s = many_requests();
     CS_AUTO(audit_pick) p = NULL;
     struct audit_opened *o = cs_calloc(1, sizeof(*o));
-    struct told t;
+    struct fixture t;
     struct cs_err err = {0};
     char id[CS_UUID_TEXT];
     char path[400];
@@ -344,7 +343,7 @@ static void a_changed_leaf_is_not_picked(void **state)
     end(&t);
 }
 
-static uint64_t size_of(const struct told *t, const char *name)
+static uint64_t size_of(const struct fixture *t, const char *name)
 {
     char path[400];
     struct stat st;
@@ -352,7 +351,7 @@ static uint64_t size_of(const struct told *t, const char *name)
     return stat(path, &st) == 0 ? (uint64_t)st.st_size : 0;
 }
 
-static void damage(const struct told *t, const char *name, off_t size, const char *more)
+static void damage(const struct fixture *t, const char *name, off_t size, const char *more)
 {
     char path[400];
     assert_ok(cs_strf(path, sizeof(path), NULL, "%s/%s", t->log, name), &(struct cs_err){0});
@@ -363,11 +362,11 @@ static void damage(const struct told *t, const char *name, off_t size, const cha
     fclose(f);
 }
 
-/* Whatever became of the file, the next start has it whole again. */
-static void the_index_is_made_again(void **state)
+/* The next start rebuilds the index, however the file was damaged. */
+static void rebuilds_damaged_index(void **state)
 {
     CS_AUTO(story) s = many_requests();
-    struct told t;
+    struct fixture t;
     char id[CS_UUID_TEXT];
     (void)state;
     id_of(LOOKED_AT, id);
@@ -388,14 +387,14 @@ static void the_index_is_made_again(void **state)
     end(&t);
 }
 
-/* `rebuild` may leave out leaves that nobody ever saw and go on otherwise: it removes the ends, and
- * with them the places are made again, also when there are as many. */
-static void places_of_a_former_log_hide_nothing(void **state)
+/* `rebuild` may drop unpublished leaves and continue differently. It removes the index of final
+ * states, which causes the key index to be rebuilt too, even if the log has the same size. */
+static void rebuilds_index_of_another_log(void **state)
 {
     CS_AUTO(story) former = many_requests();
     CS_AUTO(story) s = story_new(1);
-    struct told t;
-    struct told u;
+    struct fixture t;
+    struct fixture u;
     char id[CS_UUID_TEXT];
     char from[400];
     char to[400];
@@ -417,8 +416,7 @@ static void places_of_a_former_log_hide_nothing(void **state)
     end(&t);
 }
 
-/* --- a list, against a plain one ---------------------------------------------------------------
- */
+/* --- lists, compared with a simple model ------------------------------------------------------ */
 
 enum { KEYS = 3, SIGNED = 90 };
 
@@ -429,10 +427,10 @@ struct plain {
     unsigned key;
     bool listed;
     bool submitted;  /* the log has its submission */
-    bool authorized; /* ... and what it was signed with */
+    bool authorized; /* the log has its authorization */
 };
 
-/* As people would give them. */
+/* The identifiers of a key, as a user would type them. */
 struct key_names {
     char certificate[65];
     char key[65];
@@ -507,13 +505,13 @@ static void sign_one(struct story *s, uint64_t *seed, struct plain *p)
         drop(s, "cs.events.RequestAuthorized", from);
         p->authorized = false;
         break;
-    case 2: /* the scheduler still says that it is complete */
+    case 2: /* the scheduler still reports it as complete */
         drop(s, "cs.results.SigningCompleted", from);
         p->at_ms = s->now_ms;
         break;
     case 3:
         drop(s, "cs.results.SigningCompleted", from);
-        s->n--; /* nor has it ended */
+        s->n--; /* drop the final state too */
         p->listed = false;
         break;
     default:
@@ -521,7 +519,7 @@ static void sign_one(struct story *s, uint64_t *seed, struct plain *p)
     }
 }
 
-/* In whatever order the records of different partitions came. */
+/* Shuffles the records, because partitions can reach the log in any order. */
 static void shuffle(struct story *s, uint64_t *seed)
 {
     for (size_t i = s->n - 1; i > 0; i--) {
@@ -532,8 +530,8 @@ static void shuffle(struct story *s, uint64_t *seed)
     }
 }
 
-/* Exactly the plain rows that 'want' says are listed, oldest first. */
-static void assert_rows(struct told *t, const struct plain *plain, const bool *want)
+/* Asserts that exactly the rows selected by 'want' are listed, oldest first. */
+static void assert_rows(struct fixture *t, const struct plain *plain, const bool *want)
 {
     json_t *list = json_loads(cs_buf_cstr(&t->out), 0, NULL);
     const json_t *row = NULL;
@@ -560,7 +558,7 @@ static void assert_rows(struct told *t, const struct plain *plain, const bool *w
     json_decref(list);
 }
 
-static void compare(struct told *t, const struct plain *plain, const struct key_names *keys,
+static void compare(struct fixture *t, const struct plain *plain, const struct key_names *keys,
                     uint64_t *seed)
 {
     static const struct audit_telling json = {.json = true};
@@ -601,7 +599,7 @@ static void lists_have_every_row(void **state)
         struct plain *plain = cs_calloc(SIGNED, sizeof(*plain));
         struct key_names keys[KEYS];
         CS_AUTO(story) s = story_new(0);
-        struct told t;
+        struct fixture t;
         for (unsigned i = 0; i < SIGNED; i++) {
             if (i % (SIGNED / KEYS) == 0)
                 use_new_key(s, 0x1234 + (long)i, &keys[i / (SIGNED / KEYS)]);
@@ -617,12 +615,12 @@ static void lists_have_every_row(void **state)
     }
 }
 
-static void filters_that_nothing_has_name_what_is_near(void **state)
+static void suggests_names_for_unmatched_filters(void **state)
 {
     CS_AUTO(story) s = story_new(0);
     static const struct audit_telling text = {.json = false};
     struct audit_filter f = AUDIT_FILTER_ALL;
-    struct told t;
+    struct fixture t;
     (void)state;
     story_sign(s, &(struct story_request){.id = "0a000000-0000-8000-8000-000000000001"});
     begin(&t, s);
@@ -644,10 +642,9 @@ static void filters_that_nothing_has_name_what_is_near(void **state)
     end(&t);
 }
 
-/* --- comma-separated values, as another program reads them -------------------------------------
- */
+/* --- CSV, read by another program ------------------------------------------------------------- */
 
-static void spreadsheets_get_text(void **state)
+static void writes_valid_csv(void **state)
 {
     static const struct audit_telling csv = {.csv = true};
     static const char script[] =
@@ -663,7 +660,7 @@ static void spreadsheets_get_text(void **state)
         "assert len(rows) == 1\n";
     CS_AUTO(story) s = story_new(0);
     CS_AUTO_BUF said = CS_BUF_INIT(65536);
-    struct told t;
+    struct fixture t;
     char path[300];
     struct cs_err err = {0};
     const struct audit_filter f = AUDIT_FILTER_ALL;
@@ -678,13 +675,12 @@ static void spreadsheets_get_text(void **state)
     end(&t);
 }
 
-/* --- the configuration -------------------------------------------------------------------------
- */
+/* --- the configuration ------------------------------------------------------------------------ */
 
 #define ADA "88888888-8888-8888-8888-888888888888"
 #define STOP "99999999-9999-8999-8999-999999999999"
 
-/* A revision by Ada; with a key of her own, or of somebody else. */
+/* Emits a revision by Ada, signed with 'key' unless that is NULL. */
 static void configure(struct story *s, Cs__Config__EntityKind kind, const char *id,
                       uint64_t revision, const ProtobufCMessage *body,
                       const struct cs_signing_key *key)
@@ -779,10 +775,10 @@ static struct story *configured(void)
     return s;
 }
 
-static void changes_say_who_what_and_how(void **state)
+static void shows_author_and_fields_of_changes(void **state)
 {
     CS_AUTO(story) s = configured();
-    struct told t;
+    struct fixture t;
     (void)state;
     begin(&t, s);
     make_index(&t, s);
@@ -811,12 +807,12 @@ static void changes_say_who_what_and_how(void **state)
     end(&t);
 }
 
-/* A change that nobody may believe changes nothing, and is told as what it is. */
-static void forged_changes_are_told(void **state)
+/* A forged change has no effect and is shown as untrusted. */
+static void reports_forged_changes(void **state)
 {
     CS_AUTO(story) s = configured();
     struct cs_signing_key *gateway = s->keys[STORY_GATEWAY];
-    struct told t;
+    struct fixture t;
     (void)state;
     s->keys[STORY_GATEWAY] = s->keys[STORY_NOTIFIER];
     change_policy(s, 4, 0, ADA, NULL);
@@ -830,11 +826,11 @@ static void forged_changes_are_told(void **state)
     end(&t);
 }
 
-/* Padding is no forgery: the rest is found by the index all the same. */
-static void changes_that_kafka_lost_are_told(void **state)
+/* Padding is not a forgery, so the index is still used. */
+static void reports_changes_lost_with_kafka(void **state)
 {
     CS_AUTO(story) s = configured();
-    struct told t;
+    struct fixture t;
     const struct audit_filter f = AUDIT_FILTER_ALL;
     (void)state;
     story_lose(s, s->n - 2);
@@ -858,7 +854,7 @@ static size_t lines_with(struct cs_buf *b, const char *text)
 static void all_changes_are_listed(void **state)
 {
     CS_AUTO(story) s = configured();
-    struct told t;
+    struct fixture t;
     struct audit_filter f = AUDIT_FILTER_ALL;
     (void)state;
     begin(&t, s);
@@ -877,7 +873,7 @@ static void all_changes_are_listed(void **state)
     assert_string_equal(json_string_value(json_object_get(json_array_get(list, 0), "kind")),
                         "registry");
     json_decref(list);
-    /* One is missing: what is left may look as if it had never been. */
+    /* A missing change must be a finding, because the rest may look complete without it. */
     story_drop(s, 6);
     end(&t);
     begin(&t, s);
@@ -887,7 +883,7 @@ static void all_changes_are_listed(void **state)
     end(&t);
 }
 
-/* Entered later than it was in force. */
+/* Records a revocation that took effect before it was entered. */
 static void set_revoked(struct story *s, uint64_t revision, int64_t since_ms)
 {
     Cs__Config__Certificate c = CS__CONFIG__CERTIFICATE__INIT;
@@ -902,12 +898,12 @@ static void set_revoked(struct story *s, uint64_t revision, int64_t since_ms)
               NULL);
 }
 
-/* Whether each of the two signatures is marked. */
+/* Asserts for each of the two signatures whether it is marked as made after the revocation. */
 static void assert_marked(struct story *s, bool first, bool second)
 {
     static const char mark[] = ", after the certificate was revoked  leaf";
     const struct audit_filter f = AUDIT_FILTER_ALL;
-    struct told t;
+    struct fixture t;
     begin(&t, s);
     assert_int_equal(run(&t, LIST, NULL, &f, &(struct audit_telling){.json = true}), AUDIT_PASS);
     json_t *list = json_loads(cs_buf_cstr(&t.out), 0, NULL);
@@ -924,7 +920,7 @@ static void assert_marked(struct story *s, bool first, bool second)
     end(&t);
 }
 
-static void what_was_signed_after_a_revocation_is_marked(void **state)
+static void marks_signatures_after_revocation(void **state)
 {
     CS_AUTO(story) s = story_new(0);
     (void)state;
@@ -937,26 +933,26 @@ static void what_was_signed_after_a_revocation_is_marked(void **state)
     assert_marked(s, false, true);
     set_revoked(s, 3, 1);
     assert_marked(s, true, true);
-    set_revoked(s, 4, 0); /* it was a mistake */
+    set_revoked(s, 4, 0); /* undo the revocation */
     assert_marked(s, false, false);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(stories_are_found_by_the_index),
-        cmocka_unit_test(an_index_that_hides_events_is_noticed),
-        cmocka_unit_test(a_hidden_cause_is_noticed),
-        cmocka_unit_test(a_changed_leaf_is_not_picked),
-        cmocka_unit_test(the_index_is_made_again),
-        cmocka_unit_test(places_of_a_former_log_hide_nothing),
+        cmocka_unit_test(finds_history_through_the_index),
+        cmocka_unit_test(detects_index_that_omits_events),
+        cmocka_unit_test(detects_omitted_cause),
+        cmocka_unit_test(rejects_modified_leaf),
+        cmocka_unit_test(rebuilds_damaged_index),
+        cmocka_unit_test(rebuilds_index_of_another_log),
         cmocka_unit_test(lists_have_every_row),
-        cmocka_unit_test(filters_that_nothing_has_name_what_is_near),
-        cmocka_unit_test(what_was_signed_after_a_revocation_is_marked),
-        cmocka_unit_test(spreadsheets_get_text),
-        cmocka_unit_test(changes_say_who_what_and_how),
-        cmocka_unit_test(forged_changes_are_told),
-        cmocka_unit_test(changes_that_kafka_lost_are_told),
+        cmocka_unit_test(suggests_names_for_unmatched_filters),
+        cmocka_unit_test(marks_signatures_after_revocation),
+        cmocka_unit_test(writes_valid_csv),
+        cmocka_unit_test(shows_author_and_fields_of_changes),
+        cmocka_unit_test(reports_forged_changes),
+        cmocka_unit_test(reports_changes_lost_with_kafka),
         cmocka_unit_test(all_changes_are_listed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
