@@ -1,4 +1,4 @@
-/* --url as the gateway's public URL; see base_url.h.
+/* Converts the value of --url to the gateway's public URL.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base_url.h"
 

@@ -1,4 +1,4 @@
-/* A browser signs in and comes back to an address of ours (RFC 8252); see browser.h.
+/* Receives a sign-in code from the browser through a loopback redirect (RFC 8252).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "browser.h"
 
@@ -32,7 +32,7 @@ static enum cs_rc listen_here(int *fd, unsigned *port, struct cs_err *err)
     return CS_OK;
 }
 
-static void answer(int fd, const char *status, const char *words)
+static void send_page(int fd, const char *status, const char *words)
 {
     char page[1024];
     const int n = snprintf(page, sizeof(page),
@@ -41,10 +41,10 @@ static void answer(int fd, const char *status, const char *words)
                            "<!doctype html><html lang=\"en\"><title>Countersign</title><p>%s</p>\n",
                            status, words);
     if (n > 0 && send(fd, page, (size_t)n, MSG_NOSIGNAL) < 0)
-        return; /* the browser left: what it said counts */
+        return; /* the browser has gone, but its code is still valid */
 }
 
-/* The first line of what a browser says: "GET /?code=... HTTP/1.1". */
+/* Extracts the code from the request line: "GET /?code=... HTTP/1.1". */
 static bool read_code(int fd, struct cs_buf *code)
 {
     char line[REQUEST];
@@ -77,16 +77,17 @@ static enum cs_rc wait_for_code(int fd, struct cs_buf *code, struct cs_err *err)
         if (one < 0)
             continue;
         if (read_code(one, code))
-            answer(one, "200 OK",
-                   "You are signed in on the command line. You can close this page.");
+            send_page(one, "200 OK",
+                      "You are signed in on the command line. You can close this page.");
         else
-            answer(one, "404 Not Found", "Nothing is here."); /* such as the page's icon */
+            send_page(one, "404 Not Found", "Nothing is here."); /* such as favicon.ico */
         close(one);
     }
     return CS_OK;
 }
 
-/* A text that only we know, and what the gateway may see of it. */
+/* Creates a secret verifier and its SHA-256 challenge, as in PKCE. Only the challenge is in the
+ * URL. */
 static enum cs_rc make_secret(char **verifier, char **challenge, struct cs_err *err)
 {
     uint8_t random[SECRET];

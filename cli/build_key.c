@@ -1,4 +1,4 @@
-/* Which build this is, as CI systems tell it in variables; see build_key.h.
+/* Identifies the current build from the environment variables of CI systems.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "build_key.h"
 
@@ -7,9 +7,9 @@
 
 #include <string.h>
 
-/* The first variable is there in this system alone, the second one numbers its runs. Numbers and
- * ids of attempts are left out on purpose (GITHUB_RUN_ATTEMPT, CI_JOB_ID, SYSTEM_JOBID,
- * SYSTEM_JOBATTEMPT): a job that is run again after it was killed is the same. */
+/* In each row, the first variable is unique to the system and the second identifies the run.
+ * Attempt numbers and ids (GITHUB_RUN_ATTEMPT, CI_JOB_ID, SYSTEM_JOBID, SYSTEM_JOBATTEMPT) are
+ * omitted on purpose, so that a rerun job gets the same key. */
 static const struct {
     const char *system;
     const char *variables[BUILD_FACTS];
@@ -24,7 +24,8 @@ static const struct {
      {"TEAMCITY_VERSION", "BUILD_NUMBER", "TEAMCITY_PROJECT_NAME", "TEAMCITY_BUILDCONF_NAME",
       "BUILD_URL"}},
     {"Jenkins", {"JENKINS_HOME", "BUILD_NUMBER", "JENKINS_URL", "JOB_NAME"}},
-    /* A restart is a pipeline with a new number, which knows only the one before it. */
+    /* A restarted pipeline gets a new number and knows only its direct predecessor, so the
+     * commit identifies the run. */
     {"Woodpecker",
      {"CI_SYSTEM_NAME", "CI_COMMIT_SHA", "CI_REPO_URL", "CI_COMMIT_REF", "CI_PIPELINE_EVENT",
       "CI_WORKFLOW_NAME", "CI_STEP_NAME"}}};

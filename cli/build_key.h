@@ -1,5 +1,6 @@
-/* The Idempotency-Key of a submission by a build: whoever is killed and runs again in the same
- * build finds its request. SPDX-License-Identifier: Apache-2.0 */
+/* Derives the Idempotency-Key of a submission from its CI build. A job that is killed and rerun
+ * within the same build then finds its earlier signing request.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
@@ -7,17 +8,19 @@
 
 enum { BUILD_FACTS = 8, BUILD_KEY = 65 };
 
-/* What a CI system says of the job that runs: the same in each attempt, another one in each run. */
+/* Identifies the running CI job. The facts are the same for every attempt of a job, and differ
+ * between runs. */
 struct build {
-    const char *system; /* "GitHub Actions" */
+    const char *system; /* such as "GitHub Actions" */
     const char *facts[BUILD_FACTS];
     size_t n;
 };
 
-/* false outside of the systems that are known. 'variable' is getenv(), or a test's. */
+/* Detects the CI job from environment variables. Returns false outside the supported CI systems.
+ * 'variable' is getenv() or a test double. */
 bool build_find(char *(*variable)(const char *name), struct build *out);
 
-/* 'parts' are everything that is submitted; 'again' counts the requests of this build that came to
- * nothing. 64 hexadecimal digits. */
+/* Writes the key as 64 hexadecimal digits. 'parts' holds everything that is submitted. 'again'
+ * is the number of this build's earlier requests that ended without a result. */
 void build_key(const struct build *b, const struct cs_bytes *parts, size_t n, unsigned again,
                char out[BUILD_KEY]);

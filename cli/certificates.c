@@ -1,6 +1,9 @@
-/* countersign certificates csr: the certificate request of a key that was made in a pool's token,
- * as the key daemon signed it. The gateway only carries it: who asks an authority to certify a
- * protected key does not have to believe a web server. SPDX-License-Identifier: Apache-2.0 */
+/* Implements `countersign certificates csr`, which downloads the CSR of a key generated in a
+ * signer pool's HSM.
+ *
+ * The command verifies the key daemon's signature on the CSR. An administrator who has a CA
+ * certify a protected key therefore need not trust the gateway.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "base/hex.h"
 #include "base/str.h"
@@ -21,8 +24,7 @@
 
 enum { ARENA = 4 << 20, PATH = 1024 };
 
-/* --- what the gateway has -----------------------------------------------------------------------
- */
+/* --- fetching the key from the gateway -------------------------------------------------------- */
 
 static enum cs_rc get(struct cli_http *h, const char *path, json_t **out, struct cs_err *err)
 {
@@ -30,7 +32,7 @@ static enum cs_rc get(struct cli_http *h, const char *path, json_t **out, struct
     return cli_http_json(h, &q, out, err);
 }
 
-/* The newest one of that label that was made, else the newest one. */
+/* Finds the newest generated key with this label, or else the newest key request with it. */
 static enum cs_rc find_label(struct cli_http *h, const char *label, char id[CS_UUID_TEXT],
                              struct cs_err *err)
 {
@@ -52,8 +54,8 @@ static enum cs_rc find_label(struct cli_http *h, const char *label, char id[CS_U
     return cs_strf(id, CS_UUID_TEXT, err, "%s", cli_member(found, "keyId"));
 }
 
-/* It has no request (yet). */
-static enum cs_rc why_not(const json_t *k, struct cs_err *err)
+/* Explains why the key has no CSR: generation is pending or has failed. */
+static enum cs_rc no_csr_error(const json_t *k, struct cs_err *err)
 {
     const json_t *f = json_object_get(k, "failure");
     const bool asked = strcmp(cli_member(k, "state"), "asked") == 0;
@@ -63,8 +65,7 @@ static enum cs_rc why_not(const json_t *k, struct cs_err *err)
                        f == NULL ? "" : ": ", f == NULL ? "" : cli_member(f, "message"));
 }
 
-/* --- what keyd says -----------------------------------------------------------------------------
- */
+/* --- verifying the key daemon's event --------------------------------------------------------- */
 
 static enum cs_rc load_trust(const struct cli_args *args, struct cs_trust **out, struct cs_err *err)
 {
@@ -78,8 +79,9 @@ static enum cs_rc load_trust(const struct cli_args *args, struct cs_trust **out,
     return cs_trust_load(root, registry != NULL ? registry : beside, out, err);
 }
 
-/* By a key daemon of that pool, about this key; and the request is by the key that it names. */
-static enum cs_rc check(const struct cs_event *e, const char *id, struct cs_err *err)
+/* Checks that the event is about this key, that a key daemon of the key's pool signed it, and
+ * that the CSR is for the public key in the event. */
+static enum cs_rc check_key_event(const struct cs_event *e, const char *id, struct cs_err *err)
 {
     const Cs__Results__KeyMade *m = (const Cs__Results__KeyMade *)e->message;
     struct cs_csr_facts facts;
@@ -109,16 +111,15 @@ static enum cs_rc verify(const struct cli_args *args, const json_t *k, struct cs
     if (opener == NULL || copy == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(cs_open(opener, cs_bytes(copy, raw.len), NULL, -1, a, out, err));
-    out->pool = cs_arena_strdup(a, out->pool); /* it was the registry's */
+    out->pool = cs_arena_strdup(a, out->pool); /* the original is freed with 'trust' */
     if (out->pool == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    return check(out, cli_member(k, "keyId"), err);
+    return check_key_event(out, cli_member(k, "keyId"), err);
 }
 
-/* --- what comes out -----------------------------------------------------------------------------
- */
+/* --- output ----------------------------------------------------------------------------------- */
 
-/* Labels and subjects come from outside. */
+/* Escapes the value, because labels and subjects are untrusted input. */
 static void print_fact(FILE *to, const char *name, const char *value)
 {
     CS_AUTO_BUF shown = CS_BUF_INIT(1 << 16);
@@ -173,7 +174,7 @@ static enum cs_rc csr(const struct cli_args *args, struct cs_err *err)
     CS_TRY(cs_strf(path, sizeof(path), err, "/Keys/%s", id));
     CS_TRY(get(h, path, &k, err));
     if (strcmp(cli_member(k, "state"), "made") != 0)
-        return why_not(k, err);
+        return no_csr_error(k, err);
     CS_TRY(verify(args, k, a, &e, err));
     return write_request(args, (const Cs__Results__KeyMade *)e.message, err);
 }

@@ -1,4 +1,4 @@
-/* Reads and writes CHANGES.json; see changes.h.
+/* Parses, validates and saves CHANGES.json.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "changes.h"
 

@@ -1,5 +1,8 @@
-/* CHANGES.json: configuration changes on their way between administrators. Whatever it says, the
- * gateway, the scheduler and keyd check again; what a person signs is the bodies inside.
+/* Reads and writes CHANGES.json, the file in which administrators pass configuration changes to
+ * each other for signing.
+ *
+ * The file is not trusted: the gateway, the scheduler and keyd each verify the changes again. An
+ * administrator signs the bodies in the file, not the file itself.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
@@ -10,24 +13,30 @@
 
 enum { CHANGES_MAX_BYTES = 32 << 20, CHANGES_MAX = 2000, CHANGES_MAX_SIGNATURES = 8 };
 
-/* {"format": "countersign-changes-v1", "environment": ..., "organizationId": ...,
- *  "changes": [{"kind", "id", "revision", "body" (base64), "deleted", "signatures": [{"keyId",
- * "sig"}]}],
- *  "people": [{"userId", "name", "email"}]}. CS_INVALID names what is wrong; the caller decrefs. */
+/* Parses and validates a change file. The caller releases *out with json_decref. Returns
+ * CS_INVALID, naming the malformed part, or CS_LIMIT. The format is:
+ *
+ * {"format": "countersign-changes-v1", "environment": ..., "organizationId": ...,
+ *  "changes": [{"kind", "id", "revision", "body" (base64), "deleted",
+ *               "signatures": [{"keyId", "sig"}]}],
+ *  "people": [{"userId", "name", "email"}]} */
 enum cs_rc changes_parse(struct cs_bytes text, json_t **out, struct cs_err *err) CS_MUST_CHECK;
+/* Reads the file at 'path' and parses it with change_file_parse. */
 enum cs_rc changes_load(const char *path, json_t **out, struct cs_err *err) CS_MUST_CHECK;
-/* Atomically, mode 0600: addresses of people are in it. */
+/* Writes the file atomically, with mode 0600 because it contains e-mail addresses. */
 enum cs_rc changes_save(const char *path, const json_t *changes, struct cs_err *err) CS_MUST_CHECK;
-/* A new one around what config apply built; changes and people are borrowed. NULL without memory.
- */
+/* Returns a new change file for the output of `config apply`, or NULL without memory. The caller
+ * keeps its references to 'changes' and 'people'. */
 json_t *changes_new(const char *environment, const char *organization_id, json_t *changes,
                     json_t *people);
 
-/* The body of one change, in the arena. */
+/* Decodes the body of one change into the arena. */
 enum cs_rc changes_body(const json_t *change, struct cs_arena *a, struct cs_bytes *out,
                         struct cs_err *err) CS_MUST_CHECK;
-/* A signing policy that is there afterwards: what administrators sign. */
+/* Returns whether the change creates or updates a signing policy. Administrators sign only
+ * these. */
 bool changes_is_policy(const json_t *change);
-/* Adds a signature, or replaces that key's. CS_LIMIT when there are too many. */
+/* Adds a signature to the change, replacing any earlier one by the same key. Returns CS_LIMIT
+ * beyond CHANGES_MAX_SIGNATURES. */
 enum cs_rc changes_sign(json_t *change, const char *key_id, const uint8_t sig[CS_ED25519_SIGNATURE],
                         struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* The table of all commands; see commands.h.
+/* Joins the command tables of the individual modules.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "commands.h"
 
@@ -35,7 +35,7 @@ const struct cli_command *commands_at(size_t i)
     return NULL;
 }
 
-/* Words of the command's name that argv begins with; 0: not this one. */
+/* Returns the number of words in the command's name if argv starts with it, and 0 otherwise. */
 static int matches(const struct cli_command *c, int argc, char **argv)
 {
     int words = 0;

@@ -1,12 +1,12 @@
-/* All commands as one table: what is run, and what help, manual and completion are made of.
+/* Lists all commands. Dispatch, help, man pages and shell completion use this one table.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "cli.h"
 
-/* In the order of the help; NULL past the end. */
+/* Returns command 'i' in the order of the help text, or NULL past the end. */
 const struct cli_command *commands_at(size_t i);
-/* The command with the longest name that argv begins with, and how many words that has; NULL: none.
- */
+/* Returns the command with the longest name that matches the start of argv, or NULL. *words
+ * receives the number of words in that name. */
 const struct cli_command *commands_find(int argc, char **argv, int *words);
-/* What stands behind its name in a usage line; "" for nothing. */
+/* Returns the operands that follow the command's name in its usage line, or "". */
 const char *commands_words(const struct cli_command *c);

@@ -1,5 +1,6 @@
-/* countersign compare: shows to anybody who has a file and its signed form that only signatures
- * were added. No server is asked. SPDX-License-Identifier: Apache-2.0 */
+/* Implements `countersign compare`, which checks offline that a signed file differs from its
+ * original only by signatures.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "digest/compare.h"
 
 #include "base/clock.h"
@@ -27,7 +28,8 @@ enum { DIFFERENT = 1 /* exit status */, MOST_LINES = 20, MOST_CERTIFICATES = 16,
 
 /* ---- the two files ---- */
 
-/* The name that somebody meant who wrote one of Windows', or other capitals; NULL: none is near. */
+/* Suggests an existing path for one typed with backslashes or in the wrong letter case. Returns
+ * NULL if there is none. */
 static const char *near_name(const char *path, char out[MOST_PATH])
 {
     CS_AUTO_STR folder = cs_strdup(path);
@@ -68,8 +70,8 @@ static enum cs_rc open_file(const char *path, int *fd, struct cs_err *err)
     return CS_OK;
 }
 
-/* A file without a name, for what has to be unpacked. */
-static int open_room(void)
+/* Opens an anonymous temporary file for unpacked data. */
+static int open_scratch_file(void)
 {
     const char *folder = getenv("TMPDIR");
     const int fd = open(folder == NULL ? "/tmp" : folder, O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
@@ -80,7 +82,7 @@ static int open_room(void)
 
 struct certificates {
     struct cs_bytes at[MOST_CERTIFICATES];
-    unsigned char *der[MOST_CERTIFICATES]; /* the same, to be freed */
+    unsigned char *der[MOST_CERTIFICATES]; /* the same bytes, for freeing */
     size_t n;
 };
 
@@ -90,7 +92,7 @@ static void certificates_done(struct certificates *c)
         OPENSSL_free(c->der[i]);
 }
 
-static void keep(struct certificates *c, X509 *x)
+static void add_certificate(struct certificates *c, X509 *x)
 {
     unsigned char *der = NULL;
     const int n = x == NULL || c->n == MOST_CERTIFICATES ? 0 : i2d_X509(x, &der);
@@ -101,15 +103,15 @@ static void keep(struct certificates *c, X509 *x)
     X509_free(x);
 }
 
-/* PEM, of which the first is the signer's, or DER. */
+/* Reads the signer's certificate from a DER file, or the first one from a PEM file. */
 static enum cs_rc read_certificate(const char *path, struct certificates *c, struct cs_err *err)
 {
     const size_t before = c->n;
     BIO *b = BIO_new_file(path, "r");
     if (b != NULL) {
-        keep(c, PEM_read_bio_X509(b, NULL, NULL, NULL));
+        add_certificate(c, PEM_read_bio_X509(b, NULL, NULL, NULL));
         if (c->n == before && BIO_reset(b) == 0)
-            keep(c, d2i_X509_bio(b, NULL));
+            add_certificate(c, d2i_X509_bio(b, NULL));
     }
     BIO_free(b);
     ERR_clear_error();
@@ -118,13 +120,13 @@ static enum cs_rc read_certificate(const char *path, struct certificates *c, str
                : cs_err_set(err, CS_INVALID, "%s cannot be read, or is no certificate", path);
 }
 
-/* ---- what is found ---- */
+/* ---- reporting ---- */
 
 struct report {
     const struct cli_args *args;
     const char *name;  /* of the signed file */
-    json_t *found[3];  /* by cs_compared_as */
-    uint64_t shown[3]; /* as lines */
+    json_t *found[3];  /* indexed by enum cs_compared_as */
+    uint64_t shown[3]; /* counts for text output */
 };
 
 static void show_time(int64_t ms)
@@ -136,7 +138,7 @@ static void show_time(int64_t ms)
     printf(", timestamped %.10s %.5s UTC", at, at + 11);
 }
 
-/* "signed     bin/a.exe, by Acme, timestamped 2026-01-31 12:34 UTC" */
+/* Prints a line such as "signed bin/a.exe, by Acme, timestamped 2026-01-31 12:34 UTC". */
 static void show(const struct report *r, const struct cs_compared *c)
 {
     static const char *const words[] = {"signed", "signature", "differs"};
@@ -177,7 +179,7 @@ static json_t *as_json(const struct cs_compared *c)
     return j;
 }
 
-static void tell(void *ctx, const struct cs_compared *c)
+static void report_item(void *ctx, const struct cs_compared *c)
 {
     struct report *r = ctx;
     if (cli_wants_json(r->args))
@@ -186,7 +188,7 @@ static void tell(void *ctx, const struct cs_compared *c)
         show(r, c);
 }
 
-static void say_rest(const struct report *r)
+static void print_omitted(const struct report *r)
 {
     uint64_t more = 0;
     for (size_t i = 0; i < 3; i++)
@@ -195,7 +197,7 @@ static void say_rest(const struct report *r)
         cli_say(r->args, "... and %llu more (--json names them all)\n", (unsigned long long)more);
 }
 
-/* Whether it is the other way round: whoever mixes the files up hears it. */
+/* Detects that the user gave the two files in the wrong order. */
 static bool is_reversed(const struct cs_part *f, const struct cs_part *signed_file,
                         const struct cs_compare *how)
 {
@@ -207,10 +209,10 @@ static bool is_reversed(const struct cs_part *f, const struct cs_part *signed_fi
            r.found[CS_COMPARED_SIGNED] + r.found[CS_COMPARED_BESIDE] > 0;
 }
 
-static void say_result(const struct report *r, const struct cs_compare_result *d, bool reversed)
+static void print_result(const struct report *r, const struct cs_compare_result *d, bool reversed)
 {
     const uint64_t signatures = d->found[CS_COMPARED_SIGNED] + d->found[CS_COMPARED_BESIDE];
-    say_rest(r);
+    print_omitted(r);
     if (d->same > 0 && signatures + d->found[CS_COMPARED_DIFFERENT] > 0)
         cli_say(r->args, "%-10s %llu file%s, byte for byte\n", "same", (unsigned long long)d->same,
                 d->same == 1 ? "" : "s");
@@ -221,7 +223,7 @@ static void say_result(const struct report *r, const struct cs_compare_result *d
                                                   : "The files are the same: nothing was signed.");
 }
 
-static void answer(struct report *r, const struct cs_compare_result *d, bool reversed)
+static void print_json(struct report *r, const struct cs_compare_result *d, bool reversed)
 {
     cli_answer(json_pack(
         "{s:b,s:b,s:I,s:O,s:O,s:O}", "onlySignatures", d->found[CS_COMPARED_DIFFERENT] == 0,
@@ -235,7 +237,7 @@ static enum cs_rc compare(struct report *r, const char *const *paths, bool *same
     struct cs_compare_result d = {0};
     CS_AUTO_FD f = -1;
     CS_AUTO_FD signed_file = -1;
-    CS_AUTO_FD room = open_room();
+    CS_AUTO_FD room = open_scratch_file();
     CS_CLEANUP(certificates_done) struct certificates certificates = {.n = 0};
     struct cs_spool spool = {.fd = room, .max = MOST_UNPACKED};
     CS_TRY(open_file(paths[0], &f, err));
@@ -245,15 +247,15 @@ static enum cs_rc compare(struct report *r, const char *const *paths, bool *same
     const struct cs_compare how = {.room = &spool,
                                    .certificates = certificates.at,
                                    .n_certificates = certificates.n,
-                                   .tell = tell,
+                                   .tell = report_item,
                                    .ctx = r};
     CS_TRY(cs_compare(CS_WHOLE(f), CS_WHOLE(signed_file), &how, &d, err));
     *same = d.found[CS_COMPARED_DIFFERENT] == 0;
     const bool reversed = !*same && is_reversed(CS_WHOLE(f), CS_WHOLE(signed_file), &how);
     if (cli_wants_json(r->args))
-        answer(r, &d, reversed);
+        print_json(r, &d, reversed);
     else
-        say_result(r, &d, reversed);
+        print_result(r, &d, reversed);
     return CS_OK;
 }
 

@@ -1,4 +1,4 @@
-/* countersign completion, and what its scripts ask; see completion.h.
+/* Implements `countersign completion` and the --complete option that its scripts call.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "completion.h"
 
@@ -10,7 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Bash cuts words at '=' and ':'; pieces that no blank parts are joined again. */
+/* Bash splits words at '=' and ':', so the script rejoins pieces with no whitespace between
+ * them. */
 static const char bash[] =
     "# Completion of countersign for bash.\n"
     "_countersign() {\n"
@@ -64,7 +65,7 @@ static const struct {
 } shells[] = {{"bash", bash}, {"zsh", zsh}, {"fish", fish}};
 enum { SHELLS = sizeof(shells) / sizeof(shells[0]) };
 
-/* With the first sentence of what it means. */
+/* Prints a candidate that matches 'typed', with the first sentence of its description. */
 static size_t offer(const char *typed, const char *before, const char *word, const char *meaning)
 {
     char all[256];
@@ -77,7 +78,8 @@ static size_t offer(const char *typed, const char *before, const char *word, con
     return 1;
 }
 
-/* What is left of a name behind these words; NULL when it begins otherwise, or has no more. */
+/* Returns the rest of a command name after the words in argv, or NULL if the name does not start
+ * with them or has no further word. */
 static const char *rest_of(const char *name, int argc, char **argv)
 {
     for (int i = 0; i < argc; i++) {
@@ -89,7 +91,8 @@ static const char *rest_of(const char *name, int argc, char **argv)
     return name;
 }
 
-/* The next word of every command that begins with these; the table has like ones side by side. */
+/* Offers the next word of every command that starts with argv. Related commands are adjacent in
+ * the table, so comparing with the previous word removes duplicates. */
 static size_t offer_commands(int argc, char **argv, const char *typed)
 {
     const struct cli_command *c = NULL;
@@ -118,7 +121,7 @@ static void offer_profiles(const char *typed, const char *before)
         offer(typed, before, name, cli_member(profile, "url"));
 }
 
-/* The option that 'word' names, if its value is the next word. */
+/* Returns the option that 'word' names if it takes the next word as its value, or NULL. */
 static const struct cli_flag *wants_value(const struct cli_command *c, const char *word)
 {
     if (strcmp(word, "-o") == 0)

@@ -1,7 +1,8 @@
-/* Completion for shells: a small script for each, which asks this program.
+/* Implements shell completion. A small script for each shell asks this program for candidates.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* countersign --complete WORD...: what stands behind the program's name, the last one as far as it
- * is typed (it may be empty). Prints "candidate<TAB>meaning" for each candidate, or ":files". */
+/* Handles `countersign --complete WORD...`. argv holds the words after the program's name; the
+ * last is the partial word, which may be empty. Prints "candidate<TAB>description" for each
+ * candidate, or ":files" if the shell should complete file names. */
 void completion_answer(int argc, char **argv);

@@ -1,4 +1,4 @@
-/* Changes, secrets and lines; see config_changes.h.
+/* Implements the configuration builder's callbacks and loads the current configuration.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config_changes.h"
 
@@ -49,8 +49,8 @@ void applying_tell(struct applying *a, const char *change, const char *what, uin
     putchar('\n');
 }
 
-static void tell(void *self, const char *change, const char *what, uint64_t revision,
-                 const char *detail)
+static void on_progress(void *self, const char *change, const char *what, uint64_t revision,
+                        const char *detail)
 {
     applying_tell(self, change, what, revision, detail);
 }
@@ -63,7 +63,7 @@ static json_t *signature_of(const struct applying *a, struct cs_bytes body)
     return json_pack("[{s:s,s:s}]", "keyId", cs_signing_key_id(a->key), "sig", encoded);
 }
 
-static enum cs_rc take_revision(void *self, const struct cs_build_revision *r, struct cs_err *err)
+static enum cs_rc on_revision(void *self, const struct cs_build_revision *r, struct cs_err *err)
 {
     struct applying *a = self;
     CS_AUTO_STR encoded = cs_base64_encode(r->body.ptr, r->body.len);
@@ -79,15 +79,15 @@ static enum cs_rc take_revision(void *self, const struct cs_build_revision *r, s
     return json_array_append_new(a->changes, change) == 0 ? CS_OK : nomem(err);
 }
 
-static enum cs_rc take_person(void *self, const char *user_id, const char *name, const char *email,
-                              struct cs_err *err)
+static enum cs_rc on_person(void *self, const char *user_id, const char *name, const char *email,
+                            struct cs_err *err)
 {
     struct applying *a = self;
     json_t *person = json_pack("{s:s,s:s,s:s}", "userId", user_id, "name", name, "email", email);
     return json_array_append_new(a->people, person) == 0 ? CS_OK : nomem(err);
 }
 
-/* The token that the gateway knows whose secret is in that file, and who has it; NULL: none. */
+/* Returns the owner's slug if the file holds the secret of an unrevoked API token, or NULL. */
 static const char *owner_of(const struct applying *a, const char *path)
 {
     CS_AUTO_BUF file = CS_BUF_INIT(PATH_ROOM);
@@ -111,9 +111,10 @@ static const char *owner_of(const struct applying *a, const char *path)
     return NULL;
 }
 
-/* Files are called after tokens, and two people may have one of the same name. */
-static enum cs_rc no_others_secret(struct applying *a, const char *token, const char *path,
-                                   struct cs_err *err)
+/* Refuses to overwrite another token's secret. Files are named after tokens, and two users may
+ * have tokens with the same name. */
+static enum cs_rc check_secret_path(struct applying *a, const char *token, const char *path,
+                                    struct cs_err *err)
 {
     const char *owner = owner_of(a, path);
     const bool twice = json_object_get(a->written, token) != NULL;
@@ -128,7 +129,7 @@ static enum cs_rc no_others_secret(struct applying *a, const char *token, const 
         owner == NULL ? "" : ", which works");
 }
 
-static enum cs_rc take_secret(void *self, const char *token, const char *secret, struct cs_err *err)
+static enum cs_rc on_secret(void *self, const char *token, const char *secret, struct cs_err *err)
 {
     struct applying *a = self;
     char path[PATH_ROOM];
@@ -139,7 +140,7 @@ static enum cs_rc take_secret(void *self, const char *token, const char *secret,
                           "token %s is new: say --tokens-directory, where its secret is written",
                           token);
     CS_TRY(cs_strf(path, sizeof(path), err, "%s/%s.token", a->tokens_directory, token));
-    CS_TRY(no_others_secret(a, token, path, err));
+    CS_TRY(check_secret_path(a, token, path, err));
     if (a->dry_run)
         return CS_OK;
     CS_TRY(cs_mkdir_p(a->tokens_directory, 0700, err));
@@ -151,8 +152,8 @@ static enum cs_rc take_secret(void *self, const char *token, const char *secret,
     return CS_OK;
 }
 
-static enum cs_rc take_webhook(void *self, const char *webhook_id, const char *authorization,
-                               const char *secret, struct cs_err *err)
+static enum cs_rc on_webhook(void *self, const char *webhook_id, const char *authorization,
+                             const char *secret, struct cs_err *err)
 {
     struct applying *a = self;
     return json_array_append_new(a->webhooks,
@@ -162,8 +163,8 @@ static enum cs_rc take_webhook(void *self, const char *webhook_id, const char *a
                : nomem(err);
 }
 
-/* A line for each, once there are several; of one the command's own error says it. */
-static void take_mistake(void *self, const void *at, const struct cs_err *err)
+/* Prints each error once there are several. A single error is reported as the command's own. */
+static void on_error(void *self, const void *at, const struct cs_err *err)
 {
     struct applying *a = self;
     const struct cs_place *p = at == NULL ? NULL : cs_place_of(a->file->places, at);
@@ -173,7 +174,7 @@ static void take_mistake(void *self, const void *at, const struct cs_err *err)
     if (a->b.n_wrong == 0) {
         a->first = *err;
         cs_ignore(cs_err_wrap(&a->first, "%.*s", (int)(strlen(line) - strlen(err->msg) - 2), line),
-                  "it is kept");
+                  "the error is stored, not returned");
         a->first_line = line;
         return;
     }
@@ -193,18 +194,17 @@ static enum cs_rc read_named(void *self, const char *name, struct cs_buf *out, c
 void applying_init(struct applying *a)
 {
     a->port = (struct cs_build_port){.self = a,
-                                     .revision = take_revision,
-                                     .person = take_person,
-                                     .webhook = take_webhook,
-                                     .secret = take_secret,
-                                     .wrong = take_mistake,
+                                     .revision = on_revision,
+                                     .person = on_person,
+                                     .webhook = on_webhook,
+                                     .secret = on_secret,
+                                     .wrong = on_error,
                                      .read = read_named,
-                                     .tell = tell};
+                                     .tell = on_progress};
     a->b.port = &a->port;
 }
 
-/* --- what there is ------------------------------------------------------------------------------
- */
+/* --- the current configuration ---------------------------------------------------------------- */
 
 static enum cs_rc read_signed(struct cs_build *b, const json_t *e, struct cs_build_head *h,
                               struct cs_err *err)

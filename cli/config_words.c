@@ -1,4 +1,5 @@
-/* config diff and export: what there is, in the words of organization.yaml.
+/* Implements `config diff` and `config export`, which present the current configuration in the
+ * terms of organization.yaml, and prints the reference of its fields.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tables/admin.h"
 
@@ -17,18 +18,17 @@
 
 enum { ARENA = 64 << 20, MOST_FILE = 16 << 20, CLI_DIFFERENT = 1 };
 
-/* What there is, who people are, and what a file would make of both. */
-struct known {
-    struct applying a; /* first: callbacks get it */
+/* The current configuration and users, and the revisions that a file would create. */
+struct config_view {
+    struct applying a; /* must be first: callbacks cast it to this struct */
     json_t *users;     /* as the gateway lists them */
     struct cs_build_head *news;
     size_t n_news;
-    bool after; /* people as the file has them */
+    bool after; /* look users up in the file first */
     size_t n_different;
 };
 
-/* --- people -------------------------------------------------------------------------------------
- */
+/* --- people ----------------------------------------------------------------------------------- */
 
 static bool find_person(const json_t *list, const char *user_id, const char **name,
                         const char **email)
@@ -49,7 +49,7 @@ static bool find_person(const json_t *list, const char *user_id, const char **na
 static enum cs_rc known_person(void *self, const char *user_id, const char **name,
                                const char **email, struct cs_err *err)
 {
-    const struct known *k = self;
+    const struct config_view *k = self;
     (void)err;
     *name = "";
     *email = "";
@@ -58,16 +58,15 @@ static enum cs_rc known_person(void *self, const char *user_id, const char **nam
     return CS_OK;
 }
 
-static enum cs_rc read_people(struct known *k, struct cli_http *h, struct cs_err *err)
+static enum cs_rc read_people(struct config_view *k, struct cli_http *h, struct cs_err *err)
 {
     const struct cli_request q = {.method = "GET", .path = "/Users", .out_fd = -1};
     return cli_http_json(h, &q, &k->users, err);
 }
 
-/* --- diff ---------------------------------------------------------------------------------------
- */
+/* --- diff ------------------------------------------------------------------------------------- */
 
-static const struct cs_build_head *head_of(const struct known *k, const char *id)
+static const struct cs_build_head *head_of(const struct config_view *k, const char *id)
 {
     for (size_t i = 0; i < k->a.b.n_heads; i++) {
         if (strcmp(k->a.b.heads[i].id, id) == 0 && !k->a.b.heads[i].deleted)
@@ -76,9 +75,10 @@ static const struct cs_build_head *head_of(const struct known *k, const char *id
     return NULL;
 }
 
-static enum cs_rc see(struct applying *a, const struct cs_build_revision *r, struct cs_err *err)
+static enum cs_rc collect_revision(struct applying *a, const struct cs_build_revision *r,
+                                   struct cs_err *err)
 {
-    struct known *k = (struct known *)(void *)a;
+    struct config_view *k = (struct config_view *)(void *)a;
     if (k->n_news == CS_BUILD_MAX)
         return cs_err_set(err, CS_LIMIT, "more than %d changes", CS_BUILD_MAX);
     k->news[k->n_news++] = (struct cs_build_head){
@@ -86,7 +86,7 @@ static enum cs_rc see(struct applying *a, const struct cs_build_revision *r, str
     return CS_OK;
 }
 
-/* "alice, bob -> alice, bob, carol"; a text of several lines is only said to be another one. */
+/* Prints "alice, bob -> alice, bob, carol". Multi-line text is only reported as changed. */
 static void print_field(const char *name, const char *before, const char *after)
 {
     const bool lines = strchr(before, '\n') != NULL || strchr(after, '\n') != NULL;
@@ -101,8 +101,8 @@ static void print_field(const char *name, const char *before, const char *after)
     putchar('\n');
 }
 
-static void tell_field(struct known *k, const char *what, const char *field, const char *before,
-                       const char *after)
+static void report_field(struct config_view *k, const char *what, const char *field,
+                         const char *before, const char *after)
 {
     if (k->a.report != NULL)
         json_array_append_new(k->a.report, json_pack("{s:s,s:s,s:s,s:s}", "what", what, "field",
@@ -111,9 +111,10 @@ static void tell_field(struct known *k, const char *what, const char *field, con
         print_field(field, before, after);
 }
 
-/* 'h' NULL: nothing was said yet. */
-static enum cs_rc words_of(struct known *k, const struct cs_build_head *h,
-                           const struct cs_kind *kind, bool after, void **out, struct cs_err *err)
+/* Converts a revision to its organization.yaml definition, which is empty if 'h' is NULL. */
+static enum cs_rc definition_of(struct config_view *k, const struct cs_build_head *h,
+                                const struct cs_kind *kind, bool after, void **out,
+                                struct cs_err *err)
 {
     k->after = after;
     *out = cs_arena_alloc(k->a.b.a, kind->size);
@@ -122,7 +123,8 @@ static enum cs_rc words_of(struct known *k, const struct cs_build_head *h,
     return h == NULL ? CS_OK : cs_build_words(&k->a.b, h, *out, err);
 }
 
-static enum cs_rc compare(struct known *k, const struct cs_build_head *after, struct cs_err *err)
+static enum cs_rc compare(struct config_view *k, const struct cs_build_head *after,
+                          struct cs_err *err)
 {
     const struct cs_kind *kind = cs_kind_of(after->kind);
     const struct cs_build_head *before = head_of(k, after->id);
@@ -131,8 +133,8 @@ static enum cs_rc compare(struct known *k, const struct cs_build_head *after, st
     size_t n = 0;
     if (kind == NULL)
         return CS_OK;
-    CS_TRY(words_of(k, before, kind, false, &old, err));
-    CS_TRY(words_of(k, after, kind, true, &new, err));
+    CS_TRY(definition_of(k, before, kind, false, &old, err));
+    CS_TRY(definition_of(k, after, kind, true, &new, err));
     const char *what = cs_arena_printf(k->a.b.a, "%s %s", kind->word, after->slug);
     for (const struct cs_field *f = kind->fields; f->name != NULL; f++) {
         const char *was = cs_field_show(f, old, k->a.b.a);
@@ -143,7 +145,7 @@ static enum cs_rc compare(struct known *k, const struct cs_build_head *after, st
             continue;
         if (n++ == 0 && k->a.report == NULL)
             printf("%s%s\n", what, before == NULL ? " (new)" : "");
-        tell_field(k, what, f->name, was, is);
+        report_field(k, what, f->name, was, is);
     }
     if (n == 0 && k->a.report == NULL)
         printf("%s\n  what it has of others: an address, the members of a group, a certificate\n",
@@ -152,7 +154,7 @@ static enum cs_rc compare(struct known *k, const struct cs_build_head *after, st
     return CS_OK;
 }
 
-static bool is_new(const struct known *k, const char *id)
+static bool is_new(const struct config_view *k, const char *id)
 {
     size_t i = 0;
     while (i < k->n_news && strcmp(k->news[i].id, id) != 0)
@@ -160,8 +162,8 @@ static bool is_new(const struct known *k, const char *id)
     return i < k->n_news;
 }
 
-/* Names and addresses are in no revision. */
-static enum cs_rc compare_people(struct known *k, struct cs_err *err)
+/* Compares names and e-mail addresses separately, because revisions do not contain them. */
+static enum cs_rc compare_people(struct config_view *k, struct cs_err *err)
 {
     const json_t *p = NULL;
     size_t i = 0;
@@ -180,18 +182,18 @@ static enum cs_rc compare_people(struct known *k, struct cs_err *err)
     return CS_OK;
 }
 
-static void no_lines(void *self, const char *change, const char *what, uint64_t revision,
-                     const char *detail)
+static void print_warnings_only(void *self, const char *change, const char *what, uint64_t revision,
+                                const char *detail)
 {
-    const struct known *k = self;
+    const struct config_view *k = self;
     (void)revision;
     if (strcmp(change, "warning") == 0)
         fprintf(stderr, "warning: %s: %s\n", what, detail == NULL ? "" : detail);
     (void)k;
 }
 
-/* New ones join what there is, so that whatever names them finds their slugs. */
-static enum cs_rc join(struct known *k, struct cs_err *err)
+/* Adds the new entities to the heads, so that references to them resolve to slugs. */
+static enum cs_rc add_new_heads(struct config_view *k, struct cs_err *err)
 {
     struct cs_build *b = &k->a.b;
     struct cs_build_head *all = cs_arena_alloc(b->a, (b->n_heads + k->n_news + 1) * sizeof(*all));
@@ -202,25 +204,25 @@ static enum cs_rc join(struct known *k, struct cs_err *err)
         if (head_of(k, k->news[i].id) != NULL)
             continue;
         all[b->n_heads] = k->news[i];
-        all[b->n_heads++].deleted = true; /* it is no revision that there was before */
+        all[b->n_heads++].deleted = true; /* so that head_of does not find it */
     }
     b->heads = all;
     return CS_OK;
 }
 
-static enum cs_rc diff(const struct cli_args *args, struct known *k, struct cs_err *err)
+static enum cs_rc diff(const struct cli_args *args, struct config_view *k, struct cs_err *err)
 {
     CS_AUTO(cli_http) h = NULL;
-    k->a.port.tell = no_lines;
+    k->a.port.tell = print_warnings_only;
     k->a.port.known = known_person;
-    k->a.seen = see;
+    k->a.seen = collect_revision;
     k->a.keeps_tokens = true;
     k->news = cs_arena_alloc(k->a.b.a, CS_BUILD_MAX * sizeof(*k->news));
     if (k->news == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(config_build(args, &k->a, cli_word(args), &h, err));
     CS_TRY(read_people(k, h, err));
-    CS_TRY(join(k, err));
+    CS_TRY(add_new_heads(k, err));
     for (size_t i = 0; i < k->n_news; i++)
         CS_TRY(compare(k, &k->news[i], err));
     return compare_people(k, err);
@@ -234,12 +236,12 @@ int config_run_diff(const struct cli_args *args)
     CS_AUTO(json_t) webhooks = json_array();
     CS_AUTO(json_t) written = json_object();
     CS_AUTO(json_t) report = cli_wants_json(args) ? json_array() : NULL;
-    struct known k = {.a = {.b = {.a = arena},
-                            .changes = changes,
-                            .people = people,
-                            .webhooks = webhooks,
-                            .written = written,
-                            .report = report}};
+    struct config_view k = {.a = {.b = {.a = arena},
+                                  .changes = changes,
+                                  .people = people,
+                                  .webhooks = webhooks,
+                                  .written = written,
+                                  .report = report}};
     struct cs_err err = {0};
     applying_init(&k.a);
     err.rc = arena == NULL ? cs_err_set(&err, CS_NOMEM, "no memory") : diff(args, &k, &err);
@@ -253,10 +255,9 @@ int config_run_diff(const struct cli_args *args)
     return k.n_different > 0 && cli_switch(args, "exit-code") ? (int)CLI_DIFFERENT : (int)CLI_DONE;
 }
 
-/* --- export -------------------------------------------------------------------------------------
- */
+/* --- export ----------------------------------------------------------------------------------- */
 
-static bool listed(struct known *k, const struct cs_kind *kind, const char *parent,
+static bool listed(struct config_view *k, const struct cs_kind *kind, const char *parent,
                    const struct cs_build_head *h)
 {
     const bool bootstrap =
@@ -265,9 +266,10 @@ static bool listed(struct known *k, const struct cs_kind *kind, const char *pare
            (parent == NULL || strcmp(cs_build_parent(&k->a.b, h), parent) == 0);
 }
 
-/* All of a kind, in the organisation or in a project; NULL after a failure. */
-static void *list_of(struct known *k, const struct cs_kind *kind, const char *parent, size_t *n,
-                     struct cs_err *err)
+/* Returns all entities of a kind in the organization, or in project 'parent'. Returns NULL on
+ * error. */
+static void *list_of(struct config_view *k, const struct cs_kind *kind, const char *parent,
+                     size_t *n, struct cs_err *err)
 {
     const struct cs_build *b = &k->a.b;
     size_t most = 0;
@@ -285,7 +287,8 @@ static void *list_of(struct known *k, const struct cs_kind *kind, const char *pa
     return all;
 }
 
-static enum cs_rc fill_projects(struct known *k, struct cs_organization *o, struct cs_err *err)
+static enum cs_rc fill_projects(struct config_view *k, struct cs_organization *o,
+                                struct cs_err *err)
 {
     const struct cs_kind *configurations = cs_kind_at("ArtifactConfigurations");
     const struct cs_kind *policies = cs_kind_at("SigningPolicies");
@@ -299,7 +302,7 @@ static enum cs_rc fill_projects(struct known *k, struct cs_organization *o, stru
     return CS_OK;
 }
 
-/* Whoever answers for a CI user stands before it in the file. */
+/* Moves people before CI users, because a CI user's owner must precede it in the file. */
 static void people_first(struct cs_organization *o)
 {
     struct cs_org_user kept;
@@ -313,7 +316,7 @@ static void people_first(struct cs_organization *o)
     }
 }
 
-static enum cs_rc fill(struct known *k, struct cs_organization *o, struct cs_err *err)
+static enum cs_rc fill(struct config_view *k, struct cs_organization *o, struct cs_err *err)
 {
     size_t n = 0;
     const struct cs_organization *top = list_of(k, cs_kind_at("Organization"), NULL, &n, err);
@@ -335,7 +338,7 @@ static enum cs_rc fill(struct known *k, struct cs_organization *o, struct cs_err
     return fill_projects(k, o, err);
 }
 
-static enum cs_rc export(const struct cli_args *args, struct known *k, struct cs_err *err) {
+static enum cs_rc export(const struct cli_args *args, struct config_view *k, struct cs_err *err) {
     CS_AUTO(cli_http) h = NULL; CS_AUTO_BUF yaml = CS_BUF_INIT(MOST_FILE);
     const char *out = cli_value(args, "out");
     struct cs_organization *o = cs_arena_alloc(k->a.b.a, sizeof(*o));
@@ -355,7 +358,7 @@ static enum cs_rc export(const struct cli_args *args, struct known *k, struct cs
 int config_run_export(const struct cli_args *args)
 {
     CS_AUTO(cs_arena) arena = cs_arena_new(2 * ARENA);
-    struct known k = {.a = {.b = {.a = arena}}};
+    struct config_view k = {.a = {.b = {.a = arena}}};
     struct cs_err err = {0};
     applying_init(&k.a);
     err.rc = arena == NULL ? cs_err_set(&err, CS_NOMEM, "no memory") : export(args, &k, &err);
@@ -363,8 +366,7 @@ int config_run_export(const struct cli_args *args)
     return err.rc == CS_OK ? CLI_DONE : cli_fail(args, &err);
 }
 
-/* --- reference ----------------------------------------------------------------------------------
- */
+/* --- reference -------------------------------------------------------------------------------- */
 
 static const char *type_of(const struct cs_field *f)
 {

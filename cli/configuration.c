@@ -1,5 +1,6 @@
-/* countersign configuration check|suggest: artifact configurations tried on a file at hand, without
- * a server. SPDX-License-Identifier: Apache-2.0 */
+/* Implements `countersign configuration check` and `suggest`, which try an artifact
+ * configuration on a local file, or propose one, without a server.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "base/str.h"
 #include "cli.h"
@@ -25,9 +26,9 @@ enum { ARENA = 256 << 20, MOST_TEXT = 16 << 20, SIGNERS = 10 };
 /* --- the file --------------------------------------------------------------------------------- */
 
 struct artifact {
-    const char *name; /* without folders */
+    const char *name; /* without the directory */
     struct cs_part part;
-    FILE *room; /* what is unpacked goes there; it has no name */
+    FILE *room; /* anonymous file for unpacked data */
     struct cs_spool spool;
 };
 
@@ -62,14 +63,14 @@ static enum cs_rc artifact_open(const char *path, struct artifact *f, struct cs_
 
 /* --- check ------------------------------------------------------------------------------------ */
 
-struct question {
+struct inspection_input {
     Cs__Jobs__InspectionJob job;
     Cs__Common__Artifact artifact;
     Cs__Common__KeyValue parameters[CS_ARTIFACT_MAX_PARAMETERS];
     Cs__Common__KeyValue *list[CS_ARTIFACT_MAX_PARAMETERS];
 };
 
-static enum cs_rc read_parameters(const struct cli_args *args, struct question *q,
+static enum cs_rc read_parameters(const struct cli_args *args, struct inspection_input *q,
                                   struct cs_arena *a, struct cs_err *err)
 {
     const char *pair = NULL;
@@ -91,13 +92,13 @@ static enum cs_rc read_parameters(const struct cli_args *args, struct question *
     return CS_OK;
 }
 
-/* What the signer's inspection will say; it also checks what the gateway does when it is saved. */
+/* Runs the signer's inspection, and also the validation that the gateway does on saving. */
 static enum cs_rc try_configuration(const struct cli_args *args, struct cs_bytes xml,
                                     struct artifact *f, struct cs_arena *a,
                                     const Cs__Evidence__Manifest **out, struct cs_err *err)
 {
-    struct question q = {.job = CS__JOBS__INSPECTION_JOB__INIT,
-                         .artifact = CS__COMMON__ARTIFACT__INIT};
+    struct inspection_input q = {.job = CS__JOBS__INSPECTION_JOB__INIT,
+                                 .artifact = CS__COMMON__ARTIFACT__INIT};
     struct cs_roots roots = {0};
     struct ProtobufCMessage *m = NULL;
     struct cs_bytes bytes = {0};
@@ -121,8 +122,8 @@ static enum cs_rc try_configuration(const struct cli_args *args, struct cs_bytes
     return CS_OK;
 }
 
-/* Whose signatures the signer will want to trust: each once. */
-static void say_signers(const Cs__Evidence__Manifest *m)
+/* Lists, once each, the existing signers that the signer will have to trust. */
+static void print_signers(const Cs__Evidence__Manifest *m)
 {
     const Cs__Evidence__ExistingSigner *said[SIGNERS];
     size_t n = 0;
@@ -172,7 +173,7 @@ static enum cs_rc check(const struct cli_args *args, struct artifact *f, struct 
     CS_TRY(contents_tell(m, cli_switch(args, "all"), &text, err));
     fwrite(text.ptr, 1, text.len, stdout);
     if (cli_value(args, "trusted-roots") == NULL)
-        say_signers(m);
+        print_signers(m);
     return CS_OK;
 }
 

@@ -1,4 +1,4 @@
-/* Folds the list of an artifact's files; see contents.h.
+/* Formats an artifact's files as a tree and collapses similar entries.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "contents.h"
 
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FOLD = 5, COLUMN = 44, DETAIL = 400 }; /* files that are one line; where details begin */
+enum { FOLD = 5, COLUMN = 44, DETAIL = 400 }; /* fewest files to collapse; column of details */
 
 typedef Cs__Evidence__ManifestItem Item;
 
@@ -20,9 +20,9 @@ struct row {
     enum contents_fate fate;
 };
 
-struct teller {
+struct listing {
     const Cs__Evidence__Manifest *m;
-    struct row *rows; /* by path */
+    struct row *rows; /* sorted by path */
     size_t n;
     bool all;
     struct cs_buf *out;
@@ -40,16 +40,16 @@ enum contents_fate contents_fate(const Item *it)
 
 /* --- lines ------------------------------------------------------------------------------------ */
 
-/* A line: what becomes of it, its name under its folder, and a detail. */
+/* One output line: the action, the name relative to its folder, and a detail. */
 struct line {
     const char *word;
     unsigned depth;
     struct cs_bytes name;
-    size_t files; /* 0: it is one */
+    size_t files; /* 0 for a single file */
     const char *detail;
 };
 
-static enum cs_rc put_line(const struct teller *t, const struct line *l)
+static enum cs_rc put_line(const struct listing *t, const struct line *l)
 {
     CS_TRY(cs_buf_addf(t->out, t->err, "%-7s%*s", l->word, 2 * (int)l->depth, ""));
     const size_t from = t->out->len - 2 * l->depth;
@@ -64,7 +64,7 @@ static enum cs_rc put_line(const struct teller *t, const struct line *l)
     return cs_buf_add(t->out, "\n", 1, t->err);
 }
 
-/* What is not as usual about a signature. */
+/* Describes the signing options that differ from the defaults. */
 static void detail_of_signature(const Item *it, char out[DETAIL])
 {
     const Cs__Evidence__SigningOptions *s = it->signing;
@@ -78,7 +78,7 @@ static void detail_of_signature(const Item *it, char out[DETAIL])
               "a long detail is left out");
 }
 
-static const char *detail_of(const struct teller *t, const struct row *r, char out[DETAIL])
+static const char *detail_of(const struct listing *t, const struct row *r, char out[DETAIL])
 {
     out[0] = '\0';
     if (r->fate == CONTENTS_VERIFY)
@@ -95,7 +95,7 @@ static const char *detail_of(const struct teller *t, const struct row *r, char o
 
 /* --- folding ---------------------------------------------------------------------------------- */
 
-/* Rows of one folder: their paths are alike for 'skip' bytes. */
+/* The rows of one folder. Their paths share the first 'skip' bytes. */
 struct part {
     size_t from;
     size_t to;
@@ -103,28 +103,28 @@ struct part {
     unsigned depth;
 };
 
-static const char *ending(const char *path)
+static const char *extension_of(const char *path)
 {
     const char *name = cs_path_name(path);
     const char *dot = strrchr(name, '.');
     return dot == NULL || dot == name ? "" : dot;
 }
 
-/* Whether a row is folded with another of its folder. What stays needs no names. */
+/* Returns whether two rows can be collapsed. The extension of unchanged files does not matter. */
 static bool alike(const struct row *a, const struct row *b)
 {
     return a->fate == b->fate &&
-           (a->fate == CONTENTS_STAY || strcmp(ending(a->path), ending(b->path)) == 0);
+           (a->fate == CONTENTS_STAY || strcmp(extension_of(a->path), extension_of(b->path)) == 0);
 }
 
-static bool is_direct(const struct teller *t, const struct part *p, size_t i)
+static bool is_direct(const struct listing *t, const struct part *p, size_t i)
 {
     return strchr(t->rows[i].path + p->skip, '/') == NULL;
 }
 
-/* The next file of the folder, or all that are like it when they are many; how many. */
-static enum cs_rc tell_files(const struct teller *t, const struct part *p, size_t i, size_t *n,
-                             struct cs_err *err)
+/* Prints the next file, or one line for at least FOLD similar files. *n is the number covered. */
+static enum cs_rc format_files(const struct listing *t, const struct part *p, size_t i, size_t *n,
+                               struct cs_err *err)
 {
     const struct row *r = &t->rows[i];
     char detail[DETAIL];
@@ -140,7 +140,7 @@ static enum cs_rc tell_files(const struct teller *t, const struct part *p, size_
                                                 .detail = detail_of(t, r, detail)});
     }
     CS_TRY(cs_strf(name, sizeof(name), err, "*%.50s",
-                   r->fate == CONTENTS_STAY ? "" : ending(r->path)));
+                   r->fate == CONTENTS_STAY ? "" : extension_of(r->path)));
     return put_line(t, &(const struct line){.word = words[r->fate],
                                             .depth = p->depth,
                                             .name = cs_bytes_str(name),
@@ -148,7 +148,7 @@ static enum cs_rc tell_files(const struct teller *t, const struct part *p, size_
                                             .detail = ""});
 }
 
-static bool uniform(const struct teller *t, const struct part *p)
+static bool uniform(const struct listing *t, const struct part *p)
 {
     for (size_t i = p->from + 1; i < p->to; i++) {
         if (t->rows[i].fate != t->rows[p->from].fate)
@@ -157,10 +157,10 @@ static bool uniform(const struct teller *t, const struct part *p)
     return true;
 }
 
-static enum cs_rc tell_part(const struct teller *t, const struct part *p);
+static enum cs_rc format_part(const struct listing *t, const struct part *p);
 
-/* A folder in the folder; those that only hold another one share its line. */
-static enum cs_rc tell_folder(const struct teller *t, const struct part *above, struct part *p)
+/* Prints a subfolder. Folders that contain only another folder share its line. */
+static enum cs_rc format_folder(const struct listing *t, const struct part *above, struct part *p)
 {
     const struct row *first = &t->rows[p->from];
     for (;;) {
@@ -180,14 +180,14 @@ static enum cs_rc tell_folder(const struct teller *t, const struct part *above, 
                                 .detail = fold && first->fate == CONTENTS_VERIFY
                                               ? detail_of(t, first, detail)
                                               : ""}));
-    return fold ? CS_OK : tell_part(t, p);
+    return fold ? CS_OK : format_part(t, p);
 }
 
-static enum cs_rc tell_part(const struct teller *t, const struct part *p)
+static enum cs_rc format_part(const struct listing *t, const struct part *p)
 {
     size_t i = p->from;
     for (size_t n = 0; i < p->to && is_direct(t, p, i); i += n)
-        CS_TRY(tell_files(t, p, i, &n, t->err));
+        CS_TRY(format_files(t, p, i, &n, t->err));
     while (i < p->to) {
         const char *path = t->rows[i].path;
         const char *slash = strchr(path + p->skip, '/');
@@ -196,15 +196,15 @@ static enum cs_rc tell_part(const struct teller *t, const struct part *p)
         while (n > 0 && in.to < p->to && strncmp(t->rows[in.to].path, path, n) == 0)
             in.to++;
         if (n > 0)
-            CS_TRY(tell_folder(t, p, &in));
+            CS_TRY(format_folder(t, p, &in));
         i = in.to;
     }
     return CS_OK;
 }
 
-/* --- all of it -------------------------------------------------------------------------------- */
+/* --- the whole listing ------------------------------------------------------------------------ */
 
-/* The files of a folder first, those that are alike beside each other; then its folders. */
+/* Sorts a folder's files first, with similar ones together, and then its subfolders. */
 static int in_order(const void *a, const void *b)
 {
     const struct row *x = a;
@@ -219,7 +219,7 @@ static int in_order(const void *a, const void *b)
         return x_folder ? 1 : -1;
     if (!x_folder && x->fate != y->fate)
         return x->fate < y->fate ? -1 : 1;
-    const int by_ending = x_folder ? 0 : strcmp(ending(x->path), ending(y->path));
+    const int by_ending = x_folder ? 0 : strcmp(extension_of(x->path), extension_of(y->path));
     if (by_ending != 0)
         return by_ending;
     const unsigned char cx = (unsigned char)(x->path[same] == '/' ? 0 : x->path[same]);
@@ -227,8 +227,8 @@ static int in_order(const void *a, const void *b)
     return (cx > cy) - (cx < cy);
 }
 
-/* Archives that were opened are folders here. */
-static void collect(struct teller *t, size_t count[CONTENTS_FATES])
+/* Collects the rows. An archive that was opened is shown as a folder. */
+static void collect(struct listing *t, size_t count[CONTENTS_FATES])
 {
     for (size_t i = 0; i < t->m->n_items; i++) {
         const Item *it = t->m->items[i];
@@ -242,7 +242,7 @@ static void collect(struct teller *t, size_t count[CONTENTS_FATES])
     qsort(t->rows, t->n, sizeof(*t->rows), in_order);
 }
 
-static enum cs_rc tell_counts(const struct teller *t, const size_t count[CONTENTS_FATES])
+static enum cs_rc format_counts(const struct listing *t, const size_t count[CONTENTS_FATES])
 {
     static const char *const said[CONTENTS_FATES] = {
         "to be signed", "signed by others, to be verified", "new, with a signature",
@@ -262,19 +262,19 @@ enum cs_rc contents_tell(const Cs__Evidence__Manifest *m, bool all, struct cs_bu
                          struct cs_err *err)
 {
     size_t count[CONTENTS_FATES] = {0};
-    struct teller t = {.m = m, .all = all, .out = out, .err = err};
+    struct listing t = {.m = m, .all = all, .out = out, .err = err};
     t.rows = cs_calloc(m->n_items + 1, sizeof(*t.rows));
     if (t.rows == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     collect(&t, count);
-    enum cs_rc rc = tell_counts(&t, count);
+    enum cs_rc rc = format_counts(&t, count);
     if (rc == CS_OK)
-        rc = tell_part(&t, &(const struct part){.to = t.n});
+        rc = format_part(&t, &(const struct part){.to = t.n});
     cs_free(t.rows);
     return rc;
 }
 
-/* --- for programs ----------------------------------------------------------------------------- */
+/* --- JSON ------------------------------------------------------------------------------------- */
 
 static json_t *signers_json(const Item *it)
 {

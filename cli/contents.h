@@ -1,5 +1,6 @@
-/* What becomes of each file of an artifact, as a person reads it: a folder of which all becomes the
- * same is one line. SPDX-License-Identifier: Apache-2.0 */
+/* Lists what signing will do to each file of an artifact. A folder whose files are all treated
+ * alike is shown as one line.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
@@ -7,18 +8,20 @@
 
 #include <jansson.h>
 
+/* What signing does to a file. */
 enum contents_fate {
     CONTENTS_SIGN,
-    CONTENTS_VERIFY, /* its signatures are trusted, and stay */
-    CONTENTS_NEW,    /* a signature of its own */
-    CONTENTS_CHECK,  /* the configuration wants it there, and nothing else */
+    CONTENTS_VERIFY, /* its existing signatures are verified and kept */
+    CONTENTS_NEW,    /* a new detached signature file */
+    CONTENTS_CHECK,  /* the configuration only requires it to be present */
     CONTENTS_STAY,
     CONTENTS_FATES
 };
+/* Returns the action for one item of a manifest. */
 enum contents_fate contents_fate(const Cs__Evidence__ManifestItem *it);
 
-/* Appends the lines; 'all': one for each file. */
+/* Appends the listing to 'out'. With 'all', every file gets its own line. */
 enum cs_rc contents_tell(const Cs__Evidence__Manifest *m, bool all, struct cs_buf *out,
                          struct cs_err *err) CS_MUST_CHECK;
-/* The same for programs; the caller decrefs. */
+/* Returns the listing as JSON. The caller releases it with json_decref. */
 json_t *contents_json(const Cs__Evidence__Manifest *m);

@@ -1,4 +1,5 @@
-/* countersign convert-script: makes a script ready to be signed. No server is asked.
+/* Implements `countersign convert-script`, which converts a script offline so that it can be
+ * signed.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/output.h"
 #include "cli.h"
@@ -37,8 +38,8 @@ static enum cs_rc read_input(const struct conversion *c, struct cs_buf *out, str
     return cs_file_read(c->in, out, err);
 }
 
-/* What is written can be signed; else nothing is. */
-static enum cs_rc check(const struct conversion *c, int fd, struct cs_err *err)
+/* Inspects the output as the signer would. If it cannot be signed, it is discarded. */
+static enum cs_rc check_signable(const struct conversion *c, int fd, struct cs_err *err)
 {
     static const char *const algorithms[] = {"sha256"};
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
@@ -63,12 +64,12 @@ static enum cs_rc convert(struct conversion *c, struct cs_err *err)
     CS_TRY(cs_output_begin(&o, c->out, MODE, err));
     enum cs_rc rc = cs_fd_write_all(o.fd, out.ptr, out.len, err);
     if (rc == CS_OK)
-        rc = check(c, o.fd, err);
+        rc = check_signable(c, o.fd, err);
     const enum cs_rc end = cs_output_end(&o, rc == CS_OK, rc == CS_OK ? err : NULL);
     return rc != CS_OK ? rc : end;
 }
 
-static void say(const struct conversion *c)
+static void print_result(const struct conversion *c)
 {
     const struct script_change *d = &c->change;
     if (cli_wants_json(c->args)) {
@@ -95,6 +96,6 @@ int convert_script_run(const struct cli_args *args)
         rc = convert(&c, &err);
     if (rc != CS_OK)
         return cli_fail(args, &err);
-    say(&c);
+    print_result(&c);
     return CLI_DONE;
 }

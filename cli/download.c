@@ -1,4 +1,4 @@
-/* Artifacts into files; see download.h.
+/* Downloads an artifact into a temporary file and checks its digest.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "download.h"
 
@@ -48,8 +48,8 @@ enum cs_rc download_sha256(const char *path, char out[65], struct cs_err *err)
     return CS_OK;
 }
 
-/* An ETag of another form (a proxy's, say) is nobody's digest: nothing to compare with. */
-static enum cs_rc compare(const char *etag, const struct downloaded *d, struct cs_err *err)
+/* An ETag that is not a SHA-256, such as one set by a proxy, cannot be compared and is ignored. */
+static enum cs_rc check_etag(const char *etag, const struct downloaded *d, struct cs_err *err)
 {
     const bool named = strlen(etag) == HEX + 2 && etag[0] == '"' && etag[HEX + 1] == '"' &&
                        strspn(etag + 1, "0123456789abcdef") == HEX;
@@ -82,9 +82,9 @@ enum cs_rc download_artifact(struct cli_http *h, const struct download *d, struc
     if (rc == CS_OK)
         rc = digest(o.fd, out, err);
     if (rc == CS_OK)
-        rc = compare(answer.etag, out, err);
+        rc = check_etag(answer.etag, out, err);
     if (rc == CS_OK)
         return cs_output_end(&o, true, err);
-    cs_ignore(cs_output_end(&o, false, NULL), "the first failure counts");
+    cs_ignore(cs_output_end(&o, false, NULL), "the first error is reported");
     return cs_err_wrap(err, "%s", d->path);
 }

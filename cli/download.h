@@ -1,10 +1,10 @@
-/* Artifacts into files that appear complete, checked, or not at all.
+/* Downloads artifacts. The target file appears only when it is complete and verified.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "http.h"
 
-/* The SignedArtifact or UnsignedArtifact ('what') of request 'id', for the file 'path'; 'quiet'
- * shows no progress. */
+/* What to download. 'what' is "SignedArtifact" or "UnsignedArtifact" of request 'id', and 'path'
+ * is the target file. 'quiet' suppresses the progress display. */
 struct download {
     const char *id;
     const char *what;
@@ -12,16 +12,18 @@ struct download {
     bool quiet;
 };
 
-/* What was written, for --json. */
+/* The size and digest of the written file, for --json. */
 struct downloaded {
     int64_t size;
     char sha256[65];
 };
 
-/* Writes the file. Its bytes have the SHA-256 that the gateway names in its ETag: CS_RETRY (code
- * "download.sha256") when not. CS_INVALID: the file cannot be written. Else as cli_http_call. */
+/* Downloads the artifact and compares its SHA-256 with the gateway's ETag. Returns CS_RETRY
+ * ("download.sha256") on a mismatch, CS_INVALID if the file cannot be written, or an error of
+ * cli_http_call. */
 enum cs_rc download_artifact(struct cli_http *h, const struct download *d, struct downloaded *out,
                              struct cs_err *err) CS_MUST_CHECK;
 
-/* Of a file that is there: 64 lower-case digits. CS_INVALID. */
+/* Writes the SHA-256 of an existing file as 64 lowercase hexadecimal digits. Returns CS_INVALID
+ * if the file cannot be opened. */
 enum cs_rc download_sha256(const char *path, char out[65], struct cs_err *err) CS_MUST_CHECK;

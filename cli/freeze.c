@@ -1,5 +1,6 @@
-/* countersign freeze, freezes, thaw: stopping what a key, policy, project, organisation or token
- * may do, and setting it free. SPDX-License-Identifier: Apache-2.0 */
+/* Implements `countersign freeze`, `freezes` and `thaw`, which suspend and resume signing for a
+ * key, signing policy, project, organization or API token.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/arena.h"
 #include "base/file.h"
 #include "base/hex.h"
@@ -22,7 +23,7 @@
 
 enum { ARENA = 1 << 20, MAX_BODY = 4096, MAX_FILE = 64 * 1024, PATH = 160 };
 
-/* Names a file of a thaw that waits for signatures. */
+/* The format identifier of a file that holds a thaw awaiting signatures. */
 #define THAW_FILE "countersign-thaw"
 
 static void print_one(const json_t *f)
@@ -46,9 +47,9 @@ static int finish(const struct cli_args *args, enum cs_rc rc, struct cs_err *err
     return rc == CS_OK ? CLI_DONE : cli_fail(args, err);
 }
 
-/* KIND TARGET, or organization alone. */
-static enum cs_rc read_words(const struct cli_args *args, const char **kind, const char **target,
-                             struct cs_err *err)
+/* Parses the operands: KIND TARGET, or just "organization". */
+static enum cs_rc parse_operands(const struct cli_args *args, const char **kind,
+                                 const char **target, struct cs_err *err)
 {
     const char *const *words = NULL;
     const size_t n = cli_words(args, &words);
@@ -69,7 +70,7 @@ static enum cs_rc freeze(const struct cli_args *args, struct cs_err *err)
     const char *reason = NULL;
     const char *kind = NULL;
     const char *target = NULL;
-    CS_TRY(read_words(args, &kind, &target, err));
+    CS_TRY(parse_operands(args, &kind, &target, err));
     CS_TRY(cli_need(args, "reason", &reason, err));
     CS_TRY(cli_http_open(args, &h, err));
     CS_AUTO(json_t) body =
@@ -137,7 +138,7 @@ static enum cs_rc body_of(const json_t *from, struct cs_arena *a, Cs__Config__Fr
     return CS_OK;
 }
 
-/* Two certificates may have one key: it is frozen under the name of either. */
+/* Two certificates may share a key, so either name identifies the key's freeze. */
 static bool is_named(const json_t *f, const char *target)
 {
     size_t i = 0;
@@ -164,7 +165,7 @@ static const json_t *find(const json_t *all, const char *kind, const char *targe
     return NULL;
 }
 
-/* The thaw as a JSON document: the body that administrators sign, and their signatures. */
+/* Builds the thaw as JSON: the body that administrators sign, and an empty list of signatures. */
 static enum cs_rc make_thaw(const struct cli_args *args, const json_t *all, const json_t *f,
                             struct cs_arena *a, json_t **out, struct cs_err *err)
 {
@@ -281,7 +282,7 @@ static enum cs_rc thaw(const struct cli_args *args, struct cs_err *err)
     const char *export = cli_value(args, "export");
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(read_words(args, &kind, &target, err));
+    CS_TRY(parse_operands(args, &kind, &target, err));
     CS_TRY(cli_http_open(args, &h, err));
     CS_TRY(get_all(h, &all, err));
     const json_t *f = find(all, kind, target);

@@ -1,4 +1,4 @@
-/* Finds and starts countersign-admin; see handover.h.
+/* Finds and executes countersign-admin.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "handover.h"
 
@@ -12,7 +12,7 @@
 
 #define ADMIN "countersign-admin"
 
-static bool beside_us(char out[PATH_MAX])
+static bool find_next_to_self(char out[PATH_MAX])
 {
     char own[PATH_MAX];
     const ssize_t n = readlink("/proc/self/exe", own, sizeof(own) - 1);
@@ -27,9 +27,9 @@ static bool beside_us(char out[PATH_MAX])
 void handover(const char *what, char **argv, struct cs_err *err)
 {
     char path[PATH_MAX];
-    const bool beside = beside_us(path);
+    const bool beside = find_next_to_self(path);
     execvp(beside ? path : ADMIN, argv);
-    /* EACCES is also what a directory of the PATH gives that we may not look into. */
+    /* execvp also fails with EACCES if a directory on the PATH is not searchable. */
     if (beside || (errno != ENOENT && errno != EACCES))
         cli_wrong(err, "%.300s cannot be started: %s", beside ? path : ADMIN, strerror(errno));
     else

@@ -1,7 +1,9 @@
-/* Hands a call to countersign-admin. SPDX-License-Identifier: Apache-2.0 */
+/* Passes a command on to countersign-admin.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
 
-/* That program replaces this one: the one in the same directory, else the one on the PATH. Returns
- * only when there is none, or it cannot be started; *err then says what 'what' needs. */
+/* Replaces this process with countersign-admin, taken from this program's directory or else from
+ * the PATH. Returns only if it is missing or cannot be started. *err then holds a usage error,
+ * which names the command 'what' if the program is missing. */
 void handover(const char *what, char **argv, struct cs_err *err);

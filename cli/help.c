@@ -1,4 +1,4 @@
-/* Help and the reference page; see help.h.
+/* Formats the help text and the Markdown reference.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "help.h"
 

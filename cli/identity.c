@@ -1,4 +1,4 @@
-/* Identity tokens from a variable, or from GitHub; see identity.h.
+/* Reads an OIDC token from the environment or requests one from GitHub.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "identity.h"
 
@@ -21,8 +21,8 @@ static const char *variable(const char *name)
     return value != NULL && *value != '\0' ? value : NULL;
 }
 
-/* Three parts in base64url (RFC 7515), with blanks around them at most. */
-static bool take_token(const char *text, char out[IDENTITY_TOKEN])
+/* Copies a token of three base64url parts (RFC 7515). Only whitespace may surround it. */
+static bool parse_token(const char *text, char out[IDENTITY_TOKEN])
 {
     static const char blanks[] = " \t\r\n";
     const char *token = text + strspn(text, blanks);
@@ -42,7 +42,7 @@ enum cs_rc identity_find(const char *audience, struct identity *out, struct cs_e
     const char *secret = variable("ACTIONS_ID_TOKEN_REQUEST_TOKEN");
     if (given != NULL) {
         out->audience = audience;
-        return take_token(given, out->token)
+        return parse_token(given, out->token)
                    ? CS_OK
                    : cli_wrong(err,
                                "COUNTERSIGN_ID_TOKEN is no identity token (three parts with dots "
@@ -61,7 +61,7 @@ enum cs_rc identity_find(const char *audience, struct identity *out, struct cs_e
     return CS_OK;
 }
 
-/* By the token's own two times: this machine's clock may be another one than the issuer's. */
+/* Computes the lifetime as exp - iat, because the local clock may differ from the issuer's. */
 static int64_t life_ms(const char *token)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(IDENTITY_TOKEN);
@@ -74,7 +74,7 @@ static int64_t life_ms(const char *token)
     return 1000 * (life >= 1 && life <= LONGEST_LIFE_S ? (int64_t)life : USUAL_LIFE_S);
 }
 
-static size_t take(char *p, size_t size, size_t n, void *body)
+static size_t append_body(char *p, size_t size, size_t n, void *body)
 {
     return cs_buf_add(body, p, size * n, NULL) == CS_OK ? size * n : 0;
 }
@@ -95,9 +95,9 @@ static enum cs_rc make_url(const struct identity *i, char out[URL_ROOM], struct 
     return rc;
 }
 
-/* With the system's authorities: the gateway's, and our certificate for it, are not GitHub's. */
-static enum cs_rc ask(const struct identity *i, int64_t limit_ms, struct cs_buf *body,
-                      struct cs_err *err)
+/* Uses the system's CAs. The gateway's CA and our client certificate do not apply to GitHub. */
+static enum cs_rc request_token(const struct identity *i, int64_t limit_ms, struct cs_buf *body,
+                                struct cs_err *err)
 {
     static const struct cs_tls systems;
     CS_CLEANUP(easy_freep) CURL *curl = curl_easy_init();
@@ -111,7 +111,7 @@ static enum cs_rc ask(const struct identity *i, int64_t limit_ms, struct cs_buf 
     curl_easy_setopt(curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
     curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, i->secret);
     curl_easy_setopt(curl, CURLOPT_USERAGENT, "countersign");
-    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, take);
+    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, append_body);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, body);
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)limit_ms);
@@ -140,9 +140,9 @@ static enum cs_rc fetch(struct identity *i, int64_t limit_ms, struct cs_err *err
 {
     CS_AUTO_BUF body = CS_BUF_INIT(MAX_ANSWER);
     const int64_t asked_ms = cs_monotonic_ms();
-    CS_TRY(ask(i, limit_ms, &body, err));
+    CS_TRY(request_token(i, limit_ms, &body, err));
     CS_AUTO(json_t) answer = json_loadb((const char *)body.ptr, body.len, 0, NULL);
-    if (!take_token(cli_member(answer, "value"), i->token))
+    if (!parse_token(cli_member(answer, "value"), i->token))
         return cs_err_code(err, CS_RETRY, "identity.unavailable",
                            "what ACTIONS_ID_TOKEN_REQUEST_URL answered has no identity token");
     const int64_t life = life_ms(i->token);
@@ -157,7 +157,7 @@ enum cs_rc identity_renew(struct identity *i, int64_t limit_ms, struct cs_err *e
     if (i->url == NULL || cs_monotonic_ms() < i->renew_ms)
         return CS_OK;
     why.rc = fetch(i, limit_ms, &why);
-    if (why.rc == CS_OK || cs_monotonic_ms() < i->over_ms) /* the last one still does */
+    if (why.rc == CS_OK || cs_monotonic_ms() < i->over_ms) /* the old token is still valid */
         return CS_OK;
     *err = why;
     return why.rc;

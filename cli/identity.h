@@ -1,4 +1,4 @@
-/* The identity token (OpenID Connect) that a CI system gives its job in place of a stored secret.
+/* Obtains the OpenID Connect token that a CI system issues to a job in place of a stored secret.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
@@ -8,26 +8,31 @@
 
 enum { IDENTITY_TOKEN = 16384 };
 
+/* The job's current token and the means to renew it. It must start out zeroed. */
 struct identity {
-    const char *audience; /* NULL: the job has no identity */
-    const char *url;      /* where GitHub hands tokens out; NULL: the one that came is all */
-    const char *secret;   /* what it wants to see for that */
-    int64_t renew_ms;     /* by the monotonic clock */
+    const char *audience; /* NULL if the job has no OIDC token */
+    const char *url;      /* GitHub's token endpoint; NULL if the token cannot be renewed */
+    const char *secret;   /* bearer token for that endpoint */
+    int64_t renew_ms;     /* when to renew, on the monotonic clock */
     int64_t over_ms;
     char token[IDENTITY_TOKEN];
 };
 
-/* COUNTERSIGN_ID_TOKEN, else GitHub's two variables; nobody is asked yet. 'audience' is borrowed.
- * CS_NOT_FOUND: neither is there. CS_INVALID, usage: they are not what they should be. */
+/* Reads COUNTERSIGN_ID_TOKEN, or else GitHub's two ACTIONS_ID_TOKEN_REQUEST_ variables, without
+ * making a request. 'audience' is borrowed. Returns CS_NOT_FOUND if neither is set, and
+ * CS_INVALID (a usage error) if a value is invalid. */
 enum cs_rc identity_find(const char *audience, struct identity *out,
                          struct cs_err *err) CS_MUST_CHECK;
 
-/* Afterwards i->token is good for a call: GitHub is asked, for 'limit_ms' at most, when half of the
- * last one's time is over. CS_RETRY: it did not answer; CS_DENIED: it said no. */
+/* Makes i->token usable for a request. Once half of the token's lifetime has passed, asks GitHub
+ * for a new one and waits at most 'limit_ms'. A failure is ignored while the old token is still
+ * valid. Otherwise returns CS_RETRY if GitHub is unavailable, or CS_DENIED if it refuses. */
 enum cs_rc identity_renew(struct identity *i, int64_t limit_ms, struct cs_err *err) CS_MUST_CHECK;
 
-/* The gateway did not take the token. True when the next identity_renew() gets another one. */
+/* Marks the token as expired after the gateway rejected it. Returns true if the next
+ * oidc_token_renew can fetch another one. */
 bool identity_drop(struct identity *i);
 
-/* How the job that runs would get an identity token; NULL in systems that give none. Static. */
+/* Returns a static hint on how to give the running job an OIDC token, or NULL if there is none
+ * for this CI system. */
 const char *identity_advice(void);

@@ -1,4 +1,4 @@
-/* Kafka's address and TLS from flags and environment; see kafka.h.
+/* Reads Kafka's address and TLS settings from options and environment variables.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "kafka.h"
 

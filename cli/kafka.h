@@ -1,10 +1,11 @@
-/* How the commands that look at Kafka reach it.
+/* Defines the connection options of the commands that read Kafka.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/kafka/kafka.h"
 #include "args.h"
 
-/* The rows of a command's table. The environment is the daemons', so that one file sets both. */
+/* Rows for a command's option table. The variables are the same as the daemons', so that one
+ * environment file configures both. */
 #define CLI_KAFKA_FLAGS                                                                            \
     {"kafka", CLI_VALUE, "COUNTERSIGN_KAFKA", NULL, "Kafka's bootstrap servers, by commas."},      \
         {"kafka-ca-file", CLI_VALUE, "COUNTERSIGN_KAFKA_CA_FILE", NULL,                            \
@@ -21,6 +22,7 @@
             "Unless it is said there is a warning."                                                \
     }
 
-/* CS_INVALID when no brokers are named. Texts are borrowed from 'a'; 'client' too. */
+/* Fills *out from the options. Its strings are borrowed from 'a' and 'client'. Returns
+ * CS_INVALID if no brokers are given. */
 enum cs_rc cli_kafka(const struct cli_args *a, const char *client, struct cs_kafka_options *out,
                      struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* countersign keys resume: signers may try a PIN that was corrected.
+/* Implements `countersign keys resume`, which lets a pool's signers try a corrected HSM PIN.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/str.h"
 #include "cli.h"

@@ -1,4 +1,5 @@
-/* countersign login, logout, whoami. SPDX-License-Identifier: Apache-2.0 */
+/* Implements `countersign login`, `logout`, `whoami` and `authenticator`.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/mem.h"
 #include "base/str.h"
 #include "browser.h"
@@ -15,8 +16,7 @@
 
 enum { LINE = 1024, TOKEN_LINE = 4096 };
 
-/* --- who is it? ---------------------------------------------------------------------------------
- */
+/* --- whoami ----------------------------------------------------------------------------------- */
 
 static void print_list(const char *before, const json_t *list)
 {
@@ -64,10 +64,9 @@ static int run_whoami(const struct cli_args *a)
     return CLI_DONE;
 }
 
-/* --- login --------------------------------------------------------------------------------------
- */
+/* --- login ------------------------------------------------------------------------------------ */
 
-/* Asks for the code once the gateway says that it wants one. */
+/* Prompts for an authenticator code only if the gateway asks for one. */
 static enum cs_rc sign_in(struct cli_http *h, const char *address, const char *password,
                           json_t **me, struct cs_err *err)
 {
@@ -83,8 +82,8 @@ static enum cs_rc sign_in(struct cli_http *h, const char *address, const char *p
     return cli_http_json(h, &q, me, err);
 }
 
-static enum cs_rc keep(const struct cli_args *a, struct cli_http *h, const json_t *me,
-                       struct cs_err *err)
+static enum cs_rc save_session(const struct cli_args *a, struct cli_http *h, const json_t *me,
+                               struct cs_err *err)
 {
     struct cli_session s;
     CS_TRY(cs_strf(s.cookie, sizeof(s.cookie), err, "%s", cli_http_cookie(h)));
@@ -109,7 +108,7 @@ static enum cs_rc with_password(const struct cli_args *a, struct cli_http *h, js
     return rc;
 }
 
-/* Without the blanks around it, and the byte order mark that Windows writes into pipes. */
+/* Reads an API token. Strips whitespace and the byte order mark that Windows writes to pipes. */
 static enum cs_rc read_token(char line[TOKEN_LINE], const char **out, struct cs_err *err)
 {
     CS_TRY(cli_prompt("API token", true, line, TOKEN_LINE, err));
@@ -126,7 +125,7 @@ static enum cs_rc read_token(char line[TOKEN_LINE], const char **out, struct cs_
     return CS_OK;
 }
 
-/* It is kept once the gateway has said whose it is. */
+/* Saves the token only after the gateway has accepted it. */
 static enum cs_rc with_token(const struct cli_args *a, struct cli_http *h, json_t **me,
                              struct cs_err *err)
 {
@@ -158,7 +157,7 @@ static enum cs_rc login(const struct cli_args *a, json_t **me, struct cs_err *er
     CS_TRY(provider != NULL ? browser_sign_in(h, url, provider, me, err)
                             : with_password(a, h, me, err));
     CS_TRY(profile_keep(a, cli_member(*me, "organizationId"), NULL, err));
-    return keep(a, h, *me, err);
+    return save_session(a, h, *me, err);
 }
 
 static int run_login(const struct cli_args *a)
@@ -179,8 +178,7 @@ static int run_login(const struct cli_args *a)
     return CLI_DONE;
 }
 
-/* --- logout -------------------------------------------------------------------------------------
- */
+/* --- logout ----------------------------------------------------------------------------------- */
 
 static enum cs_rc logout(const struct cli_args *a, struct cs_err *err)
 {
@@ -220,8 +218,7 @@ static int run_logout(const struct cli_args *a)
     return CLI_DONE;
 }
 
-/* --- authenticator ------------------------------------------------------------------------------
- */
+/* --- authenticator ---------------------------------------------------------------------------- */
 
 static void print_codes(const json_t *codes)
 {
@@ -250,7 +247,7 @@ static enum cs_rc add_authenticator(const struct cli_args *a, json_t **out, stru
     CS_TRY(cli_prompt("Its code now", false, code, sizeof(code), err));
     json_object_set_new(body, "code", json_string(code));
     CS_TRY(cli_http_json(h, &confirm, out, err));
-    return keep(a, h, json_object_get(*out, "me"), err);
+    return save_session(a, h, json_object_get(*out, "me"), err);
 }
 
 static int run_authenticator_add(const struct cli_args *a)

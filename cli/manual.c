@@ -1,4 +1,4 @@
-/* Pages in man(7); see manual.h.
+/* Formats the man pages in man(7) syntax.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "manual.h"
 
@@ -14,8 +14,8 @@
 
 enum { NAME_ROOM = 80 };
 
-/* Hyphens and quotes come out as they are typed, so that they can be copied; `code` is bold. */
-static void text(FILE *to, const char *s)
+/* Escapes hyphens and quotes so that they can be copied from the page, and sets `code` in bold. */
+static void put_escaped(FILE *to, const char *s)
 {
     bool code = false;
     if (*s == '.')
@@ -36,11 +36,11 @@ static void text(FILE *to, const char *s)
     }
 }
 
-/* 'before' is roff, 's' is text. */
-static void line(FILE *to, const char *before, const char *s)
+/* Prints 'before' as raw roff, followed by 's' escaped. */
+static void put_line(FILE *to, const char *before, const char *s)
 {
     fputs(before, to);
-    text(to, s);
+    put_escaped(to, s);
     fputc('\n', to);
 }
 
@@ -52,8 +52,8 @@ static const char *page_of(const struct cli_command *c, char out[NAME_ROOM])
     return out;
 }
 
-/* Neither hyphenated nor justified: options and variables stay whole. */
-static void head(FILE *to, const char *page, const char *summary)
+/* Turns off hyphenation and justification, so that options and variables are not split. */
+static void put_header(FILE *to, const char *page, const char *summary)
 {
     fputs(".TH ", to);
     for (const char *p = page; *p != '\0'; p++)
@@ -61,39 +61,39 @@ static void head(FILE *to, const char *page, const char *summary)
     fputs(" 1 " CLI_VERSION_DATE " \"countersign " CLI_VERSION "\" \"Countersign Manual\"\n"
           ".nh\n.ad l\n.SH NAME\n",
           to);
-    text(to, page);
-    line(to, " \\- ", summary);
+    put_escaped(to, page);
+    put_line(to, " \\- ", summary);
 }
 
-static void option(FILE *to, const struct cli_flag *f)
+static void put_option(FILE *to, const struct cli_flag *f)
 {
     fputs(".TP\n\\fB\\-\\-", to);
-    text(to, f->name);
+    put_escaped(to, f->name);
     fprintf(to, "\\fI%s\\fR\n", help_value(f));
-    line(to, "", f->prose);
+    put_line(to, "", f->prose);
     if (f->kind == CLI_LIST)
         fputs("May be repeated.\n", to);
     if (f->environment != NULL)
-        line(to, ".br\nEnvironment: ", f->environment);
+        put_line(to, ".br\nEnvironment: ", f->environment);
     if (f->fallback != NULL)
-        line(to, ".br\nDefault: ", f->fallback);
+        put_line(to, ".br\nDefault: ", f->fallback);
 }
 
 static void command_page(FILE *to, const char *page, const struct cli_command *c)
 {
-    head(to, page, c->summary);
-    line(to, ".SH SYNOPSIS\n.B countersign ", c->name);
+    put_header(to, page, c->summary);
+    put_line(to, ".SH SYNOPSIS\n.B countersign ", c->name);
     if (*commands_words(c) != '\0')
-        line(to, ".I ", commands_words(c));
+        put_line(to, ".I ", commands_words(c));
     if (c->flags->name != NULL)
         fputs(".RI [ OPTION ]...\n", to);
-    line(to, ".SH DESCRIPTION\n", c->summary);
+    put_line(to, ".SH DESCRIPTION\n", c->summary);
     if (c->run == NULL)
-        line(to, ".PP\n", help_needs_admin);
+        put_line(to, ".PP\n", help_needs_admin);
     if (c->flags->name != NULL)
         fputs(".SH OPTIONS\n", to);
     for (const struct cli_flag *f = c->flags; f->name != NULL; f++)
-        option(to, f);
+        put_option(to, f);
     fputs(".SH SEE ALSO\n.BR countersign (1)\nfor profiles and the exit status.\n", to);
 }
 
@@ -101,35 +101,36 @@ static void main_page(FILE *to, const char *page)
 {
     const struct cli_command *c = NULL;
     char name[NAME_ROOM];
-    head(to, page, "has files and hashes signed by a Countersign installation");
+    put_header(to, page, "has files and hashes signed by a Countersign installation");
     fputs(".SH SYNOPSIS\n.B countersign\n.I COMMAND\n.RI [ OPTION ]...\n", to);
-    line(
+    put_line(
         to, ".SH DESCRIPTION\n",
         "The command line for build jobs, administrators and auditors. An option counts before its "
         "variable in the environment, and that before the profile which `countersign login` kept. "
         "A profile's token goes to the profile's own gateway alone.");
-    line(to, ".PP\n", help_json);
+    put_line(to, ".PP\n", help_json);
     fputs(".SH COMMANDS\n", to);
     for (size_t i = 0; (c = commands_at(i)) != NULL; i++) {
-        line(to, ".TP\n.B ", c->name);
-        line(to, "", c->summary);
+        put_line(to, ".TP\n.B ", c->name);
+        put_line(to, "", c->summary);
         fputs(".br\n.BR ", to);
-        text(to, page_of(c, name));
+        put_escaped(to, page_of(c, name));
         fputs(" (1)\n", to);
     }
-    line(to, ".SH FILES\n.TP\n.I ", "$XDG_STATE_HOME/countersign/session.json");
-    line(to, "",
-         "Profiles, tokens and sessions, readable by their owner alone; below .local/state in the "
-         "home directory without that variable. `COUNTERSIGN_SESSION_FILE` names another file.");
+    put_line(to, ".SH FILES\n.TP\n.I ", "$XDG_STATE_HOME/countersign/session.json");
+    put_line(
+        to, "",
+        "Profiles, tokens and sessions, readable by their owner alone; below .local/state in the "
+        "home directory without that variable. `COUNTERSIGN_SESSION_FILE` names another file.");
     fputs(".SH EXIT STATUS\n", to);
     for (const struct help_status *s = help_statuses; s->meaning != NULL; s++) {
         fprintf(to, ".TP\n.B %d\n", s->status);
-        line(to, "", s->meaning);
+        put_line(to, "", s->meaning);
     }
-    line(to, ".PP\n", help_audit_statuses);
+    put_line(to, ".PP\n", help_audit_statuses);
 }
 
-/* 'c' NULL: the page of the program. */
+/* Writes the page of command 'c', or the main page if 'c' is NULL. */
 static enum cs_rc write_page(const char *directory, const struct cli_command *c, struct cs_err *err)
 {
     char name[NAME_ROOM];

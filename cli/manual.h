@@ -1,7 +1,8 @@
-/* The table of commands as man pages. SPDX-License-Identifier: Apache-2.0 */
+/* Generates man pages from the command table.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
 
-/* Writes countersign.1 and a page for each command (countersign-trust-init.1) into a directory,
- * which is made if need be. */
+/* Writes countersign.1 and one page per command, such as countersign-trust-init.1, into
+ * 'directory'. Creates the directory if necessary. */
 enum cs_rc manual_write(const char *directory, struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* The origin of a submission from the variables of CI systems; see origin.h.
+/* Maps the environment variables of each CI system to the origin of a submission.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "origin.h"
 
@@ -10,10 +10,10 @@
 
 enum { NAME_ROOM = 64, SHA1_DIGITS = 40, SHA256_DIGITS = 64 };
 
-/* Each line is a list of forms, with | between them; the first one whose names all have a value
- * counts. {NAME} is a variable, [name] a parameter of TeamCity. */
+/* Each item has a list of templates separated by |. The first template whose names all have a
+ * value is used. {NAME} is an environment variable and [name] a TeamCity parameter. */
 static const struct system {
-    const char *mark; /* a variable of this system alone; NULL: any shell */
+    const char *mark; /* a variable unique to this system; NULL matches any */
     const char *forms[ORIGIN_LINES];
 } systems[] = {
     {"GITHUB_ACTIONS",
@@ -45,7 +45,7 @@ static const struct system {
       [ORIGIN_BRANCH] = "refs/tags/{TAG_NAME}|refs/heads/{BRANCH_NAME}|{GIT_BRANCH}",
       [ORIGIN_COMMIT] = "{GIT_COMMIT}|{SVN_REVISION}",
       [ORIGIN_BUILD] = "{BUILD_URL}"}},
-    {"CI_SYSTEM_NAME", /* Woodpecker; its CI_COMMIT_BRANCH is the target of a pull request */
+    {"CI_SYSTEM_NAME", /* Woodpecker; CI_COMMIT_BRANCH is a pull request's target */
      {[ORIGIN_REPOSITORY] = "{CI_REPO_URL}|{CI_REPO_CLONE_URL}",
       [ORIGIN_BRANCH] = ("{CI_COMMIT_REF}|refs/tags/{CI_COMMIT_TAG}|"
                          "refs/pull/{CI_COMMIT_PULL_REQUEST}/head|refs/heads/{CI_COMMIT_BRANCH}"),
@@ -78,9 +78,9 @@ static void cut(char *from, const char *to)
     memmove(from, to, strlen(to) + 1);
 }
 
-/* --- forms ------------------------------------------------------------------------------------ */
+/* --- templates -------------------------------------------------------------------------------- */
 
-/* Of the name in brackets that 'at' begins with, n bytes with them. */
+/* Looks up the bracketed name at 'at', which is 'n' bytes long including the brackets. */
 static bool value_of(const struct source *s, const char *at, size_t n, char out[ORIGIN_TEXT])
 {
     char name[NAME_ROOM];
@@ -92,8 +92,8 @@ static bool value_of(const struct source *s, const char *at, size_t n, char out[
     return value != NULL && *value != '\0' && cs_strf(out, ORIGIN_TEXT, NULL, "%s", value) == CS_OK;
 }
 
-/* One form, up to | or the end. */
-static bool fill(const struct source *s, const char *form, char out[ORIGIN_TEXT])
+/* Expands one template, up to | or the end of the string. */
+static bool expand_template(const struct source *s, const char *form, char out[ORIGIN_TEXT])
 {
     char piece[ORIGIN_TEXT];
     size_t len = 0;
@@ -103,7 +103,7 @@ static bool fill(const struct source *s, const char *form, char out[ORIGIN_TEXT]
         if (named ? !value_of(s, at, n, piece)
                   : cs_strf(piece, sizeof(piece), NULL, "%.*s", (int)n, at) != CS_OK)
             return false;
-        if (len > 0 && out[len - 1] == '/' && piece[0] == '/') /* a server's URL may end so */
+        if (len > 0 && out[len - 1] == '/' && piece[0] == '/') /* a server URL may end in a slash */
             len--;
         if (cs_strf(out + len, ORIGIN_TEXT - len, NULL, "%s", piece) != CS_OK)
             return false;
@@ -116,7 +116,7 @@ static bool fill(const struct source *s, const char *form, char out[ORIGIN_TEXT]
 static void first_of(const struct source *s, const char *forms, char out[ORIGIN_TEXT])
 {
     for (const char *form = forms; form != NULL;) {
-        if (fill(s, form, out))
+        if (expand_template(s, form, out))
             return;
         form = strchr(form, '|');
         form = form == NULL ? NULL : form + 1;
@@ -124,7 +124,7 @@ static void first_of(const struct source *s, const char *forms, char out[ORIGIN_
     out[0] = '\0';
 }
 
-/* --- lines ------------------------------------------------------------------------------------ */
+/* --- normalizing values ----------------------------------------------------------------------- */
 
 void origin_hide_credentials(char *url, bool name_stays)
 {
@@ -135,11 +135,12 @@ void origin_hide_credentials(char *url, bool name_stays)
         return;
     const size_t n = strcspn(host, "/");
     const char *colon = memchr(host, ':', (size_t)(last - host));
-    /* Passwords are not always escaped: what is no port behind the colon begins one. */
+    /* Passwords are not always escaped, so anything but a port after the colon starts a
+     * password. */
     const bool no_port = colon != NULL && colon < host + n && *host != '[' &&
                          colon + 1 + strspn(colon + 1, "0123456789") != host + n;
     const bool named = memchr(host, '@', n) != NULL;
-    /* git@example.com:hello.git is an address of ssh, and has no secret. */
+    /* git@example.com:hello.git is an SSH address and contains no secret. */
     const bool harmless = colon == NULL && (name_stays || scheme == NULL);
     if ((named || no_port) && !harmless)
         cut(host, last + 1);
@@ -184,7 +185,7 @@ void origin_find(char *(*variable)(const char *name), struct origin *out)
         first_of(&s, system->forms[i], out->line[i]);
     teamcity_done(&s.teamcity);
     origin_hide_credentials(repository, false);
-    repository[strcspn(repository, "?#")] = '\0'; /* ?private_token= */
+    repository[strcspn(repository, "?#")] = '\0'; /* may hold ?private_token= */
     origin_hide_credentials(out->line[ORIGIN_BUILD], false);
     shorten_branch(out->line[ORIGIN_BRANCH]);
     if (is_of_git(out->line[ORIGIN_COMMIT]))

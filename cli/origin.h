@@ -1,8 +1,10 @@
-/* Where a submission comes from, as the CI system that runs it tells.
+/* Determines the origin of a submission (repository, branch, commit and build) from the CI
+ * environment.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 
+/* The items of an origin. ORIGIN_KIND is the version control system. */
 enum origin_line {
     ORIGIN_REPOSITORY,
     ORIGIN_BRANCH,
@@ -13,19 +15,20 @@ enum origin_line {
 };
 enum { ORIGIN_TEXT = 2048 };
 
-/* A branch has its short name. Tags and merge requests keep their whole reference (refs/tags/v1,
- * refs/pull/7/merge), so that neither passes for a branch. */
+/* The origin's values. A branch has its short name. Tags and merge requests keep their full ref
+ * (refs/tags/v1, refs/pull/7/merge), so that neither can be mistaken for a branch. */
 struct origin {
-    char line[ORIGIN_LINES][ORIGIN_TEXT]; /* "": not known */
+    char line[ORIGIN_LINES][ORIGIN_TEXT]; /* "" if unknown */
 };
 
-/* "Origin.RepositoryData.Url": the line's part of a submission. Static text. */
+/* Returns the item's field name in a submission, such as "Origin.RepositoryData.Url". The string
+ * is static. */
 const char *origin_field(enum origin_line line);
 
-/* It never fails: what is missing, too long or no UTF-8 is not known. 'variable' is getenv(), or a
- * test's. */
+/* Fills *out from the environment and never fails. A value that is missing, too long or not
+ * UTF-8 is left empty. 'variable' is getenv() or a test double. */
 void origin_find(char *(*variable)(const char *name), struct origin *out);
 
-/* Takes name and password out of a URL, in place. With 'name_stays' one without a password is left
- * as it is. */
+/* Removes the user name and password from a URL, in place. With 'name_stays', a URL without a
+ * password is left unchanged. */
 void origin_hide_credentials(char *url, bool name_stays);

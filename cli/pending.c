@@ -1,4 +1,4 @@
-/* Asks the gateway for the revisions that it has; see pending.h.
+/* Polls the gateway until it has the submitted revisions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pending.h"
 

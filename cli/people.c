@@ -1,4 +1,4 @@
-/* countersign users, tokens: for who looks after people, and for one's own tokens.
+/* Implements `countersign users` and `tokens`, which manage users and API tokens.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "base/str.h"
@@ -11,8 +11,8 @@
 
 enum { PATH_ROOM = 256 };
 
-static enum cs_rc ask(struct cli_http *h, const char *method, const char *path, json_t *body,
-                      json_t **out, struct cs_err *err)
+static enum cs_rc call_api(struct cli_http *h, const char *method, const char *path, json_t *body,
+                           json_t **out, struct cs_err *err)
 {
     const struct cli_request q = {.method = method, .path = path, .json = body, .out_fd = -1};
     return cli_http_json(h, &q, out, err);
@@ -35,8 +35,7 @@ static void print_nothing(const json_t *j)
     (void)j;
 }
 
-/* --- users --------------------------------------------------------------------------------------
- */
+/* --- users ------------------------------------------------------------------------------------ */
 
 static void print_user(const json_t *u)
 {
@@ -67,18 +66,18 @@ static int run_users(const struct cli_args *a)
     struct cs_err err = {0};
     err.rc = cli_http_open(a, &h, &err);
     if (err.rc == CS_OK)
-        err.rc = ask(h, "GET", "/Users", NULL, &answer, &err);
+        err.rc = call_api(h, "GET", "/Users", NULL, &answer, &err);
     return finish(a, &err, answer, print_users);
 }
 
-/* "/Users/ID" and what follows, of the user whose slug is the command's word. */
+/* Builds "/Users/ID" followed by 'rest' for the user with this slug. */
 static enum cs_rc path_of_user(struct cli_http *h, const char *slug, const char *rest,
                                char out[PATH_ROOM], struct cs_err *err)
 {
     CS_AUTO(json_t) all = NULL;
     const json_t *u = NULL;
     size_t i = 0;
-    CS_TRY(ask(h, "GET", "/Users", NULL, &all, err));
+    CS_TRY(call_api(h, "GET", "/Users", NULL, &all, err));
     json_array_foreach(json_object_get(all, "users"), i, u)
     {
         if (strcmp(cli_member(u, "slug"), slug) == 0)
@@ -104,7 +103,7 @@ static int run_invite(const struct cli_args *a)
     if (err.rc == CS_OK)
         err.rc = path_of_user(h, cli_word(a), "/Invite", path, &err);
     if (err.rc == CS_OK)
-        err.rc = ask(h, "POST", path, body, &answer, &err);
+        err.rc = call_api(h, "POST", path, body, &answer, &err);
     return finish(a, &err, answer, print_invited);
 }
 
@@ -124,7 +123,7 @@ static int run_withdraw(const struct cli_args *a)
     if (err.rc == CS_OK)
         err.rc = path_of_user(h, cli_word(a), "/Invite", path, &err);
     if (err.rc == CS_OK)
-        err.rc = ask(h, "DELETE", path, NULL, &answer, &err);
+        err.rc = call_api(h, "DELETE", path, NULL, &answer, &err);
     return finish(a, &err, answer, print_withdrawn);
 }
 
@@ -152,11 +151,11 @@ static int run_add(const struct cli_args *a)
     if (err.rc == CS_OK)
         err.rc = cli_http_open(a, &h, &err);
     if (err.rc == CS_OK)
-        err.rc = ask(h, "POST", "/Users", body, &answer, &err);
+        err.rc = call_api(h, "POST", "/Users", body, &answer, &err);
     return finish(a, &err, answer, print_user);
 }
 
-static int change(const struct cli_args *a, json_t *body)
+static int update_user(const struct cli_args *a, json_t *body)
 {
     CS_AUTO(cli_http) h = NULL;
     CS_AUTO(json_t) answer = NULL;
@@ -166,31 +165,30 @@ static int change(const struct cli_args *a, json_t *body)
     if (err.rc == CS_OK)
         err.rc = path_of_user(h, cli_word(a), "", path, &err);
     if (err.rc == CS_OK)
-        err.rc = ask(h, "PUT", path, body, &answer, &err);
+        err.rc = call_api(h, "PUT", path, body, &answer, &err);
     return finish(a, &err, answer, print_user);
 }
 
 static int run_disable(const struct cli_args *a)
 {
     CS_AUTO(json_t) body = json_pack("{s:b}", "disabled", 1);
-    return change(a, body);
+    return update_user(a, body);
 }
 
 static int run_enable(const struct cli_args *a)
 {
     CS_AUTO(json_t) body = json_pack("{s:b}", "disabled", 0);
-    return change(a, body);
+    return update_user(a, body);
 }
 
 static int run_roles(const struct cli_args *a)
 {
     CS_AUTO(json_t) body = json_object();
     put_roles(a, body);
-    return change(a, body);
+    return update_user(a, body);
 }
 
-/* --- tokens -------------------------------------------------------------------------------------
- */
+/* --- tokens ----------------------------------------------------------------------------------- */
 
 static void print_tokens(const json_t *j)
 {
@@ -211,7 +209,7 @@ static int run_tokens(const struct cli_args *a)
     struct cs_err err = {0};
     err.rc = cli_http_open(a, &h, &err);
     if (err.rc == CS_OK)
-        err.rc = ask(h, "GET", "/Tokens", NULL, &answer, &err);
+        err.rc = call_api(h, "GET", "/Tokens", NULL, &answer, &err);
     return finish(a, &err, answer, print_tokens);
 }
 
@@ -229,9 +227,9 @@ static enum cs_rc create_token(const struct cli_args *a, json_t **out, struct cs
         CS_TRY(path_of_user(h, cli_value(a, "user"), "", path, err));
         json_object_set_new(body, "userId", json_string(path + strlen("/Users/")));
     }
-    CS_TRY(ask(h, "POST", "/Tokens", body, out, err));
+    CS_TRY(call_api(h, "POST", "/Tokens", body, out, err));
     CS_TRY(cs_strf(line, sizeof(line), err, "%s\n", cli_member(*out, "token")));
-    json_object_del(*out, "token"); /* it stands in the file, and nowhere else */
+    json_object_del(*out, "token"); /* the secret goes only to the file */
     return cs_file_write_atomic(file, line, strlen(line), 0600, err);
 }
 
@@ -248,7 +246,7 @@ static int run_token_create(const struct cli_args *a)
     return finish(a, &err, answer, print_token);
 }
 
-/* "/Tokens/ID" of an id, or of USER/NAME, as freezes and the log name a token. */
+/* Builds "/Tokens/ID" from an id or from USER/NAME, the form used by freezes and the audit log. */
 static enum cs_rc path_of_token(struct cli_http *h, const char *word, char out[PATH_ROOM],
                                 struct cs_err *err)
 {
@@ -261,7 +259,7 @@ static enum cs_rc path_of_token(struct cli_http *h, const char *word, char out[P
         return cs_strf(out, PATH_ROOM, err, "/Tokens/%s", word);
     CS_TRY(cs_strf(out, PATH_ROOM, err, "%.*s", (int)(slash - word), word));
     CS_TRY(path_of_user(h, out, "", user, err));
-    CS_TRY(ask(h, "GET", "/Tokens", NULL, &all, err));
+    CS_TRY(call_api(h, "GET", "/Tokens", NULL, &all, err));
     json_array_foreach(json_object_get(all, "tokens"), i, t)
     {
         if (strcmp(cli_member(t, "name"), slash + 1) == 0 &&
@@ -281,7 +279,7 @@ static int run_token_revoke(const struct cli_args *a)
     if (err.rc == CS_OK)
         err.rc = path_of_token(h, cli_word(a), path, &err);
     if (err.rc == CS_OK)
-        err.rc = ask(h, "DELETE", path, NULL, &answer, &err);
+        err.rc = call_api(h, "DELETE", path, NULL, &answer, &err);
     return finish(a, &err, answer, print_nothing);
 }
 

@@ -1,4 +1,5 @@
-/* countersign policy key|sign: an administrator's own key under a revision of a signing policy.
+/* Implements `countersign policy key`, `sign` and `drafts`, with which administrators review
+ * signing policy revisions and sign them with their own keys.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/mem.h"
 #include "base/str.h"
@@ -23,19 +24,18 @@ enum { ARENA = 64 << 20, ANSWER = 16, PATH_ROOM = 64 };
 
 struct signing {
     const struct cli_args *args;
-    struct cs_build b; /* what the gateway has, and the changes upon it */
-    bool asked;        /* the gateway */
+    struct cs_build b; /* the gateway's configuration with the changes merged in */
+    bool asked;        /* whether the gateway was queried */
     json_t *file;
     json_t *names;      /* id -> slug */
-    struct cli_http *h; /* NULL: the gateway was not asked yet */
+    struct cli_http *h; /* NULL until the gateway is first needed */
     size_t n_policies;
 };
 
-/* --- what is shown -----------------------------------------------------------------------------
- */
+/* --- showing the changes ---------------------------------------------------------------------- */
 
-/* What the gateway has, and the changes upon it: slugs for ids. Those that the changes bring are
- * said to be new: a new user may have the slug of one whom everybody knows. */
+/* Maps the ids of existing and new entities to slugs. New entities are marked "(new)", because a
+ * new user could otherwise pass for a well-known one with the same slug. */
 static enum cs_rc read_names(struct signing *s, struct cs_err *err)
 {
     const size_t known = s->b.n_heads;
@@ -49,8 +49,8 @@ static enum cs_rc read_names(struct signing *s, struct cs_err *err)
     return CS_OK;
 }
 
-/* What the gateway has of it; NULL: nothing, or nobody was asked. */
-static const struct cs_build_head *there_is(const struct signing *s, const char *id)
+/* Returns the entity's current revision, or NULL if it has none or the gateway was not queried. */
+static const struct cs_build_head *find_head(const struct signing *s, const char *id)
 {
     for (size_t i = 0; i < s->b.n_heads; i++) {
         if (strcmp(s->b.heads[i].id, id) == 0)
@@ -59,10 +59,10 @@ static const struct cs_build_head *there_is(const struct signing *s, const char 
     return NULL;
 }
 
-/* What it is compared with: the last revision that administrators signed. What nobody signed since
- * may be anybody's, and hides nothing. */
-static const Cs__Config__SigningPolicy *ground(const struct signing *s,
-                                               const struct cs_build_head *h)
+/* Returns the baseline for the comparison: the last revision that administrators signed. Later
+ * unsigned revisions are untrusted and must not hide a change. */
+static const Cs__Config__SigningPolicy *signed_baseline(const struct signing *s,
+                                                        const struct cs_build_head *h)
 {
     ProtobufCMessage *m = NULL;
     if (h == NULL || h->deleted || h->signed_revision == 0 ||
@@ -97,7 +97,7 @@ static enum cs_rc show_one(struct signing *s, const json_t *change, struct cs_er
 {
     struct policy_context c = {.names = s->names, .people = json_object_get(s->file, "people")};
     const char *id = cli_member(change, "id");
-    const struct cs_build_head *h = there_is(s, id);
+    const struct cs_build_head *h = find_head(s, id);
     struct cs_bytes body;
     ProtobufCMessage *m = NULL;
     CS_TRY(changes_body(change, s->b.a, &body, err));
@@ -109,7 +109,7 @@ static enum cs_rc show_one(struct signing *s, const json_t *change, struct cs_er
         CS_TRY(policy_check_place(h, fresh, err));
     CS_TRY(policy_check_certificate(&s->b, s->asked, fresh, &c.certificate, err));
     print_title(s, h, fresh);
-    return policy_show(stdout, ground(s, h), fresh, &c, err);
+    return policy_show(stdout, signed_baseline(s, h), fresh, &c, err);
 }
 
 static enum cs_rc show_all(struct signing *s, struct cs_err *err)
@@ -132,8 +132,7 @@ static enum cs_rc show_all(struct signing *s, struct cs_err *err)
     return CS_OK;
 }
 
-/* --- signing -----------------------------------------------------------------------------------
- */
+/* --- signing ---------------------------------------------------------------------------------- */
 
 static enum cs_rc confirm(const struct cli_args *args, struct cs_err *err)
 {
@@ -180,8 +179,7 @@ static enum cs_rc read_in_force(struct signing *s, struct cs_err *err)
     return CS_OK;
 }
 
-/* --- drafts ------------------------------------------------------------------------------------
- */
+/* --- drafts ----------------------------------------------------------------------------------- */
 
 static enum cs_rc path_of_draft(const char *id, char out[PATH_ROOM], struct cs_err *err)
 {
@@ -190,8 +188,7 @@ static enum cs_rc path_of_draft(const char *id, char out[PATH_ROOM], struct cs_e
     return cs_strf(out, PATH_ROOM, err, "/Drafts/%s", id);
 }
 
-/* The gateway's copy of what somebody prepared in the browser: the same bytes as a file would have.
- */
+/* Fetches a draft prepared in the web application. It has the same format as a change file. */
 static enum cs_rc fetch_draft(struct signing *s, const char *id, struct cs_err *err)
 {
     char path[PATH_ROOM];
@@ -283,8 +280,7 @@ int policy_run_drafts(const struct cli_args *args)
     return CLI_DONE;
 }
 
-/* --- sign --------------------------------------------------------------------------------------
- */
+/* --- sign ------------------------------------------------------------------------------------- */
 
 static enum cs_rc load(struct signing *s, const char *draft, const char *path, struct cs_err *err)
 {
@@ -332,8 +328,7 @@ int policy_run_sign(const struct cli_args *args)
     return err.rc == CS_OK ? CLI_DONE : cli_fail(args, &err);
 }
 
-/* --- key ---------------------------------------------------------------------------------------
- */
+/* --- key -------------------------------------------------------------------------------------- */
 
 static enum cs_rc show_key(const struct cli_args *args, struct cs_err *err)
 {

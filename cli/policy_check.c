@@ -1,4 +1,4 @@
-/* Revisions against what there is, and against somebody's own file; see policy_check.h.
+/* Compares policy revisions with the current configuration and with a local organization.yaml.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "policy_check.h"
 
@@ -31,8 +31,7 @@ enum cs_rc policy_check_place(const struct cs_build_head *h, const Cs__Config__S
                        (unsigned long long)p->revision, p->slug);
 }
 
-/* --- certificate --------------------------------------------------------------------------------
- */
+/* --- certificate ------------------------------------------------------------------------------ */
 
 static const Cs__Config__Certificate *certificate_of(const struct cs_build *there, const char *id)
 {
@@ -74,12 +73,11 @@ enum cs_rc policy_check_certificate(const struct cs_build *there, bool asked,
     return *out == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : CS_OK;
 }
 
-/* --- one's own file -----------------------------------------------------------------------------
- */
+/* --- the administrator's own file ------------------------------------------------------------- */
 
-/* The fields, as organization.yaml calls them, that are not the same. */
-static const char *different(struct cs_build *b, const struct cs_build_head *theirs,
-                             const struct cs_build_head *own)
+/* Lists the fields that differ, by their names in organization.yaml. */
+static const char *differing_fields(struct cs_build *b, const struct cs_build_head *theirs,
+                                    const struct cs_build_head *own)
 {
     const struct cs_kind *k = cs_kind_of(theirs->kind);
     void *was = cs_arena_alloc(b->a, k->size);
@@ -139,7 +137,7 @@ static enum cs_rc compare(struct applying *own, const json_t *theirs, struct cs_
         return CS_OK;
     return cs_err_code(err, CS_CONFLICT, "policy.other_meaning",
                        "%s would make signing policy '%.100s' otherwise: %s", own->path, p->slug,
-                       different(&own->b, &heads[0], &heads[1]));
+                       differing_fields(&own->b, &heads[0], &heads[1]));
 }
 
 static enum cs_rc build_and_compare(const struct cli_args *args, struct applying *own,
@@ -166,7 +164,7 @@ enum cs_rc policy_check_same_as(const struct cli_args *args, const char *path, c
     CS_AUTO(json_t) people = json_array();
     CS_AUTO(json_t) webhooks = json_array();
     CS_AUTO(json_t) written = json_object();
-    CS_AUTO(json_t) report = json_array(); /* what would be done is not this command's to tell */
+    CS_AUTO(json_t) report = json_array(); /* keeps the progress lines off stdout */
     struct applying own = {.b = {.a = arena, .renew_policies = true},
                            .upon = json_object_get(file, "changes"),
                            .changes = changes,

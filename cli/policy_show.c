@@ -1,4 +1,4 @@
-/* Old and new of a policy; see policy_show.h.
+/* Formats the old and new field values of a signing policy.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "policy_show.h"
 
@@ -13,8 +13,7 @@
 
 enum { MAX_SALT = 64, MAX_ADDRESS = 256 };
 
-/* --- words for values --------------------------------------------------------------------------
- */
+/* --- formatting values ------------------------------------------------------------------------ */
 
 static const char *name_of(const struct policy_context *c, const char *id)
 {
@@ -22,8 +21,8 @@ static const char *name_of(const struct policy_context *c, const char *id)
     return name != NULL ? name : id;
 }
 
-/* Whether SHA-256(salt + lower-case address) is the hash that the revision freezes. */
-static bool frozen(const char *email, const json_t *approver)
+/* Returns whether SHA-256(salt + lowercase address) equals the hash in the revision. */
+static bool address_matches(const char *email, const json_t *approver)
 {
     uint8_t salt[MAX_SALT];
     char lower[MAX_ADDRESS];
@@ -56,7 +55,7 @@ static enum cs_rc add_approver(const struct policy_context *c, const json_t *app
     {
         const char *email = json_string_value(json_object_get(p, "email"));
         if (strcmp(json_string_value(json_object_get(p, "userId")), id) == 0 &&
-            (!CS_GUARD("policy-shown-address") || frozen(email, approver)))
+            (!CS_GUARD("policy-shown-address") || address_matches(email, approver)))
             return cs_buf_addf(out, err, "%s <%s>", name_of(c, id), email);
     }
     if (c->people == NULL)
@@ -65,7 +64,7 @@ static enum cs_rc add_approver(const struct policy_context *c, const json_t *app
                        name_of(c, id), hash == NULL ? "none" : hash);
 }
 
-/* Whatever it has: who signs a policy signs each word of its rules. */
+/* Shows every field that is set, because the signature on a policy covers all of its rules. */
 static enum cs_rc add_trusted_build(const struct policy_context *c, const json_t *rule,
                                     struct cs_buf *out, struct cs_err *err)
 {
@@ -117,7 +116,7 @@ enum cs_rc policy_value(const struct policy_context *c, const json_t *v, struct 
     }
 }
 
-/* Control characters of a hostile file must not move the cursor of whoever is about to sign. */
+/* Replaces control characters, so that a hostile file cannot move the cursor and hide text. */
 static void print_plain(FILE *to, const char *s)
 {
     for (; *s != '\0'; s++)
@@ -134,23 +133,22 @@ static enum cs_rc print_value(FILE *to, const struct policy_context *c, const js
     return CS_OK;
 }
 
-/* --- fields ------------------------------------------------------------------------------------
- */
+/* --- fields ----------------------------------------------------------------------------------- */
 
-/* Each revision has its own: no change that anybody made. */
-static bool is_place(const char *name)
+/* These fields differ in every revision, so they are not marked as changes. */
+static bool is_succession_field(const char *name)
 {
     return strcmp(name, "previous_sha256") == 0 || strcmp(name, "not_after_ms") == 0;
 }
 
-/* One field of the new policy, marked when it was another before; 'old' is NULL for a first one. */
+/* Prints one field of the new policy and marks it if it changed. 'old' is NULL for a new policy. */
 static enum cs_rc print_field(FILE *to, const struct policy_context *c, const char *name,
                               const json_t *old, const json_t *fresh, struct cs_err *err)
 {
     const json_t *was = json_object_get(old, name);
     const json_t *now = json_object_get(fresh, name);
-    const bool changed = old != NULL && !is_place(name) && !json_equal(was, now);
-    if (now == NULL && (was == NULL || is_place(name)))
+    const bool changed = old != NULL && !is_succession_field(name) && !json_equal(was, now);
+    if (now == NULL && (was == NULL || is_succession_field(name)))
         return CS_OK;
     fprintf(to, "%c %-22s ", changed ? '*' : ' ', name);
     if (changed) {
@@ -166,7 +164,7 @@ static enum cs_rc print_field(FILE *to, const struct policy_context *c, const ch
     return CS_OK;
 }
 
-static enum cs_rc unknown_fields(const ProtobufCMessage *m, struct cs_err *err)
+static enum cs_rc reject_unknown_fields(const ProtobufCMessage *m, struct cs_err *err)
 {
     const ProtobufCMessage *base = m;
     if (CS_GUARD("policy-unknown-field") && base->n_unknown_fields > 0)
@@ -186,8 +184,8 @@ static enum cs_rc print_all(FILE *to, const struct policy_context *c, const json
     return CS_OK;
 }
 
-/* The last day is a time to people. */
-static void put_day(json_t *fields, const Cs__Config__SigningPolicy *p)
+/* Replaces not_after_ms with a readable time. */
+static void format_deadline(json_t *fields, const Cs__Config__SigningPolicy *p)
 {
     char at[CS_TIME_TEXT];
     if (p->not_after_ms == 0)
@@ -200,14 +198,14 @@ enum cs_rc policy_show(FILE *to, const Cs__Config__SigningPolicy *old,
                        const Cs__Config__SigningPolicy *fresh, const struct policy_context *c,
                        struct cs_err *err)
 {
-    CS_TRY(unknown_fields(&fresh->base, err));
+    CS_TRY(reject_unknown_fields(&fresh->base, err));
     for (size_t i = 0; i < fresh->n_approvers; i++)
-        CS_TRY(unknown_fields(&fresh->approvers[i]->base, err));
+        CS_TRY(reject_unknown_fields(&fresh->approvers[i]->base, err));
     for (size_t i = 0; i < fresh->n_trusted_builds; i++)
-        CS_TRY(unknown_fields(&fresh->trusted_builds[i]->base, err));
+        CS_TRY(reject_unknown_fields(&fresh->trusted_builds[i]->base, err));
     json_t *was = old == NULL ? NULL : cs_message_json(&old->base);
     json_t *now = cs_message_json(&fresh->base);
-    put_day(now, fresh);
+    format_deadline(now, fresh);
     const enum cs_rc rc = print_all(to, c, was, now, err);
     json_decref(was);
     json_decref(now);

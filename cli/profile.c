@@ -1,4 +1,4 @@
-/* Profiles, and the commands that list and remove them; see profile.h.
+/* Applies and saves profiles, and implements `countersign profiles` and `profiles remove`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "profile.h"
 
@@ -14,11 +14,11 @@
 #include <string.h>
 #include <unistd.h>
 
-/* What a profile keeps beside its token. */
+/* The options that a profile stores in addition to its token. */
 static const struct setting {
     const char *flag;
     const char *member;
-    bool own_gateway; /* says whom to trust or who we are: for no other URL */
+    bool own_gateway; /* concerns trust or identity, so never used for another URL */
     bool path;
 } settings[] = {{"url", "url", true, false},
                 {"organization-id", "organizationId", false, false},
@@ -37,7 +37,7 @@ const char *profile_name(const struct cli_args *a)
     return name != NULL ? name : STATE_DEFAULT_PROFILE;
 }
 
-static enum cs_rc no_such(const char *name, struct cs_err *err)
+static enum cs_rc unknown_profile(const char *name, struct cs_err *err)
 {
     return cli_wrong(err,
                      "there is no profile '%.100s': countersign profiles lists them, countersign "
@@ -51,7 +51,7 @@ static bool at_own_gateway(const struct cli_args *a, const json_t *profile)
     return url == NULL || state_same_gateway(url, cli_member(profile, "url"));
 }
 
-/* --- using one -------------------------------------------------------------------------------- */
+/* --- applying a profile ----------------------------------------------------------------------- */
 
 static enum cs_rc suggest_settings(struct cli_args *a, const json_t *profile, bool own,
                                    struct cs_err *err)
@@ -59,14 +59,15 @@ static enum cs_rc suggest_settings(struct cli_args *a, const json_t *profile, bo
     for (const struct setting *s = settings; s < settings + SETTINGS; s++) {
         const struct cli_flag *f = cli_flag(a, s->flag);
         const char *value = cli_member(profile, s->member);
-        /* A --project without a variable is a filter: unsaid, it means all of them. */
+        /* An option without an environment variable, such as some --project options, is a
+         * filter. Leaving it unset must keep meaning "all". */
         if (f != NULL && f->environment != NULL && *value != '\0' && (own || !s->own_gateway))
             CS_TRY(cli_suggest(a, s->flag, value, err));
     }
     return CS_OK;
 }
 
-/* A job's identity is of the environment: it goes before a profile that nobody named. */
+/* A CI job's OIDC token takes precedence over a profile that was not selected explicitly. */
 static bool has_credential(const struct cli_args *a)
 {
     struct identity identity = {0};
@@ -104,22 +105,23 @@ enum cs_rc profile_apply(struct cli_args *a, bool signing_in, struct cs_err *err
             name);
     if (named || signing_in)
         CS_TRY(state_read(&state, err));
-    else if (state_read(&state, NULL) != CS_OK) /* a job that brings everything needs no file */
+    else if (state_read(&state, NULL) != CS_OK) /* a fully configured job needs no file */
         return CS_OK;
     const json_t *profile = state_profile(&state, name);
     if (profile == NULL)
-        return named && !signing_in ? no_such(name, err) : CS_OK;
+        return named && !signing_in ? unknown_profile(name, err) : CS_OK;
     const bool own = at_own_gateway(a, profile);
     if (own || named)
         CS_TRY(suggest_settings(a, profile, own, err));
     return signing_in ? CS_OK : suggest_token(a, profile, own, err);
 }
 
-/* --- changing one ----------------------------------------------------------------------------- */
+/* --- saving a profile ------------------------------------------------------------------------- */
 
-/* A path is kept so that it holds in any directory, and with its links, which may be renewed. */
-static enum cs_rc take_setting(json_t *profile, const struct setting *s, const char *value,
-                               struct cs_err *err)
+/* Makes a path absolute so that it works from any directory. Symbolic links are not resolved,
+ * because they may be repointed when a certificate is renewed. */
+static enum cs_rc store_setting(json_t *profile, const struct setting *s, const char *value,
+                                struct cs_err *err)
 {
     char directory[PATH_MAX];
     const bool relative = s->path && *value != '/' && getcwd(directory, sizeof(directory)) != NULL;
@@ -138,7 +140,7 @@ enum cs_rc profile_keep(const struct cli_args *a, const char *organization, cons
         const char *value =
             strcmp(s->flag, "organization-id") == 0 ? organization : cli_value(a, s->flag);
         if (value != NULL && *value != '\0')
-            CS_TRY(take_setting(profile, s, value, err));
+            CS_TRY(store_setting(profile, s, value, err));
     }
     CS_TRY(state_begin(&state, err));
     if (!json_is_object(json_object_get(state.all, "profiles")))
@@ -159,7 +161,7 @@ enum cs_rc profile_forget_token(const struct cli_args *a, bool *had, struct cs_e
 
 /* --- the commands ----------------------------------------------------------------------------- */
 
-/* Without its secrets. */
+/* Describes a profile without its secrets. */
 static json_t *describe(const struct state *state, const char *name, const json_t *profile)
 {
     const bool session = state_session(state, name, cli_member(profile, "url")) != NULL;
@@ -212,7 +214,7 @@ static enum cs_rc remove_profile(const char *name, struct cs_err *err)
     CS_TRY(state_begin(&state, err));
     const json_t *profile = state_profile(&state, name);
     if (profile == NULL)
-        return no_such(name, err);
+        return unknown_profile(name, err);
     state_drop_session(&state, name, cli_member(profile, "url"));
     json_object_del(json_object_get(state.all, "profiles"), name);
     return state_write(&state, err);

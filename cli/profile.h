@@ -1,18 +1,20 @@
-/* Profiles: a gateway, options and a token under a name, as countersign login kept them.
+/* Manages profiles. A profile is a named set of gateway URL, options and API token that
+ * `countersign login` saved.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "args.h"
 
-/* That of --profile, else "default". Borrowed. */
+/* Returns the value of --profile, or "default". The string is borrowed. */
 const char *profile_name(const struct cli_args *a);
-/* Fills in what neither a flag nor the environment says, for a command that has --profile. The
- * token and what concerns TLS are for the profile's own gateway alone; the default profile says
- * nothing at all about another one. 'signing_in': the profile may be new, and its token is not
- * wanted. CS_INVALID, usage: there is no such profile. */
+/* For a command that has --profile, fills in the options that neither the command line nor the
+ * environment sets. The token and TLS options apply only to the profile's own gateway, and the
+ * default profile is ignored entirely for another gateway. With 'signing_in', the profile need
+ * not exist and its token is not used. Returns CS_INVALID (a usage error) for an unknown
+ * profile. */
 enum cs_rc profile_apply(struct cli_args *a, bool signing_in, struct cs_err *err) CS_MUST_CHECK;
-/* Replaces the profile by the options that are in effect. 'token' may be NULL. */
+/* Replaces the profile with the options now in effect. 'token' may be NULL. */
 enum cs_rc profile_keep(const struct cli_args *a, const char *organization, const char *token,
                         struct cs_err *err) CS_MUST_CHECK;
-/* *had: there was one, for the gateway that is meant. */
+/* Removes the profile's token for the selected gateway. *had reports whether there was one. */
 enum cs_rc profile_forget_token(const struct cli_args *a, bool *had,
                                 struct cs_err *err) CS_MUST_CHECK;

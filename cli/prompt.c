@@ -1,4 +1,4 @@
-/* Lines, with or without echo; see prompt.h.
+/* Reads a line, with or without terminal echo.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "prompt.h"
 

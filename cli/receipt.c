@@ -1,4 +1,4 @@
-/* receipt, and submit --receipt; see receipt.h.
+/* Implements `countersign receipt` and `submit --receipt`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "receipt.h"
 

@@ -1,12 +1,13 @@
-/* Receipts: the log's proof that a request's end is in it.
+/* Downloads receipts. A receipt proves that a signing request's final state is in the audit log.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "cli.h"
 #include "http.h"
 
-/* Writes the receipt to the file; waits up to half a minute for the log, which follows Kafka by a
- * second or so. As cli_http_call; CS_CONFLICT when the request has no end, or the log not yet. */
+/* Writes the receipt of request 'id' to 'path'. Waits up to 30 seconds for the audit log, which
+ * lags Kafka by about a second. Returns CS_CONFLICT if the request is unfinished or not logged
+ * yet, or an error of cli_http_call. */
 enum cs_rc cli_receipt_fetch(struct cli_http *h, const char *id, const char *path,
                              struct cs_err *err) CS_MUST_CHECK;
-/* `countersign receipt`. */
+/* Runs `countersign receipt` and returns its exit status. */
 int cli_receipt_run(const struct cli_args *a);

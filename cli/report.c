@@ -1,4 +1,4 @@
-/* Answers and failures, for people or for programs; see report.h.
+/* Prints results and errors as text or JSON.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "report.h"
 

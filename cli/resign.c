@@ -1,4 +1,5 @@
-/* countersign resign: submits a selection of what was signed once more, under another certificate.
+/* Implements `countersign resign`, which resubmits selected signed files for signing with
+ * another certificate.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_filter.h"
 #include "base/file.h"
@@ -19,16 +20,16 @@
 
 enum { DEFAULT_WAIT_S = 3600, MAX_WAIT_S = 30 * 86400, LIST = 64 << 20, PATH = 4096, TEXT = 2048 };
 
-/* Everything of one run. */
+/* The state of one run of the command. */
 struct run {
     const struct cli_args *args;
     struct resign_job job;
     struct resign_filter filter;
-    json_t *selection; /* as the journal has it */
+    json_t *selection; /* as stored in the journal */
     json_t *ids;
     json_t *policies;
     const char *to;
-    size_t repeats; /* files that are there under another request, too */
+    size_t repeats; /* requests skipped as duplicates of the same file */
     char journal[PATH];
     bool resumed;
 };
@@ -70,7 +71,7 @@ static enum cs_rc read_times(const struct cli_args *a, struct resign_filter *f, 
                : cli_wrong(err, "--until %s is before --since %s", until, since);
 }
 
-/* The words that make it this selection, and not another one. */
+/* Collects the options that identify this selection. */
 static enum cs_rc name_selection(struct run *r, struct cs_err *err)
 {
     static const char *const names[] = {"certificate", "project", "policy",     "since",
@@ -94,7 +95,8 @@ static enum cs_rc name_selection(struct run *r, struct cs_err *err)
     return CS_OK;
 }
 
-/* resign-release-1a2b3c4d.journal: the same words find it again. */
+/* Derives a name such as resign-release-1a2b3c4d.journal, so that the same options find it
+ * again. */
 static enum cs_rc name_journal(struct run *r, struct cs_err *err)
 {
     char hex[2 * CS_SHA256_SIZE + 1];
@@ -155,7 +157,7 @@ static enum cs_rc make_plan(struct run *r, struct cs_err *err)
     return resign_look(&r->job.line, r->job.items, err);
 }
 
-/* A journal was made for the certificates that signed then. */
+/* Rejects a journal whose policies have changed certificates since it was written. */
 static enum cs_rc check_certificates(const struct run *r, struct cs_err *err)
 {
     const char *id = NULL;
@@ -176,7 +178,7 @@ static enum cs_rc check_certificates(const struct run *r, struct cs_err *err)
     return CS_OK;
 }
 
-/* --- what people read ------------------------------------------------------------------------- */
+/* --- output ----------------------------------------------------------------------------------- */
 
 static size_t count(json_t *items, const char *state)
 {
@@ -190,10 +192,11 @@ static size_t count(json_t *items, const char *state)
     return n;
 }
 
-/* "12 files to sign under hello/release-signing, with certificate release-2: 1 approval, by ..." */
-static enum cs_rc tell_targets(const struct run *r, FILE *to, struct cs_err *err)
+/* Prints one line per policy, such as "12 files to sign under hello/release-signing, with
+ * certificate release-2: 1 approval, by ...". */
+static enum cs_rc print_targets(const struct run *r, FILE *to, struct cs_err *err)
 {
-    CS_AUTO(json_t) files = json_object(); /* project/policy -> how many */
+    CS_AUTO(json_t) files = json_object(); /* project/policy -> number of files */
     const char *id = NULL;
     json_t *item = NULL;
     char text[TEXT];
@@ -277,7 +280,7 @@ static void print_json(const struct run *r, bool dry)
     cli_answer(j);
 }
 
-/* The worst that became of one of them. */
+/* Returns the exit status of the worst outcome. */
 static int exit_of(const struct run *r, bool timed_out)
 {
     json_t *items = r->job.items;
@@ -288,7 +291,7 @@ static int exit_of(const struct run *r, bool timed_out)
     return timed_out ? CLI_TIMED_OUT : CLI_DONE;
 }
 
-static int answer(const struct run *r, bool dry, bool timed_out)
+static int print_result(const struct run *r, bool dry, bool timed_out)
 {
     if (cli_wants_json(r->args))
         print_json(r, dry);
@@ -297,7 +300,7 @@ static int answer(const struct run *r, bool dry, bool timed_out)
     return exit_of(r, timed_out);
 }
 
-/* --- all of it -------------------------------------------------------------------------------- */
+/* --- the command ------------------------------------------------------------------------------ */
 
 static enum cs_rc open_journal(struct run *r, struct cs_err *err)
 {
@@ -318,7 +321,7 @@ static enum cs_rc begin(struct run *r, struct cs_err *err)
         return CS_OK;
     fprintf(stderr, "%s %s: if this is interrupted, the same command goes on\n",
             r->resumed ? "goes on from" : "journal:", r->journal);
-    return tell_targets(r, stderr, err);
+    return print_targets(r, stderr, err);
 }
 
 static enum cs_rc prepare(struct run *r, struct cs_err *err)
@@ -334,7 +337,7 @@ static enum cs_rc prepare(struct run *r, struct cs_err *err)
     return get_policies(r, err);
 }
 
-static enum cs_rc work(struct run *r, long seconds, struct cs_err *err)
+static enum cs_rc submit_and_follow(struct run *r, long seconds, struct cs_err *err)
 {
     CS_TRY(open_journal(r, err));
     CS_TRY(begin(r, err));
@@ -352,7 +355,7 @@ static int run(struct run *r)
     if (err.rc == CS_OK)
         err.rc = prepare(r, &err);
     if (err.rc == CS_OK)
-        err.rc = dry ? make_plan(r, &err) : work(r, wait ? seconds : 0, &err);
+        err.rc = dry ? make_plan(r, &err) : submit_and_follow(r, wait ? seconds : 0, &err);
     progress_end(&r->job.line.p);
     const bool timed_out = err.rc == CS_CONFLICT && strcmp(err.code, CLI_TIMEOUT_CODE) == 0;
     if (err.rc != CS_OK && !timed_out)
@@ -360,8 +363,8 @@ static int run(struct run *r)
     if (timed_out)
         fprintf(stderr, "countersign: %s\n", err.msg);
     if (dry && !cli_wants_json(r->args))
-        cs_ignore(tell_targets(r, stdout, &err), "the table has all of it");
-    return answer(r, dry, timed_out);
+        cs_ignore(print_targets(r, stdout, &err), "the table lists everything");
+    return print_result(r, dry, timed_out);
 }
 
 int resign_run_command(const struct cli_args *a)

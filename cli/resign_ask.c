@@ -1,4 +1,5 @@
-/* Patience; see resign_ask.h. SPDX-License-Identifier: Apache-2.0 */
+/* Retries API calls and reports progress for `resign`.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "resign_ask.h"
 
 #include "base/clock.h"
@@ -38,8 +39,8 @@ static void wait_s(int64_t seconds)
     nanosleep(&t, NULL);
 }
 
-static enum cs_rc once(struct resign_line *l, const struct cli_request *q, json_t **out,
-                       struct cli_response *answer, struct cs_err *err)
+static enum cs_rc call_once(struct resign_line *l, const struct cli_request *q, json_t **out,
+                            struct cli_response *answer, struct cs_err *err)
 {
     cs_err_clear(err);
     CS_TRY(cli_http_call(l->h, q, answer, err));
@@ -50,8 +51,8 @@ static enum cs_rc once(struct resign_line *l, const struct cli_request *q, json_
                         : cs_err_set(err, CS_RETRY, "what the gateway answered is not JSON");
 }
 
-/* "17:40:00Z": when a limit ends may be hours away. */
-static void tell_limit(struct resign_line *l, int64_t seconds, const struct cs_err *err)
+/* Prints the time of day, such as "17:40:00Z", because a limit may last for hours. */
+static void report_limit(struct resign_line *l, int64_t seconds, const struct cs_err *err)
 {
     char at[CS_TIME_TEXT];
     cs_time_format(cs_now_ms() + seconds * 1000, at);
@@ -67,12 +68,12 @@ enum cs_rc resign_ask(struct resign_line *l, const struct cli_request *q, json_t
     patient.returns_429 = true;
     for (;;) {
         struct cli_response answer = {0};
-        const enum cs_rc rc = once(l, &patient, out, &answer, err);
+        const enum cs_rc rc = call_once(l, &patient, out, &answer, err);
         cs_buf_done(&answer.body);
         if (status != NULL)
             *status = answer.status;
         if (answer.status == 429 && answer.retry_after_s > 0) {
-            tell_limit(l, answer.retry_after_s, err);
+            report_limit(l, answer.retry_after_s, err);
             wait_s(answer.retry_after_s);
         } else if (rc == CS_RETRY && cs_monotonic_ms() < until) {
             resign_tell(l, false, "tries again: %s", err->msg);

@@ -1,4 +1,5 @@
-/* Asks for requests and files; see resign_choose.h. SPDX-License-Identifier: Apache-2.0 */
+/* Queries the gateway for the selected requests and their files.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "resign_choose.h"
 
 #include "base/clock.h"
@@ -27,7 +28,7 @@ static enum cs_rc make_query(const struct resign_filter *f, struct cs_buf *url, 
     char since[CS_TIME_TEXT] = "";
     if (f->since_ms != 0)
         cs_time_format(f->since_ms, since);
-    if (f->until_ms != INT64_MAX) /* what was signed until then was submitted until then */
+    if (f->until_ms != INT64_MAX) /* signed by then implies submitted by then */
         cs_time_format(f->until_ms, until);
     CS_TRY(cs_buf_add_str(url, "status=Completed", err));
     CS_TRY(add_filter(url, "certificateSlug", f->certificate, err));
@@ -38,15 +39,15 @@ static enum cs_rc make_query(const struct resign_filter *f, struct cs_buf *url, 
     return cs_buf_cstr(url) != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-struct choosing {
+struct row_collector {
     struct resign_line *l;
     const struct resign_filter *f;
     json_t *rows;
 };
 
-static void choose(void *ctx, json_t *row)
+static void collect_row(void *ctx, json_t *row)
 {
-    const struct choosing *c = ctx;
+    const struct row_collector *c = ctx;
     int64_t at = 0;
     if (cs_time_parse(cli_member(row, "finishedAt"), &at, NULL) == CS_OK &&
         (at < c->f->since_ms || at > c->f->until_ms))
@@ -58,10 +59,10 @@ static void choose(void *ctx, json_t *row)
 static enum cs_rc list(struct resign_line *l, const struct resign_filter *f, json_t *rows,
                        struct cs_err *err)
 {
-    struct choosing c = {.l = l, .f = f, .rows = rows};
+    struct row_collector c = {.l = l, .f = f, .rows = rows};
     CS_AUTO_BUF query = CS_BUF_INIT(URL);
     CS_TRY(make_query(f, &query, err));
-    return resign_list(l, cs_buf_cstr(&query), choose, &c, err);
+    return resign_list(l, cs_buf_cstr(&query), collect_row, &c, err);
 }
 
 static enum cs_rc fetch(struct resign_line *l, const char *id, json_t *rows, struct cs_err *err)
@@ -101,7 +102,7 @@ enum cs_rc resign_rows(struct resign_line *l, const struct resign_filter *f, jso
 
 /* --- each file -------------------------------------------------------------------------------- */
 
-static bool counts(const json_t *row)
+static bool is_pending_or_signed(const json_t *row)
 {
     static const char *const states[] = {"InProgress", "WaitingForApproval", "Completed"};
     for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
@@ -126,8 +127,8 @@ static void refuse_same(json_t *item)
     refuse(item, "resign.same_certificate", why);
 }
 
-/* What the certificate that signs now has signed of this file, or will. */
-static enum cs_rc find_former(struct resign_line *l, json_t *item, struct cs_err *err)
+/* Looks for a completed or pending request that signs this file with the new certificate. */
+static enum cs_rc find_resubmission(struct resign_line *l, json_t *item, struct cs_err *err)
 {
     CS_AUTO_BUF url = CS_BUF_INIT(URL);
     CS_AUTO(json_t) page = NULL;
@@ -142,7 +143,7 @@ static enum cs_rc find_former(struct resign_line *l, json_t *item, struct cs_err
     {
         if (strcmp(cli_member(row, "signingRequestId"), cli_member(item, "original")) == 0)
             refuse_same(item);
-        else if (counts(row) && json_object_get(item, "request") == NULL &&
+        else if (is_pending_or_signed(row) && json_object_get(item, "request") == NULL &&
                  cs_str_eq_nocase(cli_member(row, "signingPolicySlug"), cli_member(item, "policy")))
             json_object_set(item, "request", json_object_get(row, "signingRequestId"));
     }
@@ -177,7 +178,7 @@ enum cs_rc resign_look(struct resign_line *l, json_t *items, struct cs_err *err)
     json_object_foreach(items, id, item)
     {
         if (strcmp(cli_member(item, "state"), RESIGN_PLANNED) == 0)
-            CS_TRY(find_former(l, item, err));
+            CS_TRY(find_resubmission(l, item, err));
         if (strcmp(cli_member(item, "state"), RESIGN_PLANNED) == 0)
             CS_TRY(find_file(l, item, err));
         resign_tell(l, false, "%zu of %zu files", ++done, json_object_size(items));

@@ -1,4 +1,4 @@
-/* Lists, tables and documents with ids in them; see resign_ids.h.
+/* Detects the format of a list of request ids and parses it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "resign_ids.h"
 
@@ -21,7 +21,7 @@ static enum cs_rc add(json_t *ids, const char *text, size_t line, struct cs_err 
 
 /* --- JSON ------------------------------------------------------------------------------------- */
 
-/* `audit list` says "request", the API "signingRequestId". */
+/* `audit list` names the member "request", and the API names it "signingRequestId". */
 static enum cs_rc walk(json_t *j, json_t *ids, struct cs_err *err)
 {
     const char *name = NULL;
@@ -56,12 +56,12 @@ static enum cs_rc read_json(struct cs_bytes text, json_t *ids, struct cs_err *er
 struct table {
     const char *p;
     const char *end;
-    char comma; /* spreadsheets of some countries write ';' */
+    char comma; /* spreadsheets in some locales use ';' */
     size_t line;
     struct cs_buf *cell;
 };
 
-/* The next cell without its quotes; *last: the row ends with it. */
+/* Reads the next cell without its quotes. Sets *last if it ends the row. */
 static enum cs_rc next_cell(struct table *t, bool *last, struct cs_err *err)
 {
     bool quoted = false;
@@ -84,7 +84,7 @@ static enum cs_rc next_cell(struct table *t, bool *last, struct cs_err *err)
     return cs_buf_cstr(t->cell) != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-/* The column 'request' of the first row; false: this is no such table. */
+/* Finds the column "request" in the header row. *found is false if there is none. */
 static enum cs_rc find_column(struct table *t, size_t *column, bool *found, struct cs_err *err)
 {
     bool last = false;
@@ -132,7 +132,7 @@ static enum cs_rc read_table(struct cs_bytes text, json_t *ids, bool *found, str
     return CS_OK;
 }
 
-/* --- words ------------------------------------------------------------------------------------ */
+/* --- plain lists ------------------------------------------------------------------------------ */
 
 static enum cs_rc read_words(struct cs_bytes text, json_t *ids, struct cs_err *err)
 {
@@ -145,7 +145,8 @@ static enum cs_rc read_words(struct cs_bytes text, json_t *ids, struct cs_err *e
         while (p + n < end && strchr(" \t\r\n,;#", p[n]) == NULL)
             n++;
         if (n > 0) {
-            cs_ignore(cs_strf(word, sizeof(word), NULL, "%.*s", (int)n, p), "too long is no id");
+            cs_ignore(cs_strf(word, sizeof(word), NULL, "%.*s", (int)n, p),
+                      "an overlong word is rejected below");
             CS_TRY(add(ids, word, line, err));
             p += n;
         } else if (*p == '#') {
@@ -161,7 +162,7 @@ static enum cs_rc read_words(struct cs_bytes text, json_t *ids, struct cs_err *e
 
 enum cs_rc resign_ids_read(struct cs_bytes text, json_t *ids, struct cs_err *err)
 {
-    static const char mark[] = "\xef\xbb\xbf"; /* as Windows' programs begin a file */
+    static const char mark[] = "\xef\xbb\xbf"; /* byte order mark, as Windows programs write it */
     bool table = false;
     size_t blank = 0;
     if (text.len >= 3 && memcmp(text.ptr, mark, 3) == 0)

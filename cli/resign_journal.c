@@ -1,4 +1,4 @@
-/* Lines that are only added; see resign_journal.h.
+/* Implements the append-only journal of `resign`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "resign_journal.h"
 
@@ -18,7 +18,7 @@
 
 enum { MOST = 256 << 20, WORDS = 1024 };
 
-/* Names the file to whoever opens it. */
+/* The format identifier in the first line. */
 #define FORMAT "countersign-resign"
 
 struct resign_journal {
@@ -70,7 +70,7 @@ static enum cs_rc check_selection(const char *path, const json_t *first, const j
                            path);
     if (json_equal(of, selection) != 0 || !CS_GUARD("cli-resign-journal"))
         return CS_OK;
-    cs_ignore(resign_selection_words(of, words, sizeof(words), NULL), "the first words will do");
+    cs_ignore(resign_selection_words(of, words, sizeof(words), NULL), "truncation is harmless");
     return cs_err_code(
         err, CS_CONFLICT, "resign.journal",
         "the journal %s belongs to another selection (%.250s): run that one with it, "
@@ -78,8 +78,8 @@ static enum cs_rc check_selection(const char *path, const json_t *first, const j
         path, words);
 }
 
-/* Of each item the last word counts. */
-static enum cs_rc take_line(json_t *items, json_t *line, const char *path, struct cs_err *err)
+/* Merges a line into its item. Later lines override earlier ones. */
+static enum cs_rc merge_line(json_t *items, json_t *line, const char *path, struct cs_err *err)
 {
     const char *original = cli_member(line, "original");
     json_t *item = json_object_get(items, original);
@@ -93,7 +93,7 @@ static enum cs_rc take_line(json_t *items, json_t *line, const char *path, struc
     return CS_OK;
 }
 
-/* *whole: bytes of whole lines. */
+/* Parses all complete lines. *whole receives their total length in bytes. */
 static enum cs_rc read_lines(const char *path, const struct cs_buf *text, const json_t *selection,
                              json_t *items, size_t *whole, struct cs_err *err)
 {
@@ -113,15 +113,15 @@ static enum cs_rc read_lines(const char *path, const struct cs_buf *text, const 
                                "was submitted is found",
                                path, line);
         else
-            CS_TRY(take_line(items, j, path, err));
+            CS_TRY(merge_line(items, j, path, err));
         p = stop + 1;
         *whole = (size_t)(p - (const char *)text->ptr);
     }
     return *whole > 0 ? CS_OK : check_selection(path, NULL, selection, err);
 }
 
-/* Two at once would both do everything. */
-static enum cs_rc hold(const char *path, int fd, struct cs_err *err)
+/* Locks the file, because two concurrent runs would each do all the work. */
+static enum cs_rc lock_file(const char *path, int fd, struct cs_err *err)
 {
     if (flock(fd, LOCK_EX | LOCK_NB) == 0)
         return CS_OK;
@@ -140,7 +140,7 @@ static enum cs_rc open_file(const char *path, struct resign_journal **out, struc
     if (j->fd < 0)
         return cs_err_set(err, errno == ENOENT ? CS_NOT_FOUND : CS_INVALID, "%s: %s", path,
                           strerror(errno));
-    CS_TRY(hold(path, j->fd, err));
+    CS_TRY(lock_file(path, j->fd, err));
     *out = CS_STEAL(j);
     return CS_OK;
 }

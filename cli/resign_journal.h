@@ -1,4 +1,4 @@
-/* What became of each request of a selection: a file that whoever is killed goes on from.
+/* Records the progress of `resign` in a file, so that an interrupted run can resume.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
@@ -6,25 +6,29 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-/* Lines of JSON. The first one is the selection in the words that it was asked for; each other one
- * has the members of one item that changed, under "original". What is written is on the disk before
- * anything goes on; half a line at the end, of somebody who was killed, is cut away. */
+/* An open journal. The file has one JSON object per line. The first line holds the selection's
+ * options. Each later line holds the changed members of one item, identified by "original".
+ * Every write is synced before the run continues. A partial last line, left by a killed process,
+ * is removed on opening. */
 struct resign_journal;
 
-/* Opens it when it is there: *items (original id -> members, in their order) is as it was left,
- * else NULL. CS_CONFLICT: it belongs to another selection, or somebody works with it now. */
+/* Opens and locks the journal. *items receives the saved items (original id -> members, in
+ * order), or NULL if the file does not exist. Returns CS_CONFLICT if the journal is damaged,
+ * belongs to another selection, or is in use. */
 enum cs_rc resign_journal_open(const char *path, const json_t *selection,
                                struct resign_journal **out, json_t **items,
                                struct cs_err *err) CS_MUST_CHECK;
-/* A new one with these items; it appears whole or not at all. */
+/* Atomically creates a journal with these items, and opens it. */
 enum cs_rc resign_journal_begin(const char *path, const json_t *selection, json_t *items,
                                 struct resign_journal **out, struct cs_err *err) CS_MUST_CHECK;
-/* Sets members of an item, here and on the disk; takes 'members'. */
+/* Sets members of an item, in memory and on disk. Takes ownership of 'members'. */
 enum cs_rc resign_journal_set(struct resign_journal *j, json_t *item, json_t *members,
                               struct cs_err *err) CS_MUST_CHECK;
+/* Unlocks and closes the journal. Accepts NULL. */
 void resign_journal_close(struct resign_journal *j);
+/* Closes *j and sets it to NULL, for CS_AUTO. */
 void resign_journal_freep(struct resign_journal **j);
 
-/* "--certificate release --since 2026-01-31": as it was typed. */
+/* Formats a selection as its options, such as "--certificate release --since 2026-01-31". */
 enum cs_rc resign_selection_words(const json_t *selection, char *out, size_t size,
                                   struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* Rules of signing again; see resign_plan.h.
+/* Applies the rules that decide what `resign` submits.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "resign_plan.h"
 
@@ -22,7 +22,7 @@ json_t *resign_refusal(const char *code, const char *message)
 
 /* --- files ------------------------------------------------------------------------------------ */
 
-/* Of a name from outside what a file of ours can be called. */
+/* Reduces an untrusted name to a safe file name. */
 static void safe_name(const char *from, char out[NAME])
 {
     size_t n = 0;
@@ -45,7 +45,7 @@ static void safe_name(const char *from, char out[NAME])
         memcpy(out, "file", sizeof("file"));
 }
 
-/* "setup.exe" of request 1a2b3c4d-... is "setup-1a2b3c4d.exe" beside others of that name. */
+/* Makes a name unique: "setup.exe" of request 1a2b3c4d-... becomes "setup-1a2b3c4d.exe". */
 static void distinct_name(const char *name, const char *id, char out[NAME])
 {
     const char *dot = strrchr(name, '.');
@@ -54,7 +54,7 @@ static void distinct_name(const char *name, const char *id, char out[NAME])
               "NAME_MOST leaves room");
 }
 
-/* Some systems keep no two names apart that differ in capitals alone. */
+/* Names are compared in lowercase, because some file systems ignore case. */
 static void lower(char *name)
 {
     for (; *name != '\0'; name++)
@@ -151,8 +151,8 @@ const json_t *resign_policy(const json_t *policies, const char *project, const c
     return NULL;
 }
 
-static enum cs_rc name_people(const json_t *list, const char *last, char *out, size_t size,
-                              struct cs_err *err)
+static enum cs_rc format_users(const json_t *list, const char *last, char *out, size_t size,
+                               struct cs_err *err)
 {
     size_t i = 0;
     size_t at = strlen(out);
@@ -177,16 +177,16 @@ enum cs_rc resign_approvals(const json_t *policy, char *out, size_t size, struct
     if (n == 0)
         return cs_strf(out, size, err, "nobody has to approve");
     CS_TRY(cs_strf(out, size, err, "%lld approval%s, by ", (long long)n, n == 1 ? "" : "s"));
-    return name_people(json_object_get(policy, "approvers"), n == 1 ? " or " : ", ", out, size,
-                       err);
+    return format_users(json_object_get(policy, "approvers"), n == 1 ? " or " : ", ", out, size,
+                        err);
 }
 
-/* Who wants to go on is told how. */
+/* The remedy that is appended to the errors below. */
 #define OTHER_CERTIFICATE                                                                          \
     "Have it sign with another certificate first (a successor, or a change of the policy: "        \
     "docs/runbooks/revoked-certificate.md), or say --to POLICY"
 
-static enum cs_rc judge(const json_t *p, const char *former, struct cs_err *err)
+static enum cs_rc check_policy(const json_t *p, const char *former, struct cs_err *err)
 {
     const json_t *c = json_object_get(p, "certificate");
     const json_t *frozen = json_object_get(p, "frozen");
@@ -212,7 +212,7 @@ static enum cs_rc judge(const json_t *p, const char *former, struct cs_err *err)
             project, policy, cli_member(frozen, "by"), cli_member(frozen, "reason"));
     if (json_is_true(json_object_get(p, "maySubmit")))
         return CS_OK;
-    if (name_people(json_object_get(p, "submitters"), " or ", who, sizeof(who), NULL) != CS_OK)
+    if (format_users(json_object_get(p, "submitters"), " or ", who, sizeof(who), NULL) != CS_OK)
         cs_utf8_mend(who);
     return cs_err_code(err, CS_DENIED, "resign.not_allowed",
                        "nothing was submitted: you may not submit under %s/%s; a token of %s may",
@@ -225,7 +225,7 @@ static void refuse(json_t *item, const char *policy)
     cs_ignore(cs_strf(why, sizeof(why), NULL,
                       "project %s has no signing policy '%s' that you may see: say --to POLICY",
                       cli_member(item, "project"), policy),
-              "its beginning says enough");
+              "truncation is harmless");
     cs_utf8_mend(why);
     CS_AUTO(json_t) members = resign_refusal("resign.no_policy", why);
     json_object_update(item, members);
@@ -246,7 +246,7 @@ enum cs_rc resign_targets(json_t *items, const json_t *policies, const char *to,
             refuse(item, slug);
             continue;
         }
-        CS_TRY(judge(p, former, err));
+        CS_TRY(check_policy(p, former, err));
         json_object_set(item, "policy", json_object_get(p, "signingPolicySlug"));
         json_object_set(item, "certificate",
                         json_object_get(json_object_get(p, "certificate"), "slug"));

@@ -1,4 +1,5 @@
-/* From plan to signed files; see resign_run.h. SPDX-License-Identifier: Apache-2.0 */
+/* Carries out a `resign` plan, from submission to download.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "resign_run.h"
 
 #include "base/clock.h"
@@ -16,32 +17,34 @@
 
 enum { URL = 1024, PATH = 4096, MOST_TRIES = 1000, LOOK_S = 10, PEOPLE = 300, WHY = 32 * 1024 };
 
-static bool is(const json_t *item, const char *state)
+static bool has_state(const json_t *item, const char *state)
 {
     return strcmp(cli_member(item, "state"), state) == 0;
 }
 
 bool resign_final(const json_t *item)
 {
-    return !is(item, RESIGN_PLANNED) && !is(item, "InProgress") && !is(item, "WaitingForApproval");
+    return !has_state(item, RESIGN_PLANNED) && !has_state(item, "InProgress") &&
+           !has_state(item, "WaitingForApproval");
 }
 
 static bool ended_badly(const json_t *item)
 {
-    return is(item, "Failed") || is(item, "Denied") || is(item, "Canceled");
+    return has_state(item, "Failed") || has_state(item, "Denied") || has_state(item, "Canceled");
 }
 
 static enum cs_rc set_state(struct resign_job *job, json_t *item, const char *state,
                             struct cs_err *err)
 {
-    return is(item, state)
+    return has_state(item, state)
                ? CS_OK
                : resign_journal_set(job->journal, item, json_pack("{s:s}", "state", state), err);
 }
 
 /* --- submitting ------------------------------------------------------------------------------- */
 
-/* Always the same words for the same file: the gateway compares them when it finds a repeat. */
+/* The description must be the same in every run, because the gateway compares it when it detects
+ * a duplicate submission. */
 static enum cs_rc describe(const struct resign_job *job, const json_t *item, char *out, size_t size,
                            struct cs_err *err)
 {
@@ -52,8 +55,8 @@ static enum cs_rc describe(const struct resign_job *job, const json_t *item, cha
                    cli_member(item, "certificate"), cli_member(item, "original"));
 }
 
-static enum cs_rc send(struct resign_job *job, const json_t *item, unsigned again, json_t **made,
-                       long *status, struct cs_err *err)
+static enum cs_rc send_resubmission(struct resign_job *job, const json_t *item, unsigned again,
+                                    json_t **made, long *status, struct cs_err *err)
 {
     char key[RESIGN_KEY];
     char description[16 * 1024 + 1];
@@ -74,20 +77,20 @@ static enum cs_rc send(struct resign_job *job, const json_t *item, unsigned agai
     return resign_ask(&job->line, &q, made, status, err);
 }
 
-/* What one file is refused for is no reason to leave the others. */
-static bool ends_all(enum cs_rc rc, long status)
+/* Returns whether an error stops the whole run. The rejection of one file does not. */
+static bool is_fatal(enum cs_rc rc, long status)
 {
     return rc == CS_RETRY || rc == CS_NOMEM || status == 401 || status == 0;
 }
 
-/* 'again' counts the tries that came to nothing: the next one is another request. */
+/* 'again' counts the unsuccessful attempts. Each value gives a new key and so a new request. */
 static enum cs_rc submit_one(struct resign_job *job, json_t *item, bool retry, struct cs_err *err)
 {
     for (unsigned again = 0; again < MOST_TRIES; again++) {
         CS_AUTO(json_t) made = NULL;
         long status = 0;
-        const enum cs_rc rc = send(job, item, again, &made, &status, err);
-        if (rc != CS_OK && ends_all(rc, status))
+        const enum cs_rc rc = send_resubmission(job, item, again, &made, &status, err);
+        if (rc != CS_OK && is_fatal(rc, status))
             return rc;
         if (rc != CS_OK)
             return resign_journal_set(job->journal, item, resign_refusal(err->code, err->msg), err);
@@ -102,12 +105,12 @@ static enum cs_rc submit_one(struct resign_job *job, json_t *item, bool retry, s
                       cli_member(item, "original"), MOST_TRIES);
 }
 
-/* What was refused for a moment's reason (a freeze, say) is tried with each run. */
+/* An item rejected for a temporary reason, such as a freeze, is retried in every run. */
 static bool is_due(const json_t *item, bool retry)
 {
     const char *code = cli_member(item, "code");
-    return is(item, RESIGN_PLANNED) || (retry && ended_badly(item)) ||
-           (is(item, RESIGN_NOT_SUBMITTED) && strcmp(code, "artifact.purged") != 0 &&
+    return has_state(item, RESIGN_PLANNED) || (retry && ended_badly(item)) ||
+           (has_state(item, RESIGN_NOT_SUBMITTED) && strcmp(code, "artifact.purged") != 0 &&
             !cs_str_starts(code, "resign."));
 }
 
@@ -129,9 +132,10 @@ enum cs_rc resign_submit(struct resign_job *job, bool retry, struct cs_err *err)
 
 /* --- signed files ----------------------------------------------------------------------------- */
 
-/* A file of that name that is not the signed one is somebody else's: *free is false. */
-static enum cs_rc look_at_file(const char *path, const char *sha256, bool *there, bool *is_free,
-                               struct cs_err *err)
+/* Sets *is_free if 'path' does not exist, and *there if it already holds the signed file. Any
+ * other file of that name is not ours to overwrite. */
+static enum cs_rc check_output_path(const char *path, const char *sha256, bool *there,
+                                    bool *is_free, struct cs_err *err)
 {
     char found[65] = "";
     *there = false;
@@ -153,11 +157,11 @@ static enum cs_rc fetch_file(struct resign_job *job, json_t *item, const json_t 
     const char *id = cli_member(item, "request");
     const char *sha256 = cli_member(json_object_get(status, "signedFile"), "sha256");
     CS_TRY(cs_strf(path, sizeof(path), err, "%s/%s", job->directory, cli_member(item, "name")));
-    CS_TRY(look_at_file(path, sha256, &there, &is_free, err));
+    CS_TRY(check_output_path(path, sha256, &there, &is_free, err));
     if (!there && !is_free && CS_GUARD("cli-resign-others-file")) {
         CS_TRY(cs_strf(path, sizeof(path), err, "%s/%.8s-%s", job->directory, id,
                        cli_member(item, "name")));
-        CS_TRY(look_at_file(path, sha256, &there, &is_free, err));
+        CS_TRY(check_output_path(path, sha256, &there, &is_free, err));
     }
     const struct download d = {.id = id, .what = "SignedArtifact", .path = path, .quiet = true};
     if (!there)
@@ -165,14 +169,14 @@ static enum cs_rc fetch_file(struct resign_job *job, json_t *item, const json_t 
     return resign_journal_set(job->journal, item, json_pack("{s:s}", "output", path), err);
 }
 
-/* --- following -------------------------------------------------------------------------------- */
+/* --- tracking the requests -------------------------------------------------------------------- */
 
-static void note_open(void *ctx, json_t *row)
+static void collect_open(void *ctx, json_t *row)
 {
     json_object_set(ctx, cli_member(row, "signingRequestId"), row);
 }
 
-/* Everything of ours that has not ended: 'open', id -> row; one question for a hundred of them. */
+/* Adds a policy's unfinished requests to 'open' (id -> row). One call covers a hundred of them. */
 static enum cs_rc list_open(struct resign_job *job, const char *project, const char *policy,
                             json_t *open, struct cs_err *err)
 {
@@ -180,10 +184,10 @@ static enum cs_rc list_open(struct resign_job *job, const char *project, const c
     CS_TRY(cs_strf(query, sizeof(query), err,
                    "status=InProgress,WaitingForApproval&projectSlug=%s&signingPolicySlug=%s",
                    project, policy));
-    return resign_list(&job->line, query, note_open, open, err);
+    return resign_list(&job->line, query, collect_open, open, err);
 }
 
-/* Of the signing policies that have some of ours that go on. */
+/* Lists the unfinished requests of every policy that has an unfinished item. */
 static enum cs_rc list_all_open(struct resign_job *job, json_t *open, struct cs_err *err)
 {
     CS_AUTO(json_t) asked = json_object();
@@ -204,7 +208,7 @@ static enum cs_rc list_all_open(struct resign_job *job, json_t *open, struct cs_
     return CS_OK;
 }
 
-/* Why it ended without a signature. */
+/* Describes why a request ended without a signature. */
 static enum cs_rc reason_of(const json_t *status, char *out, size_t size, struct cs_err *err)
 {
     size_t i = 0;
@@ -223,8 +227,8 @@ static enum cs_rc reason_of(const json_t *status, char *out, size_t size, struct
                                                : cs_strf(out, size, err, "by %s", by);
 }
 
-/* It ended, or the list does not have it yet. */
-static enum cs_rc look_closely(struct resign_job *job, json_t *item, struct cs_err *err)
+/* Fetches a request that is not listed as open: it has finished, or is not in the list yet. */
+static enum cs_rc refresh_item(struct resign_job *job, json_t *item, struct cs_err *err)
 {
     char url[128];
     char why[WHY] = "";
@@ -235,7 +239,7 @@ static enum cs_rc look_closely(struct resign_job *job, json_t *item, struct cs_e
     const char *state = cli_member(status, "status");
     if (strcmp(state, "Completed") == 0 && job->directory != NULL)
         CS_TRY(fetch_file(job, item, status, err));
-    if (is(item, state))
+    if (has_state(item, state))
         return CS_OK;
     if (strcmp(state, "Completed") != 0)
         CS_TRY(reason_of(status, why, sizeof(why), err));
@@ -243,7 +247,7 @@ static enum cs_rc look_closely(struct resign_job *job, json_t *item, struct cs_e
                               json_pack("{s:s,s:s}", "state", state, "message", why), err);
 }
 
-/* Fetched before, into this directory, and still there. */
+/* Returns whether the file was already downloaded to this directory and still exists. */
 static bool has_file(const struct resign_job *job, const json_t *item)
 {
     const char *path = cli_member(item, "output");
@@ -251,14 +255,14 @@ static bool has_file(const struct resign_job *job, const json_t *item)
     return strncmp(path, job->directory, n) == 0 && path[n] == '/' && access(path, F_OK) == 0;
 }
 
-static bool wants_look(const struct resign_job *job, const json_t *item)
+static bool needs_refresh(const struct resign_job *job, const json_t *item)
 {
     return json_object_get(item, "request") != NULL &&
            (!resign_final(item) ||
-            (is(item, "Completed") && job->directory != NULL && !has_file(job, item)));
+            (has_state(item, "Completed") && job->directory != NULL && !has_file(job, item)));
 }
 
-static void note_people(const json_t *row, json_t *people)
+static void collect_approvers(const json_t *row, json_t *people)
 {
     size_t i = 0;
     const json_t *one = NULL;
@@ -267,8 +271,8 @@ static void note_people(const json_t *row, json_t *people)
         json_object_set_new(people, cli_user_text(one, user), json_true());
 }
 
-/* " of Alice, Bob"; as many as there is room for. */
-static void name_people(json_t *people, char out[PEOPLE])
+/* Formats " of Alice, Bob", truncated to fit. */
+static void format_approvers(json_t *people, char out[PEOPLE])
 {
     const char *name = NULL;
     json_t *value = NULL;
@@ -281,10 +285,10 @@ static void name_people(json_t *people, char out[PEOPLE])
     }
 }
 
-/* "12 of 40 signed, 3 wait for approval of Alice, Bob, 1 denied, canceled or failed" */
-static void tell(struct resign_job *job, json_t *people)
+/* Reports "12 of 40 signed, 3 wait for approval of Alice, Bob, 1 denied, canceled or failed". */
+static void report_progress(struct resign_job *job, json_t *people)
 {
-    size_t n[3] = {0}; /* signed, waiting for approval, ended otherwise */
+    size_t n[3] = {0}; /* signed, pending approval, unsuccessful */
     const char *id = NULL;
     json_t *item = NULL;
     char names[PEOPLE];
@@ -292,11 +296,11 @@ static void tell(struct resign_job *job, json_t *people)
     char ended[64] = "";
     json_object_foreach(job->items, id, item)
     {
-        n[0] += is(item, "Completed");
-        n[1] += is(item, "WaitingForApproval");
+        n[0] += has_state(item, "Completed");
+        n[1] += has_state(item, "WaitingForApproval");
         n[2] += ended_badly(item);
     }
-    name_people(people, names);
+    format_approvers(people, names);
     if (n[1] > 0)
         snprintf(waiting, sizeof(waiting), ", %zu wait for approval%s", n[1], names);
     if (n[2] > 0)
@@ -305,7 +309,7 @@ static void tell(struct resign_job *job, json_t *people)
                 waiting, ended);
 }
 
-static enum cs_rc look(struct resign_job *job, const json_t **first, struct cs_err *err)
+static enum cs_rc poll_items(struct resign_job *job, const json_t **first, struct cs_err *err)
 {
     CS_AUTO(json_t) open = json_object();
     CS_AUTO(json_t) people = json_object();
@@ -316,21 +320,21 @@ static enum cs_rc look(struct resign_job *job, const json_t **first, struct cs_e
     json_object_foreach(job->items, id, item)
     {
         const json_t *row = json_object_get(open, cli_member(item, "request"));
-        if (!wants_look(job, item))
+        if (!needs_refresh(job, item))
             continue;
         if (row == NULL)
-            CS_TRY(look_closely(job, item, err));
+            CS_TRY(refresh_item(job, item, err));
         else
             CS_TRY(set_state(job, item, cli_member(row, "status"), err));
-        note_people(row, people);
+        collect_approvers(row, people);
         if (*first == NULL && !resign_final(item))
             *first = item;
     }
-    tell(job, people);
+    report_progress(job, people);
     return CS_OK;
 }
 
-/* Until the first one has ended, or some time is over; the next look sees what others did. */
+/* Waits briefly for the first unfinished request. The next poll picks up changes to the others. */
 static enum cs_rc pause_for(struct resign_job *job, const json_t *first, long seconds,
                             struct cs_err *err)
 {
@@ -352,7 +356,7 @@ enum cs_rc resign_follow(struct resign_job *job, long seconds, struct cs_err *er
     resign_begin(&job->line, seconds > 0 ? "waiting" : "so far");
     for (;;) {
         const json_t *first = NULL;
-        CS_TRY(look(job, &first, err));
+        CS_TRY(poll_items(job, &first, err));
         const int64_t left = (until - cs_monotonic_ms() + 999) / 1000;
         if (first == NULL || seconds == 0)
             break;

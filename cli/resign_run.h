@@ -1,25 +1,28 @@
-/* Submits what is planned, follows it to its end, and fetches the signed files.
+/* Submits the planned items of `resign`, waits for them to finish, and downloads the signed
+ * files.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "resign_ask.h"
 #include "resign_journal.h"
 
+/* Everything needed to carry out a plan. */
 struct resign_job {
     struct resign_line line;
-    struct resign_journal *journal; /* borrowed, and so is the rest */
+    struct resign_journal *journal; /* this and the following members are borrowed */
     json_t *items;
-    const char *description; /* for the approvers; NULL: ours */
-    const char *directory;   /* of signed files; NULL: none are fetched */
+    const char *description; /* shown to approvers; NULL for the default */
+    const char *directory;   /* for the signed files; NULL to download none */
 };
 
-/* Whoever is killed here and calls it again submits nothing twice. 'retry': also what was denied,
- * canceled, or failed. A refusal of one file is noted in its item; CS_RETRY, CS_DENIED: the gateway
- * is away, or the token opens nothing any more. */
+/* Submits the items that are due. Calling it again after a crash submits nothing twice. With
+ * 'retry', also resubmits denied, canceled and failed items. A rejected file is recorded in its
+ * item and does not stop the others. Returns CS_RETRY if the gateway is unavailable, and
+ * CS_DENIED if the API token is no longer valid. */
 enum cs_rc resign_submit(struct resign_job *job, bool retry, struct cs_err *err) CS_MUST_CHECK;
 
-/* Notes how far each one is; with 'seconds' waits so long for all of them. CS_CONFLICT, code
- * "timeout". */
+/* Updates the state of every item and downloads finished files. Unless 'seconds' is 0, waits
+ * that long for all items to finish, and then returns CS_CONFLICT ("timeout"). */
 enum cs_rc resign_follow(struct resign_job *job, long seconds, struct cs_err *err) CS_MUST_CHECK;
 
-/* Whether nothing more will happen to it. */
+/* Returns whether the item is in a final state. */
 bool resign_final(const json_t *item);

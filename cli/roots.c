@@ -1,4 +1,5 @@
-/* Reads trusted roots; see roots.h. SPDX-License-Identifier: Apache-2.0 */
+/* Parses a PEM or DER file of trusted roots.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "roots.h"
 
 #include "base/clock.h"
@@ -10,7 +11,7 @@
 
 enum { MOST_BYTES = 16 << 20, MOST_ROOTS = 4096 };
 
-static bool put(const X509 *x, struct cs_arena *a, struct cs_root *out)
+static bool copy_root(const X509 *x, struct cs_arena *a, struct cs_root *out)
 {
     unsigned char *name = NULL;
     unsigned char *der = NULL;
@@ -26,7 +27,7 @@ static bool put(const X509 *x, struct cs_arena *a, struct cs_root *out)
     return ok && out->subject.ptr != NULL && out->certificate.ptr != NULL;
 }
 
-static X509 *next(BIO *in, const struct cs_buf *file, size_t n)
+static X509 *next_certificate(BIO *in, const struct cs_buf *file, size_t n)
 {
     const unsigned char *der = file->ptr;
     X509 *x = PEM_read_bio_X509(in, NULL, NULL, NULL);
@@ -44,10 +45,10 @@ enum cs_rc roots_read(const char *path, struct cs_arena *a, struct cs_roots *out
     CS_TRY(cs_file_read(path, &file, err));
     BIO *in = BIO_new_mem_buf(file.ptr, (int)file.len);
     for (X509 *x = NULL; ok && in != NULL && n < MOST_ROOTS; n++) {
-        x = next(in, &file, n);
+        x = next_certificate(in, &file, n);
         if (x == NULL)
             break;
-        ok = put(x, a, &list[n]);
+        ok = copy_root(x, a, &list[n]);
         X509_free(x);
     }
     BIO_free(in);

@@ -1,4 +1,4 @@
-/* Pages of metrics, and figures from them; see scrape.h.
+/* Parses metrics pages and aggregates their samples.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "scrape.h"
 
@@ -40,7 +40,7 @@ static struct sample *next_sample(struct scrape *s)
     return &s->samples[s->n];
 }
 
-/* Where the labels end: a brace inside quotes is none. NULL: nowhere. */
+/* Finds the closing brace of the labels, ignoring quoted ones. Returns NULL if there is none. */
 static const char *end_of_labels(const char *p, const char *end)
 {
     bool quoted = false;
@@ -65,7 +65,7 @@ static bool copy_part(const char *from, const char *to, char *out, size_t size)
     return true;
 }
 
-/* name{labels} value */
+/* Parses a line of the form: name{labels} value */
 static bool read_sample(const char *line, const char *end, struct sample *out)
 {
     char number[40];
@@ -115,7 +115,7 @@ enum cs_rc scrape_page(struct scrape *s, size_t target, struct cs_bytes page, st
     return CS_OK;
 }
 
-static size_t keep(char *data, size_t size, size_t n, void *ctx)
+static size_t append_page(char *data, size_t size, size_t n, void *ctx)
 {
     return cs_buf_add(ctx, data, size * n, NULL) == CS_OK ? size * n : 0;
 }
@@ -139,7 +139,7 @@ static bool fetch(const char *address, struct cs_buf *page, char *why)
     curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(c, CURLOPT_PROXY, "");
     curl_easy_setopt(c, CURLOPT_ERRORBUFFER, text);
-    curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, keep);
+    curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, append_page);
     curl_easy_setopt(c, CURLOPT_WRITEDATA, page);
     const CURLcode rc = curl_easy_perform(c);
     curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, &status);
@@ -162,10 +162,9 @@ void scrape_target(struct scrape *s, size_t target, const char *address)
     }
 }
 
-/* --- figures ------------------------------------------------------------------------------------
- */
+/* --- aggregation ------------------------------------------------------------------------------ */
 
-static bool fits(const struct sample *s, const char *name, const char *with)
+static bool matches(const struct sample *s, const char *name, const char *with)
 {
     return strcmp(s->name, name) == 0 && (with == NULL || strstr(s->labels, with) != NULL);
 }
@@ -174,7 +173,7 @@ double scrape_sum(const struct scrape *s, const char *name, const char *with)
 {
     double sum = 0;
     for (size_t i = 0; i < s->n; i++) {
-        if (fits(&s->samples[i], name, with))
+        if (matches(&s->samples[i], name, with))
             sum += s->samples[i].value;
     }
     return sum;
@@ -184,7 +183,7 @@ double scrape_max(const struct scrape *s, const char *name, const char *with)
 {
     double max = 0;
     for (size_t i = 0; i < s->n; i++) {
-        if (fits(&s->samples[i], name, with) && s->samples[i].value > max)
+        if (matches(&s->samples[i], name, with) && s->samples[i].value > max)
             max = s->samples[i].value;
     }
     return max;
@@ -193,13 +192,13 @@ double scrape_max(const struct scrape *s, const char *name, const char *with)
 double scrape_of(const struct scrape *s, size_t target, const char *name, const char *with)
 {
     for (size_t i = 0; i < s->n; i++) {
-        if (s->samples[i].target == target && fits(&s->samples[i], name, with))
+        if (s->samples[i].target == target && matches(&s->samples[i], name, with))
             return s->samples[i].value;
     }
     return -1;
 }
 
-/* What the same series said before: 0 when it is new, or when its daemon began anew. */
+/* Returns the series' previous value, or 0 if it is new or its daemon restarted. */
 static double before_of(const struct scrape *before, const struct sample *s)
 {
     for (size_t i = 0; i < before->n; i++) {
@@ -217,7 +216,7 @@ double scrape_rate(const struct scrape *before, const struct scrape *now, const 
     const double seconds = (double)(now->at_ms - before->at_ms) / 1000;
     double sum = 0;
     for (size_t i = 0; i < now->n; i++) {
-        if (fits(&now->samples[i], name, with) && before->up[now->samples[i].target])
+        if (matches(&now->samples[i], name, with) && before->up[now->samples[i].target])
             sum += now->samples[i].value - before_of(before, &now->samples[i]);
     }
     return seconds > 0 ? sum / seconds : 0;
@@ -247,7 +246,7 @@ struct bucket {
     double n;
 };
 
-/* Sums the series that have one bound; false when there is no room for another bound. */
+/* Adds a value to the bucket with this bound. Returns false if there are too many buckets. */
 static bool add_bucket(struct bucket *all, size_t *n, double bound, double value)
 {
     size_t i = 0;
@@ -276,7 +275,7 @@ double scrape_quantile(const struct scrape *before, const struct scrape *now, co
     for (size_t i = 0; i < now->n; i++) {
         const struct sample *s = &now->samples[i];
         char le[40];
-        if (!fits(s, bucket_name, with) || !before->up[s->target])
+        if (!matches(s, bucket_name, with) || !before->up[s->target])
             continue;
         scrape_label(s, "le", le, sizeof(le));
         const double bound = strcmp(le, "+Inf") == 0 ? HUGE_VAL : strtod(le, NULL);

@@ -1,4 +1,4 @@
-/* Code pages, line ends and old signatures of scripts; see script_text.h.
+/* Converts the code page and line endings of a script, and strips its signatures.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "script_text.h"
 
@@ -38,7 +38,7 @@ static enum cs_rc recode(const char *to, const char *from, struct cs_bytes in, s
     union {
         const uint8_t *in;
         char *p;
-    } at = {.in = in.ptr}; /* iconv changes nothing there */
+    } at = {.in = in.ptr}; /* iconv does not modify its input */
     size_t left = in.len;
     iconv_t how = iconv_open(to, from);
     if ((intptr_t)how == -1)
@@ -61,8 +61,9 @@ static enum cs_rc recode(const char *to, const char *from, struct cs_bytes in, s
     return rc;
 }
 
-/* Where the encoding stands in <?xml version="1.0" encoding="..."?>; n is 0 if it does not. */
-static size_t declared(const char *text, size_t *n)
+/* Returns the offset of the encoding name in <?xml version="1.0" encoding="..."?>, and its
+ * length in *n. *n is 0 if there is none. */
+static size_t find_declared_encoding(const char *text, size_t *n)
 {
     const char *end = strncmp(text, "<?xml", 5) == 0 ? strstr(text, "?>") : NULL;
     const char *p = end == NULL ? NULL : strstr(text, "encoding=");
@@ -87,13 +88,14 @@ static bool is_ascii(struct cs_bytes b)
     return i == b.len;
 }
 
-/* Without a byte order mark: what the bytes say by themselves, or the XML. "": nothing. */
-static void guess(struct cs_bytes in, char encoding[NAME + 1], struct script_change *c)
+/* Detects the encoding of text without a byte order mark, from its bytes or else from its XML
+ * declaration. Writes "" if it is unknown. */
+static void detect_encoding(struct cs_bytes in, char encoding[NAME + 1], struct script_change *c)
 {
     size_t n = 0;
     char head[256] = {0};
     memcpy(head, in.ptr, in.len < sizeof(head) ? in.len : sizeof(head) - 1);
-    const size_t at = declared(head, &n);
+    const size_t at = find_declared_encoding(head, &n);
     const char *found = "";
     if (in.len > 1 && (in.ptr[0] == 0) != (in.ptr[1] == 0))
         found = in.ptr[0] == 0 ? "UTF-16BE" : "UTF-16LE";
@@ -107,7 +109,7 @@ static void guess(struct cs_bytes in, char encoding[NAME + 1], struct script_cha
              found[0] == 'U' ? " without byte order mark" : "");
 }
 
-/* Adds the text in UTF-8, without a byte order mark. */
+/* Appends the text as UTF-8, without a byte order mark. */
 static enum cs_rc decode(struct cs_bytes in, const char *from, struct cs_buf *out,
                          struct script_change *c, struct cs_err *err)
 {
@@ -124,7 +126,7 @@ static enum cs_rc decode(struct cs_bytes in, const char *from, struct cs_buf *ou
                       cs_bytes(in.ptr + marks[i].n, in.len - marks[i].n), out, err);
     }
     if (from == NULL) {
-        guess(in, encoding, c);
+        detect_encoding(in, encoding, c);
     } else {
         CS_TRY(cs_strf(encoding, sizeof(encoding), err, "%s%s", number ? "CP" : "", from));
         snprintf(c->was, sizeof(c->was), "%s", encoding);
@@ -158,7 +160,7 @@ static enum cs_rc end_lines(struct cs_bytes in, struct cs_buf *out, struct scrip
 
 /* ---- signatures ---- */
 
-/* The last one. */
+/* Finds the last signature block. */
 static char *find_signature(const struct cs_script_kind *k, char *text)
 {
     char *found = NULL;
@@ -169,7 +171,8 @@ static char *find_signature(const struct cs_script_kind *k, char *text)
     return found;
 }
 
-/* With the line end before it, which was added with it; blank lines behind it were not there. */
+/* Removes each signature with the preceding line ending, which signing added. Blank lines after
+ * the last signature go too, because the original did not have them. */
 static enum cs_rc drop_signatures(const struct cs_script_kind *k, struct cs_buf *text,
                                   struct script_change *c, struct cs_err *err)
 {
@@ -197,12 +200,12 @@ static enum cs_rc drop_signatures(const struct cs_script_kind *k, struct cs_buf 
 
 /* ---- the new text ---- */
 
-/* XML says itself what it is written in. */
+/* Encodes the text, and updates an XML declaration to name the new encoding. */
 static enum cs_rc encode(struct cs_buf *text, bool wide, struct cs_buf *out, struct cs_err *err)
 {
     size_t n = 0;
     const char *all = (const char *)text->ptr;
-    const size_t at = declared(all, &n);
+    const size_t at = find_declared_encoding(all, &n);
     const char *name = wide ? "utf-16" : "utf-8";
     const char *to = wide ? "UTF-16LE" : "UTF-8";
     if (n == 0)
@@ -229,7 +232,7 @@ enum cs_rc script_convert(const struct cs_script_kind *k, struct cs_bytes in, co
     if (cs_buf_cstr(&text) == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(drop_signatures(k, &text, change, err));
-    /* Windows Script Host does not know UTF-8. */
+    /* Windows Script Host does not support UTF-8. */
     const bool ascii = is_ascii(cs_buf_view(&text));
     if (!ascii) {
         change->is = k->host ? "UTF-16 with byte order mark" : "UTF-8 with byte order mark";

@@ -1,19 +1,21 @@
-/* Makes text that can be signed out of a script as editors, other systems and old code pages leave
- * it. SPDX-License-Identifier: Apache-2.0 */
+/* Normalizes a script's encoding and line endings, and removes old signatures, so that it can be
+ * signed.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 #include "format/script/kind.h"
 
-/* What was found, and what is written now. */
+/* Describes what the conversion found and what it wrote. */
 struct script_change {
-    char was[80];     /* "UTF-8 without byte order mark" */
-    const char *is;   /* the same of the new text */
-    size_t line_ends; /* that were not Windows' */
+    char was[80];     /* such as "UTF-8 without byte order mark" */
+    const char *is;   /* the encoding of the output */
+    size_t line_ends; /* number of line endings that were not CRLF */
     size_t signatures;
 };
 
-/* 'from' names the code page of a script without byte order mark, as iconv knows it, or by its
- * number; NULL: nobody said. CS_INVALID: usage, script.encoding, script.signature. */
+/* Appends the converted script to 'out'. 'from' is the code page of a script without a byte
+ * order mark, as an iconv name or a number; NULL detects the encoding. Returns CS_INVALID with
+ * the code "usage", "script.encoding", "script.signature" or "script.empty". */
 enum cs_rc script_convert(const struct cs_script_kind *k, struct cs_bytes in, const char *from,
                           struct cs_buf *out, struct script_change *change,
                           struct cs_err *err) CS_MUST_CHECK;

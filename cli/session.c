@@ -1,4 +1,4 @@
-/* {"URL": {"cookie", "proof", "organizationId"}}; see session.h.
+/* Stores sessions in the state file as {"URL": {"cookie", "proof", "organizationId"}}.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "session.h"
 

@@ -1,4 +1,4 @@
-/* Opens keys of people; see signer.h.
+/* Opens or generates administrative keys in files and PKCS #11 tokens.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "signer.h"
 
@@ -29,14 +29,13 @@ struct cli_signer {
     char label[CS_PKCS11_TEXT];
     char pin[SECRET_ROOM];
     uint8_t public_key[CS_ED25519_PUBLIC];
-    struct cs_err why; /* the token's last refusal */
+    struct cs_err why; /* the token's last error */
 };
 
-/* --- secrets -----------------------------------------------------------------------------------
- */
+/* --- secrets ---------------------------------------------------------------------------------- */
 
-/* Without echo, from the terminal itself: standard input may be a pipe. */
-static enum cs_rc ask(const char *prompt, char out[SECRET_ROOM], struct cs_err *err)
+/* Prompts without echo on /dev/tty, because standard input may be a pipe. */
+static enum cs_rc prompt_secret(const char *prompt, char out[SECRET_ROOM], struct cs_err *err)
 {
     struct termios before;
     CS_AUTO_FD tty = open("/dev/tty", O_RDWR | O_CLOEXEC);
@@ -85,23 +84,22 @@ static enum cs_rc passphrase(const struct cli_signer_options *o, bool twice, cha
     if (getenv(name) != NULL)
         return read_secret_file(getenv(name), out, err);
     CS_TRY(cs_strf(prompt, sizeof(prompt), err, "Passphrase of %s", o->what));
-    if (ask(prompt, out, err) != CS_OK)
+    if (prompt_secret(prompt, out, err) != CS_OK)
         return cs_err_set(err, CS_DENIED,
                           "the passphrase of %s is needed: run this on a terminal, or set %s or %s",
                           o->what, o->passphrase, name);
     if (!twice)
         return CS_OK;
-    CS_TRY(ask("The same again", again, err));
+    CS_TRY(prompt_secret("The same again", again, err));
     const bool same = strcmp(out, again) == 0;
     cs_wipe(again, sizeof(again));
     return same ? CS_OK : cs_err_set(err, CS_INVALID, "these are two different passphrases");
 }
 
-/* --- files -------------------------------------------------------------------------------------
- */
+/* --- files ------------------------------------------------------------------------------------ */
 
-/* Neither a variable nor a terminal says a passphrase. */
-static bool nobody_says(const struct cli_signer_options *o)
+/* Returns whether there is neither a variable nor a terminal to supply a passphrase. */
+static bool no_passphrase_source(const struct cli_signer_options *o)
 {
     char name[NAME_ROOM];
     CS_AUTO_FD tty = open("/dev/tty", O_RDWR | O_CLOEXEC);
@@ -109,8 +107,10 @@ static bool nobody_says(const struct cli_signer_options *o)
            getenv(name) == NULL;
 }
 
-/* One that a variable holds was chosen before anybody here could ask for a longer one. */
-static enum cs_rc judge(const struct cli_signer_options *o, const char *secret, struct cs_err *err)
+/* Enforces the minimum length. A short passphrase from the variable gets only a warning, because
+ * it was chosen before this program could ask for a longer one. */
+static enum cs_rc check_passphrase_length(const struct cli_signer_options *o, const char *secret,
+                                          struct cs_err *err)
 {
     if (strlen(secret) >= LEAST_PASSPHRASE)
         return CS_OK;
@@ -131,11 +131,11 @@ static enum cs_rc make_file(const struct cli_signer_options *o, struct cli_signe
     if ((s->key = cs_signing_key_generate()) == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     s->is_new = true;
-    s->is_plain = o->plain || (o->plain_if_unasked && nobody_says(o));
+    s->is_plain = o->plain || (o->plain_if_unasked && no_passphrase_source(o));
     if (s->is_plain)
         return cs_signing_key_save(s->key, o->where, NULL, err);
     CS_TRY(passphrase(o, true, secret, err));
-    enum cs_rc rc = judge(o, secret, err);
+    enum cs_rc rc = check_passphrase_length(o, secret, err);
     if (rc == CS_OK)
         rc = cs_signing_key_save(s->key, o->where, secret, err);
     cs_wipe(secret, sizeof(secret));
@@ -157,10 +157,9 @@ static enum cs_rc open_file(const struct cli_signer_options *o, struct cli_signe
     return rc;
 }
 
-/* --- tokens ------------------------------------------------------------------------------------
- */
+/* --- HSM tokens ------------------------------------------------------------------------------- */
 
-/* Checked here: another key under the label would give signatures that nobody believes. */
+/* Verifies each signature, because another key under the same label would produce invalid ones. */
 static enum cs_rc sign_in_token(void *self, struct cs_bytes message,
                                 uint8_t out[CS_ED25519_SIGNATURE])
 {
@@ -187,7 +186,7 @@ static enum cs_rc open_session(const struct cs_pkcs11_uri *u, struct cli_signer 
                           "COUNTERSIGN_PKCS11_MODULE");
     CS_TRY(cs_strf(prompt, sizeof(prompt), err, "PIN of token '%s'", u->token));
     if (pin_file == NULL)
-        CS_TRY(ask(prompt, s->pin, err));
+        CS_TRY(prompt_secret(prompt, s->pin, err));
     const struct cs_pkcs11_options o = {.module = module,
                                         .token_label = u->token,
                                         .pin_file = pin_file,
@@ -261,8 +260,7 @@ enum cs_rc cli_signer_check(const struct cli_signer *s, struct cs_err *err)
     return s->why.rc;
 }
 
-/* --- public keys -------------------------------------------------------------------------------
- */
+/* --- public keys ------------------------------------------------------------------------------ */
 
 enum cs_rc cli_public_key_parse(const char *text, uint8_t out[CS_ED25519_PUBLIC],
                                 struct cs_err *err)

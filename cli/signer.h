@@ -1,42 +1,50 @@
-/* Keys of people: in a file, encrypted or not, or in a PKCS #11 token; and how their secrets are
- * asked for. SPDX-License-Identifier: Apache-2.0 */
+/* Opens the Ed25519 keys that the administrative commands sign with. A key is in a file,
+ * optionally encrypted, or in a PKCS #11 token. This module also obtains the passphrase or PIN.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "crypto/sign.h"
 
-/* A key to sign with. The token, if it lives in one, is open as long as this is. */
+/* An open key. If it is in an HSM token, the token stays open until the key is closed. */
 struct cli_signer;
 
-/* How to find it and its secret. Borrowed. */
+/* Where to find a key and its passphrase. All strings are borrowed. */
 struct cli_signer_options {
-    const char *where;      /* a file, or "pkcs11:token=...;object=..." (RFC 7512) */
-    const char *passphrase; /* name of the variable: "COUNTERSIGN_ROOT_PASSPHRASE"; NAME_FILE names
-                               a file with it; else it is asked for on the terminal */
-    const char *what;       /* for people: "the root key" */
-    bool make;              /* a key that is not there is made */
-    bool plain;             /* what is made has no passphrase */
-    bool plain_if_unasked;  /* nor has it one where none is set and nobody can be asked */
+    const char *where; /* a file, or "pkcs11:token=...;object=..." (RFC 7512) */
+    /* Name of the variable with the passphrase, such as "COUNTERSIGN_ROOT_PASSPHRASE". NAME_FILE
+     * may name a file instead. If neither is set, the terminal is prompted. */
+    const char *passphrase;
+    const char *what;      /* for messages, such as "the root key" */
+    bool make;             /* generate the key if it does not exist */
+    bool plain;            /* save a new key without a passphrase */
+    bool plain_if_unasked; /* likewise, but only if there is no variable and no terminal */
 };
 
-/* The module of a token is the URI's module-path, or COUNTERSIGN_PKCS11_MODULE; its PIN comes from
- * the URI's pin-source, from COUNTERSIGN_PKCS11_PIN_FILE, or from the terminal. CS_DENIED: wrong
- * passphrase or PIN, or none to be had; CS_NOT_FOUND; CS_INVALID; CS_RETRY: no such token. */
+/* Opens or generates the key. For a token, the module is the URI's module-path or
+ * COUNTERSIGN_PKCS11_MODULE, and the PIN comes from the URI's pin-source,
+ * COUNTERSIGN_PKCS11_PIN_FILE or the terminal. Returns CS_DENIED if the passphrase or PIN is
+ * wrong or unavailable, CS_NOT_FOUND, CS_INVALID, or CS_RETRY if the token is absent. */
 enum cs_rc cli_signer_open(const struct cli_signer_options *o, struct cli_signer **out,
                            struct cs_err *err) CS_MUST_CHECK;
+/* Closes the key and wipes its PIN. Accepts NULL. */
 void cli_signer_close(struct cli_signer *s);
+/* Closes *s and sets it to NULL, for CS_AUTO. */
 void cli_signer_freep(struct cli_signer **s);
 
-/* Borrowed. */
+/* Returns the signing key, which is borrowed from 's'. */
 const struct cs_signing_key *cli_signer_key(const struct cli_signer *s);
-/* Whether the key was made by this call. */
+/* Returns whether admin_key_open generated the key. */
 bool cli_signer_is_new(const struct cli_signer *s);
-/* Whether a file was made without a passphrase. */
+/* Returns whether a new key file was saved without a passphrase. */
 bool cli_signer_is_plain(const struct cli_signer *s);
-/* To be asked after signing and before a signature is used: why the token did not sign. */
+/* Returns the HSM token's error if it failed to sign. Call it after signing and before using the
+ * signature. */
 enum cs_rc cli_signer_check(const struct cli_signer *s, struct cs_err *err) CS_MUST_CHECK;
 
-/* "countersign-public-key:v1:" + base64url: what an administrator tells the holder of the root key.
- * The bare base64url is read, too. CS_INVALID. */
+/* Parses a public key in the form that an administrator sends to the holder of the root key:
+ * "countersign-public-key:v1:" followed by base64url. The prefix is optional. Returns CS_INVALID
+ * for other text. */
 enum cs_rc cli_public_key_parse(const char *text, uint8_t out[CS_ED25519_PUBLIC],
                                 struct cs_err *err) CS_MUST_CHECK;
+/* Appends a public key in the form that cli_public_key_parse reads. */
 enum cs_rc cli_public_key_format(const uint8_t public_key[CS_ED25519_PUBLIC], struct cs_buf *out,
                                  struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* The file of sessions and profiles; see state.h.
+/* Locates, locks, reads and writes the file of sessions and profiles.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "state.h"
 
@@ -38,7 +38,7 @@ enum cs_rc state_read(struct state *s, struct cs_err *err)
         return s->all != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
     }
     s->all = json_loadb((const char *)text.ptr, text.len, 0, &where);
-    if (!json_is_object(s->all)) /* jansson's own words would quote it, and it holds secrets */
+    if (!json_is_object(s->all)) /* jansson's message could quote a secret */
         return cs_err_set(err, CS_INVALID,
                           "%.300s is damaged (line %d): mend it, or remove it and run countersign "
                           "login again",
@@ -46,8 +46,8 @@ enum cs_rc state_read(struct state *s, struct cs_err *err)
     return CS_OK;
 }
 
-/* A failure of this machine's disk is not one of a gateway that does not answer. */
-static enum cs_rc cannot_keep(struct cs_err *err)
+/* Reclassifies a local disk error, so that it is not reported as an unreachable gateway. */
+static enum cs_rc save_failed(struct cs_err *err)
 {
     if (err != NULL)
         err->rc = CS_INVALID;
@@ -62,10 +62,10 @@ enum cs_rc state_begin(struct state *s, struct cs_err *err)
     const int directory = (int)(cs_path_name(s->path) - s->path);
     CS_TRY(cs_strf(name, sizeof(name), err, "%.*s.", directory, s->path));
     if (cs_mkdir_p(name, 0700, err) != CS_OK)
-        return cannot_keep(err);
+        return save_failed(err);
     CS_TRY(cs_strf(name, sizeof(name), err, "%s.lock", s->path));
     s->lock = open(name, O_CREAT | O_RDWR | O_CLOEXEC | O_NOFOLLOW, 0600);
-    if (s->lock >= 0) /* where there are no locks, the last of two writers wins */
+    if (s->lock >= 0) /* without working locks, the last writer wins */
         flock(s->lock, LOCK_EX);
     return state_read(s, err);
 }
@@ -78,7 +78,7 @@ enum cs_rc state_write(const struct state *s, struct cs_err *err)
     const enum cs_rc rc = cs_file_write_atomic(s->path, text, strlen(text), 0600, err);
     explicit_bzero(text, strlen(text));
     free(text);
-    return rc == CS_OK ? CS_OK : cannot_keep(err);
+    return rc == CS_OK ? CS_OK : save_failed(err);
 }
 
 void state_done(struct state *s)
@@ -101,7 +101,7 @@ json_t *state_sessions(const struct state *s, const char *profile)
     return json_object_get(state_profile(s, profile), "sessions");
 }
 
-/* As the URL was spelled when somebody signed in; NULL: nobody did. */
+/* Returns the URL as it was spelled at sign-in, or NULL if there is no session. */
 static const char *session_key(json_t *sessions, const char *url)
 {
     const char *key = NULL;
@@ -131,7 +131,7 @@ bool state_drop_session(struct state *s, const char *profile, const char *url)
     return any;
 }
 
-/* Where the path of a URL begins. */
+/* Returns the offset at which the URL's path starts. */
 static size_t origin_length(const char *url)
 {
     const char *slashes = strstr(url, "://");

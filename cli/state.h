@@ -1,5 +1,6 @@
-/* What the command line keeps on this machine: one JSON object in a file that its owner alone may
- * read. SPDX-License-Identifier: Apache-2.0 */
+/* Manages the local state file with profiles and sessions. It holds one JSON object and is
+ * readable only by its owner.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
 
@@ -9,7 +10,8 @@
 enum { STATE_PATH = 1024 };
 #define STATE_DEFAULT_PROFILE "default"
 
-/* CS_CLEANUP(state_done) struct state s = STATE_INIT; */
+/* The loaded file. Declare it as: CS_CLEANUP(state_file_done) struct state_file s =
+ * STATE_FILE_INIT; */
 struct state {
     json_t *all; /* {URL: session, ..., "profiles": {NAME: profile}} */
     int lock;
@@ -20,23 +22,26 @@ struct state {
         .lock = -1                                                                                 \
     }
 
-/* COUNTERSIGN_SESSION_FILE, or countersign/session.json below XDG_STATE_HOME (~/.local/state); an
- * empty object where there is no such file. CS_INVALID: no home directory, or a damaged file. */
+/* Loads COUNTERSIGN_SESSION_FILE, or else countersign/session.json under XDG_STATE_HOME (default
+ * ~/.local/state). A missing file yields an empty object. Returns CS_INVALID if there is no home
+ * directory or the file is damaged. */
 enum cs_rc state_read(struct state *s, struct cs_err *err) CS_MUST_CHECK;
-/* The same for a change: others who want to change it wait until state_done(). */
+/* Locks the file and loads it for an update. Other writers wait until state_file_done. */
 enum cs_rc state_begin(struct state *s, struct cs_err *err) CS_MUST_CHECK;
+/* Replaces the file atomically. Returns CS_INVALID if it cannot be written. */
 enum cs_rc state_write(const struct state *s, struct cs_err *err) CS_MUST_CHECK;
+/* Frees the contents and releases the lock. */
 void state_done(struct state *s);
 
-/* Borrowed; NULL: there is none. */
+/* Returns the named profile (borrowed), or NULL. */
 json_t *state_profile(const struct state *s, const char *name);
-/* A profile's sessions by their URLs, borrowed: those of the default profile are the object itself,
- * whether that profile is there or not. NULL: there is no such profile. */
+/* Returns a profile's sessions by URL (borrowed), or NULL if there is no such profile. The
+ * default profile's sessions are in the top-level object, even if that profile does not exist. */
 json_t *state_sessions(const struct state *s, const char *profile);
-/* Its session at this gateway, borrowed; NULL: none. */
+/* Returns the profile's session for this gateway (borrowed), or NULL. */
 const json_t *state_session(const struct state *s, const char *profile, const char *url);
-/* Whether there was one. */
+/* Removes the profile's session for this gateway, and returns whether there was one. */
 bool state_drop_session(struct state *s, const char *profile, const char *url);
-/* Whether two URLs name one gateway: what cli_base_url() takes off, and the case of the host, make
- * no difference. Everything else does. */
+/* Returns whether two URLs name the same gateway. They may differ only in the case of the host
+ * and in what cli_base_url removes. */
 bool state_same_gateway(const char *a, const char *b);

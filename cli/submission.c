@@ -1,4 +1,4 @@
-/* From flags to a submission; see submission.h.
+/* Builds a submission from the options, and chooses its idempotency key.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "submission.h"
 
@@ -27,9 +27,9 @@
 
 enum { MAX_FIELDS = 160, MAX_CANCEL_S = 30 * 86400, MAX_AGAIN = 1000, PIECE = 1 << 20 };
 enum { LOOKUP_S = 10 };   /* long enough for a gateway that is starting */
-enum { MAX_ORIGIN = 64 }; /* lines that the gateway takes */
+enum { MAX_ORIGIN = 64 }; /* the most origin fields that the gateway accepts */
 
-/* --- the texts -------------------------------------------------------------------------------- */
+/* --- form fields ------------------------------------------------------------------------------ */
 
 struct fields {
     const char *list[MAX_FIELDS];
@@ -37,8 +37,8 @@ struct fields {
     char names[MAX_FIELDS / 2][160];
     size_t n_names;
     char seconds[24];
-    char repository[ORIGIN_TEXT]; /* of --origin, without credentials */
-    size_t n_said;                /* of the list: what was found follows */
+    char repository[ORIGIN_TEXT]; /* from --origin, without credentials */
+    size_t n_said;                /* entries from options; the detected origin follows them */
     struct origin found;
 };
 
@@ -54,7 +54,7 @@ static enum cs_rc add_field(struct fields *f, const char *name, const char *valu
     return CS_OK;
 }
 
-/* --param k=v, --origin K=V */
+/* Adds the fields for --param k=v or --origin K=V. */
 static enum cs_rc add_pairs(struct fields *f, const struct cli_args *a, const char *flag,
                             const char *prefix, struct cs_err *err)
 {
@@ -92,8 +92,8 @@ static enum cs_rc make_fields(const struct cli_args *a, struct fields *f, struct
     return add_field(f, "CancellationTimeoutInSeconds", f->seconds, err);
 }
 
-/* Its place in the list; f->n when nobody said it. */
-static size_t place_of(const struct fields *f, enum origin_line line)
+/* Returns the field's index in the list, or f->n if it is absent. */
+static size_t index_of(const struct fields *f, enum origin_line line)
 {
     size_t i = 0;
     while (i < f->n && strcasecmp(f->list[i], origin_field(line)) != 0)
@@ -101,10 +101,12 @@ static size_t place_of(const struct fields *f, enum origin_line line)
     return i;
 }
 
-/* Under the caller's own key a name alone stays: the body is compared with the first one. */
+/* Removes credentials from the repository URL. With the caller's own idempotency key, a user
+ * name without a password stays, because the gateway compares the body with the first
+ * submission. */
 static void hide_credentials(struct fields *f, bool own_key)
 {
-    const size_t i = place_of(f, ORIGIN_REPOSITORY);
+    const size_t i = index_of(f, ORIGIN_REPOSITORY);
     if (i == f->n ||
         cs_strf(f->repository, sizeof(f->repository), NULL, "%s", f->list[i + 1]) != CS_OK)
         return;
@@ -112,8 +114,9 @@ static void hide_credentials(struct fields *f, bool own_key)
     f->list[i + 1] = f->repository;
 }
 
-/* What the CI system knows and --origin does not say. Not under the caller's own key, unless that
- * is wanted: another build with the same key would be another body, and refused. */
+/* Adds the detected origin items that --origin does not set. With the caller's own idempotency
+ * key this happens only on request: another build with that key would send a different body and
+ * be rejected. */
 static enum cs_rc add_origin(const struct cli_args *a, struct fields *f, struct cs_err *err)
 {
     const bool own_key = cli_value(a, "idempotency-key") != NULL;
@@ -127,13 +130,13 @@ static enum cs_rc add_origin(const struct cli_args *a, struct fields *f, struct 
         return CS_OK;
     origin_find(getenv, &f->found);
     for (enum origin_line line = 0; line < ORIGIN_LINES; line++) {
-        if (f->found.line[line][0] != '\0' && place_of(f, line) == f->n)
+        if (f->found.line[line][0] != '\0' && index_of(f, line) == f->n)
             CS_TRY(add_field(f, origin_field(line), f->found.line[line], err));
     }
     return CS_OK;
 }
 
-/* --- the key ---------------------------------------------------------------------------------- */
+/* --- the idempotency key ---------------------------------------------------------------------- */
 
 struct submission {
     const struct cli_args *a;
@@ -141,7 +144,7 @@ struct submission {
     struct fields fields;
     const char *file;
     const char *file_name;
-    const char *settings; /* NULL: none */
+    const char *settings; /* the --build-settings file, or NULL */
 };
 
 static const char *name_of(const char *path)
@@ -173,8 +176,8 @@ static enum cs_rc sha256_of(const char *path, uint8_t out[CS_SHA256_SIZE], struc
     return rc;
 }
 
-/* Everything that is sent, but the origin that was found: that is the build's, and the link to a
- * second attempt may be another one. */
+/* The input of the idempotency key: everything submitted except the detected origin. That origin
+ * belongs to the build, and its URL may differ in a second attempt. */
 struct content {
     struct cs_bytes parts[MAX_FIELDS + 4];
     size_t n;
@@ -212,9 +215,9 @@ static enum cs_rc add_query(char *path, size_t size, const char *name, const cha
     return rc;
 }
 
-/* Returns what the gateway has under the key in *out, or NULL if it has nothing. Returns
- * CS_NOT_FOUND if the gateway answers but cannot look, because its database is unavailable.
- * Gateways of earlier versions say that with 503. */
+/* Sets *out to the request that the gateway has under the key, or to NULL. Returns CS_NOT_FOUND
+ * if the gateway responds but cannot check, because its database is unavailable. Earlier gateway
+ * versions report that with 503. */
 static enum cs_rc look_up(const struct submission *s, const char *key, json_t **out,
                           struct cs_err *err)
 {
@@ -238,8 +241,8 @@ static enum cs_rc look_up(const struct submission *s, const char *key, json_t **
         return CS_NOT_FOUND;
     if (rc == CS_RETRY || rc == CS_NOMEM)
         return rc;
-    /* Whatever else is wrong, the submission is told; an older gateway does not know the question.
-     */
+    /* Ignore other errors: the submission will report them, and an older gateway lacks this
+     * route. */
     if (rc == CS_OK && json_is_true(json_object_get(j, "found")))
         *out = CS_STEAL(j);
     return CS_OK;
@@ -275,8 +278,9 @@ static enum cs_rc send_as_new(const struct submission *s, json_t **out, struct c
     return send_file(s, key, out, err);
 }
 
-/* Under one key of this build. CS_EXISTS: it is used up, by a request that does not count any more,
- * or by an attempt that sent another origin and died before it was answered. */
+/* Finds or creates the request for one key of this build. Returns CS_EXISTS if the key is used
+ * up, either by a request that is no longer current, or by an attempt that sent another origin
+ * and died before the response. */
 static enum cs_rc find_or_send(const struct submission *s, const struct build *b, const char *key,
                                json_t **out, struct cs_err *err)
 {

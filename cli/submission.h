@@ -1,13 +1,15 @@
-/* Sends a file to be signed, or finds the request that the same build made of it.
+/* Submits a file for signing, or finds the signing request that the same build already created
+ * for it.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "http.h"
 
-/* For whoever names a directory, or several files. */
+/* Advice for a user who passes a directory or several files. */
 #define SUBMISSION_ONE_FILE                                                                        \
     "a request has one file: submit each by itself, or pack them (zip -r files.zip ...) and name " \
     "an artifact configuration with <zip-file> in --configuration"
 
-/* The request's id and state, as the gateway answers; the caller decrefs. */
+/* Submits the file named in 'a'. *out receives the gateway's response with the request's id and
+ * state; the caller releases it with json_decref. */
 enum cs_rc submission_send(const struct cli_args *a, struct cli_http *h, json_t **out,
                            struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* Files as java.util.Properties.store() writes them: a line each, name=value; see teamcity.h.
+/* Parses files as java.util.Properties.store() writes them, with one name=value per line.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "teamcity.h"
 
@@ -38,7 +38,7 @@ void teamcity_done(struct teamcity *t)
     cs_buf_done(&t->text);
 }
 
-/* The UTF-16 unit of the escape that 's' begins with; 0 when there is none. */
+/* Returns the UTF-16 code unit of the escape at 's', or 0 if there is none. */
 static uint32_t unit_at(const char *s)
 {
     char digits[5] = "";
@@ -49,7 +49,7 @@ static uint32_t unit_at(const char *s)
     return cs_hex_decode(digits, unit, 2, NULL) == CS_OK ? (uint32_t)unit[0] << 8 | unit[1] : 0;
 }
 
-/* Writes the character that *s begins with, and moves on; how many bytes. */
+/* Decodes one character at *s and advances *s. Returns the number of bytes written. */
 static size_t unescape_one(const char **s, char *out)
 {
     uint32_t cp = unit_at(*s);

@@ -1,4 +1,4 @@
-/* countersign top: how the installation is doing, for the person who runs it.
+/* Implements `countersign top`, which shows operators a live summary of the daemons' metrics.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/str.h"
@@ -30,8 +30,7 @@ struct top {
     bool colour;
 };
 
-/* --- what it looks at ---------------------------------------------------------------------------
- */
+/* --- targets ---------------------------------------------------------------------------------- */
 
 static enum cs_rc add_address(struct top *t, const char *text, size_t n, struct cs_err *err)
 {
@@ -44,7 +43,7 @@ static enum cs_rc add_address(struct top *t, const char *text, size_t n, struct 
     return CS_OK;
 }
 
-/* A value of the flag, or the environment's list. */
+/* Adds the addresses in one --target value or in the environment variable. */
 static enum cs_rc add_addresses(struct top *t, const char *text, struct cs_err *err)
 {
     static const char between[] = " ,\t\n";
@@ -70,7 +69,7 @@ static enum cs_rc read_arguments(const struct cli_args *a, struct top *t, struct
     return CS_OK;
 }
 
-static void look(struct top *t)
+static void take_reading(struct top *t)
 {
     struct scrape *s = t->now == &t->readings[0] ? &t->readings[1] : &t->readings[0];
     t->before = t->now;
@@ -88,25 +87,24 @@ static double rate(const struct top *t, const char *name, const char *with)
     return scrape_rate(t->before, t->now, name, with);
 }
 
-/* --- text ---------------------------------------------------------------------------------------
- */
+/* --- text ------------------------------------------------------------------------------------- */
 
-static const char *loud(const struct top *t, bool bad)
+static const char *alert_color(const struct top *t, bool bad)
 {
     return t->colour && bad ? "\033[1;31m" : "";
 }
 
-static const char *plain(const struct top *t)
+static const char *reset_color(const struct top *t)
 {
     return t->colour ? "\033[0m" : "";
 }
 
 static void heading(const struct top *t, const char *text)
 {
-    printf("%s%-9s%s ", t->colour ? "\033[1m" : "", text, plain(t));
+    printf("%s%-9s%s ", t->colour ? "\033[1m" : "", text, reset_color(t));
 }
 
-/* "12 ms", "3.4 s"; "-" when nothing was measured. */
+/* Formats "12 ms" or "3.4 s", or "-" if nothing was measured. */
 static const char *as_time(double seconds, char out[16])
 {
     if (seconds < 0)
@@ -146,8 +144,8 @@ static void show_intake(const struct top *t)
            rate(t, calls, NULL));
     quantiles(t, "cs_gateway_request_seconds", "route=\"submit\"");
     printf(" to submit), %.0f in flight, %s%.2g errors/s%s\n",
-           scrape_sum(t->now, "cs_gateway_requests_in_flight", NULL), loud(t, errors > 0), errors,
-           plain(t));
+           scrape_sum(t->now, "cs_gateway_requests_in_flight", NULL), alert_color(t, errors > 0),
+           errors, reset_color(t));
 }
 
 static void show_requests(const struct top *t)
@@ -173,7 +171,7 @@ static void show_requests(const struct top *t)
     printf(")\n");
 }
 
-/* A row for each pool and lane: a bar, as long as the longest allows. */
+/* Prints one bar per pool and lane, scaled to the longest queue. */
 static void show_lanes(const struct top *t)
 {
     static const char bars[] = "########################";
@@ -203,8 +201,8 @@ static void show_signing(const struct top *t)
     quantiles(t, "cs_signer_token_seconds", NULL);
     printf("; timestamps ");
     quantiles(t, "cs_signer_timestamp_seconds", NULL);
-    printf("; %s%.2g failed/s%s, %s%.2g again/s%s\n", loud(t, failed > 0), failed, plain(t),
-           loud(t, again > 0), again, plain(t));
+    printf("; %s%.2g failed/s%s, %s%.2g again/s%s\n", alert_color(t, failed > 0), failed,
+           reset_color(t), alert_color(t, again > 0), again, reset_color(t));
 }
 
 static void show_mail(const struct top *t)
@@ -214,8 +212,8 @@ static void show_mail(const struct top *t)
     heading(t, "MAIL");
     printf("%.1f sent/s, %.0f waiting, overdue %s%s%s\n",
            rate(t, "cs_notifier_mails_total", "result=\"sent\""),
-           scrape_max(t->now, "cs_notifier_mails_waiting", NULL), loud(t, late > 60),
-           as_age(late, age), plain(t));
+           scrape_max(t->now, "cs_notifier_mails_waiting", NULL), alert_color(t, late > 60),
+           as_age(late, age), reset_color(t));
 }
 
 static void show_audit(const struct top *t)
@@ -227,10 +225,10 @@ static void show_audit(const struct top *t)
     printf("%.0f leaves, behind ", scrape_max(t->now, "cs_audit_size", NULL));
     quantiles(t, "cs_audit_delay_seconds", NULL);
     printf("; %s%.0f gaps, %.0f alarms, %.0f unlogged uses%s\n",
-           loud(t, gaps + alarms + beyond > 0), gaps, alarms, beyond, plain(t));
+           alert_color(t, gaps + alarms + beyond > 0), gaps, alarms, beyond, reset_color(t));
 }
 
-/* Per topic, the sum over its partitions; those that are read up to the end are not listed. */
+/* Prints each topic's lag, summed over its partitions. Topics without lag are omitted. */
 static void show_lag(const struct top *t)
 {
     char seen[LANES][64];
@@ -272,7 +270,7 @@ static const char *daemon_of(const struct scrape *s, size_t target)
     return s->up[target] ? "daemon" : "?";
 }
 
-/* The checks that are not well, or "ready". */
+/* Prints the failing readiness checks, or "ready". */
 static void show_checks(const struct top *t, size_t target)
 {
     size_t bad = 0;
@@ -282,7 +280,7 @@ static void show_checks(const struct top *t, size_t target)
         if (s->target != target || strcmp(s->name, "cs_ready") != 0 || s->value > 0)
             continue;
         scrape_label(s, "check", check, sizeof(check));
-        printf("%s%s%s%s", bad++ == 0 ? "" : ", ", loud(t, true), check, plain(t));
+        printf("%s%s%s%s", bad++ == 0 ? "" : ", ", alert_color(t, true), check, reset_color(t));
     }
     printf("%s\n", bad == 0 ? "ready" : " not well: see its /readyz");
 }
@@ -294,7 +292,8 @@ static void show_daemons(const struct top *t)
     for (size_t i = 0; i < t->n; i++) {
         printf("  %-10s %-24s ", daemon_of(t->now, i), t->addresses[i]);
         if (!t->now->up[i]) {
-            printf("%sdoes not answer%s: %s\n", loud(t, true), plain(t), t->now->why[i]);
+            printf("%sdoes not answer%s: %s\n", alert_color(t, true), reset_color(t),
+                   t->now->why[i]);
             continue;
         }
         const double cpu = scrape_of(t->now, i, "process_cpu_seconds_total", NULL) -
@@ -325,8 +324,7 @@ static void show(const struct top *t)
     show_daemons(t);
 }
 
-/* --- for programs -------------------------------------------------------------------------------
- */
+/* --- JSON ------------------------------------------------------------------------------------- */
 
 static json_t *seconds_or_null(double v)
 {
@@ -409,8 +407,7 @@ static json_t *document(const struct top *t)
         timing(t, "cs_audit_delay_seconds", NULL), "daemons", daemons(t));
 }
 
-/* --- the terminal -------------------------------------------------------------------------------
- */
+/* --- the terminal ----------------------------------------------------------------------------- */
 
 static void pause_s(long s)
 {
@@ -418,13 +415,13 @@ static void pause_s(long s)
     nanosleep(&t, NULL);
 }
 
-/* Rates need two readings. */
-static int once(const struct cli_args *a, struct top *t)
+/* Prints one report. It takes two readings, because rates need both. */
+static int run_once(const struct cli_args *a, struct top *t)
 {
     bool any = false;
-    look(t);
+    take_reading(t);
     pause_s(t->interval_s);
-    look(t);
+    take_reading(t);
     for (size_t i = 0; i < t->n; i++)
         any = any || t->now->up[i];
     if (cli_wants_json(a))
@@ -434,8 +431,8 @@ static int once(const struct cli_args *a, struct top *t)
     return any ? CLI_DONE : CLI_UNREACHABLE;
 }
 
-/* Until q, Ctrl-C, or the end of the input. */
-static void live(struct top *t)
+/* Refreshes the screen until q, Ctrl-C or the end of input. */
+static void run_live(struct top *t)
 {
     sigset_t set;
     struct termios former;
@@ -451,10 +448,10 @@ static void live(struct top *t)
         raw.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
         tcsetattr(STDIN_FILENO, TCSANOW, &raw);
     }
-    fputs("\033[?1049h\033[?25l", stdout); /* another screen, no cursor */
+    fputs("\033[?1049h\033[?25l", stdout); /* alternate screen, hidden cursor */
     for (bool go_on = true; go_on;) {
         char key = 0;
-        look(t);
+        take_reading(t);
         fputs("\033[H\033[J", stdout);
         show(t);
         fputs("\nq: quit\n", stdout);
@@ -484,9 +481,9 @@ int top_run(const struct cli_args *a)
     t.colour = isatty(STDOUT_FILENO) == 1;
     int status = CLI_DONE;
     if (cli_switch(a, "once") || cli_wants_json(a) || !t.colour)
-        status = once(a, &t);
+        status = run_once(a, &t);
     else
-        live(&t);
+        run_live(&t);
     scrape_done(&t.readings[0]);
     scrape_done(&t.readings[1]);
     curl_global_cleanup();

@@ -1,4 +1,4 @@
-/* What the files of `countersign trust` share.
+/* Declares the helpers that the `countersign trust` commands share.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/uuid.h"
@@ -10,19 +10,20 @@ struct cs_certificate_facts;
 
 enum { TRUST_PATH = 600 };
 
-/* Runs one command with a store; says what went wrong, or with --json what the registry is now. */
+/* Runs the command 'what' with a trust store and returns the exit status. Prints the error on
+ * failure, or with --json the resulting registry on success. */
 int trust_run(const struct cli_args *args,
               enum cs_rc (*what)(const struct cli_args *, struct trust_store *, struct cs_err *));
-/* Opens the store for changes, as --directory and --root-key say. */
+/* Opens the store given by --directory and --root-key for modification. */
 enum cs_rc trust_open(const struct cli_args *args, struct trust_store *s,
                       struct cs_err *err) CS_MUST_CHECK;
-/* The id of --organization, "" when it is not given. */
+/* Writes the id of the organization given by --organization, or "" without that option. */
 void trust_organization(const struct cli_args *args, const struct trust_store *s,
                         char out[CS_UUID_TEXT]);
-/* "DIRECTORY/services/ROLE[-POOL].key" */
+/* Builds the path "DIRECTORY/services/ROLE[-POOL].key". */
 enum cs_rc trust_service_path(const struct trust_store *s, const char *role, const char *pool,
                               char out[TRUST_PATH], struct cs_err *err) CS_MUST_CHECK;
-/* log.vkey: the auditor's key as verifiers of notes take it. */
+/* Writes log.vkey, the auditor's public key in the format that verifiers of signed notes expect. */
 enum cs_rc trust_write_log_key(const struct trust_store *s, const uint8_t *public_key,
                                struct cs_err *err) CS_MUST_CHECK;
 
@@ -36,13 +37,16 @@ enum cs_rc trust_sign_floor(const struct cli_args *args, struct trust_store *s, 
 /* trust_assign.c: prints the key assignments and pool restrictions for `trust show`. */
 void trust_show_assignments(const Cs__Trust__Registry *r);
 
-/* trust_keys.c */
-/* --from, or now; and what a command says that made a key count no longer. */
+/* The next two functions are defined in trust_keys.c. */
+
+/* Reads the revocation time from --from, which defaults to now. A future time is a usage error. */
 enum cs_rc trust_revoked_from(const struct cli_args *args, int64_t *out,
                               struct cs_err *err) CS_MUST_CHECK;
+/* Prints that 'what' is revoked as of 'at_ms', and that the registry must be distributed. */
 void trust_tell_revoked(const struct cli_args *args, const struct trust_store *s, const char *what,
                         int64_t at_ms);
-/* trust_people.c */
+/* Returns whether the key belongs to an administrator. Defined in trust_people.c, as is the
+ * next. */
 bool trust_is_administrator(const struct trust_store *s, const char *key_id);
-/* Says on stderr which floors nobody could meet any more. */
+/* Warns on stderr about each minimum key policy for which too few administrators remain. */
 void trust_warn_people(const struct trust_store *s);

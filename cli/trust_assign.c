@@ -1,4 +1,5 @@
-/* countersign trust assign|restrict: names the owners of a key and the users of a pool.
+/* Implements `countersign trust assign` and `trust restrict`, which set the owners of a key and
+ * the organizations that may use a signer pool.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hex.h"
 #include "base/str.h"

@@ -1,4 +1,5 @@
-/* countersign trust add|revoke|rotate: keys of services and administrators come and go.
+/* Implements `countersign trust add`, `revoke` and `rotate` for the keys of services and
+ * administrators.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/file.h"
@@ -15,10 +16,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* --- add ---------------------------------------------------------------------------------------
- */
+/* --- add -------------------------------------------------------------------------------------- */
 
-/* The public half of --public-key, or of --key, which is made when it is not there. */
+/* Reads the public key from --public-key, or from --key, which is generated if it does not
+ * exist. */
 static enum cs_rc read_public(const struct cli_args *args, const char *variable, const char *what,
                               uint8_t out[CS_ED25519_PUBLIC], struct cs_err *err)
 {
@@ -29,8 +30,8 @@ static enum cs_rc read_public(const struct cli_args *args, const char *variable,
         return cli_wrong(err, "say either --key or --public-key");
     if (text != NULL)
         return cli_public_key_parse(text, out, err);
-    /* Services start by themselves, so their keys have no passphrase; an administrator's gets one
-     * if the environment has it. */
+    /* Services start unattended, so their keys have no passphrase. An administrator's key gets
+     * one if the environment provides it. */
     const struct cli_signer_options o = {
         .where = where,
         .passphrase = variable,
@@ -124,8 +125,7 @@ int trust_run_administrator_add(const struct cli_args *args)
     return trust_run(args, administrator_add);
 }
 
-/* --- revoke ------------------------------------------------------------------------------------
- */
+/* --- revoke ----------------------------------------------------------------------------------- */
 
 enum cs_rc trust_revoked_from(const struct cli_args *args, int64_t *out, struct cs_err *err)
 {
@@ -173,10 +173,9 @@ int trust_run_revoke(const struct cli_args *args)
     return trust_run(args, revoke_key);
 }
 
-/* --- rotate ------------------------------------------------------------------------------------
- */
+/* --- rotate ----------------------------------------------------------------------------------- */
 
-/* "90s", "30m", "24h", "7d" */
+/* Parses "90s", "30m", "24h" or "7d". */
 static enum cs_rc read_duration(const char *text, int64_t *ms, struct cs_err *err)
 {
     static const struct {
@@ -195,9 +194,9 @@ static enum cs_rc read_duration(const char *text, int64_t *ms, struct cs_err *er
     return cli_wrong(err, "--overlap %s: 90s, 30m, 24h or 7d expected", text);
 }
 
-/* The new file belongs to whoever the old one belonged to: the service reads it, nobody else. */
-static enum cs_rc save_beside(const struct cs_signing_key *key, const char *path, const char *fresh,
-                              struct cs_err *err)
+/* Saves the new key with the old file's owner, so that only the service can read it. */
+static enum cs_rc save_new_key(const struct cs_signing_key *key, const char *path,
+                               const char *fresh, struct cs_err *err)
 {
     struct stat st;
     CS_TRY(cs_signing_key_save(key, fresh, NULL, err));
@@ -220,17 +219,17 @@ static enum cs_rc put_in_place(const char *fresh, const char *path, struct cs_er
     return cs_fsync_parent(path, err);
 }
 
-/* A service whose key is exchanged. */
+/* Describes the rotation of one service's key. */
 struct rotation {
     const char *role;
-    const char *pool; /* "" when its role has none */
-    const char *path; /* of its key file */
+    const char *pool; /* "" for a role without pools */
+    const char *path; /* the service's key file */
     int64_t overlap_ms;
 };
 
-/* The registry first: whoever meets the new key finds it there. */
-static enum cs_rc exchange(const struct cli_args *args, struct trust_store *s,
-                           const struct rotation *r, struct cs_err *err)
+/* Saves the registry before installing the key, so that the key is never in use but unknown. */
+static enum cs_rc replace_key(const struct cli_args *args, struct trust_store *s,
+                              const struct rotation *r, struct cs_err *err)
 {
     const char *of_pool = *r->pool != '\0' ? " of pool " : "";
     char fresh[CS_OUTPUT_PATH];
@@ -243,7 +242,7 @@ static enum cs_rc exchange(const struct cli_args *args, struct trust_store *s,
                           "there is no valid key of %s%s%s to rotate: countersign trust add",
                           r->role, of_pool, r->pool);
     CS_TRY(trust_store_add_service(s, cs_signing_key_public(key), r->role, r->pool, err));
-    enum cs_rc rc = save_beside(key, r->path, fresh, err);
+    enum cs_rc rc = save_new_key(key, r->path, fresh, err);
     if (rc == CS_OK)
         rc = trust_store_save(s, err);
     if (rc != CS_OK) {
@@ -264,7 +263,7 @@ static enum cs_rc rotate(const struct cli_args *args, struct trust_store *s, str
     const char *pool = cli_value(args, "pool");
     const char *file = cli_value(args, "key-file");
     char path[TRUST_PATH];
-    char real[CS_OUTPUT_PATH]; /* a link to the key file stays one */
+    char real[CS_OUTPUT_PATH]; /* resolved, so that a symbolic link is preserved */
     int descriptor = -1;
     char until[CS_TIME_TEXT];
     int64_t overlap_ms = 0;
@@ -278,7 +277,7 @@ static enum cs_rc rotate(const struct cli_args *args, struct trust_store *s, str
     CS_TRY(cs_output_follow(path, real, &descriptor, err));
     const struct rotation r = {
         .role = cli_word(args), .pool = pool, .path = real, .overlap_ms = overlap_ms};
-    CS_TRY(exchange(args, s, &r, err));
+    CS_TRY(replace_key(args, s, &r, err));
     cs_time_format(cs_now_ms() + overlap_ms, until);
     cli_say(args,
             "The former key counts until %s. Elsewhere: copy registry.bin to every machine first,\n"
@@ -291,6 +290,3 @@ int trust_run_rotate(const struct cli_args *args)
 {
     return trust_run(args, rotate);
 }
-
-/* --- options -----------------------------------------------------------------------------------
- */

@@ -1,4 +1,5 @@
-/* countersign trust administrator remove: whose own keys still sign for an organisation.
+/* Implements `countersign trust administrator remove`, and warns when too few administrators
+ * remain.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "trust.h"
@@ -6,9 +7,10 @@
 #include <stdio.h>
 #include <string.h>
 
-/* As evidence/administrators.c counts: several keys of one name are one person. 'organization':
- * "": who signs at least somewhere. */
-static unsigned people(const Cs__Trust__Registry *r, const char *organization, int64_t now_ms)
+/* Counts the administrators with a valid key for 'organization', or for any organization if it
+ * is "". As in evidence/administrators.c, several keys with the same name are one person. */
+static unsigned count_administrators(const Cs__Trust__Registry *r, const char *organization,
+                                     int64_t now_ms)
 {
     const char *seen[TRUST_MAX_KEYS];
     unsigned n = 0;
@@ -43,7 +45,7 @@ void trust_warn_people(const struct trust_store *s)
 {
     const Cs__Trust__Registry *r = &s->registry;
     const int64_t now = cs_now_ms();
-    const unsigned all = people(r, "", now);
+    const unsigned all = count_administrators(r, "", now);
     if (all == 0)
         fputs("countersign: warning: no administrator is left who could sign a change of a signing "
               "policy, or thaw a protected key\n",
@@ -52,7 +54,7 @@ void trust_warn_people(const struct trust_store *s)
         warn_of_floor("pool", r->pool_floors[i]->pool, r->pool_floors[i]->floor, all);
     for (size_t i = 0; i < r->n_key_floors; i++)
         warn_of_floor("key", r->key_floors[i]->label, r->key_floors[i]->floor,
-                      people(r, r->key_floors[i]->organization_id, now));
+                      count_administrators(r, r->key_floors[i]->organization_id, now));
 }
 
 bool trust_is_administrator(const struct trust_store *s, const char *key_id)
@@ -65,7 +67,7 @@ bool trust_is_administrator(const struct trust_store *s, const char *key_id)
     return false;
 }
 
-/* Every key that the person has. */
+/* Revokes every key with this administrator name, or the one key with this id. */
 static enum cs_rc remove_person(struct trust_store *s, const char *name, int64_t at_ms,
                                 struct cs_err *err)
 {

@@ -1,4 +1,4 @@
-/* Inputs and outputs are tried first; see usable.h.
+/* Tests that input files are readable and output files are writable.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "usable.h"
 
@@ -27,7 +27,7 @@ static enum cs_rc try_output(const char *path, struct cs_err *err)
     if (there && S_ISDIR(st.st_mode))
         return cs_err_code(err, CS_RETRY, CS_OUTPUT_FAILED, "%s is a directory: name a file in it",
                            path);
-    /* Whoever reads from a pipe would take the try's end for the file's. */
+    /* Do not open a pipe: its reader would take our close for the end of the file. */
     if (there && !S_ISREG(st.st_mode))
         return CS_OK;
     if (!there && errno == ENAMETOOLONG)

@@ -1,13 +1,13 @@
-/* Whether the files that a command names will do, before anything is sent.
+/* Checks a command's input and output files before anything is sent to the gateway.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "args.h"
 
-/* A file that is to be sent. CS_INVALID: it cannot be read; usage: it is a directory, and then
- * 'advice' says what to do. */
+/* Checks that the file can be read, and returns CS_INVALID if not. A directory is a usage error
+ * whose message ends with 'advice'. */
 enum cs_rc usable_input(const char *path, const char *advice, struct cs_err *err) CS_MUST_CHECK;
 
-/* The file of the option 'flag', where that is given, could be written now; nothing stays of the
- * try. Failures are those of base/output.h, and usage for an empty name. */
+/* Checks that the file named by the option 'flag', if given, can be written. The check leaves
+ * nothing behind. Returns the errors of base/output.h, or a usage error for an empty name. */
 enum cs_rc usable_output(const struct cli_args *a, const char *flag,
                          struct cs_err *err) CS_MUST_CHECK;

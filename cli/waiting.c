@@ -1,4 +1,4 @@
-/* Long polls of the status document; see waiting.h.
+/* Long-polls the status of a signing request.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "waiting.h"
 
@@ -21,13 +21,13 @@ enum cs_rc waiting_status(struct cli_http *h, const char *id, json_t **out, stru
 }
 
 struct times {
-    int64_t held_s; /* by the gateway */
-    int64_t left_s; /* of the whole wait */
+    int64_t held_s; /* how long the gateway may hold the call */
+    int64_t left_s; /* time left of the whole wait */
 };
 
-/* The document, at once if its state is not 'known' any more, else as soon as something changes. */
-static enum cs_rc poll(struct cli_http *h, const char *id, const char *known, struct times t,
-                       json_t **out, struct cs_err *err)
+/* Fetches the status at once if the state is no longer 'known', or else when something changes. */
+static enum cs_rc poll_status(struct cli_http *h, const char *id, const char *known, struct times t,
+                              json_t **out, struct cs_err *err)
 {
     char url[256];
     if (*known == '\0')
@@ -42,7 +42,7 @@ static enum cs_rc poll(struct cli_http *h, const char *id, const char *known, st
     return cli_http_json(h, &q, out, err);
 }
 
-/* ", frozen by ada: laptop stolen", or what else it waits for. */
+/* Describes what blocks the request, such as ", frozen by ada: laptop stolen". */
 static enum cs_rc describe_hold(const json_t *j, char out[TEXT])
 {
     const json_t *frozen = json_object_get(j, "frozen");
@@ -57,7 +57,7 @@ static enum cs_rc describe_hold(const json_t *j, char out[TEXT])
     return why == NULL ? CS_OK : cs_strf(out, TEXT, NULL, ", waits: %.*s", n, message);
 }
 
-/* "QueuedForProcessing, position 3 in the queue, about 12 s" */
+/* Formats a line such as "QueuedForProcessing, position 3 in the queue, about 12 s". */
 static enum cs_rc describe(const json_t *j, char out[TEXT])
 {
     char place[96] = "";
@@ -76,8 +76,8 @@ static enum cs_rc describe(const json_t *j, char out[TEXT])
     return cs_strf(out, TEXT, NULL, "%s%s%s", cli_member(j, "workflowStatus"), place, hold);
 }
 
-/* A terminal sees every change, a log one line for each phase. */
-static void tell(struct progress *p, const json_t *j, char phase[PHASE])
+/* A terminal shows every change; a log gets one line per phase. */
+static void report_progress(struct progress *p, const json_t *j, char phase[PHASE])
 {
     char text[TEXT];
     char now[PHASE];
@@ -86,7 +86,7 @@ static void tell(struct progress *p, const json_t *j, char phase[PHASE])
                     ? "frozen"
                     : cli_member(json_object_get(j, "waiting"), "code")) != CS_OK ||
         describe(j, text) != CS_OK)
-        return; /* words that are longer than ours: nothing worth a line */
+        return; /* the text does not fit, so skip this update */
     if (p->terminal || strcmp(now, phase) != 0)
         progress_text(p, text);
     memcpy(phase, now, sizeof(now));
@@ -116,13 +116,13 @@ enum cs_rc waiting_final(struct cli_http *h, const char *id, long seconds, bool 
                                "%s is not finished after %ld s: it is %s", id, seconds,
                                cli_member(last, "workflowStatus"));
         const struct times t = {.held_s = pause_of(last, &p, left), .left_s = left};
-        CS_TRY(poll(h, id, cli_member(last, "workflowStatus"), t, &j, err));
+        CS_TRY(poll_status(h, id, cli_member(last, "workflowStatus"), t, &j, err));
         json_t_freep(&last);
         last = j;
         if (!json_is_boolean(json_object_get(last, "isFinalStatus")))
             return cs_err_set(err, CS_INVALID, "what the gateway says of '%.80s' is no request",
                               id);
-        tell(&p, last, phase);
+        report_progress(&p, last, phase);
     }
     *out = CS_STEAL(last);
     return CS_OK;

@@ -1,12 +1,12 @@
-/* Waiting for the end of a signing request, telling meanwhile what it waits for.
+/* Waits for a signing request to finish, and shows meanwhile what it is waiting for.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "http.h"
 
-/* GET of the whole status document; the caller decrefs. */
+/* Fetches the request's status document. The caller releases *out with json_decref. */
 enum cs_rc waiting_status(struct cli_http *h, const char *id, json_t **out,
                           struct cs_err *err) CS_MUST_CHECK;
-/* Until the request is finished: *out is its last status document (the caller's). CS_CONFLICT, code
- * "timeout", after 'seconds'. */
+/* Waits until the request reaches a final state. *out receives its last status document, which
+ * the caller owns. 'quiet' suppresses progress. Returns CS_CONFLICT ("timeout") after 'seconds'. */
 enum cs_rc waiting_final(struct cli_http *h, const char *id, long seconds, bool quiet, json_t **out,
                          struct cs_err *err) CS_MUST_CHECK;

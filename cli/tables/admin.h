@@ -1,16 +1,18 @@
-/* The commands that countersign-admin runs. Their tables are in both programs, so that countersign
- * describes and completes them too. SPDX-License-Identifier: Apache-2.0 */
+/* Declares the commands that countersign-admin runs. Both programs contain their tables, so that
+ * countersign can also describe and complete them.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "args.h"
 
-/* The function of a row: in countersign there is none, and main.c hands the call over. */
+/* Wraps a table row's function. In countersign it is NULL, and main.c executes
+ * countersign-admin. */
 #ifdef CLI_ADMIN
 #define CLI_ADMIN_RUN(function) function
 #else
 #define CLI_ADMIN_RUN(function) NULL
 #endif
 
-/* Each returns its command's exit status. */
+/* Each function runs one command and returns its exit status. */
 int resign_run_command(const struct cli_args *args);
 int compare_run(const struct cli_args *args);
 int convert_script_run(const struct cli_args *args);
@@ -51,5 +53,6 @@ int events_run_show(const struct cli_args *args);
 int events_run_retry(const struct cli_args *args);
 int top_run(const struct cli_args *args);
 
-/* Every field of every kind, as Markdown: from the table that files are read by. */
+/* Prints the Markdown reference of all configuration fields, from the table that the parser
+ * uses. */
 void config_print_reference(void);

@@ -1,4 +1,4 @@
-/* The commands and options of ../config.c.
+/* Defines the commands and options of ../config.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli.h"
 #include "http.h"

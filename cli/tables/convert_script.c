@@ -1,4 +1,4 @@
-/* The commands and options of ../convert_script.c.
+/* Defines the commands and options of ../convert_script.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli.h"
 #include "tables/admin.h"

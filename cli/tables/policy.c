@@ -1,4 +1,4 @@
-/* The commands and options of ../policy.c.
+/* Defines the commands and options of ../policy.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli.h"
 #include "http.h"

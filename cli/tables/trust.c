@@ -1,4 +1,4 @@
-/* The commands and options of ../trust.c.
+/* Defines the commands and options of ../trust.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli.h"
 #include "tables/admin.h"

@@ -1,4 +1,5 @@
-/* Which build a submission belongs to, by the variables that CI systems really set.
+/* Tests how a submission's idempotency key is derived from the variables that real CI systems
+ * set.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -14,8 +15,8 @@ struct set {
     const char *value;
 };
 
-/* A job of each system. 'again' is what changes when the same job runs once more after it was
- * killed; 'next' is what changes in the build after it. */
+/* One job for each system. 'again' holds the variables that change when the job is rerun after
+ * being killed, and 'next' those that change in the following build. */
 static const struct {
     const char *system;
     struct set job[MAX_VARIABLES];
@@ -150,7 +151,7 @@ static void key(const struct set *change, const char *content, unsigned again, c
     build_key(&b, &part, 1, again, out);
 }
 
-static void a_job_that_runs_again_has_its_key(void **state)
+static void rerun_job_gets_the_same_key(void **state)
 {
     (void)state;
     char all[N_SYSTEMS][BUILD_KEY];
@@ -180,7 +181,7 @@ static void a_job_that_runs_again_has_its_key(void **state)
     }
 }
 
-static void elsewhere_there_is_no_build(void **state)
+static void finds_no_build_outside_ci(void **state)
 {
     (void)state;
     static const struct set none[] = {
@@ -196,7 +197,7 @@ static void elsewhere_there_is_no_build(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(a_job_that_runs_again_has_its_key),
-                                       cmocka_unit_test(elsewhere_there_is_no_build)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(rerun_job_gets_the_same_key),
+                                       cmocka_unit_test(finds_no_build_outside_ci)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,5 @@
-/* Three hundred files on one screen: folders of which all becomes the same are a line, and nothing
- * that becomes something else hides in it.
+/* Tests that the listing of a large artifact collapses folders whose files are treated alike,
+ * and never hides a file that is treated differently.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "unit/format/made_pe.h"
@@ -37,7 +37,7 @@ static const char folded[] =
     "-        \xd0\x96<U+202E>.txt\n"
     "-      mixed/  (2 files)\n";
 
-static void folders_are_folded(void **state)
+static void collapses_uniform_folders(void **state)
 {
     struct cs_err err = {0};
     struct made_layout layout;
@@ -80,6 +80,6 @@ static void folders_are_folded(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(folders_are_folded)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(collapses_uniform_folders)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

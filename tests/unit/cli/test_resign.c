@@ -1,4 +1,5 @@
-/* What is signed again, under what, and where a journal goes on.
+/* Tests which files `resign` selects, under which policy it submits them, and how it resumes
+ * from its journal.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -30,7 +31,7 @@ static json_t *parse(const char *text)
 
 /* --- ids -------------------------------------------------------------------------------------- */
 
-static void finds_ids_in_what_people_have(void **state)
+static void reads_ids_from_lists_csv_and_json(void **state)
 {
     static const char *const texts[] = {
         A "\n" B "\n",
@@ -53,7 +54,7 @@ static void finds_ids_in_what_people_have(void **state)
     }
 }
 
-static void says_where_there_is_no_id(void **state)
+static void reports_line_of_invalid_id(void **state)
 {
     static const struct {
         const char *text;
@@ -94,7 +95,7 @@ static json_t *plan(size_t *repeats)
     return items;
 }
 
-static void takes_each_file_once_as_it_was_signed_last(void **state)
+static void keeps_latest_request_per_file(void **state)
 {
     size_t repeats = 0;
     CS_AUTO(json_t) items = plan(&repeats);
@@ -105,7 +106,7 @@ static void takes_each_file_once_as_it_was_signed_last(void **state)
     assert_string_equal(cli_member(json_object_get(items, D), "state"), RESIGN_NOT_SUBMITTED);
 }
 
-static void keeps_the_names_of_files_apart(void **state)
+static void makes_file_names_unique(void **state)
 {
     size_t repeats = 0;
     CS_AUTO(json_t) items = plan(&repeats);
@@ -115,9 +116,10 @@ static void keeps_the_names_of_files_apart(void **state)
     assert_string_equal(cli_member(json_object_get(items, C), "name"), "file");
 }
 
-/* One signing policy of web with these members of its certificate, and of its own. */
-static enum cs_rc aim(const char *certificate, const char *more, const char *to, json_t **items,
-                      struct cs_err *err)
+/* Runs resign_targets with one policy of project "web". 'certificate' and 'more' are JSON
+ * members of its certificate and of the policy itself. */
+static enum cs_rc plan_targets(const char *certificate, const char *more, const char *to,
+                               json_t **items, struct cs_err *err)
 {
     char text[1024];
     size_t repeats = 0;
@@ -152,26 +154,27 @@ static void refuses_all_before_anything_is_submitted(void **state)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct cs_err err = {0};
         CS_AUTO(json_t) items = NULL;
-        assert_rc(cases[i].rc, aim(cases[i].certificate, cases[i].more, NULL, &items, &err));
+        assert_rc(cases[i].rc,
+                  plan_targets(cases[i].certificate, cases[i].more, NULL, &items, &err));
         assert_non_null(strstr(err.msg, "nothing was submitted"));
         assert_non_null(strstr(err.msg, cases[i].said));
     }
 }
 
-static void aims_at_the_certificate_of_now(void **state)
+static void targets_the_current_certificate(void **state)
 {
     struct cs_err err = {0};
     CS_AUTO(json_t) items = NULL;
     CS_AUTO(json_t) none = NULL;
     (void)state;
-    assert_ok(aim("\"slug\":\"new\"", ",\"maySubmit\":true", NULL, &items, &err), &err);
+    assert_ok(plan_targets("\"slug\":\"new\"", ",\"maySubmit\":true", NULL, &items, &err), &err);
     assert_string_equal(cli_member(json_object_get(items, B), "certificate"), "new");
     assert_string_equal(cli_member(json_object_get(items, B), "state"), RESIGN_PLANNED);
-    assert_ok(aim("\"slug\":\"new\"", ",\"maySubmit\":true", "other", &none, &err), &err);
+    assert_ok(plan_targets("\"slug\":\"new\"", ",\"maySubmit\":true", "other", &none, &err), &err);
     assert_string_equal(cli_member(json_object_get(none, B), "state"), RESIGN_NOT_SUBMITTED);
 }
 
-static void each_try_has_a_key_of_its_own(void **state)
+static void each_attempt_has_its_own_key(void **state)
 {
     char first[RESIGN_KEY];
     char same[RESIGN_KEY];
@@ -204,8 +207,8 @@ static int remove_place(void **state)
     return 0;
 }
 
-/* Begins one for A and B, notes A's new request, and dies. */
-static void leave(const char *path, const json_t *selection)
+/* Leaves the journal of an interrupted run for A and B, in which A was already submitted. */
+static void leave_interrupted_journal(const char *path, const json_t *selection)
 {
     struct cs_err err = {0};
     CS_AUTO(resign_journal) j = NULL;
@@ -217,13 +220,13 @@ static void leave(const char *path, const json_t *selection)
               &err);
 }
 
-static void goes_on_where_it_was_killed(void **state)
+static void resumes_after_interruption(void **state)
 {
     char path[300];
     struct cs_err err = {0};
     CS_AUTO(json_t) selection = parse("{\"certificate\":\"old\"}");
     snprintf(path, sizeof(path), "%s/j", (const char *)*state);
-    leave(path, selection);
+    leave_interrupted_journal(path, selection);
     FILE *f = fopen(path, "a");
     fputs("{\"original\":\"" B "\",\"requ", f); /* half a line */
     fclose(f);
@@ -250,7 +253,7 @@ static void refuses_the_journal_of_another_selection(void **state)
     CS_AUTO(json_t) selection = parse("{\"certificate\":\"old\",\"project\":\"web\"}");
     CS_AUTO(json_t) other = parse("{\"certificate\":\"older\"}");
     snprintf(path, sizeof(path), "%s/k", (const char *)*state);
-    leave(path, selection);
+    leave_interrupted_journal(path, selection);
     assert_rc(CS_CONFLICT, resign_journal_open(path, other, &j, &items, &err));
     assert_non_null(strstr(err.msg, "--certificate old --project web"));
     FILE *f = fopen(path, "w");
@@ -260,7 +263,7 @@ static void refuses_the_journal_of_another_selection(void **state)
     assert_non_null(strstr(err.msg, "no journal"));
 }
 
-static void only_one_works_with_a_journal(void **state)
+static void rejects_journal_in_use(void **state)
 {
     char path[300];
     struct cs_err err = {0};
@@ -277,15 +280,15 @@ static void only_one_works_with_a_journal(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(finds_ids_in_what_people_have),
-                                       cmocka_unit_test(says_where_there_is_no_id),
-                                       cmocka_unit_test(takes_each_file_once_as_it_was_signed_last),
-                                       cmocka_unit_test(keeps_the_names_of_files_apart),
+    const struct CMUnitTest tests[] = {cmocka_unit_test(reads_ids_from_lists_csv_and_json),
+                                       cmocka_unit_test(reports_line_of_invalid_id),
+                                       cmocka_unit_test(keeps_latest_request_per_file),
+                                       cmocka_unit_test(makes_file_names_unique),
                                        cmocka_unit_test(refuses_all_before_anything_is_submitted),
-                                       cmocka_unit_test(aims_at_the_certificate_of_now),
-                                       cmocka_unit_test(each_try_has_a_key_of_its_own),
-                                       cmocka_unit_test(goes_on_where_it_was_killed),
+                                       cmocka_unit_test(targets_the_current_certificate),
+                                       cmocka_unit_test(each_attempt_has_its_own_key),
+                                       cmocka_unit_test(resumes_after_interruption),
                                        cmocka_unit_test(refuses_the_journal_of_another_selection),
-                                       cmocka_unit_test(only_one_works_with_a_journal)};
+                                       cmocka_unit_test(rejects_journal_in_use)};
     return cmocka_run_group_tests(tests, make_place, remove_place);
 }

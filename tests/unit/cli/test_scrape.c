@@ -1,4 +1,4 @@
-/* What `countersign top` tells from two readings of metrics.
+/* Tests the figures that `countersign top` computes from two readings of metrics.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -48,7 +48,7 @@ static void rates_are_sums_over_daemons(void **state)
     near(scrape_of(&now, 1, "other_total", NULL), -1);
 }
 
-static void a_restart_is_no_negative_rate(void **state)
+static void restart_gives_no_negative_rate(void **state)
 {
     (void)state;
     read_into(&before, 0, 0, "calls_total 1000\n");
@@ -56,8 +56,8 @@ static void a_restart_is_no_negative_rate(void **state)
     near(scrape_rate(&before, &now, "calls_total", NULL), 3);
 }
 
-/* What one daemon counted in its whole life is no news when it was away at the first reading. */
-static void a_daemon_that_was_away_has_no_rate_yet(void **state)
+/* If a daemon was down at the first reading, its lifetime total must not count as an increase. */
+static void newly_reachable_daemon_has_no_rate(void **state)
 {
     (void)state;
     before.at_ms = 0;
@@ -66,7 +66,7 @@ static void a_daemon_that_was_away_has_no_rate_yet(void **state)
     near(scrape_quantile(&before, &now, "t_seconds", NULL, 0.5), -1);
 }
 
-static void quantiles_are_of_what_is_new(void **state)
+static void quantiles_cover_new_observations(void **state)
 {
     static const char first[] = "t_seconds_bucket{lane=\"a\",le=\"0.1\"} 1000\n"
                                 "t_seconds_bucket{lane=\"a\",le=\"1\"} 1000\n"
@@ -83,11 +83,11 @@ static void quantiles_are_of_what_is_new(void **state)
     near(scrape_quantile(&before, &now, "t_seconds", "lane=\"a\"", 0.5), 1);
     near(scrape_quantile(&before, &now, "t_seconds", "lane=\"a\"", 0.1), 0.1);
     near(scrape_quantile(&before, &now, "t_seconds", NULL, 0.5), 0.1);
-    near(scrape_quantile(&before, &now, "t_seconds", NULL, 1), 1); /* beyond: the last bound */
+    near(scrape_quantile(&before, &now, "t_seconds", NULL, 1), 1); /* +Inf maps to the last bound */
     near(scrape_quantile(&now, &now, "t_seconds", NULL, 0.5), -1);
 }
 
-static void labels_are_read_as_they_were_written(void **state)
+static void parses_labels_and_skips_malformed_lines(void **state)
 {
     char value[32];
     (void)state;
@@ -109,10 +109,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(rates_are_sums_over_daemons, fresh),
-        cmocka_unit_test_setup(a_restart_is_no_negative_rate, fresh),
-        cmocka_unit_test_setup(a_daemon_that_was_away_has_no_rate_yet, fresh),
-        cmocka_unit_test_setup(quantiles_are_of_what_is_new, fresh),
-        cmocka_unit_test_setup(labels_are_read_as_they_were_written, fresh)};
+        cmocka_unit_test_setup(restart_gives_no_negative_rate, fresh),
+        cmocka_unit_test_setup(newly_reachable_daemon_has_no_rate, fresh),
+        cmocka_unit_test_setup(quantiles_cover_new_observations, fresh),
+        cmocka_unit_test_setup(parses_labels_and_skips_malformed_lines, fresh)};
     const int failed = cmocka_run_group_tests(tests, NULL, NULL);
     scrape_done(&before);
     scrape_done(&now);
