@@ -1,4 +1,4 @@
-/* HTTP by libcurl; see call.h.
+/* Calls the gateway with libcurl and classifies its responses.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "call.h"
 
@@ -65,7 +65,7 @@ enum cs_rc call_refusal(enum cs_rc rc, const char *code, const char *words, stru
     return cs_err_code(err, rc, code, "%s", words);
 }
 
-static size_t take(char *p, size_t size, size_t n, void *answer)
+static size_t append_response(char *p, size_t size, size_t n, void *answer)
 {
     return cs_buf_add(answer, p, size * n, NULL) == CS_OK ? size * n : 0;
 }
@@ -96,7 +96,7 @@ static bool add_headers(struct exchange *x, const struct call *c)
     return added;
 }
 
-/* Never undone: the process may have other users of libcurl. */
+/* There is no matching cleanup, because the host process may also use libcurl. */
 static void start_curl(void)
 {
     curl_global_init(CURL_GLOBAL_DEFAULT);
@@ -121,7 +121,7 @@ static enum cs_rc exchange_init(struct exchange *x, const struct call *c, struct
     curl_easy_setopt(x->curl, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(x->curl, CURLOPT_USERAGENT, "countersign-pkcs11/" VERSION_TEXT);
     curl_easy_setopt(x->curl, CURLOPT_HTTPHEADER, x->headers);
-    curl_easy_setopt(x->curl, CURLOPT_WRITEFUNCTION, take);
+    curl_easy_setopt(x->curl, CURLOPT_WRITEFUNCTION, append_response);
     curl_easy_setopt(x->curl, CURLOPT_WRITEDATA, &x->answer);
     curl_easy_setopt(x->curl, CURLOPT_SOCKOPTFUNCTION, close_on_exec);
     curl_easy_setopt(x->curl, CURLOPT_ERRORBUFFER, x->problem);
@@ -161,8 +161,8 @@ static enum cs_rc transfer(struct exchange *x, const struct call *c, long *statu
                       cs_str_starts(c->link->url, "https:") ? cs_curl_cut(code, &x->tls) : "");
 }
 
-static enum cs_rc judge(const struct exchange *x, const struct call *c, long status,
-                        const json_t *answer, struct cs_err *err)
+static enum cs_rc check_response(const struct exchange *x, const struct call *c, long status,
+                                 const json_t *answer, struct cs_err *err)
 {
     char words[sizeof(err->msg)];
     const bool goes_on = status == 503 && call_text(answer, "signingRequestId")[0] != '\0';
@@ -187,7 +187,7 @@ static enum cs_rc try_once(struct exchange *x, const struct call *c, json_t **ou
     long status = 0;
     CS_TRY(transfer(x, c, &status, err));
     json_auto_t *answer = json_loadb((const char *)x->answer.ptr, x->answer.len, 0, NULL);
-    CS_TRY(judge(x, c, status, answer, err));
+    CS_TRY(check_response(x, c, status, answer, err));
     *out = CS_STEAL(answer);
     return CS_OK;
 }

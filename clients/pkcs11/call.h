@@ -1,23 +1,26 @@
-/* One call of the gateway, repeated while it says "not now". Any thread.
+/* Makes one HTTP call to the gateway and retries it while the failure is temporary. Any thread
+ * may call these functions.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "link.h"
 
 #include <jansson.h>
 
+/* Describes one call. */
 struct call {
-    const struct link *link; /* complete */
-    const char *path;        /* behind the organisation's id */
-    const char *body;        /* JSON to post; NULL: GET */
-    int64_t until_ms;        /* of the monotonic clock */
+    const struct link *link; /* already passed through settings_complete */
+    const char *path;        /* relative to /Api/v1/ORGANIZATION-ID/ */
+    const char *body;        /* JSON to POST; NULL for GET */
+    int64_t until_ms;        /* deadline on the monotonic clock */
 };
 
-/* On CS_OK *out is the caller's: an object, of a success or of the 503 that names a request which
- * goes on. CS_RETRY: no answer until the time was over; CS_DENIED: refused, with the gateway's
- * code and words and what to change. A connection lives for one call, so no child of fork shares
- * one. */
+/* Makes the call. On CS_OK, the caller owns *out: the JSON object of a successful response, or
+ * of a 503 that names a request still in progress. Returns CS_RETRY if the gateway was
+ * unavailable until the deadline. Returns CS_DENIED if it refused, with its error code and
+ * message and a remedy. Each call has its own connection, so a forked child never shares one. */
 enum cs_rc call_gateway(const struct call *c, json_t **out, struct cs_err *err) CS_MUST_CHECK;
-/* The text of a member; "" when there is none. Borrowed. */
+/* Returns a string member of 'object' (borrowed), or "" if there is none. */
 const char *call_text(const json_t *object, const char *name);
-/* CS_RETRY or CS_DENIED with these words of the gateway, and what to change for that code. */
+/* Sets *err to the gateway's error code and message, appends a remedy if one is known for the
+ * code, and returns 'rc' (CS_RETRY or CS_DENIED). */
 enum cs_rc call_refusal(enum cs_rc rc, const char *code, const char *words, struct cs_err *err);

@@ -1,4 +1,4 @@
-/* PKCS #11 2.40, 5.7: finding objects and reading them.
+/* Implements object search and attribute reading (PKCS #11 2.40, section 5.7).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "say.h"
 #include "state.h"
@@ -7,8 +7,9 @@
 
 enum { LABELS_ROOM = 600 };
 
-/* A key that is asked for by a name which nothing has: tools say no more than "not found". */
-static void say_missing(const struct objects *all, const CK_ATTRIBUTE *wanted, size_t n)
+/* Lists the available keys when a label or id matches nothing, because tools report only "not
+ * found". */
+static void report_missing_key(const struct objects *all, const CK_ATTRIBUTE *wanted, size_t n)
 {
     char labels[LABELS_ROOM];
     for (size_t i = 0; i < n; i++) {
@@ -36,7 +37,7 @@ CK_RV C_FindObjectsInit(CK_SESSION_HANDLE session, CK_ATTRIBUTE *templ, CK_ULONG
     CK_RV rv = may_find(s, session, &mine);
     if (rv == CKR_OK && templ == NULL && count > 0)
         return CKR_ARGUMENTS_BAD;
-    if (rv == CKR_OK && s->wrong.rc != CS_OK) /* before anybody is asked for a PIN */
+    if (rv == CKR_OK && s->wrong.rc != CS_OK) /* fail before the tool prompts for a PIN */
         return say_failure(&s->wrong, CKR_DEVICE_ERROR);
     if (rv == CKR_OK && state_caller(s) != NULL)
         rv = state_load(s, state_caller(s), CKR_FUNCTION_FAILED);
@@ -49,12 +50,12 @@ CK_RV C_FindObjectsInit(CK_SESSION_HANDLE session, CK_ATTRIBUTE *templ, CK_ULONG
     if (all != NULL && objects_find(all, templ, count, &mine->found, NULL) != CS_OK)
         return CKR_HOST_MEMORY;
     if (all != NULL && mine->found.len == 0)
-        say_missing(all, templ, count);
+        report_missing_key(all, templ, count);
     mine->finding = true;
     return CKR_OK;
 }
 
-static CK_RV finding(const struct state *s, CK_SESSION_HANDLE session, struct session **out)
+static CK_RV search_session(const struct state *s, CK_SESSION_HANDLE session, struct session **out)
 {
     const CK_RV rv = state_session(s, session, out);
     return rv == CKR_OK && !(*out)->finding ? CKR_OPERATION_NOT_INITIALIZED : rv;
@@ -65,7 +66,7 @@ CK_RV C_FindObjects(CK_SESSION_HANDLE session, CK_OBJECT_HANDLE *object, CK_ULON
 {
     struct session *mine = NULL;
     LOCKED s = state_lock();
-    const CK_RV rv = finding(s, session, &mine);
+    const CK_RV rv = search_session(s, session, &mine);
     if (rv != CKR_OK)
         return rv;
     if (object == NULL || object_count == NULL)
@@ -83,7 +84,7 @@ CK_RV C_FindObjectsFinal(CK_SESSION_HANDLE session)
 {
     struct session *mine = NULL;
     LOCKED s = state_lock();
-    const CK_RV rv = finding(s, session, &mine);
+    const CK_RV rv = search_session(s, session, &mine);
     if (rv == CKR_OK)
         mine->finding = false;
     return rv;

@@ -1,4 +1,4 @@
-/* PKCS #11 2.40, 5.4: the table of functions, beginning and end.
+/* Implements initialization, finalization and the function list (PKCS #11 2.40, section 5.4).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "state.h"
 
@@ -9,7 +9,7 @@ static CK_RV check_arguments(const CK_C_INITIALIZE_ARGS *a)
     if (a->pReserved != NULL || (locks != 0 && locks != 4))
         return CKR_ARGUMENTS_BAD;
     if ((a->flags & CKF_LIBRARY_CANT_CREATE_OS_THREADS) != 0)
-        return CKR_NEED_TO_CREATE_THREADS; /* libcurl looks names up in one */
+        return CKR_NEED_TO_CREATE_THREADS; /* libcurl resolves names in a thread */
     return locks == 4 && (a->flags & CKF_OS_LOCKING_OK) == 0 ? CKR_CANT_LOCK : CKR_OK;
 }
 

@@ -1,4 +1,4 @@
-/* PKCS #11 2.40, 5.6: sessions, and the login whose PIN is an API token.
+/* Implements sessions and login (PKCS #11 2.40, section 5.6). The PIN is an API token.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/mem.h"
 #include "say.h"

@@ -1,4 +1,4 @@
-/* PKCS #11 2.40, 5.11: signing, in one part or in several.
+/* Implements single-part and multi-part signing (PKCS #11 2.40, section 5.11).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "state.h"
 
@@ -9,7 +9,7 @@ CK_RV C_SignInit(CK_SESSION_HANDLE session, CK_MECHANISM *mechanism, CK_OBJECT_H
     const CK_RV rv = state_session(s, session, &mine);
     if (rv != CKR_OK)
         return rv;
-    if (mechanism == NULL) { /* takes the operation back, as in version 3 */
+    if (mechanism == NULL) { /* cancels the operation, as in PKCS #11 version 3 */
         operation_freep(&mine->signing);
         return CKR_OK;
     }
@@ -21,13 +21,13 @@ CK_RV C_SignInit(CK_SESSION_HANDLE session, CK_MECHANISM *mechanism, CK_OBJECT_H
     return k == NULL ? CKR_KEY_HANDLE_INVALID : operation_new(mechanism, k, &mine->signing);
 }
 
-static CK_RV signing(const struct state *s, CK_SESSION_HANDLE session, struct session **out)
+static CK_RV signing_session(const struct state *s, CK_SESSION_HANDLE session, struct session **out)
 {
     const CK_RV rv = state_session(s, session, out);
     return rv == CKR_OK && (*out)->signing == NULL ? CKR_OPERATION_NOT_INITIALIZED : rv;
 }
 
-static CK_RV add(struct operation *op, struct cs_bytes data)
+static CK_RV add_data(struct operation *op, struct cs_bytes data)
 {
     return data.ptr == NULL && data.len > 0 ? CKR_ARGUMENTS_BAD : operation_add(op, data);
 }
@@ -36,23 +36,24 @@ CK_RV C_SignUpdate(CK_SESSION_HANDLE session, CK_BYTE *part, CK_ULONG part_len)
 {
     struct session *mine = NULL;
     LOCKED s = state_lock();
-    CK_RV rv = signing(s, session, &mine);
+    CK_RV rv = signing_session(s, session, &mine);
     if (rv != CKR_OK)
         return rv;
-    rv = add(mine->signing, cs_bytes(part, part_len));
+    rv = add_data(mine->signing, cs_bytes(part, part_len));
     if (rv != CKR_OK)
         operation_freep(&mine->signing);
     return rv;
 }
 
-/* Takes the operation out of its session, unless the caller asks for the length or has too little
- * room (5.2): then *out stays NULL, and it goes on. */
-static CK_RV take(CK_SESSION_HANDLE session, bool has_room, CK_ULONG *length,
-                  struct operation **out, struct link *who)
+/* Detaches the operation from its session, so that it can finish without the lock. If the caller
+ * only asks for the length, or its buffer is too small (section 5.2), *out stays NULL and the
+ * operation remains active. */
+static CK_RV detach_operation(CK_SESSION_HANDLE session, bool has_room, CK_ULONG *length,
+                              struct operation **out, struct link *who)
 {
     struct session *mine = NULL;
     LOCKED s = state_lock();
-    const CK_RV rv = signing(s, session, &mine);
+    const CK_RV rv = signing_session(s, session, &mine);
     if (rv != CKR_OK)
         return rv;
     if (length == NULL || state_caller(s) == NULL) {
@@ -73,10 +74,10 @@ CK_RV C_Sign(CK_SESSION_HANDLE session, CK_BYTE *data, CK_ULONG data_len, CK_BYT
 {
     CS_AUTO(operation) op = NULL;
     AUTO_LINK who = {0};
-    CK_RV rv = take(session, signature != NULL, signature_len, &op, &who);
+    CK_RV rv = detach_operation(session, signature != NULL, signature_len, &op, &who);
     if (op == NULL)
         return rv;
-    rv = add(op, cs_bytes(data, data_len));
+    rv = add_data(op, cs_bytes(data, data_len));
     return rv != CKR_OK ? rv : operation_finish(op, &who, signature);
 }
 

@@ -1,4 +1,4 @@
-/* PKCS #11 2.40, 5.5: one slot with one token. Nothing here calls the gateway.
+/* Presents one slot with one token (PKCS #11 2.40, section 5.5). Nothing here calls the gateway.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "mechanism.h"
 #include "state.h"

@@ -1,5 +1,6 @@
-/* The functions of PKCS #11 2.40 that a token which only signs does not have. The standard wants
- * each of them to be there, and to say so. SPDX-License-Identifier: Apache-2.0 */
+/* Defines stubs for the PKCS #11 2.40 functions that a signing-only token does not support. The
+ * standard requires each of them to exist and return an error.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include <p11-kit/pkcs11.h>
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
@@ -10,7 +11,7 @@
     }
 #define LACKS(...) ANSWERS(CKR_FUNCTION_NOT_SUPPORTED, __VA_ARGS__)
 
-/* The parameters are the standard's. */
+/* The standard dictates the parameter lists. */
 /* NOLINTBEGIN(misc-unused-parameters,readability-*) */
 LACKS(C_WaitForSlotEvent, CK_FLAGS flags, CK_SLOT_ID *slot, void *reserved)
 LACKS(C_InitToken, CK_SLOT_ID slot_id, CK_BYTE *pin, CK_ULONG pin_len, CK_BYTE *label)

@@ -1,4 +1,5 @@
-/* Variables and PIN; see link.h. No message repeats what may be a token.
+/* Parses the environment variables and the PIN. No message may quote a value that could be an
+ * API token.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "link.h"
 
@@ -32,7 +33,8 @@ static enum cs_rc copy_variable(const char *name, char out[LINK_PATH], struct cs
     return CS_OK;
 }
 
-/* Without what editors and shells put around a text: byte order mark, blanks, line ends. */
+/* Strips what editors and shells add around a value: a byte order mark, whitespace and line
+ * endings. */
 static struct cs_bytes trimmed(struct cs_bytes b)
 {
     if (b.len >= 3 && memcmp(b.ptr, "\xef\xbb\xbf", 3) == 0)
@@ -54,8 +56,8 @@ bool link_is_id(struct cs_bytes text)
     return text.len == LINK_ID - 1;
 }
 
-static enum cs_rc take_token(struct link *l, struct cs_bytes text, const char *from,
-                             struct cs_err *err)
+static enum cs_rc set_token(struct link *l, struct cs_bytes text, const char *from,
+                            struct cs_err *err)
 {
     const struct cs_bytes token = trimmed(text);
     if (token.len == 0 || token.len >= LINK_TOKEN)
@@ -100,7 +102,7 @@ static enum cs_rc check_plain(const char *url, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc take_url(struct link *l, struct cs_err *err)
+static enum cs_rc read_url(struct link *l, struct cs_err *err)
 {
     const struct cs_bytes typed = trimmed(cs_bytes_str(variable("COUNTERSIGN_URL")));
     if (cs_strf(l->url, LINK_PATH, NULL, "%.*s", (int)typed.len, (const char *)typed.ptr) != CS_OK)
@@ -116,7 +118,7 @@ static enum cs_rc take_url(struct link *l, struct cs_err *err)
     return plain ? check_plain(l->url, err) : CS_OK;
 }
 
-static enum cs_rc take_files(struct link *l, struct cs_err *err)
+static enum cs_rc read_tls_files(struct link *l, struct cs_err *err)
 {
     static const char *const names[LINK_FILES] = {
         "COUNTERSIGN_TLS_CA_FILE", "COUNTERSIGN_TLS_CRL_FILE", "COUNTERSIGN_CLIENT_CERTIFICATE",
@@ -133,7 +135,7 @@ static enum cs_rc take_files(struct link *l, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc take_timeout(struct link *l, struct cs_err *err)
+static enum cs_rc read_timeout(struct link *l, struct cs_err *err)
 {
     static const char name[] = "COUNTERSIGN_PKCS11_TIMEOUT";
     static const struct {
@@ -153,7 +155,7 @@ static enum cs_rc take_timeout(struct link *l, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc take_key(struct link *l, struct cs_err *err)
+static enum cs_rc read_key_filter(struct link *l, struct cs_err *err)
 {
     static const char slug[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
     const char *key = variable("COUNTERSIGN_PKCS11_KEY");
@@ -179,16 +181,16 @@ enum cs_rc link_init(struct link *out, struct cs_err *err)
     const struct cs_bytes id = trimmed(cs_bytes_str(variable("COUNTERSIGN_ORGANIZATION_ID")));
     const char *token = variable("COUNTERSIGN_TOKEN");
     link_done(out);
-    CS_TRY(take_url(out, err));
-    CS_TRY(take_files(out, err));
-    CS_TRY(take_timeout(out, err));
-    CS_TRY(take_key(out, err));
+    CS_TRY(read_url(out, err));
+    CS_TRY(read_tls_files(out, err));
+    CS_TRY(read_timeout(out, err));
+    CS_TRY(read_key_filter(out, err));
     if (id.len > 0 && !link_is_id(id))
         return cs_err_set(err, CS_INVALID,
                           "COUNTERSIGN_ORGANIZATION_ID: the organisation's id is expected, a UUID");
     memcpy(out->organization, id.ptr, id.len);
     if (token[0] != '\0')
-        return take_token(out, cs_bytes_str(token), "COUNTERSIGN_TOKEN", err);
+        return set_token(out, cs_bytes_str(token), "COUNTERSIGN_TOKEN", err);
     return copy_variable("COUNTERSIGN_TOKEN_FILE", out->token_file, err);
 }
 
@@ -203,7 +205,7 @@ enum cs_rc link_take_pin(struct link *l, struct cs_bytes pin, struct cs_err *err
         pin = cs_bytes(pin.ptr + LINK_ID, pin.len - LINK_ID);
     }
     memset(l->token_file, 0, sizeof(l->token_file));
-    return take_token(l, pin, "the PIN", err);
+    return set_token(l, pin, "the PIN", err);
 }
 
 static enum cs_rc read_token(struct link *l, struct cs_err *err)
@@ -214,7 +216,7 @@ static enum cs_rc read_token(struct link *l, struct cs_err *err)
     CS_AUTO_FD fd = open(l->token_file, O_RDONLY | O_CLOEXEC);
     if (fd < 0 || cs_fd_read_full(fd, text, sizeof(text), &n, NULL) != CS_OK)
         return cs_err_set(err, CS_INVALID, "%s cannot be read: %s", from, strerror(errno));
-    const enum cs_rc rc = take_token(l, cs_bytes(text, n), from, err);
+    const enum cs_rc rc = set_token(l, cs_bytes(text, n), from, err);
     OPENSSL_cleanse(text, sizeof(text));
     return rc;
 }

@@ -1,4 +1,4 @@
-/* The tables; see mechanism.h.
+/* Defines the tables of mechanisms and hashes.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "mechanism.h"
 

@@ -1,4 +1,4 @@
-/* Objects and their attributes, taken from certificates; see objects.h.
+/* Derives the objects and their attributes from certificates.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "objects.h"
 
@@ -23,8 +23,8 @@ struct object {
         struct cs_bytes value;
     } attributes[MAX_ATTRIBUTES];
     size_t n;
-    const uint8_t *label; /* the id of what belongs to a policy is this, too */
-    struct key key;       /* label NULL: no private key */
+    const uint8_t *label; /* for a policy's objects, also the id */
+    struct key key;       /* its label is NULL unless this is a private key */
 };
 
 struct objects {
@@ -32,23 +32,23 @@ struct objects {
     struct object **list;
     size_t n;
     CK_OBJECT_HANDLE first;
-    bool lacking; /* something could not be made: all of it is thrown away */
+    bool lacking; /* an allocation or encoding failed; the set is discarded */
 };
 
-/* --- making ----------------------------------------------------------------------------------- */
+/* --- building --------------------------------------------------------------------------------- */
 
-static struct cs_bytes keep(struct objects *all, const void *p, size_t n)
+static struct cs_bytes copy_bytes(struct objects *all, const void *p, size_t n)
 {
     const void *copy = cs_arena_memdup(all->arena, p, n);
     all->lacking = all->lacking || copy == NULL;
     return cs_bytes(copy, copy == NULL ? 0 : n);
 }
 
-/* What an i2d function has just made. */
-static struct cs_bytes keep_der(struct objects *all, int n, unsigned char **der)
+/* Moves the output of an i2d function into the arena. */
+static struct cs_bytes copy_der(struct objects *all, int n, unsigned char **der)
 {
     all->lacking = all->lacking || n <= 0;
-    const struct cs_bytes kept = n <= 0 ? cs_bytes("", 0) : keep(all, *der, (size_t)n);
+    const struct cs_bytes kept = n <= 0 ? cs_bytes("", 0) : copy_bytes(all, *der, (size_t)n);
     OPENSSL_free(CS_STEAL(*der));
     return kept;
 }
@@ -67,7 +67,7 @@ static void put_flag(struct object *o, CK_ATTRIBUTE_TYPE type, bool value)
 
 static void put_number(struct objects *all, struct object *o, CK_ATTRIBUTE_TYPE type, CK_ULONG n)
 {
-    put(o, type, keep(all, &n, sizeof(n)));
+    put(o, type, copy_bytes(all, &n, sizeof(n)));
 }
 
 static void put_big(struct objects *all, struct object *o, CK_ATTRIBUTE_TYPE type,
@@ -82,7 +82,7 @@ static void put_big(struct objects *all, struct object *o, CK_ATTRIBUTE_TYPE typ
     BN_free(n);
 }
 
-/* What the objects of one certificate have in common. */
+/* The data shared by the objects of one certificate. */
 struct source {
     X509 *x;
     struct cs_bytes der;
@@ -105,12 +105,12 @@ static enum cs_rc source_init(struct objects *all, const char *base64, struct so
     }
     if (s->x == NULL || X509_get0_pubkey(s->x) == NULL)
         return cs_err_set(err, CS_DENIED, "a certificate in the list of keys cannot be read");
-    s->der = keep(all, der.ptr, der.len);
+    s->der = copy_bytes(all, der.ptr, der.len);
     return all->lacking ? cs_err_set(err, CS_NOMEM, "no memory") : CS_OK;
 }
 
-static enum cs_rc add(struct objects *all, CK_OBJECT_CLASS class, const struct source *s,
-                      struct object **out, struct cs_err *err)
+static enum cs_rc add_object(struct objects *all, CK_OBJECT_CLASS class, const struct source *s,
+                             struct object **out, struct cs_err *err)
 {
     unsigned char *der = NULL;
     struct object *o = cs_arena_alloc(all->arena, sizeof(*o));
@@ -118,12 +118,12 @@ static enum cs_rc add(struct objects *all, CK_OBJECT_CLASS class, const struct s
         return cs_err_set(err, CS_NOMEM, "no memory");
     put_number(all, o, CKA_CLASS, class);
     put_flag(o, CKA_TOKEN, true);
-    put_flag(o, CKA_PRIVATE, false); /* without an API token there is no object at all */
+    put_flag(o, CKA_PRIVATE, false); /* without an API token, no objects exist at all */
     put_flag(o, CKA_MODIFIABLE, false);
     o->label = s->label.ptr;
     put(o, CKA_LABEL, s->label);
     put(o, CKA_ID, s->id);
-    put(o, CKA_SUBJECT, keep_der(all, i2d_X509_NAME(X509_get_subject_name(s->x), &der), &der));
+    put(o, CKA_SUBJECT, copy_der(all, i2d_X509_NAME(X509_get_subject_name(s->x), &der), &der));
     *out = all->list[all->n++] = o;
     return CS_OK;
 }
@@ -133,14 +133,14 @@ static enum cs_rc add_certificate(struct objects *all, const struct source *s, C
 {
     unsigned char *der = NULL;
     struct object *o = NULL;
-    CS_TRY(add(all, CKO_CERTIFICATE, s, &o, err));
+    CS_TRY(add_object(all, CKO_CERTIFICATE, s, &o, err));
     put_number(all, o, CKA_CERTIFICATE_TYPE, CKC_X_509);
     put_number(all, o, CKA_CERTIFICATE_CATEGORY, category);
     put_flag(o, CKA_TRUSTED, false);
     put(o, CKA_VALUE, s->der);
-    put(o, CKA_ISSUER, keep_der(all, i2d_X509_NAME(X509_get_issuer_name(s->x), &der), &der));
+    put(o, CKA_ISSUER, copy_der(all, i2d_X509_NAME(X509_get_issuer_name(s->x), &der), &der));
     put(o, CKA_SERIAL_NUMBER,
-        keep_der(all, i2d_ASN1_INTEGER(X509_get0_serialNumber(s->x), &der), &der));
+        copy_der(all, i2d_ASN1_INTEGER(X509_get0_serialNumber(s->x), &der), &der));
     return CS_OK;
 }
 
@@ -154,15 +154,15 @@ static void put_curve(struct objects *all, struct object *o, const X509 *x)
     if (wrapped != NULL &&
         X509_PUBKEY_get0_param(NULL, &point, &n, &algorithm, X509_get_X509_PUBKEY(x)) == 1 &&
         ASN1_OCTET_STRING_set(wrapped, point, n) == 1) {
-        put(o, CKA_EC_PARAMS, keep_der(all, i2d_ASN1_TYPE(algorithm->parameter, &der), &der));
-        put(o, CKA_EC_POINT, keep_der(all, i2d_ASN1_OCTET_STRING(wrapped, &der), &der));
+        put(o, CKA_EC_PARAMS, copy_der(all, i2d_ASN1_TYPE(algorithm->parameter, &der), &der));
+        put(o, CKA_EC_POINT, copy_der(all, i2d_ASN1_OCTET_STRING(wrapped, &der), &der));
     } else {
         all->lacking = true;
     }
     ASN1_OCTET_STRING_free(wrapped);
 }
 
-/* What both halves of a key have. */
+/* Adds the attributes that the private and the public key share. */
 static void put_key(struct objects *all, struct object *o, const X509 *x, const struct key *k)
 {
     const EVP_PKEY *key = X509_get0_pubkey(x);
@@ -189,14 +189,14 @@ static enum cs_rc add_keys(struct objects *all, const struct source *s, const st
     static const CK_ATTRIBUTE_TYPE public_lacks[] = {CKA_VERIFY, CKA_VERIFY_RECOVER, CKA_ENCRYPT,
                                                      CKA_WRAP, CKA_TRUSTED};
     struct object *o = NULL;
-    CS_TRY(add(all, CKO_PRIVATE_KEY, s, &o, err));
+    CS_TRY(add_object(all, CKO_PRIVATE_KEY, s, &o, err));
     o->key = *k;
     put_key(all, o, s->x, k);
     for (size_t i = 0; i < sizeof(private_has) / sizeof(private_has[0]); i++)
         put_flag(o, private_has[i], true);
     for (size_t i = 0; i < sizeof(private_lacks) / sizeof(private_lacks[0]); i++)
         put_flag(o, private_lacks[i], false);
-    CS_TRY(add(all, CKO_PUBLIC_KEY, s, &o, err));
+    CS_TRY(add_object(all, CKO_PUBLIC_KEY, s, &o, err));
     put_key(all, o, s->x, k);
     for (size_t i = 0; i < sizeof(public_lacks) / sizeof(public_lacks[0]); i++)
         put_flag(o, public_lacks[i], false);
@@ -210,13 +210,13 @@ static enum cs_rc add_policy(struct objects *all, const json_t *policy, struct c
     CS_TRY(source_init(all, call_text(policy, "certificateBytes"), &s, err));
     const EVP_PKEY *key = X509_get0_pubkey(s.x);
     if (!EVP_PKEY_is_a(key, "RSA") && !EVP_PKEY_is_a(key, "EC"))
-        return CS_OK; /* it signs no hashes */
+        return CS_OK; /* other key types cannot sign hashes */
     const struct key k = {
         .label = cs_arena_printf(all->arena, "%s/%s", call_text(policy, "projectSlug"),
                                  call_text(policy, "signingPolicySlug")),
         .policy_id = cs_arena_strdup(all->arena, call_text(policy, "signingPolicyId")),
         .type = EVP_PKEY_is_a(key, "RSA") ? CKK_RSA : CKK_EC,
-        .public_key = keep_der(all, i2d_X509_PUBKEY(X509_get_X509_PUBKEY(s.x), &der), &der)};
+        .public_key = copy_der(all, i2d_X509_PUBKEY(X509_get_X509_PUBKEY(s.x), &der), &der)};
     if (k.label == NULL || k.policy_id == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     s.label = s.id = cs_bytes_str(k.label);
@@ -224,7 +224,8 @@ static enum cs_rc add_policy(struct objects *all, const json_t *policy, struct c
     return add_certificate(all, &s, CATEGORY_TOKEN_USER, err);
 }
 
-/* Its id is no key's, or tools would take it for that key's certificate. */
+/* An issuer's id must differ from every key's, or tools would take it for that key's
+ * certificate. */
 static enum cs_rc add_issuer(struct objects *all, const char *base64, struct cs_err *err)
 {
     char name[NAME_ROOM] = "";
@@ -233,12 +234,12 @@ static enum cs_rc add_issuer(struct objects *all, const char *base64, struct cs_
     CS_TRY(source_init(all, base64, &s, err));
     X509_NAME_oneline(X509_get_subject_name(s.x), name, sizeof(name));
     SHA256(s.der.ptr, s.der.len, id);
-    s.label = keep(all, name, strlen(name));
-    s.id = keep(all, id, sizeof(id));
+    s.label = copy_bytes(all, name, strlen(name));
+    s.id = copy_bytes(all, id, sizeof(id));
     return add_certificate(all, &s, CATEGORY_AUTHORITY, err);
 }
 
-/* The issuers of all policies, each once: the names of an object. */
+/* Returns the distinct issuers of all policies, as the keys of a JSON object. */
 static json_t *issuers_of(const json_t *policies)
 {
     json_t *issuers = json_object();
@@ -275,7 +276,7 @@ enum cs_rc objects_new(const json_t *answer, CK_OBJECT_HANDLE first, struct obje
     if (all == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     *all = (struct objects){.arena = arena, .first = first};
-    ERR_set_mark(); /* the queue of errors is the tool's, too */
+    ERR_set_mark(); /* the host tool shares OpenSSL's error queue */
     const enum cs_rc rc = add_all(all, policies, err);
     ERR_pop_to_mark();
     CS_TRY(rc);
@@ -313,7 +314,7 @@ static const struct cs_bytes *value_of(const struct object *o, CK_ATTRIBUTE_TYPE
     return NULL;
 }
 
-static bool has(const struct object *o, const CK_ATTRIBUTE *wanted)
+static bool has_attribute(const struct object *o, const CK_ATTRIBUTE *wanted)
 {
     const struct cs_bytes *v = value_of(o, wanted->type);
     if (v == NULL || v->len != wanted->ulValueLen || wanted->pValue == NULL)
@@ -328,7 +329,7 @@ enum cs_rc objects_find(const struct objects *all, const CK_ATTRIBUTE *wanted, s
     for (size_t i = 0; i < all->n; i++) {
         const CK_OBJECT_HANDLE handle = all->first + i;
         size_t k = 0;
-        while (k < n && has(all->list[i], &wanted[k]))
+        while (k < n && has_attribute(all->list[i], &wanted[k]))
             k++;
         if (k == n)
             CS_TRY(cs_buf_add(handles, &handle, sizeof(handle), err));

@@ -1,4 +1,5 @@
-/* The signing policies as objects: private key, public key, certificate and its issuers.
+/* Presents signing policies as PKCS #11 objects. Each policy has a private key, a public key and
+ * a certificate, and its issuers' certificates are objects too.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
@@ -6,11 +7,11 @@
 #include <jansson.h>
 #include <p11-kit/pkcs11.h>
 
-/* They never change once they are made. */
+/* A set of objects, and one object. Both are immutable. */
 struct objects;
 struct object;
 
-/* What signing needs of a private key; borrowed from its objects. */
+/* The data needed to sign with a private key. It is borrowed from the set of objects. */
 struct key {
     const char *label; /* project/policy */
     const char *policy_id;
@@ -18,22 +19,24 @@ struct key {
     struct cs_bytes public_key; /* SubjectPublicKeyInfo */
 };
 
-/* From the answer of MySigningPolicies; handles count up from 'first'. CS_DENIED: no such answer.
- */
+/* Builds the objects from the response of MySigningPolicies, with handles counting up from
+ * 'first'. Returns CS_DENIED if the response is malformed. */
 enum cs_rc objects_new(const json_t *answer, CK_OBJECT_HANDLE first, struct objects **out,
                        struct cs_err *err) CS_MUST_CHECK;
+/* Frees the set and all its objects. Accepts NULL. */
 void objects_free(struct objects *all);
-/* The handle after the last one. */
+/* Returns the handle that follows the last object's. */
 CK_OBJECT_HANDLE objects_end(const struct objects *all);
-/* NULL when there is none; 'all' may be NULL. */
+/* Returns the object with this handle, or NULL. 'all' may be NULL. */
 const struct object *objects_get(const struct objects *all, CK_OBJECT_HANDLE handle);
-/* Appends the handles of those that have all these attributes; label and id in any case. */
+/* Appends to 'handles' the handle of each object that has all 'n' attributes. Labels and the ids
+ * of policies match in any letter case. */
 enum cs_rc objects_find(const struct objects *all, const CK_ATTRIBUTE *wanted, size_t n,
                         struct cs_buf *handles, struct cs_err *err) CS_MUST_CHECK;
-/* The labels of the keys for people, as many as fit. */
+/* Writes the keys' labels as a comma-separated list for messages, truncated to fit. */
 void objects_labels(const struct objects *all, char *out, size_t size);
 
-/* One attribute, by the rules of C_GetAttributeValue. */
+/* Reads one attribute, following the rules of C_GetAttributeValue. */
 CK_RV object_read(const struct object *o, CK_ATTRIBUTE *attribute);
-/* NULL for what is no private key. */
+/* Returns the signing data of a private key, or NULL if 'o' is NULL or another kind of object. */
 const struct key *object_key(const struct object *o);

@@ -1,4 +1,4 @@
-/* From data to a hash request; see operation.h.
+/* Turns the caller's data into a hash signing request and verifies the result.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "operation.h"
 
@@ -19,10 +19,10 @@ enum { SHA1_SIZE = 20, SHA1_INFO_SIZE = 35, MAX_SIGNATURE = 4096 };
 
 struct operation {
     enum scheme scheme;
-    const struct hash *hash; /* NULL until the data tell it */
-    EVP_MD_CTX *hashing;     /* NULL: the caller has hashed */
+    const struct hash *hash; /* NULL until the data determines it */
+    EVP_MD_CTX *hashing;     /* NULL if the caller supplies the hash */
     uint8_t data[HASH_PREFIX + HASH_MAX];
-    size_t n; /* how many came; those without room are not kept */
+    size_t n; /* bytes received, including any that did not fit */
     EVP_PKEY *public_key;
     char *label;
     char *policy_id;
@@ -38,7 +38,7 @@ static CK_RV refuse_mechanism(CK_MECHANISM_TYPE type, const char *label)
 {
     if (type == CKM_SHA1_RSA_PKCS || type == CKM_SHA1_RSA_PKCS_PSS || type == CKM_ECDSA_SHA1)
         return refuse_sha1(label);
-    if (type == CKM_RSA_X_509) /* what OpenSSL's engine tries when its RSA-PSS was refused */
+    if (type == CKM_RSA_X_509) /* OpenSSL's engine tries this after RSA-PSS is refused */
         return say_refusal(CKR_MECHANISM_INVALID,
                            "%s: what the tool has padded itself is not signed: have it use RSA "
                            "PKCS #1 v1.5, or RSA-PSS with a salt as long as the hash",
@@ -49,7 +49,7 @@ static CK_RV refuse_mechanism(CK_MECHANISM_TYPE type, const char *label)
                        label, type);
 }
 
-static CK_RV take_pss(struct operation *op, const CK_MECHANISM *m)
+static CK_RV read_pss_parameters(struct operation *op, const CK_MECHANISM *m)
 {
     CK_RSA_PKCS_PSS_PARAMS p = {0};
     if (m->pParameter != NULL && m->ulParameterLen == sizeof(p))
@@ -66,7 +66,7 @@ static CK_RV take_pss(struct operation *op, const CK_MECHANISM *m)
     return CKR_OK;
 }
 
-static bool take_key(struct operation *op, const struct key *key)
+static bool copy_key(struct operation *op, const struct key *key)
 {
     const unsigned char *der = key->public_key.ptr;
     op->public_key = d2i_PUBKEY(NULL, &der, (long)key->public_key.len);
@@ -85,13 +85,13 @@ CK_RV operation_new(const CK_MECHANISM *m, const struct key *key, struct operati
                            key->label, key->type == CKK_EC ? "ECDSA" : "RSA PKCS #1 or RSA-PSS",
                            key->type == CKK_EC ? "on a curve" : "RSA");
     CS_AUTO(operation) op = cs_calloc(1, sizeof(*op));
-    if (op == NULL || !take_key(op, key))
+    if (op == NULL || !copy_key(op, key))
         return CKR_HOST_MEMORY;
     op->scheme = known->scheme;
     op->hash = known->hash;
     if (known->hash != NULL && (op->hashing = hash_begin(known->hash)) == NULL)
         return CKR_HOST_MEMORY;
-    const CK_RV rv = op->scheme == SCHEME_PSS ? take_pss(op, m) : CKR_OK;
+    const CK_RV rv = op->scheme == SCHEME_PSS ? read_pss_parameters(op, m) : CKR_OK;
     if (rv == CKR_OK)
         *out = CS_STEAL(op);
     return rv;
@@ -165,7 +165,7 @@ static CK_RV find_hash(struct operation *op, struct cs_bytes *out)
     return CKR_OK;
 }
 
-/* r and s as OpenSSL verifies them; the length, or 0. */
+/* Encodes r and s as DER for OpenSSL. Returns the length, or 0 on failure. */
 static size_t ecdsa_der(struct cs_bytes pair, unsigned char **der)
 {
     const int half = (int)(pair.len / 2);
@@ -185,7 +185,7 @@ static size_t ecdsa_der(struct cs_bytes pair, unsigned char **der)
 static bool verifies(const struct operation *op, struct cs_bytes hash, struct cs_bytes signature)
 {
     unsigned char *der = NULL;
-    ERR_set_mark(); /* the queue of errors is the tool's, too */
+    ERR_set_mark(); /* the host tool shares OpenSSL's error queue */
     EVP_PKEY_CTX *ctx = EVP_PKEY_CTX_new(op->public_key, NULL);
     bool ok = ctx != NULL && EVP_PKEY_verify_init(ctx) == 1 &&
               EVP_PKEY_CTX_set_signature_md(ctx, hash_md(op->hash)) == 1;

@@ -1,4 +1,4 @@
-/* Listing policies, submitting a hash and waiting for it; see request.h.
+/* Lists the signing policies, submits hashes and waits for their signatures.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "request.h"
 
@@ -23,7 +23,7 @@ static _Thread_local struct {
     struct cs_err err;
 } failed;
 
-/* What tells one question from another. */
+/* Hashes what identifies a call, in order to recognize an immediate retry. */
 static enum cs_rc fingerprint(const struct link *l, const char *body,
                               uint8_t out[SHA256_DIGEST_LENGTH], struct cs_err *err)
 {
@@ -39,7 +39,8 @@ static enum cs_rc fingerprint(const struct link *l, const char *body,
 
 typedef enum cs_rc asking(const struct call *c, json_t **out, struct cs_err *err);
 
-static enum cs_rc ask(asking *how, const struct call *given, json_t **out, struct cs_err *err)
+static enum cs_rc call_unless_just_failed(asking *how, const struct call *given, json_t **out,
+                                          struct cs_err *err)
 {
     AUTO_LINK l = *given->link;
     struct call c = *given;
@@ -67,7 +68,7 @@ enum cs_rc request_policies(const struct link *l, json_t **out, struct cs_err *e
     json_auto_t *answer = NULL;
     const struct call c = {.link = l, .path = path};
     CS_TRY(cs_strf(path, sizeof(path), err, "Cryptoki/MySigningPolicies%s", l->query));
-    CS_TRY(ask(call_gateway, &c, &answer, err));
+    CS_TRY(call_unless_just_failed(call_gateway, &c, &answer, err));
     const json_t *policies = json_object_get(answer, "signingPolicies");
     if (json_is_array(policies) && json_array_size(policies) == 0)
         say("%s: an administrator can make its user a submitter",
@@ -77,7 +78,7 @@ enum cs_rc request_policies(const struct link *l, json_t **out, struct cs_err *e
     return CS_OK;
 }
 
-/* A call about the request with this id. */
+/* Calls a path under the signing request 'id'. */
 static enum cs_rc call_about(struct call c, const char *id, const char *more, json_t **out,
                              struct cs_err *err)
 {
@@ -87,7 +88,8 @@ static enum cs_rc call_about(struct call c, const char *id, const char *more, js
     return call_gateway(&c, out, err);
 }
 
-/* What waits for a limit is tried by a signer now and then, and cannot be canceled just then. */
+/* Retries the cancellation. A signer periodically attempts a rate-limited request, which cannot
+ * be canceled at that moment. */
 static bool cancel(const struct link *l, const char *id)
 {
     const struct call get = {.link = l, .until_ms = cs_monotonic_ms() + CANCEL_MS};
@@ -105,7 +107,7 @@ static bool cancel(const struct link *l, const char *id)
     return false;
 }
 
-/* 'why' is what the request waits for. */
+/* Cancels the request and reports the timeout. 'why' is what the request was waiting for. */
 static enum cs_rc give_up(const struct call *c, const char *id, const struct cs_err *why,
                           struct cs_err *err)
 {
@@ -117,8 +119,8 @@ static enum cs_rc give_up(const struct call *c, const char *id, const struct cs_
         why->msg);
 }
 
-/* Says it once for each cause: the words have seconds in them that run down. */
-static void note_cause(const json_t *status, const char *id, struct cs_err *why)
+/* Prints each cause only once, by its code, because the message contains a countdown. */
+static void report_cause(const json_t *status, const char *id, struct cs_err *why)
 {
     const json_t *waiting = json_object_get(status, "waiting");
     const char *code = call_text(waiting, "code");
@@ -129,7 +131,7 @@ static void note_cause(const json_t *status, const char *id, struct cs_err *why)
     call_refusal(CS_RETRY, code, call_text(waiting, "message"), why);
 }
 
-/* CS_OK with the status document of a request that has ended. */
+/* Polls until the request is finished, and returns its status document in *out. */
 static enum cs_rc wait_for_end(const struct call *c, const char *id, json_t **out,
                                struct cs_err *err)
 {
@@ -143,7 +145,7 @@ static enum cs_rc wait_for_end(const struct call *c, const char *id, json_t **ou
             *out = CS_STEAL(status);
             return CS_OK;
         }
-        note_cause(status, id, &why);
+        report_cause(status, id, &why);
         const int64_t left_ms = c->until_ms - cs_monotonic_ms();
         if (left_ms <= 0)
             return give_up(c, id, &why, err);
@@ -151,7 +153,7 @@ static enum cs_rc wait_for_end(const struct call *c, const char *id, json_t **ou
     }
 }
 
-/* The payload with its signature. */
+/* On success, *out is the payload with its signature. */
 static enum cs_rc submit_and_wait(const struct call *c, json_t **out, struct cs_err *err)
 {
     json_auto_t *answer = NULL;
@@ -171,7 +173,7 @@ static enum cs_rc submit_and_wait(const struct call *c, json_t **out, struct cs_
                       cause[0] != '\0' ? cause : "run the tool again for a new one");
 }
 
-/* The program's file, not its arguments: they may hold secrets. */
+/* Uses only the executable's name, because its arguments may contain secrets. */
 static void tool_name(char out[TOOL_ROOM])
 {
     char path[PATH_MAX] = "";
@@ -205,10 +207,10 @@ enum cs_rc request_signature(const struct link *l, const struct hash_request *r,
     CS_AUTO_STR body = payload_of(r);
     if (body == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    /* What takes longer is asked why. */
+    /* Wait only briefly here; after that, polling reveals what the request is waiting for. */
     const struct call c = {
         .link = l, .path = "SigningRequests/SignHash?waitSeconds=1", .body = body};
-    CS_TRY(ask(submit_and_wait, &c, &answer, err));
+    CS_TRY(call_unless_just_failed(submit_and_wait, &c, &answer, err));
     const char *text = call_text(answer, "Signature");
     if (text[0] == '\0' || cs_base64_decode(text, strlen(text), out, NULL) != CS_OK)
         return cs_err_set(err, CS_DENIED, "the answer has no signature: check COUNTERSIGN_URL");

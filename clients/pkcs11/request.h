@@ -1,24 +1,27 @@
-/* What the module asks the gateway for: the keys, and a signature. Any thread, no lock.
+/* Requests the list of keys and signatures from the gateway. Any thread may call these
+ * functions, without holding the lock.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "link.h"
 
 #include <jansson.h>
 
-/* Each of the two takes the link's timeout at most. A thread that asks for the same again right
- * after a failure gets that failure, and no second request or second wait (SAY_SAME_MS). The
- * errors are those of call_gateway, and CS_INVALID for an incomplete link. */
+/* Both functions are limited by the timeout in the settings. A thread that repeats a failed
+ * request within DIAG_REPEAT_MS gets the same error, without a second request or wait. The
+ * errors are those of call_gateway, and CS_INVALID for incomplete settings. */
 
-/* The answer of Cryptoki/MySigningPolicies; the caller's. */
+/* Fetches Cryptoki/MySigningPolicies. The caller owns *out. */
 enum cs_rc request_policies(const struct link *l, json_t **out, struct cs_err *err) CS_MUST_CHECK;
 
+/* A hash to sign under a signing policy. */
 struct hash_request {
     const char *policy_id;
-    const char *algorithm; /* as the API names it */
+    const char *algorithm; /* the API's name, such as "RsaPkcs1" */
     const char *hash_oid;
     struct cs_bytes hash;
 };
-/* Appends the signature (of ECDSA: r and s, side by side). A request that is not signed in time is
- * canceled: it would use up the limit for a signature that nobody takes. */
+/* Signs the hash and appends the signature to 'out' (for ECDSA, r followed by s). A request that
+ * is not signed in time is canceled, because it would use up the rate limit for a signature that
+ * is never collected. */
 enum cs_rc request_signature(const struct link *l, const struct hash_request *r, struct cs_buf *out,
                              struct cs_err *err) CS_MUST_CHECK;

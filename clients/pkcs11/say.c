@@ -1,4 +1,4 @@
-/* Lines on standard error; see say.h.
+/* Writes diagnostics to stderr and suppresses immediate repeats.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "say.h"
 

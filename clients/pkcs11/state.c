@@ -1,4 +1,4 @@
-/* The lock, sessions, and whose objects there are; see state.h.
+/* Manages the lock, the sessions and the cached objects.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "state.h"
 
@@ -9,42 +9,43 @@
 
 #include <pthread.h>
 
-/* PKCS #11 gives its functions no object to keep this in. */
+/* The state is global because PKCS #11 functions have no context argument. */
 static struct state state;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
-static void take(void)
+static void acquire_lock(void)
 {
     pthread_mutex_lock(&lock);
 }
 
-static void give(void)
+static void release_lock(void)
 {
     pthread_mutex_unlock(&lock);
 }
 
-static void give_in_child(void)
+static void release_lock_in_child(void)
 {
     state.inherited = true;
-    give();
+    release_lock();
 }
 
-/* No child begins with a lock of a thread that it does not have. */
+/* Holds the lock across fork, so that a child never inherits it from a thread that it does not
+ * have. */
 __attribute__((constructor)) static void prepare_for_fork(void)
 {
-    pthread_atfork(take, give, give_in_child);
+    pthread_atfork(acquire_lock, release_lock, release_lock_in_child);
 }
 
 struct state *state_lock(void)
 {
-    take();
+    acquire_lock();
     return &state;
 }
 
 void state_unlock(struct state **s)
 {
     *s = NULL;
-    give();
+    release_lock();
 }
 
 CK_RV state_slot(const struct state *s, CK_SLOT_ID slot)
@@ -123,12 +124,12 @@ CK_RV state_load(struct state *s, const struct link *who, CK_RV refused)
     if (has_objects(s, who))
         return CKR_OK;
     AUTO_LINK mine = *who;
-    give();
+    release_lock();
     const enum cs_rc rc = request_policies(&mine, &answer, &err);
-    take();
+    acquire_lock();
     if (!s->initialized)
         return CKR_CRYPTOKI_NOT_INITIALIZED;
-    if (has_objects(s, &mine)) /* another thread was faster, and has its handles */
+    if (has_objects(s, &mine)) /* another thread loaded them; keep its handles valid */
         return CKR_OK;
     if (rc != CS_OK || objects_new(answer, s->last_object + 1, &made, &err) != CS_OK)
         return say_failure(&err, refused);
