@@ -1,4 +1,4 @@
-<!-- Around every page: navigation, who is signed in, and signing in on the spot, under which a page keeps what was typed.
+<!-- Wraps every page with the navigation and the current user. It shows the sign-in form in place, so the page keeps its input.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -19,7 +19,7 @@
 
   const me = $derived(who.me);
   const at = $derived(place.now);
-  // A page whose filters change stays: whoever types in one goes on.
+  // A filter change keeps the page mounted, so typing is not interrupted.
   const page = $derived(at.page);
   const coming = $derived(page?.());
   let asks = $state(false);
@@ -30,7 +30,7 @@
 
   onMount(() => {
     whenSignedOut(() => (asks = true));
-    // Whoever signed in elsewhere goes on here.
+    // Pick up a sign-in from another tab.
     document.addEventListener('visibilitychange', () => {
       if (asks && document.visibilityState === 'visible') void look();
     });
@@ -48,7 +48,7 @@
   }
 
   function enter(now: Me) {
-    // Somebody else signed in: nothing of the one before may stay on the page.
+    // A different user signed in, so none of the previous user's data may stay on the page.
     if (me && me.userId !== now.userId) location.reload();
     signedInAs(now);
     showTimesIn(now.settings?.timeZone);
@@ -62,7 +62,7 @@
     if (!me || asks) return;
     const path = { organizationId: me.organizationId };
     const asked = got(api.GET('/Api/v1/{organizationId}/SigningRequests', { params: { path, query: { waitsFor: 'me' } } }));
-    waiting = await asked.then((a) => a.signingRequests.length, () => waiting); // the pages say what is wrong
+    waiting = await asked.then((a) => a.signingRequests.length, () => waiting); // the pages report the error themselves
   }
   onNews(count);
 
@@ -74,11 +74,11 @@
     { to: '/people', icon: 'people', text: t.people.title },
     { to: '/activity', icon: 'activity', text: t.people.activity },
   ];
-  /** A request's page belongs to the list, and is not the list. */
+  /** A detail page, such as a request, belongs to its list's menu item but is not the list itself. */
   const belongs: Record<string, string> = { '/requests': 'requestId', '/projects': 'project', '/certificates': 'certificate', '/people': 'user' };
   const current = (to: string) => (at.path === to ? 'page' : at.parts[belongs[to] ?? ''] ? 'true' : undefined);
 
-  // Another page begins at its top, also for who hears it; the menu of a phone closes.
+  // A new page starts at the top, also for screen readers, and closes the mobile menu.
   let shown = '';
   $effect(() => {
     if (shown !== '' && shown !== at.path) {

@@ -1,26 +1,26 @@
-// The pages. A new one is a file in pages/ and a line here; what it shows in the navigation is the Shell's.
+// Maps paths to pages. To add a page, add a file in pages/ and a line here. Shell.svelte defines the navigation.
 // SPDX-License-Identifier: Apache-2.0
 import type { Component } from 'svelte';
 import type { Me } from './lib/client.ts';
 import type { Place } from './lib/router.svelte.ts';
 
-/** What every page gets. */
+/** The props of every page. */
 export interface PageProps {
   me: Me;
   place: Place;
 }
-/** What a page without a session gets. */
+/** The props of a page that needs no session. */
 export interface GateProps {
   place: Place;
 }
 
 interface Entry {
-  /** {name} is a part that the page gets as place.parts.name; capitals do not matter. */
+  /** The path pattern, matched without regard to case. The page receives {name} as place.parts.name. */
   path: string;
   page?: () => Promise<{ default: Component<PageProps> }>;
-  /** Instead of a page: for people who are not signed in. */
+  /** Set instead of 'page' for users who are not signed in. */
   gate?: () => Promise<{ default: Component<GateProps> }>;
-  /** Mails link to it with a secret behind the number sign. */
+  /** E-mails link to this page with a secret in the URL fragment. */
   mailed?: boolean;
 }
 
@@ -34,7 +34,7 @@ const pages: Entry[] = [
   { path: '/projects/{project}/policies/{policy}', page: () => import('./pages/Policy.svelte') },
   { path: '/projects/{project}/configurations/{configuration}', page: () => import('./pages/Configuration.svelte') },
   { path: '/certificates', page: () => import('./pages/Certificates.svelte') },
-  // Mails link there, too.
+  // E-mails also link to this path.
   { path: '/stop/key/{certificate}', page: () => import('./pages/Stop.svelte') },
   { path: '/stop/policy/{project}/{policy}', page: () => import('./pages/Stop.svelte') },
   { path: '/stop/project/{project}', page: () => import('./pages/Stop.svelte') },
@@ -54,6 +54,7 @@ export interface Found extends Entry {
   known: boolean;
 }
 
+/** Returns the page for a URL path. */
 export function find(address: string): Found {
   const is = address.replace(/(.)\/+$/, '$1').split('/');
   for (const one of pages) {

@@ -1,4 +1,5 @@
-// The application against a running gateway, as somebody who was just invited: account.mjs LINK REQUEST-PAGE MAILED-LINK CODE [DIRECTORY-OF-PICTURES]
+// Tests the application against a running gateway as a newly invited user. Usage: account.mjs LINK REQUEST-PAGE MAILED-LINK CODE
+// [DIRECTORY-OF-PICTURES]
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { PASSWORD, Visits, totp } from './visits.js';
@@ -30,7 +31,7 @@ await visits.during(async () => {
   const address = await page.locator('.lead p bdi').first().innerText();
   await page.getByRole('button', { name: 'Sign out', exact: true }).click();
 
-  // The request that a mail or a build's output names: signing in happens where one is.
+  // Open the request from an e-mail or a build's output. Sign-in happens on that page.
   await page.getByRole('heading', { name: 'Sign in' }).waitFor();
   await page.goto(request);
   await page.getByLabel('E-mail').fill(address);
@@ -53,7 +54,8 @@ await visits.during(async () => {
   await page.getByRole('link', { name: /^Download, / }).click();
   await (await download).path();
 
-  // A policy that wants both: the mail's link leads to where one is signed in; the code decides, not the button.
+  // The policy requires a session and the e-mail's code. The link leads to the signed-in page, and the code determines the
+  // decision.
   await page.goto(mailed);
   await page.getByRole('link', { name: 'Sign in and decide' }).click();
   await page.getByLabel('Code from the mail').fill('AAAA-AAAA');
@@ -67,7 +69,7 @@ await visits.during(async () => {
   await page.getByRole('button', { name: /^Approve .*exe$/ }).click();
   await page.getByRole('heading', { name: /is signed$/ }).waitFor();
 
-  // Whoever opens what a program would ask for gets a page, too.
+  // A browser that opens an API URL also gets an HTML page.
   const missing = await page.goto(new URL('/Api/v1/Nothing', link).href);
   assert.equal(missing.status(), 404);
   await page.getByRole('heading', { name: 'Not Found' }).waitFor();

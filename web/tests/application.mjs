@@ -1,5 +1,6 @@
-// The application against a running gateway, one story at a time: application.mjs STORY, with what it needs as JSON in STORY: url, pictures,
-// people {name: {address, cookie}}, policy (by click), files, requests, pages, links (to choose a password), token (a name), and quickstart to stop and start the gateway.
+// Tests the application against a running gateway, one scenario per run: application.mjs STORY. The variable STORY holds the inputs
+// as JSON: url, pictures, people {name: {address, cookie}}, policy (approved by click), files, requests, pages, links (to set a
+// password), token (a name), and quickstart (to stop and start the gateway).
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -18,7 +19,7 @@ async function signIn(page, who) {
   await page.keyboard.press('Enter');
 }
 
-/** Fills in and sends the form for a new request; the page goes on to the request. */
+/** Fills in and submits the form for a new request. The page then shows the request. */
 async function send(page, file) {
   await page.getByRole('radio', { name: given.policy }).check();
   await page.getByLabel(/^(Drop it here|Another file)/).setInputFiles(file);
@@ -44,7 +45,7 @@ const stories = {
     await visits.looked(home, 'ci-badge');
   },
 
-  /** From a file on somebody's disk to a signed one, with two people who look at their screens. */
+  /** A local file is submitted, approved and signed, with two users in their browsers. */
   async sends_and_approves() {
     const alice = await open('alice', '/');
     await alice.getByRole('heading', { level: 1 }).waitFor();
@@ -58,7 +59,7 @@ const stories = {
     await dora.getByText(/One more approval is needed/).waitFor();
     assert.equal(await dora.getByRole('button', { name: 'Approve …' }).count(), 0, 'one\'s own file');
 
-    // It appears on a page that was open already.
+    // The request appears on a page that was already open.
     await alice.getByRole('link', { name: `Review ${name(files[0])}` }).click();
     await alice.getByRole('heading', { name: `Should ${name(files[0])} be signed?` }).waitFor();
     await alice.getByText('Corrects the printing of envelopes.').waitFor();
@@ -88,7 +89,7 @@ const stories = {
     await dora.getByText('“Built from the wrong branch.”').waitFor();
   },
 
-  /** What docs/tutorial/getting-started.md tells, click by click; its pictures are made on the way. */
+  /** Follows docs/tutorial/getting-started.md click by click and takes its screenshots. */
   async follows_the_manual() {
     const size = { viewport: { width: 1280, height: 860 } };
     const shown = async (page, picture, fullPage = false) => {
@@ -126,7 +127,7 @@ const stories = {
     await shown(dora, 'signed');
   },
 
-  /** Two tabs, the way back, an end of the session under way, a gateway that is started anew. */
+  /** Input survives a second tab, back navigation, an ended session and a gateway restart. */
   async keeps_what_was_typed() {
     const [first, second] = given.requests;
     const alice = await open('alice', `/requests?projectSlug=hello`);
@@ -167,7 +168,7 @@ const stories = {
     await alice.getByRole('button', { name: `Approve ${first.file}` }).click();
     await other.getByRole('heading', { name: `${first.file} is signed` }).waitFor();
 
-    // Without a gateway nobody decides, and nothing is lost.
+    // While the gateway is down, decisions fail but no input is lost.
     await run(given.quickstart, ['stop', 'gateway']);
     await tab.getByRole('heading', { name: /^No connection since/ }).waitFor();
     assert.equal(await tab.getByRole('button', { name: 'Deny …' }).getAttribute('aria-disabled'), 'true');
@@ -180,7 +181,7 @@ const stories = {
     await tab.getByRole('heading', { name: `${second.file} was denied` }).waitFor();
   },
 
-  /** The session of somebody without a password ends: signing in happens in another tab, and what was typed stays in this one. */
+  /** The session of a user without a password ends. Sign-in happens in another tab, and this tab keeps its input. */
   async goes_on_after_the_provider() {
     const through = async (page) => {
       await page.locator('input[name=login]').fill(people.dora.address);
@@ -210,10 +211,10 @@ const stories = {
     assert.equal(await dora.getByLabel('What is new in it?').inputValue(), 'Typed before the end');
   },
 
-  /** An upload goes on behind what arrived. */
+  /** An interrupted upload resumes behind the received data. */
   async goes_on_with_an_upload() {
     const dora = await open('dora', '/new');
-    // As slow as somebody's line at home: there is time to break it.
+    // Throttle the connection, so there is time to interrupt the upload.
     const line = await dora.context().newCDPSession(dora);
     await line.send('Network.emulateNetworkConditions', { offline: false, latency: 20, downloadThroughput: 4 << 20, uploadThroughput: 4 << 20 });
     await send(dora, files[0]);
@@ -226,7 +227,7 @@ const stories = {
     await dora.getByRole('heading', { name: `${name(files[0])} waits` }).waitFor({ timeout: 60_000 });
   },
 
-  /** Nobody has touched a mouse. */
+  /** The workflow can be completed without a mouse. */
   async works_with_the_keyboard_alone() {
     const [first] = given.requests;
     const alice = await open('alice', '/');
@@ -259,7 +260,7 @@ const stories = {
     assert.ok(await dora.evaluate(() => document.activeElement?.matches('input[type=file]')));
   },
 
-  /** Every page in six widths, light and dark, with names that have no place to break them. */
+  /** Every page fits six widths, in light and dark mode, with long unbreakable names. */
   async fits_everybody() {
     const widths = [320, 390, 768, 1024, 1280, 1920];
     const look = async (who, path, name, ready, act) => {
@@ -290,7 +291,7 @@ const stories = {
     await look('alice', '/nowhere', 'missing', 'There is no such page');
   },
 
-  /** What people choose is kept: mails, time zone, substitute, tokens, name, password. */
+  /** The user's settings are saved: notifications, time zone, substitute, API tokens, name and password. */
   async keeps_what_people_choose() {
     const alice = await open('alice', '/profile');
     await alice.getByLabel('Who stands in for you').selectOption({ label: 'Bob Approver (bob)' });

@@ -1,4 +1,4 @@
-// An archive with hundreds of files, as its approvers see it: on the page of the mails, and in the application.
+// Tests how approvers see an archive with hundreds of files, on the e-mail approval page and in the application.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { after, before as first, test } from 'node:test';
@@ -10,7 +10,7 @@ const REQUEST = example().signingRequestId;
 const ME = '6b1e0000-0000-4000-8000-000000000002';
 const ENDLESS = 'the_library_of_the_whole_product_with_all_its_languages_and_drivers_2026.4.1_x86_64_release_candidate_17.dll';
 
-/** Names that their makers chose to mislead, or without a thought. */
+/** Returns an archive with misleading or careless file names. */
 function hostile() {
   const contents = archive();
   const names = ['bin/readme\u202efdp.exe', `${ENDLESS.repeat(3)}`, '<img src=x onerror=alert(1)>.dll', 'a\nb\u200b.dll', 'bin/התקנה של המוצר (גרסה 4).exe', 'twice.dll', 'twice.dll'];
@@ -21,7 +21,7 @@ function hostile() {
   return contents;
 }
 
-/** What the application asks for while somebody looks at a request. */
+/** Mocks the API calls that the application makes on a request's page. */
 const application = (contents) => (path, query) => {
   const request = {
     signingRequestId: REQUEST, webLink: 'https://sign.example/', status: 'WaitingForApproval', workflowStatus: 'WaitingForApproval', isFinalStatus: false, fileName: 'suite-4.2.zip', size: 1000, projectSlug: 'suite', projectName: 'Suite',
@@ -42,7 +42,7 @@ first(() => {
 });
 after(() => visits.browser?.close());
 
-/** Every complaint of the browser counts. */
+/** Opens a page and runs 'use'. Any browser error fails the test. */
 async function look(script, path, use) {
   const server = await stub(script);
   visits.url = server.url;

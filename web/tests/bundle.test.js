@@ -1,4 +1,4 @@
-// Several files for a project that signs archives: the page puts them into one, which other programs read.
+// Tests that the page packs several files into an archive that other programs can read, for a project that signs archives.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -1,5 +1,6 @@
-// A company from nothing to its first signed file, one chapter at a time, against a running gateway: founding.mjs CHAPTER, with what it needs as JSON
-// in STORY: url, pictures, company, links and by chapter cookie, file, code, request; to play an authority certificates and extensions.
+// Takes a new organization to its first signed file against a running gateway, one step per run: founding.mjs CHAPTER. The variable
+// STORY holds the inputs as JSON: url, pictures, company, links; depending on the step, cookie, file, code, request; and, to act as
+// a CA, certificates and extensions.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -68,7 +69,7 @@ const chapters = {
     await page.getByText('New Ltd is there.').waitFor();
   },
 
-  /** What is in its files is tried on one before it is saved. */
+  /** The artifact configuration is tried on a sample file before it is saved. */
   async makes_a_project() {
     const page = await open('/projects');
     await page.getByRole('button', { name: 'New project' }).click();
@@ -101,7 +102,7 @@ const chapters = {
     await page.getByRole('heading', { name: / waits$/ }).waitFor();
   },
 
-  /** From the mail, with its code. */
+  /** Approves from the e-mail, with its code. */
   async approves() {
     const page = await visits.open(given.links[0]);
     await page.getByLabel('Code from the mail').fill(given.code);
@@ -112,7 +113,7 @@ const chapters = {
     await page.locator('.confirm').waitFor({ state: 'detached' });
   },
 
-  /** Each entity tells who made it, and the organisation tells of all. */
+  /** Each entity's history shows who created it, and the organization's shows all changes. */
   async reads_what_happened() {
     const told = async (path, by = 'Fay Founder') => {
       const page = await open(path);

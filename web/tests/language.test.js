@@ -1,4 +1,4 @@
-// What the editor of artifact configurations completes, and what it begins with: by the schema and the documentation as they are.
+// Tests the completions and templates of the artifact configuration editor against the current schema and documentation.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
-// The mails in a real browser, as wide as a small phone. The files are what the notifier's own test compares byte for byte.
+// Tests the e-mails in a real browser at the width of a small phone. It uses the files that the notifier's test compares byte for
+// byte.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// The mailbox of the quickstart: a click on the mail's button opens the decision page.
+// Tests that the button of an e-mail in the quickstart's mailbox opens the decision page.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -15,7 +15,7 @@ const run = promisify(execFile);
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const golden = readFileSync(join(root, 'tests/unit/notifier/golden/approval.html'), 'utf8');
 
-/** What the notifier would send, with a link that leads to 'url'. */
+/** Returns an e-mail like the notifier's, with a link to 'url'. */
 const mail = (url) =>
   [
     'From: countersign@example.com',

@@ -1,5 +1,6 @@
-// The pages about people, the organisation and who changed what, against a running gateway, one story at a time: people.mjs STORY, with what it
-// needs as JSON in STORY: url, pictures, people {name: {address, cookie}}, and the names of what it is about.
+// Tests the pages for users, the organization and the audit log against a running gateway, one scenario per run: people.mjs STORY.
+// The variable STORY holds the inputs as JSON: url, pictures, people {name: {address, cookie}}, and the names of the entities
+// involved.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { PASSWORD, Visits } from './visits.js';
@@ -7,7 +8,7 @@ import { PASSWORD, Visits } from './visits.js';
 const given = JSON.parse(process.env.STORY);
 const visits = new Visits(given.url, given.pictures);
 const open = (who, path, options) => visits.open(path, { cookie: given.people[who].cookie, ...options });
-/** Somebody's or something's own part of the page People. */
+/** Opens the details of a user or group on the People page. */
 const one = async (slug, who = 'ada') => {
   const page = await open(who, `/people#${slug}`);
   await page.locator('h2.chosen').waitFor();
@@ -16,7 +17,7 @@ const one = async (slug, who = 'ada') => {
 const button = (page, name) => page.getByRole('button', { name });
 const heading = (page, name) => page.getByRole('heading', { name, exact: true });
 
-/** On a phone and on a desk, each light and dark. */
+/** Checks a page at phone and desktop width, in light and dark mode. */
 async function look(who, path, name, ready, act) {
   const page = await open(who, path);
   await page.getByText(ready).first().waitFor();
@@ -115,7 +116,7 @@ const stories = {
     assert.equal(await heading(ada, given.name).count(), 0);
   },
 
-  /** Prints its token. */
+  /** Prints the CI user's API token. */
   async adds_a_build_server() {
     const ada = await open('ada', '/people?show=servers');
     await button(ada, 'Build server').click();
@@ -137,7 +138,7 @@ const stories = {
     console.log(token);
   },
 
-  /** Prints its new secret. */
+  /** Prints the token's new secret. */
   async renews_a_token() {
     const ada = await one(given.slug);
     await button(ada, 'New secret … for builds').click();
@@ -198,7 +199,7 @@ const stories = {
     await second.getByText('Saved, and in force.').waitFor();
   },
 
-  /** Prints the command that signs it. */
+  /** Prints the command that signs the change. */
   async changes_what_is_signed() {
     const ada = await one(given.slug);
     await ada.getByLabel('Somebody else').first().selectOption('Bob Approver (bob)');
@@ -268,7 +269,7 @@ const stories = {
     await ada.getByText('It is sent again in a moment.').waitFor();
   },
 
-  /** Prints where the table is. */
+  /** Prints the path of the exported CSV file. */
   async finds_changes() {
     const ada = await open('ada', '/activity');
     const line = (text) => ada.getByRole('listitem').filter({ hasText: `${text} the group ${given.slug}` });
@@ -290,7 +291,7 @@ const stories = {
     console.log(path);
   },
 
-  /** A signing policy is stopped and goes on; whoever waits for it sees both, without loading the page again. */
+  /** A signing policy is frozen and unfrozen. A waiting user sees both without reloading the page. */
   async stops_a_policy() {
     const [waits, alice] = await Promise.all([open('alice', given.page), open('alice', '/')]);
     await button(waits, 'Approve …').waitFor();
@@ -323,7 +324,7 @@ const stories = {
     await heading(waits, `${given.file} is signed`).waitFor();
   },
 
-  /** Who approved what the key of a certificate signed. */
+  /** Lists what a certificate's key signed and who approved it. */
   async lists_what_a_key_signed() {
     const ada = await open('ada', '/certificates');
     await ada.getByRole('link', { name: `Stop it … (${given.certificate})` }).click();
@@ -350,7 +351,7 @@ const stories = {
     });
   },
 
-  /** Something of each kind that is stopped, where it is shown. */
+  /** Checks the layout of each kind of freeze on the pages that show it. */
   async fits_what_is_stopped() {
     await look('ada', '/stop/key/test-rsa', 'stop-key', 'Let it go on?');
     await look('ada', `/stop/policy/hello/${given.policy}`, 'stop-policy', 'Let it go on?');

@@ -1,5 +1,5 @@
-// An identity provider for tests, OpenID's certified one: provider.mjs PORT REDIRECT-URI. Whoever names an address there has it,
-// verified unless a prefix of the login says otherwise (see VERIFIED); each start has a new key.
+// Runs a certified OpenID provider for tests: provider.mjs PORT REDIRECT-URI. It accepts any e-mail address as the login and
+// reports it as verified, unless the login has a prefix (see VERIFIED). Each start generates a new key.
 // SPDX-License-Identifier: Apache-2.0
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import Provider from 'oidc-provider';

@@ -1,12 +1,12 @@
-// How evenly a long list scrolls, for bench/run: scroll.mjs LINK ROWS signs in with a link that bench/run got, and prints the milliseconds
-// between frames for a page of the list and for ROWS of them.
+// Measures how smoothly a long list scrolls, for bench/run. scroll.mjs LINK ROWS signs in with a link from bench/run and prints the
+// milliseconds between frames, for one page of the list and for ROWS rows.
 // SPDX-License-Identifier: Apache-2.0
 import { PASSWORD, Visits } from './visits.js';
 
 const [link, rows] = [process.argv[2], Number(process.argv[3])];
 const visits = new Visits(new URL(link).origin);
 
-/** A screen's height in half a second, down and up again, as a wheel would. */
+/** Scrolls down and up again like a mouse wheel, at one screen height per half second. */
 const frames = (page) =>
   page.evaluate(
     () =>

@@ -1,5 +1,6 @@
-// Setting up what is signed, against a running gateway, one story at a time: setup.mjs STORY, with what it needs as JSON in STORY: url,
-// pictures, people {name: {address, cookie}}, and by story project, policy, name, files; to play an authority certificates, extensions, request.
+// Tests the signing setup pages against a running gateway, one scenario per run: setup.mjs STORY. The variable STORY holds the
+// inputs as JSON: url, pictures, people {name: {address, cookie}}; depending on the scenario, project, policy, name, files; and, to
+// act as a CA, certificates, extensions, request.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -12,7 +13,7 @@ const given = JSON.parse(process.env.STORY);
 const visits = new Visits(given.url, given.pictures);
 const open = (who, path, options) => visits.open(path, { cookie: given.people[who].cookie, ...options });
 
-/** Takes somebody from the list of a field. */
+/** Adds a user from a field's menu. */
 async function add(page, field, name) {
   const group = page.getByRole('group', { name: field });
   await group.getByRole('combobox').selectOption({ label: name });
@@ -31,7 +32,7 @@ const stories = {
     await page.getByRole('button', { name: 'Make it' }).click();
     await page.getByRole('heading', { name: 'Größenprüfung' }).waitFor();
 
-    // A mistake is shown below its line before anything is there.
+    // An error is shown below its line before the configuration is saved.
     await page.getByRole('link', { name: 'New configuration' }).click();
     await page.getByLabel('Name', { exact: true }).fill('Program');
     const editor = page.getByRole('textbox', { name: 'Configuration' });
@@ -49,7 +50,7 @@ const stories = {
     await page.getByRole('button', { name: 'Make it' }).click();
     await page.getByRole('heading', { name: 'Earlier versions' }).waitFor();
 
-    // What may stand in an element is offered, and a change is told line by line.
+    // The editor completes an element's allowed content, and a change is shown line by line.
     await editor.getByText('authenticode-sign').click();
     await page.keyboard.press('End');
     await page.keyboard.press('ArrowLeft');
@@ -93,7 +94,7 @@ const stories = {
     assert.equal((await download).suggestedFilename(), given.files[0]);
   },
 
-  /** Whoever may not see everybody names people by their short names. */
+  /** A user who may not list all users enters them by slug. */
   async names_people() {
     const page = await open('petra', '/projects/hello/policies/new');
     await page.getByLabel('Name', { exact: true }).fill(given.policy);
@@ -127,7 +128,7 @@ const stories = {
     await page.getByText('Saved, and in force.').waitFor();
   },
 
-  /** What was verified and what was stated are never in one list. */
+  /** Verified facts and the submitter's claims never share a list. */
   async sees_who_vouches() {
     const page = await open('ada', given.link);
     const origin = page.getByRole('region', { name: 'Where it comes from' });
@@ -172,7 +173,7 @@ const stories = {
     await page.getByRole('button', { name: 'Discard the change' }).click();
     await page.getByText('A change waits for signatures').waitFor({ state: 'detached' });
 
-    // One that is not there yet is known by its project.
+    // A policy that does not exist yet is identified by its project.
     await page.getByRole('link', { name: 'New signing policy' }).click();
     await page.getByLabel('Name', { exact: true }).fill(given.policy);
     await add(page, 'Who may send files', 'Build server (ci)');
@@ -200,7 +201,7 @@ const stories = {
     const row = page.getByRole('row').filter({ has: page.locator('b', { hasText: given.name }) });
     assert.match(await row.innerText(), /49 days left/);
 
-    // Another one takes over, and then does not.
+    // Set a successor, then remove it.
     await page.getByRole('button', { name: `Successor … (${given.name})` }).click();
     await page.getByLabel('Successor', { exact: true }).selectOption({ label: 'Test (RSA)' });
     await page.getByLabel('From', { exact: true }).fill('2099-01-31');
@@ -211,7 +212,7 @@ const stories = {
     await page.getByRole('button', { name: 'Save' }).click();
     await row.getByText('takes over on').waitFor({ state: 'detached' });
 
-    // Its authority revoked it; somebody looked at the wrong one.
+    // Mark the certificate as revoked by its CA, then undo that as a mistake.
     const revocation = page.getByRole('button', { name: `Change it … (when ${given.name} was revoked)` });
     await row.getByText('Details').click();
     await revocation.click();
@@ -229,7 +230,8 @@ const stories = {
     await row.getByText('The key was stolen').waitFor({ state: 'detached' });
   },
 
-  /** A test certificate in one click; then a key, its request, the authority's answer, and the same once more for a renewal. */
+  /** Creates a test certificate in one click. Then creates a key and a CSR, uploads the issued certificate, and repeats that for a
+   * renewal. */
   async makes_keys() {
     const page = await open('ada', '/certificates');
     await page.getByRole('button', { name: 'Make a test certificate' }).click();

@@ -1,4 +1,4 @@
-// Stopping something, and what shows that it is stopped, in a browser against a stand-in gateway.
+// Tests freezing, and how freezes are shown, in a browser against a mock gateway.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
@@ -22,7 +22,7 @@ const signed = (n, fileName, more = {}) => ({
   approvals: { required: 1, denied: false, given: [{ approverId: id(8), name: 'Alice', decision: 'approve', at: '2026-12-01T10:04:00Z' }] }, ...more,
 });
 
-/** A gateway whose freezes are what was posted; 'said' is every body. */
+/** Mocks a gateway that stores the posted freezes. 'said' collects the request bodies. */
 function world({ roles = ['global-administrator'], freezes = [], refuse = [], signatures = 0, policies, certificates } = {}) {
   const said = [];
   const asked = [];
@@ -186,7 +186,7 @@ test('a stopped signing policy says so before a file is sent, and nothing travel
   gateway.post = (path) => {
     gateway.sent.push(path);
     if (now === null && gateway.sent.length === 1) {
-      now = frozen; // in the very moment
+      now = frozen; // frozen at the moment of submission
       return { status: 403, body: { code: 'signing.frozen', detail: 'frozen by ada: A laptop was stolen' } };
     }
     return path.endsWith('/SubmitWithoutArtifact') ? { signingRequestId: id(1), webLink: 'https://sign.example/requests' } : { complete: true };
@@ -199,7 +199,7 @@ test('a stopped signing policy says so before a file is sent, and nothing travel
     await button(page, 'Have it signed').click();
     await page.waitForFunction(() => !document.querySelector('form [aria-disabled=true]'));
     assert.deepEqual(gateway.sent, []);
-    // It goes on, and is stopped again while the file is sent.
+    // The freeze is lifted, then applied again during the upload.
     now = null;
     await button(page, 'Have it signed').click();
     await heading(page, 'Release signing is stopped: nothing can be signed by it now').waitFor();

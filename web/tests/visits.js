@@ -1,5 +1,5 @@
-// Somebody at a browser, for tests against a running gateway: what they see is looked at in every width and colour, and every complaint
-// of the browser counts.
+// Drives a browser for tests against a running gateway. It checks pages at each width and color scheme, and any browser error fails
+// the test.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
@@ -10,7 +10,7 @@ import { launch } from './browser.js';
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 export const PASSWORD = 'four words apart here';
 
-/** What the phone shows (RFC 6238), 'ahead' steps from now. */
+/** Returns the authenticator code (RFC 6238) for 'ahead' time steps from now. */
 export function totp(secret, ahead = 0) {
   const bits = [...secret].map((c) => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(c).toString(2).padStart(5, '0')).join('');
   const key = Buffer.from(bits.match(/.{8}/g).map((b) => Number.parseInt(b, 2)));
@@ -29,7 +29,7 @@ export class Visits {
     if (pictures) mkdirSync(pictures, { recursive: true });
   }
 
-  /** Runs 'use' with a browser; what the pages complained of fails it. */
+  /** Runs 'use' with a browser, and fails if a page reported an error. */
   async during(use) {
     this.browser = await launch();
     try {
@@ -44,12 +44,12 @@ export class Visits {
     }
   }
 
-  /** For people to look at: a busy Chromium may leave one out. */
+  /** Takes a screenshot for manual review. A busy Chromium may skip one. */
   async picture(page, name) {
     if (this.pictures) await page.screenshot({ path: `${this.pictures}/${name}.png`, fullPage: true, timeout: 10_000 }).catch(() => {});
   }
 
-  /** A new browser's window. 'cookie': of somebody who is signed in already. */
+  /** Opens a window in a new browser context. 'cookie' is that of an existing session. */
   async open(path = '/', { cookie, ...options } = {}) {
     const context = await this.browser.newContext({ locale: 'en-GB', timezoneId: 'Europe/Vienna', viewport: { width: 1280, height: 800 }, ...options });
     if (cookie) {
@@ -59,7 +59,7 @@ export class Visits {
     return this.tab(context, path);
   }
 
-  /** Another tab of the same browser. */
+  /** Opens another tab in the same browser context. */
   async tab(context, path = '/') {
     const page = await context.newPage();
     page.on('pageerror', (e) => this.complaints.push(String(e)));
@@ -68,7 +68,7 @@ export class Visits {
     return page;
   }
 
-  /** Nothing clipped from the first width to the last, nothing that a screen reader stumbles over, light and dark. */
+  /** Checks that nothing is clipped at any of the widths and that there are no accessibility violations, in light and dark mode. */
   async looked(page, name, widths = [320, 1280]) {
     const before = page.viewportSize();
     for (const colorScheme of ['light', 'dark']) {
@@ -86,7 +86,7 @@ export class Visits {
   }
 }
 
-/** In an isolated world, which the page's policy does not concern. */
+/** Returns the accessibility violations. The check runs in an isolated world, to which the Content Security Policy does not apply. */
 async function violations(page) {
   const session = await page.context().newCDPSession(page);
   const { frameTree } = await session.send('Page.getFrameTree');

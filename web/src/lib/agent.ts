@@ -1,7 +1,7 @@
-// A browser's own description in words: "Chrome on Windows".
+// Turns a User-Agent header into a short description, such as "Chrome on Windows".
 // SPDX-License-Identifier: Apache-2.0
 
-// Each names those before it, too: the first that fits is the one.
+// Order matters, because browsers include each other's tokens. The first match wins.
 const PROGRAMS: [RegExp, string][] = [
   [/Edg(e|A|iOS)?\//, 'Edge'],
   [/OPR\//, 'Opera'],
@@ -18,7 +18,7 @@ const SYSTEMS: [RegExp, string][] = [
   [/Linux/, 'Linux'],
 ];
 
-/** What is no browser says it itself: "countersign/1.2". */
+/** Returns the browser and system, or the header itself for other clients ("countersign/1.2"). */
 export function program(agent = ''): string {
   const find = (list: [RegExp, string][]) => list.find(([mark]) => mark.test(agent))?.[1];
   const name = find(PROGRAMS);

@@ -1,7 +1,8 @@
-// Several files as one ZIP archive, where a project takes them so. Stored as they are: it is quick, and what signs them unpacks them anyway.
+// Packs several files into one ZIP archive for projects that accept archives. Files are stored uncompressed, which is fast; they
+// are unpacked for signing anyway.
 // SPDX-License-Identifier: Apache-2.0
 
-/** The first name that two of them have; capitals alike, as on Windows. */
+/** Returns the first duplicate file name. The comparison ignores case, as Windows does. */
 export function twice(files: File[]): string | undefined {
   const seen = new Set<string>();
   return files.find(({ name }) => {
@@ -11,6 +12,7 @@ export function twice(files: File[]): string | undefined {
   })?.name;
 }
 
+/** Returns the files as an archive named bundle.zip. */
 export async function bundle(files: File[]): Promise<File> {
   const { makeZip } = await import('client-zip');
   const archive = await new Response(makeZip(files)).blob();

@@ -1,4 +1,4 @@
-// What changed since the release before: what people look at first when they decide.
+// Compares a request with the previous release, which is what approvers check first.
 // SPDX-License-Identifier: Apache-2.0
 import { t } from '../texts/index.ts';
 import type { Contents, Item, Origin } from './client.ts';
@@ -11,28 +11,28 @@ export interface Change {
   before: string;
   now: string;
   mono?: boolean;
-  /** Where both can be compared. */
+  /** The URL of a page that compares both values. */
   link?: string;
 }
 
 export interface Compared {
-  /** What the release before is called. */
+  /** The name of the previous release. */
   release: string;
   changes: Change[];
-  /** Names of what is as it was. */
+  /** The names of the unchanged properties. */
   same: string[];
 }
 
 type Last = NonNullable<Contents['lastSigned']>;
 
-/** In the file's own data, else in its name. */
+/** Returns the version from the file's metadata, or else from its name. */
 export const version = (item: Pick<Item, 'version' | 'path'> | undefined): string => item?.version['productVersion'] || item?.version['fileVersion'] || (/\d+(?:\.\d+)+(?:[-+][\w.]*?(?=\.\w+$))?/.exec(item?.path.split('/').at(-1) ?? '')?.[0] ?? '');
-/** The file itself, or the first one in it. */
+/** Returns the file itself, or the first file in it. */
 const main = (items: Item[]): Item | undefined => items[0];
-/** What the release before is called. */
+/** Returns the display name of the previous release. */
 export const releaseName = (last: Last): string => version(main(last.items)) || t.request.lastTime;
 
-/** The page of a forge that shows what is between two commits; '' where the address is of none that is known. */
+/** Returns the forge's URL that compares two commits, or '' if the forge is unknown. */
 function comparison(origin: Origin, before: string, now: string): string {
   const address = webLink(origin.repositoryData.url);
   const [forge, path] = /^https?:\/\/[^/]*?(github|gitlab|bitbucket|gitea|codeberg)[^/]*(\/.+?)(\.git)?\/?$/.exec(address)?.slice(1) ?? [];
@@ -44,7 +44,7 @@ function comparison(origin: Origin, before: string, now: string): string {
 
 export interface This {
   items: Item[];
-  /** Of an archive. */
+  /** The summary of the contents, if the artifact is an archive. */
   inside: Contents['inside'];
   size: number | undefined;
   origin: Origin | undefined;
@@ -53,6 +53,7 @@ export interface This {
   last: Last;
 }
 
+/** Returns which properties differ from the previous release and which are the same. */
 export function compare(a: This): Compared {
   const { last } = a;
   const out: Compared = { release: releaseName(last), changes: [], same: [] };

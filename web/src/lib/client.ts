@@ -1,4 +1,5 @@
-// The API as docs/openapi.yaml describes it: paths, parameters and answers are checked when the pages are built (npm run describe).
+// Provides the API client. Paths, parameters and responses are type-checked against docs/openapi.yaml at build time (npm run
+// describe).
 // SPDX-License-Identifier: Apache-2.0
 import createClient from 'openapi-fetch';
 import { t } from '../texts/index.ts';
@@ -18,18 +19,18 @@ export type Contents = Schemas['Contents'];
 export type Item = Schemas['Item'];
 export type Origin = Schemas['Origin'];
 
-/** An answer that is not the wanted one, in words for people. */
+/** A failed API call, with a message for the user. */
 export class Refusal extends Error {
   constructor(
-    /** 0: there was no answer. */
+    /** The HTTP status, or 0 if there was no response. */
     readonly status: number,
     readonly code: string,
     detail: string,
-    /** Of each field of the form that is wrong. */
+    /** The error messages for each invalid form field. */
     readonly fields: Record<string, string[]> = {},
     readonly organizations: { organizationId: string; organizationName?: string }[] = [],
     readonly triesLeft = 0,
-    /** What others changed since it was read, when that is why (412). */
+    /** The concurrent changes that caused a 412 response. */
     readonly changes: Schemas['Changes'] = [],
   ) {
     super(detail);
@@ -40,11 +41,12 @@ const PATIENCE_MS = 40_000;
 let csrf = '';
 let ended = () => {};
 
-/** Is called when a call finds that nobody is signed in any more. */
+/** Registers the function to call when an API call finds that the session has ended. */
 export function whenSignedOut(then: () => void) {
   ended = then;
 }
 
+/** Sets the CSRF token for later calls from the current user; null clears it. */
 export function signedInAs(me: Me | null) {
   csrf = me?.csrfToken ?? '';
 }
@@ -59,7 +61,7 @@ async function refusal(response: Response): Promise<Refusal> {
   return new Refusal(response.status, problem.code ?? '', said, problem.errors, problem.organizations, problem.triesLeft, problem.changes);
 }
 
-/** What is answered is there, whole, or a Refusal is thrown. */
+/** The API client. A call returns a successful response or throws a Refusal. */
 export const api = createClient<paths>({
   baseUrl: location.origin,
   cache: 'no-store',
@@ -77,21 +79,21 @@ api.use({
   onError: () => new Refusal(0, 'offline', t.states.offlineAnswer),
 });
 
-/** The answer itself: `await got(api.GET(...))`. */
+/** Returns the body of a response: `await got(api.GET(...))`. */
 export async function got<T>(answer: Promise<{ data?: T }>): Promise<T> {
   return (await answer).data as T;
 }
 
-/** "only the policy's approvers decide" -> "Only the policy's approvers decide." */
+/** Formats text as a sentence: "only the policy's approvers decide" -> "Only the policy's approvers decide." */
 export function sentence(text: string): string {
   const begun = text.charAt(0).toUpperCase() + text.slice(1);
   return /[.!?]$/.test(begun) ? begun : `${begun}.`;
 }
 
-/** What went wrong, for whoever reads it. */
+/** Returns the message to show for an error. */
 export function words(cause: unknown): string {
   return cause instanceof Error ? cause.message : t.states.failed;
 }
 
-/** A webLink's own path: the pages may be known under another name than the one that it has. */
+/** Returns the path of a webLink. The browser may reach the application under a different host name than the link has. */
 export const pathOf = (link: string): string => new URL(link).pathname;

@@ -1,11 +1,11 @@
-// Tables for spreadsheet programs: people's words stay words there, also "=1+1" and "3-4".
+// Writes CSV files in which spreadsheet programs keep user text as text, even "=1+1" and "3-4".
 // SPDX-License-Identifier: Apache-2.0
 const FORMULA = /^[=+\-@\t\r＝＋－＠]/u;
-/** Digits, and nothing that speaks against a number or a date. */
+/** Matches text that a spreadsheet could read as a number or a date. */
 const NUMBER = /^(?=.*\d)(?:[\d.,:/+\-% $()]|e|am|pm|t|z|jan[a-z]*|feb[a-z]*|mar[a-z]*|apr[a-z]*|may|june?|july?|aug[a-z]*|sep[a-z]*|oct[a-z]*|nov[a-z]*|dec[a-z]*)+$/i;
 const SMALL = /^(?:0|[1-9]\d{0,10})$/;
 
-/** Texts are people's; numbers and times are to be reckoned with. */
+/** Strings are user text and are escaped. Numbers and dates stay usable in calculations. */
 export type Cell = string | number | Date;
 
 function cell(value: Cell): string {
@@ -16,9 +16,10 @@ function cell(value: Cell): string {
   return `"${changed ? "'" : ''}${text.replaceAll('"', '""')}"`;
 }
 
-/** Begins with a byte order mark: without it some programs read other letters. */
+/** Returns the rows as CSV. It starts with a byte order mark, without which some programs assume another encoding. */
 export const csv = (rows: Cell[][]): string => `\ufeff${rows.map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
 
+/** Makes the browser save the text as a CSV file. */
 export function download(text: string, fileName: string): void {
   const link = document.createElement('a');
   link.href = URL.createObjectURL(new Blob([text], { type: 'text/csv' }));
@@ -27,9 +28,9 @@ export function download(text: string, fileName: string): void {
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }
 
-/** A table for others has at most so many entries. */
+/** The maximum number of entries in an export. */
 export const MOST = 10_000;
-/** All pages of a list; 'more': there were others behind the last one. */
+/** Fetches the pages of a list, up to MOST rows, and reports progress. 'more' is true if rows remain. */
 export async function whole<T>(page: (cursor: string) => Promise<{ rows: T[]; next: string | undefined }>, tell: (read: number) => void): Promise<{ rows: T[]; more: boolean }> {
   const rows: T[] = [];
   let cursor = '';

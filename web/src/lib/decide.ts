@@ -1,4 +1,4 @@
-// Decisions of whoever is signed in, on one file or on several.
+// Submits the current user's decisions on one or more signing requests.
 // SPDX-License-Identifier: Apache-2.0
 import { Refusal, api, got, type Request, type Row } from './client.ts';
 
@@ -9,7 +9,8 @@ export interface Code {
 }
 export type Decidable = Pick<Row, 'signingRequestId' | 'fileName' | 'approvals' | 'size' | 'sha256'> | Request;
 
-/** True when it counts; false when it is recorded, and takes effect in a moment. */
+/** Approves or denies a request. Returns true if the decision has taken effect, or false if it is recorded and takes effect
+ * shortly. */
 export async function decide(organizationId: string, request: Decidable, intent: Intent, comment: string, code: Code | null): Promise<boolean> {
   const path = `/Api/v1/{organizationId}/SigningRequests/{requestId}/${intent}` as const;
   const body = { ...(comment && { comment }), ...code };
@@ -17,7 +18,7 @@ export async function decide(organizationId: string, request: Decidable, intent:
   return !('recorded' in answer);
 }
 
-/** The same decision once more, after an answer that was lost. */
+/** Returns whether the error means that the decision was already made, as after a lost response. */
 export const isRepeat = (cause: unknown): boolean => cause instanceof Refusal && ['decision.voted', 'decision.used'].includes(cause.code);
-/** Whether it arrived, nobody knows. */
+/** Returns whether the error leaves it unknown if the gateway received the call. */
 export const isUnclear = (cause: unknown): boolean => cause instanceof Refusal && (cause.status === 0 || cause.status >= 500);

@@ -1,10 +1,10 @@
-// The filters of the list in its address: whoever gets the address sees the same list.
+// Keeps the filters of the request list in the URL, so a shared URL shows the same list.
 // SPDX-License-Identifier: Apache-2.0
 const LISTS = ['waitsFor', 'stuck'];
 const ours = ['status', 'projectSlug', 'signingPolicySlug', 'certificateSlug', 'submitter', 'fileName', 'sha256', ...LISTS];
 const DAY_MS = 86_400_000;
 
-/** The address with one filter changed. What is looked for may be a digest. */
+/** Returns the URL with one filter changed. A search term that is a SHA-256 digest searches by digest. */
 export function addressWith(query: URLSearchParams, name: string, value: string): string {
   const next = new URLSearchParams(query);
   const key = name === 'fileName' && /^[0-9a-f]{64}$/i.test(value) ? 'sha256' : name;
@@ -14,7 +14,7 @@ export function addressWith(query: URLSearchParams, name: string, value: string)
   return `/requests${next.size > 0 ? `?${next}` : ''}`;
 }
 
-/** The same in the words of the API. 'days': of today, of the last seven. */
+/** Converts the filters to API parameters. 'days' includes today: 1 is today, 7 is the last seven days. */
 export function apiQuery(query: URLSearchParams, now = Date.now()): Record<string, string> {
   const asked = Object.fromEntries(ours.map((name) => [name, query.get(name) ?? '']).filter(([, value]) => value !== ''));
   const days = Number(query.get('days'));

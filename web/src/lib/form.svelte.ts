@@ -1,12 +1,12 @@
-// Forms over what others may change at the same time: what was typed stays, whatever the answer is.
+// Holds the state of forms whose data other users may change concurrently. Input is kept whatever the response is.
 // SPDX-License-Identifier: Apache-2.0
 import { Refusal, sentence, words, type Schemas } from './client.ts';
 
 const same = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
-/** What somebody types over what was read. */
+/** Tracks the user's edits to a loaded object. */
 export class Edited<T extends object> {
-  /** As it was read. */
+  /** The object as it was loaded. */
   base = $state.raw() as T;
   now = $state() as T;
 
@@ -15,12 +15,12 @@ export class Edited<T extends object> {
     this.now = structuredClone(base);
   }
 
-  /** Only what is different is sent, so that others' changes stay. */
+  /** The changed fields. Only these are sent, so other users' changes are kept. */
   get said(): Partial<T> {
     return Object.fromEntries(Object.entries($state.snapshot(this.now) as T).filter(([key, value]) => !same(value, this.base[key as keyof T]))) as Partial<T>;
   }
 
-  /** The same for fields that may be absent: null takes back what was said. */
+  /** The changed fields, with null for an optional field that was cleared. */
   get saidOrTakenBack(): Record<string, unknown> {
     return Object.fromEntries(Object.entries(this.said).map(([key, value]) => [key, value === '' ? null : value]));
   }
@@ -29,7 +29,7 @@ export class Edited<T extends object> {
     return Object.keys(this.said).length > 0;
   }
 
-  /** Somebody else was first: theirs is the ground, and what was typed here stays on it. */
+  /** Reapplies the user's edits on top of a newer version that another user saved. */
   meet(newest: T): void {
     const mine = this.said;
     this.base = newest;
@@ -39,23 +39,24 @@ export class Edited<T extends object> {
 
 export type Changed = Schemas['Changes'][number];
 export type Pending = Schemas['Pending'];
-/** Taken, but not in force: it waits for signatures (draftId) or for Kafka. */
+/** Returns whether a change was accepted but is not in effect yet. It waits for signatures (draftId) or for Kafka. */
 export const isPending = (answer: object): answer is Pending => 'pending' in answer && answer.pending === true;
+/** Returns the header that makes a change conditional on this revision. */
 export const ifMatch = (revision: number) => ({ 'If-Match': `"${revision}"` });
 
-/** One call of a form, and what came of it. */
+/** Tracks one submission of a form and its result. */
 export class Attempt {
   busy = $state(false);
-  /** In force. */
+  /** True once the change is in effect. */
   done = $state(false);
   pending = $state.raw<Pending | null>(null);
   trouble = $state('');
-  /** By field. */
+  /** The error messages by field. */
   wrong = $state.raw<Record<string, string>>({});
-  /** What others changed since it was read: nothing was saved. */
+  /** The concurrent changes that prevented saving. */
   missed = $state.raw<Changed[]>([]);
 
-  /** The fields that the form has: what is wrong with another one is told above its button. */
+  /** 'fields' lists the form's fields. Errors for other fields are shown above the submit button. */
   constructor(private readonly fields: string[] = []) {}
 
   clear(): void {
@@ -66,7 +67,7 @@ export class Attempt {
     this.missed = [];
   }
 
-  /** What came of it; undefined when it was refused, or somebody pressed twice. */
+  /** Runs the call and returns its result, or undefined if it failed or another call is still running. */
   async make<T>(call: () => Promise<T>, fields = this.fields): Promise<T | undefined> {
     if (this.busy) return undefined;
     this.busy = true;

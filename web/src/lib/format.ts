@@ -1,13 +1,13 @@
-// Times and sizes as people say them, in the zone that they chose.
+// Formats times and sizes for display, in the user's time zone.
 // SPDX-License-Identifier: Apache-2.0
 import { language, t } from '../texts/index.ts';
 import { scaled } from './text.js';
 import { chosen } from './zone.svelte.ts';
 
-// Words and dates are of one language; an American reads 2:02 PM, whoever else reads English 14:02.
+// Dates use the language of the texts, in the browser's variant: 2:02 PM in American English, otherwise 14:02.
 const locale = navigator.languages.find((l) => l.split('-')[0] === language) ?? (language === 'en' ? 'en-GB' : language);
 
-/** Of the profile; '' is the browser's own, and so is one that the browser does not know. */
+/** Sets the time zone from the profile. '' or an unknown zone selects the browser's zone. */
 export function showTimesIn(timeZone = ''): void {
   try {
     chosen.zone = timeZone === '' ? undefined : new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone;
@@ -19,14 +19,14 @@ export function showTimesIn(timeZone = ''): void {
 const written = (at: Date, how: Intl.DateTimeFormatOptions) => new Intl.DateTimeFormat(locale, { ...how, ...(chosen.zone && { timeZone: chosen.zone }) }).format(at);
 const clock = (at: Date) => written(at, { hour: '2-digit', minute: '2-digit' });
 
-/** The day in the reader's zone, as a number that grows by one each midnight. */
+/** Returns the day in the user's time zone as a number that increases by one at midnight. */
 function day(at: Date): number {
   const parts = new Intl.DateTimeFormat('en', { year: 'numeric', month: 'numeric', day: 'numeric', ...(chosen.zone && { timeZone: chosen.zone }) }).formatToParts(at);
   const of = (type: string) => Number(parts.find((p) => p.type === type)?.value);
   return Date.UTC(of('year'), of('month') - 1, of('day')) / 86_400_000;
 }
 
-/** "Today, 14:02", "Tue 15 Dec, 17:22", "3 Nov 2025, 09:00" */
+/** Formats a time: "Today, 14:02", "Tue 15 Dec, 17:22", "3 Nov 2025, 09:00". */
 export function when(iso: string | undefined, now = new Date()): string {
   const at = new Date(iso ?? '');
   if (Number.isNaN(at.getTime())) return '';
@@ -36,7 +36,7 @@ export function when(iso: string | undefined, now = new Date()): string {
   return `${written(at, sameYear ? { weekday: 'short', day: 'numeric', month: 'short' } : { day: 'numeric', month: 'short', year: 'numeric' })}, ${clock(at)}`;
 }
 
-/** The same inside a sentence: "today at 14:02", "on 15 December at 17:22" */
+/** Formats a time for use in a sentence: "today at 14:02", "on 15 December at 17:22". */
 export function atTime(iso: string | undefined, now = new Date()): string {
   const at = new Date(iso ?? '');
   if (Number.isNaN(at.getTime())) return '';
@@ -44,33 +44,33 @@ export function atTime(iso: string | undefined, now = new Date()): string {
   return t.time.at(near ?? t.time.on(date(iso)), clock(at));
 }
 
-/** Alone, with its zone beside it: "15 Jan 2031, 13:34 CET" */
+/** Formats a standalone time with its zone: "15 Jan 2031, 13:34 CET". */
 export function deadline(iso: string | undefined): string {
   const at = new Date(iso ?? '');
   return Number.isNaN(at.getTime()) ? '' : written(at, { day: 'numeric', month: 'short', year: 'numeric', hour: '2-digit', minute: '2-digit', timeZoneName: 'short' });
 }
 
-/** "15 December 2026" */
+/** Formats a date: "15 December 2026". */
 export function date(iso: string | undefined): string {
   const at = new Date(iso ?? '');
   return Number.isNaN(at.getTime()) ? '' : written(at, { day: 'numeric', month: 'long', year: 'numeric' });
 }
 
-/** Above what happened on one day: "Today, Thursday 17 December 2026" */
+/** Formats the heading for one day's events: "Today, Thursday 17 December 2026". */
 export function dayOf(iso: string, now = new Date()): string {
   const at = new Date(iso);
   const near = t.time.days[String(day(at) - day(now))];
   return `${near ? `${near}, ` : ''}${written(at, { weekday: 'long', day: 'numeric', month: 'long', year: 'numeric' })}`;
 }
-/** "13:58" */
+/** Formats the time of day: "13:58". */
 export const clockOf = (iso: string): string => clock(new Date(iso));
 
 const name = (timeZoneName: 'short' | 'long' | 'longOffset') =>
   new Intl.DateTimeFormat(locale, { timeZoneName, ...(chosen.zone && { timeZone: chosen.zone }) }).formatToParts().find((p) => p.type === 'timeZoneName')?.value ?? '';
 
-/** "CET" */
+/** Returns the zone's short name: "CET". */
 export const shortZone = (): string => name('short');
-/** "Central European Standard Time (GMT+01:00)" */
+/** Returns the zone's full name: "Central European Standard Time (GMT+01:00)". */
 export const longZone = (): string => `${name('long')} (${name('longOffset')})`;
 
 const HOUR = 3_600_000;
@@ -79,38 +79,39 @@ function span(ms: number): string {
   return new Intl.NumberFormat(locale, { style: 'unit', unit: String(unit), unitDisplay: 'long' }).format(Number(n));
 }
 
-/** "24 hours" */
+/** Formats a duration: "24 hours". */
 export const duration = (seconds: number): string => span(seconds * 1000);
 
 export interface Left {
   words: string;
-  /** Somebody has to look now. */
+  /** True if so little time is left that the request needs attention now. */
   short: boolean;
 }
 
-/** "23 hours left"; short below six hours. */
+/** Formats the remaining time: "23 hours left". 'short' is set below six hours. */
 export function left(iso: string | undefined, now = Date.now()): Left {
   const ms = new Date(iso ?? '').getTime() - now;
   return { words: ms <= 0 ? t.time.over : t.time.left(span(ms)), short: ms < 6 * HOUR };
 }
 
-/** "For 12 minutes" */
+/** Formats the elapsed time: "For 12 minutes". */
 export const since = (iso: string | undefined, now = Date.now()): string => t.time.since(span(now - new Date(iso ?? '').getTime()));
 
-/** "in about 2 minutes" */
+/** Formats an estimate: "in about 2 minutes". */
 export const about = (seconds: number): string => t.time.about(span(seconds * 1000));
 
-/** "48 MiB" */
+/** Formats a size: "48 MiB". */
 export function size(bytes: number | undefined): string {
   if (bytes === undefined) return '';
   const [value, unit] = scaled(bytes);
   return unit === '' ? t.time.bytes(value) : `${new Intl.NumberFormat(locale, { maximumFractionDigits: value < 10 ? 1 : 0 }).format(value)} ${unit}`;
 }
 
+/** Formats a number for the user's locale. */
 export const count = (n: number): string => new Intl.NumberFormat(locale).format(n);
 
 const NAMED = 5;
-/** "Alice, Bob and Carol"; of many only the first, "… and 12 others" */
+/** Joins names: "Alice, Bob and Carol". A long list is cut off with "… and 12 others". */
 export function list(names: string[], how: 'conjunction' | 'disjunction' = 'conjunction'): string {
   const shown = names.length > NAMED + 1 ? [...names.slice(0, NAMED), t.others(names.length - NAMED)] : names;
   return new Intl.ListFormat(locale, { type: how }).format(shown);

@@ -1,4 +1,4 @@
-// Pictures of 18 by 18, drawn in lines. One colour: that of the text beside them.
+// Defines the 18 by 18 line icons. They use the color of the surrounding text.
 // SPDX-License-Identifier: Apache-2.0
 const CIRCLE = 'M9 2.6a6.4 6.4 0 1 0 0 12.8A6.4 6.4 0 1 0 9 2.6';
 

@@ -1,4 +1,4 @@
-// What a file is, by its first bytes: people are told before they upload something that nobody can sign.
+// Detects a file's type from its first bytes, to warn users before they upload a file that cannot be signed.
 // SPDX-License-Identifier: Apache-2.0
 const beginnings: [kind: string, hex: string][] = [
   ['pe', '4d5a'],
@@ -13,16 +13,17 @@ const beginnings: [kind: string, hex: string][] = [
   ['script', '2321'],
 ];
 
+/** Returns the file's type, 'empty', or 'other'. */
 export async function kindOf(file: Blob): Promise<string> {
   const bytes = new Uint8Array(await file.slice(0, 4).arrayBuffer());
   const begins = [...bytes].map((b) => b.toString(16).padStart(2, '0')).join('');
   return begins === '' ? 'empty' : (beginnings.find(([, hex]) => begins.startsWith(hex))?.[0] ?? 'other');
 }
 
-/** What an artifact configuration takes; anything where this does not know. */
+/** Returns the file type that an element of an artifact configuration accepts. An unknown element accepts any type. */
 export const kindFor = (element = ''): string => ({ 'pe-file': 'pe', 'zip-file': 'zip', 'appx-file': 'zip', 'msix-file': 'zip', 'msi-file': 'msi', 'cab-file': 'cab' })[element] ?? '';
 
-/** "*", "?", "[a-z]" and "[!a]" of an artifact configuration, capitals alike. */
+/** Matches a name against a pattern of an artifact configuration ("*", "?", "[a-z]", "[!a]"), ignoring case. */
 export function fitsPattern(pattern: string, name: string): boolean {
   const source = pattern.replace(/\[!?[^\]]+\]|[\s\S]/g, (part) => {
     if (part === '*') return '.*';

@@ -1,5 +1,4 @@
-// What happens meanwhile: the gateway's events, for the page that somebody looks at. A browser has six connections to a server, so a tab in
-// the background keeps none.
+// Delivers the gateway's events to the visible page. A browser allows six connections per server, so background tabs close theirs.
 // SPDX-License-Identifier: Apache-2.0
 import { onDestroy } from 'svelte';
 import type { components } from './described.d.ts';
@@ -22,7 +21,7 @@ let grace = 0;
 let lostAt = $state.raw<Date | null>(null);
 
 export const connection = {
-  /** Since when nothing can be heard; null: all is well. */
+  /** When the connection was lost, or null while it works. */
   get lostAt(): Date | null {
     return lostAt;
   },
@@ -34,7 +33,7 @@ function heard(event: MessageEvent<string>): void {
   last = event.lastEventId;
   const news = event.type === 'request' ? (JSON.parse(event.data) as News) : null;
   tell(news);
-  // Approvers are invited a moment later, and no event says so.
+  // Approvers are invited a moment later, and no event reports that.
   if (news?.status === 'WaitingForApproval') window.setTimeout(() => tell(news), INVITED_MS);
 }
 
@@ -45,10 +44,10 @@ function found(): void {
   lostAt = null;
 }
 
-/** A gateway that is started anew is back in a moment: nobody need hear of it. */
+/** Reports a lost connection only after a grace period, because a restarted gateway is back quickly. */
 function lost(): void {
   grace ||= window.setTimeout(() => (lostAt ??= new Date()), GRACE_MS);
-  if (stream?.readyState !== EventSource.CLOSED) return; // the browser tries again by itself
+  if (stream?.readyState !== EventSource.CLOSED) return; // the browser reconnects by itself
   clearTimeout(retry);
   retry = window.setTimeout(open, RETRY_MS);
 }
@@ -71,7 +70,7 @@ function open(): void {
   stream.addEventListener('missed', heard);
 }
 
-/** Of this organisation; '' ends it. */
+/** Subscribes to the organization's events; '' unsubscribes. */
 export function listen(organizationId: string): void {
   if (organizationId === organization) return;
   organization = organizationId;
@@ -88,8 +87,8 @@ addEventListener('online', open);
 
 const MOMENT_MS = 150;
 const REST_MS = 2_000;
-/** For as long as the component is there: what happened in a moment at once, and later what happened in two seconds, however busy the place
- * is; null: look again, whatever it was. */
+/** Calls 'look' with batches of events while the component is mounted. The first batch comes almost at once, later ones at most
+ * every two seconds. null means that events may have been missed, so the caller must reload. */
 export function onNews(look: (news: News[] | null) => void): void {
   let waits = 0;
   let looked = 0;

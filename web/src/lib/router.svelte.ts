@@ -1,22 +1,23 @@
-// Where somebody is: the address decides which page is shown, and going back shows what was there.
+// Routes URLs to pages, and restores the previous page when the user navigates back.
 // SPDX-License-Identifier: Apache-2.0
 import { find, type Found } from '../pages.ts';
 
 export interface Place extends Found {
   path: string;
   query: URLSearchParams;
-  /** Of a mail's link; it has left the address. */
+  /** The secret from an e-mail link. It has been removed from the URL. */
   secret: string;
 }
 
 interface Entry {
   secret?: string;
-  /** How far it was read. */
+  /** The saved scroll position. */
   scrolled?: number;
 }
 const entry = (): Entry => (history.state as Entry | null) ?? {};
 
-/** A secret goes into the history's own state at once: the address would keep it for anybody to see. Reloading needs it from there. */
+/** Reads the current location. A secret moves from the URL, where others could see it, into the history state, where a reload finds
+ * it. */
 function read(): Place {
   const found = find(location.pathname);
   const written = found.mailed ? location.hash.slice(1).trim() : '';
@@ -26,6 +27,7 @@ function read(): Place {
 }
 
 let now = $state.raw(read());
+/** The current location, as reactive state. */
 export const place = {
   get now(): Place {
     return now;
@@ -33,7 +35,7 @@ export const place = {
 };
 
 let held = '';
-/** Asks this before a link leads elsewhere; '' asks nothing. */
+/** Sets the confirmation to show before a link leaves the page; '' turns it off. */
 export function hold(question: string): void {
   held = question;
 }
@@ -41,6 +43,7 @@ addEventListener('beforeunload', (event) => {
   if (held !== '') event.preventDefault();
 });
 
+/** Navigates to a URL. 'replace' replaces the current history entry instead of adding one. */
 export function go(to: string, replace = false): void {
   if (replace) {
     history.replaceState(entry(), '', to);
@@ -52,7 +55,7 @@ export function go(to: string, replace = false): void {
   now = read();
 }
 
-/** Follows links to pages without loading everything again. What has a key held, or leads elsewhere, is the browser's. */
+/** Follows internal links without a page load. Clicks with a modifier key and external links are left to the browser. */
 function follow(event: MouseEvent): void {
   const link = event.target instanceof Element ? event.target.closest('a') : null;
   if (!link || event.defaultPrevented || event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
@@ -64,7 +67,7 @@ function follow(event: MouseEvent): void {
   else go(to.pathname + to.search + to.hash);
 }
 
-/** Once the page of that place has what it shows: whoever came back to it is where they were. */
+/** Restores the scroll position after back navigation. A page calls this once its data has loaded. */
 export function settled(of: Place): void {
   const { scrolled, ...rest } = entry();
   if (scrolled === undefined || of !== now) return;
@@ -72,6 +75,7 @@ export function settled(of: Place): void {
   scrollTo(0, scrolled);
 }
 
+/** Starts handling link clicks and history navigation. */
 export function start(): void {
   history.scrollRestoration = 'manual';
   document.addEventListener('click', follow);

@@ -1,4 +1,4 @@
-// Reads a file of any size once and says its SHA-256: the page goes on meanwhile.
+// Computes the SHA-256 of a file of any size in one pass. It runs in a worker, so the page stays responsive.
 // SPDX-License-Identifier: Apache-2.0
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';

@@ -1,4 +1,4 @@
-// Where a request stands, for the one who looks at it: a picture, a word, and what belongs to it.
+// Describes the status of a request for the current user with an icon, a label and a detail.
 // SPDX-License-Identifier: Apache-2.0
 import { fill, t } from '../texts/index.ts';
 import type { Approvals, Request, Row } from './client.ts';
@@ -11,33 +11,35 @@ export interface Standing {
   icon: IconName;
   turning?: boolean;
   word: string;
-  /** What belongs to it: time left, who, why. */
+  /** The detail: time left, who acted, or why. */
   more: string;
 }
 
 type Shown = Partial<Request> & Pick<Row, 'status' | 'workflowStatus' | 'isFinalStatus'>;
 
+/** Returns whether this user is asked to approve the request. */
 export const asksMe = (r: { approvals?: Approvals }, userId: string): boolean => r.approvals?.asked?.some((a) => a.userId === userId) ?? false;
+/** Returns the number of approvals given. */
 export const approved = (approvals: Approvals | undefined): number => approvals?.given.filter((g) => g.decision === 'approve').length ?? 0;
-/** Approvals that are still to come. */
+/** Returns the number of approvals that are still required. */
 export const missing = (approvals: Approvals | undefined): number => Math.max(0, (approvals?.required ?? 0) - approved(approvals));
 
 const approvalsSoFar = (r: Shown) => (r.approvals && r.approvals.required > 0 ? t.state.approvals(approved(r.approvals), r.approvals.required) : '');
 const denier = (r: Shown) => userLabel(r.approvals?.given.find((g) => g.decision === 'deny'));
 
-/** What keeps it, in the server's own words; '' for nothing. */
+/** Returns the gateway's reason why the request is blocked, or '' if it is not. */
 export function heldBy(r: Pick<Shown, 'frozen' | 'waiting'>): string {
   return r.frozen ? fill(t.state.stoppedBy, { name: r.frozen.by, reason: r.frozen.reason }) : (r.waiting?.message ?? '');
 }
 
-/** Files that the same thing holds up, together. */
+/** Groups requests by the reason why they are blocked. */
 export function byCause(rows: Row[]): [why: string, rows: Row[]][] {
   const found = new Map<string, Row[]>();
   for (const row of rows) found.set(heldBy(row), [...(found.get(heldBy(row)) ?? []), row]);
   return [...found];
 }
 
-/** The cause in a word; the sentence about it is the server's. */
+/** Returns a short label for the cause. The full message comes from the gateway. */
 function held(code: string): string {
   if (code.startsWith('tsa.')) return t.state.waitsForTimestamp;
   if (code.startsWith('keys.')) return t.state.waitsForKey;
@@ -57,6 +59,7 @@ function goesOn(r: Shown): Standing {
   return { tone: 'none', icon: 'busy', turning: true, word: r.workflowStatus === 'Processing' ? t.state.beingSigned : t.state.arrived, more: '' };
 }
 
+/** Returns the status of the request as shown to this user. */
 export function standing(r: Shown, userId: string): Standing {
   if (r.frozen) return { tone: 'wait', icon: 'stop', word: t.state.stopped, more: t.state.by(r.frozen.by) };
   if (r.waiting && !r.isFinalStatus && !asksMe(r, userId)) return { tone: 'wait', icon: 'clock', word: held(r.waiting.code), more: '' };

@@ -1,4 +1,4 @@
-// What can be stopped, what would stand still then, and the page that says so.
+// Describes what can be frozen, what a freeze affects, and which page shows it.
 // SPDX-License-Identifier: Apache-2.0
 import { api, got, type Me, type Policy, type Project, type Schemas } from './client.ts';
 import { seesStops } from './may.ts';
@@ -8,10 +8,11 @@ export type Frozen = Schemas['Frozen'];
 export type Kind = Freeze['kind'];
 type Certificate = Schemas['SigningCertificate'];
 
-/** 'target' as the API has it: nothing for the organisation, PROJECT/POLICY, USER/NAME. */
+/** Returns the path of a freeze page. 'target' is as in the API: empty for the organization, PROJECT/POLICY, or USER/NAME. */
 export const stopPage = (kind: Kind, target = ''): string => `/stop/${kind}${target && `/${target}`}`;
 
-/** Of what holds a signing policy or a request of it; '' of a token: only administrators know which one it is. */
+/** Returns the page of the freeze that blocks a policy or its request. Returns '' for an API token, because only administrators
+ * know which one it is. */
 export function stopPageOf(frozen: Frozen, of: { projectSlug?: string; signingPolicySlug?: string; certificate?: { slug: string } }): string {
   const targets: Record<Kind, string | undefined> = {
     key: of.certificate?.slug,
@@ -24,22 +25,24 @@ export function stopPageOf(frozen: Frozen, of: { projectSlug?: string; signingPo
   return target === undefined ? '' : stopPage(frozen.kind, target);
 }
 
-/** All that is stopped now, for those who are told. */
+/** Returns all active freezes, or none if the user may not list them. */
 export async function loadStops(me: Me): Promise<Freeze[]> {
   if (!seesStops(me)) return [];
   return (await got(api.GET('/Api/v1/{organizationId}/Freezes', { params: { path: { organizationId: me.organizationId } } }))).freezes.filter((f) => f.frozen);
 }
+/** Returns the freeze of this kind and target, if any. */
 export const stopOf = (all: Freeze[], kind: Kind, target = ''): Freeze | undefined => all.find((f) => f.kind === kind && (kind === 'organization' || f.name === target));
 
-/** Certificates of the same key are stopped together, and the gateway names one of them. */
+/** Returns the certificates that share this certificate's key. They are frozen together, and the gateway names only one of them. */
 export const sameKey = (certificates: Certificate[], slug: string): Certificate[] => {
   const one = certificates.find((c) => c.slug === slug);
   return one ? certificates.filter((c) => c.key === one.key && (c.pool ?? '') === (one.pool ?? '')) : [];
 };
+/** Returns the freeze on a certificate's key, under any of the key's certificates. */
 export const stopOfKey = (all: Freeze[], certificates: Certificate[], slug: string): Freeze | undefined =>
   [slug, ...sameKey(certificates, slug).map((c) => c.slug)].map((name) => stopOf(all, 'key', name)).find(Boolean);
 
-/** What there is, as far as the reader may see it. */
+/** The entities that the current user may see. */
 export interface World {
   projects: Project[];
   policies: Policy[];
@@ -50,23 +53,23 @@ export interface World {
 export interface Subject {
   kind: Kind;
   target: string;
-  /** As people call it. */
+  /** The display name. */
   name: string;
-  /** Under these nothing is signed then. */
+  /** The signing policies that the freeze blocks. */
   stops: Policy[];
   goesOn: Policy[];
-  /** Of its requests, as the API and the list's address have it. */
+  /** Selects the affected requests, in the API and in the list's URL. */
   filter: { projectSlug?: string; signingPolicySlug?: string; certificateSlug?: string; submitter?: string };
-  /** Who stopped it and why; null: it is not stopped. */
+  /** Who froze it and why, or null if it is not frozen. */
   frozen: Pick<Frozen, 'by' | 'reason'> | null;
-  /** The same, for those who are told all of it. */
+  /** The full freeze record, for users who may list freezes. */
   freeze: Freeze | null;
-  /** Something else that holds all of it: it does not go on while that is stopped. */
+  /** A broader freeze that keeps blocking all of it even if this freeze is lifted. */
   wider: { by: string; reason: string; page: string } | null;
 }
 const WIDER: Record<Kind, Kind[]> = { key: ['organization'], policy: ['organization', 'project', 'key'], project: ['organization'], organization: [], token: ['organization'] };
 
-/** Null: there is no such thing, or it is not for these eyes. */
+/** Describes the target of a freeze. Returns null if it does not exist or the user may not see it. */
 export function subjectOf(kind: Kind, target: string, { projects, policies, certificates, stops }: World): Subject | null {
   const [first = '', second = ''] = target.split('/');
   const keys = [first, ...sameKey(certificates, first).map((c) => c.slug)];
@@ -97,7 +100,7 @@ export function subjectOf(kind: Kind, target: string, { projects, policies, cert
     token: { submitter: first },
   };
   const freeze = (kind === 'key' ? stopOfKey(stops, certificates, first) : stopOf(stops, kind, target)) ?? null;
-  // What only reads in its own policies that they are stopped, reads the widest cause.
+  // A user who sees freezes only through their own policies sees the broadest one.
   const read = under[0]?.frozen;
   const ofPolicy = kind === 'policy' ? (stopOf(stops, 'project', first) ?? stopOfKey(stops, certificates, under[0]?.certificate?.slug ?? '')) : undefined;
   const above = kind === 'organization' ? undefined : (stopOf(stops, 'organization') ?? ofPolicy ?? (read && WIDER[kind].includes(read.kind) ? read : undefined));
@@ -114,6 +117,7 @@ export function subjectOf(kind: Kind, target: string, { projects, policies, cert
   };
 }
 
-/** What is not finished yet. */
+/** The status filter for unfinished requests. */
 export const IN_FLIGHT = 'WaitingForApproval,InProgress';
+/** Returns the URL of the request list with this filter and status. */
 export const listOf = (filter: Subject['filter'], status: string): string => `/requests?${new URLSearchParams({ ...filter, status })}`;

@@ -1,4 +1,5 @@
-// A file on its way: read once for its SHA-256, then sent in pieces. Where a connection breaks, it goes on behind what arrived.
+// Uploads a file: reads it once for its SHA-256, then sends it in chunks. After a broken connection the upload resumes behind the
+// received data.
 // SPDX-License-Identifier: Apache-2.0
 import { t } from '../texts/index.ts';
 import { Refusal, api, got } from './client.ts';
@@ -6,12 +7,12 @@ import type { Read } from './sha256.worker.ts';
 
 export interface Progress {
   done: number;
-  /** There is no connection, or nobody is signed in: it goes on by itself. */
+  /** The upload is paused because the connection or session is lost. It resumes automatically. */
   waits?: boolean;
 }
 type Tell = (progress: Progress) => void;
 
-/** Throws when the file cannot be read (any more), or 'signal' ends it. */
+/** Returns the file's SHA-256. Throws if the file cannot be read or 'signal' aborts. */
 export function sha256Of(file: File, tell: Tell, signal: AbortSignal): Promise<string> {
   const worker = new Worker(new URL('./sha256.worker.ts', import.meta.url), { type: 'module' });
   return new Promise<string>((resolve, reject) => {
@@ -37,7 +38,7 @@ interface To {
 }
 const address = '/Api/v1/{organizationId}/SigningRequests/{requestId}/UploadUnsignedArtifact' as const;
 
-/** A change of networks ends the wait at once. */
+/** Waits, but returns immediately when the network changes. */
 function pause(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const go = () => {
@@ -51,7 +52,7 @@ function pause(ms: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-/** What another try may get over. */
+/** Returns whether a retry may succeed. */
 const passes = (cause: unknown) => cause instanceof Refusal && (cause.status === 0 || cause.status >= 500 || [401, 409, 416].includes(cause.status));
 
 async function piece(file: File, from: number, to: number, path: To, signal: AbortSignal): Promise<boolean> {
@@ -60,7 +61,7 @@ async function piece(file: File, from: number, to: number, path: To, signal: Abo
   return answer.complete;
 }
 
-/** Sends all of it, however long that takes. */
+/** Uploads the whole file, without a time limit. */
 export async function sendFile(file: File, path: To, tell: Tell, signal: AbortSignal): Promise<void> {
   let done = 0;
   let length = 1024 * KIB;

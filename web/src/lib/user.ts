@@ -1,4 +1,4 @@
-// How a user is named in plain text. Users choose their own names, so the slug always follows.
+// Formats a user's name as plain text. Users choose their own names, so the slug always follows.
 // SPDX-License-Identifier: Apache-2.0
 
 export interface ShownUser {

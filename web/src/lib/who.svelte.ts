@@ -1,4 +1,4 @@
-// Who is signed in, for every page at once.
+// Holds the signed-in user for all pages.
 // SPDX-License-Identifier: Apache-2.0
 import { api, got, type Me } from './client.ts';
 
@@ -13,6 +13,7 @@ export const who = {
   },
 };
 
+/** Revokes the current session and loads the start page. */
 export async function signOut(): Promise<void> {
   const { sessions } = await got(api.GET('/Api/v1/Sessions'));
   const here = sessions.find((s) => s.current);

@@ -1,4 +1,4 @@
-// The time zone that somebody chose: what shows a time changes with it.
+// Holds the user's time zone as reactive state, so displayed times follow a change.
 // SPDX-License-Identifier: Apache-2.0
-/** Undefined is the browser's own. */
+/** Undefined selects the browser's time zone. */
 export const chosen = $state<{ zone: string | undefined }>({ zone: undefined });

@@ -1,4 +1,4 @@
-<!-- Who changed what? The address holds what was asked for.
+<!-- Shows the audit log of configuration changes. The filters are kept in the URL.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount, tick } from 'svelte';
@@ -31,7 +31,7 @@
   const query = $derived(place.query);
   const filtered = $derived([...query.keys()].length > 0);
 
-  // --- what is asked for ---
+  // --- filters ---
   const DAY_MS = 86_400_000;
   function asked() {
     const [user, kind, days] = [query.get('user'), query.get('kind'), Number(query.get('days'))];
@@ -40,7 +40,7 @@
   const page = (cursor = '', limit = 50) => got(api.GET('/Api/v1/{organizationId}/Activity', { params: { path: organization, query: { ...asked(), limit, ...(cursor && { cursor }) } } }));
   const choose = (name: string, value: string) => go(addressWith('/activity', query, name, value));
 
-  // --- what is shown ---
+  // --- results ---
   interface Found {
     changes: Change[];
     next: string;
@@ -62,7 +62,7 @@
     try {
       const first = await page();
       if (shown !== key) return;
-      // What was looked at further down stays where it is.
+      // Keep the older entries that the user has already loaded.
       const old = found?.changes ?? [];
       const last = first.changes.at(-1);
       const at = old.findIndex((c) => c.id === last?.id && c.revision === last.revision);
@@ -97,14 +97,14 @@
     }
     return all;
   });
-  /** The newest line of each says whether there still is a page of it. */
+  /** The newest entry of each entity shows whether it still has a page. */
   const gone = $derived(new Set([...new Map([...(found?.changes ?? [])].reverse().map((c) => [c.id, c])).values()].filter((c) => c.change === 'removed').map((c) => c.id)));
   const idOf = (change: Change) => `${change.id} ${change.revision}`;
 
   let users = $state.raw<{ slug: string; name: string }[]>([]);
   onMount(async () => {
     const params = { params: { path: organization } };
-    // Not everybody who sees changes sees people; then whoever may send files is known, or nobody.
+    // Some users may see changes but not list users. They get the known submitters, or no users.
     users = await got(api.GET('/Api/v1/{organizationId}/Users', params)).then(
       (a) => a.users.map((u) => ({ slug: u.slug, name: userLabel(u) })),
       () => got(api.GET('/Api/v1/{organizationId}/SigningPolicies', params)).then((a) => [...new Map(a.signingPolicies.flatMap((p) => p.submitters).map((s) => [s.slug, s])).values()], () => []),
@@ -113,7 +113,7 @@
   const chosenUser = $derived(query.get('user') ?? '');
   const whose = $derived(chosenUser === '' || users.some((u) => u.slug === chosenUser) ? users : [...users, { slug: chosenUser, name: chosenUser }]);
 
-  // --- a table for others: a row for each value that changed ---
+  // --- CSV export: one row for each changed value ---
   let written = $state(0);
   let note = $state('');
 

@@ -1,4 +1,4 @@
-<!-- In whose name do we sign, and for how long?
+<!-- Lists the signing certificates with their subjects and validity, and lets administrators add or renew them.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount, tick } from 'svelte';
@@ -42,7 +42,7 @@
   let shown = $state.raw<Shown | null>(null);
   let trouble = $state.raw<unknown>(null);
   let said = $state('');
-  /** What the steps are about: a new certificate, a key without one, one to renew. */
+  /** What the wizard works on: a new certificate, a key without a certificate, or a renewal. */
   let steps = $state.raw<{ begun: PoolKey | null; renews: Certificate | null } | null>(null);
   let below = $state<HTMLElement>();
 
@@ -70,7 +70,7 @@
     return ends < SOON_MS ? { tone: 'wait', icon: 'clock', text: left(c.details?.notAfter).words } : { tone: 'good', icon: 'checked', text: words.valid };
   }
   const issuer = (c: Certificate) => (c.details?.issuer === c.details?.subject ? words.selfIssued : words.issuedBy(visible(commonName(c.details?.issuer))));
-  /** Those that no certificate names yet. */
+  /** The keys that have no certificate yet. */
   const begun = $derived((shown?.keys ?? []).filter((k) => k.state === 'made' && !k.certificate && !shown?.certificates.some((c) => c.key === k.label && (c.pool ?? 'default') === k.pool)));
 
   async function show(what: typeof steps) {

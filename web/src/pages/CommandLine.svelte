@@ -1,4 +1,4 @@
-<!-- A command line on this computer wants to sign in: only with a click, for a link alone may come from anybody.
+<!-- Confirms a sign-in of the CLI on this computer. It requires a click, because anyone could have sent the link.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, words } from '../lib/client.ts';
@@ -13,7 +13,7 @@
   const body = $derived({ then: of('then'), challenge: of('challenge') });
   let trouble = $state('');
 
-  // Without its question this is the address of signing in, which every page does by itself.
+  // Without the CLI's parameters this is the plain sign-in URL, and every page handles sign-in itself.
   $effect(() => {
     if (!of('provider') || !body.then || !body.challenge) {
       go('/', true);

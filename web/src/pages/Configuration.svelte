@@ -1,4 +1,4 @@
-<!-- Which files in a package would be signed, and which did I miss?
+<!-- Edits an artifact configuration and shows which files of a package it would sign or miss.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onDestroy, onMount } from 'svelte';
@@ -47,7 +47,7 @@
   const saving = new Attempt(['name', 'slug', 'xml', 'default']);
   let missed = $state.raw<Changed[]>([]);
 
-  /** Null: whoever sends or approves files sees that it is there, and no more. */
+  /** Returns null for submitters and approvers, who see only that the configuration exists. */
   const read = (entityId: string) =>
     got(api.GET('/Api/v1/{organizationId}/ArtifactConfigurations/{entityId}', { params: { path: { ...path, entityId } } })).catch((cause: unknown) => {
       if (cause instanceof Refusal && cause.status === 403) return null;
@@ -65,7 +65,7 @@
       if (locked) return;
       entity = known ? await read(known.artifactConfigurationId) : null;
       locked = !isNew && !entity;
-      // The first one of a project is the one that is used.
+      // A project's first configuration becomes its default.
       if (!edited) edited = new Edited({ ...form(entity), ...(isNew && { default: project?.artifactConfigurations.length === 0 }) });
       else if (entity) edited.meet(form(entity));
       settled(place);
@@ -101,7 +101,7 @@
       said = isPending(answer) ? t.setup.waitsForKafka : t.setup.inForce;
     }
     if (answer || others.length > 0) await load();
-    missed = others; // theirs is on the page before it is told
+    missed = others; // the other user's version is shown before the conflict is reported
   }
 
   function discard() {

@@ -1,4 +1,4 @@
-<!-- The link of an invitation, or of a forgotten password: choose one, and be signed in.
+<!-- Handles an invitation or password reset link: the user sets a password and is signed in.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -46,7 +46,7 @@
     try {
       await got(api.POST('/Api/v1/Accounts/Link', { body: { token, password } }));
       history.replaceState(null, '', '/');
-      // With an authenticator the next page asks for its code; so it does where signing in must wait.
+      // With an authenticator, or when sign-in is delayed, the next page prompts the user instead.
       if (!link.secondFactor && link.address) await got(api.POST('/Api/v1/Sessions', { body: { address: link.address, password } })).catch(() => {});
       location.assign(link.invitation && !link.secondFactor ? '/profile' : '/');
     } catch (cause) {
@@ -57,7 +57,7 @@
 </script>
 
 <svelte:head><title>{t.title(t.link.title)}</title></svelte:head>
-<!-- The link of another mail, opened in this tab, changes only the fragment. -->
+<!-- Opening another e-mail's link in this tab changes only the fragment. -->
 <svelte:window onhashchange={() => location.reload()} />
 
 <div class="gate">

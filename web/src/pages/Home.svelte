@@ -1,4 +1,4 @@
-<!-- What waits for me? Then: what became of mine, what is stuck and why.
+<!-- Shows the dashboard: requests that need the user's approval, the user's own requests, and blocked requests with their causes.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount, tick } from 'svelte';
@@ -50,7 +50,7 @@
   onMount(load);
   onNews(load);
 
-  /** Files that the same thing holds up. */
+  /** The blocked requests, grouped by cause. */
   const causes = $derived(byCause(shown?.stuck ?? []));
   const denial = (r: Row) => r.approvals?.given.find((g) => g.decision === 'deny');
 </script>

@@ -1,4 +1,4 @@
-<!-- An address that is no page.
+<!-- Shows the "not found" page for an unknown URL.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import Blank from '../parts/Blank.svelte';

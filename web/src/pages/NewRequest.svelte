@@ -1,4 +1,4 @@
-<!-- Can this file be signed, and who will be asked?
+<!-- Submits a new signing request. It shows whether the file can be signed and who must approve it.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onDestroy, onMount } from 'svelte';
@@ -23,7 +23,7 @@
 
   let { me, place }: PageProps = $props();
 
-  // What was typed is there again for whoever comes back, with the file.
+  // The input, including the file, is restored when the user returns to the page.
   interface Draft {
     projectSlug: string;
     policyId: string;
@@ -46,7 +46,7 @@
   });
   const organization = $derived({ organizationId: me.organizationId });
 
-  // --- for what ---
+  // --- project and policy ---
   let projects = $state.raw<Project[] | null>(null);
   let policies = $state.raw<Policy[]>([]);
   let largest = $state(0);
@@ -82,7 +82,7 @@
 
   // --- the file ---
   let file = $state.raw<File | null>(null);
-  /** What is in it, where this page made it. */
+  /** The files in the archive, if this page created it. */
   let parts = $state.raw<File[]>([]);
   let bundling = $state(false);
   let refused = $state<{ title: string; text: string } | null>(null);
@@ -90,7 +90,7 @@
   let reading = $state(false);
   let stopper = new AbortController();
 
-  /** What would be refused anyway is said before anything travels. */
+  /** Returns why the gateway would reject the file, so the user learns it before the upload. */
   async function refusal(one: File): Promise<string> {
     if (one.size > largest) return fill(t.newRequest.tooLargeText, { size: size(one.size), most: size(largest) });
     const kind = await kindOf(one);
@@ -100,7 +100,7 @@
     return pattern && !pattern.includes('${') && !fitsPattern(pattern, one.name) ? fill(t.newRequest.wrongName, named) : '';
   }
 
-  /** A ZIP archive alone is what the project takes; anything else is put into one. */
+  /** A single ZIP archive is submitted as it is; any other selection is packed into one. */
   async function choose(files: FileList | undefined) {
     const [one, ...others] = files ?? [];
     if (!one || progress || bundling) return;
@@ -151,7 +151,7 @@
     void choose(event.dataTransfer?.files);
   }
 
-  // --- sending it ---
+  // --- submission ---
   let progress = $state<(Progress & { left: string }) | null>(null);
   let wrong = $state('');
   const FROZEN = 'signing.frozen';
@@ -193,7 +193,7 @@
     busy = true;
     hold(t.newRequest.leave);
     try {
-      if (policy?.frozen) await readPolicies(); // it may go on meanwhile
+      if (policy?.frozen) await readPolicies(); // the freeze may have been lifted meanwhile
       if (policy?.frozen) throw new Refusal(403, FROZEN, '');
       const data = form(await digest, one);
       const body = { 'UnsignedArtifactMetadata.FileName': '', 'UnsignedArtifactMetadata.Sha256Hash': '' };
@@ -204,7 +204,7 @@
       go(pathOf(made.webLink));
     } catch (cause) {
       const frozen = cause instanceof Refusal && cause.code === FROZEN;
-      if (frozen) await readPolicies().catch(() => {}); // who stopped it, and why
+      if (frozen) await readPolicies().catch(() => {}); // to show who froze it and why
       if (!signal.aborted) wrong = frozen && policy?.frozen ? fill(t.newRequest.stoppedTitle, { policy: visible(policy.signingPolicyName) }) : words(cause);
       progress = null;
     }

@@ -1,4 +1,4 @@
-<!-- What holds for everybody here? Name, whom to ask, limits; who else is told how requests end.
+<!-- Shows the organization's settings (name, contact, limits) and its webhooks.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -28,7 +28,7 @@
   async function load() {
     trouble = null;
     try {
-      // Not everybody who sees this sees people: the contact's short name is known in any case.
+      // Some users may see this page but not list users. The contact's slug is always available.
       users = await got(api.GET('/Api/v1/{organizationId}/Users', params)).then((a) => a.users, () => []);
       stopped = stopOf(await loadStops(me), 'organization');
       organization = await got(api.GET('/Api/v1/{organizationId}/Organization', params));

@@ -1,4 +1,4 @@
-<!-- Who may do what? People, groups and build servers, and the one that the address names.
+<!-- Lists users, groups and CI users with their permissions, and shows the one that the URL selects.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount, tick } from 'svelte';
@@ -46,8 +46,8 @@
     settled(place);
   });
 
-  // --- which one ---
-  const slug = $derived(place.path === '' ? '' : location.hash.slice(1)); // the place is read anew with each address
+  // --- selection ---
+  const slug = $derived(place.path === '' ? '' : location.hash.slice(1)); // 'place' changes with each URL, which reruns this
   const user = $derived(all?.users.find((u) => u.slug === slug));
   const group = $derived(all?.groups.find((g) => g.slug === slug));
   async function show(which: string) {
@@ -57,7 +57,7 @@
     (document.getElementById('said') ?? heading())?.scrollIntoView();
   }
   const heading = () => document.querySelector<HTMLElement>('h2.chosen');
-  // Whoever follows a link to somebody comes to them.
+  // Scroll to the user or group that a link selects.
   let came = false;
   $effect(() => {
     if (came || !all) return;
@@ -75,7 +75,7 @@
     await load();
   }
 
-  // --- what is listed ---
+  // --- list ---
   type Tab = '' | 'people' | 'groups' | 'servers';
   const tab = $derived((place.query.get('show') ?? '') as Tab);
   const fits = (...words: (string | undefined)[]) => words.some((word) => word?.toLowerCase().includes(searched.trim().toLowerCase()));
@@ -91,7 +91,7 @@
     word: string;
   }
   const SOON_MS = 14 * 86_400_000;
-  /** The last one that ends says when the build stops. */
+  /** Returns when the last API token expires, which is when builds start to fail. */
   function lastEnd(tokens: Token[]): string | undefined {
     const ends = tokens.map((one) => one.expiresAt ?? '');
     return ends.includes('') ? undefined : ends.sort().at(-1);

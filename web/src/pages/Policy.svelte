@@ -1,4 +1,4 @@
-<!-- What would my change do?
+<!-- Edits a signing policy and previews the effect of the change.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onDestroy, onMount } from 'svelte';
@@ -40,7 +40,7 @@
 
   interface Shown {
     project: Project;
-    /** As everybody sees it; null for a new one. */
+    /** The policy as all users see it, or null for a new policy. */
     row: Row | null;
     names: Names;
     certificates: Schemas['SigningCertificate'][];
@@ -100,7 +100,7 @@
     said = '';
     const answer = await saving.make(() => send(edited as Edited<PolicyForm>));
     const others = saving.missed;
-    if (others.length > 0) await load(); // theirs is on the page before it is told
+    if (others.length > 0) await load(); // show the other user's version before reporting the conflict
     missed = others;
     if (!answer) return;
     hold('');
@@ -117,7 +117,7 @@
     await load();
   }
 
-  /** Back to what is in force. */
+  /** Resets the form to the policy in effect. */
   function discard() {
     if (edited) edited.now = structuredClone(edited.base);
     missed = [];
@@ -127,7 +127,7 @@
     if (!entity) return;
     const params = { path: { ...path, entityId: entity.id }, header: ifMatch(entity.revision) };
     await got(api.DELETE('/Api/v1/{organizationId}/SigningPolicies/{entityId}', { params })).catch((cause: unknown) => {
-      // Read anew, so that a second try knows what it removes.
+      // Reload, so that a second attempt deletes the version that the user sees.
       if (cause instanceof Refusal && cause.status === 412) void load();
       throw cause;
     });

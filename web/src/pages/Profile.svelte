@@ -1,4 +1,4 @@
-<!-- Who decides while I am away? Then: mails, signing in, devices, tokens.
+<!-- Shows the user's profile: absence and substitute, notifications, sign-in, sessions and API tokens.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
@@ -24,7 +24,7 @@
 
   onMount(async () => {
     const params = { params: { path: { organizationId: me.organizationId } } };
-    // Without them there is less to choose.
+    // If this fails, the forms offer fewer choices.
     policies = await got(api.GET('/Api/v1/{organizationId}/SigningPolicies', params)).then((a) => a.signingPolicies, () => []);
     document.getElementById(location.hash.slice(1))?.scrollIntoView();
   });

@@ -1,4 +1,4 @@
-<!-- How are the files of this project signed, and who says so?
+<!-- Shows how a project's files are signed and who controls that.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
@@ -35,7 +35,7 @@
 
   interface Shown {
     project: Project;
-    /** Who may see and change it; null for those who only send files or approve them. */
+    /** The project with its access lists, or null for users who only submit or approve. */
     entity: Schemas['Project'] | null;
     names: Names;
     policies: Policy[];
@@ -90,7 +90,7 @@
   }
 
   const approvers = (r: Row) => (r.approvals?.given ?? []).filter((g) => g.decision === 'approve').map(userLabel);
-  /** Not one signing policy, but all of them. */
+  /** Whether the freeze covers all signing policies of the project. */
   const isWhole = (p: Policy) => p.frozen?.kind === 'project' || p.frozen?.kind === 'organization';
   const waits = (all: Draft[], p: Policy) => all.some((d) => d.entities.some((e) => e.id === p.signingPolicyId));
 </script>

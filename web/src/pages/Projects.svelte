@@ -1,4 +1,4 @@
-<!-- What is signed here? Then: another project.
+<!-- Lists the projects and lets administrators create one.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -41,7 +41,7 @@
   onMount(load);
   const policiesOf = (of: Shown, p: Project) => visible(list(of.policies.filter((one) => one.projectSlug === p.projectSlug).map((one) => one.signingPolicyName)));
 
-  // --- a new one ---
+  // --- new project ---
   let making = $state(false);
   const typed = $state({ name: '', slug: '', description: '', repository: '' });
   const saving = new Attempt(['name', 'slug', 'description', 'repository']);

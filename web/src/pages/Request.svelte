@@ -1,4 +1,4 @@
-<!-- Should this file be signed? Then: where is it, and how can it be proved?
+<!-- Shows a signing request: the facts needed for approval, its status, and how to verify it.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
@@ -46,7 +46,7 @@
   let said = $state('');
   let wrong = $state('');
 
-  // --- as it is now, and whenever it changes ---
+  // --- loading and live updates ---
   const WAIT_S = 25;
   const PAUSE_MS = 3_000;
   const look = (waitSeconds: number) => got(api.GET('/Api/v1/{organizationId}/SigningRequests/{requestId}', { params: { path, query: { waitSeconds } } }));
@@ -87,7 +87,7 @@
     return () => (here = false);
   });
 
-  // --- what can be done ---
+  // --- actions ---
   let question = $state<Question>();
   let canceling = $state<HTMLDialogElement>();
   const name = $derived(visible(request?.fileName ?? request?.signingRequestId ?? ''));
@@ -117,7 +117,7 @@
     canceling?.close();
   }
 
-  // --- in words ---
+  // --- display text ---
   const title = $derived.by(() => {
     if (asked) return t.request.should;
     switch (request?.status) {
@@ -143,7 +143,7 @@
 
 <svelte:head><title>{t.title(request ? fill(title, { file: name }) : t.requests.title)}</title></svelte:head>
 
-<!-- Beside everything else where there is room; else before it, and behind it while there is something to decide. -->
+<!-- On wide screens this card is a side column. Otherwise it comes first, or last while a decision is pending. -->
 {#snippet card(request: Request)}
   <aside class="aside" aria-labelledby="decision">
     <section class="card stay">

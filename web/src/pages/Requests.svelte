@@ -1,4 +1,4 @@
-<!-- Where does each file stand? The address holds what was asked for.
+<!-- Lists signing requests with their status. The filters are kept in the URL.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { tick } from 'svelte';
@@ -26,10 +26,10 @@
 
   let { me, place }: PageProps = $props();
 
-  // --- what is asked for ---
+  // --- filters ---
   const organization = $derived({ organizationId: me.organizationId });
   const query = $derived(place.query);
-  /** By the link from its page. */
+  /** Set by the link on a certificate's page. */
   const certificate = $derived(query.get('certificateSlug') ?? '');
   const special = $derived(query.has('waitsFor') || query.has('stuck'));
   const filtered = $derived([...query.keys()].length > 0);
@@ -44,7 +44,7 @@
     typing = window.setTimeout(() => choose('fileName', text, true), 350);
   }
 
-  // --- what is shown ---
+  // --- results ---
   interface Found {
     rows: Row[];
     next: string;
@@ -64,7 +64,7 @@
     try {
       const first = await page();
       if (shown !== key) return;
-      // What was looked at further down stays where it is.
+      // Keep the older rows that the user has already loaded.
       const old = found?.rows ?? [];
       const last = first.signingRequests.at(-1);
       const at = old.findIndex((r) => r.signingRequestId === last?.signingRequestId);
@@ -99,7 +99,7 @@
   });
   $effect(() => {
     const params = { params: { path: { organizationId: me.organizationId } } };
-    // Without them there are fewer filters.
+    // If these calls fail, the page offers fewer filters.
     void got(api.GET('/Api/v1/{organizationId}/Projects', params)).then((a) => (projects = a.projects), () => {});
     void got(api.GET('/Api/v1/{organizationId}/SigningPolicies', params)).then((a) => (policies = a.signingPolicies), () => {});
   });
@@ -112,7 +112,7 @@
     head: string;
     text: (r: Row) => string;
     value?: (r: Row) => Cell;
-    /** 'when': stays in one line. */
+    /** 'when' cells do not wrap. */
     is?: 'when' | 'mono';
   }
   const zone = shortZone();
@@ -135,7 +135,7 @@
       const stored: unknown = JSON.parse(localStorage.getItem(STORED) ?? 'null');
       if (Array.isArray(stored)) return stored.filter((key) => typeof key === 'string');
     } catch {
-      // Storage may be off, or hold something else.
+      // Storage may be disabled or hold invalid data.
     }
     return ['policy', 'by', 'sent'];
   }
@@ -143,11 +143,11 @@
     try {
       localStorage.setItem(STORED, JSON.stringify(chosen));
     } catch {
-      // They are as usual the next time.
+      // The next visit then shows the default columns.
     }
   }
 
-  // --- a table for others ---
+  // --- CSV export ---
   let written = $state(0);
   let note = $state('');
 
@@ -165,7 +165,7 @@
     written = 0;
   }
 
-  // --- deciding several ---
+  // --- bulk decisions ---
   let picked = $state<string[]>([]);
   let question = $state<Question>();
   let said = $state('');

@@ -1,4 +1,4 @@
-<!-- Is it you? Password, then the code of the authenticator; a forgotten password; and when it must wait.
+<!-- Signs a user in with a password and an authenticator code. It also handles password reset and sign-in delays.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { Refusal, api, got, words, type Me } from '../lib/client.ts';
@@ -11,9 +11,9 @@
 
   interface Props {
     organizationId: string;
-    /** Whose session has ended under way. */
+    /** The user whose session ended while the page was open. */
     known?: Me | null;
-    /** The secret of the mail that brought somebody here: its codes work without signing in. */
+    /** The secret from the e-mail link that led here. The e-mail's codes work without signing in. */
     mailed?: string;
     onenter: (me: Me) => void;
   }

@@ -1,4 +1,4 @@
-<!-- What happens if we stop this? Then, of a key: what has it signed?
+<!-- Shows the effects of a freeze and lets the user apply or lift it. For a key, it also lists what the key signed.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';

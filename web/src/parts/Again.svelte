@@ -1,4 +1,4 @@
-<!-- The same file under another signing policy.
+<!-- Resubmits the same artifact under another signing policy.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, pathOf, words, type Me, type Policy, type Request } from '../lib/client.ts';

@@ -1,4 +1,4 @@
-<!-- What a page says when it has nothing to show: what, what it means, what to do.
+<!-- Shows an empty state: what is missing, what that means, and what to do.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Snippet } from 'svelte';

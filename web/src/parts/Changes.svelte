@@ -1,4 +1,4 @@
-<!-- What changed since the release before. No colour: a change is neither good nor bad.
+<!-- Shows the changes since the previous release. They have no color, because a change is neither good nor bad.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { compare, type This } from '../lib/changes.ts';

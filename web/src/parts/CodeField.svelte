@@ -1,4 +1,4 @@
-<!-- Where the policy wants the mail's code: the code decides, not the button.
+<!-- Asks for the e-mail's code if the policy requires it. The code, not a button, determines approval or denial.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { Refusal, api, got, words } from '../lib/client.ts';
@@ -7,14 +7,14 @@
   import { t } from '../texts/index.ts';
   import Icon from './Icon.svelte';
 
-  /** 'token': of the mail that asked; '' where somebody came by another way. */
+  /** 'token' comes from the approval e-mail; it is '' if the user arrived another way. */
   let { token, off, onread }: { token: string; off: boolean; onread: (intent: Intent, code: Code) => void } = $props();
   let typed = $state('');
   let wrong = $state('');
   let left = $state(-1);
   let busy = $state(false);
 
-  /** Asks which of the two it is. Decides nothing. */
+  /** Asks the gateway whether the code approves or denies, without submitting the decision. */
   async function read(event: SubmitEvent) {
     event.preventDefault();
     const code = readCode(typed);

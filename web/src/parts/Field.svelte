@@ -1,4 +1,4 @@
-<!-- One line of a form: its label, what helps, and what is wrong with it.
+<!-- Renders a form field with its label, hint and error.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { HTMLInputAttributes } from 'svelte/elements';

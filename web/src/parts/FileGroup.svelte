@@ -1,4 +1,5 @@
-<!-- Files of an archive that one thing becomes of: how many, where they are, and by name what is new, changed or odd. The others come when somebody asks.
+<!-- Shows the files of an archive that are handled alike: their number, their location, and the new, changed or unusual ones by
+     name. The others are loaded on demand.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { words, type Contents, type Item as OneItem } from '../lib/client.ts';
@@ -14,7 +15,7 @@
     contents: Contents;
     inside: Inside;
     group: Group;
-    /** What the one before is called; '': there is none. */
+    /** The name of the previous release, or '' if there is none. */
     release: string;
     done: boolean;
     more: (wish: Wish) => Promise<Found>;
@@ -23,7 +24,7 @@
   const id = $props.id();
   const icons = { signed: 'sign', verified: 'checked', added: 'plus', repacked: 'package', kept: 'stop' } as const;
 
-  // What was asked for takes the place of what was named at first: it begins with the same files.
+  // The fetched list replaces the initial one, because it starts with the same files.
   let fetched = $state.raw<OneItem[]>([]);
   let pages = 0;
   let busy = $state(false);
@@ -45,7 +46,7 @@
   }
 
   const others = (counts: { files: number }[]) => group.files - counts.reduce((n, c) => n + c.files, 0);
-  /** Where they are; by whom they are signed; what they are: whichever says most. */
+  /** The most informative summary of the files: their location, their signer or their type. */
   const where = $derived.by(() => {
     const [counts, text, none] =
       group.group === 'verified' ? [group.signers ?? [], t.inside.by, ''] : group.group === 'kept' ? [group.kinds, t.inside.ofKind, t.inside.ofNoKind] : [group.folders, t.inside.inFolder, t.inside.inNone];

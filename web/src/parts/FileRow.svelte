@@ -1,4 +1,4 @@
-<!-- A file in an archive: what is odd, new or changed about it; its name opens the rest.
+<!-- Shows a file in an archive and what is unusual, new or changed about it. Its name expands the details.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { version } from '../lib/changes.ts';
@@ -11,7 +11,7 @@
   import Item from './Item.svelte';
   import Say from './Say.svelte';
 
-  /** 'becomes': it stands in no group that says so. */
+  /** 'becomes' shows what happens to the file, for a row outside a group that states it. */
   let { item, inside, release, becomes = false }: { item: OneItem; inside: Inside; release: string; becomes?: boolean } = $props();
 </script>
 

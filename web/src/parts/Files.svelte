@@ -1,4 +1,4 @@
-<!-- What is signed: the file, and what is in it.
+<!-- Shows the artifact to be signed and its contents.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Contents } from '../lib/client.ts';

@@ -1,4 +1,4 @@
-<!-- One filter of a list; the address holds what was chosen.
+<!-- Renders one filter of a list. The selection is kept in the URL.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { visible } from '../lib/text.js';
@@ -6,7 +6,7 @@
   interface Props {
     name: string;
     label: string;
-    /** What it says while nothing is chosen. */
+    /** The label while nothing is selected. */
     any: string;
     options: { value: string; text: string }[];
     query: URLSearchParams;

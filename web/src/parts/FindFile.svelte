@@ -1,4 +1,4 @@
-<!-- Whether a file is in an archive, and what becomes of it.
+<!-- Searches an archive for a file and shows what happens to it.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { words } from '../lib/client.ts';

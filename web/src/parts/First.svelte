@@ -1,4 +1,4 @@
-<!-- Where there is nothing to compare a file with: that is worth knowing, too.
+<!-- Notes that there is no previous release to compare with, which approvers should also know.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { t } from '../texts/index.ts';

@@ -1,4 +1,4 @@
-<!-- Who changed one entity, and what: newest first. Asked for when somebody unfolds it.
+<!-- Shows the change history of one entity, newest first. It is loaded when the user expands it.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, words, type Me, type Schemas } from '../lib/client.ts';
@@ -12,7 +12,7 @@
 
   interface Props {
     me: Me;
-    /** As in the API's routes: 'SigningPolicies'. */
+    /** The name in the API's routes, such as 'SigningPolicies'. */
     kind: 'Organization' | 'Users' | 'Groups' | 'Tokens' | 'Certificates' | 'Projects' | 'ArtifactConfigurations' | 'SigningPolicies' | 'Webhooks';
     id: string;
   }
@@ -41,7 +41,7 @@
     }
     busy = false;
   }
-  // Another entity on the same page.
+  // Reload when the same page switches to another entity.
   $effect(() => {
     if (open) void load(id);
   });

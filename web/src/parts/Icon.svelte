@@ -1,4 +1,4 @@
-<!-- A picture beside a word that says the same.
+<!-- Renders a decorative icon next to a label with the same meaning.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { icons, type IconName } from '../lib/icons.ts';

@@ -1,4 +1,4 @@
-<!-- What is in an archive: what gets a signature first, what stays as it is last. Whatever is in it, the page stays short.
+<!-- Summarizes an archive, with signed files first and unchanged files last. The page stays short for any archive.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { releaseName } from '../lib/changes.ts';
@@ -10,11 +10,11 @@
   import FileGroup from './FileGroup.svelte';
   import FindFile from './FindFile.svelte';
 
-  /** 'more' fetches files that are not named yet. */
+  /** 'more' fetches files that are not listed yet. */
   let { contents, done = false, more }: { contents: Contents; done?: boolean; more: (wish: Wish) => Promise<Found> } = $props();
   const removed = $derived(contents.inside?.removed);
   const release = $derived(contents.lastSigned ? releaseName(contents.lastSigned) : '');
-  /** So many files nobody looks through. */
+  /** More files than this are too many to browse. */
   const MANY = 50;
 </script>
 

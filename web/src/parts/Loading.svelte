@@ -1,4 +1,4 @@
-<!-- One sentence at once, and grey lines in the shape of what comes.
+<!-- Shows a loading message immediately, with gray placeholder lines in the shape of the content.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { t } from '../texts/index.ts';

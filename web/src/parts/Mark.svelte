@@ -1,4 +1,4 @@
-<!-- The product's sign, and whose installation this is.
+<!-- Shows the product logo and the name of the organization.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { visible } from '../lib/text.js';

@@ -1,4 +1,4 @@
-<!-- What happened to a request, each line with its place in the log; then what comes next.
+<!-- Shows a request's timeline with the audit log entry of each event, followed by the next steps.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, type Request } from '../lib/client.ts';
@@ -30,7 +30,7 @@
     expired: ['clock', ''],
   };
 
-  // First what is known at once, then the places in the log.
+  // Show the known events first, then load their positions in the audit log.
   $effect(() => {
     const asked = request;
     void ask(false)
@@ -42,7 +42,7 @@
       .then((logged) => {
         if (logged && asked === request) lines = logged;
       })
-      .catch(() => {}); // it is asked again with the next change
+      .catch(() => {}); // the next change retries
   });
   const next = $derived.by(() => {
     const left = missing(request.approvals);

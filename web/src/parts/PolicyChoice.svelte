@@ -1,4 +1,4 @@
-<!-- A signing policy as a choice that says what it means.
+<!-- Renders a signing policy as an option with a description.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Me, Policy } from '../lib/client.ts';

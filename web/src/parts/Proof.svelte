@@ -1,4 +1,4 @@
-<!-- How anybody can check a signature and its approvals without these pages.
+<!-- Explains how to verify a signature and its approvals without this application.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -11,7 +11,7 @@
   const receipt = $derived(`/Api/v1/${organizationId}/SigningRequests/${request.signingRequestId}/Receipt`);
   let logged = $state<'soon' | 'there' | 'none'>('soon');
 
-  // A signature is in the log a moment after it was made: nobody downloads a proof that is none.
+  // A signature reaches the audit log shortly after signing. Wait for it, so users do not download an incomplete receipt.
   const PAUSE_MS = 2_000;
   onMount(() => {
     let timer = 0;
@@ -28,7 +28,7 @@
     return () => clearTimeout(timer);
   });
 
-  /** As a shell reads it as one word. */
+  /** Quotes a name as a single shell word. */
   const quoted = (name: string) => (/^[\w.+-]+$/.test(name) ? name : `'${name.replaceAll("'", String.raw`'\''`)}'`);
   const file = $derived(quoted(visible(request.fileName)));
 </script>

@@ -1,4 +1,4 @@
-<!-- Signing in with an identity provider: a button for each.
+<!-- Shows a sign-in button for each identity provider.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -7,11 +7,11 @@
   import { t } from '../texts/index.ts';
 
   interface Props {
-    /** The page to go on to. */
+    /** The page to open after sign-in. */
     then: string;
-    /** Of the invitation that brought them here. */
+    /** The link of the invitation that led here. */
     link?: string;
-    /** In a tab of its own: this page keeps what was typed. */
+    /** Sign in in a new tab, so this page keeps its input. */
     apart?: boolean;
   }
   let { then, link = '', apart = false }: Props = $props();
@@ -19,13 +19,13 @@
   let trouble = $state('');
 
   onMount(async () => {
-    // Without an answer the password is there, and its own answer says what is wrong.
+    // If this fails, password sign-in remains and reports its own errors.
     providers = await got(api.GET('/Api/v1/Providers')).then((a) => a.providers, () => []);
   });
 
   async function go(provider: string) {
     trouble = '';
-    const tab = apart ? window.open() : window; // a tab is only opened by a click, not by an answer
+    const tab = apart ? window.open() : window; // browsers open a tab only during a click, not after a response
     try {
       const answer = await got(api.POST('/Api/v1/Providers/{provider}/SignIn', { params: { path: { provider } }, body: { then, ...(link && { link }) } }));
       tab?.location.assign(answer.location);

@@ -1,4 +1,4 @@
-<!-- Asks once more before a decision: names each file, and says what cannot be undone.
+<!-- Confirms a decision. The dialog names each file and states what cannot be undone.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onDestroy, tick } from 'svelte';
@@ -13,10 +13,10 @@
 
   interface Props {
     me: Me;
-    /** In whose name the only file is signed. */
+    /** The name under which the file is signed, if there is only one file. */
     signer?: string;
     version?: string;
-    /** What was decided, in a sentence. */
+    /** Called with a sentence that describes the decision. */
     ondone: (said: string) => void;
   }
   let { me, signer = '', version = '', ondone }: Props = $props();
@@ -37,12 +37,12 @@
   const denies = $derived(intent === 'Deny');
   const after = $derived(missing(only?.approvals) - 1);
 
-  // A comment that was begun is still there, also for whoever comes back to the page.
+  // An unfinished comment is kept, even if the user leaves the page and returns.
   const draft = () => `comment ${files.map((f) => f.signingRequestId).join(' ')}`;
   const put = () => files.length > 0 && keep(draft(), comment);
   onDestroy(put);
 
-  /** Opens it. */
+  /** Opens the dialog. */
   export async function ask(what: Intent, which: Decidable[], by: Code | null = null) {
     intent = what;
     put();

@@ -1,4 +1,4 @@
-<!-- What those who decided wrote.
+<!-- Shows the approvers' comments.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Approvals } from '../lib/client.ts';

@@ -1,4 +1,4 @@
-<!-- A sentence with values in it: "Asked by {who}". Text from outside stays a piece of its own, whichever way it is written.
+<!-- Renders a text template such as "Asked by {who}". Each untrusted value is isolated, whatever its writing direction.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { visible } from '../lib/text.js';
@@ -7,7 +7,7 @@
 
   type Value = string | number | { strong: string } | { code: string } | { href: string; text: string } | { user: ShownUser | undefined; bold?: boolean };
   let { text, ...values }: { text: string; [name: string]: Value } = $props();
-  const pieces = $derived(text.split(/\{(\w+)\}/)); // every second one is a name
+  const pieces = $derived(text.split(/\{(\w+)\}/)); // odd indexes are placeholder names
 </script>
 
 {#each pieces as piece, i (i)}

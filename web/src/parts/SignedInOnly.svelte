@@ -1,10 +1,10 @@
-<!-- Where the mail's code alone is not enough: on to the page of whoever is signed in, which takes the link's secret along.
+<!-- Links to the signed-in request page when the e-mail's code alone is not enough. The link carries the e-mail's secret.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { t } from '../texts/index.ts';
 
   let { token, page }: { token: string; page: string } = $props();
-  // The application is on this very site, whatever name it has there.
+  // The application is on this same site, whatever host name the URL has.
   const path = $derived(new URL(page, location.href).pathname);
 </script>
 

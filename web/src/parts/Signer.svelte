@@ -1,4 +1,4 @@
-<!-- Somebody who signed the file before: who, under which root, since when; or why that is not to be believed.
+<!-- Shows an existing signature: its signer, root and time, or why it is not trusted.
      SPDX-License-Identifier: Apache-2.0 -->
 <script>
   import { atTime } from '../lib/format.ts';
@@ -7,14 +7,14 @@
   import Say from './Say.svelte';
 
   let { signer } = $props();
-  // Requests of older versions say only whether the signature was intact.
+  // Requests from older versions record only whether the signature was intact.
   const verdicts = $derived({
     trusted: ['good', t.mailed.trusted],
     notTrusted: ['bad', signer.root ? t.mailed.notTrusted : t.mailed.unknownIssuer],
     broken: ['bad', t.mailed.broken],
   });
   const [tone, words] = $derived(verdicts[signer.trust] ?? (signer.valid ? ['', t.mailed.intact] : ['bad', t.mailed.notValid]));
-  // A timestamp that does not count says nothing of the time.
+  // An invalid timestamp does not prove the signing time.
   const since = $derived(!signer.trust || signer.timestampedBy ? signer.timestamp : undefined);
 </script>
 

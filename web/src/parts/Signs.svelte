@@ -1,4 +1,4 @@
-<!-- One line for each approval that is needed: signed with a name, or open for those who may.
+<!-- Shows one line for each required approval, with the approver's name or the users who may still approve.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Approvals, Me } from '../lib/client.ts';

@@ -1,4 +1,4 @@
-<!-- What is new in a file that waits, in one line.
+<!-- Summarizes in one line what is new in a file that awaits approval.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -11,7 +11,7 @@
   let contents = $state.raw<Contents | null>(null);
   const now = $derived(version(contents?.items[0]));
 
-  // Without it the line is missing, and nothing else.
+  // If this fails, the line is simply omitted.
   onMount(async () => {
     const path = { organizationId, requestId };
     contents = await got(api.GET('/Api/v1/{organizationId}/SigningRequests/{requestId}/Contents', { params: { path } })).catch(() => null);

@@ -1,4 +1,4 @@
-<!-- Where a request stands: a picture and a word. Only what needs somebody has a ground.
+<!-- Shows a request's status as an icon and a label. Only states that need action have a background.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { standing } from '../lib/standing.ts';

@@ -1,4 +1,4 @@
-<!-- Where a file comes from: what was verified, and apart from it what whoever sent it said. Only http(s) becomes a link.
+<!-- Shows a file's origin, with verified facts separate from the submitter's claims. Only http(s) URLs become links.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Request } from '../lib/client.ts';
@@ -8,7 +8,7 @@
   import Say from './Say.svelte';
   import UserName from './UserName.svelte';
 
-  /** Without 'submitter' and 'description' where they stand elsewhere. */
+  /** Callers omit 'submitter' and 'description' if they show them elsewhere. */
   let { request }: { request: Pick<Request, 'origin' | 'parameters' | 'submitter' | 'description'> } = $props();
   const repository = $derived(request.origin?.repositoryData ?? {});
   const settings = $derived(request.origin?.buildData.buildSettingsFile);

@@ -1,4 +1,4 @@
-<!-- Something is stopped: who did it, why, and where it goes on.
+<!-- Shows a freeze: who applied it, why, and where to lift it.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Me } from '../lib/client.ts';
@@ -8,7 +8,7 @@
   import Icon from './Icon.svelte';
   import Say from './Say.svelte';
 
-  /** 'page': that of what is stopped; '' where nobody can say which one. 'what': one of several, in a list. */
+  /** 'page' is the freeze's page, or '' if it is unknown. 'what' names the frozen item in a list of several. */
   let { me, frozen, page, what = '' }: { me: Me; frozen: { by: string; reason: string }; page: string; what?: string } = $props();
 </script>
 

@@ -1,4 +1,4 @@
-<!-- An answer that is not the wanted one: why, and once more.
+<!-- Shows why a call failed and offers a retry.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { Refusal, words } from '../lib/client.ts';

@@ -1,4 +1,4 @@
-<!-- A user's name and slug. A CI user gets a badge, which is an element that no name can produce.
+<!-- Shows a user's name and slug. A CI user gets a badge, which is an element that no name can produce.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { visible } from '../lib/text.js';

@@ -1,4 +1,4 @@
-// Words about people, the organisation and who changed what, in English.
+// Defines the English texts for users, the organization and the audit log.
 // SPDX-License-Identifier: Apache-2.0
 const many = (n: number, one: string, more: string) => (n === 1 ? one : more).replace('#', new Intl.NumberFormat('en').format(n));
 
@@ -6,7 +6,7 @@ export const people = {
   title: 'People',
   activity: 'Activity',
 
-  /** What a page says to those who may not see it. */
+  /** Messages for users who may not see a page. */
   closed: {
     people: 'Only administrators see people and roles',
     organization: 'Only administrators see how the organisation is set up',
@@ -48,7 +48,7 @@ export const people = {
   namedIn: (policies: number, projects: number) =>
     [policies > 0 && many(policies, 'Named in one signing policy', 'Named in # signing policies'), projects > 0 && many(projects, policies > 0 ? 'one project' : 'Named in one project', policies > 0 ? '# projects' : 'Named in # projects')].filter(Boolean).join(', ') || 'Not named anywhere yet',
 
-  /** As docs/reference/permissions.md says: in a list, as a title, in a sentence. */
+  /** The roles of docs/reference/permissions.md, each worded for a list, a title and a sentence. */
   roles: {
     'global-administrator': ['administer everything', 'Everything', 'People and their roles, projects, certificates, signing policies and this organisation.'],
     'certificate-administrator': ['look after certificates', 'Certificates and signing policies', 'In whose name files are signed, and who has to approve. Can stop a key, and let it go on.'],
@@ -101,7 +101,7 @@ export const people = {
   nameHint: 'In mails, and beside approvals.',
   addressHint: 'Mails go there, and it is how they sign in.',
 
-  /** One person, or a build server. */
+  /** The details of a person or CI user. */
   serverOf: 'Sends files by itself, with a token instead of a password. {who} answers for it, and is never asked to approve its files.',
   shortName: 'Short name: {slug}',
   ifDisabled: 'If you disable {name}',
@@ -183,7 +183,7 @@ export const people = {
   removeDo: 'Remove {name}',
   removed: '{name} is gone.',
 
-  /** Prepared, and not in force yet. */
+  /** Drafts, which are not in effect yet. */
   drafts: {
     title: 'Not in force yet',
     text: 'These changes wait for administrators, who sign them with keys of their own.',
@@ -197,13 +197,13 @@ export const people = {
     discardDo: 'Discard it',
   },
 
-  /** Not in force yet. */
+  /** A change that is not in effect yet. */
   unsignedTitle: (n: number) => many(n, 'Not in force: one administrator has to sign it', 'Not in force: # administrators have to sign it'),
   unsignedText: 'Each signs with a key of their own, on their own computer:',
   waitsTitle: 'Taken, and not in force yet',
   waitsText: 'Countersign cannot reach its event log (Kafka). It takes effect by itself as soon as it can; nothing has to be sent again.',
 
-  /** Somebody else was faster. */
+  /** A conflict with a concurrent change. */
   meanwhileTitle: 'Somebody changed this while you were typing',
   meanwhile: 'Nothing of yours is lost, and nothing was saved. Look at it, then save yours on top.',
   saveOnTop: 'Save mine on top',
@@ -290,7 +290,7 @@ export const people = {
     shown: (n: number) => `${many(n, '# change', '# changes')}. The address holds your filters: copy it to share this list.`,
     older: 'Show older ones',
     moreToRead: 'Nothing fits in what was read so far. There is older.',
-    /** One entity's own. */
+    /** The history of one entity. */
     title: 'Who changed it?',
     kinds: {
       Organization: 'Organisation',
@@ -336,7 +336,7 @@ export const people = {
       SigningPolicies: '{who} removed the signing policy {what} from {project}',
       Webhooks: '{who} removed the webhook {what}',
     } as Record<string, string>,
-    /** Of a kind that these pages do not know yet. */
+    /** For entity kinds that this version of the application does not know. */
     other: { made: '{who} made {what}', changed: '{who} changed {what}', removed: '{who} removed {what}' },
     thawed: '{who} let {what} go on',
     ended: '{who} ended the token {what}',
@@ -354,7 +354,7 @@ export const people = {
     token: 'Token {name}',
     log: (index: string) => `Log ${index}`,
     columns: ['Time', 'Who', 'Change', 'What', 'Project', 'Name', 'Field', 'Before', 'After', 'Signed by', 'With', 'From', 'Log'],
-    /** By the names of the API. */
+    /** Labels by API field name. */
     fields: {
       slug: 'Short name',
       name: 'Name',

@@ -1,4 +1,4 @@
-// Words about projects, signing policies, artifact configurations and certificates, in English.
+// Defines the English texts for projects, signing policies, artifact configurations and certificates.
 // SPDX-License-Identifier: Apache-2.0
 const many = (n: number, one: string, more: string) => (n === 1 ? one : more).replace('#', new Intl.NumberFormat('en').format(n));
 
@@ -30,7 +30,7 @@ export const setup = {
   waitsForKafka: 'Taken. It is in force as soon as Kafka answers again; nothing has to be sent again.',
   leave: 'Your change is not saved. Leave it?',
 
-  /** As the gateway names them. */
+  /** Labels by API field name. */
   fields: {
     name: 'Name',
     description: 'Description',

@@ -1,8 +1,8 @@
-// Words about stopping a key, a signing policy, a project, a token or everything, in English.
+// Defines the English texts for freezing a key, signing policy, project, API token or the whole organization.
 // SPDX-License-Identifier: Apache-2.0
 const many = (n: number, one: string, more: string) => (n === 1 ? one : more).replace('#', new Intl.NumberFormat('en').format(n));
 
-/** By what is stopped. */
+/** One text for each kind of freeze. */
 type ByKind = Record<'key' | 'policy' | 'project' | 'organization' | 'token', string>;
 
 export const stop = {
@@ -110,7 +110,7 @@ export const stop = {
   now: 'Stopped now',
   activity: 'Everything that was ever stopped: who, when and why',
 
-  /** On the pages of what is stopped. */
+  /** Shown on the pages of frozen entities. */
   who: '{name}: {reason}',
   see: 'See what waits',
   seeWhat: (name: string) => ` (${name})`,

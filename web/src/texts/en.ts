@@ -1,4 +1,4 @@
-// Every word of the application, in English. {name} is filled in by the page; it may stand anywhere in the sentence.
+// Defines the English texts of the application. The page fills in {name}, which may appear anywhere in a sentence.
 // SPDX-License-Identifier: Apache-2.0
 import { people } from './en-people.ts';
 import { setup } from './en-setup.ts';
@@ -58,7 +58,7 @@ export const en = {
     forOperator: 'Does it stay? Tell your operator: {code}',
   },
 
-  /** The page that a mail opens for people without an account, and what it shows of a file. */
+  /** The approval page that an e-mail opens for users without an account, and its file details. */
   ciUser: 'CI user',
   mailed: {
     title: 'Sign {file}?',
@@ -138,7 +138,7 @@ export const en = {
     deny: 'Deny',
   },
 
-  /** What came of it: a title, and what it means. */
+  /** A title and an explanation for each outcome. */
   outcomes: {
     used: ['You have already decided', 'Your decision on this request was recorded earlier. A link decides once.'],
     voided: ['This link was replaced', 'After several wrong codes it stopped working. Please use the newest mail about this request.'],
@@ -164,7 +164,7 @@ export const en = {
     triesLeft: (n: number) => `Nothing was decided. Please compare it with the mail; you have ${many(n, '# try', '# tries')} left.`,
   },
 
-  /** By the API's codes, where its own words speak to programs. */
+  /** Messages by API error code, for errors whose own message is aimed at programs. */
   refusals: {
     not_allowed: 'It does not exist, or you may not do that.',
     'policy.not_allowed': 'This signing policy does not let you send files.',
@@ -460,7 +460,7 @@ export const en = {
     nextSignedIn: (time: string) => `Next: it is signed, ${time}`,
   },
 
-  /** What is in an archive. */
+  /** The contents of an archive. */
   inside: {
     groups: {
       signed: (n: number, done: boolean) => many(n, done ? 'One file got a signature' : 'One file gets a signature', done ? '# files got a signature' : '# files get a signature'),

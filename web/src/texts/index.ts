@@ -1,5 +1,4 @@
-// The language of the pages: the first one of the browser's that there is a file for. Another language is another file like en.ts,
-// and its line here.
+// Selects the first of the browser's languages that has a translation. To add a language, add a file like en.ts and a line here.
 // SPDX-License-Identifier: Apache-2.0
 import { en, type Texts } from './en.ts';
 
@@ -8,5 +7,5 @@ const languages: Record<string, Texts> = { en };
 export const language = navigator.languages.map((l) => l.split('-')[0] ?? '').find((l) => l in languages) ?? 'en';
 export const t: Texts = languages[language] ?? en;
 
-/** A sentence with its values, where it can only be plain text; on a page the part Say keeps people's words apart. */
+/** Fills in a template as plain text. In markup use the Say component, which isolates user-supplied values. */
 export const fill = (text: string, values: Record<string, string>): string => text.replace(/\{(\w+)\}/g, (all, name: string) => values[name] ?? all);

@@ -1,4 +1,4 @@
-// The editor of artifact configurations: numbered lines that wrap, completion by the schema, an error below its line.
+// Implements the editor for artifact configurations, with numbered and wrapped lines, schema completion, and inline errors.
 // SPDX-License-Identifier: Apache-2.0
 import { autocompletion, completionKeymap, snippet } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
@@ -29,7 +29,7 @@ class Remark extends WidgetType {
 }
 
 const tell = StateEffect.define<Mistake | null>();
-/** It stays at its line while that line moves, until the next answer. */
+/** An error follows its line during edits, until the next validation result arrives. */
 const mistakes = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(marks, change) {
@@ -46,7 +46,7 @@ const mistakes = StateField.define<DecorationSet>({
   ],
 });
 
-/** The page's own colours; they reach into the shadow below which it all lies. */
+/** Uses the page's color variables, which are inherited into the editor's shadow root. */
 const theme = EditorView.theme({
   '&': { color: 'var(--ink)', fontSize: '0.8125rem', backgroundColor: 'var(--surface)', borderRadius: 'var(--radius-s)' },
   '&.cm-focused': { outline: '3px solid var(--accent)', outlineOffset: '2px' },
@@ -65,14 +65,15 @@ const colours = HighlightStyle.define([
   { tag: tags.tagName, fontWeight: '650' },
   { tag: [tags.attributeName, tags.angleBracket, tags.comment], color: 'var(--ink-soft)' },
 ]);
-// With its quotes, and what comes next is typed between them.
+// Completion inserts the quotes and puts the cursor between them.
 const attribute = (a: { name: string; values: string[] }) => ({ ...a, completion: { apply: snippet(`${a.name}="\${}"`) } });
 const language = xml({ elements: elements.map((e) => ({ ...e, attributes: e.attributes.map(attribute), top: e.name === 'artifact-configuration' })) });
 
+/** An XML editor that reports each change of its text. */
 export class Editor {
   private readonly view: EditorView;
 
-  /** Its styles are sheets of a shadow root: the page's policy allows no other way to bring some along. */
+  /** Creates the editor in a shadow root, whose style sheets are the only way to add styles under the Content Security Policy. */
   constructor(place: HTMLElement, label: string, text: string, onchange: (text: string) => void) {
     const root = place.shadowRoot ?? place.attachShadow({ mode: 'open', delegatesFocus: true });
     const heard = EditorView.updateListener.of((update) => {
@@ -87,7 +88,7 @@ export class Editor {
       language,
       autocompletion({ icons: false }),
       syntaxHighlighting(colours),
-      keymap.of([...completionKeymap, ...defaultKeymap, ...historyKeymap]), // Tab is none of them: it leaves the editor
+      keymap.of([...completionKeymap, ...defaultKeymap, ...historyKeymap]), // Tab is not bound, so it moves the focus out of the editor
       mistakes,
       theme,
       heard,
@@ -113,7 +114,7 @@ export class Editor {
   }
 }
 
-/** "Line 5: ..." of the gateway, without its line. */
+/** Splits the gateway's "Line 5: ..." message into the line number and the text. */
 export function mistakeOf(told: string): Mistake {
   const [, line, text] = /^line (\d+)(?:, column \d+)?: ([\s\S]*)$/i.exec(told) ?? [];
   return { line: Number(line ?? 1), text: text ? text.charAt(0).toUpperCase() + text.slice(1) : told };

@@ -1,14 +1,14 @@
-// Which lines of a text are others.
+// Computes the line differences between two texts.
 // SPDX-License-Identifier: Apache-2.0
 
 export interface Hunk {
-  /** Where it begins in the text of now, from 1. */
+  /** The first line in the new text, starting at 1. */
   line: number;
   before: string[];
   after: string[];
 }
 
-/** By the longest lines that both have in common; a configuration has at most some thousand. */
+/** Returns the differing ranges, using the longest common subsequence. A configuration has at most a few thousand lines. */
 export function hunks(before: string, after: string): Hunk[] {
   const [a, b] = [before.split('\n'), after.split('\n')];
   let begin = 0;

@@ -1,4 +1,4 @@
-// Keys that the signers make in their token.
+// Lists and creates the keys that the signers generate in their HSM token.
 // SPDX-License-Identifier: Apache-2.0
 import { Refusal, api, got, type Me, type Schemas } from '../client.ts';
 
@@ -7,7 +7,7 @@ export type KeyWords = Schemas['PoolKeyWords'];
 export const KINDS = ['rsa-3072', 'rsa-4096', 'ec-p256', 'ec-p384'] as const;
 const EVERY_MS = 1000;
 
-/** Null: this gateway makes none, people do on a signer's machine. */
+/** Returns the keys, or null if this gateway cannot create keys and an operator creates them on a signer's machine. */
 export async function loadKeys(me: Me): Promise<PoolKey[] | null> {
   try {
     return (await got(api.GET('/Api/v1/{organizationId}/Keys', { params: { path: { organizationId: me.organizationId } } }))).keys;
@@ -17,7 +17,7 @@ export async function loadKeys(me: Me): Promise<PoolKey[] | null> {
   }
 }
 
-/** Has one made, and waits until the signers answered. */
+/** Requests a new key and polls until the signers respond. Throws a Refusal if key generation fails. */
 export async function makeKey(me: Me, words: KeyWords): Promise<PoolKey> {
   let key = await got(api.POST('/Api/v1/{organizationId}/Keys', { params: { path: { organizationId: me.organizationId } }, body: words }));
   while (key.state === 'asked') {

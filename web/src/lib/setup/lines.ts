@@ -1,4 +1,4 @@
-// Something that is configured in words, line by line: to be read, and to be compared.
+// Represents settings as labeled lines of text, for display and comparison.
 // SPDX-License-Identifier: Apache-2.0
 import { t } from '../../texts/index.ts';
 
@@ -12,9 +12,9 @@ export interface Difference {
   after: string;
 }
 
-/** Both have the same lines. */
+/** Returns the lines that differ. Both lists must have the same fields in the same order. */
 export const difference = (before: Line[], after: Line[]): Difference[] =>
   after.map((line, i) => ({ name: line.name, before: before[i]?.text ?? '', after: line.text })).filter((d) => d.before !== d.after);
 
-/** The gateway's fields as the pages call them. */
+/** Returns the label for an API field name. */
 export const fieldName = (field: string): string => t.setup.fields[field] ?? field;

@@ -1,4 +1,4 @@
-// People and groups by the short names that projects and signing policies have of them.
+// Resolves the slugs in projects and signing policies to users and groups.
 // SPDX-License-Identifier: Apache-2.0
 import { Refusal, api, got, type Me } from '../client.ts';
 import { userLabel } from '../user.ts';
@@ -7,14 +7,14 @@ export interface Named {
   slug: string;
   name: string;
   kind: 'person' | 'server' | 'group';
-  /** Nobody is given anything new who is gone. */
+  /** The user is disabled and cannot be given new permissions. */
   gone?: boolean;
   members?: string[];
 }
 
 export interface Names {
   all: Named[];
-  /** False: only those whom the reader may know. */
+  /** False if the list has only the users that the current user may see. */
   complete: boolean;
 }
 
@@ -23,6 +23,7 @@ const orNone = <T>(none: T) => (cause: unknown) => {
   throw cause;
 };
 
+/** Returns the users and groups that the current user may see, sorted by name. */
 export async function loadNames(me: Me): Promise<Names> {
   const params = { params: { path: { organizationId: me.organizationId } } };
   const [users, groups, policies] = await Promise.all([
@@ -37,7 +38,8 @@ export async function loadNames(me: Me): Promise<Names> {
   return { all: [...all.values()].sort((a, b) => a.name.localeCompare(b.name)), complete: users !== null };
 }
 
+/** Returns the display name for a slug, or the slug if it is unknown. */
 export const nameOf = (names: Names, slug: string): string => names.all.find((n) => n.slug === slug)?.name ?? slug;
 
-/** How many people these are, each counted once. */
+/** Returns the number of distinct users behind these user and group slugs. */
 export const heads = (names: Names, slugs: string[]): number => new Set(slugs.flatMap((slug) => names.all.find((n) => n.slug === slug)?.members ?? [slug])).size;

@@ -1,4 +1,4 @@
-// A signing policy as a form has it, and as people say it.
+// Converts a signing policy to form values and to readable text.
 // SPDX-License-Identifier: Apache-2.0
 import { t } from '../../texts/index.ts';
 import type { Schemas } from '../client.ts';
@@ -26,6 +26,7 @@ export interface PolicyForm {
   revokesOlder: boolean;
 }
 
+/** Returns the form values of a policy, with defaults for missing fields. */
 export const policyForm = (p: Partial<Policy>): PolicyForm => ({
   name: p.name ?? '',
   certificate: p.certificate ?? '',
@@ -44,12 +45,13 @@ export const policyForm = (p: Partial<Policy>): PolicyForm => ({
 });
 
 const SECONDS: Record<string, number> = { s: 1, m: 60, h: 3600, d: 86_400 };
-/** "24h" -> "24 hours" */
+/** Spells out a duration: "24h" -> "24 hours". */
 export function spoken(time: string): string {
   const [, n, unit] = /^(\d+)([smhd])$/.exec(time) ?? [];
   return n && unit ? duration(Number(n) * (SECONDS[unit] ?? 0)) : time;
 }
 
+/** Returns one labeled line of text for each field of the form. */
 export function policyLines(p: PolicyForm, names: Names, certificates: { slug: string; name: string }[]): Line[] {
   const people = (slugs: string[]) => list(slugs.map((slug) => nameOf(names, slug)));
   const yes = (is: boolean) => (is ? t.setup.yes : t.setup.no);
@@ -72,7 +74,7 @@ export function policyLines(p: PolicyForm, names: Names, certificates: { slug: s
   return Object.entries(texts).map(([field, text]) => ({ name: fieldName(field), text }));
 }
 
-/** "1 of 2 has to approve: Alice or Bob." A group's name stands for several people. */
+/** Describes the required approvals: "1 of 2 has to approve: Alice or Bob." A group name stands for several users. */
 export function approvalsInWords(quorum: number, names: string[], people = names.length): string {
   if (quorum === 0) return t.setup.policy.nobodyAsked;
   if (people === 0) return t.setup.policy.nobodyMay;

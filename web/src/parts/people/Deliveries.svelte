@@ -1,4 +1,4 @@
-<!-- What a webhook was sent lately, and what it answered.
+<!-- Lists a webhook's recent deliveries and their responses.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { Refusal, api, got, words, type Me, type Schemas } from '../../lib/client.ts';
@@ -13,7 +13,7 @@
   const id = $props.id();
   const params = $derived({ params: { path: { organizationId: me.organizationId, entityId: webhookId } } });
   let deliveries = $state.raw<Delivery[] | null>(null);
-  /** A gateway that does not tell: this part is left out. */
+  /** True if the gateway does not report deliveries; this section is then hidden. */
   let missing = $state(false);
   let trouble = $state('');
   let sent = $state('');

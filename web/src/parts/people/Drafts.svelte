@@ -1,4 +1,4 @@
-<!-- Changes that administrators still have to sign; nothing where there are none.
+<!-- Lists the changes that administrators still have to sign. It renders nothing if there are none.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -20,7 +20,7 @@
   let box = $state<HTMLDialogElement>();
   const attempt = new Attempt();
 
-  // Without them the list below is still whole: it tells what is in force.
+  // If this fails, the list below is still complete: it shows the changes in effect.
   const load = async () => (drafts = await got(api.GET('/Api/v1/{organizationId}/Drafts', { params: { path } })).then((a) => a.drafts, () => []));
   onMount(load);
 

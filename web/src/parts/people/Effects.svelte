@@ -1,4 +1,4 @@
-<!-- What would change if somebody were disabled; then the question.
+<!-- Shows the effects of disabling a user and asks for confirmation.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, type Me } from '../../lib/client.ts';
@@ -17,7 +17,7 @@
     me: Me;
     user: User;
     all: Directory;
-    /** Undefined: it is still being read. Null: not for these eyes. */
+    /** Undefined while loading; null if the current user may not see it. */
     written: Written | null | undefined;
     onchange: () => Promise<void>;
   }

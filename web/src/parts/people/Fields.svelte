@@ -1,4 +1,4 @@
-<!-- Before and after of one change. What was new or is gone is folded: it has only one side.
+<!-- Shows the old and new values of a change. A creation or deletion has only one side and is collapsed.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Schemas } from '../../lib/client.ts';

@@ -1,4 +1,4 @@
-<!-- Somebody is forgotten for good: what that means, then the question.
+<!-- Explains the permanent erasure of a user's personal data and asks for confirmation.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, type Me } from '../../lib/client.ts';
@@ -12,7 +12,7 @@
   interface Props {
     me: Me;
     user: User;
-    /** Somebody else has to answer for a build server first. */
+    /** True if the user owns a CI user, which needs another owner first. */
     needed: boolean;
     onchange: () => Promise<void>;
   }

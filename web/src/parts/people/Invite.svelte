@@ -1,4 +1,4 @@
-<!-- Somebody new: a person who is invited by mail, or a build server that somebody answers for.
+<!-- Invites a person by e-mail, or creates a CI user with an owner.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { tick } from 'svelte';
@@ -17,7 +17,7 @@
   interface Props {
     me: Me;
     all: Directory;
-    /** With what to say of it, and whom to show: '' where it is not in force yet. */
+    /** Called with a message and the slug to show. The slug is '' if the change is not in effect yet. */
     onmade: (said: string, slug: string) => Promise<void>;
   }
   let { me, all, onmade }: Props = $props();
@@ -34,7 +34,7 @@
   const taken = $derived([...all.users.map((u) => u.slug), ...all.groups.map((g) => g.slug)]);
   const people = $derived(all.users.filter((u) => !u.isCi && !u.disabled));
 
-  /** Until somebody writes another one. */
+  /** Proposes a slug until the user enters one. */
   const propose = () => {
     if (!chosen) slug = proposeSlug(name, taken, server);
   };

@@ -1,4 +1,4 @@
-<!-- People who are named together: each can be taken out, others are added.
+<!-- Lists the members of a group, with controls to add and remove them.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { visible } from '../../lib/text.js';
@@ -8,7 +8,7 @@
 
   interface Props {
     label: string;
-    /** Short names. */
+    /** The members' slugs. */
     members: string[];
     users: User[];
     may?: boolean;

@@ -1,4 +1,4 @@
-<!-- A new group.
+<!-- Creates a group.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, type Me } from '../../lib/client.ts';

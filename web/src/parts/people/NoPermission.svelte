@@ -1,4 +1,4 @@
-<!-- A page that somebody may not see: who can give access.
+<!-- Shows that the user may not see a page, and who can grant access.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -11,7 +11,7 @@
   const name = $derived(visible(me.name ?? me.slug));
   let contact = $state('');
 
-  // Everybody sees whom the organisation names for this; without it the sentence is about administrators.
+  // All users may see the organization's contact. Without one, the message refers to administrators.
   onMount(async () => {
     const params = { params: { path: { organizationId: me.organizationId } } };
     const slug = (await got(api.GET('/Api/v1/{organizationId}/Organization', params)).catch(() => null))?.contact;

@@ -1,4 +1,4 @@
-<!-- A change that was taken and is not in force: administrators have to sign it, or Kafka is away.
+<!-- Shows that a change was accepted but is not in effect: administrators must sign it, or Kafka is unavailable.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { t } from '../../texts/index.ts';

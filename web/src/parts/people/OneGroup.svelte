@@ -1,4 +1,4 @@
-<!-- One group: who is in it, where it is named, and its end.
+<!-- Shows a group's members and where it is referenced, and lets administrators delete it.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { untrack } from 'svelte';
@@ -36,7 +36,7 @@
   const removing = new Attempt();
   let box = $state<HTMLDialogElement>();
 
-  /** Whether it was taken or somebody was faster: what is there now is shown, and typed over. */
+  /** After a save or a conflict, reloads the group and reapplies the user's edits. */
   async function look() {
     await onchange();
     draft.meet(words(group));

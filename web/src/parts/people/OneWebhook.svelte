@@ -1,4 +1,4 @@
-<!-- One webhook, or a new one: where it calls, what it tells, and what it was answered.
+<!-- Creates or edits a webhook: its URL and events. It also shows the recent responses.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { untrack } from 'svelte';
@@ -16,13 +16,13 @@
   type Webhook = Schemas['Webhook'];
   interface Props {
     me: Me;
-    /** Null: a new one. */
+    /** Null for a new webhook. */
     webhook: Webhook | null;
     taken: string[];
     projects: Project[];
     may: boolean;
     onchange: () => Promise<void>;
-    /** It was made or removed, or somebody went back; with what to say of that. */
+    /** Called with a message after the webhook is created or deleted, or the user cancels. */
     onleave: (said: string) => Promise<void>;
   }
   let { me, webhook, taken, projects, may, onchange, onleave }: Props = $props();
@@ -38,7 +38,7 @@
     disabled: w?.disabled ?? false,
   });
   const draft = new Edited(untrack(() => words(webhook)));
-  /** They are written and never shown. */
+  /** Secrets are write-only and never shown. */
   let authorization = $state('');
   let secret = $state('');
   let slug = $state('');

@@ -1,4 +1,4 @@
-<!-- What came of a form: in force, not yet, or not at all because somebody else was faster.
+<!-- Shows the result of a form: in effect, pending, or rejected because of a concurrent change.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { when } from '../../lib/format.ts';

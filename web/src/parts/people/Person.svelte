@@ -1,4 +1,4 @@
-<!-- One person, or a build server: what they may, what depends on them, how they get in.
+<!-- Shows a person or CI user: permissions, what depends on the user, and credentials.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { untrack } from 'svelte';

@@ -1,4 +1,4 @@
-<!-- Where somebody is named, with links.
+<!-- Links to the projects and policies that name a user or group.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { visible } from '../../lib/text.js';

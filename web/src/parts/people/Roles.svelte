@@ -1,9 +1,9 @@
-<!-- What somebody may do everywhere, each role with what it means.
+<!-- Shows a user's global roles, each with a description.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { t } from '../../texts/index.ts';
 
-  /** 'folded': what unfolds it is its title. */
+  /** With 'folded', the control that expands the list serves as its title. */
   let { roles = $bindable(), may, folded = false }: { roles: string[]; may: boolean; folded?: boolean } = $props();
   const known = Object.entries(t.people.roles);
 </script>

@@ -1,4 +1,4 @@
-<!-- What holds for the whole organisation: its name, whom to ask, limits.
+<!-- Edits the organization's name, contact and limits.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { untrack } from 'svelte';
@@ -14,7 +14,7 @@
   import { userLabel } from '../../lib/user.ts';
 
   type Organization = Schemas['Organization'];
-  /** 'users': those who can be asked, as far as one sees them. */
+  /** 'users' are the possible contacts that the current user may see. */
   let { me, organization = $bindable(), users }: { me: Me; organization: Organization; users: User[] } = $props();
   const id = $props.id();
   const may = $derived(changesOrganization(me));
@@ -34,7 +34,7 @@
   const contact = $derived(draft.now.contact);
 
   const params = () => ({ path: { organizationId: me.organizationId } });
-  /** Numbers are typed as text. */
+  /** Numbers are entered as text and must be converted. */
   const body = () => Object.fromEntries(Object.entries(draft.saidOrTakenBack).map(([name, value]) => [name, ['requestsPerDay', 'retentionDays'].includes(name) && value !== null ? Number(value) : value]));
   async function save(event: SubmitEvent) {
     event.preventDefault();
@@ -43,7 +43,7 @@
       const answer = await got(api.PUT('/Api/v1/{organizationId}/Organization', { params: { ...params(), header }, body: body() }));
       if (!isPending(answer)) {
         organization = answer;
-        who.me = { ...me, organizationName: answer.name }; // it stands beside every page
+        who.me = { ...me, organizationName: answer.name }; // the name is shown on every page
       }
       return answer;
     }, Object.keys(draft.now));

@@ -1,11 +1,11 @@
-<!-- One change in a sentence: who did what, with a link to what it is about.
+<!-- Describes one change in a sentence: who did what, with a link to the entity.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Schemas } from '../../lib/client.ts';
   import { t } from '../../texts/index.ts';
   import Say from '../Say.svelte';
 
-  /** 'gone': there is no page of it any more, or nobody should leave this one. */
+  /** 'gone' omits the link, because the entity has no page anymore or the user should stay on this one. */
   let { change, gone = false }: { change: Schemas['Changes'][number]; gone?: boolean } = $props();
 
   const pages: Record<string, (c: typeof change) => string> = {

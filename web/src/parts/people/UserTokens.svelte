@@ -1,4 +1,4 @@
-<!-- Tokens of a build server, or of somebody else: made, shown once, ended.
+<!-- Creates and revokes the API tokens of a CI user or another user. A secret is shown only once.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -18,11 +18,11 @@
   interface Props {
     me: Me;
     user: User;
-    /** Those that work. */
+    /** The valid API tokens. */
     tokens: Token[];
-    /** Under which this user may send files. */
+    /** The policies under which this user may submit. */
     policies: Policy[];
-    /** May make and end them. */
+    /** Whether the current user may create and revoke the tokens. */
     may: boolean;
     onchange: () => Promise<void>;
   }
@@ -40,7 +40,7 @@
   let box = $state<HTMLDialogElement>();
   const creation = new Attempt();
   let stopped = $state.raw<Freeze[]>([]);
-  onMount(async () => (stopped = await loadStops(me).catch(() => []))); // without them a line is missing
+  onMount(async () => (stopped = await loadStops(me).catch(() => []))); // on failure, only the freeze notice is missing
   const ended = new Attempt();
 
   async function make(event: SubmitEvent) {
@@ -68,7 +68,7 @@
     box?.showModal();
   }
 
-  // --- a new secret, while the one before works on ---
+  // --- rotation: a new secret while the old one stays valid ---
   let renewing = $state.raw<Token | null>(null);
   let overlap = $state('24');
   let renewBox = $state<HTMLDialogElement>();

@@ -1,4 +1,4 @@
-<!-- Who else is told how requests end.
+<!-- Lists the webhooks that are notified when requests finish.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -12,13 +12,13 @@
   import { changesOrganization } from '../../lib/may.ts';
 
   type Webhook = Schemas['Webhook'];
-  /** 'named': the short name of one that the address names. */
+  /** 'named' is the slug of the webhook that the URL selects. */
   let { me, named }: { me: Me; named: string } = $props();
   const params = $derived({ params: { path: { organizationId: me.organizationId } } });
   const may = $derived(changesOrganization(me));
   let webhooks = $state.raw<Webhook[] | null>(null);
   let projects = $state.raw<Project[]>([]);
-  /** Whose form is open; '': that of a new one. */
+  /** The webhook whose form is open; '' for a new one. */
   let open = $state<string | null>(null);
   let trouble = $state('');
   let said = $state('');
@@ -32,7 +32,7 @@
     }
   }
   onMount(async () => {
-    // Without them a webhook is of all projects, or stays as it is.
+    // If this fails, a new webhook covers all projects and an existing one keeps its projects.
     projects = await got(api.GET('/Api/v1/{organizationId}/Projects', params)).then((a) => a.projects, () => []);
     await load();
     if (webhooks?.some((w) => w.slug === named)) open = named;

@@ -1,7 +1,7 @@
-// Filters in the address: whoever gets the address sees the same.
+// Keeps filters in the URL, so a shared URL shows the same view.
 // SPDX-License-Identifier: Apache-2.0
 
-/** A page's address with one filter changed; '' takes it away. */
+/** Returns a page's URL with one filter changed; '' removes the filter. */
 export function addressWith(path: string, query: URLSearchParams, name: string, value: string): string {
   const next = new URLSearchParams(query);
   if (value === '') next.delete(name);

@@ -1,4 +1,4 @@
-// Everybody in the organisation, and where they are named.
+// Loads the organization's users and groups, and finds where they are referenced.
 // SPDX-License-Identifier: Apache-2.0
 import { api, got, type Me, type Policy, type Project, type Schemas, type Token } from '../../lib/client.ts';
 import { seesProjects } from '../../lib/may.ts';
@@ -11,11 +11,12 @@ export interface Directory {
   users: User[];
   groups: Group[];
   tokens: Token[];
-  /** Null: not for the caller's eyes. */
+  /** Null if the current user may not see them. */
   policies: Policy[] | null;
   projects: Project[] | null;
 }
 
+/** Loads users, groups and API tokens, and also policies and projects if the user may see them all. */
 export async function readDirectory(me: Me): Promise<Directory> {
   const params = { params: { path: { organizationId: me.organizationId } } };
   const sees = seesProjects(me);
@@ -29,15 +30,17 @@ export async function readDirectory(me: Me): Promise<Directory> {
   return { users: users.users, groups: groups.groups, tokens: tokens.tokens, policies: policies?.signingPolicies ?? null, projects: projects?.projects ?? null };
 }
 
+/** Returns the user's name, or the slug if the name is empty. */
 export const nameOf = (user: Pick<User, 'name' | 'slug'>): string => user.name || user.slug;
-/** Behind a slug, a person's or a group's; the slug where nobody is known by it. */
+/** Returns the name of the user or group with this slug, or the slug if there is none. */
 export const named = (all: Directory, slug: string): string => all.users.find((u) => u.slug === slug)?.name || all.groups.find((g) => g.slug === slug)?.name || slug;
 
-/** Still opens something. */
+/** Returns whether the API token is neither revoked nor expired. */
 export const works = (token: Token): boolean => !token.revoked && !(token.expiresAt && new Date(token.expiresAt) < new Date());
+/** Returns the user's valid API tokens. */
 export const tokensOf = (all: Directory, user: User): Token[] => all.tokens.filter((one) => one.userId === user.userId && works(one));
 
-/** As they were written: with the short names of people and groups. */
+/** Projects and policies as configured, with the slugs of users and groups. */
 export interface Written {
   projects: Schemas['Project'][];
   policies: Schemas['SigningPolicy'][];
@@ -50,7 +53,7 @@ async function each<T, R>(all: T[], ask: (one: T) => Promise<R>): Promise<R[]> {
   return answers;
 }
 
-/** The lists say who may in the end; only the entities themselves say by which name. */
+/** Loads each project and policy. The lists show only the effective users, not the slugs that grant access. */
 export async function readWritten(me: Me, all: Directory): Promise<Written | null> {
   if (all.projects === null || all.policies === null) return null;
   const path = (entityId: string) => ({ params: { path: { organizationId: me.organizationId, entityId } } });
@@ -60,7 +63,7 @@ export async function readWritten(me: Me, all: Directory): Promise<Written | nul
 }
 
 export interface Place {
-  /** Of its page. */
+  /** The URL of its page. */
   to: string;
   policy: string;
   project: string;
@@ -77,10 +80,10 @@ export interface Stuck extends Place {
   needed: number;
 }
 
-/** Everything that has to do with somebody: what changes for whom when they are disabled. */
+/** Everything that refers to a user, and is affected if the user is disabled. */
 export interface Standing {
   approves: Place[];
-  /** Without them too few could approve. */
+  /** The policies that would have too few approvers without this user. */
   stuck: Stuck[];
   sends: Place[];
   reads: Place[];
@@ -90,6 +93,7 @@ export interface Standing {
   tokens: Token[];
 }
 
+/** Collects the user's permissions, groups, CI users and API tokens. */
 export function standingOf(all: Directory, written: Written | null, user: User): Standing {
   const policies = all.policies ?? [];
   const off = new Set(all.users.filter((u) => u.disabled).map((u) => u.userId));
@@ -111,7 +115,7 @@ export function standingOf(all: Directory, written: Written | null, user: User):
   };
 }
 
-/** Where a group stands by its own name: it cannot go before that does. */
+/** Returns the policies and projects that name a group. The group cannot be deleted while they do. */
 export function placesOf(all: Directory, written: Written, group: Group): Omit<Standing, 'stuck' | 'groups' | 'answersFor' | 'tokens'> {
   const policies = (of: (p: Schemas['SigningPolicy']) => string[]) =>
     written.policies.filter((p) => of(p).includes(group.slug)).map((p): Place => ({ to: `/projects/${p.project}/policies/${p.slug}`, policy: p.name, project: all.projects?.find((one) => one.projectSlug === p.project)?.projectName ?? p.project }));
@@ -119,7 +123,8 @@ export function placesOf(all: Directory, written: Written, group: Group): Omit<S
   return { approves: policies((p) => p.approvers), sends: policies((p) => p.submitters), reads: projects((p) => p.readers), configures: projects((p) => p.configurators) };
 }
 
-/** "Jörg van der Berg" -> "joerg"; where that is taken "joerg.van", "joerg.van.der" ..., then with a number. What has no Latin letters gets none. */
+/** Proposes an unused slug: "Jörg van der Berg" -> "joerg", then "joerg.van", "joerg.van.der" and so on, then with a number. A name
+ * without Latin letters gets none. */
 export function proposeSlug(name: string, taken: Iterable<string>, whole = false): string {
   const words = slugOf(name)
     .split(/[^a-z0-9]+/)

@@ -1,4 +1,4 @@
-// Values of changes, as people read them.
+// Formats the values of configuration changes for display.
 // SPDX-License-Identifier: Apache-2.0
 import { when } from '../../lib/format.ts';
 import { visible } from '../../lib/text.js';
@@ -7,6 +7,7 @@ import { t } from '../../texts/index.ts';
 const SWITCHES = ['ci', 'isCi', 'disabled', 'forgotten', 'revoked', 'default', 'hashes', 'revokesOlder', 'frozen'];
 const MOMENT = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/;
 
+/** Formats a field's value, spelling out flags, empty values and times. */
 export function said(field: string, value: string | undefined): string {
   if (SWITCHES.includes(field)) return value ? t.people.changes.yes : t.people.changes.no;
   if (!value) return t.people.changes.nothing;
@@ -14,10 +15,10 @@ export function said(field: string, value: string | undefined): string {
 }
 
 const SHORT = 300;
-/** Such as an XML: read by lines. */
+/** Returns whether a value, such as XML, should be shown line by line. */
 export const isLong = (value: string): boolean => value.length > SHORT || value.includes('\n');
 
-/** Only the lines in which two texts differ, with one before and behind where there is one on both sides. */
+/** Returns the lines in which two texts differ, with one line of context before and after if both texts have it. */
 export function differing(before: string, after: string): [string, string] {
   if (before === '' || after === '') return [before, after];
   const [a, b] = [before.split('\n'), after.split('\n')];
@@ -29,4 +30,5 @@ export function differing(before: string, after: string): [string, string] {
   return [part(a), part(b)];
 }
 
+/** Makes hidden characters visible, but keeps line breaks. */
 export const inLines = (text: string): string => text.split('\n').map(visible).join('\n');

@@ -1,4 +1,4 @@
-<!-- Who decides while I am away?
+<!-- Lets a user set an absence and a substitute approver.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { words, type Me, type Policy } from '../../lib/client.ts';
@@ -12,7 +12,7 @@
   const day = (iso: string | undefined) => (iso ? new Date(new Date(iso).getTime() - new Date(iso).getTimezoneOffset() * 60_000).toISOString().slice(0, 10) : '');
   let substitute = $state(me.settings?.substituteId ?? '');
   let from = $state(day(me.settings?.awayFrom) || day(new Date().toISOString()));
-  // The day that is stored begins after the last one away.
+  // The stored time is the start of the day after the absence.
   let until = $state(day(me.settings?.awayUntil && new Date(new Date(me.settings.awayUntil).getTime() - 1).toISOString()));
   let trouble = $state('');
   let saved = $state(false);

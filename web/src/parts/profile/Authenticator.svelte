@@ -1,4 +1,4 @@
-<!-- Adding an authenticator app, with its recovery codes; taking it away.
+<!-- Adds an authenticator app with its recovery codes, or removes it.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { encode } from 'uqr';
@@ -16,7 +16,7 @@
   let removing = $state(false);
 
   const picture = $derived(secret ? encode(secret.uri, { border: 2 }) : null);
-  /** Every dark field as a square of the path. */
+  /** Draws each dark module of the QR code as a square in one SVG path. */
   const dark = $derived(picture?.data.flatMap((row, y) => row.flatMap((on, x) => (on ? [`M${x} ${y}h1v1h-1z`] : []))).join('') ?? '');
 
   async function attempt(what: () => Promise<void>) {
@@ -34,7 +34,7 @@
     event.preventDefault();
     void attempt(async () => {
       const added = await got(api.PUT('/Api/v1/Me/SecondFactor', { body: { code } }));
-      signedInAs(added.me); // the session is a new one
+      signedInAs(added.me); // the gateway has replaced the session
       me = added.me;
       codes = added.recoveryCodes;
       secret = null;

@@ -1,4 +1,4 @@
-<!-- Where somebody is signed in.
+<!-- Lists the user's sessions.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';

@@ -1,4 +1,4 @@
-<!-- Which mails come, and in which zone times are shown.
+<!-- Edits the user's e-mail notifications and time zone.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { words, type Me, type Policy, type Settings } from '../../lib/client.ts';

@@ -1,4 +1,4 @@
-<!-- Password and authenticator.
+<!-- Manages the user's password and authenticator.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { Refusal, api, got, words, type Me } from '../../lib/client.ts';

@@ -1,4 +1,4 @@
-<!-- API tokens of one's own: made, shown once, ended.
+<!-- Creates and revokes the user's own API tokens. A secret is shown only once.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
@@ -41,7 +41,7 @@
   }
   onMount(async () => {
     await attempt(load);
-    stopped = await loadStops(me).catch(() => []); // without them a line is missing
+    stopped = await loadStops(me).catch(() => []); // on failure, only the freeze notice is missing
   });
 
   const make = (event: SubmitEvent) => {

@@ -1,4 +1,4 @@
-<!-- What a project is called, what it is, and where its source is.
+<!-- Edits a project's name, description and repository.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { untrack } from 'svelte';

@@ -1,4 +1,4 @@
-<!-- Who may see a project, and who says what its files contain.
+<!-- Edits who may read a project and who may change its artifact configurations.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { untrack } from 'svelte';

@@ -1,4 +1,4 @@
-<!-- The certificate authority's answer: a file or its text becomes a certificate, or renews one.
+<!-- Uploads the certificate that a CA issued, as a file or text, to add a certificate or renew one.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, type Me, type Schemas } from '../../lib/client.ts';
@@ -12,10 +12,10 @@
 
   interface Props {
     me: Me;
-    /** Of which key, in which signers' token. */
+    /** The key's label, and the signer pool whose HSM token holds it. */
     key: { label: string; pool?: string };
     purpose: 'test' | 'release';
-    /** Its chain is replaced. */
+    /** The certificate whose chain is replaced. */
     renews: Schemas['SigningCertificate'] | null;
     ondone: (said: string) => void;
   }

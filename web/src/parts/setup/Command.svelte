@@ -1,4 +1,4 @@
-<!-- A command line, and a button that copies it.
+<!-- Shows a command line with a copy button.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { t } from '../../texts/index.ts';

@@ -1,4 +1,4 @@
-<!-- Before and after, line by line. No colour: a change is neither good nor bad.
+<!-- Shows old and new values line by line. They have no color, because a change is neither good nor bad.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Difference } from '../../lib/setup/lines.ts';

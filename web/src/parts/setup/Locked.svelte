@@ -1,4 +1,4 @@
-<!-- Somebody may not see or change something: who can give it.
+<!-- Shows that the user may not see or change something, and who can grant access.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, type Me } from '../../lib/client.ts';
@@ -8,7 +8,7 @@
   import Blank from '../Blank.svelte';
 
   let { me, title, back }: { me: Me; title: string; back?: { href: string; text: string } } = $props();
-  // The organisation names somebody to ask, if it likes.
+  // The organization's contact is optional.
   let contact = $state('');
   $effect(() => {
     const params = { params: { path: { organizationId: me.organizationId } } };

@@ -1,4 +1,4 @@
-<!-- Somebody else was first: who, and what they changed. Nothing that was typed is lost.
+<!-- Shows who saved a conflicting change and what it changed. The user's input is kept.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { atTime, list } from '../../lib/format.ts';
@@ -9,7 +9,7 @@
   import Say from '../Say.svelte';
   import Difference from './Difference.svelte';
 
-  /** 'names': of whom lists of short names speak. */
+  /** 'names' resolves the slugs in lists of users and groups. */
   let { changes, names }: { changes: Changed[]; names?: Names } = $props();
   const PEOPLE = ['approvers', 'submitters', 'readers', 'configurators'];
   const told = (field: string, text = '') => (names && PEOPLE.includes(field) ? list(text.split(', ').map((slug) => nameOf(names, slug))) : text);

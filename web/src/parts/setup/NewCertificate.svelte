@@ -1,4 +1,4 @@
-<!-- From a key to a certificate: the key is made, the authority gets a request, its answer is taken.
+<!-- Guides the user through creating a certificate: generate the key, send a CSR to the CA, and upload the issued certificate.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { untrack } from 'svelte';
@@ -16,9 +16,9 @@
 
   interface Props {
     me: Me;
-    /** Whether this gateway has keys made. */
+    /** Whether this gateway can request key generation. */
     makes: boolean;
-    /** One that was made before. */
+    /** A key that was generated earlier. */
     begun?: PoolKey | null;
     renews?: Schemas['SigningCertificate'] | null;
     ondone: (said: string) => void;
@@ -35,7 +35,7 @@
   let key = $state.raw<PoolKey | null>(untrack(() => begun));
   let purpose = $state<'test' | 'release'>(untrack(() => renews?.purpose ?? 'release'));
   let copied = $state(false);
-  /** Its label is known: by a key that was made, or by somebody who makes it elsewhere. */
+  /** The label comes from the generated key, or from the user if the key is generated elsewhere. */
   const label = $derived(key?.label ?? typed.label.trim());
 
   async function make(event: SubmitEvent) {

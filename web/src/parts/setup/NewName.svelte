@@ -1,4 +1,4 @@
-<!-- What something new is called, by people and by programs. The short name follows the name until somebody types one.
+<!-- Asks for the name and slug of a new entity. The slug follows the name until the user edits it.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { slugOf } from '../../lib/slug.ts';
@@ -9,7 +9,7 @@
     name: string;
     slug: string;
     wrong: Record<string, string>;
-    /** An example of a name. */
+    /** An example name. */
     like?: string;
   }
   let { name = $bindable(), slug = $bindable(), wrong, like = '' }: Props = $props();

@@ -1,4 +1,4 @@
-<!-- People and groups: who is in, each with a button to take them out, and a list to take somebody from.
+<!-- Edits a list of users and groups, with a remove button for each and a menu to add more.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { tick } from 'svelte';
@@ -12,10 +12,10 @@
     hint?: string;
     names: Names;
     chosen: string[];
-    /** Approvers are people: a build server decides nothing. */
+    /** Whether CI users are offered. They cannot be approvers. */
     servers?: boolean;
     wrong?: string | undefined;
-    /** What is in force, where that is another choice. */
+    /** The value in effect, if the selection differs from it. */
     before?: string;
   }
   let { label, hint = '', names, chosen = $bindable(), servers = true, wrong, before = '' }: Props = $props();
@@ -38,7 +38,7 @@
   async function remove(slug: string) {
     chosen = chosen.filter((one) => one !== slug);
     await tick();
-    box?.focus(); // its button is gone
+    box?.focus(); // the focused button was removed
   }
 </script>
 

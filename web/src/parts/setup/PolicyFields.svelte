@@ -1,4 +1,4 @@
-<!-- The form of a signing policy: who sends, with which certificate, who agrees, how they prove it, how long they have.
+<!-- Renders the form of a signing policy: submitters, certificate, approvers, approval authentication and time limits.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { untrack } from 'svelte';
@@ -13,7 +13,7 @@
 
   interface Props {
     policy: PolicyForm;
-    /** As it is in force; null for a new one. */
+    /** The policy in effect, or null for a new one. */
     before: PolicyForm | null;
     names: Names;
     certificates: Schemas['SigningCertificate'][];
@@ -25,14 +25,14 @@
 
   const certificate = $derived(certificates.find((c) => c.slug === policy.certificate));
   const people = $derived(heads(names, policy.approvers));
-  // One more than there are people is shown while it is chosen: it has to be put right before it is saved.
+  // A quorum above the number of approvers stays in the list while it is selected. The user must correct it before saving.
   const counts = $derived(Array.from({ length: Math.max(people, policy.quorum) + 1 }, (_, n) => n));
   const times = (now: string) => [...new Set(['1h', '4h', '24h', '3d', '7d', now])];
   const assurances: Assurance[] = ['session', 'email-token', 'session+email-token'];
   const was = (slugs: string[] | undefined, now: string[]) => (before && slugs && slugs.join() !== now.join() ? list(slugs.map((slug) => nameOf(names, slug))) || t.setup.people.nobody : '');
 
   let showsBuilds = $state(untrack(() => policy.trustedBuilds.length + policy.buildSystems.length > 0));
-  // Blanks and empty lines stay while somebody types, and are no part of a rule.
+  // Spaces and empty lines are kept during typing, but are not part of a rule.
   let typedRules = $state('');
   const rulesOf = (text: string) => text.split('\n').map((line) => line.trim()).filter(Boolean);
   const rulesShown = () => (rulesOf(typedRules).join('\n') === policy.trustedBuilds.join('\n') ? typedRules : policy.trustedBuilds.join('\n'));
@@ -43,7 +43,7 @@
 
   function take(quorum: number) {
     policy.quorum = quorum;
-    // Nobody can approve without proving who they are.
+    // Approval always requires authentication.
     if (quorum > 0 && policy.assurance === 'none') policy.assurance = 'email-token';
   }
 </script>

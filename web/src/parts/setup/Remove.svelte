@@ -1,4 +1,4 @@
-<!-- Takes something away, after asking once more.
+<!-- Deletes an entity after confirmation.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { Attempt } from '../../lib/form.svelte.ts';
@@ -9,7 +9,7 @@
   interface Props {
     name: string;
     text: string;
-    /** What is said of its button, where several stand on a page. */
+    /** The button's accessible label, for pages that have several. */
     label?: string;
     remove: () => Promise<void>;
   }

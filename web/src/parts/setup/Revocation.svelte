@@ -1,4 +1,4 @@
-<!-- When the authority revoked a certificate, and why.
+<!-- Records when and why the CA revoked a certificate.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { tick } from 'svelte';
@@ -20,7 +20,7 @@
   let asked = $state(false);
   let box = $state<HTMLDialogElement>();
 
-  /** As the field has it: "2026-12-31T09:30", in the browser's own zone. */
+  /** Formats a time for the input field, in the browser's time zone: "2026-12-31T09:30". */
   function local(iso: string | undefined): string {
     const at = new Date(iso ?? '');
     return Number.isNaN(at.getTime()) ? '' : new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
@@ -36,7 +36,7 @@
   async function save(event: SubmitEvent) {
     event.preventDefault();
     const revoked = from ? new Date(from).toISOString().replace(/\.\d+/, '') : null;
-    // The description has no null in its words, but for taking back what was said.
+    // The API description's types omit null, which clears a field.
     const body = { revoked, revocationReason: revoked && reason.trim() } as Schemas['CertificateWords'];
     const params = { path: { organizationId: me.organizationId, entityId: certificate.id }, header: ifMatch(certificate.revision) };
     const answer = await saving.make(() => got(api.PUT('/Api/v1/{organizationId}/Certificates/{entityId}', { params, body })));

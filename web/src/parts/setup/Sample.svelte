@@ -1,4 +1,4 @@
-<!-- What a configuration would sign of somebody's file, saved or not.
+<!-- Shows what an artifact configuration, saved or not, would sign in a sample file.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, words, type Contents } from '../../lib/client.ts';
@@ -21,9 +21,10 @@
   const given = $state<Record<string, string>>({});
 
   const attribute = (said: string, name: string) => new RegExp(`(?:^|\\s)${name}\\s*=\\s*(["'])(.*?)\\1`, 's').exec(said)?.[2] ?? '';
-  /** What a submission would have to say, too. */
+  /** The parameters that a submission would also have to provide. */
   const parameters = $derived(
-    // Half-typed XML is none: a browser's parser answers with a styled page, which the policy refuses.
+    // The XML may be incomplete, so DOMParser is avoided: it would return a styled error page, which the Content Security Policy
+    // blocks.
     [...xml.replace(/<!--[\s\S]*?-->/g, '').matchAll(/<parameter\s([^>]*)>/g)].map(([, said = '']) => ({
       name: attribute(said, 'name'),
       usual: attribute(said, 'default-value'),
@@ -41,7 +42,7 @@
         params: { path: { organizationId }, query },
         body: { Xml: '', Artifact: '' },
         bodySerializer: () => data,
-        fetch: (request) => fetch(request), // a large file takes its time
+        fetch: (request) => fetch(request), // no timeout, because a large file takes long
       }),
     );
   }

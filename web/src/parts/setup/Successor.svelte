@@ -1,4 +1,4 @@
-<!-- Another certificate that takes over at a date: signing policies need not be changed.
+<!-- Sets a successor certificate that takes over at a given date, so signing policies need no change.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { tick } from 'svelte';
@@ -19,7 +19,7 @@
   let from = $state('');
   let box = $state<HTMLDialogElement>();
 
-  /** A list of all certificates in every row would be long. */
+  /** The form opens on demand, because listing all certificates in every row would be too long. */
   let asked = $state(false);
 
   async function ask() {
@@ -32,7 +32,7 @@
   async function save(event: SubmitEvent) {
     event.preventDefault();
     const takesOver = chosen && from ? new Date(`${from}T00:00`).toISOString().replace(/\.\d+/, '') : null;
-    // The description has no null in its words, but for taking back what was said.
+    // The API description's types omit null, which clears a field.
     const body = { successor: chosen || null, takesOver } as Schemas['CertificateWords'];
     const params = { path: { organizationId: me.organizationId, entityId: certificate.id }, header: ifMatch(certificate.revision) };
     const answer = await saving.make(() => got(api.PUT('/Api/v1/{organizationId}/Certificates/{entityId}', { params, body })));

@@ -1,4 +1,5 @@
-<!-- What the last requests would have become under a changed signing policy. Nothing where the gateway cannot say.
+<!-- Shows how recent requests would have fared under a changed signing policy. It renders nothing if the gateway cannot evaluate
+     that.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, type Me, type Schemas } from '../../lib/client.ts';
@@ -20,7 +21,7 @@
     const timer = setTimeout(() => {
       void got(api.POST('/Api/v1/{organizationId}/SigningPolicies/{entityId}/Trial', { params, body: JSON.parse(asked) as Partial<PolicyForm> })).then(
         (answer) => asked === change && (outcome = answer),
-        () => {}, // what is wrong with the change is told when it is saved
+        () => {}, // errors in the change are reported when it is saved
       );
     }, REST_MS);
     return () => clearTimeout(timer);

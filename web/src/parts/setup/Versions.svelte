@@ -1,4 +1,4 @@
-<!-- Every XML that was in force, newest first.
+<!-- Lists every version of a configuration's XML, newest first.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, words, type Me, type Schemas } from '../../lib/client.ts';
@@ -12,7 +12,7 @@
   interface Props {
     me: Me;
     configuration: Schemas['ArtifactConfiguration'];
-    /** Absent for those who may not change it. */
+    /** Absent if the user may not change the configuration. */
     ontake?: ((xml: string) => void) | undefined;
   }
   let { me, configuration, ontake }: Props = $props();
@@ -36,7 +36,7 @@
     if (configuration.revision > 0) void load();
   });
   const code = (xml: string) => xml.split('\n').map((line) => visible(line.replaceAll('\t', '  '))).join('\n');
-  /** The gateway sends the beginning of what is long. */
+  /** The gateway truncates long values. */
   const isCut = (xml: string) => xml.endsWith('...');
 </script>
 

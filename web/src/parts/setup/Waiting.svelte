@@ -1,4 +1,4 @@
-<!-- A change that is not in force until administrators have signed it, each with their own key and not in a browser.
+<!-- Shows a change that takes effect only after administrators sign it with their own keys, outside the browser.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, type Me } from '../../lib/client.ts';

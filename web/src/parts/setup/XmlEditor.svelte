@@ -1,4 +1,4 @@
-<!-- The XML of an artifact configuration.
+<!-- Edits the XML of an artifact configuration.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';

@@ -1,4 +1,4 @@
-<!-- Stops something, or lets it go on: who did it and why, one question, and what came of it.
+<!-- Applies or lifts a freeze after confirmation. It shows who applied it, why, and the result.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { tick } from 'svelte';
@@ -40,7 +40,7 @@
     const goesOn = frozen !== null;
     const done = await saving.make(() =>
       call().catch((cause: unknown) => {
-        // Whether it holds, nobody knows yet.
+        // It is not yet known whether the change took effect.
         throw isUnclear(cause) ? new Refusal(503, '', goesOn ? words.goOnUnsure : words.unsure) : cause;
       }),
     );

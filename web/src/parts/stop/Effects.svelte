@@ -1,4 +1,4 @@
-<!-- What stands still when something is stopped, what waits, what goes on, and what stays valid.
+<!-- Shows what a freeze blocks, what waits, what continues, and what stays valid.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Me, Policy, Project } from '../../lib/client.ts';

@@ -1,4 +1,4 @@
-<!-- How administrators let something go on that holds a protected key: each signs with a key of their own, and not in a browser.
+<!-- Explains how to lift a freeze that covers a protected key: administrators sign with their own keys, outside the browser.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Freeze } from '../../lib/stops.ts';
@@ -6,7 +6,7 @@
   import Command from '../setup/Command.svelte';
 
   let { freeze }: { freeze: Freeze } = $props();
-  /** As the command knows it: a key that has several certificates by one of them. */
+  /** The target as the command expects it. A key with several certificates is named by one of them. */
   const target = $derived(freeze.kind === 'organization' ? '' : freeze.name);
   const what = $derived(`${freeze.kind}${target && ` ${target}`}`);
   const file = $derived(`${target.replaceAll('/', '-') || freeze.kind}.thaw`);

@@ -1,4 +1,4 @@
-<!-- What was signed with a certificate, since a day if somebody likes; and the same as a table for others.
+<!-- Lists what a certificate signed, optionally since a date, and exports the list as CSV.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { api, got, pathOf, words as troubleOf, type Me, type Row, type Schemas } from '../../lib/client.ts';
@@ -18,11 +18,11 @@
 
   interface Props {
     me: Me;
-    /** Its short name. */
+    /** The certificate's slug. */
     certificate: string;
-    /** Of the same key. */
+    /** The other certificates of the same key. */
     others: Schemas['SigningCertificate'][];
-    /** Of the address: 'since' is a day. */
+    /** The URL's query; 'since' is a date. */
     query: URLSearchParams;
   }
   let { me, certificate, others, query }: Props = $props();
@@ -36,7 +36,7 @@
   let busy = $state(false);
 
   async function page(day: string, cursor = '', limit = PAGE) {
-    // With a beginning, what was signed last comes first.
+    // With a start time, the API returns the most recently signed requests first.
     const signedFrom = new Date(`${day || EVER}T00:00`).toISOString().replace(/\.\d+/, '');
     const asked = { certificateSlug: certificate, status: 'Completed', signedFrom, limit, ...(cursor && { cursor }) };
     const answer = await got(api.GET('/Api/v1/{organizationId}/SigningRequests', { params: { path: { organizationId: me.organizationId }, query: asked } }));
