@@ -1,4 +1,4 @@
-# The module's manifest.
+# This manifest describes the Countersign module to PowerShell.
 # SPDX-License-Identifier: Apache-2.0
 @{
     RootModule           = 'Countersign.psm1'

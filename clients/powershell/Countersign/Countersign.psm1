@@ -1,4 +1,4 @@
-# Puts the module together. All of it is ASCII, and uses only what Windows PowerShell 5.1 and .NET Framework 4.6.2 have.
+# Loads the module's scripts. All files are ASCII and use only features of Windows PowerShell 5.1 and .NET Framework 4.6.2.
 # SPDX-License-Identifier: Apache-2.0
 Set-StrictMode -Version 1 # members that an answer leaves out are $null
 $ErrorActionPreference = 'Stop'

@@ -1,7 +1,7 @@
-# Checks of what callers pass. They are no validation attributes, because a script goes on after one of those has failed.
+# Validates the commands' arguments. Validation attributes are not used, because a script continues after one of them fails.
 # SPDX-License-Identifier: Apache-2.0
 
-# Every parameter of the calling command by name, defaults included.
+# Returns every parameter of the calling command by name, including defaults.
 function Get-Given([Management.Automation.PSCmdlet] $Command) {
     $given = @{}
     $names = $Command.MyInvocation.MyCommand.Parameters
@@ -17,7 +17,7 @@ function Get-Setting([string] $Value, [string] $Parameter, [string] $Variable) {
     $Value.Trim()
 }
 
-# The value is not repeated: a token in the wrong place would be in the log.
+# The error omits the value: an API token passed in the wrong parameter would end up in the build log.
 function ConvertTo-Id([string] $Value, [string] $Parameter) {
     $id = [guid]::Empty
     if (-not [guid]::TryParse($Value, [ref] $id)) {
@@ -36,7 +36,8 @@ function Assert-Absent([Collections.IDictionary] $Given, [string[]] $Parameters,
     }
 }
 
-# A path as PowerShell means it (its own location and drives, no wildcards), for .NET, which has another current directory.
+# Resolves a path by PowerShell's rules (its own location and drives, no wildcards), because .NET has a different current
+# directory.
 function Resolve-FilePath($Path, [string] $Parameter) {
     if (@($Path).Count -gt 1) {
         throw (New-Failure 'usage' "-$Parameter takes one file, not $(@($Path).Count): call once for each, or put them into a ZIP archive.")
@@ -83,7 +84,7 @@ function Add-Pairs([Collections.IDictionary] $Table, [string] $Prefix, [Collecti
     }
 }
 
-# Texts by name, in the same order in every process. @{a = @{b = 1}} and @{'a.b' = 1} are the same.
+# Flattens a table to named strings, in the same order in every process. @{a = @{b = 1}} equals @{'a.b' = 1}.
 function ConvertTo-Pairs([Collections.IDictionary] $Table, [string] $Parameter) {
     $pairs = [Collections.Generic.SortedDictionary[string, string]]::new([StringComparer]::OrdinalIgnoreCase)
     if ($null -ne $Table) { Add-Pairs $Table '' $pairs $Parameter }

@@ -1,7 +1,8 @@
-# Which build this is, and the request that it has made before.
+# Identifies the current CI build and finds the signing request that an earlier attempt of it submitted.
 # SPDX-License-Identifier: Apache-2.0
 
-# As in cli/build_key.c: the first variable is there in this system alone, the second one tells its builds apart, none counts attempts.
+# As in cli/build_key.c: the first variable exists only in this CI system, and the second distinguishes its builds. None of the
+# variables changes between attempts.
 $script:BuildSystems = @(
     'GITHUB_ACTIONS GITHUB_RUN_ID GITHUB_SERVER_URL GITHUB_REPOSITORY GITHUB_JOB'
     'GITLAB_CI CI_PIPELINE_ID CI_SERVER_URL CI_PROJECT_ID CI_JOB_NAME'
@@ -12,7 +13,7 @@ $script:BuildSystems = @(
 )
 $script:MostRequests = 1000
 
-# Nothing outside a build.
+# Returns the name of the current build, or nothing outside a build.
 function Get-BuildName {
     if ($env:COUNTERSIGN_BUILD_NAME) { return $env:COUNTERSIGN_BUILD_NAME }
     foreach ($system in $script:BuildSystems) {
@@ -27,14 +28,15 @@ function Get-Sha256([IO.Stream] $Stream) {
     try { [BitConverter]::ToString($hash.ComputeHash($Stream)).Replace('-', '').ToLowerInvariant() } finally { $hash.Dispose() }
 }
 
-# A file counts by name and content: agents differ in their directories.
+# A file is identified by name and content, because directories differ between build agents.
 function Get-PartText([hashtable] $Part) {
     if (-not $Part.Path) { return $Part.Text }
     $stream = [IO.FileStream]::new($Part.Path, 'Open', 'Read', 'Read', 1MB)
     try { "$(Get-Sha256 $stream) $([IO.Path]::GetFileName($Part.Path))" } finally { $stream.Dispose() }
 }
 
-# A digest of the build and of everything that is sent, but for the way to a linked file: its credentials change from one attempt to the next.
+# Returns a digest of the build and of everything that is sent. It excludes how a linked file is retrieved, because those
+# credentials change between attempts.
 function Get-BuildKey([string] $BuildName, $Call, [hashtable] $Values) {
     $lasting = $Values.Clone()
     $lasting.Link = $lasting.LinkHeaders = $null
@@ -43,7 +45,7 @@ function Get-BuildKey([string] $BuildName, $Call, [hashtable] $Values) {
     Get-Sha256 ([IO.MemoryStream]::new([Text.Encoding]::UTF8.GetBytes($joined)))
 }
 
-# The gateway looks by project and artifact configuration, and a resubmission leaves those to its original.
+# The gateway searches by project and artifact configuration, which a resubmission inherits from its original request.
 function Get-RepeatValues($Connection, [hashtable] $Values) {
     $asked = $Values.Clone()
     if (-not $Values.Original) { return $asked }
@@ -56,7 +58,7 @@ function Get-RepeatValues($Connection, [hashtable] $Values) {
     $asked
 }
 
-# The request of this build that still counts. Without one, $Values.Key becomes the build's first key under which there is nothing.
+# Returns this build's request if it is still current. Otherwise sets $Values.Key to the build's first unused key.
 function Find-EarlierRequest($Connection, $Call, [hashtable] $Values, [string] $BuildName) {
     $key = Get-BuildKey $BuildName $Call $Values
     $asked = Get-RepeatValues $Connection $Values

@@ -1,7 +1,7 @@
-# A connection to a gateway: address, token, TLS and time limits.
+# Sets up a connection to a gateway: URL, API token, TLS and timeouts.
 # SPDX-License-Identifier: Apache-2.0
 
-# With or without /Api at its end.
+# Accepts the URL with or without a trailing /Api.
 function ConvertTo-BaseUrl([string] $Text) {
     $url = $null
     if (-not [uri]::TryCreate($Text, [UriKind]::Absolute, [ref] $url) -or $url.Scheme -notin 'http', 'https' -or $url.UserInfo -or $url.Query) {
@@ -22,7 +22,7 @@ function Get-Token($Given) {
     $token
 }
 
-# .NET Framework may be set to protocols older than any that a gateway speaks. 0 leaves the choice to Windows, which has TLS 1.2.
+# .NET Framework may be set to protocols older than any that a gateway supports. 0 leaves the choice to Windows, which has TLS 1.2.
 function Enable-Tls12 {
     $now = [Net.ServicePointManager]::SecurityProtocol
     if ([int] $now -ne 0) { [Net.ServicePointManager]::SecurityProtocol = $now -bor [Net.SecurityProtocolType]::Tls12 }
@@ -43,7 +43,7 @@ function New-Handler([Security.Cryptography.X509Certificates.X509Certificate2] $
     $handler
 }
 
-# $Given: the command's parameters. The caller disposes of .Client.
+# Opens a connection from the command's parameters in $Given. The caller disposes of .Client.
 function Open-Connection([Collections.IDictionary] $Given) {
     Assert-Seconds $Given.ServiceUnavailableTimeoutInSeconds 'ServiceUnavailableTimeoutInSeconds' 0
     Assert-Seconds $Given.UploadAndDownloadRequestTimeoutInSeconds 'UploadAndDownloadRequestTimeoutInSeconds' 1

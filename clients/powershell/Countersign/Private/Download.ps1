@@ -1,4 +1,4 @@
-# The download of a signed file: goes on where it was cut, and is compared with what the gateway says of it.
+# Downloads a signed artifact, resumes after interruptions, and verifies the result against the gateway's digest.
 # SPDX-License-Identifier: Apache-2.0
 
 function Copy-Body($Connection, [Net.Http.HttpResponseMessage] $Response, [IO.FileStream] $File) {
@@ -11,7 +11,7 @@ function Copy-Body($Connection, [Net.Http.HttpResponseMessage] $Response, [IO.Fi
     if ($File.Length -lt $end) { throw (New-PassingFailure 'gateway.unreachable' "The download ended after $($File.Length) of $end bytes.") }
 }
 
-# One try at what $File lacks. Returns the ETag, which is the SHA-256 of the whole file.
+# Makes one attempt to download the rest of $File. Returns the ETag, which is the SHA-256 of the whole file.
 function Receive-Rest($Connection, [string] $RequestId, [IO.FileStream] $File) {
     $values = @{ RequestId = $RequestId }
     $had = $File.Length

@@ -1,8 +1,8 @@
-# One call to the gateway: time limits, what its answer means, and trying again.
+# Calls the gateway, applies timeouts, interprets the response, and retries transient failures.
 # SPDX-License-Identifier: Apache-2.0
 
 $script:PassingStatus = 408, 429, 502, 503, 504, 507
-# What the gateway's words mean in this module's parameters.
+# Advice for the gateway's error codes, in terms of this module's parameters.
 $script:Advice = @{
     'token.unknown' = 'Check -ApiToken or COUNTERSIGN_TOKEN.'
     'not_allowed'   = "Check -OrganizationId, the request's id if one is named, and whose token this is."
@@ -16,13 +16,13 @@ function ConvertTo-NetworkFailure($Connection, [Exception] $Exception) {
         if ($e -is [Security.Authentication.AuthenticationException] -and $e.InnerException -isnot [IO.IOException]) {
             return New-Failure 'gateway.tls' "No TLS connection to $($Connection.Base): $cause. This machine has to trust the gateway's certificate, and the gateway the one of -ClientCertificate if it asks for one."
         }
-        # In TLS 1.3 a refused client sees only that the connection ends.
+        # In TLS 1.3 a rejected client sees only a closed connection.
         if ($e -is [IO.IOException] -and $Connection.Base -like 'https:*') { $advice = ' If the gateway asks for a client certificate, check -ClientCertificate.' }
     }
     New-PassingFailure 'gateway.unreachable' "The connection to $($Connection.Base) failed: $cause.$advice"
 }
 
-# The task's result. The time begins anew whenever one of $Streams was read; short waits let Ctrl+C through.
+# Returns the task's result. The timeout restarts whenever one of $Streams is read. Short waits keep Ctrl+C working.
 function Wait-Task($Connection, [Threading.Tasks.Task] $Task, [long] $Seconds, [Collections.IList] $Streams) {
     $quiet = [Diagnostics.Stopwatch]::StartNew()
     $sent = 0
@@ -42,7 +42,7 @@ function Wait-Task($Connection, [Threading.Tasks.Task] $Task, [long] $Seconds, [
     }
 }
 
-# $null when the body is no JSON: a proxy's page, for example.
+# Returns the parsed body, or $null if it is not JSON (a proxy's error page, for example).
 function Read-Document($Connection, [Net.Http.HttpResponseMessage] $Response) {
     $bytes = Wait-Task $Connection $Response.Content.ReadAsByteArrayAsync() $Connection.StallSeconds
     try { [Text.Encoding]::UTF8.GetString($bytes) | ConvertFrom-Json } catch { $null }
@@ -73,7 +73,7 @@ function ConvertTo-AnswerFailure($Connection, [Net.Http.HttpResponseMessage] $Re
     New-Failure $code $text
 }
 
-# One try. Its answer is one that the description calls a success; the caller reads the body and disposes of it.
+# Makes one attempt. Returns a response that the call's description defines as success; the caller reads and disposes of it.
 function Send-Call($Connection, $Call, [hashtable] $Values, [long] $Seconds) {
     $streams = [Collections.ArrayList]::new()
     $cancel = [Threading.CancellationTokenSource]::new()
@@ -92,7 +92,8 @@ function Send-Call($Connection, $Call, [hashtable] $Values, [long] $Seconds) {
     try { throw (ConvertTo-AnswerFailure $Connection $response) } finally { $response.Dispose() }
 }
 
-# Runs $Attempt until it ends without a passing failure. $Seconds count from the first failure, and anew from one that says 'Advanced'.
+# Retries $Attempt while it fails transiently. The limit of $Seconds starts at the first failure and restarts at a failure marked
+# 'Advanced'.
 function Invoke-Patiently([int] $Seconds, [scriptblock] $Attempt) {
     $failing = [Diagnostics.Stopwatch]::new()
     $backoff = 1
@@ -115,7 +116,7 @@ function Invoke-Patiently([int] $Seconds, [scriptblock] $Attempt) {
     }
 }
 
-# The JSON answer of the call with this name in requests.json.
+# Makes the call that has this name in requests.json and returns its JSON response.
 function Invoke-Call($Connection, [string] $Name, [hashtable] $Values) {
     $call = $script:Calls.$Name
     $silence = $Connection.StallSeconds

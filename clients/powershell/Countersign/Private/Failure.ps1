@@ -1,4 +1,4 @@
-# Failures: exceptions with a stable code inside the module, error records outside.
+# Represents failures as exceptions with a stable code inside the module, and as error records outside it.
 # SPDX-License-Identifier: Apache-2.0
 
 function New-Failure([string] $Code, [string] $Message) {
@@ -7,20 +7,21 @@ function New-Failure([string] $Code, [string] $Message) {
     $failure
 }
 
-# One that another try may cure. $After: the seconds that the gateway asks for, 0 when nobody says.
+# Creates a transient failure. $After is the delay in seconds that the gateway requested, or 0 if it gave none.
 function New-PassingFailure([string] $Code, [string] $Message, [int] $After = 0) {
     $failure = New-Failure $Code $Message
     $failure.Data['RetryAfter'] = $After
     $failure
 }
 
-# The innermost exception names the cause; the others say that there was one.
+# Returns the innermost exception, which names the cause; the outer ones only wrap it.
 function Get-Cause([Exception] $Exception) {
     while ($Exception.InnerException) { $Exception = $Exception.InnerException }
     $Exception.Message.TrimEnd('.')
 }
 
-# What the commands throw. Unlike ThrowTerminatingError, 'throw' ends the calling script whatever its $ErrorActionPreference is.
+# Builds the error record that the commands throw. Unlike ThrowTerminatingError, 'throw' stops the calling script regardless of its
+# $ErrorActionPreference.
 function ConvertTo-ErrorRecord([Exception] $Exception, [string] $RequestId) {
     $code = $Exception.Data['Code']
     if (-not $code) { $code = 'unexpected' }

@@ -1,4 +1,4 @@
-# From a description in requests.json and its values to an HTTP request.
+# Builds an HTTP request from a description in requests.json and its values.
 # SPDX-License-Identifier: Apache-2.0
 
 function Get-CallUrl($Connection, $Call, [hashtable] $Values) {
@@ -14,7 +14,7 @@ function Get-CallUrl($Connection, $Call, [hashtable] $Values) {
     $Connection.Api + $path
 }
 
-# The parts of a form, each with Name and either Text or Path.
+# Returns the parts of a form, each with Name and either Text or Path.
 function Get-Parts($Call, [hashtable] $Values) {
     foreach ($part in $Call.parts) {
         $value = $Values[$part.from]
@@ -35,13 +35,13 @@ function Get-PairParts($Part, [Collections.IDictionary] $Pairs) {
     }
 }
 
-# Headers are ASCII: other names go as an RFC 2047 word, which is how .NET itself writes them.
+# Headers are ASCII, so other names are sent as an RFC 2047 encoded word, as .NET itself does.
 function Format-Name([string] $Name) {
     if ($Name -cmatch '\A[\w.\[\] -]+\z' -and $Name -cnotmatch '[^\x20-\x7e]') { return "`"$Name`"" }
     '"=?utf-8?B?' + [Convert]::ToBase64String([Text.Encoding]::UTF8.GetBytes($Name)) + '?="'
 }
 
-# Files are read while they are sent. $Streams gets them, the form owns them.
+# Builds a form that reads files while it is sent. The streams are added to $Streams, but the form owns them.
 function New-Form([hashtable[]] $Parts, [Collections.IList] $Streams) {
     $form = [Net.Http.MultipartContent]::new('form-data', [guid]::NewGuid().ToString('N'))
     foreach ($part in $Parts) {

@@ -1,7 +1,7 @@
-# The signed file's place: checked before anything is sent, and filled whole or not at all.
+# Checks the output path before anything is sent, and writes the signed artifact atomically.
 # SPDX-License-Identifier: Apache-2.0
 
-# A new file beside the output, open for this process alone.
+# Creates a temporary file next to the output, opened exclusively by this process.
 function New-PartialFile([string] $Path) {
     $name = ".countersign-$([guid]::NewGuid().ToString('N').Substring(0, 12)).part"
     [IO.FileStream]::new([IO.Path]::Combine([IO.Path]::GetDirectoryName($Path), $name), 'CreateNew', 'ReadWrite', 'None', 1MB)
@@ -11,7 +11,7 @@ function Remove-PartialFile([IO.FileStream] $File) {
     try { $File.Dispose() } finally { [IO.File]::Delete($File.Name) }
 }
 
-# What killed downloads have left. Living ones are younger, or hold their file open.
+# Deletes files left by killed downloads. The file of a running download is newer or still open.
 function Remove-AbandonedFiles([string] $Directory) {
     foreach ($path in [IO.Directory]::GetFiles($Directory, '.countersign-*.part')) {
         if ([IO.File]::GetLastWriteTimeUtc($path) -gt [datetime]::UtcNow.AddMinutes(-10)) { continue }

@@ -1,9 +1,9 @@
-# From the parameters of Submit-SigningRequest to a request.
+# Turns the parameters of Submit-SigningRequest into a signing request.
 # SPDX-License-Identifier: Apache-2.0
 
 $script:LongestCancellation = 30 * 86400 # the gateway's limit
 
-# Slugs or ids, never both.
+# The caller gives slugs or IDs, never both.
 function Get-Names([hashtable] $Given) {
     if ($Given.SigningPolicyId) {
         Assert-Absent $Given 'ProjectSlug', 'SigningPolicySlug', 'ArtifactConfigurationSlug' 'does not go with -SigningPolicyId: use slugs or ids, not both'
@@ -44,7 +44,7 @@ function Get-Link([hashtable] $Given) {
     }
 }
 
-# Where the file comes from: the name of the call, and its own values.
+# Returns the name of the call and the values that describe the artifact's source.
 function Get-Source([hashtable] $Given) {
     if (-not $Given.ArtifactRetrievalLink) {
         Assert-Absent $Given 'ArtifactRetrievalLinkFileName', 'ArtifactRetrievalLinkSha256Hash', 'ArtifactRetrievalLinkHttpHeaders' 'needs -ArtifactRetrievalLink'
@@ -62,7 +62,7 @@ function Get-Source([hashtable] $Given) {
     @{ Call = 'submit'; Artifact = Resolve-InputFile $Given.InputArtifactPath 'InputArtifactPath' } + (Get-Origin $Given.Origin)
 }
 
-# A request that nobody waits for any more is canceled, unless the caller says otherwise.
+# By default the gateway cancels a request once the caller has stopped waiting for it.
 function Get-CancelAfter([hashtable] $Given) {
     if ($null -ne $Given.CancellationTimeoutInSeconds) {
         Assert-Seconds $Given.CancellationTimeoutInSeconds 'CancellationTimeoutInSeconds' 0
@@ -71,7 +71,7 @@ function Get-CancelAfter([hashtable] $Given) {
     if ($Given.WaitForCompletion) { [Math]::Min($Given.WaitForCompletionTimeoutInSeconds, $script:LongestCancellation) }
 }
 
-# The values that the descriptions in requests.json name.
+# Returns the values that the descriptions in requests.json refer to.
 function Get-Submission([hashtable] $Given) {
     (Get-Source $Given) + (Get-Names $Given) + @{
         Description = $Given.Description
@@ -80,7 +80,7 @@ function Get-Submission([hashtable] $Given) {
     }
 }
 
-# Where the signed file goes; nothing when it is not waited for.
+# Returns the path for the signed artifact, or nothing if the command does not wait for it.
 function Get-SubmissionOutput([hashtable] $Given, [string] $Artifact) {
     if (-not $Given.WaitForCompletion) {
         Assert-Absent $Given 'OutputArtifactPath' 'needs -WaitForCompletion; without it, Get-SignedArtifact fetches the file later'
@@ -91,7 +91,8 @@ function Get-SubmissionOutput([hashtable] $Given, [string] $Artifact) {
     Resolve-Output $path $Given.Force
 }
 
-# The request's Id, and whether an Earlier run has made it. Outside a build no key is sent: the gateway knows a repeat by its content.
+# Returns the request's Id, and Earlier if a previous run created it. Outside a build no key is sent: the gateway detects a
+# duplicate submission by its content.
 function Send-Submission($Connection, [hashtable] $Values, [string] $BuildName) {
     $answer = $null
     if (-not $BuildName) { $BuildName = Get-BuildName }

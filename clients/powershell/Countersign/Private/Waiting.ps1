@@ -1,4 +1,4 @@
-# Long polls until a request has ended.
+# Long-polls the gateway until a signing request has finished.
 # SPDX-License-Identifier: Apache-2.0
 
 $script:PollSeconds = 20
@@ -9,7 +9,7 @@ function Format-Phase($Status) {
     $Status.workflowStatus
 }
 
-# The final status document. $Clock has run since the waiting began.
+# Returns the final status document. $Clock was started when the wait began.
 function Wait-Request($Connection, [string] $RequestId, [int] $Seconds, [Diagnostics.Stopwatch] $Clock) {
     $values = @{ RequestId = $RequestId }
     $told = ''

@@ -1,4 +1,4 @@
-# The command Get-SignedArtifact.
+# Defines the command Get-SignedArtifact.
 # SPDX-License-Identifier: Apache-2.0
 
 function Get-SignedArtifact {

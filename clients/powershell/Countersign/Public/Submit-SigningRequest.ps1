@@ -1,4 +1,4 @@
-# The command Submit-SigningRequest.
+# Defines the command Submit-SigningRequest.
 # SPDX-License-Identifier: Apache-2.0
 
 function Submit-SigningRequest {
@@ -88,7 +88,7 @@ function Submit-SigningRequest {
             $clock = [Diagnostics.Stopwatch]::StartNew()
             $status = Wait-Request $connection $request.Id $WaitForCompletionTimeoutInSeconds $clock
             if ($request.Earlier -and $status.failure.code -eq 'request.timeout' -and $clock.Elapsed.TotalSeconds -lt $WaitForCompletionTimeoutInSeconds) {
-                # The time that ran out was that of the attempt before.
+                # The timeout that expired belonged to the previous attempt.
                 $request = Send-Submission $connection $values $BuildName
                 $status = Wait-Request $connection $request.Id $WaitForCompletionTimeoutInSeconds $clock
             }
