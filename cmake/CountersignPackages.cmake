@@ -1,7 +1,7 @@
-# Component cli as a .deb and a tarball: `cmake --build build --target cli-packages` leaves them in build/packages.
+# Packages the cli component as a .deb and a tarball. `cmake --build build --target cli-packages` writes them to build/packages.
 set(CPACK_PACKAGE_NAME countersign)
 set(CPACK_PACKAGE_VERSION ${PROJECT_VERSION})
-if(CS_TEST_BUILD) # its guards can be taken out: nobody shall take it for a release
+if(CS_TEST_BUILD) # its guards can be disabled, so it must not be mistaken for a release
   string(APPEND CPACK_PACKAGE_VERSION "~test")
 endif()
 set(CPACK_PACKAGE_CONTACT "The Countersign maintainers <maintainers@countersign.invalid>" CACHE STRING "Who answers for the .deb")

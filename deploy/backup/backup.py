@@ -1,27 +1,27 @@
 #!/usr/bin/env python3
-"""countersign-backup: one consistent backup of a running installation, and the way back.
+"""countersign-backup: takes a consistent backup of a running installation, checks it, and restores it.
 SPDX-License-Identifier: Apache-2.0
 
   countersign-backup take DIRECTORY [--previous BACKUP]
   countersign-backup check DIRECTORY
   countersign-backup restore DIRECTORY [database|blobs|log|trust|all]...
 
-DIRECTORY is new, or empty. It appears when the backup is whole: while it is made it is called DIRECTORY.unfinished. Inside:
+DIRECTORY must be new or empty. The backup is written to DIRECTORY.unfinished and renamed when it is complete. It contains:
   database.sql    the dump of MariaDB
-  blobs/          the artifact store, without uploads that have not ended
-  log/            the auditor's log directory; it verifies
+  blobs/          the artifact store, without unfinished uploads
+  log/            the auditor's log directory, in a state that passes verification
   trust/          the directory of trust.registry: trust root, registry, keys of the services
-  configuration/  the files of the daemons, to look at: restore leaves those of this machine alone
+  configuration/  the daemons' files, for reference: restore does not change this machine's files
   LEFT-OUT.txt    the HSM credentials that the backup does not contain
   about.json, SHA256SUMS (`sha256sum -c` reads it)
 
 A backup contains the services' private keys and the passwords in the daemons' files, because a restore needs them. It does not
 contain HSM credentials: PIN files, the passphrase of software keys, and the signers' PKCS #11 environment.
 
-Where everything is, the daemons' files say: gateway.yaml and auditor.yaml in --configuration. An option file of the MariaDB client
-says which server it is and who asks; it may have [client] with socket or host, user, password, ssl-ca.
+All locations are read from gateway.yaml and auditor.yaml in --configuration. An option file of the MariaDB client
+selects the server and the user; it may have [client] with socket or host, user, password, ssl-ca.
 
-Exit status: 0 done, 1 the backup is not whole, 2 refused or failed, 64 the call itself is wrong."""
+Exit status: 0 success, 1 the backup is damaged or incomplete, 2 refused or failed, 64 usage error."""
 
 import argparse
 import contextlib
@@ -41,27 +41,27 @@ from collections.abc import Callable, Iterator
 from typing import IO, NoReturn
 
 FORMAT = 1
-PARTS = ("trust", "blobs", "log", "database")  # in the order in which they are put back
-DUMPED = b"-- Dump completed"  # the last line of a whole dump
-HEADS = ("checkpoint", "checkpoint.cosigned", "uses", "state")  # of a log: what the rest is copied for, the oldest first
-LOCK_S = 10  # how long a purge may take to end
+PARTS = ("trust", "blobs", "log", "database")  # in restore order
+DUMPED = b"-- Dump completed"  # the last line of a complete dump
+HEADS = ("checkpoint", "checkpoint.cosigned", "uses", "state")  # the log's heads, oldest first; the other files are copied to support them
+LOCK_S = 10  # how long to wait for a running purge
 CHUNK = 1 << 20
 LEFT_OUT = "LEFT-OUT.txt"
 
 
 class Refused(Exception):
-    """Why nothing was done, or nothing is left of it; for people."""
+    """The operation did not start, or left nothing behind. The message is for the operator."""
 
 
 class Damaged(Exception):
-    """What is wrong with a backup."""
+    """The backup is damaged. The message describes how."""
 
 
 # --- this installation ---------------------------------------------------------------------------------------------------
 
 
 def program(name: str) -> str:
-    """The one beside this one, or of the path."""
+    """Returns the program next to this script, or else the one on PATH."""
     beside = os.path.join(os.path.dirname(os.path.abspath(sys.argv[0])), name)
     return beside if os.access(beside, os.X_OK) else name
 
@@ -81,7 +81,7 @@ def unquoted(text: bytes) -> str:
 
 
 class Installation:
-    """Where it has what, as its daemons see it."""
+    """Holds the locations of an installation's data, as its daemons see them."""
 
     def __init__(self, configuration: str, client: str | None):
         self.configuration = configuration
@@ -111,7 +111,7 @@ class Installation:
 
 
 def files(top: str, without: tuple[str, ...] = ()) -> Iterator[str]:
-    """Paths below top; what goes away meanwhile is not missed. without: names directly in top."""
+    """Yields the paths below top, ignoring files that are deleted meanwhile. 'without' lists names directly in top to skip."""
 
     def failed(e: OSError) -> None:
         if e.errno != errno.ENOENT:
@@ -126,7 +126,7 @@ def files(top: str, without: tuple[str, ...] = ()) -> Iterator[str]:
 
 
 def like(source: os.stat_result, path: str | int) -> None:
-    """Mode, time, and for root the owner."""
+    """Copies the mode and time, and also the owner when run as root."""
     if os.geteuid() == 0:
         os.chown(path, source.st_uid, source.st_gid)
     os.chmod(path, source.st_mode & 0o7777)
@@ -134,7 +134,7 @@ def like(source: os.stat_result, path: str | int) -> None:
 
 
 def make_folders(source: str, to: str, relative: str) -> None:
-    """Those above a file, like the ones that they are copies of."""
+    """Creates a file's parent directories with the attributes of their originals."""
     above = os.path.dirname(relative)
     path = os.path.join(to, above)
     if not os.path.isdir(path):
@@ -146,7 +146,7 @@ def make_folders(source: str, to: str, relative: str) -> None:
 
 
 def pour(read: Callable[[int], bytes], to: IO[bytes]) -> str:
-    """Copies to the end; the SHA-256 of it."""
+    """Copies until end of file and returns the SHA-256 of the data."""
     digest = hashlib.sha256()
     while piece := read(CHUNK):
         digest.update(piece)
@@ -155,7 +155,7 @@ def pour(read: Callable[[int], bytes], to: IO[bytes]) -> str:
 
 
 def copy(source: str, to: str, relative: str) -> str:
-    """Copies one file, which appears whole; its SHA-256."""
+    """Copies one file atomically and returns its SHA-256."""
     path = os.path.join(to, relative)
     with open(os.path.join(source, relative), "rb") as f:
         make_folders(source, to, relative)
@@ -173,7 +173,8 @@ def digest_of(path: str) -> str:
 
 @contextlib.contextmanager
 def appears(path: str, suffix: str) -> Iterator[str]:
-    """A directory that is called 'path' when it is whole. Whatever fails or interrupts, nothing of it is left; what a crash left goes at the next try."""
+    """Yields a work directory that is renamed to 'path' when complete. A failure or interrupt deletes it; the next attempt deletes
+    one left by a crash."""
     work = path + suffix
     os.makedirs(work, mode=0o700, exist_ok=True)
     fd = os.open(work, os.O_RDONLY)
@@ -207,14 +208,14 @@ def remove(path: str) -> None:
 
 
 def written(name: str, digest: str) -> bytes:
-    """A line as sha256sum writes it."""
+    """Returns a line in the format of sha256sum."""
     raw = os.fsencode(name)
     safe = raw.replace(b"\\", b"\\\\").replace(b"\n", b"\\n").replace(b"\r", b"\\r")
     return (b"\\" if safe != raw else b"") + digest.encode() + b"  " + safe + b"\n"
 
 
 def read_sums(backup: str) -> dict[str, str]:
-    """Digests by path. A directory without them is no backup."""
+    """Returns the digests by path. A directory without them is not a backup."""
     sums: dict[str, str] = {}
     try:
         with open(os.path.join(backup, "SHA256SUMS"), "rb") as f:
@@ -230,7 +231,7 @@ def read_sums(backup: str) -> dict[str, str]:
 
 
 def read_about(backup: str) -> dict[str, str]:
-    """A backup that a newer version made is not for this one."""
+    """Rejects a backup that a newer version created."""
     with open(os.path.join(backup, "about.json"), encoding="utf-8") as f:
         about: dict[str, str] = json.load(f)
     if int(about["format"]) > FORMAT or numbers(about["version"]) > numbers(version()):
@@ -254,7 +255,7 @@ SECRET_FILE_OPTION = re.compile(r"""(pin_file|passphrase_file|environment_file)[
 ENVIRONMENT_OPTION = re.compile(r"""(?:pkcs11[._]environment["']?(?:[ \t]*[:=]|(?= +["']?\w+=))|(?<![\w.])environment["']?[ \t]*:)""", re.IGNORECASE)
 QUOTED = re.compile(r""""(?:[^"\\]|\\.)*"|'(?:[^']|'')*'""", re.DOTALL)
 PIN_NAME = re.compile(r"(^|[._-])pin($|[._-])", re.IGNORECASE)
-MIN_SEARCHED_PIN = 6  # a shorter PIN cannot be told from a port number
+MIN_SEARCHED_PIN = 6  # a shorter PIN cannot be distinguished from a port number
 
 
 def read_text(path: str) -> str:
@@ -388,7 +389,7 @@ def describe_left_out(left_out: list[str]) -> str:
 
 
 class Taking:
-    """A backup that is being made: files are copied once, and known by their digests."""
+    """A backup in progress. Each file is copied once, and its digest is recorded."""
 
     def __init__(self, installation: Installation, to: str, previous: str | None):
         self.i, self.to, self.previous = installation, to, previous
@@ -397,7 +398,7 @@ class Taking:
         self.left_out: list[str] = []
 
     def add(self, part: str, source: str, relative: str, again: bool = False) -> bool:
-        """False when the file is not there any more."""
+        """Adds a file to the backup. Returns False if the file no longer exists."""
         name = os.path.join(part, relative)
         if name in self.sums and not again:
             return True
@@ -409,7 +410,7 @@ class Taking:
         return True
 
     def link(self, part: str, source: str, relative: str) -> bool:
-        """What never changes once it is there, and is in the previous backup, costs no second copy."""
+        """Reuses an immutable file from the previous backup instead of copying it again. Returns False if that is not possible."""
         name = os.path.join(part, relative)
         if self.previous is None or name not in self.before or not name.startswith(("blobs/", "log/tile/", "log/bundles/")):
             return False
@@ -441,7 +442,8 @@ class Taking:
             self.add("blobs", self.i.places["blobs"], relative)
 
     def log(self) -> None:
-        """First the heads, then the tiles that are not full yet: they go as soon as there is a full one, which the heads may not know."""
+        """Copies the heads first, then the partial tiles. A partial tile is deleted as soon as the full tile exists, which the
+        heads may not cover."""
         source = self.i.places["log"]
         while True:
             edge = right_edge(source)
@@ -455,7 +457,8 @@ class Taking:
             self.add("log", source, relative)
 
     def rest(self) -> None:
-        """The keys' own counts of uses (PIN-FILE.uses) must never go back, nor what an audit has seen (root.pub.verified): they are in no backup."""
+        """Copies the remaining files. The keys' usage counters (PIN-FILE.uses) and an audit's verified state (root.pub.verified)
+        must never be rolled back, so no backup contains them."""
         found = [(part, source, relative) for part, source in (("trust", self.i.places["trust"]), ("configuration", self.i.configuration))
                  for relative in sorted(files(source)) if not relative.endswith((".uses", ".verified")) and os.path.isfile(os.path.join(source, relative))]
         credentials = Credentials([os.path.join(source, relative) for _, source, relative in found], self.i.configuration)
@@ -499,7 +502,7 @@ def names_in(folder: str) -> list[str]:
 
 
 def right_edge(log: str) -> list[str]:
-    """The folders of tiles that are not full yet: tile/LEVEL/x001/x002/003.p, always among the last names."""
+    """Returns the directories of partial tiles (tile/LEVEL/x001/x002/003.p), which always sort among the last names."""
     found = []
     for level in names_in(os.path.join(log, "tile")):
         folder = os.path.join("tile", level)
@@ -521,8 +524,8 @@ def is_dumped(path: str) -> bool:
 
 @contextlib.contextmanager
 def no_purge(i: Installation) -> Iterator[None]:
-    """`countersign-gateway purge` removes blobs that the dump names: it takes the same lock."""
-    # However long the copying takes, the connection is not closed for saying nothing.
+    """Holds the lock of `countersign-gateway purge`, which would otherwise delete blobs that the dump refers to."""
+    # Keep the server from closing the idle connection, however long the copy takes.
     lock = f"SET SESSION wait_timeout = 31536000; SELECT GET_LOCK(CONCAT('purge.', DATABASE()), {LOCK_S});\n".encode()
     with subprocess.Popen(i.mariadb("-N", "-B", "--unbuffered", i.database), stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as client:
         assert client.stdin and client.stdout and client.stderr
@@ -553,7 +556,7 @@ def take(i: Installation, target: str, previous: str | None) -> None:
     with appears(target, ".unfinished") as work:
         t = Taking(i, work, previous)
         with no_purge(i):
-            # What the database names is in the blobs that are copied after it; so is what the log names, hence once more.
+            # The database and the log both refer to blobs, so the blobs are copied after each of them.
             for step in (t.database, t.blobs, t.log, t.blobs):
                 step()
         t.rest()
@@ -581,10 +584,10 @@ def check(backup: str) -> None:
 
 
 def verifies(backup: str) -> None:
-    """By the trust root that the caller trusts (COUNTERSIGN_TRUST), else by the backup's own."""
+    """Verifies the log with the caller's trust root (COUNTERSIGN_TRUST), or else with the backup's own."""
     root = os.environ.get("COUNTERSIGN_TRUST") or os.path.join(backup, "trust", "root.pub")
-    env = {k: v for k, v in os.environ.items() if k != "COUNTERSIGN_LOG_KEY"}  # the registry has all that the auditor ever had
-    with tempfile.TemporaryDirectory() as alone:  # an audit remembers its result beside the root
+    env = {k: v for k, v in os.environ.items() if k != "COUNTERSIGN_LOG_KEY"}  # the trust registry has every key that the auditor ever used
+    with tempfile.TemporaryDirectory() as alone:  # an audit stores its result next to the root
         root = shutil.copy(root, alone)
         command = [program("countersign"), "audit", "verify", "--log", os.path.join(backup, "log"), "--trust", root, "--registry", os.path.join(backup, "trust", "registry.bin")]
         p = subprocess.run(command, check=False, capture_output=True, text=True, env=env)
@@ -596,7 +599,7 @@ def verifies(backup: str) -> None:
 
 
 class Restoring:
-    """Everything is looked at before anything is touched, and nothing that was there is lost: it moves aside."""
+    """A restore in progress. It checks everything before it changes anything, and moves existing data aside instead of deleting it."""
 
     def __init__(self, installation: Installation, backup: str):
         self.i, self.backup, self.sums = installation, backup, read_sums(backup)
@@ -617,7 +620,7 @@ class Restoring:
             raise Refused(f"the database is in use by {', '.join(u[0] for u in users)}: stop gateways, schedulers and notifiers first")
 
     def database(self) -> None:
-        """Loaded beside the one that is there; then all tables change places at once."""
+        """Loads the dump into a second database, then swaps all tables atomically."""
         name, fresh, aside = self.i.database, f"{self.i.database}_restoring", f"{self.i.database}_{self.aside}"
         self.i.sql(f"DROP DATABASE IF EXISTS `{fresh}`; CREATE DATABASE `{fresh}` CHARACTER SET utf8mb4")
         with open(os.path.join(self.backup, "database.sql"), "rb") as f, subprocess.Popen(self.i.mariadb(fresh), stdin=subprocess.PIPE, stderr=subprocess.PIPE) as p:
@@ -642,7 +645,8 @@ class Restoring:
             self.forgotten(name, aside)
 
     def forgotten(self, name: str, aside: str) -> None:
-        """Whom the configuration forgets the gateways forget again. Whether another row was deleted by hand, or by the disaster, people know."""
+        """Reports personal data that the restore brought back. The gateways erase users marked 'forgotten' in the configuration
+        again. Only the operator knows whether other rows were deleted on purpose or lost."""
         back = self.i.sql(f"SELECT user_id FROM `{name}`.users_private WHERE user_id NOT IN (SELECT user_id FROM `{aside}`.users_private)")
         if back:
             ids = ", ".join(f"'{row[0]}'" for row in back)
@@ -656,7 +660,7 @@ class Restoring:
             raise Refused(f"there is no {self.i.places['blobs']}: make it, for the same users as before, or mount it")
 
     def blobs(self) -> None:
-        """A blob never changes: what is there stays."""
+        """Restores missing blobs. Blobs are immutable, so existing ones are kept."""
         for relative in self.names("blobs"):
             path = os.path.join(self.i.places["blobs"], relative)
             if not os.path.exists(path) or os.path.getsize(path) != os.path.getsize(os.path.join(self.backup, "blobs", relative)):
@@ -680,10 +684,10 @@ class Restoring:
                 print(f"the log directory that was there is now {place}.{self.aside}")
 
     def may_trust(self) -> None:
-        """Nothing forbids it."""
+        """This part has no preconditions."""
 
     def trust(self) -> None:
-        """Keys and registries of this machine may be newer than the backup's: only what is missing comes back."""
+        """Restores only missing files, because this machine's keys and registries may be newer than the backup's."""
         place = self.i.places["trust"]
         os.makedirs(place, mode=0o700, exist_ok=True)
         for relative in self.names("trust"):
@@ -735,7 +739,7 @@ def arguments() -> argparse.Namespace:
 
 
 def interrupted(number: int, _: object) -> NoReturn:
-    signal.signal(number, signal.SIG_IGN)  # once is enough; what is left is cleared away
+    signal.signal(number, signal.SIG_IGN)  # ignore further signals while cleaning up
     raise Refused(f"interrupted by {signal.Signals(number).name}")
 
 
