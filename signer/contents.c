@@ -1,6 +1,6 @@
-/* Content digests of what will be signed: the second implementation reads the artifact before
- * anybody is asked, so that both agree on what people approve. SPDX-License-Identifier: Apache-2.0
- */
+/* Computes the content digests of the files to be signed. The independent verifier reads the
+ * artifact before approval is requested, so both implementations agree on what is approved.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "contents.h"
 
 #include "base/guard.h"
@@ -14,7 +14,7 @@
 
 enum { DIGEST_TIMEOUT_MS = 600000 };
 
-static enum cs_rc differ(struct cs_err *err, const char *path)
+static enum cs_rc disagreement_error(struct cs_err *err, const char *path)
 {
     return cs_err_code(err, CS_INVALID, "inspection.disagree",
                        "two implementations read '%.200s' differently: its structure is ambiguous. "
@@ -22,19 +22,21 @@ static enum cs_rc differ(struct cs_err *err, const char *path)
                        path);
 }
 
-/* Whether it is known now what the signature in it will be over: nothing in it changes before. */
-static bool is_over_this(const Cs__Evidence__ManifestItem *it)
+/* Returns whether the item's signature covers the file as submitted. Only then is the digest to
+ * be signed known at inspection. */
+static bool is_signed_as_submitted(const Cs__Evidence__ManifestItem *it)
 {
     return it->signing != NULL && it->output_of[0] == '\0' && it->level == 0;
 }
 
-static enum cs_rc want_digests(const Cs__Evidence__Manifest *m, const struct second_items *items,
-                               struct cs_arena *a, Cs__Signer__DigestRequest *q, struct cs_err *err)
+static enum cs_rc request_digests(const Cs__Evidence__Manifest *m, const struct second_items *items,
+                                  struct cs_arena *a, Cs__Signer__DigestRequest *q,
+                                  struct cs_err *err)
 {
     q->wanted = cs_arena_alloc(a, (m->n_items + 1) * sizeof(*q->wanted));
     for (size_t i = 0; q->wanted != NULL && i < m->n_items; i++) {
         const Cs__Evidence__ManifestItem *it = m->items[i];
-        if (!is_over_this(it))
+        if (!is_signed_as_submitted(it))
             continue;
         Cs__Signer__DigestWanted *w = cs_arena_alloc(a, sizeof(*w));
         if (w == NULL)
@@ -56,8 +58,8 @@ static bool has_digest(const Cs__Evidence__ManifestItem *it, const ProtobufCBina
     return false;
 }
 
-static enum cs_rc take(const Cs__Evidence__Manifest *m, const struct second_items *items,
-                       const Cs__Signer__DigestAnswer *answer, struct cs_err *err)
+static enum cs_rc apply_answer(const Cs__Evidence__Manifest *m, const struct second_items *items,
+                               const Cs__Signer__DigestAnswer *answer, struct cs_err *err)
 {
     size_t w = 0;
     for (size_t i = 0; i < m->n_items; i++) {
@@ -67,10 +69,10 @@ static enum cs_rc take(const Cs__Evidence__Manifest *m, const struct second_item
         const Cs__Signer__DigestedItem *d = answer->digests[items->place[i]];
         if (CS_GUARD("inspection-disagree") &&
             !cs_bytes_eq(cs_field_bytes(&it->sha256), cs_field_bytes(&d->sha256)))
-            return differ(err, it->path);
-        if (is_over_this(it) && !has_digest(it, &answer->wanted[w++]) &&
+            return disagreement_error(err, it->path);
+        if (is_signed_as_submitted(it) && !has_digest(it, &answer->wanted[w++]) &&
             CS_GUARD("inspection-disagree"))
-            return differ(err, it->path);
+            return disagreement_error(err, it->path);
         it->content_sha256 = d->content;
     }
     return CS_OK;
@@ -85,7 +87,7 @@ enum cs_rc contents_add(const struct contents_reader *by, int artifact, int room
     struct ProtobufCMessage *p = NULL;
     CS_TRY(cs_manifest_link(m, a, &links, err));
     CS_TRY(second_items_of(m, &links, a, &items, err));
-    CS_TRY(want_digests(m, &items, a, &q, err));
+    CS_TRY(request_digests(m, &items, a, &q, err));
     q.items = items.items;
     q.n_items = items.n;
     const struct child_question question = {.path = by->path,
@@ -102,6 +104,6 @@ enum cs_rc contents_add(const struct contents_reader *by, int artifact, int room
     if (answer->failure != NULL)
         return cs_failure_err(answer->failure, CS_INVALID, err);
     if (answer->n_digests != q.n_items || answer->n_wanted != q.n_wanted)
-        return differ(err, m->items[0]->path);
-    return take(m, &items, answer, err);
+        return disagreement_error(err, m->items[0]->path);
+    return apply_answer(m, &items, answer, err);
 }

@@ -1,4 +1,5 @@
-/* What of an artifact signing must never change. Inside the worker only.
+/* Adds content digests to a manifest during inspection. A file's content digest covers
+ * everything in it that signing must not change. Only the worker uses this module.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
@@ -6,15 +7,17 @@
 
 #include "proto/evidence.pb-c.h"
 
-/* countersign-digest, as children.h wants it. */
+/* The path and the fork server of countersign-digest, as child_ask needs them. */
 struct contents_reader {
     const char *path;
     struct cs_nursery *nursery;
 };
 
-/* Fills content_sha256 of the manifest's items that are signed, or on the way there, and has their
- * digests confirmed. CS_INVALID "inspection.disagree", or the code of what the second
- * implementation does not take. */
+/* Has countersign-digest read the descriptor 'artifact', with 'room' as its scratch file. Sets
+ * content_sha256 in each manifest item that is signed or contains a signed item, and checks that
+ * both implementations computed the same digests. The new values live in the arena. Returns
+ * CS_INVALID "inspection.disagree" if they differ, or the child's error if it rejects the
+ * artifact. */
 enum cs_rc contents_add(const struct contents_reader *by, int artifact, int room,
                         const Cs__Evidence__Manifest *m, struct cs_arena *a,
                         struct cs_err *err) CS_MUST_CHECK;

@@ -1,6 +1,7 @@
-/* Hash requests that wait together are signed together: one announcement, one list for the key, the
- * answers sent at once. They write no files: a signature is kept by its SigningCompleted. What is
- * not as usual with one of them ends the list; jobs.c then finds out about each by itself.
+/* Signs waiting hash requests in batches. A batch has one write-ahead record and one list of
+ * signing operations for keyd, and its results are published together. No file is written:
+ * SigningCompleted holds the signature. A problem with any job aborts the batch, and jobs.c then
+ * handles each job separately.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/failpoint.h"
@@ -15,11 +16,11 @@
 
 #include <string.h>
 
-enum { MOMENT_US = 250000 };
+enum { BATCH_TARGET_US = 250000 };
 
-/* A hash request in good order. */
-struct one {
-    struct job *j; /* NULL: it is done */
+/* A hash job that is valid and can be part of a batch. */
+struct hash_job {
+    struct job *j; /* NULL once the job is done */
     struct cs_event e;
     const Cs__Jobs__SigningJob *job;
     struct result_of of;
@@ -29,18 +30,18 @@ struct one {
     struct cs_publishing *under_way;
 };
 
-/* Those of one revision of one policy, whose events go to one partition. */
-struct list {
+/* Jobs of the same policy revision whose events go to the same partition. */
+struct hash_batch {
     struct hand *h;
-    struct one *of[HASHES_TOGETHER];
+    struct hash_job *of[HASHES_TOGETHER];
     struct keyd_job jobs[HASHES_TOGETHER];
     size_t n;
 };
 
-static bool open_one(struct hand *h, struct job *j, int partitions, struct one *o)
+static bool open_hash_job(struct hand *h, struct job *j, int partitions, struct hash_job *o)
 {
     struct cs_err err = {0};
-    *o = (struct one){.j = j};
+    *o = (struct hash_job){.j = j};
     if (j->attempts > 0 ||
         cs_open(h->opener, j->value, j->track->topic, j->track->partition, h->arena, &o->e, &err) !=
             CS_OK ||
@@ -58,8 +59,8 @@ static bool open_one(struct hand *h, struct job *j, int partitions, struct one *
            !jobs_was_canceled(h->w, job->job_id);
 }
 
-/* A job that came twice is not in one list twice. */
-static bool belongs(const struct list *l, const struct one *o)
+/* Returns whether the job can join the batch. A job that was delivered twice joins only once. */
+static bool can_join_batch(const struct hash_batch *l, const struct hash_job *o)
 {
     size_t carried = o->job->evidence.len;
     for (size_t i = 0; i < l->n; i++) {
@@ -72,12 +73,13 @@ static bool belongs(const struct list *l, const struct one *o)
                                      cs_field_bytes(&l->of[0]->job->shared_evidence_sha256)));
 }
 
-/* The first one that was in no list yet, and those that go with it. False: there is none. */
-static bool next_list(struct list *l, struct one *all, size_t n)
+/* Fills the batch with the first job that was in no batch yet and the jobs that can join it.
+ * Returns false if no job is left. */
+static bool next_batch(struct hash_batch *l, struct hash_job *all, size_t n)
 {
     l->n = 0;
-    for (struct one *o = all; o < all + n; o++) {
-        if (o->listed || !belongs(l, o))
+    for (struct hash_job *o = all; o < all + n; o++) {
+        if (o->listed || !can_join_batch(l, o))
             continue;
         o->listed = true;
         if (!jobs_was_answered(l->h->w, &o->e))
@@ -86,13 +88,13 @@ static bool next_list(struct list *l, struct one *all, size_t n)
     return l->n > 0;
 }
 
-/* The first answer carries what keyd said of all. */
-static enum cs_rc begin_answer(const struct list *l, size_t i, const struct keyd_made *made,
-                               struct cs_publishing **out, struct cs_err *err)
+/* Starts to publish result i. The first result carries keyd's SignatureMade for the whole batch. */
+static enum cs_rc publish_result(const struct hash_batch *l, size_t i, const struct keyd_made *made,
+                                 struct cs_publishing **out, struct cs_err *err)
 {
     Cs__Common__Header header = CS__COMMON__HEADER__INIT;
     Cs__Results__SigningCompleted m = CS__RESULTS__SIGNING_COMPLETED__INIT;
-    const struct one *o = l->of[i];
+    const struct hash_job *o = l->of[i];
     m.header = &header;
     m.request_id = o->job->request_id;
     m.job_id = o->job->job_id;
@@ -104,22 +106,22 @@ static enum cs_rc begin_answer(const struct list *l, size_t i, const struct keyd
     return result_begin(l->h->w, &o->of, &m.base, 0, out, err);
 }
 
-static enum cs_rc begin_answers(void *ctx, const struct keyd_made *made,
-                                struct cs_publishing **first, struct cs_err *err)
+static enum cs_rc publish_results(void *ctx, const struct keyd_made *made,
+                                  struct cs_publishing **first, struct cs_err *err)
 {
-    const struct list *l = ctx;
+    const struct hash_batch *l = ctx;
     if (made->n != l->n)
         return cs_err_set(err, CS_FATAL, "%zu signatures for %zu hashes", made->n, l->n);
     cs_publisher_hold(l->h->w->publisher);
-    const enum cs_rc rc = begin_answer(l, 0, made, first, err);
+    const enum cs_rc rc = publish_result(l, 0, made, first, err);
     for (size_t i = 1; rc == CS_OK && i < l->n; i++)
-        cs_ignore(begin_answer(l, i, made, &l->of[i]->under_way, err),
-                  "it is done again by itself");
+        cs_ignore(publish_result(l, i, made, &l->of[i]->under_way, err),
+                  "the job is retried separately");
     cs_publisher_release(l->h->w->publisher);
     return rc;
 }
 
-static enum cs_rc sign(struct list *l, struct cs_err *err)
+static enum cs_rc sign_hashes(struct hash_batch *l, struct cs_err *err)
 {
     struct cs_bytes shared = {0};
     for (size_t i = 0; i < l->n; i++) {
@@ -133,23 +135,23 @@ static enum cs_rc sign(struct list *l, struct cs_err *err)
     }
     lease_feed_wait(l->h->w);
     CS_FAILPOINT("signer.job.begun");
-    return keyd_client_sign_several(l->h->w->keyd, l->jobs, l->n, begin_answers, l, err);
+    return keyd_client_sign_several(l->h->w->keyd, l->jobs, l->n, publish_results, l, err);
 }
 
-static void run_list(struct list *l)
+static void run_batch(struct hash_batch *l)
 {
     struct cs_err err = {0};
     const int64_t began = cs_monotonic_us();
     for (size_t i = 0; i < l->n; i++) {
-        struct one *o = l->of[i];
+        struct hash_job *o = l->of[i];
         o->span = cs_span_begin(CS_SPAN_CONSUMER, "signing", o->e.header->traceparent);
         cs_str_cut(o->span.about, sizeof(o->span.about), o->of.request_id);
     }
-    const enum cs_rc rc = sign(l, &err);
+    const enum cs_rc rc = sign_hashes(l, &err);
     if (rc != CS_OK)
         cs_log_info("hashes.one_by_one", CS_KI("jobs", l->n), CS_KERR(&err));
     for (size_t i = 0; i < l->n; i++) {
-        struct one *o = l->of[i];
+        struct hash_job *o = l->of[i];
         const bool done = i == 0 ? rc == CS_OK
                                  : o->under_way != NULL &&
                                        cs_publish_end(o->under_way, RESULT_ACK_MS, &err) == CS_OK;
@@ -164,14 +166,14 @@ static void run_list(struct list *l)
 size_t hashes_room(const struct worker *w)
 {
     const int64_t pace = keyd_client_pace_us(w->keyd);
-    const int64_t n = pace > 0 ? MOMENT_US / (pace * (int64_t)keyd_client_count(w->keyd)) : 1;
+    const int64_t n = pace > 0 ? BATCH_TARGET_US / (pace * (int64_t)keyd_client_count(w->keyd)) : 1;
     return n < 1 ? 1 : n < HASHES_TOGETHER ? (size_t)n : HASHES_TOGETHER;
 }
 
 size_t hashes_run(struct hand *h, struct job **jobs, size_t n)
 {
-    struct one all[HASHES_TOGETHER];
-    struct list l = {.h = h};
+    struct hash_job all[HASHES_TOGETHER];
+    struct hash_batch l = {.h = h};
     struct cs_err err = {0};
     const struct cs_bus_producer *bus = cs_kafka_producer_port(h->w->producer);
     int partitions = 0;
@@ -180,13 +182,13 @@ size_t hashes_run(struct hand *h, struct job **jobs, size_t n)
     if (bus->partitions(bus->self, "cs.results", &partitions, &err) != CS_OK)
         return n;
     for (size_t i = 0; i < n; i++) {
-        if (open_one(h, jobs[i], partitions, &all[opened]))
+        if (open_hash_job(h, jobs[i], partitions, &all[opened]))
             opened++;
         else
             jobs[left++] = jobs[i];
     }
-    while (next_list(&l, all, opened))
-        run_list(&l);
+    while (next_batch(&l, all, opened))
+        run_batch(&l);
     for (size_t i = 0; i < opened; i++) {
         if (all[i].j != NULL)
             jobs[left++] = all[i].j;

@@ -1,4 +1,4 @@
-/* A key that is to be made in the token: keyd does it, and says so itself.
+/* Passes a key generation job to keyd, which creates the key and signs the resulting events.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
 #include "worker.h"

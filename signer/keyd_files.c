@@ -1,5 +1,6 @@
-/* keyd's own copies of what it is given: files without a name, which nobody else can change while
- * its child reads them. SPDX-License-Identifier: Apache-2.0 */
+/* Makes keyd's private copies of artifacts. The copies have no name, so no other process can
+ * open and change them while the digest child reads them.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/part.h"
@@ -20,7 +21,7 @@ enum cs_rc keyd_file(const struct keyd *k, int *out, struct cs_err *err)
     if (*out >= 0)
         return CS_OK;
     CS_TRY(cs_strf(name, sizeof(name), err, "%s/keyd-XXXXXX", k->o.room));
-    *out = mkostemp(name, O_CLOEXEC); /* a file system that makes no unnamed files */
+    *out = mkostemp(name, O_CLOEXEC); /* fallback for file systems without O_TMPFILE */
     if (*out < 0)
         return cs_file_failed("keyd.room", k->o.room, err);
     unlink(name);

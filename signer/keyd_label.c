@@ -1,4 +1,4 @@
-/* Key labels of organizations in a shared HSM token; see keyd_label.h.
+/* Maps organizations' key labels to labels in a shared HSM token; see keyd_label.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "keyd_label.h"
 

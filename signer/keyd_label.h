@@ -7,7 +7,7 @@
 
 enum { KEYD_SUFFIXED_LABEL = 101 };
 
-/* A key label as one organization wrote it. Borrowed. */
+/* A key label as one organization wrote it. Both strings are borrowed. */
 struct keyd_label {
     const char *organization_id;
     const char *label;

@@ -1,4 +1,4 @@
-/* Fresh leases, freezes and revocations; see keyd_lease.h.
+/* Checks a lease's age and order, and its freezes and revocations; see keyd_lease.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "keyd_lease.h"
 
@@ -32,7 +32,7 @@ static enum cs_rc check_time(const Cs__Leases__Lease *m, int64_t now_ms, struct 
     return CS_OK;
 }
 
-/* Never back to what was known before: an old lease cannot hide a freeze. */
+/* Rejects a lease that is older than one seen before, so that a replay cannot hide a freeze. */
 static enum cs_rc check_order(struct keyd_lease *l, const Cs__Leases__Lease *m, struct cs_err *err)
 {
     if (CS_GUARD("keyd-lease-order") && (m->epoch < l->epoch || m->config_head < l->head))
@@ -48,7 +48,7 @@ static enum cs_rc check_order(struct keyd_lease *l, const Cs__Leases__Lease *m, 
     return CS_OK;
 }
 
-/* Keys that were revoked since would still be believed here. */
+/* With an outdated trust registry, keyd would still trust keys that have since been revoked. */
 static enum cs_rc check_registry(const struct keyd_lease *l, const Cs__Leases__Lease *m,
                                  struct cs_err *err)
 {
@@ -73,22 +73,22 @@ static bool freeze_covers(const Cs__Leases__Freeze *f, const struct cs_scope *sc
     if (!applies_to(f->organization_id, scope))
         return false;
     const char *target = cs_scope_target(scope, f->kind);
-    /* An unknown kind of freeze, or an unknown key, might be the one that is meant. */
+    /* If the kind of freeze or the key is unknown, assume that the freeze applies. */
     return target == NULL || scope->key[0] == '\0' || strcmp(f->target, target) == 0;
 }
 
-static enum cs_rc frozen(const char *by, const char *reason, struct cs_err *err)
+static enum cs_rc frozen_error(const char *by, const char *reason, struct cs_err *err)
 {
     return cs_err_code(err, CS_RETRY, "keys.frozen", "frozen by %.60s: %.300s", by, reason);
 }
 
-static enum cs_rc token_revoked(struct cs_err *err)
+static enum cs_rc token_revoked_error(struct cs_err *err)
 {
     return cs_err_code(err, CS_INVALID, "keys.token_revoked",
                        "the API token that submitted this request was revoked");
 }
 
-static enum cs_rc policy_revoked(const struct cs_scope *scope, struct cs_err *err)
+static enum cs_rc policy_revoked_error(const struct cs_scope *scope, struct cs_err *err)
 {
     return cs_err_code(err, CS_INVALID, "keys.policy_revoked",
                        "it was authorized under revision %llu of its signing policy, which "
@@ -117,11 +117,11 @@ static enum cs_rc check_status(const Cs__Leases__Lease *m, const struct cs_scope
     const Cs__Leases__ScopeStatus__Status status =
         s == NULL ? CS__LEASES__SCOPE_STATUS__STATUS__UNSPECIFIED : s->status;
     if (status == CS__LEASES__SCOPE_STATUS__STATUS__FROZEN)
-        return frozen(s->by, s->reason, err);
+        return frozen_error(s->by, s->reason, err);
     if (status == CS__LEASES__SCOPE_STATUS__STATUS__TOKEN_REVOKED)
-        return token_revoked(err);
+        return token_revoked_error(err);
     if (status == CS__LEASES__SCOPE_STATUS__STATUS__POLICY_REVOKED)
-        return policy_revoked(scope, err);
+        return policy_revoked_error(scope, err);
     if (CS_GUARD("keyd-scope-status") && status != CS__LEASES__SCOPE_STATUS__STATUS__ALLOWED)
         return cs_err_code(err, CS_RETRY, "keys.no_lease",
                            "the scheduler's lease does not cover this request yet; signing "
@@ -139,7 +139,7 @@ static enum cs_rc check_freezes(const Cs__Leases__Lease *m, const struct cs_scop
         if (f->placeholder)
             CS_TRY(check_status(m, scope, err));
         else if (CS_GUARD("keyd-freeze"))
-            return frozen(f->by, f->reason, err);
+            return frozen_error(f->by, f->reason, err);
     }
     return CS_OK;
 }
@@ -164,7 +164,7 @@ static enum cs_rc check_token(const Cs__Leases__Lease *m, const struct cs_scope 
     for (size_t i = 0; i < m->revoked_tokens.len / TOKEN_ID; i++) {
         if (memcmp(m->revoked_tokens.data + i * TOKEN_ID, want, sizeof(want)) == 0 &&
             applies_to(token_owner(m, i), scope) && CS_GUARD("keyd-revoked-token"))
-            return token_revoked(err);
+            return token_revoked_error(err);
     }
     return CS_OK;
 }
@@ -177,7 +177,7 @@ static enum cs_rc check_policy(const Cs__Leases__Lease *m, const struct cs_scope
         if (strcmp(b->policy_id, scope->policy_id) == 0 && applies_to(b->organization_id, scope) &&
             (scope->policy_revision < b->below || scope->policy_revision == b->misplaced) &&
             CS_GUARD("keyd-revoked-policy"))
-            return policy_revoked(scope, err);
+            return policy_revoked_error(scope, err);
     }
     return CS_OK;
 }
@@ -190,8 +190,8 @@ enum cs_rc keyd_lease_check_scope(const Cs__Leases__Lease *lease, const struct c
     return check_freezes(lease, scope, err);
 }
 
-static enum cs_rc check(struct keyd_lease *l, const struct cs_event *e, int64_t now_ms,
-                        struct cs_err *err)
+static enum cs_rc check_lease(struct keyd_lease *l, const struct cs_event *e, int64_t now_ms,
+                              struct cs_err *err)
 {
     const Cs__Leases__Lease *m = (const Cs__Leases__Lease *)e->message;
     if (strcmp(e->type->name, "cs.leases.Lease") != 0)
@@ -234,7 +234,7 @@ enum cs_rc keyd_lease_check(struct keyd_lease *l, struct cs_opener *opener,
     struct cs_event e;
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     CS_TRY(open_lease(opener, envelope, a, &e, err));
-    CS_TRY(check(l, &e, now_ms, err));
+    CS_TRY(check_lease(l, &e, now_ms, err));
     for (size_t i = 0; i < uses->n; i++)
         CS_TRY(check_use((const Cs__Leases__Lease *)e.message, uses->of[i], err));
     return CS_OK;

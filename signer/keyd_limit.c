@@ -1,4 +1,4 @@
-/* Buckets that fill by the hour; see keyd_limit.h.
+/* Implements hourly limits as token buckets in a shared file; see keyd_limit.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "keyd_limit.h"
 
@@ -19,12 +19,12 @@
 
 enum { HOUR_MS = 3600 * 1000, MAX_FILE = 64 << 20, MODE = 0600 };
 
-/* One limit that a use falls under. */
+/* A limit that applies to a signing operation. */
 struct limit {
     char id[72];
-    const char *what; /* for people */
+    const char *what; /* its name in error messages */
     uint32_t per_hour;
-    size_t n; /* that are wanted */
+    size_t n; /* signatures requested */
 };
 
 void keyd_limits_done(struct keyd_limits *l)
@@ -51,8 +51,8 @@ static enum cs_rc reserve_buckets(struct keyd_limits *l, const struct cs_buf *fi
     return CS_OK;
 }
 
-/* A bucket that was not used for an hour is full, and bucket_of creates it full again. Dropping it
- * keeps deleted policies from accumulating in the file. */
+/* A bucket that was not used for an hour is full, and find_or_add_bucket creates it full again.
+ * Dropping it keeps deleted policies from accumulating in the file. */
 static void drop_idle_buckets(struct keyd_limits *l, int64_t now_ms)
 {
     size_t kept = 0;
@@ -86,8 +86,8 @@ static bool parse_bucket(struct keyd_limits *l, char *line, int64_t now_ms)
     return end != level && *end == '\0';
 }
 
-/* "since MS COUNT" and COUNT buckets, a line each: the whole of it or nothing. */
-static bool parse(struct keyd_limits *l, char *text, int64_t now_ms)
+/* Parses the line "since MS COUNT" and COUNT bucket lines. Returns false unless all are valid. */
+static bool parse_file(struct keyd_limits *l, char *text, int64_t now_ms)
 {
     char *rest = NULL;
     char *end = NULL;
@@ -106,7 +106,7 @@ static bool parse(struct keyd_limits *l, char *text, int64_t now_ms)
     return *end == '\0' && count == l->n;
 }
 
-static enum cs_rc save(const struct keyd_limits *l, struct cs_err *err)
+static enum cs_rc save_file(const struct keyd_limits *l, struct cs_err *err)
 {
     CS_AUTO_BUF b = CS_BUF_INIT(MAX_FILE);
     CS_TRY(cs_buf_addf(&b, err, "since %lld %zu\n", (long long)l->since_ms, l->n));
@@ -119,9 +119,10 @@ static enum cs_rc save(const struct keyd_limits *l, struct cs_err *err)
                        "%s cannot be written; the uses of limited keys are counted there", l->file);
 }
 
-/* A file that is not there, or not whole, tells of no use: then every one may have been made, and
- * counting begins now. A limit that the file does not have yet was not used since it was begun. */
-static enum cs_rc load(struct keyd_limits *l, int64_t now_ms, struct cs_err *err)
+/* If the file is missing or damaged, past use is unknown. Every allowance is then assumed to be
+ * used up, and counting starts now. A limit that a valid file does not list has not been used
+ * since the file was created. */
+static enum cs_rc load_file(struct keyd_limits *l, int64_t now_ms, struct cs_err *err)
 {
     CS_AUTO_BUF b = CS_BUF_INIT(MAX_FILE);
     const enum cs_rc rc = cs_file_read(l->file, &b, err);
@@ -132,16 +133,16 @@ static enum cs_rc load(struct keyd_limits *l, int64_t now_ms, struct cs_err *err
     CS_TRY(cs_buf_add(&b, "", 1, err));
     CS_TRY(reserve_buckets(l, &b, err));
     l->n = 0;
-    if (parse(l, (char *)b.ptr, now_ms)) {
+    if (parse_file(l, (char *)b.ptr, now_ms)) {
         drop_idle_buckets(l, now_ms);
         return CS_OK;
     }
     l->n = 0;
     l->since_ms = now_ms;
-    return save(l, err);
+    return save_file(l, err);
 }
 
-static void fill(struct keyd_bucket *k, uint32_t per_hour, int64_t now_ms)
+static void refill_bucket(struct keyd_bucket *k, uint32_t per_hour, int64_t now_ms)
 {
     if (now_ms > k->filled_ms)
         k->level += (double)(now_ms - k->filled_ms) * per_hour / HOUR_MS;
@@ -150,7 +151,7 @@ static void fill(struct keyd_bucket *k, uint32_t per_hour, int64_t now_ms)
     k->filled_ms = now_ms;
 }
 
-static struct keyd_bucket *bucket_of(struct keyd_limits *l, const struct limit *want)
+static struct keyd_bucket *find_or_add_bucket(struct keyd_limits *l, const struct limit *want)
 {
     for (size_t i = 0; i < l->n; i++) {
         if (strcmp(l->buckets[i].id, want->id) == 0)
@@ -159,22 +160,24 @@ static struct keyd_bucket *bucket_of(struct keyd_limits *l, const struct limit *
     struct keyd_bucket *k = &l->buckets[l->n++];
     *k = (struct keyd_bucket){.level = CS_GUARD("keyd-limit-start") ? 0 : want->per_hour,
                               .filled_ms = l->since_ms};
-    cs_ignore(cs_strf(k->id, sizeof(k->id), NULL, "%s", want->id), "both have the same room");
+    cs_ignore(cs_strf(k->id, sizeof(k->id), NULL, "%s", want->id),
+              "both buffers have the same size");
     return k;
 }
 
-/* The bucket, filled until now; NULL where there is no limit. */
-static struct keyd_bucket *bucket(struct keyd_limits *l, const struct limit *want, int64_t now_ms)
+/* Returns the limit's bucket, refilled up to now, or NULL if there is no limit. */
+static struct keyd_bucket *get_refilled_bucket(struct keyd_limits *l, const struct limit *want,
+                                               int64_t now_ms)
 {
     if (want->per_hour == 0)
         return NULL;
-    struct keyd_bucket *k = bucket_of(l, want);
-    fill(k, want->per_hour, now_ms);
+    struct keyd_bucket *k = find_or_add_bucket(l, want);
+    refill_bucket(k, want->per_hour, now_ms);
     return k;
 }
 
-static enum cs_rc refuse(const struct keyd_limits *l, const struct limit *want,
-                         const struct keyd_bucket *k, struct cs_err *err)
+static enum cs_rc rate_limited_error(const struct keyd_limits *l, const struct limit *want,
+                                     const struct keyd_bucket *k, struct cs_err *err)
 {
     char since[CS_TIME_TEXT];
     const bool young = k->filled_ms - l->since_ms < HOUR_MS;
@@ -186,7 +189,7 @@ static enum cs_rc refuse(const struct keyd_limits *l, const struct limit *want,
                        young ? "; what it made is known since " : "", young ? since : "");
 }
 
-static enum cs_rc never(const struct limit *want, struct cs_err *err)
+static enum cs_rc limit_too_low_error(const struct limit *want, struct cs_err *err)
 {
     return cs_err_code(err, CS_INVALID, "keys.limit_too_low",
                        "%zu signatures are made together here, and the %s may make %u an hour: "
@@ -223,25 +226,25 @@ static enum cs_rc limits_of(const struct cs_authorized *use, size_t n, struct li
     return cs_strf(out[1].id, sizeof(out[1].id), err, "policy:%s", cs_authorized_policy_id(use));
 }
 
-static enum cs_rc take(struct keyd_limits *l, const struct limit limits[2], int64_t now_ms,
-                       struct cs_err *err)
+static enum cs_rc consume(struct keyd_limits *l, const struct limit limits[2], int64_t now_ms,
+                          struct cs_err *err)
 {
-    CS_TRY(load(l, now_ms, err));
-    struct keyd_bucket *key = bucket(l, &limits[0], now_ms);
-    struct keyd_bucket *policy = bucket(l, &limits[1], now_ms);
+    CS_TRY(load_file(l, now_ms, err));
+    struct keyd_bucket *key = get_refilled_bucket(l, &limits[0], now_ms);
+    struct keyd_bucket *policy = get_refilled_bucket(l, &limits[1], now_ms);
     if (CS_GUARD("keyd-key-limit") && key != NULL && key->level < (double)limits[0].n)
-        return refuse(l, &limits[0], key, err);
+        return rate_limited_error(l, &limits[0], key, err);
     if (CS_GUARD("keyd-policy-limit") && policy != NULL && policy->level < (double)limits[1].n)
-        return refuse(l, &limits[1], policy, err);
+        return rate_limited_error(l, &limits[1], policy, err);
     if (key != NULL)
         key->level -= (double)limits[0].n;
     if (policy != NULL)
         policy->level -= (double)limits[1].n;
-    return save(l, err);
+    return save_file(l, err);
 }
 
-static enum cs_rc take_locked(struct keyd_limits *l, const struct limit limits[2], int64_t now_ms,
-                              struct cs_err *err)
+static enum cs_rc consume_locked(struct keyd_limits *l, const struct limit limits[2],
+                                 int64_t now_ms, struct cs_err *err)
 {
     char path[1024];
     CS_TRY(cs_strf(path, sizeof(path), err, "%s.lock", l->file));
@@ -252,7 +255,7 @@ static enum cs_rc take_locked(struct keyd_limits *l, const struct limit limits[2
                            "%s cannot be locked; the uses of limited keys are counted beside it",
                            path);
     }
-    const enum cs_rc rc = take(l, limits, now_ms, err);
+    const enum cs_rc rc = consume(l, limits, now_ms, err);
     cs_close_fd(&fd);
     return rc;
 }
@@ -260,7 +263,7 @@ static enum cs_rc take_locked(struct keyd_limits *l, const struct limit limits[2
 enum cs_rc keyd_limits_begin(struct keyd_limits *l, int64_t now_ms, struct cs_err *err)
 {
     const struct limit none[2] = {{.per_hour = 0}};
-    return take_locked(l, none, now_ms, err);
+    return consume_locked(l, none, now_ms, err);
 }
 
 bool keyd_limits_apply(const struct cs_authorized *use)
@@ -278,7 +281,7 @@ enum cs_rc keyd_limits_take(struct keyd_limits *l, const struct cs_authorized *u
         return CS_OK;
     for (size_t i = 0; i < 2; i++) {
         if (limits[i].per_hour != 0 && n > limits[i].per_hour)
-            return never(&limits[i], err);
+            return limit_too_low_error(&limits[i], err);
     }
-    return take_locked(l, limits, now_ms, err);
+    return consume_locked(l, limits, now_ms, err);
 }

@@ -1,7 +1,9 @@
-/* Keys that a gateway asks for: made in the token or found there, and what a certificate authority
- * wants of them. This is the other place that reaches a key (lint key): what it has signed is built
- * here, of words that a gateway signed, and is a certificate request for that key or a certificate
- * that is its own issuer. Nobody's bytes are signed. SPDX-License-Identifier: Apache-2.0 */
+/* Generates or finds a key in the HSM token at a gateway's request, and signs its CSR.
+ *
+ * Besides keyd_use.c, this is the only code in keyd that signs with a key (`lint key` checks
+ * that). It signs only a CSR for that key or a self-signed certificate. Both are built here from
+ * a request that a gateway signed, so no caller can supply the bytes to be signed.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/hex.h"
@@ -18,22 +20,23 @@
 
 #include <string.h>
 
-/* The first version whose readers know these events, and count their uses of keys. */
-enum { KEYS = 3, MOST_PEM = 16384, SERIAL = 16 };
-static const int64_t asked_ms = 24 * 3600000LL;   /* the scheduler gives up before that */
-static const int64_t skew_ms = 300000;            /* clocks may differ by so much */
-static const int64_t valid_ms = 365 * 86400000LL; /* a certificate that signed itself */
+/* KEY_EVENTS_VERSION is the first schema version whose readers know these events and count the
+ * signing operations in them. */
+enum { KEY_EVENTS_VERSION = 3, MAX_PEM = 16384, SERIAL = 16 };
+static const int64_t max_age_ms = 24 * 3600000LL; /* the scheduler gives up earlier */
+static const int64_t skew_ms = 300000;            /* tolerated clock difference */
+static const int64_t valid_ms = 365 * 86400000LL; /* of a self-signed certificate */
 
-/* What was asked for, believed. In the question's arena. */
-struct words {
+/* A verified KeyRequested event. It lives in the arena of the worker's request. */
+struct key_request {
     const Cs__Commands__KeyRequested *m;
     int64_t asked_at_ms;
-    uint8_t sha256[CS_SHA256_SIZE]; /* of exactly what was signed: which making this is */
+    uint8_t sha256[CS_SHA256_SIZE]; /* of the signed payload; identifies this key generation */
 };
 
-/* A gateway of this environment asked this pool, and lately. */
-static enum cs_rc believe(struct keyd *k, const Cs__Signer__KeydRequest *q, struct cs_arena *a,
-                          struct words *out, struct cs_err *err)
+/* Verifies that a gateway of this environment sent the request to this pool within the last day. */
+static enum cs_rc verify_request(struct keyd *k, const Cs__Signer__KeydRequest *q,
+                                 struct cs_arena *a, struct key_request *out, struct cs_err *err)
 {
     struct cs_event e;
     CS_TRY(cs_open(k->opener, cs_field_bytes(&q->key_request), NULL, -1, a, &e, err));
@@ -45,7 +48,7 @@ static enum cs_rc believe(struct keyd *k, const Cs__Signer__KeydRequest *q, stru
     if (CS_GUARD("keyd-make-pool") && strcmp(out->m->pool, k->o.pool) != 0)
         return cs_err_code(err, CS_DENIED, "keyd.pool", "pool '%.60s' was asked, and not '%s'",
                            out->m->pool, k->o.pool);
-    if (CS_GUARD("keyd-make-age") && (age_ms > asked_ms + skew_ms || age_ms < -skew_ms))
+    if (CS_GUARD("keyd-make-age") && (age_ms > max_age_ms + skew_ms || age_ms < -skew_ms))
         return cs_err_code(err, CS_DENIED, "keyd.old",
                            "the key was asked for %lld minutes ago: ask for it again",
                            (long long)(age_ms / 60000));
@@ -53,15 +56,14 @@ static enum cs_rc believe(struct keyd *k, const Cs__Signer__KeydRequest *q, stru
     return CS_OK;
 }
 
-/* --- the key ------------------------------------------------------------------------------------
- */
+/* --- finding or creating the key -------------------------------------------------------------- */
 
 static struct cs_bytes digest_of(const struct cs_key *key)
 {
     return cs_bytes(key->spki_sha256, sizeof(key->spki_sha256));
 }
 
-static struct keyd_label label_of(const struct words *w)
+static struct keyd_label label_of(const struct key_request *w)
 {
     return (struct keyd_label){.organization_id = w->m->organization_id, .label = w->m->label};
 }
@@ -76,7 +78,7 @@ static bool is_listed(const ProtobufCBinaryData *list, size_t n, const struct cs
 }
 
 /* The registry decides for the keys that it knows, and the gateway's request for all others. */
-static bool is_own(const struct keyd *k, const struct words *w, const struct cs_key *key)
+static bool is_own(const struct keyd *k, const struct key_request *w, const struct cs_key *key)
 {
     const Cs__Commands__KeyRequested *m = w->m;
     const enum cs_key_registered registered =
@@ -89,8 +91,8 @@ static bool is_own(const struct keyd *k, const struct words *w, const struct cs_
 }
 
 /* Sets *out to the key with that label in the token, or to NULL if the organization has none. */
-static enum cs_rc find_own(const struct keyd *k, const struct words *w, const char *token_label,
-                           const struct cs_key **out, struct cs_err *err)
+static enum cs_rc find_own(const struct keyd *k, const struct key_request *w,
+                           const char *token_label, const struct cs_key **out, struct cs_err *err)
 {
     struct cs_err why = {0};
     const struct cs_key *key = NULL;
@@ -102,7 +104,7 @@ static enum cs_rc find_own(const struct keyd *k, const struct words *w, const ch
     return CS_OK;
 }
 
-static enum cs_rc check_key_pool(const struct keyd *k, const struct words *w,
+static enum cs_rc check_key_pool(const struct keyd *k, const struct key_request *w,
                                  const struct cs_key *key, struct cs_err *err)
 {
     const Cs__Trust__KeyAssignment *assigned =
@@ -118,9 +120,10 @@ static enum cs_rc check_key_pool(const struct keyd *k, const struct words *w,
                        w->m->label, k->o.pool);
 }
 
-/* A self-signed certificate would stand beside the one that the key's floor protects. */
-static enum cs_rc may_certify(const struct keyd *k, const struct words *w, const struct cs_key *key,
-                              struct cs_err *err)
+/* A key that its minimum key policy protects must not get a self-signed certificate in addition
+ * to its real one. */
+static enum cs_rc may_certify(const struct keyd *k, const struct key_request *w,
+                              const struct cs_key *key, struct cs_err *err)
 {
     struct cs_floor f;
     const bool known = cs_trust_floor(k->trust, w->m->organization_id, k->o.pool, digest_of(key),
@@ -136,8 +139,8 @@ static enum cs_rc may_certify(const struct keyd *k, const struct words *w, const
 }
 
 /* A foreign key gives the same error as a missing one. */
-static enum cs_rc find_existing(const struct keyd *k, const struct words *w, const char *suffixed,
-                                const struct cs_key **out, struct cs_err *err)
+static enum cs_rc find_existing(const struct keyd *k, const struct key_request *w,
+                                const char *suffixed, const struct cs_key **out, struct cs_err *err)
 {
     CS_TRY(find_own(k, w, suffixed, out, err));
     if (*out == NULL)
@@ -153,8 +156,8 @@ static enum cs_rc find_existing(const struct keyd *k, const struct words *w, con
 }
 
 /* A repeated request gets the key that its first attempt created, under either label. */
-static enum cs_rc create_key(const struct keyd *k, const struct words *w, const char *suffixed,
-                             const struct cs_key **out, struct cs_err *err)
+static enum cs_rc create_key(const struct keyd *k, const struct key_request *w,
+                             const char *suffixed, const struct cs_key **out, struct cs_err *err)
 {
     const struct cs_keys *keys = k->keys;
     const struct cs_key *own = NULL;
@@ -174,8 +177,8 @@ static enum cs_rc create_key(const struct keyd *k, const struct words *w, const 
     return keys->make(keys->self, &wanted, out, err);
 }
 
-static enum cs_rc find_key(const struct keyd *k, const struct words *w, const struct cs_key **out,
-                           struct cs_err *err)
+static enum cs_rc find_key(const struct keyd *k, const struct key_request *w,
+                           const struct cs_key **out, struct cs_err *err)
 {
     char suffixed[KEYD_SUFFIXED_LABEL];
     struct cs_err why = {0};
@@ -194,10 +197,9 @@ static enum cs_rc find_key(const struct keyd *k, const struct words *w, const st
     return rc == CS_OK ? CS_OK : cs_err_code(err, rc, why.code, "%s", why.msg);
 }
 
-/* --- the announcement ---------------------------------------------------------------------------
- */
+/* --- the write-ahead record ------------------------------------------------------------------- */
 
-static struct keyd_making *slot_of(struct keyd *k, const char *key_id)
+static struct keyd_making *find_slot(struct keyd *k, const char *key_id)
 {
     for (size_t i = 0; i < KEYD_MAKINGS; i++) {
         if (strcmp(k->makings[i].key_id, key_id) == 0)
@@ -206,7 +208,7 @@ static struct keyd_making *slot_of(struct keyd *k, const char *key_id)
     return NULL;
 }
 
-static struct keyd_about about(const struct keyd_making *s)
+static struct keyd_about event_subject(const struct keyd_making *s)
 {
     return (struct keyd_about){.aggregate_id = s->key_id,
                                .job_id = s->job_id,
@@ -214,13 +216,13 @@ static struct keyd_about about(const struct keyd_making *s)
                                .use_number = s->use_number};
 }
 
-static enum cs_rc announce(struct keyd *k, struct keyd_making *s, struct cs_arena *a,
-                           Cs__Signer__KeydAnswer *answer, struct cs_err *err)
+static enum cs_rc seal_key_making(struct keyd *k, struct keyd_making *s, struct cs_arena *a,
+                                  Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Results__KeyMaking m = CS__RESULTS__KEY_MAKING__INIT;
-    const struct keyd_about of = about(s);
-    h.min_reader_version = KEYS;
+    const struct keyd_about of = event_subject(s);
+    h.min_reader_version = KEY_EVENTS_VERSION;
     m.header = &h;
     m.key_id = s->key_id;
     m.job_id = s->job_id;
@@ -231,14 +233,16 @@ static enum cs_rc announce(struct keyd *k, struct keyd_making *s, struct cs_aren
     return keyd_seal(k, &of, &m.base, a, &answer->started, err);
 }
 
-static enum cs_rc begin(struct keyd *k, const Cs__Signer__KeydRequest *q, const struct words *w,
-                        struct keyd_making *s, struct cs_err *err)
+static enum cs_rc prepare_key(struct keyd *k, const Cs__Signer__KeydRequest *q,
+                              const struct key_request *w, struct keyd_making *s,
+                              struct cs_err *err)
 {
     char subject[CS_CSR_SUBJECT];
     const struct cs_key *key = NULL;
     if (!cs_uuid_valid(w->m->key_id) || !cs_uuid_valid(q->job_id))
         return cs_err_code(err, CS_INVALID, "keyd.job", "a key or a job without an id");
-    CS_TRY(cs_csr_subject(w->m->subject, w->m->label, subject, err)); /* before a key is made */
+    CS_TRY(cs_csr_subject(w->m->subject, w->m->label, subject,
+                          err)); /* fail before a key is created */
     CS_TRY(find_key(k, w, &key, err));
     memcpy(s->key_id, w->m->key_id, sizeof(s->key_id));
     memcpy(s->job_id, q->job_id, sizeof(s->job_id));
@@ -252,30 +256,29 @@ static enum cs_rc begin(struct keyd *k, const Cs__Signer__KeydRequest *q, const 
 enum cs_rc keyd_make(struct keyd *k, const Cs__Signer__KeydRequest *q, struct cs_arena *a,
                      Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
-    struct words w;
-    CS_TRY(believe(k, q, a, &w, err));
-    struct keyd_making *s = slot_of(k, w.m->key_id);
+    struct key_request w;
+    CS_TRY(verify_request(k, q, a, &w, err));
+    struct keyd_making *s = find_slot(k, w.m->key_id);
     if (s == NULL)
-        s = slot_of(k, "");
+        s = find_slot(k, "");
     if (s == NULL)
         return cs_err_code(err, CS_RETRY, "keyd.busy", "%d keys are being made", KEYD_MAKINGS);
-    enum cs_rc rc = begin(k, q, &w, s, err);
+    enum cs_rc rc = prepare_key(k, q, &w, s, err);
     if (rc == CS_OK)
-        rc = announce(k, s, a, answer, err);
+        rc = seal_key_making(k, s, a, answer, err);
     if (rc != CS_OK)
         *s = (struct keyd_making){0};
     return rc;
 }
 
-/* --- what it signs ------------------------------------------------------------------------------
- */
+/* --- signing the CSR and the certificate ------------------------------------------------------ */
 
 struct certifying {
     const struct keyd *k;
     const struct cs_key *key;
 };
 
-/* Given to nobody but the two makers below. */
+/* The signing callback. Pass it only to cs_csr_make and cs_self_signed_make below. */
 static enum cs_rc certify_sign(void *self, const char *hash, struct cs_bytes digest,
                                struct cs_buf *out, struct cs_err *err)
 {
@@ -288,20 +291,20 @@ static enum cs_rc certify_sign(void *self, const char *hash, struct cs_bytes dig
     return keys->sign(keys->self, c->key, &in, out, err);
 }
 
-/* In the answer's arena. */
-static enum cs_rc keep(struct cs_buf *pem, struct cs_arena *a, char **out, struct cs_err *err)
+/* Copies the PEM text into the response's arena. */
+static enum cs_rc copy_pem(struct cs_buf *pem, struct cs_arena *a, char **out, struct cs_err *err)
 {
     const char *text = cs_buf_cstr(pem);
     *out = text == NULL ? NULL : cs_arena_strdup(a, text);
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-/* The key's certificate request, and the certificate that was asked for. */
-static enum cs_rc certify(struct keyd *k, const struct words *w, Cs__Results__KeyMade *m,
+/* Signs the key's CSR, and the self-signed certificate if one was requested. */
+static enum cs_rc certify(struct keyd *k, const struct key_request *w, Cs__Results__KeyMade *m,
                           struct cs_arena *a, struct cs_err *err)
 {
-    CS_AUTO_BUF request = CS_BUF_INIT(MOST_PEM);
-    CS_AUTO_BUF certificate = CS_BUF_INIT(MOST_PEM);
+    CS_AUTO_BUF request = CS_BUF_INIT(MAX_PEM);
+    CS_AUTO_BUF certificate = CS_BUF_INIT(MAX_PEM);
     struct certifying c = {.k = k};
     char type[CS_KEY_TYPE];
     const struct keyd_label label = label_of(w);
@@ -317,22 +320,23 @@ static enum cs_rc certify(struct keyd *k, const struct words *w, Cs__Results__Ke
                                       .until_ms = w->asked_at_ms + valid_ms};
     m->type = cs_arena_strdup(a, cs_key_type(c.key, type));
     CS_TRY(cs_csr_make(&own_request, &request, err));
-    CS_TRY(keep(&request, a, &m->request, err));
+    CS_TRY(copy_pem(&request, a, &m->request, err));
     if (m->uses == 1)
         return CS_OK;
     CS_TRY(cs_self_signed_make(&own_request, &as, &certificate, err));
-    return keep(&certificate, a, &m->certificate, err);
+    return copy_pem(&certificate, a, &m->certificate, err);
 }
 
-static enum cs_rc tell(struct keyd *k, const struct words *w, const struct keyd_making *s,
-                       struct cs_arena *a, Cs__Signer__KeydAnswer *answer, struct cs_err *err)
+static enum cs_rc seal_key_made(struct keyd *k, const struct key_request *w,
+                                const struct keyd_making *s, struct cs_arena *a,
+                                Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Results__KeyMade m = CS__RESULTS__KEY_MADE__INIT;
-    const struct keyd_about of = about(s);
+    const struct keyd_about of = event_subject(s);
     char subject[CS_CSR_SUBJECT];
     CS_TRY(cs_csr_subject(w->m->subject, w->m->label, subject, err));
-    h.min_reader_version = KEYS;
+    h.min_reader_version = KEY_EVENTS_VERSION;
     m.header = &h;
     m.organization_id = w->m->organization_id;
     m.key_id = w->m->key_id;
@@ -353,13 +357,13 @@ static enum cs_rc tell(struct keyd *k, const struct words *w, const struct keyd_
 enum cs_rc keyd_certify(struct keyd *k, const Cs__Signer__KeydRequest *q, struct cs_arena *a,
                         Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
-    struct words w;
-    CS_TRY(believe(k, q, a, &w, err));
-    struct keyd_making *s = slot_of(k, w.m->key_id);
+    struct key_request w;
+    CS_TRY(verify_request(k, q, a, &w, err));
+    struct keyd_making *s = find_slot(k, w.m->key_id);
     if (s == NULL || w.m->key_id[0] == '\0' ||
         memcmp(s->asked_sha256, w.sha256, sizeof(w.sha256)) != 0)
         return cs_err_code(err, CS_RETRY, "keyd.not_started", "this use was not announced");
-    const enum cs_rc rc = tell(k, &w, s, a, answer, err);
+    const enum cs_rc rc = seal_key_made(k, &w, s, a, answer, err);
     *s = (struct keyd_making){0};
     return rc;
 }

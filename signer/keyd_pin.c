@@ -1,6 +1,7 @@
-/* A PIN that the token refused is never tried again before an operator says so: not by this process
- * and not by the next one. A marker beside the PIN file remembers it; tokens lock after a few
- * tries. SPDX-License-Identifier: Apache-2.0 */
+/* Keeps keyd from retrying a PIN that the HSM token rejected, because tokens lock after a few
+ * attempts. A marker file next to the PIN file records the rejection, so it also holds for later
+ * keyd processes until an operator runs `countersign-keys resume`.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/guard.h"
@@ -22,8 +23,9 @@ static int64_t mtime_ms(const char *path)
     return (int64_t)st.st_mtim.tv_sec * 1000 + st.st_mtim.tv_nsec / 1000000;
 }
 
-/* PIN_FILE.resume is an operator's word; PIN_FILE.refused is the token's. */
-static const char *marker(const struct keyd *k, char path[MARKER_PATH])
+/* Returns the path of PIN_FILE.refused, which records the HSM token's rejection. PIN_FILE.resume
+ * records that an operator has corrected the PIN. */
+static const char *refused_marker_path(const struct keyd *k, char path[MARKER_PATH])
 {
     const size_t n = strlen(k->o.resume_file);
     const size_t suffix = strlen(".resume");
@@ -38,7 +40,7 @@ void keyd_pin_resume(struct keyd *k)
 {
     char path[MARKER_PATH];
     k->pin_refused = false;
-    unlink(marker(k, path));
+    unlink(refused_marker_path(k, path));
     k->keys->resume(k->keys->self);
 }
 
@@ -47,7 +49,7 @@ void keyd_pin_begin(struct keyd *k)
     char path[MARKER_PATH];
     if (!CS_GUARD("keyd-pin-marker"))
         return;
-    k->pin_refused_at_ms = mtime_ms(marker(k, path));
+    k->pin_refused_at_ms = mtime_ms(refused_marker_path(k, path));
     k->pin_refused = k->pin_refused_at_ms > 0;
 }
 
@@ -72,7 +74,8 @@ void keyd_pin_note(struct keyd *k, const struct cs_err *err)
         return;
     k->pin_refused = true;
     k->pin_refused_at_ms = cs_now_ms();
-    if (cs_file_write_atomic(marker(k, path), text, sizeof(text) - 1, 0600, &why) != CS_OK)
+    if (cs_file_write_atomic(refused_marker_path(k, path), text, sizeof(text) - 1, 0600, &why) !=
+        CS_OK)
         cs_log_error("keyd.pin_marker", CS_KS("path", path), CS_KERR(&why));
     else
         k->pin_refused_at_ms = mtime_ms(path);

@@ -1,4 +1,5 @@
-/* What keyd says of its uses, before and after: the events, and what the worker makes of them.
+/* Builds keyd's signed events for the worker to publish: SigningStarted before a key is used,
+ * and SignatureMade afterward.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
 #include "codec/uses.h"
@@ -8,7 +9,7 @@
 #include "proto/evidence.pb-c.h"
 #include "proto/results.pb-c.h"
 
-enum { SEVERAL = 2 /* the version whose readers know announcements of several uses */ };
+enum { MULTI_USE_VERSION = 2 /* the first schema version with several operations in one event */ };
 
 size_t keyd_pending_count(const struct keyd_pending *p)
 {
@@ -26,8 +27,8 @@ struct keyd_place keyd_pending_at(const struct keyd_pending *p, size_t i)
     return (struct keyd_place){part, i};
 }
 
-static enum cs_rc seal(struct keyd *k, const struct keyd_pending *p, ProtobufCMessage *m,
-                       struct cs_arena *a, ProtobufCBinaryData *out, struct cs_err *err)
+static enum cs_rc seal_event(struct keyd *k, const struct keyd_pending *p, ProtobufCMessage *m,
+                             struct cs_arena *a, ProtobufCBinaryData *out, struct cs_err *err)
 {
     const struct keyd_part *first = &p->parts[0];
     const struct keyd_about about = {.aggregate_id =
@@ -39,14 +40,15 @@ static enum cs_rc seal(struct keyd *k, const struct keyd_pending *p, ProtobufCMe
     return keyd_seal(k, &about, m, a, out, err);
 }
 
-/* Readers of the first version know uses of one item only, under the first rules. */
-static bool told_alone(const struct keyd_pending *p)
+/* Returns whether the events use the format of schema version 1. Its readers know only a single
+ * item under manifest rules 0. */
+static bool uses_single_format(const struct keyd_pending *p)
 {
     const Cs__Evidence__Manifest *m = cs_authorized_manifest(keyd_use_authorized(p->parts[0].use));
     return p->n == 1 && p->parts[0].carried.len == 0 && (m == NULL || m->rules == 0);
 }
 
-/* In the arena. */
+/* Returns the SHA-256 of the bytes in the arena, or an empty value if memory runs out. */
 static struct cs_bytes hash_of(struct cs_bytes bytes, struct cs_arena *a)
 {
     uint8_t *sha256 = cs_arena_alloc(a, CS_SHA256_SIZE);
@@ -61,11 +63,11 @@ static enum cs_rc nomem(struct cs_err *err)
     return cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-/* --- before -------------------------------------------------------------------------------------
- */
+/* --- SigningStarted --------------------------------------------------------------------------- */
 
-static enum cs_rc announce_alone(struct keyd *k, const struct keyd_pending *p, struct cs_arena *a,
-                                 Cs__Signer__KeydAnswer *answer, struct cs_err *err)
+static enum cs_rc seal_started_single(struct keyd *k, const struct keyd_pending *p,
+                                      struct cs_arena *a, Cs__Signer__KeydAnswer *answer,
+                                      struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Results__SigningStarted m = CS__RESULTS__SIGNING_STARTED__INIT;
@@ -82,10 +84,10 @@ static enum cs_rc announce_alone(struct keyd *k, const struct keyd_pending *p, s
     m.to_be_signed_sha256 = cs_field_data(hash_of(keyd_use_at(part->use, 0).signed_digest, a));
     m.evidence_sha256 =
         cs_field_data(cs_bytes(part->evidence_sha256, sizeof(part->evidence_sha256)));
-    return seal(k, p, &m.base, a, &answer->started, err);
+    return seal_event(k, p, &m.base, a, &answer->started, err);
 }
 
-/* Of a hash request nothing was read. */
+/* A hash request has no file, so its item has no file digests. */
 static Cs__Results__ItemUse *item_use(const struct keyd_one *one, struct cs_arena *a)
 {
     Cs__Results__ItemUse *u = cs_arena_alloc(a, sizeof(*u));
@@ -130,16 +132,16 @@ static Cs__Results__JobUses *job_uses(const struct keyd_part *p, struct cs_arena
     return job;
 }
 
-static enum cs_rc announce(struct keyd *k, const struct keyd_pending *p, struct cs_arena *a,
-                           Cs__Signer__KeydAnswer *answer, struct cs_err *err)
+static enum cs_rc seal_started(struct keyd *k, const struct keyd_pending *p, struct cs_arena *a,
+                               Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Results__SigningStarted m = CS__RESULTS__SIGNING_STARTED__INIT;
     Cs__Results__JobUses *jobs[KEYD_TOGETHER];
-    if (told_alone(p))
-        return announce_alone(k, p, a, answer, err);
+    if (uses_single_format(p))
+        return seal_started_single(k, p, a, answer, err);
     m.jobs = jobs;
-    h.min_reader_version = SEVERAL;
+    h.min_reader_version = MULTI_USE_VERSION;
     for (size_t i = 0; i < p->n; i++) {
         if ((jobs[m.n_jobs++] = job_uses(&p->parts[i], a)) == NULL)
             return nomem(err);
@@ -148,12 +150,12 @@ static enum cs_rc announce(struct keyd *k, const struct keyd_pending *p, struct 
     }
     m.header = &h;
     m.keyd_boot_id = k->boot_id;
-    return seal(k, p, &m.base, a, &answer->started, err);
+    return seal_event(k, p, &m.base, a, &answer->started, err);
 }
 
-/* The format digests go into what is built around the signatures. */
-static enum cs_rc tell_digests(const struct keyd_pending *p, struct cs_arena *a,
-                               Cs__Signer__KeydAnswer *answer, struct cs_err *err)
+/* The worker needs the format digests to build the structures around the raw signatures. */
+static enum cs_rc add_format_digests(const struct keyd_pending *p, struct cs_arena *a,
+                                     Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
     const size_t n = keyd_pending_count(p);
     answer->digests = cs_arena_alloc(a, n * sizeof(*answer->digests));
@@ -171,15 +173,14 @@ static enum cs_rc tell_digests(const struct keyd_pending *p, struct cs_arena *a,
 enum cs_rc keyd_tell_started(struct keyd *k, const struct keyd_pending *p, struct cs_arena *a,
                              Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
-    CS_TRY(announce(k, p, a, answer, err));
-    return tell_digests(p, a, answer, err);
+    CS_TRY(seal_started(k, p, a, answer, err));
+    return add_format_digests(p, a, answer, err);
 }
 
-/* --- after --------------------------------------------------------------------------------------
- */
+/* --- SignatureMade ---------------------------------------------------------------------------- */
 
-static enum cs_rc made_alone(struct keyd *k, const struct keyd_pending *p, struct cs_arena *a,
-                             Cs__Signer__KeydAnswer *answer, struct cs_err *err)
+static enum cs_rc seal_made_single(struct keyd *k, const struct keyd_pending *p, struct cs_arena *a,
+                                   Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Results__SignatureMade m = CS__RESULTS__SIGNATURE_MADE__INIT;
@@ -193,10 +194,10 @@ static enum cs_rc made_alone(struct keyd *k, const struct keyd_pending *p, struc
     m.keyd_boot_id = k->boot_id;
     m.lease_expires_at_ms = k->lease.expires_at_ms;
     m.signature_sha256 = cs_field_data(hash_of(cs_field_bytes(&answer->signature), a));
-    return seal(k, p, &m.base, a, &answer->made, err);
+    return seal_event(k, p, &m.base, a, &answer->made, err);
 }
 
-/* *next: the first of its signatures, and of those of the next part then. */
+/* *next points at this part's first signature and is advanced to that of the next part. */
 static Cs__Results__JobSignatures *
 job_signatures(const struct keyd_part *p, const ProtobufCBinaryData **next, struct cs_arena *a)
 {
@@ -223,7 +224,7 @@ job_signatures(const struct keyd_part *p, const ProtobufCBinaryData **next, stru
     return job;
 }
 
-/* In the form of the announcement. */
+/* Uses the same format, single or multiple, as the operation's SigningStarted. */
 enum cs_rc keyd_tell_made(struct keyd *k, const struct keyd_pending *p, struct cs_arena *a,
                           Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
@@ -231,8 +232,8 @@ enum cs_rc keyd_tell_made(struct keyd *k, const struct keyd_pending *p, struct c
     Cs__Results__SignatureMade m = CS__RESULTS__SIGNATURE_MADE__INIT;
     Cs__Results__JobSignatures *jobs[KEYD_TOGETHER];
     const ProtobufCBinaryData *next = answer->signatures;
-    if (told_alone(p))
-        return made_alone(k, p, a, answer, err);
+    if (uses_single_format(p))
+        return seal_made_single(k, p, a, answer, err);
     m.jobs = jobs;
     for (size_t i = 0; i < p->n; i++) {
         if ((jobs[m.n_jobs++] = job_signatures(&p->parts[i], &next, a)) == NULL)
@@ -241,6 +242,6 @@ enum cs_rc keyd_tell_made(struct keyd *k, const struct keyd_pending *p, struct c
     m.header = &h;
     m.keyd_boot_id = k->boot_id;
     m.lease_expires_at_ms = k->lease.expires_at_ms;
-    h.min_reader_version = SEVERAL;
-    return seal(k, p, &m.base, a, &answer->made, err);
+    h.min_reader_version = MULTI_USE_VERSION;
+    return seal_event(k, p, &m.base, a, &answer->made, err);
 }

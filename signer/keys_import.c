@@ -28,8 +28,9 @@ static enum cs_rc write_chain(X509 *own, const STACK_OF(X509) * others, struct c
     return CS_OK;
 }
 
-/* Files of Windows up to 10 encrypt certificates with what only the legacy provider reads. */
-static PKCS12 *parse(struct cs_bytes file)
+/* Windows 10 and older encrypt the certificates with a cipher that only OpenSSL's legacy
+ * provider supports. */
+static PKCS12 *parse_pkcs12(struct cs_bytes file)
 {
     const unsigned char *p = file.ptr;
     OSSL_PROVIDER_load(NULL, "default");
@@ -42,7 +43,7 @@ enum cs_rc pfx_read(struct cs_bytes file, const char *passphrase, EVP_PKEY **key
 {
     X509 *own = NULL;
     STACK_OF(X509) *others = NULL;
-    PKCS12 *p12 = parse(file);
+    PKCS12 *p12 = parse_pkcs12(file);
     enum cs_rc rc = CS_OK;
     *key = NULL;
     if (p12 == NULL)

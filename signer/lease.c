@@ -1,4 +1,4 @@
-/* Follows cs.leases; see lease.h.
+/* Consumes cs.leases; see lease.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "lease.h"
 
@@ -26,7 +26,7 @@ enum {
     POLL_MS = 200,
     ARENA = 1 << 20,
     MAX_LEASE = 64 * 1024,
-    FRESH_MS = 1500, /* after that it may be over when keyd looks at it */
+    FRESH_MS = 1500, /* an older lease may expire before keyd checks it */
     WAIT_MS = 1500,
     AGAIN_MS = 500,
     /* Records read at start: ten minutes of leases (1,200), and at least as many cancellations as
@@ -46,17 +46,18 @@ struct lease_feed {
     pthread_cond_t came;
     uint8_t newest[MAX_LEASE];
     size_t len;
-    int64_t came_ms;                  /* monotonic */
+    int64_t came_ms;                  /* monotonic: when the newest lease arrived */
     int64_t issued_ms;                /* by the scheduler's clock */
-    uint8_t contents[CS_SHA256_SIZE]; /* of what the last one forbade */
+    uint8_t contents[CS_SHA256_SIZE]; /* digest of the newest lease's freezes */
     pthread_t thread;
     bool running;
     atomic_bool stop;
 };
 
-/* What it forbids, without its times: jobs that waited for a thaw need not wait out their delay. */
-static enum cs_rc contents_of(struct lease_feed *f, const Cs__Leases__Lease *m,
-                              uint8_t out[CS_SHA256_SIZE])
+/* Hashes only the lease's freezes. When the digest changes, frozen jobs are retried at once
+ * instead of after their delay. */
+static enum cs_rc hash_freezes(struct lease_feed *f, const Cs__Leases__Lease *m,
+                               uint8_t out[CS_SHA256_SIZE])
 {
     struct cs_bytes bytes;
     Cs__Leases__Lease only = CS__LEASES__LEASE__INIT;
@@ -67,13 +68,13 @@ static enum cs_rc contents_of(struct lease_feed *f, const Cs__Leases__Lease *m,
     return CS_OK;
 }
 
-static void keep(struct lease_feed *f, const struct cs_record *r, const Cs__Leases__Lease *m)
+static void store_lease(struct lease_feed *f, const struct cs_record *r, const Cs__Leases__Lease *m)
 {
     uint8_t contents[CS_SHA256_SIZE];
-    if (r->value.len > MAX_LEASE || contents_of(f, m, contents) != CS_OK)
+    if (r->value.len > MAX_LEASE || hash_freezes(f, m, contents) != CS_OK)
         return;
     pthread_mutex_lock(&f->lock);
-    const bool other = memcmp(contents, f->contents, sizeof(contents)) != 0;
+    const bool freezes_changed = memcmp(contents, f->contents, sizeof(contents)) != 0;
     const bool first = f->len == 0;
     if (first || CS_GUARD("signer-lease-newest")) {
         memcpy(f->newest, r->value.ptr, r->value.len);
@@ -84,26 +85,26 @@ static void keep(struct lease_feed *f, const struct cs_record *r, const Cs__Leas
     memcpy(f->contents, contents, sizeof(contents));
     pthread_cond_broadcast(&f->came);
     pthread_mutex_unlock(&f->lock);
-    if (other)
+    if (freezes_changed)
         queue_wake(f->w->queue, "keys.frozen");
     if (first)
         queue_wake(f->w->queue, "keys.no_lease");
 }
 
-static void resume(struct lease_feed *f, const Cs__Leases__KeysResume *m)
+static void resume_keys(struct lease_feed *f, const Cs__Leases__KeysResume *m)
 {
-    static const char *const cured[] = {"keys.pin_incorrect", "keys.pin_locked", "keys.pin_expired",
-                                        "keys.operator"};
+    static const char *const resolved_codes[] = {"keys.pin_incorrect", "keys.pin_locked",
+                                                 "keys.pin_expired", "keys.operator"};
     struct cs_err err = {0};
     if (strcmp(m->pool, f->w->pool) != 0 ||
         (!f->caught_up && m->header->occurred_at_ms < f->started_ms))
-        return; /* a new start has the PIN that is there now */
+        return; /* for another pool, or from before this start, which read the current PIN */
     if (keyd_client_resume(f->w->keyd, &err) != CS_OK)
         cs_log_warn("keys.resume", CS_KERR(&err));
     else
         cs_log_info("keys.resumed", CS_KS("pool", m->pool));
-    for (size_t i = 0; i < sizeof(cured) / sizeof(cured[0]); i++)
-        queue_wake(f->w->queue, cured[i]);
+    for (size_t i = 0; i < sizeof(resolved_codes) / sizeof(resolved_codes[0]); i++)
+        queue_wake(f->w->queue, resolved_codes[i]);
 }
 
 /* A lease from before this start is useless, so its signature is not even verified. */
@@ -123,12 +124,12 @@ static void apply_record(struct lease_feed *f, const struct cs_record *r)
     else if (strcmp(e.type->name, "cs.leases.JobCanceled") == 0)
         recent_add(f->w->canceled, ((const Cs__Leases__JobCanceled *)e.message)->job_id);
     else if (strcmp(e.type->name, "cs.leases.KeysResume") == 0)
-        resume(f, (const Cs__Leases__KeysResume *)e.message);
+        resume_keys(f, (const Cs__Leases__KeysResume *)e.message);
     else
-        keep(f, r, (const Cs__Leases__Lease *)e.message);
+        store_lease(f, r, (const Cs__Leases__Lease *)e.message);
 }
 
-static void note_position(struct lease_feed *f, int64_t next)
+static void update_position(struct lease_feed *f, int64_t next)
 {
     if (f->caught_up || next < f->history_end)
         return;
@@ -136,12 +137,12 @@ static void note_position(struct lease_feed *f, int64_t next)
     cs_app_check(f->w->app, "leases", true, "");
 }
 
-static void take(struct lease_feed *f, const struct cs_record *r)
+static void handle_record(struct lease_feed *f, const struct cs_record *r)
 {
-    note_position(f, r->offset); /* retention may have deleted the rest of the history */
+    update_position(f, r->offset); /* retention may have deleted the rest of the history */
     if (!is_old_lease(f, r))
         apply_record(f, r);
-    note_position(f, r->offset + 1);
+    update_position(f, r->offset + 1);
     cs_arena_reset(f->arena);
 }
 
@@ -157,13 +158,13 @@ static enum cs_rc open_consumer(struct lease_feed *f, struct cs_err *err)
     }
     CS_TRY(cs_kafka_consumer_assign(&k, &p, 1, &f->consumer, err));
     cs_log_info("lease.history", CS_KI("from", from), CS_KI("records", f->history_end - from));
-    note_position(f, from);
+    update_position(f, from);
     return CS_OK;
 }
 
-static void follow(struct lease_feed *f)
+static void poll_loop(struct lease_feed *f)
 {
-    static struct cs_record records[RECORDS]; /* one thread */
+    static struct cs_record records[RECORDS]; /* only this thread uses it */
     const struct cs_bus_consumer *c = cs_kafka_consumer_port(f->consumer);
     while (!atomic_load(&f->stop)) {
         struct cs_err err = {0};
@@ -171,11 +172,11 @@ static void follow(struct lease_feed *f)
         if (c->poll(c->self, records, RECORDS, POLL_MS, &n, &err) != CS_OK)
             cs_log_warn("lease.poll", CS_KERR(&err));
         for (size_t i = 0; i < n; i++)
-            take(f, &records[i]);
+            handle_record(f, &records[i]);
     }
 }
 
-static void *run(void *arg)
+static void *feed_thread(void *arg)
 {
     struct lease_feed *f = arg;
     const struct timespec again = {.tv_nsec = AGAIN_MS * 1000000L};
@@ -186,7 +187,7 @@ static void *run(void *arg)
         nanosleep(&again, NULL);
     }
     if (!atomic_load(&f->stop))
-        follow(f);
+        poll_loop(f);
     return NULL;
 }
 
@@ -266,7 +267,7 @@ enum cs_rc lease_feed_start(struct worker *w, struct lease_feed **out, struct cs
     f->arena = cs_arena_new(ARENA);
     if (f->opener == NULL || f->arena == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    if (pthread_create(&f->thread, NULL, run, f) != 0)
+    if (pthread_create(&f->thread, NULL, feed_thread, f) != 0)
         return cs_err_set(err, CS_FATAL, "no thread: %s", strerror(errno));
     f->running = true;
     return CS_OK;

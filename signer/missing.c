@@ -1,4 +1,4 @@
-/* Said at once, looked at again until it is there; see missing.h.
+/* Reports unavailable keys and TSAs at once, and rechecks them periodically; see missing.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "missing.h"
 
@@ -16,36 +16,35 @@ enum {
     KEYS = 16,
     LABEL = 128,
     SPKI = 32,
-    WHY = 512, /* as long as an error may be */
-    LOOK_MS = 30000,
-    WANTED_MS = 300000 /* after that nobody waits for it: jobs are tried again more often */
+    WHY = 512, /* the maximum length of an error message */
+    RECHECK_MS = 30000,
+    WANTED_MS = 300000 /* a problem that no job has hit for this long is dropped */
 };
 
-struct lost {
+struct key_problem {
     char organization_id[CS_UUID_TEXT];
     char label[LABEL];
     uint8_t spki[SPKI];
-    bool token; /* the whole token is away or refuses its PIN */
+    bool token; /* the whole HSM token is unavailable or rejects its PIN */
     char why[WHY];
-    int64_t wanted_ms; /* monotonic: by a job */
+    int64_t wanted_ms; /* monotonic: when a job last needed the key */
 };
 
 struct missing {
     struct worker *w;
     pthread_mutex_t lock; /* guards the next four */
     pthread_cond_t changed;
-    struct lost keys[KEYS];
+    struct key_problem keys[KEYS];
     size_t n;
-    int64_t no_timestamps_ms; /* monotonic: since a job went without; 0: it does not */
+    int64_t no_timestamps_ms; /* monotonic: when a job last got no timestamp; 0: no problem */
     bool stop;
     pthread_t thread;
     bool running;
 };
 
-/* --- saying it, under the lock ------------------------------------------------------------------
- */
+/* --- updating /readyz; the caller holds the lock ---------------------------------------------- */
 
-static void tell(struct missing *m, const char *part, bool token)
+static void report_check(struct missing *m, const char *part, bool token)
 {
     char text[WHY] = "";
     size_t n = 0;
@@ -61,14 +60,14 @@ static void tell(struct missing *m, const char *part, bool token)
     cs_app_tell(m->w->app, part, n == 0, text);
 }
 
-static void tell_keys(struct missing *m)
+static void report_key_checks(struct missing *m)
 {
-    tell(m, "keys", false);
-    tell(m, "token", true);
+    report_check(m, "keys", false);
+    report_check(m, "token", true);
 }
 
-/* This key; with the token's trouble, if there was any. */
-static void forget(struct missing *m, const struct lost *key, bool token)
+/* Removes the key's entry and, if 'token' is set, all entries that blame the HSM token. */
+static void remove_problem(struct missing *m, const struct key_problem *key, bool token)
 {
     size_t kept = 0;
     for (size_t i = 0; i < m->n; i++) {
@@ -80,20 +79,19 @@ static void forget(struct missing *m, const struct lost *key, bool token)
     m->n = kept;
 }
 
-static void found(struct missing *m, const struct lost *key)
+static void clear_problem(struct missing *m, const struct key_problem *key)
 {
     pthread_mutex_lock(&m->lock);
     if (m->n > 0) {
-        forget(m, key, true);
-        tell_keys(m);
+        remove_problem(m, key, true);
+        report_key_checks(m);
     }
     pthread_mutex_unlock(&m->lock);
 }
 
-/* --- what jobs meet -----------------------------------------------------------------------------
- */
+/* --- outcomes of jobs ------------------------------------------------------------------------- */
 
-static bool is_of_keys(const struct cs_err *why, bool *token)
+static bool is_key_error(const struct cs_err *why, bool *token)
 {
     static const char *const tokens[] = {"keys.pin_", "keys.operator", "keys.token", "keys.module",
                                          "keys.timeout"};
@@ -104,36 +102,37 @@ static bool is_of_keys(const struct cs_err *why, bool *token)
            strcmp(why->code, "keyd.other_key") == 0;
 }
 
-static void note(struct missing *m, const struct lost *key, const struct cs_err *why)
+static void record_problem(struct missing *m, const struct key_problem *key,
+                           const struct cs_err *why)
 {
-    struct lost lost = *key;
-    if (!is_of_keys(why, &lost.token))
+    struct key_problem problem = *key;
+    if (!is_key_error(why, &problem.token))
         return;
-    cs_str_cut(lost.why, sizeof(lost.why), why->msg);
+    cs_str_cut(problem.why, sizeof(problem.why), why->msg);
     pthread_mutex_lock(&m->lock);
-    forget(m, key, false);
+    remove_problem(m, key, false);
     if (m->n < KEYS)
-        m->keys[m->n++] = lost;
-    tell_keys(m);
+        m->keys[m->n++] = problem;
+    report_key_checks(m);
     pthread_mutex_unlock(&m->lock);
 }
 
 void missing_key(struct missing *m, const char *organization_id, const char *label,
                  struct cs_bytes spki_sha256, const struct cs_err *why)
 {
-    struct lost key = {.wanted_ms = cs_monotonic_ms()};
+    struct key_problem key = {.wanted_ms = cs_monotonic_ms()};
     if (spki_sha256.len != SPKI ||
         cs_strf(key.label, sizeof(key.label), NULL, "%s", label) != CS_OK)
         return;
     memcpy(key.spki, spki_sha256.ptr, SPKI);
     cs_str_cut(key.organization_id, sizeof(key.organization_id), organization_id);
     if (why == NULL)
-        found(m, &key);
+        clear_problem(m, &key);
     else
-        note(m, &key, why);
+        record_problem(m, &key, why);
 }
 
-static void note_timestamps(struct missing *m, int64_t since_ms, const char *why)
+static void record_tsa_status(struct missing *m, int64_t since_ms, const char *why)
 {
     pthread_mutex_lock(&m->lock);
     if (since_ms != 0 || m->no_timestamps_ms != 0)
@@ -144,77 +143,77 @@ static void note_timestamps(struct missing *m, int64_t since_ms, const char *why
 
 void missing_timestamp(struct missing *m, const struct cs_err *why)
 {
-    note_timestamps(m, why == NULL ? 0 : cs_monotonic_ms(), why == NULL ? "" : why->msg);
+    record_tsa_status(m, why == NULL ? 0 : cs_monotonic_ms(), why == NULL ? "" : why->msg);
 }
 
-/* --- looking again ------------------------------------------------------------------------------
- */
+/* --- periodic rechecks ------------------------------------------------------------------------ */
 
-/* A refused PIN is not tried by this: keyd says so by itself until somebody resumes it. */
-static void look_for(struct missing *m, const struct lost *lost)
+/* This does not retry a rejected PIN: keyd returns the error without calling the HSM token until
+ * an operator resumes it. */
+static void recheck_key(struct missing *m, const struct key_problem *problem)
 {
     struct cs_err err = {0};
     const struct keyd_question q = {.request_id = "",
                                     .job_id = "",
-                                    .organization_id = lost->organization_id,
-                                    .label = lost->label,
-                                    .spki_sha256 = cs_bytes(lost->spki, SPKI),
+                                    .organization_id = problem->organization_id,
+                                    .label = problem->label,
+                                    .spki_sha256 = cs_bytes(problem->spki, SPKI),
                                     .anew = true};
-    const bool wanted = cs_monotonic_ms() - lost->wanted_ms < WANTED_MS;
+    const bool wanted = cs_monotonic_ms() - problem->wanted_ms < WANTED_MS;
     if (wanted && keyd_client_look(m->w->keyd, &q, &err) != CS_OK) {
-        note(m, lost, &err);
+        record_problem(m, problem, &err);
         return;
     }
-    cs_log_info(wanted ? "key.found" : "key.unwanted", CS_KS("key", lost->label));
+    cs_log_info(wanted ? "key.found" : "key.unwanted", CS_KS("key", problem->label));
     pthread_mutex_lock(&m->lock);
-    forget(m, lost, wanted);
-    tell_keys(m);
+    remove_problem(m, problem, wanted);
+    report_key_checks(m);
     pthread_mutex_unlock(&m->lock);
 }
 
-static void ask_for_timestamp(struct missing *m, int64_t since_ms)
+static void recheck_tsa(struct missing *m, int64_t since_ms)
 {
     CS_AUTO_BUF token = CS_BUF_INIT(1 << 16);
     struct cs_err err = {0};
     const char *authority = NULL;
     int64_t time_ms = 0;
-    const bool there = cs_monotonic_ms() - since_ms > WANTED_MS ||
-                       cs_tsa_stamp(m->w->tsa, cs_bytes_str("is anybody there?"), &token, &time_ms,
-                                    &authority, &err) == CS_OK;
-    note_timestamps(m, there ? 0 : since_ms, err.msg);
+    const bool resolved = cs_monotonic_ms() - since_ms > WANTED_MS ||
+                          cs_tsa_stamp(m->w->tsa, cs_bytes_str("is anybody there?"), &token,
+                                       &time_ms, &authority, &err) == CS_OK;
+    record_tsa_status(m, resolved ? 0 : since_ms, err.msg);
 }
 
-static void look(struct missing *m)
+static void recheck_all(struct missing *m)
 {
-    struct lost keys[KEYS];
+    struct key_problem keys[KEYS];
     pthread_mutex_lock(&m->lock);
     const size_t n = m->n;
     const int64_t no_timestamps_ms = m->no_timestamps_ms;
     memcpy(keys, m->keys, sizeof(keys));
     pthread_mutex_unlock(&m->lock);
     for (size_t i = 0; i < n; i++)
-        look_for(m, &keys[i]);
+        recheck_key(m, &keys[i]);
     if (no_timestamps_ms != 0)
-        ask_for_timestamp(m, no_timestamps_ms);
+        recheck_tsa(m, no_timestamps_ms);
 }
 
-/* False: it is over. */
+/* Sleeps for 'ms'. Returns false if the thread must stop. */
 static bool pause_for(struct missing *m, int64_t ms)
 {
     const int64_t until = cs_monotonic_ms() + ms;
     pthread_mutex_lock(&m->lock);
     while (!m->stop && cs_cond_wait(&m->changed, &m->lock, until))
         continue;
-    const bool goes_on = !m->stop;
+    const bool keep_running = !m->stop;
     pthread_mutex_unlock(&m->lock);
-    return goes_on;
+    return keep_running;
 }
 
-static void *run(void *arg)
+static void *recheck_thread(void *arg)
 {
     struct missing *m = arg;
-    while (pause_for(m, LOOK_MS))
-        look(m);
+    while (pause_for(m, RECHECK_MS))
+        recheck_all(m);
     return NULL;
 }
 
@@ -227,9 +226,9 @@ enum cs_rc missing_start(struct worker *w, struct missing **out, struct cs_err *
     m->w = w;
     pthread_mutex_init(&m->lock, NULL);
     cs_cond_init(&m->changed);
-    tell_keys(m);
+    report_key_checks(m);
     cs_app_tell(w->app, "timestamps", true, "");
-    const int rc = pthread_create(&m->thread, NULL, run, m);
+    const int rc = pthread_create(&m->thread, NULL, recheck_thread, m);
     if (rc != 0)
         return cs_err_set(err, CS_FATAL, "no thread: %s", strerror(rc));
     m->running = true;

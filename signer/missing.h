@@ -1,17 +1,20 @@
-/* What jobs miss at this signer: a key, the token or its PIN, a timestamp authority. /readyz says
- * it, and the signer stays ready: it signs with its other keys meanwhile. A thread of its own looks
- * every half minute whether it is there by now. Thread-safe. SPDX-License-Identifier: Apache-2.0 */
+/* Reports in /readyz what jobs on this signer are waiting for: a key, the HSM token, its PIN or
+ * a TSA. The signer stays ready, because it can still sign with its other keys. A background
+ * thread checks every 30 s whether the problem is gone. All functions are thread-safe.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "worker.h"
 
 struct missing;
 
+/* Starts the thread. The caller passes *out to readiness_stop, also after an error. */
 enum cs_rc missing_start(struct worker *w, struct missing **out, struct cs_err *err) CS_MUST_CHECK;
+/* Stops the thread and frees 'm', which may be NULL. */
 void missing_stop(struct missing *m);
 
-/* What a job met that wanted that key; other reasons than the key's or the token's are none of it.
- * NULL: it was used. */
+/* Records the outcome of a job's attempt to use a key. 'why' is the error, or NULL if the key
+ * worked. Errors that concern neither the key nor the HSM token are ignored. */
 void missing_key(struct missing *m, const char *organization_id, const char *label,
                  struct cs_bytes spki_sha256, const struct cs_err *why);
-/* What the timestamp authorities said; NULL: one gave a good answer. */
+/* Records the outcome of a timestamp request. 'why' is the error, or NULL if a TSA succeeded. */
 void missing_timestamp(struct missing *m, const struct cs_err *why);

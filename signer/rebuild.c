@@ -1,4 +1,4 @@
-/* From the inside out; see rebuild.h.
+/* Rebuilds an artifact from the innermost files outward; see rebuild.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "rebuild.h"
 
@@ -18,22 +18,22 @@ struct rebuild {
     size_t n;
     struct cs_spool *room;
     struct cs_arena *a;
-    long *first_file;   /* by item: what is in it; NONE: nothing */
-    long *first_output; /* what is added to it */
-    long *next;         /* the next file, or output, of the same container */
-    bool *touched;      /* it changes, or something in it does */
+    long *first_file;   /* per item: the first file in it, or NONE */
+    long *first_output; /* per item: the first detached signature added to it, or NONE */
+    long *next;         /* per item: the next file or detached signature of the same container */
+    bool *touched;      /* per item: whether it or anything in it changes */
 };
 
-static enum cs_rc other(struct cs_err *err, const char *path)
+static enum cs_rc mismatch_error(struct cs_err *err, const char *path)
 {
     return cs_err_code(err, CS_INVALID, "rebuild.entry",
                        "'%.200s' is not where the manifest has it", path);
 }
 
-/* --- who is in whom -----------------------------------------------------------------------------
- */
+/* --- the tree of items ------------------------------------------------------------------------ */
 
-/* Containers stand before what is in them, so a file's container is mostly the last one named. */
+/* Sets *last to the index of item i's container. A container precedes its files in the manifest,
+ * so the previous result is usually right again. */
 static enum cs_rc container_of(const struct rebuild *r, size_t i, size_t *last, struct cs_err *err)
 {
     const char *id = r->m->items[i]->container;
@@ -41,10 +41,10 @@ static enum cs_rc container_of(const struct rebuild *r, size_t i, size_t *last, 
         return CS_OK;
     for (*last = 0; *last < i && strcmp(r->m->items[*last]->item_id, id) != 0;)
         ++*last;
-    return *last < i ? CS_OK : other(err, r->m->items[i]->path);
+    return *last < i ? CS_OK : mismatch_error(err, r->m->items[i]->path);
 }
 
-/* The chain that an item belongs to, and its end. */
+/* Appends the item to the linked list whose ends are *first and *last. */
 static void append(long *first, long *last, long *next, long item)
 {
     if (*last == NONE)
@@ -54,7 +54,7 @@ static void append(long *first, long *last, long *next, long item)
     *last = item;
 }
 
-static long *numbers(const struct rebuild *r)
+static long *new_index_array(const struct rebuild *r)
 {
     long *list = cs_arena_alloc(r->a, r->m->n_items * sizeof(*list));
     for (size_t i = 0; list != NULL && i < r->m->n_items; i++)
@@ -65,12 +65,12 @@ static long *numbers(const struct rebuild *r)
 static enum cs_rc link_items(struct rebuild *r, struct cs_err *err)
 {
     size_t in = 0;
-    long *last_file = numbers(r);
-    long *last_output = numbers(r);
-    long *parent = numbers(r);
-    r->first_file = numbers(r);
-    r->first_output = numbers(r);
-    r->next = numbers(r);
+    long *last_file = new_index_array(r);
+    long *last_output = new_index_array(r);
+    long *parent = new_index_array(r);
+    r->first_file = new_index_array(r);
+    r->first_output = new_index_array(r);
+    r->next = new_index_array(r);
     r->touched = cs_arena_alloc(r->a, r->m->n_items * sizeof(*r->touched));
     if (last_file == NULL || last_output == NULL || parent == NULL || r->first_file == NULL ||
         r->first_output == NULL || r->next == NULL || r->touched == NULL)
@@ -85,33 +85,32 @@ static enum cs_rc link_items(struct rebuild *r, struct cs_err *err)
     }
     for (size_t i = 0; i < r->n; i++) {
         if (r->signatures[i].item >= r->m->n_items)
-            return other(err, "a signature");
+            return mismatch_error(err, "a signature");
         for (long at = (long)r->signatures[i].item; at != NONE && !r->touched[at]; at = parent[at])
             r->touched[at] = true;
     }
     return CS_OK;
 }
 
-static int by_item(const void *a, const void *b)
+static int compare_by_item(const void *a, const void *b)
 {
     const size_t x = ((const struct rebuild_signature *)a)->item;
     const size_t y = ((const struct rebuild_signature *)b)->item;
     return (x > y) - (x < y);
 }
 
-/* NULL: it gets none at this level. */
+/* Returns the item's signature, or NULL if it gets none at this level. */
 static const struct rebuild_signature *signature_of(const struct rebuild *r, size_t item)
 {
     const struct rebuild_signature key = {.item = item};
-    return r->n == 0 ? NULL : bsearch(&key, r->signatures, r->n, sizeof(key), by_item);
+    return r->n == 0 ? NULL : bsearch(&key, r->signatures, r->n, sizeof(key), compare_by_item);
 }
 
-/* --- one file -----------------------------------------------------------------------------------
- */
+/* --- writing one file ------------------------------------------------------------------------- */
 
-static enum cs_rc put_signature(const struct cs_format *format, const struct cs_part *in,
-                                const struct cs_part *bytes, bool append, struct cs_spool *out,
-                                struct cs_err *err)
+static enum cs_rc embed_signature(const struct cs_format *format, const struct cs_part *in,
+                                  const struct cs_part *bytes, bool append, struct cs_spool *out,
+                                  struct cs_err *err)
 {
     CS_AUTO_BUF signature = CS_BUF_INIT(MAX_SIGNATURE);
     CS_TRY(cs_buf_reserve(&signature, (size_t)bytes->size, err));
@@ -122,15 +121,15 @@ static enum cs_rc put_signature(const struct cs_format *format, const struct cs_
     return format->assemble(in, out, &signer, err);
 }
 
-/* Adds the new file to 'out', behind what was needed to make it; *made is where it stands. */
+/* Appends the new file to 'out', after any intermediate data, and sets *made to its range. */
 static enum cs_rc rebuild_file(struct rebuild *r, size_t item, const struct cs_part *in,
                                struct cs_spool *out, struct cs_part *made, struct cs_err *err);
 
-/* One container that is written again: what is new in it is there before it is begun. */
-struct holder {
+/* A container that is being repacked. Its changed entries are written before repacking starts. */
+struct repack_context {
     const struct rebuild *r;
-    struct cs_part *contents; /* by the entries' index; fd -1: as it was */
-    long outputs;             /* the first of what is added to it */
+    struct cs_part *contents; /* new contents by entry index; fd -1 means unchanged */
+    long outputs;             /* the first detached signature added to it */
 };
 
 static bool is_entry(const Cs__Evidence__ManifestItem *it, const struct cs_entry *e)
@@ -141,17 +140,17 @@ static bool is_entry(const Cs__Evidence__ManifestItem *it, const struct cs_entry
 static enum cs_rc content(void *ctx, const struct cs_entry *e, struct cs_part *out,
                           struct cs_err *err)
 {
-    const struct holder *h = ctx;
+    const struct repack_context *h = ctx;
     (void)err;
     *out = h->contents[e->number];
     return CS_OK;
 }
 
-/* Detached signatures, behind everything that was there. */
+/* Supplies the i-th new detached signature. These follow all existing entries. */
 static enum cs_rc added(void *ctx, size_t i, const char **path, struct cs_part *out,
                         struct cs_err *err)
 {
-    const struct holder *h = ctx;
+    const struct repack_context *h = ctx;
     const struct rebuild *r = h->r;
     *path = NULL;
     for (long at = h->outputs; at != NONE; at = r->next[at]) {
@@ -166,7 +165,8 @@ static enum cs_rc added(void *ctx, size_t i, const char **path, struct cs_part *
     return CS_OK;
 }
 
-/* Whether it was added at a lower level: such entries stand behind the files, each once. */
+/* Returns whether the entry is a detached signature that a lower level added. Such entries
+ * follow the original files, and each occurs once. */
 static bool is_output(const struct rebuild *r, size_t container, const struct cs_entry *e)
 {
     for (long at = r->first_output[container]; at != NONE; at = r->next[at]) {
@@ -176,10 +176,10 @@ static bool is_output(const struct rebuild *r, size_t container, const struct cs
     return false;
 }
 
-/* The files' items are in the order of the entries. */
-static enum cs_rc renew_entries(struct rebuild *r, size_t container, const struct cs_part *in,
-                                const struct cs_entries *entries, struct cs_part *contents,
-                                struct cs_err *err)
+/* Rebuilds the entries that change. The manifest lists files in the order of the entries. */
+static enum cs_rc rebuild_entries(struct rebuild *r, size_t container, const struct cs_part *in,
+                                  const struct cs_entries *entries, struct cs_part *contents,
+                                  struct cs_err *err)
 {
     const struct cs_container *c = cs_format_find(r->m->items[container]->format)->container;
     long item = r->first_file[container];
@@ -190,14 +190,14 @@ static enum cs_rc renew_entries(struct rebuild *r, size_t container, const struc
         if (e->folder || (item == NONE && is_output(r, container, e)))
             continue;
         if (item == NONE || !is_entry(r->m->items[item], e) || e->number != i)
-            return other(err, e->path);
+            return mismatch_error(err, e->path);
         if (r->touched[item]) {
             CS_TRY(cs_entry_open(c, in, e, r->room, &plain, err));
             CS_TRY(rebuild_file(r, (size_t)item, &plain, r->room, &contents[i], err));
         }
         item = r->next[item];
     }
-    return item == NONE ? CS_OK : other(err, r->m->items[item]->path);
+    return item == NONE ? CS_OK : mismatch_error(err, r->m->items[item]->path);
 }
 
 static enum cs_rc rebuild_container(struct rebuild *r, size_t item, const struct cs_part *in,
@@ -206,20 +206,20 @@ static enum cs_rc rebuild_container(struct rebuild *r, size_t item, const struct
     const struct cs_container *c = cs_format_find(r->m->items[item]->format)->container;
     struct cs_unpack left = {.entries = CS_UNPACK_ENTRIES, .bytes = UINT64_MAX, .keys = true};
     struct cs_entries entries;
-    struct holder h = {.r = r, .outputs = r->first_output[item]};
+    struct repack_context h = {.r = r, .outputs = r->first_output[item]};
     const struct cs_repack with = {.ctx = &h, .content = content, .added = added};
     CS_TRY(c->list(in, &left, r->room, r->a, &entries, err));
     h.contents = cs_arena_alloc(r->a, (entries.n + 1) * sizeof(*h.contents));
     if (h.contents == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory for %zu entries", entries.n);
-    CS_TRY(renew_entries(r, item, in, &entries, h.contents, err));
+    CS_TRY(rebuild_entries(r, item, in, &entries, h.contents, err));
     const uint64_t from = out->end;
     CS_TRY(c->repack(in, &entries, &with, out, err));
     *made = cs_spool_since(out, from);
     return CS_OK;
 }
 
-/* Either something is in it, or it gets a signature. */
+/* An item either gets a signature itself or is a container with changed contents. */
 static enum cs_rc rebuild_file(struct rebuild *r, size_t item, const struct cs_part *in,
                                struct cs_spool *out, struct cs_part *made, struct cs_err *err)
 {
@@ -230,16 +230,16 @@ static enum cs_rc rebuild_file(struct rebuild *r, size_t item, const struct cs_p
         return cs_err_code(err, CS_UNSUPPORTED, "format.unknown", "no format is called \"%.40s\"",
                            it->format);
     if (s != NULL && it->signing == NULL)
-        return other(err, it->path);
+        return mismatch_error(err, it->path);
     if (s != NULL && format->assemble == NULL)
         return cs_err_code(err, CS_UNSUPPORTED, "format.unsigned",
                            "'%.200s': no signature goes into a %s", it->path, it->format);
     if (s == NULL && format->container == NULL)
-        return other(err, it->path);
+        return mismatch_error(err, it->path);
     if (s == NULL)
         return rebuild_container(r, item, in, out, made, err);
     const uint64_t from = out->end;
-    CS_TRY(put_signature(format, in, &s->bytes, it->signing->append, out, err));
+    CS_TRY(embed_signature(format, in, &s->bytes, it->signing->append, out, err));
     *made = cs_spool_since(out, from);
     return CS_OK;
 }
@@ -257,7 +257,7 @@ enum cs_rc rebuild_run(const struct rebuild_plan *plan, const struct cs_part *ar
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (r.m->n_items == 0)
-        return other(err, "the artifact");
+        return mismatch_error(err, "the artifact");
     CS_TRY(link_items(&r, err));
     return rebuild_file(&r, 0, artifact, out, &made, err);
 }

@@ -1,4 +1,5 @@
-/* Reads cs.results from the time of the oldest job that was there already; see recall.h.
+/* Reads cs.results from the time of the oldest job that predates the partition assignment; see
+ * recall.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "recall.h"
 
@@ -15,13 +16,19 @@
 
 #include <string.h>
 
-enum { REMEMBERED = 65536, PARTITIONS = 256, CLOCKS_MS = 1000, READ_MS = 5000, ARENA = 4 << 20 };
+enum {
+    MAX_RESULTS = 65536,
+    PARTITIONS = 256,
+    CLOCK_SKEW_MS = 1000,
+    READ_MS = 5000,
+    ARENA = 4 << 20
+};
 
 struct recall {
     struct worker *w;
     struct recent *answered;
-    atomic_llong until_ms; /* newer jobs were in nobody else's hands */
-    int64_t from_ms;       /* what is known of jobs from this one on was read */
+    atomic_llong until_ms; /* no other signer can have had jobs newer than this */
+    int64_t from_ms;       /* the results of jobs from this time on have been read */
 };
 
 struct reading {
@@ -35,7 +42,7 @@ struct reading {
 struct recall *recall_new(struct worker *w)
 {
     struct recall *r = cs_calloc(1, sizeof(*r));
-    if (r == NULL || (r->answered = recent_new(REMEMBERED)) == NULL) {
+    if (r == NULL || (r->answered = recent_new(MAX_RESULTS)) == NULL) {
         cs_free(r);
         return NULL;
     }
@@ -52,16 +59,16 @@ void recall_free(struct recall *r)
 
 void recall_assigned(struct recall *r)
 {
-    r->from_ms = cs_now_ms() + CLOCKS_MS;
+    r->from_ms = cs_now_ms() + CLOCK_SKEW_MS;
     atomic_store(&r->until_ms, r->from_ms);
 }
 
-static enum cs_rc take(void *reading, const struct cs_record *record, struct cs_err *err)
+static enum cs_rc remember_result(void *reading, const struct cs_record *record, struct cs_err *err)
 {
     struct reading *g = reading;
     struct cs_event e;
     char name[CS_UUID_TEXT];
-    if (g->found == REMEMBERED || cs_monotonic_ms() > g->until_ms)
+    if (g->found == MAX_RESULTS || cs_monotonic_ms() > g->until_ms)
         return cs_err_set(err, CS_LIMIT, "more results came since than are looked through");
     cs_arena_reset(g->a);
     if (strcmp(cs_envelope_peek(record->value, g->a).type, "cs.results.SigningCompleted") != 0 ||
@@ -96,7 +103,7 @@ static enum cs_rc read_since(struct recall *r, int64_t since_ms, struct cs_err *
         CS_TRY(cs_kafka_producer_since(w->producer, s->topic, p, since_ms, &s->next, err));
         CS_TRY(cs_kafka_producer_end(w->producer, s->topic, p, &s->end, err));
     }
-    return cs_kafka_read(&k, all, n, &(struct cs_kafka_taker){take, &g, &w->stop}, err);
+    return cs_kafka_read(&k, all, n, &(struct cs_kafka_taker){remember_result, &g, &w->stop}, err);
 }
 
 void recall_before(struct recall *r, const struct cs_record *job)
@@ -104,8 +111,8 @@ void recall_before(struct recall *r, const struct cs_record *job)
     struct cs_err err = {0};
     if (job->timestamp_ms >= r->from_ms || !CS_GUARD("signer-recall"))
         return;
-    r->from_ms = job->timestamp_ms - CLOCKS_MS;
-    if (read_since(r, r->from_ms - CLOCKS_MS, &err) != CS_OK)
+    r->from_ms = job->timestamp_ms - CLOCK_SKEW_MS;
+    if (read_since(r, r->from_ms - CLOCK_SKEW_MS, &err) != CS_OK)
         cs_log_warn("recall.incomplete", CS_KERR(&err));
 }
 

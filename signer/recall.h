@@ -1,19 +1,25 @@
-/* SigningCompleted is all that keeps the signature of a hash. A signer that takes a partition over
- * gets jobs again that were answered since the last commit of its offset: it finds those on
- * cs.results, and uses no key for them. SPDX-License-Identifier: Apache-2.0 */
+/* Finds hash jobs that another signer has already completed. The signature of a hash is stored
+ * only in its SigningCompleted event. A signer that takes over a partition receives again the
+ * jobs that were completed after the last offset commit. It finds their results on cs.results
+ * and does not sign them again.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "worker.h"
 
 struct recall;
 
-/* NULL without memory. 'w' is borrowed, with its producer. */
+/* Returns a new instance, or NULL if memory runs out. 'w' and its producer are borrowed. */
 struct recall *recall_new(struct worker *w);
+/* Frees 'r', which may be NULL. */
 void recall_free(struct recall *r);
 
-/* The consumer's thread: partitions have come; a hash's job has, and is not begun before this
- * returns. What cannot be read within seconds is signed again, the same bytes. */
+/* Records that partitions were just assigned to this signer. Call it on the consumer thread. */
 void recall_assigned(struct recall *r);
+/* Reads the results that may belong to the hash job in 'job'. Call it on the consumer thread
+ * before the job starts. Reading stops after five seconds; a job whose result was not found by
+ * then is signed again, over the same bytes. */
 void recall_before(struct recall *r, const struct cs_record *job);
 
-/* Any thread: whether cs.results had the signature that this event asks for. */
+/* Returns whether cs.results had a result for the job event with this header. Any thread may
+ * call it. */
 bool recall_has(struct recall *r, const struct Cs__Common__Header *job, const char *job_id);

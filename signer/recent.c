@@ -1,4 +1,4 @@
-/* A ring of ids; see recent.h.
+/* Implements the set of recent IDs as a ring buffer; see recent.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "recent.h"
 
@@ -14,7 +14,7 @@ struct recent {
     size_t room;
     size_t added;
     char (*ids)[CS_UUID_TEXT];
-    unsigned marks[]; /* of the ids: quicker to go through */
+    unsigned marks[]; /* hashes of the IDs, which are faster to scan */
 };
 
 struct recent *recent_new(size_t room)

@@ -31,32 +31,34 @@ enum { MAX_BYTES = 8 << 20, MAX_ROOTS = 4096, ARENA_MAX = 64 << 20, PATH_BYTES =
 struct roots {
     char *trusted;
     char *stamp_file;
-    pthread_mutex_t lock;         /* guards the rest */
-    uint8_t seen[CS_SHA256_SIZE]; /* of names, sizes and times: what was read, or refused */
-    int fd;                       /* sealed; -1: none yet */
+    pthread_mutex_t lock; /* guards the rest */
+    uint8_t
+        seen[CS_SHA256_SIZE]; /* digest of the files' metadata at the last load or failed load */
+    int fd;                   /* the sealed memory file; -1 before the first load */
 };
 
-/* Certificates, each of them once. */
-struct pile {
+/* A set of certificates without duplicates. */
+struct cert_set {
     struct cs_arena *arena;
     struct cs_buf known; /* their SHA-256s */
     Cs__Signer__Root **list;
     size_t n;
 };
 
-static void pile_done(struct pile *p)
+static void cert_set_done(struct cert_set *p)
 {
     cs_buf_done(&p->known);
 }
 
-static enum cs_rc put(struct pile *p, const X509 *x, struct cs_bytes der, struct cs_err *err)
+static enum cs_rc add_certificate(struct cert_set *p, const X509 *x, struct cs_bytes der,
+                                  struct cs_err *err)
 {
     uint8_t sha256[CS_SHA256_SIZE];
     unsigned char *subject = NULL;
     cs_sha256(der.ptr, der.len, sha256);
     for (size_t at = 0; at < p->known.len; at += sizeof(sha256)) {
         if (memcmp(p->known.ptr + at, sha256, sizeof(sha256)) == 0)
-            return CS_OK; /* folders have links by hash, and bundles of their files */
+            return CS_OK; /* folders also hold hash links and bundles of the same certificates */
     }
     if (p->n == MAX_ROOTS)
         return cs_err_set(err, CS_INVALID, "there are more than %d certificates", MAX_ROOTS);
@@ -77,46 +79,46 @@ static enum cs_rc put(struct pile *p, const X509 *x, struct cs_bytes der, struct
     return CS_OK;
 }
 
-/* CS_UNSUPPORTED: it is no certificate. */
-static enum cs_rc take(struct pile *p, struct cs_bytes der, struct cs_err *err)
+/* Adds a DER certificate. Returns CS_UNSUPPORTED if the bytes are not exactly one certificate. */
+static enum cs_rc add_der(struct cert_set *p, struct cs_bytes der, struct cs_err *err)
 {
     const unsigned char *at = der.ptr;
     X509 *x = der.len == 0 ? NULL : d2i_X509(NULL, &at, (long)der.len);
     const enum cs_rc rc =
-        x != NULL && at == der.ptr + der.len ? put(p, x, der, err) : CS_UNSUPPORTED;
+        x != NULL && at == der.ptr + der.len ? add_certificate(p, x, der, err) : CS_UNSUPPORTED;
     X509_free(x);
     ERR_clear_error();
     return rc;
 }
 
-static void complain(const char *path, const char *why)
+static void warn_unreadable(const char *path, const char *why)
 {
     cs_log_warn("roots.unreadable", CS_KS("file", path), CS_KS("why", why),
                 CS_KS("then", "signatures that need it are not trusted"));
 }
 
-/* What a PEM file held, beside what was taken from it. */
-struct tally {
+/* Counts the blocks of a PEM file by kind. */
+struct pem_counts {
     size_t good;
     size_t bad;
-    size_t lists; /* of revoked certificates: hashed folders have them; they are no roots */
+    size_t lists; /* CRLs; hashed folders contain them, so they are skipped without a warning */
 };
 
-static enum cs_rc take_block(struct pile *p, const char *name, struct cs_bytes der, struct tally *t,
-                             struct cs_err *err)
+static enum cs_rc add_pem_block(struct cert_set *p, const char *name, struct cs_bytes der,
+                                struct pem_counts *t, struct cs_err *err)
 {
     if (strcmp(name, PEM_STRING_X509_CRL) == 0) {
         t->lists++;
         return CS_OK;
     }
     const bool named = strcmp(name, PEM_STRING_X509) == 0 || strcmp(name, PEM_STRING_X509_OLD) == 0;
-    const enum cs_rc rc = named ? take(p, der, err) : CS_UNSUPPORTED;
+    const enum cs_rc rc = named ? add_der(p, der, err) : CS_UNSUPPORTED;
     t->good += rc == CS_OK;
     t->bad += rc == CS_UNSUPPORTED;
     return rc == CS_UNSUPPORTED ? CS_OK : rc;
 }
 
-static enum cs_rc read_pem(struct pile *p, const struct cs_buf *file, struct tally *t,
+static enum cs_rc read_pem(struct cert_set *p, const struct cs_buf *file, struct pem_counts *t,
                            struct cs_err *err)
 {
     enum cs_rc rc = CS_OK;
@@ -135,7 +137,7 @@ static enum cs_rc read_pem(struct pile *p, const struct cs_buf *file, struct tal
             t->bad++;
             continue;
         }
-        rc = take_block(p, name, cs_bytes(der, (size_t)n), t, err);
+        rc = add_pem_block(p, name, cs_bytes(der, (size_t)n), t, err);
         OPENSSL_free(name);
         OPENSSL_free(header);
         OPENSSL_free(der);
@@ -144,18 +146,19 @@ static enum cs_rc read_pem(struct pile *p, const struct cs_buf *file, struct tal
     return rc;
 }
 
-/* One file. Only lack of room is an error; everything else is named, and the rest holds. */
-static enum cs_rc read_file(struct pile *p, const char *path, struct cs_err *err)
+/* Loads one file. Only exceeding the memory or certificate limit is an error. Other problems are
+ * logged, and the readable certificates are used. */
+static enum cs_rc read_file(struct cert_set *p, const char *path, struct cs_err *err)
 {
     CS_AUTO_BUF file = CS_BUF_INIT(MAX_BYTES);
-    struct tally t = {0};
+    struct pem_counts t = {0};
     struct cs_err why = {0};
     char text[120];
     if (cs_file_read(path, &file, &why) != CS_OK) {
-        complain(path, why.msg);
+        warn_unreadable(path, why.msg);
         return CS_OK;
     }
-    const enum cs_rc rc = take(p, cs_buf_view(&file), err);
+    const enum cs_rc rc = add_der(p, cs_buf_view(&file), err);
     if (rc != CS_UNSUPPORTED)
         return rc;
     CS_TRY(read_pem(p, &file, &t, err));
@@ -166,20 +169,20 @@ static enum cs_rc read_file(struct pile *p, const char *path, struct cs_err *err
     else
         snprintf(text, sizeof(text), "%zu of its %zu PEM blocks are no certificates", t.bad,
                  t.good + t.lists + t.bad);
-    complain(path, text);
+    warn_unreadable(path, text);
     return CS_OK;
 }
 
-/* What is done with each file of a place. */
-typedef enum cs_rc each_file(void *ctx, const char *path, const struct stat *st,
-                             struct cs_err *err);
+/* A callback that is called for each file of a location. */
+typedef enum cs_rc file_visitor(void *ctx, const char *path, const struct stat *st,
+                                struct cs_err *err);
 
 static int visible(const struct dirent *e)
 {
     return e->d_name[0] != '.';
 }
 
-static enum cs_rc each_of_folder(const char *folder, each_file *fn, void *ctx, struct cs_err *err)
+static enum cs_rc visit_folder(const char *folder, file_visitor *fn, void *ctx, struct cs_err *err)
 {
     struct dirent **names = NULL;
     const int n = scandir(folder, &names, visible, alphasort);
@@ -197,22 +200,23 @@ static enum cs_rc each_of_folder(const char *folder, each_file *fn, void *ctx, s
     return rc;
 }
 
-static enum cs_rc each(const char *place, each_file *fn, void *ctx, struct cs_err *err)
+static enum cs_rc visit_files(const char *place, file_visitor *fn, void *ctx, struct cs_err *err)
 {
     struct stat st;
     if (stat(place, &st) != 0)
         return cs_err_set(err, CS_INVALID, "%s", strerror(errno));
-    return S_ISDIR(st.st_mode) ? each_of_folder(place, fn, ctx, err) : fn(ctx, place, &st, err);
+    return S_ISDIR(st.st_mode) ? visit_folder(place, fn, ctx, err) : fn(ctx, place, &st, err);
 }
 
-static enum cs_rc take_file(void *ctx, const char *path, const struct stat *st, struct cs_err *err)
+static enum cs_rc load_file(void *ctx, const char *path, const struct stat *st, struct cs_err *err)
 {
     (void)st;
     return read_file(ctx, path, err);
 }
 
-/* Files are exchanged, written in place, or come and go. */
-static enum cs_rc note_file(void *ctx, const char *path, const struct stat *st, struct cs_err *err)
+/* Appends metadata that changes when a file is replaced, rewritten, added or removed. */
+static enum cs_rc append_metadata(void *ctx, const char *path, const struct stat *st,
+                                  struct cs_err *err)
 {
     const int64_t facts[] = {(int64_t)st->st_dev,          (int64_t)st->st_ino,
                              (int64_t)st->st_size,         (int64_t)st->st_mtim.tv_sec,
@@ -222,15 +226,18 @@ static enum cs_rc note_file(void *ctx, const char *path, const struct stat *st, 
     return cs_buf_add(ctx, facts, sizeof(facts), err);
 }
 
-static void look(const struct roots *r, uint8_t out[CS_SHA256_SIZE])
+static void hash_metadata(const struct roots *r, uint8_t out[CS_SHA256_SIZE])
 {
     CS_AUTO_BUF facts = CS_BUF_INIT(MAX_BYTES);
-    cs_ignore(each(r->trusted, note_file, &facts, NULL), "reading says what is wrong");
-    cs_ignore(each(r->stamp_file, note_file, &facts, NULL), "reading says what is wrong");
+    cs_ignore(visit_files(r->trusted, append_metadata, &facts, NULL),
+              "loading the files reports the error");
+    cs_ignore(visit_files(r->stamp_file, append_metadata, &facts, NULL),
+              "loading the files reports the error");
     cs_sha256(facts.ptr, facts.len, out);
 }
 
-static enum cs_rc seal(const Cs__Signer__Roots *m, struct cs_arena *a, int *out, struct cs_err *err)
+static enum cs_rc write_sealed_file(const Cs__Signer__Roots *m, struct cs_arena *a, int *out,
+                                    struct cs_err *err)
 {
     struct cs_bytes bytes;
     CS_TRY(cs_message_pack(&m->base, a, &bytes, err));
@@ -245,16 +252,16 @@ static enum cs_rc seal(const Cs__Signer__Roots *m, struct cs_arena *a, int *out,
     return CS_OK;
 }
 
-/* 'option' names the place for people. */
-static enum cs_rc read_place(const char *option, const char *place, struct pile *p,
-                             struct cs_err *err)
+/* Loads a file or folder. 'option' is the configuration option that error messages name. */
+static enum cs_rc load_location(const char *option, const char *place, struct cert_set *p,
+                                struct cs_err *err)
 {
     p->list = cs_arena_alloc(p->arena, MAX_ROOTS * sizeof(*p->list));
     if (p->list == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory for the trusted roots");
     if (place[0] == '\0')
         return CS_OK;
-    const enum cs_rc rc = each(place, take_file, p, err);
+    const enum cs_rc rc = visit_files(place, load_file, p, err);
     if (rc == CS_OK && p->n == 0)
         return cs_err_code(err, CS_INVALID, option, "%s: no certificate can be read in %s", option,
                            place);
@@ -268,19 +275,19 @@ static enum cs_rc read_place(const char *option, const char *place, struct pile 
 static enum cs_rc read_all(struct roots *r, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA_MAX);
-    CS_CLEANUP(pile_done) struct pile code = {.arena = a, .known = CS_BUF_INIT(MAX_BYTES)};
-    CS_CLEANUP(pile_done) struct pile stamp = {.arena = a, .known = CS_BUF_INIT(MAX_BYTES)};
+    CS_CLEANUP(cert_set_done) struct cert_set code = {.arena = a, .known = CS_BUF_INIT(MAX_BYTES)};
+    CS_CLEANUP(cert_set_done) struct cert_set stamp = {.arena = a, .known = CS_BUF_INIT(MAX_BYTES)};
     Cs__Signer__Roots m = CS__SIGNER__ROOTS__INIT;
     int fd = -1;
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory for the trusted roots");
-    CS_TRY(read_place("signer.trusted_roots", r->trusted, &code, err));
-    CS_TRY(read_place("tsa.ca_file", r->stamp_file, &stamp, err));
+    CS_TRY(load_location("signer.trusted_roots", r->trusted, &code, err));
+    CS_TRY(load_location("tsa.ca_file", r->stamp_file, &stamp, err));
     m.code = code.list;
     m.n_code = code.n;
     m.stamp = stamp.list;
     m.n_stamp = stamp.n;
-    CS_TRY(seal(&m, a, &fd, err));
+    CS_TRY(write_sealed_file(&m, a, &fd, err));
     cs_close_fd(&r->fd);
     r->fd = fd;
     cs_log_info("roots.read", CS_KS("from", r->trusted), CS_KI("certificates", code.n));
@@ -292,7 +299,7 @@ enum cs_rc roots_now(struct roots *r, int *fd, struct cs_err *err)
     uint8_t now[CS_SHA256_SIZE];
     struct cs_err why = {0};
     pthread_mutex_lock(&r->lock);
-    look(r, now);
+    hash_metadata(r, now);
     if (memcmp(now, r->seen, sizeof(now)) != 0) {
         const enum cs_rc rc = read_all(r, &why);
         if (rc != CS_OK)
@@ -305,8 +312,9 @@ enum cs_rc roots_now(struct roots *r, int *fd, struct cs_err *err)
     return *fd >= 0 ? CS_OK : cs_err_set(err, CS_RETRY, "no descriptor for the trusted roots");
 }
 
-/* Bundles first: a folder of the system may have certificates of this machine's own, too. */
-static const char *of_the_system(void)
+/* Bundles are preferred, because the system's folder may also hold this machine's own
+ * certificates. */
+static const char *system_trust_store(void)
 {
     const char *const places[] = {X509_get_default_cert_file(),
                                   "/etc/ssl/certs/ca-certificates.crt",
@@ -329,13 +337,13 @@ enum cs_rc roots_open(const char *trusted, const char *stamp_file, struct roots 
         return cs_err_set(err, CS_NOMEM, "no memory");
     pthread_mutex_init(&r->lock, NULL);
     r->fd = -1;
-    r->trusted = cs_strdup(trusted[0] == '\0' ? of_the_system() : trusted);
+    r->trusted = cs_strdup(trusted[0] == '\0' ? system_trust_store() : trusted);
     r->stamp_file = cs_strdup(stamp_file);
     enum cs_rc rc = r->trusted == NULL || r->stamp_file == NULL
                         ? cs_err_set(err, CS_NOMEM, "no memory")
                         : CS_OK;
     if (rc == CS_OK) {
-        look(r, r->seen);
+        hash_metadata(r, r->seen);
         rc = read_all(r, err);
     }
     if (rc == CS_OK)

@@ -1,4 +1,4 @@
-/* Questions to the second implementation; see second.h.
+/* Builds requests for the independent verifier; see second.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "second.h"
 
@@ -15,9 +15,9 @@ static enum cs_rc nomem(struct cs_err *err)
     return cs_err_set(err, CS_NOMEM, "no memory for the question about the artifact");
 }
 
-/* Marks what is signed, and from there each container up to the artifact. */
-static void mark(const Cs__Evidence__Manifest *m, const struct cs_manifest_links *links,
-                 size_t *place)
+/* Marks each signed item and all the containers around it, up to the artifact. */
+static void mark_needed_items(const Cs__Evidence__Manifest *m,
+                              const struct cs_manifest_links *links, size_t *place)
 {
     for (size_t i = 0; i < m->n_items; i++)
         place[i] = SIZE_MAX;
@@ -29,8 +29,8 @@ static void mark(const Cs__Evidence__Manifest *m, const struct cs_manifest_links
     }
 }
 
-static enum cs_rc add(const Cs__Evidence__Manifest *m, const struct cs_manifest_links *links,
-                      size_t i, struct second_items *out, struct cs_arena *arena)
+static enum cs_rc add_item(const Cs__Evidence__Manifest *m, const struct cs_manifest_links *links,
+                           size_t i, struct second_items *out, struct cs_arena *arena)
 {
     const Cs__Evidence__ManifestItem *it = m->items[i];
     Cs__Signer__DigestItem *d = cs_arena_alloc(arena, sizeof(*d));
@@ -53,9 +53,9 @@ enum cs_rc second_items_of(const Cs__Evidence__Manifest *m, const struct cs_mani
                                  .place = cs_arena_alloc(arena, (n + 1) * sizeof(*out->place))};
     if (out->items == NULL || out->place == NULL)
         return nomem(err);
-    mark(m, links, out->place);
+    mark_needed_items(m, links, out->place);
     for (size_t i = 0; i < n; i++) {
-        if (out->place[i] != SIZE_MAX && add(m, links, i, out, arena) != CS_OK)
+        if (out->place[i] != SIZE_MAX && add_item(m, links, i, out, arena) != CS_OK)
             return nomem(err);
     }
     return CS_OK;

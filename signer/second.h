@@ -1,5 +1,5 @@
-/* What countersign-digest is asked about an artifact: keyd and the worker put the same questions,
- * made of manifest and authorization alone.
+/* Builds requests for countersign-digest, the independent verifier. keyd and the worker both use
+ * this code, so they send the same requests, derived from the manifest and the authorization.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "evidence/evidence.h"
@@ -7,23 +7,27 @@
 #include "proto/evidence.pb-c.h"
 #include "proto/signer_internal.pb-c.h"
 
-/* What matters of an artifact: itself, what is signed, and the containers on the way there. */
+/* The items that the verifier must read: the artifact itself, the files that are signed, and the
+ * containers around them. */
 struct second_items {
     Cs__Signer__DigestItem **items;
     size_t n;
-    size_t
-        *place; /* by index in the manifest's items: where it stands here; SIZE_MAX: it does not */
+    size_t *place; /* per manifest item: its index in 'items', or SIZE_MAX if it is not listed */
 };
+/* Fills *out from the manifest, allocating in the arena. Fails only with CS_NOMEM. */
 enum cs_rc second_items_of(const Cs__Evidence__Manifest *m, const struct cs_manifest_links *links,
                            struct cs_arena *arena, struct second_items *out,
                            struct cs_err *err) CS_MUST_CHECK;
 
-/* What was signed so far: by index in the authorization's items. */
+/* The signature made so far for one item. Arrays of these are indexed like the authorization's
+ * items. */
 struct second_made {
-    struct cs_bytes value_sha256; /* of the signature that keyd made; empty: none yet */
-    struct cs_bytes digest;       /* the format digest; empty: the file's own */
+    struct cs_bytes value_sha256; /* of keyd's signature; empty if there is none yet */
+    struct cs_bytes digest;       /* the format digest; empty to use the file's own */
 };
-/* "verify": the artifact has what was made so far, and nothing else that is new. */
+/* Fills *out with a "verify" request. It asks whether the artifact contains the signatures in
+ * 'made' and no other change. Returns CS_NOMEM, or CS_FATAL if the authorization has no
+ * certificate. */
 enum cs_rc second_question(const struct cs_authorized *a, const struct second_items *items,
                            const struct second_made *made, struct cs_arena *arena,
                            Cs__Signer__DigestRequest *out, struct cs_err *err) CS_MUST_CHECK;

@@ -26,7 +26,7 @@ enum part { STORE, SANDBOX, PARTS };
 struct result {
     bool passed;
     int64_t tested_ms;  /* monotonic; 0: never */
-    int64_t failing_ms; /* monotonic: the last moment at which the part counted as failing */
+    int64_t failing_ms; /* monotonic: the last time at which the part was considered failing */
     struct cs_err why;  /* of the last failure */
 };
 
@@ -46,7 +46,7 @@ static enum cs_rc test_store(const struct self_test *t, struct cs_err *err)
     return cs_blobs_check(t->w->blobs, t->installation, err);
 }
 
-/* Uses a new nursery, as a job does after a child has crashed. */
+/* Uses a new fork server, as a job does after a child has crashed. */
 static enum cs_rc run_child(const char *path, struct cs_err *err)
 {
     static const char input[] = "Countersign self-test";
@@ -123,14 +123,14 @@ static struct result run_test(struct self_test *t, enum part part)
     return copy;
 }
 
-/* Under the lock. */
+/* Returns when the part's next test is due. The caller holds the lock. */
 static int64_t due_ms(const struct self_test *t, enum part part)
 {
     const struct result *r = &t->results[part];
     return r->tested_ms == 0 ? 0 : r->tested_ms + (r->passed ? parts[part].every_ms : RETRY_MS);
 }
 
-static void *run(void *arg)
+static void *test_thread(void *arg)
 {
     struct self_test *t = arg;
     pthread_mutex_lock(&t->lock);
@@ -209,7 +209,7 @@ enum cs_rc self_test_start(struct worker *w, struct self_test **out, struct cs_e
     CS_TRY(cs_installation_id(cs_option_text(w->options, "trust.root"), t->installation, err));
     for (size_t i = 0; i < PARTS; i++)
         cs_app_check(w->app, parts[i].check, false, "the self-test has not finished yet");
-    const int rc = pthread_create(&t->thread, NULL, run, t);
+    const int rc = pthread_create(&t->thread, NULL, test_thread, t);
     if (rc != 0)
         return cs_err_set(err, CS_FATAL, "no thread: %s", strerror(rc));
     t->running = true;

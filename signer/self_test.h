@@ -10,6 +10,7 @@ struct self_test;
  * that. The caller passes *out to self_test_stop, also after an error. */
 enum cs_rc self_test_start(struct worker *w, struct self_test **out,
                            struct cs_err *err) CS_MUST_CHECK;
+/* Stops the thread and frees 't', which may be NULL. */
 void self_test_stop(struct self_test *t);
 
 /* Waits up to 'timeout_ms' until both tests have passed. Returns true if they have. */

@@ -1,4 +1,5 @@
-/* What is signed together: made by keyd and kept, timestamped and kept, or found from before.
+/* Signs and timestamps a batch of items, and stores the results for later attempts; see
+ * together.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "together.h"
 #include "base/clock.h"
@@ -22,7 +23,7 @@ enum {
     BLOB_NAME = 160,
     MAX_SIGNATURE_BLOB = 512 * 1024,
     MAX_TIMESTAMP_BLOB = 16 << 20,
-    CLOCKS_MS = 2000
+    CLOCK_SKEW_MS = 2000
 };
 
 static enum cs_rc signature_name(const struct signing *s, const struct together *t,
@@ -37,20 +38,20 @@ static enum cs_rc nomem(struct cs_err *err)
     return cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-static enum cs_rc copy(const struct signing *s, struct cs_bytes from, ProtobufCBinaryData *out,
-                       struct cs_err *err)
+static enum cs_rc copy_to_arena(const struct signing *s, struct cs_bytes from,
+                                ProtobufCBinaryData *out, struct cs_err *err)
 {
     const void *p = cs_arena_memdup(s->h->arena, from.ptr, from.len);
     *out = cs_field_data(cs_bytes(p, from.len));
     return p != NULL || from.len == 0 ? CS_OK : nomem(err);
 }
 
-/* --- the key ------------------------------------------------------------------------------------
- */
+/* --- signatures ------------------------------------------------------------------------------- */
 
-/* What keyd answered, or what was kept of it. Older builds kept one signature, and no digest. */
-static enum cs_rc take(struct signing *s, const struct together *t,
-                       const Cs__Signer__KeydAnswer *kept, struct cs_err *err)
+/* Records the signatures of a new or stored keyd response in s->made. Older versions stored a
+ * single signature and no digest. */
+static enum cs_rc record_signatures(struct signing *s, const struct together *t,
+                                    const Cs__Signer__KeydAnswer *kept, struct cs_err *err)
 {
     const bool older = kept->n_signatures == 0 && t->n == 1;
     if (!older && kept->n_signatures != t->n)
@@ -66,9 +67,11 @@ static enum cs_rc take(struct signing *s, const struct together *t,
     return CS_OK;
 }
 
-/* The blob that it is kept in: keyd's own signed word, with the signatures. */
-static enum cs_rc take_made(struct signing *s, const struct together *t,
-                            const struct keyd_made *made, struct cs_bytes *blob, struct cs_err *err)
+/* Records keyd's response and encodes the blob to store. The blob holds the signatures and
+ * keyd's signed SignatureMade event. */
+static enum cs_rc record_response(struct signing *s, const struct together *t,
+                                  const struct keyd_made *made, struct cs_bytes *blob,
+                                  struct cs_err *err)
 {
     Cs__Signer__KeydAnswer *kept = cs_arena_alloc(s->h->arena, sizeof(*kept));
     ProtobufCBinaryData *lists = cs_arena_alloc(s->h->arena, 2 * made->n * sizeof(*lists));
@@ -78,12 +81,12 @@ static enum cs_rc take_made(struct signing *s, const struct together *t,
     kept->signatures = lists;
     kept->digests = lists + made->n;
     for (size_t i = 0; i < made->n; i++) {
-        CS_TRY(copy(s, made->signatures[i], &kept->signatures[kept->n_signatures++], err));
-        CS_TRY(copy(s, made->digests[i], &kept->digests[kept->n_digests++], err));
+        CS_TRY(copy_to_arena(s, made->signatures[i], &kept->signatures[kept->n_signatures++], err));
+        CS_TRY(copy_to_arena(s, made->digests[i], &kept->digests[kept->n_digests++], err));
     }
-    CS_TRY(copy(s, made->envelope, &kept->made, err));
+    CS_TRY(copy_to_arena(s, made->envelope, &kept->made, err));
     kept->signature = kept->signatures[0];
-    CS_TRY(take(s, t, kept, err));
+    CS_TRY(record_signatures(s, t, kept, err));
     return cs_message_pack(&kept->base, s->h->arena, blob, err);
 }
 
@@ -92,31 +95,31 @@ static bool is_hash(const struct signing *s)
     return cs_authorized_hash(s->authorized) != NULL;
 }
 
-/* Who keeps what, while the key is used. */
-struct keeping {
+/* The context of store_signatures. */
+struct store_context {
     struct signing *s;
     const struct together *t;
     const char *name;
     struct cs_blob_draft room;
 };
 
-/* Durable before anything else happens: a redelivery or a timestamp authority that is down costs no
- * second use of the key. The answer to a hash request is its signature: SigningCompleted keeps it.
- */
-static enum cs_rc keep(void *ctx, const struct keyd_made *made, struct cs_err *err)
+/* Stores the signatures before they are used, so that a redelivery or a TSA outage does not
+ * cause a second signing operation. The signature of a hash request needs no blob, because
+ * SigningCompleted holds it. */
+static enum cs_rc store_signatures(void *ctx, const struct keyd_made *made, struct cs_err *err)
 {
-    struct keeping *k = ctx;
+    struct store_context *k = ctx;
     struct cs_bytes blob;
     pthread_mutex_lock(&k->s->lock);
-    const enum cs_rc rc = take_made(k->s, k->t, made, &blob, err);
+    const enum cs_rc rc = record_response(k->s, k->t, made, &blob, err);
     pthread_mutex_unlock(&k->s->lock);
     if (rc != CS_OK || is_hash(k->s) || !CS_GUARD("signer-signature-kept"))
         return rc;
     return cs_blob_put_reserved(k->s->h->w->blobs, &k->room, k->name, blob, err);
 }
 
-static bool is_of(const struct cs_use *use, const struct signing *s, size_t item,
-                  const ProtobufCBinaryData *signature)
+static bool use_matches(const struct cs_use *use, const struct signing *s, size_t item,
+                        const ProtobufCBinaryData *signature)
 {
     uint8_t sha256[CS_SHA256_SIZE];
     cs_sha256(signature->data, signature->len, sha256);
@@ -125,10 +128,10 @@ static bool is_of(const struct cs_use *use, const struct signing *s, size_t item
            cs_bytes_eq(cs_bytes(sha256, sizeof(sha256)), use->signature_sha256);
 }
 
-/* Whether keyd says that it made exactly these signatures for exactly this job. */
-static enum cs_rc check_kept(const struct signing *s, const struct together *t,
-                             const Cs__Signer__KeydAnswer *kept, int64_t *made_ms,
-                             struct cs_err *err)
+/* Checks that keyd's signed event lists exactly these signatures for exactly this job. */
+static enum cs_rc verify_stored(const struct signing *s, const struct together *t,
+                                const Cs__Signer__KeydAnswer *kept, int64_t *made_ms,
+                                struct cs_err *err)
 {
     struct cs_event e;
     struct cs_use use;
@@ -136,8 +139,9 @@ static enum cs_rc check_kept(const struct signing *s, const struct together *t,
     bool same = true;
     CS_TRY(cs_open(s->h->opener, cs_field_bytes(&kept->made), NULL, -1, s->h->arena, &e, err));
     for (struct cs_uses at = {0}; same && cs_uses_next(e.message, &at, &use); n++)
-        same = n < t->n && is_of(&use, s, t->at[n],
-                                 n < kept->n_signatures ? &kept->signatures[n] : &kept->signature);
+        same = n < t->n &&
+               use_matches(&use, s, t->at[n],
+                           n < kept->n_signatures ? &kept->signatures[n] : &kept->signature);
     if (strcmp(e.type->name, "cs.results.SignatureMade") != 0 || !same || n != t->n)
         return cs_err_code(err, CS_DENIED, "signature.changed",
                            "a kept signature is not the one that keyd made");
@@ -145,18 +149,20 @@ static enum cs_rc check_kept(const struct signing *s, const struct together *t,
     return CS_OK;
 }
 
-/* A restore may have taken the authorization that it was made under: submitted again, the request
- * has another one, and another signing time. Clocks agree to half a second where keys are used. */
-static bool is_of_former_life(const struct signing *s, int64_t made_ms)
+/* Returns whether a stored signature predates the current authorization. A restore can lose the
+ * authorization under which it was made. The resubmitted request then has a new one with another
+ * signing time. The margin is enough because leases require clocks to agree within half a
+ * second. */
+static bool predates_authorization(const struct signing *s, int64_t made_ms)
 {
     return CS_GUARD("signer-former-life") && cs_authorized_hash(s->authorized) == NULL &&
-           made_ms + CLOCKS_MS < cs_authorized_signing_time_ms(s->authorized);
+           made_ms + CLOCK_SKEW_MS < cs_authorized_signing_time_ms(s->authorized);
 }
 
-/* A blob of one message, in the arena. */
-static enum cs_rc read_kept(const struct signing *s, const char *name,
-                            const ProtobufCMessageDescriptor *type, size_t max,
-                            struct ProtobufCMessage **out, struct cs_err *err)
+/* Reads a blob that holds one message, and decodes it into the arena. */
+static enum cs_rc read_stored(const struct signing *s, const char *name,
+                              const ProtobufCMessageDescriptor *type, size_t max,
+                              struct ProtobufCMessage **out, struct cs_err *err)
 {
     CS_AUTO_BUF b = CS_BUF_INIT(max);
     CS_TRY(cs_blob_get(s->h->w->blobs, name, &b, err));
@@ -165,25 +171,26 @@ static enum cs_rc read_kept(const struct signing *s, const char *name,
                      : cs_message_unpack(type, cs_bytes(p, b.len), s->h->arena, out, err);
 }
 
-/* CS_NOT_FOUND when these have no signature yet. */
-static enum cs_rc reuse(struct signing *s, const struct together *t, struct cs_err *err)
+/* Loads the signatures of an earlier attempt. Returns CS_NOT_FOUND if there are none to reuse. */
+static enum cs_rc reuse_signatures(struct signing *s, const struct together *t, struct cs_err *err)
 {
     struct ProtobufCMessage *m = NULL;
     int64_t made_ms = 0;
     char name[BLOB_NAME];
     CS_TRY(signature_name(s, t, "", name, err));
-    CS_TRY(read_kept(s, name, &cs__signer__keyd_answer__descriptor, MAX_SIGNATURE_BLOB, &m, err));
+    CS_TRY(read_stored(s, name, &cs__signer__keyd_answer__descriptor, MAX_SIGNATURE_BLOB, &m, err));
     const Cs__Signer__KeydAnswer *kept = (const Cs__Signer__KeydAnswer *)m;
-    CS_TRY(check_kept(s, t, kept, &made_ms, err));
-    if (is_of_former_life(s, made_ms)) {
+    CS_TRY(verify_stored(s, t, kept, &made_ms, err));
+    if (predates_authorization(s, made_ms)) {
         CS_TRY(cs_blob_remove(s->h->w->blobs, name, err));
         return CS_NOT_FOUND;
     }
-    return take(s, t, kept, err);
+    return record_signatures(s, t, kept, err);
 }
 
-/* Its room is there before the key is used: a full disk costs no use after use of it. */
-static enum cs_rc use_key(struct signing *s, const struct together *t, struct cs_err *err)
+/* Reserves the blob's space before the key is used. Otherwise a full disk would waste one
+ * signing operation on every retry. */
+static enum cs_rc sign_with_keyd(struct signing *s, const struct together *t, struct cs_err *err)
 {
     const struct keyd_job job = {.bundle = s->bundle,
                                  .carried = sign_carried(s->job),
@@ -196,13 +203,13 @@ static enum cs_rc use_key(struct signing *s, const struct together *t, struct cs
                                  .made = s->envelopes,
                                  .n_made = s->below};
     char name[BLOB_NAME];
-    struct keeping k = {.s = s, .t = t, .name = name, .room = {.fd = -1}};
+    struct store_context k = {.s = s, .t = t, .name = name, .room = {.fd = -1}};
     CS_TRY(signature_name(s, t, "", name, err));
     if (!is_hash(s))
         CS_TRY(cs_blob_reserve(s->h->w->blobs, name, MAX_SIGNATURE_BLOB, &k.room, err));
     struct cs_span span = cs_span_child(&s->h->span, "key");
     pthread_mutex_unlock(&s->lock);
-    const enum cs_rc rc = keyd_client_sign(s->h->w->keyd, &job, keep, &k, err);
+    const enum cs_rc rc = keyd_client_sign(s->h->w->keyd, &job, store_signatures, &k, err);
     pthread_mutex_lock(&s->lock);
     cs_span_end(&span, rc == CS_OK ? NULL : err->code);
     missing_key(s->h->w->missing, cs_authorized_organization_id(s->authorized),
@@ -214,15 +221,15 @@ static enum cs_rc use_key(struct signing *s, const struct together *t, struct cs
 
 enum cs_rc together_sign(struct signing *s, const struct together *t, struct cs_err *err)
 {
-    const enum cs_rc rc = reuse(s, t, err);
-    return rc == CS_NOT_FOUND ? use_key(s, t, err) : rc;
+    const enum cs_rc rc = reuse_signatures(s, t, err);
+    return rc == CS_NOT_FOUND ? sign_with_keyd(s, t, err) : rc;
 }
 
 /* --- timestamps ---------------------------------------------------------------------------------
  */
 
-/* Of the whole artifact the latest one is told. */
-static void note_time(struct signing *s, int64_t time_ms, const char *authority)
+/* The result of the job reports the latest timestamp in the artifact. */
+static void record_latest_time(struct signing *s, int64_t time_ms, const char *authority)
 {
     if (time_ms < s->timestamp_ms)
         return;
@@ -230,7 +237,7 @@ static void note_time(struct signing *s, int64_t time_ms, const char *authority)
     s->authority = authority;
 }
 
-/* What has no place for a timestamp gets none. */
+/* Collects the signatures that need a timestamp. Some formats have no place for one. */
 static size_t to_be_stamped(const struct signing *s, const struct together *t,
                             struct cs_bytes out[CS_SIGNED_TOGETHER])
 {
@@ -242,9 +249,10 @@ static size_t to_be_stamped(const struct signing *s, const struct together *t,
     return n;
 }
 
-/* All at once, as far as the authorities' limits let them. */
-static enum cs_rc ask_authorities(struct signing *s, const struct cs_bytes *values, size_t n,
-                                  struct cs_arena *a, struct cs_tsa_stamp *out, struct cs_err *err)
+/* Requests all timestamps in parallel, within the TSAs' rate limits. */
+static enum cs_rc request_timestamps(struct signing *s, const struct cs_bytes *values, size_t n,
+                                     struct cs_arena *a, struct cs_tsa_stamp *out,
+                                     struct cs_err *err)
 {
     struct cs_span span = cs_span_child(&s->h->span, "timestamp");
     const int64_t began = cs_monotonic_us();
@@ -258,16 +266,16 @@ static enum cs_rc ask_authorities(struct signing *s, const struct cs_bytes *valu
     return rc;
 }
 
-static enum cs_rc take_stamps(struct signing *s, const struct together *t,
-                              const struct cs_tsa_stamp *stamps, struct cs_err *err)
+static enum cs_rc record_timestamps(struct signing *s, const struct together *t,
+                                    const struct cs_tsa_stamp *stamps, struct cs_err *err)
 {
     for (size_t i = 0, k = 0; i < t->n; i++) {
         ProtobufCBinaryData token;
         if (!cs_signature_stamped(s->authorized, &s->items[t->at[i]]))
             continue;
-        CS_TRY(copy(s, stamps[k].token, &token, err));
+        CS_TRY(copy_to_arena(s, stamps[k].token, &token, err));
         s->made[t->at[i]].token = cs_field_bytes(&token);
-        note_time(s, stamps[k].time_ms, stamps[k].authority);
+        record_latest_time(s, stamps[k].time_ms, stamps[k].authority);
         k++;
     }
     return CS_OK;
@@ -282,14 +290,15 @@ static void hash_values(const struct signing *s, const struct together *t,
     cs_sha256_parts(parts, t->n, out);
 }
 
-/* Other signatures than these have other tokens: then it is as if there were none. */
+/* Stored timestamp tokens that belong to other signatures are deleted and reported as
+ * CS_NOT_FOUND. */
 static enum cs_rc reuse_timestamps(struct signing *s, const struct together *t, const char *name,
                                    struct cs_err *err)
 {
     struct ProtobufCMessage *m = NULL;
     uint8_t values[CS_SHA256_SIZE];
-    CS_TRY(
-        read_kept(s, name, &cs__signer__kept_timestamps__descriptor, MAX_TIMESTAMP_BLOB, &m, err));
+    CS_TRY(read_stored(s, name, &cs__signer__kept_timestamps__descriptor, MAX_TIMESTAMP_BLOB, &m,
+                       err));
     const Cs__Signer__KeptTimestamps *kept = (const Cs__Signer__KeptTimestamps *)m;
     hash_values(s, t, values);
     if (kept->n_tokens != t->n || kept->n_times_ms != 1 ||
@@ -299,12 +308,12 @@ static enum cs_rc reuse_timestamps(struct signing *s, const struct together *t, 
     }
     for (size_t i = 0; i < t->n; i++)
         s->made[t->at[i]].token = cs_field_bytes(&kept->tokens[i]);
-    note_time(s, kept->times_ms[0], kept->authority);
+    record_latest_time(s, kept->times_ms[0], kept->authority);
     return CS_OK;
 }
 
-static enum cs_rc keep_timestamps(struct signing *s, const struct together *t, const char *name,
-                                  const struct cs_tsa_stamp *last, struct cs_err *err)
+static enum cs_rc store_timestamps(struct signing *s, const struct together *t, const char *name,
+                                   const struct cs_tsa_stamp *last, struct cs_err *err)
 {
     Cs__Signer__KeptTimestamps kept = CS__SIGNER__KEPT_TIMESTAMPS__INIT;
     ProtobufCBinaryData tokens[CS_SIGNED_TOGETHER];
@@ -326,8 +335,9 @@ static enum cs_rc keep_timestamps(struct signing *s, const struct together *t, c
     return existed ? reuse_timestamps(s, t, name, err) : CS_OK;
 }
 
-/* A single file is timestamped and done; of several, each try must make the same bytes. */
-static bool keeps_timestamps(const struct signing *s)
+/* A single file under manifest rules 0 is finished right after its timestamp. With several files
+ * every attempt must produce the same bytes, so the timestamp tokens are stored. */
+static bool must_store_timestamps(const struct signing *s)
 {
     return cs_authorized_manifest(s->authorized)->rules > 0;
 }
@@ -338,17 +348,18 @@ enum cs_rc together_stamp(struct signing *s, const struct together *t, struct cs
     struct cs_bytes values[CS_SIGNED_TOGETHER];
     struct cs_tsa_stamp stamps[CS_SIGNED_TOGETHER] = {0};
     CS_TRY(signature_name(s, t, "-timestamps", name, err));
-    const enum cs_rc kept = keeps_timestamps(s) ? reuse_timestamps(s, t, name, err) : CS_NOT_FOUND;
+    const enum cs_rc kept =
+        must_store_timestamps(s) ? reuse_timestamps(s, t, name, err) : CS_NOT_FOUND;
     const size_t n = to_be_stamped(s, t, values);
     if (kept != CS_NOT_FOUND || n == 0)
         return kept == CS_NOT_FOUND ? CS_OK : kept;
     CS_AUTO(cs_arena) a = cs_arena_new(MAX_TIMESTAMP_BLOB);
     if (a == NULL)
         return nomem(err);
-    CS_TRY(ask_authorities(s, values, n, a, stamps, err));
-    CS_TRY(take_stamps(s, t, stamps, err));
-    if (keeps_timestamps(s))
-        CS_TRY(keep_timestamps(s, t, name, &stamps[n - 1], err));
+    CS_TRY(request_timestamps(s, values, n, a, stamps, err));
+    CS_TRY(record_timestamps(s, t, stamps, err));
+    if (must_store_timestamps(s))
+        CS_TRY(store_timestamps(s, t, name, &stamps[n - 1], err));
     CS_FAILPOINT("signer.artifact.timestamped");
     return CS_OK;
 }

@@ -1,16 +1,24 @@
-/* Items of one level that a key signs together. Inside the worker only.
+/* Signs and timestamps a batch of items that belong to one level of an artifact. Only the worker
+ * uses this module.
+ *
+ * The caller of either function holds s->lock. The function releases the lock while it waits for
+ * keyd or a TSA. Results that an earlier attempt stored are reused.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "sign.h"
 
+/* The items of one batch. */
 struct together {
-    size_t at[CS_SIGNED_TOGETHER]; /* by index in the items */
+    size_t at[CS_SIGNED_TOGETHER]; /* indexes into s->items */
     size_t n;
 };
 
-/* Both are called with s->lock, which others have while these wait for a key or an authority. What
- * was made and kept in an earlier try is taken as it is. */
+/* Has keyd sign the batch and records the signatures in s->made. The signatures of a file
+ * request are also written to the artifact store. Returns CS_DENIED "signature.changed" if a
+ * stored signature is not the one that keyd made, or the error of keyd or the store. */
 enum cs_rc together_sign(struct signing *s, const struct together *t,
                          struct cs_err *err) CS_MUST_CHECK;
+/* Gets a timestamp token for each signature of the batch that needs one, and records it in
+ * s->made. Returns the error of the TSA or the store. */
 enum cs_rc together_stamp(struct signing *s, const struct together *t,
                           struct cs_err *err) CS_MUST_CHECK;

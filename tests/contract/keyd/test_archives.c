@@ -1,5 +1,6 @@
-/* An archive whose files keyd signs from the inside out: what it announces, and what it refuses
- * when one thing is not as approved. SPDX-License-Identifier: Apache-2.0 */
+/* Tests how keyd signs an archive level by level: which write-ahead records it produces, and
+ * what it rejects when one detail differs from what was approved.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "unit/audit/announced.h"
 #include "unit/digest/made.h"
@@ -39,20 +40,21 @@ struct job {
     Cs__Evidence__Manifest *manifest;
     char id[CS_UUID_TEXT];
     struct cs_bytes bundle;
-    struct cs_bytes packed; /* the manifest */
+    struct cs_bytes packed; /* the encoded manifest */
     int artifact;
-    int current; /* with what was signed so far; -1: nothing was */
+    int current; /* the artifact with the signatures made so far; -1 before the first level */
     struct cs_authorized *authorized;
     const struct cs_authorized_item *items;
     size_t n;
-    struct cs_bytes values[ITEMS]; /* by index in the items */
+    struct cs_bytes values[ITEMS]; /* signatures, indexed like 'items' */
     struct cs_bytes digests[ITEMS];
     struct cs_bytes envelopes[ENVELOPES];
     size_t n_envelopes;
-    size_t made; /* how many came with the last envelope */
+    size_t made; /* the number of signatures in the last response */
 };
 
-/* The request is for what 'artifact' is by now, and the manifest says what was found before. */
+/* Authorizes a request for the current contents of j->artifact. The manifest still describes the
+ * artifact as it was inspected. */
 static void approve(struct job *j)
 {
     struct world *w = j->w;
@@ -98,14 +100,14 @@ static void done(struct job *j)
     cs_authorized_free(j->authorized);
 }
 
-/* The items that are signed together from one on, by their places in the manifest. */
+/* A batch of items that are signed together, as indexes into the job's items. */
 struct use {
     struct job *j;
     size_t at[CS_SIGNED_TOGETHER];
     size_t n;
 };
 
-static enum cs_rc keep(void *ctx, const struct keyd_made *made, struct cs_err *err)
+static enum cs_rc record_signatures(void *ctx, const struct keyd_made *made, struct cs_err *err)
 {
     const struct use *u = ctx;
     struct job *j = u->j;
@@ -124,7 +126,7 @@ static enum cs_rc keep(void *ctx, const struct keyd_made *made, struct cs_err *e
     return CS_OK;
 }
 
-static struct keyd_job question(const struct job *j, const char *item_id)
+static struct keyd_job keyd_job_of(const struct job *j, const char *item_id)
 {
     return (struct keyd_job){.bundle = j->bundle,
                              .manifest = j->packed,
@@ -137,22 +139,22 @@ static struct keyd_job question(const struct job *j, const char *item_id)
                              .n_made = j->n_envelopes};
 }
 
-/* From the item on, of which there is one; *from is the next one. */
-static enum cs_rc sign_some(struct job *j, unsigned level, size_t *from, struct cs_err *err)
+/* Signs the batch that starts at item *from, which must exist, and advances *from past it. */
+static enum cs_rc sign_next_batch(struct job *j, unsigned level, size_t *from, struct cs_err *err)
 {
     struct use u = {.j = j};
     u.n = cs_authorized_together(j->authorized, level, *from, u.at);
-    const struct keyd_job q = question(j, j->items[u.at[0]].item_id);
-    CS_TRY(keyd_client_sign(j->w->keyd, &q, keep, &u, err));
+    const struct keyd_job q = keyd_job_of(j, j->items[u.at[0]].item_id);
+    CS_TRY(keyd_client_sign(j->w->keyd, &q, record_signatures, &u, err));
     *from = u.at[u.n - 1] + 1;
     return CS_OK;
 }
 
-/* As many as are announced at once. */
+/* Signs the level's first batch, which is the whole level in these tests. */
 static enum cs_rc sign_level(struct job *j, unsigned level, struct cs_err *err)
 {
     size_t from = 0;
-    CS_TRY(sign_some(j, level, &from, err));
+    CS_TRY(sign_next_batch(j, level, &from, err));
     for (size_t i = 0; i < j->n; i++) {
         j->values[i] = j->values[j->items[i].same_as];
         j->digests[i] = j->digests[j->items[i].same_as];
@@ -160,8 +162,8 @@ static enum cs_rc sign_level(struct job *j, unsigned level, struct cs_err *err)
     return CS_OK;
 }
 
-/* The artifact with the signatures of a level in it, as the worker writes it. 'behind' follows one
- * of them, in its place. */
+/* Returns the artifact with the level's signatures inserted, as the worker would write it. The
+ * text 'behind' is appended to the first signature. */
 static int assemble(const struct job *j, unsigned level, const char *behind)
 {
     struct rebuild_signature list[ITEMS];
@@ -195,26 +197,25 @@ static int assemble(const struct job *j, unsigned level, const char *behind)
     return out;
 }
 
-static void take_level(struct job *j, unsigned level)
+static void apply_level(struct job *j, unsigned level)
 {
     const int next = assemble(j, level, "");
     cs_close_fd(&j->current);
     j->current = next;
 }
 
-static void is_refused(struct job *j, unsigned level, const char *code)
+static void assert_refused(struct job *j, unsigned level, const char *code)
 {
     struct cs_err err = {0};
     const size_t before = j->w->bus.n;
     assert_rc(CS_DENIED, sign_level(j, level, &err));
     assert_string_equal(err.code, code);
-    assert_int_equal(j->w->bus.n, before); /* nothing was announced either */
+    assert_int_equal(j->w->bus.n, before); /* no write-ahead record either */
 }
 
-/* --- what is signed -----------------------------------------------------------------------------
- */
+/* --- accepted jobs ---------------------------------------------------------------------------- */
 
-static void verifies(const struct job *j, size_t i)
+static void assert_verifies(const struct job *j, size_t i)
 {
     const struct cs_keys *keys = cs_softkeys_port(j->w->soft);
     const struct cs_signature_of of = {
@@ -235,8 +236,8 @@ static void verifies(const struct job *j, size_t i)
     EVP_PKEY_free(pub);
 }
 
-/* How many uses the i-th event of keyd tells of. */
-static size_t told(struct world *w, size_t i)
+/* Returns the number of signing operations in keyd's i-th event. */
+static size_t count_uses(struct world *w, size_t i)
 {
     ProtobufCMessage *m = NULL;
     struct cs_err err = {0};
@@ -261,23 +262,23 @@ static void signs_an_archive_from_the_inside_out(void **state)
     assert_int_equal(j.n, 5);
     assert_int_equal(cs_authorized_levels(j.authorized), 2);
     assert_ok(sign_level(&j, 0, &err), &err);
-    assert_int_equal(j.made, 3); /* of four programs two are the same */
+    assert_int_equal(j.made, 3); /* two of the four programs are identical */
     assert_int_equal(w->bus.n, 2);
-    assert_int_equal(told(w, 0), 3);
-    assert_int_equal(told(w, 1), 3);
-    take_level(&j, 0);
+    assert_int_equal(count_uses(w, 0), 3);
+    assert_int_equal(count_uses(w, 1), 3);
+    apply_level(&j, 0);
     assert_ok(sign_level(&j, 1, &err), &err);
     assert_int_equal(j.made, 1);
-    assert_int_equal(told(w, 2), 1);
+    assert_int_equal(count_uses(w, 2), 1);
     for (size_t i = 0; i < j.n; i++)
-        verifies(&j, i);
-    take_level(&j, 1);
-    const struct keyd_job q = question(&j, "0");
+        assert_verifies(&j, i);
+    apply_level(&j, 1);
+    const struct keyd_job q = keyd_job_of(&j, "0");
     assert_ok(keyd_client_check(w->keyd, &q, &err), &err);
     done(&j);
 }
 
-/* keyd remembers what it read of an archive until it is asked about another one. */
+/* keyd caches the digests of one archive at a time, so the test alternates between two. */
 static void signs_many_files_in_several_steps(void **state)
 {
     enum { PROGRAMS = 74 };
@@ -296,19 +297,18 @@ static void signs_many_files_in_several_steps(void **state)
     }
     world_start_keyd(w);
     for (size_t i = 0; i < 4; i++) {
-        assert_ok(sign_some(&jobs[steps[i].job], 0, &from[steps[i].job], &err), &err);
-        assert_int_equal(told(w, 2 * i), steps[i].signatures);
-        assert_int_equal(told(w, 2 * i + 1), steps[i].signatures);
+        assert_ok(sign_next_batch(&jobs[steps[i].job], 0, &from[steps[i].job], &err), &err);
+        assert_int_equal(count_uses(w, 2 * i), steps[i].signatures);
+        assert_int_equal(count_uses(w, 2 * i + 1), steps[i].signatures);
     }
     for (size_t i = 0; i < 2; i++) {
         for (size_t k = 0; k < PROGRAMS; k++)
-            verifies(&jobs[i], k);
+            assert_verifies(&jobs[i], k);
         done(&jobs[i]);
     }
 }
 
-/* --- what is refused ----------------------------------------------------------------------------
- */
+/* --- rejected jobs ---------------------------------------------------------------------------- */
 
 static void replace_artifact(struct job *j, const struct suite_contents *c)
 {
@@ -318,8 +318,8 @@ static void replace_artifact(struct job *j, const struct suite_contents *c)
     j->artifact = made_file(cs_buf_view(&archive));
 }
 
-/* Files that get no signature, but are delivered with those that do. */
-static void refuses_other_contents_than_the_approved_ones(void **state)
+/* The changed files get no signature, but are delivered with the signed ones. */
+static void rejects_changed_unsigned_files(void **state)
 {
     static const struct suite_contents others[] = {{"Run me!", "A plugin."},
                                                    {"Read me.", "A trojan."}};
@@ -328,17 +328,16 @@ static void refuses_other_contents_than_the_approved_ones(void **state)
         struct job j;
         submit(w, REQUEST, &j);
         replace_artifact(&j, &others[i]);
-        j.manifest->items[ARCHIVE]->sha256.len =
-            0; /* it says what was submitted, as does everybody */
+        j.manifest->items[ARCHIVE]->sha256.len = 0; /* so it agrees with the submitted archive */
         approve(&j);
         if (w->keyd == NULL)
             world_start_keyd(w);
-        is_refused(&j, 0, "keyd.digest");
+        assert_refused(&j, 0, "keyd.digest");
         done(&j);
     }
 }
 
-static void refuses_another_archive_than_the_submitted_one(void **state)
+static void rejects_replaced_archive(void **state)
 {
     static const struct suite_contents other = {"Run me!", "A plugin."};
     struct job j;
@@ -346,23 +345,23 @@ static void refuses_another_archive_than_the_submitted_one(void **state)
     approve(&j);
     replace_artifact(&j, &other);
     world_start_keyd(j.w);
-    is_refused(&j, 0, "keyd.digest");
+    assert_refused(&j, 0, "keyd.digest");
     done(&j);
 }
 
-static void refuses_a_digest_that_only_the_inspection_saw(void **state)
+static void rejects_digest_that_the_verifier_does_not_confirm(void **state)
 {
     struct job j;
     submit(*state, REQUEST, &j);
     j.manifest->items[PLUGIN]->digests[0]->digest.data[0] ^= 1;
     approve(&j);
     world_start_keyd(j.w);
-    is_refused(&j, 0, "keyd.digest");
+    assert_refused(&j, 0, "keyd.digest");
     done(&j);
 }
 
-/* Above the first level keyd believes its own word alone. */
-static void refuses_a_level_without_what_was_signed_below(void **state)
+/* Above level 0, keyd trusts only its own SignatureMade events for this job. */
+static void rejects_level_without_proof_of_lower_signatures(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -375,23 +374,23 @@ static void refuses_a_level_without_what_was_signed_below(void **state)
     submit(w, REQUEST, &j);
     approve(&j);
     assert_ok(sign_level(&j, 0, &err), &err);
-    assert_rc(CS_INVALID, sign_level(&j, 1, &err)); /* the artifact of today is missing */
-    take_level(&j, 0);
+    assert_rc(CS_INVALID, sign_level(&j, 1, &err)); /* the current artifact is missing */
+    apply_level(&j, 0);
     const struct cs_bytes made = j.envelopes[0];
     j.n_envelopes = 0;
-    is_refused(&j, 1, "keyd.made");
+    assert_refused(&j, 1, "keyd.made");
     j.envelopes[0] = other.envelopes[0];
     j.n_envelopes = 1;
-    is_refused(&j, 1, "keyd.made");
+    assert_refused(&j, 1, "keyd.made");
     j.envelopes[0] = j.w->bus.records[0].value; /* SigningStarted */
-    is_refused(&j, 1, "keyd.made");
+    assert_refused(&j, 1, "keyd.made");
     j.envelopes[0] = made;
     assert_ok(sign_level(&j, 1, &err), &err);
     done(&other);
     done(&j);
 }
 
-static void refuses_what_came_into_a_file_between_the_levels(void **state)
+static void rejects_changes_between_levels(void **state)
 {
     struct cs_err err = {0};
     struct job j;
@@ -399,16 +398,16 @@ static void refuses_what_came_into_a_file_between_the_levels(void **state)
     approve(&j);
     world_start_keyd(j.w);
     assert_ok(sign_level(&j, 0, &err), &err);
-    j.current = assemble(&j, 0, "x"); /* behind a signature, where it is padded with zeros */
-    is_refused(&j, 1, "digest.signature");
+    j.current = assemble(&j, 0, "x"); /* into the zero padding after a signature */
+    assert_refused(&j, 1, "digest.signature");
     cs_close_fd(&j.current);
-    j.current = dup(j.artifact); /* nothing was signed at all */
-    is_refused(&j, 1, "digest.signature");
+    j.current = dup(j.artifact); /* contains no signature */
+    assert_refused(&j, 1, "digest.signature");
     done(&j);
 }
 
-/* A file more, one signature less. */
-static void finds_whatever_else_is_in_the_result(void **state)
+/* The result lacks a signature in the first case, and has an extra file in the second. */
+static void final_check_rejects_missing_signature_or_extra_file(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -417,19 +416,19 @@ static void finds_whatever_else_is_in_the_result(void **state)
     approve(&j);
     world_start_keyd(w);
     assert_ok(sign_level(&j, 0, &err), &err);
-    take_level(&j, 0);
+    apply_level(&j, 0);
     assert_ok(sign_level(&j, 1, &err), &err);
-    const struct keyd_job early = question(&j, "0");
+    const struct keyd_job early = keyd_job_of(&j, "0");
     assert_rc(CS_DENIED, keyd_client_check(w->keyd, &early, &err));
     assert_string_equal(err.code, "digest.output");
-    take_level(&j, 1);
+    apply_level(&j, 1);
     char file[64];
     snprintf(file, sizeof(file), "/proc/%d/fd/%d", getpid(), j.current);
     const char *const add[] = {
         "python3", "-c", "import sys, zipfile; zipfile.ZipFile(sys.argv[1], 'a').writestr('x', '')",
         file, NULL};
     assert_int_equal(harness_run(add, NULL), 0);
-    const struct keyd_job q = question(&j, "0");
+    const struct keyd_job q = keyd_job_of(&j, "0");
     assert_rc(CS_DENIED, keyd_client_check(w->keyd, &q, &err));
     assert_string_equal(err.code, "digest.changed");
     done(&j);
@@ -437,16 +436,16 @@ static void finds_whatever_else_is_in_the_result(void **state)
 
 int main(void)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
     const struct CMUnitTest tests[] = {
-        PROMISE(signs_an_archive_from_the_inside_out),
-        PROMISE(signs_many_files_in_several_steps),
-        PROMISE(refuses_other_contents_than_the_approved_ones),
-        PROMISE(refuses_another_archive_than_the_submitted_one),
-        PROMISE(refuses_a_digest_that_only_the_inspection_saw),
-        PROMISE(refuses_a_level_without_what_was_signed_below),
-        PROMISE(refuses_what_came_into_a_file_between_the_levels),
-        PROMISE(finds_whatever_else_is_in_the_result),
+        TEST(signs_an_archive_from_the_inside_out),
+        TEST(signs_many_files_in_several_steps),
+        TEST(rejects_changed_unsigned_files),
+        TEST(rejects_replaced_archive),
+        TEST(rejects_digest_that_the_verifier_does_not_confirm),
+        TEST(rejects_level_without_proof_of_lower_signatures),
+        TEST(rejects_changes_between_levels),
+        TEST(final_check_rejects_missing_signature_or_extra_file),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

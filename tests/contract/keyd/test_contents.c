@@ -1,5 +1,6 @@
-/* Before anybody is asked to approve an archive, the second implementation reads it, too: both have
- * to see the same. SPDX-License-Identifier: Apache-2.0 */
+/* Tests that the independent verifier reads an archive before approval is requested, and that
+ * inspection fails unless it agrees with the parser.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "unit/digest/made.h"
 #include "unit/signer/suite.h"
@@ -13,8 +14,8 @@
 
 enum { MAX_FILE = 1 << 20 };
 
-/* An archive, and what the first implementation says of it. */
-struct read {
+/* An archive and the manifest that the parser would produce for it. */
+struct fixture {
     struct cs_arena *a;
     int artifact;
     Cs__Evidence__Manifest *m;
@@ -22,7 +23,7 @@ struct read {
 
 static int begin(void **state)
 {
-    static struct read r;
+    static struct fixture r;
     CS_AUTO_BUF archive = CS_BUF_INIT(MAX_FILE);
     r.a = cs_arena_new(16 << 20);
     suite_zip(&suite_submitted, &archive);
@@ -34,22 +35,22 @@ static int begin(void **state)
 
 static int end(void **state)
 {
-    struct read *r = *state;
+    struct fixture *r = *state;
     cs_close_fd(&r->artifact);
     cs_arena_free(r->a);
     return 0;
 }
 
-static enum cs_rc add(const struct read *r, struct cs_err *err)
+static enum cs_rc add(const struct fixture *r, struct cs_err *err)
 {
     CS_AUTO_FD room = made_file(cs_bytes(NULL, 0));
     const struct contents_reader by = {.path = CS_BINARY_DIR "/bin/countersign-digest"};
     return contents_add(&by, r->artifact, room, r->m, r->a, err);
 }
 
-static void content_digests_are_of_what_is_signed_and_around_it(void **state)
+static void adds_digests_to_signed_files_and_their_containers(void **state)
 {
-    struct read *r = *state;
+    struct fixture *r = *state;
     struct cs_bytes were[BESIDE + 1];
     struct cs_err err = {0};
     for (size_t i = 0; i < r->m->n_items; i++) {
@@ -66,11 +67,12 @@ static void content_digests_are_of_what_is_signed_and_around_it(void **state)
     }
 }
 
-/* Whoever reads an archive in two ways may have people approve one file and sign another. */
-static void what_is_read_differently_goes_to_nobody(void **state)
+/* If an archive can be read in two ways, an attacker can get one file approved and another
+ * signed. */
+static void rejects_digests_that_differ(void **state)
 {
     static const size_t items[] = {ARCHIVE, A, MORE, PLUGIN};
-    struct read *r = *state;
+    struct fixture *r = *state;
     struct cs_err err = {0};
     for (size_t i = 0; i < 2 * sizeof(items) / sizeof(items[0]); i++) {
         Cs__Evidence__ManifestItem *it = r->m->items[items[i / 2]];
@@ -86,9 +88,9 @@ static void what_is_read_differently_goes_to_nobody(void **state)
     assert_ok(add(r, &err), &err);
 }
 
-static void a_file_that_only_one_of_them_sees_goes_to_nobody(void **state)
+static void rejects_file_that_only_the_parser_finds(void **state)
 {
-    struct read *r = *state;
+    struct fixture *r = *state;
     struct cs_err err = {0};
     r->m->items[PLUGIN]->name = cs_field_data(cs_bytes_str("plugin.DLL"));
     assert_rc(CS_INVALID, add(r, &err));
@@ -97,11 +99,11 @@ static void a_file_that_only_one_of_them_sees_goes_to_nobody(void **state)
 
 int main(void)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, begin, end)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
-        PROMISE(content_digests_are_of_what_is_signed_and_around_it),
-        PROMISE(what_is_read_differently_goes_to_nobody),
-        PROMISE(a_file_that_only_one_of_them_sees_goes_to_nobody),
+        TEST(adds_digests_to_signed_files_and_their_containers),
+        TEST(rejects_digests_that_differ),
+        TEST(rejects_file_that_only_the_parser_finds),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
-/* What keyd signs and what it does not: the real process, software keys, valid evidence, and one
- * thing wrong at a time. SPDX-License-Identifier: Apache-2.0 */
+/* Tests what keyd signs and what it rejects. The tests run the real process with software keys
+ * and valid evidence, and break one thing at a time.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "world.h"
 
 #include "adapter/softkeys/softkeys.h"
@@ -27,15 +28,14 @@
 
 #define REQUEST "99999999-9999-8999-8999-999999999999"
 
-/* --- a use of the key ---------------------------------------------------------------------------
- */
+/* --- one signing operation -------------------------------------------------------------------- */
 
-static void tell(struct world *w)
+static void prepare_request(struct world *w)
 {
     world_tell(w, &(struct story_request){.id = REQUEST, .approvals = 1});
 }
 
-static enum cs_rc keep(void *ctx, const struct keyd_made *made, struct cs_err *err)
+static enum cs_rc record_signature(void *ctx, const struct keyd_made *made, struct cs_err *err)
 {
     struct world *w = ctx;
     (void)err;
@@ -56,16 +56,16 @@ static enum cs_rc use_key(struct world *w, struct cs_err *err)
                                .job_id = job,
                                .item_id = "0",
                                .artifact = w->artifact};
-    return keyd_client_sign(w->keyd, &j, keep, w, err);
+    return keyd_client_sign(w->keyd, &j, record_signature, w, err);
 }
 
-static void is_refused(struct world *w, const char *code)
+static void assert_refused(struct world *w, const char *code)
 {
     struct cs_err err = {0};
     assert_rc(CS_DENIED, use_key(w, &err));
     assert_string_equal(err.code, code);
     assert_false(w->kept);
-    assert_int_equal(w->bus.n, 0); /* nothing was announced either */
+    assert_int_equal(w->bus.n, 0); /* no write-ahead record either */
 }
 
 static bool is_a(const struct bus_fake_record *r, const char *type)
@@ -77,23 +77,24 @@ static void signs_what_was_approved(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     assert_ok(use_key(w, &err), &err);
     assert_true(w->kept);
-    /* SigningStarted had arrived; SignatureMade goes while the signature is kept. */
+    /* SigningStarted was published first. SignatureMade is published while the signature is
+     * being stored. */
     assert_true(w->taken_before >= 1);
     assert_int_equal(w->bus.n, 2);
     assert_true(is_a(&w->bus.records[0], "cs.results.SigningStarted"));
     assert_true(is_a(&w->bus.records[1], "cs.results.SignatureMade"));
 }
 
-/* Kafka does not acknowledge SigningStarted: the key is not used. */
-static void uses_no_key_that_was_not_announced(void **state)
+/* If Kafka does not acknowledge SigningStarted, the key is not used. */
+static void requires_acknowledged_write_ahead_record(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     w->bus.away = true;
     assert_rc(CS_RETRY, use_key(w, &err));
@@ -108,34 +109,34 @@ static void refuses_an_artifact_that_changed(void **state)
     struct world *w = *state;
     w->s->artifact_sha256 =
         cs_bytes(cs_arena_memdup(w->s->a, "11111111111111111111111111111111", 32), 32);
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
-    is_refused(w, "keyd.digest");
+    assert_refused(w, "keyd.digest");
 }
 
-/* The inspection found one digest; the second implementation finds another. */
-static void refuses_a_digest_that_only_the_inspection_saw(void **state)
+/* The independent verifier computes a different digest than the inspection did. */
+static void rejects_digest_that_the_verifier_does_not_confirm(void **state)
 {
     struct world *w = *state;
     w->s->image_digest =
         cs_bytes(cs_arena_memdup(w->s->a, "11111111111111111111111111111111", 32), 32);
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
-    is_refused(w, "keyd.digest");
+    assert_refused(w, "keyd.digest");
 }
 
-/* Under the right label there is another key. */
-static void refuses_a_key_that_is_not_the_certificates(void **state)
+/* The label is right, but the key under it is a different one. */
+static void rejects_key_that_does_not_match_the_certificate(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
     char pem[WORLD_PATH];
-    tell(w);
+    prepare_request(w);
     assert_ok(cs_strf(pem, sizeof(pem), &err, "%s/story.pem", w->dir), &err);
     assert_int_equal(unlink(pem), 0);
     assert_ok(cs_softkeys_generate(w->soft, "story", "ec-p256", &err), &err);
     world_start_keyd(w);
-    is_refused(w, "keyd.other_key");
+    assert_refused(w, "keyd.other_key");
 }
 
 #define OTHER_ORGANIZATION "22222222-1111-8111-8111-111111111111"
@@ -144,19 +145,19 @@ static void refuses_a_key_assigned_to_another_organization(void **state)
 {
     struct world *w = *state;
     story_assign_key(w->s, OTHER_ORGANIZATION, NULL);
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
-    is_refused(w, "keys.not_owned");
+    assert_refused(w, "keys.not_owned");
 }
 
-/* The key's floor names only the first owner. */
+/* The key's minimum key policy names only the first owner. */
 static void signs_for_each_owner_of_a_shared_key(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
     w->s->owner = OTHER_ORGANIZATION;
     story_assign_key(w->s, OTHER_ORGANIZATION, STORY_ORGANIZATION);
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     assert_ok(use_key(w, &err), &err);
     assert_true(w->kept);
@@ -180,8 +181,9 @@ static void reports_a_foreign_label_as_missing(void **state)
     assert_string_equal(foreign.msg, missing.msg);
 }
 
-/* Configured by an older installation, or good when it was: its signature would verify nowhere. */
-static void signs_nothing_that_could_not_verify(void **state)
+/* An older version may have accepted such a certificate, or it may have been valid when it was
+ * added. Its signatures would not verify. */
+static void rejects_unusable_certificates(void **state)
 {
     static const struct {
         struct world_certificate ask;
@@ -195,19 +197,19 @@ static void signs_nothing_that_could_not_verify(void **state)
     world_start_keyd(w);
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         world_certify(w, &rows[i].ask);
-        tell(w);
-        assert_rc(CS_INVALID, use_key(w, &err)); /* for good: the request ends, and says why */
+        prepare_request(w);
+        assert_rc(CS_INVALID, use_key(w, &err)); /* a permanent error, which fails the request */
         assert_string_equal(err.code, rows[i].code);
         assert_false(w->kept);
     }
     assert_int_equal(w->bus.n, 0);
     world_certify(w, &world_good);
-    tell(w);
+    prepare_request(w);
     assert_ok(use_key(w, &err), &err);
 }
 
-/* Before people are asked: the key that the certificate names, and no other. */
-static void says_whether_the_certificates_key_is_there(void **state)
+/* Inspection uses this check before approval is requested. Only the certificate's key passes. */
+static void reports_whether_the_certificates_key_exists(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -223,14 +225,14 @@ static void says_whether_the_certificates_key_is_there(void **state)
     q.label = "nobody";
     assert_rc(CS_NOT_FOUND, keyd_client_look(w->keyd, &q, &err));
     assert_string_equal(err.code, "keys.not_found");
-    assert_int_equal(w->bus.n, 0); /* nothing was used */
+    assert_int_equal(w->bus.n, 0); /* no key was used */
 }
 
 static void refuses_a_manifest_that_is_missing(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     w->manifest = cs_bytes_str("");
     assert_rc(CS_DENIED, use_key(w, &err));
@@ -241,7 +243,7 @@ static void refuses_a_manifest_that_is_missing(void **state)
 /* --- leases -------------------------------------------------------------------------------------
  */
 
-static void waits(struct world *w, enum cs_rc rc, const char *code)
+static void assert_not_signed(struct world *w, enum cs_rc rc, const char *code)
 {
     struct cs_err err = {0};
     assert_rc(rc, use_key(w, &err));
@@ -253,65 +255,65 @@ static void signs_nothing_without_a_fresh_lease(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
-    w->leases[0].issued_at_ms = cs_now_ms() - 2100; /* over for a tenth of a second */
-    waits(w, CS_RETRY, "keys.no_lease");
+    w->leases[0].issued_at_ms = cs_now_ms() - 2100; /* expired 100 ms ago */
+    assert_not_signed(w, CS_RETRY, "keys.no_lease");
     w->leases[0].issued_at_ms = cs_now_ms() + 60000; /* a clock is wrong */
-    waits(w, CS_RETRY, "keys.lease_clock");
+    assert_not_signed(w, CS_RETRY, "keys.lease_clock");
     w->leases[0].issued_at_ms = 0;
-    w->leases[0].expires_at_ms = cs_now_ms() + 3600000; /* no scheduler gives an hour */
-    waits(w, CS_RETRY, "keys.no_lease");
+    w->leases[0].expires_at_ms = cs_now_ms() + 3600000; /* no scheduler issues so long a lease */
+    assert_not_signed(w, CS_RETRY, "keys.no_lease");
     w->leases[0].expires_at_ms = 0;
     assert_int_equal(w->bus.n, 0);
     assert_ok(use_key(w, &err), &err);
     assert_true(w->kept);
 }
 
-/* Its registry may still believe a key that the scheduler knows to be revoked. */
-static void signs_nothing_by_an_older_registry_than_the_schedulers(void **state)
+/* An older trust registry may still trust a key that the scheduler knows is revoked. */
+static void waits_while_trust_registry_is_outdated(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     w->leases[0].registry_version = w->s->registry_version;
     w->leases[1].registry_version = w->s->registry_version + 1;
-    waits(w, CS_RETRY, "trust.older");
+    assert_not_signed(w, CS_RETRY, "trust.older");
     w->leases[0].registry_version++;
-    waits(w, CS_RETRY, "trust.older");
+    assert_not_signed(w, CS_RETRY, "trust.older");
     w->leases[0].registry_version = w->leases[1].registry_version = w->s->registry_version;
     w->brought = 0;
     assert_ok(use_key(w, &err), &err);
 }
 
-/* Nobody but a scheduler gives leases. */
-static void takes_no_lease_from_others(void **state)
+/* Only a scheduler may sign a lease. */
+static void rejects_lease_from_other_roles(void **state)
 {
     struct world *w = *state;
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     for (enum story_role r = STORY_GATEWAY; r <= STORY_AUDITOR; r++) {
         w->lessor = r;
         if (r != STORY_SCHEDULER)
-            waits(w, CS_DENIED, "envelope.wrong_role");
+            assert_not_signed(w, CS_DENIED, "envelope.wrong_role");
     }
 }
 
-/* A worker that holds newer leases back shows an older one, or one of a scheduler that lost its
- * partition: it counts no more. */
-static void goes_back_to_no_older_lease(void **state)
+/* A worker could withhold new leases and present an older one, or one from a scheduler that has
+ * lost partition 0. */
+static void rejects_older_lease(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     assert_ok(use_key(w, &err), &err);
     w->leases[0].config_head--;
-    waits(w, CS_RETRY, "keys.lease_old");
+    assert_not_signed(w, CS_RETRY, "keys.lease_old");
     w->leases[0].config_head++;
     w->leases[0].epoch--;
-    waits(w, CS_RETRY, "keys.lease_old");
+    assert_not_signed(w, CS_RETRY, "keys.lease_old");
 }
 
 static char *hex_spki(struct world *w)
@@ -344,13 +346,13 @@ static void signs_nothing_that_is_frozen(void **state)
     const char *const rows[][2] = {{"key", hex_spki(w)},       {"policy", STORY_POLICY},
                                    {"project", STORY_PROJECT}, {"organization", STORY_ORGANIZATION},
                                    {"token", STORY_TOKEN},     {"a kind of tomorrow", "?"}};
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         put_freeze(w, 0, &f, rows[i][0], rows[i][1]);
-        waits(w, CS_RETRY, "keys.frozen");
+        assert_not_signed(w, CS_RETRY, "keys.frozen");
     }
-    put_freeze(w, 0, &f, "policy", STORY_PROJECT); /* something else */
+    put_freeze(w, 0, &f, "policy", STORY_PROJECT); /* a target that does not match */
     assert_ok(use_key(w, &err), &err);
     assert_true(w->kept);
 }
@@ -359,24 +361,24 @@ static void signs_nothing_that_was_canceled(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     w->canceled = true;
-    is_refused(w, "job.canceled");
+    assert_refused(w, "job.canceled");
     w->canceled = false;
     assert_ok(use_key(w, &err), &err);
 }
 
-/* The lease is looked at again just before the key is used. */
-static void asks_again_before_the_key_is_used(void **state)
+/* The lease is checked again immediately before the key is used. */
+static void rechecks_lease_before_signing(void **state)
 {
     struct world *w = *state;
     Cs__Leases__Freeze f;
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     put_freeze(w, 1, &f, "organization", STORY_ORGANIZATION);
-    waits(w, CS_RETRY, "keys.frozen");
-    assert_int_equal(w->bus.n, 1); /* announced, not made */
+    assert_not_signed(w, CS_RETRY, "keys.frozen");
+    assert_int_equal(w->bus.n, 1); /* SigningStarted, but no SignatureMade */
 }
 
 static void signs_nothing_that_was_revoked(void **state)
@@ -387,32 +389,32 @@ static void signs_nothing_that_was_revoked(void **state)
     struct cs_err err = {0};
     Cs__Leases__PolicyBar bar = CS__LEASES__POLICY_BAR__INIT;
     Cs__Leases__PolicyBar *bars[] = {&bar};
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     w->leases[0].revoked_tokens = (ProtobufCBinaryData){.data = token, .len = sizeof(token)};
-    waits(w, CS_INVALID, "keys.token_revoked");
+    assert_not_signed(w, CS_INVALID, "keys.token_revoked");
     w->leases[0].revoked_tokens.len = 0;
     bar.policy_id = cs_arena_strdup(w->s->a, STORY_POLICY);
     bar.below = w->s->policy_revision + 1;
     w->leases[0].revoked_policies = bars;
     w->leases[0].n_revoked_policies = 1;
-    waits(w, CS_INVALID, "keys.policy_revoked");
-    bar.below = w->s->policy_revision; /* that revokes older ones than ours */
+    assert_not_signed(w, CS_INVALID, "keys.policy_revoked");
+    bar.below = w->s->policy_revision; /* revokes only revisions before this one */
     assert_ok(use_key(w, &err), &err);
 }
 
 /* --- limits -------------------------------------------------------------------------------------
  */
 
-/* What keyd has written down of the uses of limited keys and policies. */
-static void put_uses(struct world *w, const char *text)
+/* Replaces the file in which keyd counts the signatures of limited keys and policies. */
+static void write_limits_file(struct world *w, const char *text)
 {
     struct cs_err err = {0};
     assert_ok(cs_file_write_atomic(world_path(w, 6, "secret.uses"), text, strlen(text), 0600, &err),
               &err);
 }
 
-static void is_limited(struct world *w, const char *says)
+static void assert_rate_limited(struct world *w, const char *says)
 {
     struct cs_err err = {0};
     assert_rc(CS_RETRY, use_key(w, &err));
@@ -434,22 +436,22 @@ static void limited_world(struct world *w, uint32_t key, uint32_t policy)
     w->s->signatures_per_hour = policy;
     story_new_registry(w->s);
     story_new_policy(w->s, 1);
-    tell(w);
+    prepare_request(w);
 }
 
-/* keyd counts by itself, and a new start of it forgets nothing. */
-static void signs_no_more_often_than_the_policy_allows(void **state)
+/* keyd counts signatures itself, and the count survives a restart. */
+static void enforces_hourly_limit_of_policy(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
     limited_world(w, 0, 3);
-    put_uses(w, "since 0 0\n");
+    write_limits_file(w, "since 0 0\n");
     world_start_keyd(w);
     for (unsigned i = 0; i < 3; i++)
         assert_ok(use_key(w, &err), &err);
-    is_limited(w, "the signing policy may make 3 signatures an hour");
+    assert_rate_limited(w, "the signing policy may make 3 signatures an hour");
     start_keyd_again(w);
-    is_limited(w, "the signing policy may make 3 signatures an hour");
+    assert_rate_limited(w, "the signing policy may make 3 signatures an hour");
 }
 
 static void counts_uses_of_a_shared_key_per_owner(void **state)
@@ -464,25 +466,25 @@ static void counts_uses_of_a_shared_key_per_owner(void **state)
     assert_ok(cs_strf(exhausted, sizeof(exhausted), &err, "since 0 1\nkey:%s 0 %lld\n", hex,
                       (long long)cs_now_ms()),
               &err);
-    put_uses(w, exhausted);
+    write_limits_file(w, exhausted);
     world_start_keyd(w);
     assert_ok(use_key(w, &err), &err);
-    is_limited(w, "the signing key may make 1 signatures an hour");
+    assert_rate_limited(w, "the signing key may make 1 signatures an hour");
 }
 
-/* The root key's word about a key, whatever its policies say. */
-static void signs_no_more_often_than_the_floor_allows(void **state)
+/* The limit in the root-signed minimum key policy applies whatever the signing policy allows. */
+static void enforces_hourly_limit_of_key(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
     limited_world(w, 2, 5);
-    put_uses(w, "since 0 0\n");
+    write_limits_file(w, "since 0 0\n");
     world_start_keyd(w);
     for (unsigned i = 0; i < 2; i++)
         assert_ok(use_key(w, &err), &err);
-    is_limited(w, "the signing key may make 2 signatures an hour");
+    assert_rate_limited(w, "the signing key may make 2 signatures an hour");
     start_keyd_again(w);
-    is_limited(w, "the signing key may make 2 signatures an hour");
+    assert_rate_limited(w, "the signing key may make 2 signatures an hour");
 }
 
 /* Other organizations' policies must not crowd this one out, and unused ones must not accumulate.
@@ -501,16 +503,16 @@ static void signs_beside_thousands_of_other_limits(void **state)
     }
     assert_ok(cs_buf_add(&file, "", 1, &err), &err);
     limited_world(w, 0, 1);
-    put_uses(w, (const char *)file.ptr);
+    write_limits_file(w, (const char *)file.ptr);
     world_start_keyd(w);
     assert_ok(use_key(w, &err), &err);
-    is_limited(w, "the signing policy may make 1 signatures an hour");
+    assert_rate_limited(w, "the signing policy may make 1 signatures an hour");
     assert_ok(cs_file_read(w->paths[6], &after, &err), &err);
     assert_memory_equal(after.ptr, "since 0 1501\n", 13);
 }
 
-/* Where it is not known what was used, everything may have been. */
-static void gains_nothing_by_a_lost_count(void **state)
+/* If past use is unknown, keyd assumes that the allowance is used up. */
+static void lost_limits_file_grants_no_signatures(void **state)
 {
     static const char *const rows[] = {"",
                                        "since",
@@ -525,18 +527,18 @@ static void gains_nothing_by_a_lost_count(void **state)
     struct world *w = *state;
     struct cs_err err = {0};
     limited_world(w, 0, 2);
-    world_start_keyd(w); /* for the first time */
-    is_limited(w, "what it made is known since 2");
+    world_start_keyd(w); /* the first start, without a file */
+    assert_rate_limited(w, "what it made is known since 2");
     start_keyd_again(w);
-    is_limited(w, "what it made is known since 2");
+    assert_rate_limited(w, "what it made is known since 2");
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        put_uses(w, rows[i]);
-        is_limited(w, "what it made is known since 2");
+        write_limits_file(w, rows[i]);
+        assert_rate_limited(w, "what it made is known since 2");
     }
-    put_uses(w, "since 0 0\n");
+    write_limits_file(w, "since 0 0\n");
     assert_ok(use_key(w, &err), &err);
     assert_int_equal(unlink(w->paths[6]), 0);
-    is_limited(w, "what it made is known since 2");
+    assert_rate_limited(w, "what it made is known since 2");
 }
 
 static bool signs(void *ctx)
@@ -545,23 +547,22 @@ static bool signs(void *ctx)
     return use_key(ctx, &err) == CS_OK;
 }
 
-/* A new installation's limits fill from its first start. */
+/* On a new installation, the limits start to fill when keyd first starts. */
 static void signs_on_a_new_installation(void **state)
 {
     struct world *w = *state;
-    limited_world(w, 3600, 0); /* one a second */
+    limited_world(w, 3600, 0); /* one signature per second */
     world_start_keyd(w);
     assert_true(harness_wait(signs, w, 20000));
 }
 
-/* --- several at once ----------------------------------------------------------------------------
- */
+/* --- concurrent operations -------------------------------------------------------------------- */
 
 enum { TOGETHER = 3, PATIENCE_MS = 20000 };
 
-/* Uses of one key on threads of their own; a signature counts as kept when all of them were made.
- */
-struct together {
+/* Signing operations that run on separate threads. None finishes storing its signature until all
+ * signatures are made. */
+struct concurrent_uses {
     struct world *w;
     atomic_uint made;
     atomic_uint kept;
@@ -569,7 +570,7 @@ struct together {
 };
 
 struct one_use {
-    struct together *t;
+    struct concurrent_uses *t;
     char request[CS_UUID_TEXT];
     struct keyd_job job;
     char job_id[CS_UUID_TEXT];
@@ -580,17 +581,17 @@ struct one_use {
 
 static bool all_made(void *ctx)
 {
-    struct together *t = ctx;
+    struct concurrent_uses *t = ctx;
     return atomic_load(&t->made) >= t->wanted;
 }
 
 static bool all_others_kept(void *ctx)
 {
-    struct together *t = ctx;
+    struct concurrent_uses *t = ctx;
     return atomic_load(&t->kept) + 1 >= t->wanted;
 }
 
-/* The first one is kept last: nobody waits for that but its own job. */
+/* The first signature is stored last, which must not block the other jobs. */
 static enum cs_rc keep_when_all_are_made(void *ctx, const struct keyd_made *made,
                                          struct cs_err *err)
 {
@@ -611,7 +612,7 @@ static void *sign_one(void *ctx)
     return NULL;
 }
 
-static void prepare_use(struct together *t, struct one_use *u, const char *request)
+static void prepare_use(struct concurrent_uses *t, struct one_use *u, const char *request)
 {
     *u = (struct one_use){.t = t};
     memcpy(u->request, request, strlen(request) + 1);
@@ -625,7 +626,7 @@ static void prepare_use(struct together *t, struct one_use *u, const char *reque
                                .artifact = t->w->artifact};
 }
 
-/* The header of the i-th record. */
+/* Returns the header of the i-th record, and sets *type to its event type. */
 static const Cs__Common__Header *header_at(struct world *w, size_t i, const char **type)
 {
     ProtobufCMessage *m = NULL;
@@ -648,8 +649,9 @@ static const Cs__Common__Header *header_at(struct world *w, size_t i, const char
     return ((const Cs__Results__SignatureMade *)m)->header;
 }
 
-/* Of each partition the numbers of one boot are 1, 2, 3... in the order in which Kafka has them. */
-static void numbers_are_in_order(struct world *w)
+/* Within each partition, the events of one keyd run are numbered 1, 2, 3 and so on in Kafka's
+ * order. */
+static void assert_sequence_order(struct world *w)
 {
     uint64_t last[4] = {0};
     const char *type = NULL;
@@ -660,15 +662,14 @@ static void numbers_are_in_order(struct world *w)
     }
 }
 
-/* While one signature is being made durable keyd makes others; what it says of them keeps its
- * order. */
-static void makes_others_while_one_is_kept(void **state)
+/* keyd makes other signatures while one is being stored, and its events stay in order. */
+static void keeps_signing_while_a_signature_is_stored(void **state)
 {
     static const char *const requests[TOGETHER] = {"99999999-9999-8999-8999-999999999991",
                                                    "99999999-9999-8999-8999-999999999992",
                                                    "99999999-9999-8999-8999-999999999993"};
     struct one_use uses[TOGETHER];
-    struct together t = {.w = *state, .wanted = TOGETHER};
+    struct concurrent_uses t = {.w = *state, .wanted = TOGETHER};
     for (size_t i = 0; i < TOGETHER; i++)
         prepare_use(&t, &uses[i], requests[i]);
     world_start_keyd(t.w);
@@ -679,20 +680,20 @@ static void makes_others_while_one_is_kept(void **state)
         assert_rc(CS_OK, uses[i].rc);
     }
     assert_int_equal(t.w->bus.n, 2 * TOGETHER);
-    numbers_are_in_order(t.w);
+    assert_sequence_order(t.w);
 }
 
 static bool one_made(void *ctx)
 {
-    struct together *t = ctx;
+    struct concurrent_uses *t = ctx;
     return atomic_load(&t->made) == 1;
 }
 
-/* The same job a second time, while its first use is in hand: one signature, not two. */
-static void uses_a_key_once_for_a_job_that_came_twice(void **state)
+/* A job that arrives again while its first operation is in progress gets no second signature. */
+static void signs_duplicate_job_once(void **state)
 {
     struct one_use uses[2];
-    struct together t = {.w = *state, .wanted = 2};
+    struct concurrent_uses t = {.w = *state, .wanted = 2};
     prepare_use(&t, &uses[0], REQUEST);
     uses[1] = uses[0];
     world_start_keyd(t.w);
@@ -708,7 +709,7 @@ static void uses_a_key_once_for_a_job_that_came_twice(void **state)
     assert_int_equal(t.w->bus.n, 2);
 }
 
-/* A Kafka that takes its time over the first record. */
+/* A fake Kafka that delays the acknowledgment of the first record. */
 static struct {
     struct cs_bus_producer bus;
     atomic_uint sends;
@@ -735,11 +736,12 @@ static bool were_sent(void *n)
     return atomic_load(&slow.sends) >= *(const unsigned *)n;
 }
 
-/* Use 2 is acknowledged, on another partition, while use 1 is not; then that one is lost. */
-static void uses_no_key_behind_a_number_that_kafka_lacks(void **state)
+/* The write-ahead record of operation 2 is acknowledged on another partition while that of
+ * operation 1 is pending. Then the record of operation 1 is lost. */
+static void waits_for_earlier_write_ahead_records(void **state)
 {
     struct one_use uses[2];
-    struct together t = {.w = *state, .wanted = 1};
+    struct concurrent_uses t = {.w = *state, .wanted = 1};
     char other[CS_UUID_TEXT];
     do
         cs_uuid_random(other);
@@ -763,8 +765,7 @@ static void uses_no_key_behind_a_number_that_kafka_lacks(void **state)
     assert_int_equal(atomic_load(&t.made), 0);
 }
 
-/* --- lists --------------------------------------------------------------------------------------
- */
+/* --- batches of hashes ------------------------------------------------------------------------ */
 
 enum { CARRIED = 100 };
 
@@ -776,7 +777,7 @@ struct hashes {
     size_t kept;
 };
 
-/* The last one may be a file. */
+/* If 'a_file' is set, the last job is a file request instead of a hash request. */
 static void prepare_hashes(struct hashes *h, struct world *w, bool a_file)
 {
     *h = (struct hashes){.w = w};
@@ -808,9 +809,9 @@ static void assert_signed(const struct world *w, const uint8_t hash[CS_SHA256_SI
     X509_free(x);
 }
 
-/* Each signature is over its own request's hash. */
-static enum cs_rc carry(void *ctx, const struct keyd_made *made, struct cs_publishing **out,
-                        struct cs_err *err)
+/* Checks that each signature covers the hash of its own request, and publishes the result. */
+static enum cs_rc verify_and_publish(void *ctx, const struct keyd_made *made,
+                                     struct cs_publishing **out, struct cs_err *err)
 {
     struct hashes *h = ctx;
     Cs__Common__Header header = CS__COMMON__HEADER__INIT;
@@ -829,13 +830,14 @@ static enum cs_rc carry(void *ctx, const struct keyd_made *made, struct cs_publi
     return cs_publish_begin(h->w->publisher, &e, out, err);
 }
 
-static void announces_and_signs_hashes_together(void **state)
+static void signs_batch_of_hashes(void **state)
 {
     struct hashes h;
     struct cs_err err = {0};
     const char *type = NULL;
     prepare_hashes(&h, *state, false);
-    assert_ok(keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, carry, &h, &err), &err);
+    assert_ok(keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, verify_and_publish, &h, &err),
+              &err);
     assert_int_equal(h.kept, TOGETHER);
     assert_int_equal(h.w->bus.n, 2);
     assert_int_equal(header_at(h.w, 0, &type)->min_reader_version, CS_CARRIED_VERSION);
@@ -853,22 +855,25 @@ static void announces_and_signs_hashes_together(void **state)
         assert_true(cs_uses_name(h.w->bus.records[1].value, h.requests[i], h.w->s->a));
     }
     h.jobs[0].carried = h.jobs[0].bundle.len + 1;
-    assert_rc(CS_INVALID, keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, carry, &h, &err));
+    assert_rc(CS_INVALID,
+              keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, verify_and_publish, &h, &err));
     assert_string_equal(err.code, "keyd.carried");
 }
 
-/* What is wrong with one of them is found out when it is asked for by itself. */
-static void signs_all_of_a_list_or_none(void **state)
+/* A batch fails as a whole. The worker finds the faulty job by retrying each one separately. */
+static void signs_whole_batch_or_nothing(void **state)
 {
     struct hashes h;
     struct cs_err err = {0};
     prepare_hashes(&h, *state, true);
-    assert_rc(CS_DENIED, keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, carry, &h, &err));
+    assert_rc(CS_DENIED,
+              keyd_client_sign_several(h.w->keyd, h.jobs, TOGETHER, verify_and_publish, &h, &err));
     h.jobs[TOGETHER - 1] = h.jobs[0];
-    assert_rc(CS_OK, keyd_client_sign(h.w->keyd, &h.jobs[0], keep, h.w, &err));
+    assert_rc(CS_OK, keyd_client_sign(h.w->keyd, &h.jobs[0], record_signature, h.w, &err));
     assert_int_equal(h.w->bus.n, 2);
     h.w->canceled = true;
-    assert_rc(CS_DENIED, keyd_client_sign_several(h.w->keyd, h.jobs, 2, carry, &h, &err));
+    assert_rc(CS_DENIED,
+              keyd_client_sign_several(h.w->keyd, h.jobs, 2, verify_and_publish, &h, &err));
     assert_string_equal(err.code, "job.canceled");
     assert_int_equal(h.kept, 0);
     assert_int_equal(h.w->bus.n, 2);
@@ -879,13 +884,13 @@ static bool loses_the_first(unsigned send)
     return send == 1;
 }
 
-/* A number that did not arrive is the last one of its boot. */
-static void begins_a_new_boot_after_a_lost_number(void **state)
+/* After an event is lost, a new keyd process starts and numbers its events from 1. */
+static void restarts_keyd_after_a_lost_event(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
     const char *type = NULL;
-    tell(w);
+    prepare_request(w);
     world_start_keyd(w);
     w->bus.loses = loses_the_first;
     assert_rc(CS_RETRY, use_key(w, &err));
@@ -893,44 +898,44 @@ static void begins_a_new_boot_after_a_lost_number(void **state)
     assert_int_equal(w->bus.n, 0);
     assert_ok(use_key(w, &err), &err);
     assert_int_equal(header_at(w, 0, &type)->boot_sequence, 1);
-    numbers_are_in_order(w);
+    assert_sequence_order(w);
 }
 
 int main(void)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
     const struct CMUnitTest tests[] = {
-        PROMISE(signs_what_was_approved),
-        PROMISE(uses_no_key_that_was_not_announced),
-        PROMISE(refuses_an_artifact_that_changed),
-        PROMISE(refuses_a_digest_that_only_the_inspection_saw),
-        PROMISE(refuses_a_key_that_is_not_the_certificates),
-        PROMISE(refuses_a_key_assigned_to_another_organization),
-        PROMISE(signs_for_each_owner_of_a_shared_key),
-        PROMISE(reports_a_foreign_label_as_missing),
-        PROMISE(counts_uses_of_a_shared_key_per_owner),
-        PROMISE(signs_nothing_that_could_not_verify),
-        PROMISE(says_whether_the_certificates_key_is_there),
-        PROMISE(refuses_a_manifest_that_is_missing),
-        PROMISE(signs_nothing_without_a_fresh_lease),
-        PROMISE(signs_nothing_by_an_older_registry_than_the_schedulers),
-        PROMISE(takes_no_lease_from_others),
-        PROMISE(goes_back_to_no_older_lease),
-        PROMISE(signs_nothing_that_is_frozen),
-        PROMISE(signs_nothing_that_was_canceled),
-        PROMISE(asks_again_before_the_key_is_used),
-        PROMISE(signs_nothing_that_was_revoked),
-        PROMISE(signs_no_more_often_than_the_policy_allows),
-        PROMISE(signs_no_more_often_than_the_floor_allows),
-        PROMISE(signs_beside_thousands_of_other_limits),
-        PROMISE(gains_nothing_by_a_lost_count),
-        PROMISE(signs_on_a_new_installation),
-        PROMISE(makes_others_while_one_is_kept),
-        PROMISE(uses_a_key_once_for_a_job_that_came_twice),
-        PROMISE(uses_no_key_behind_a_number_that_kafka_lacks),
-        PROMISE(begins_a_new_boot_after_a_lost_number),
-        PROMISE(announces_and_signs_hashes_together),
-        PROMISE(signs_all_of_a_list_or_none),
+        TEST(signs_what_was_approved),
+        TEST(requires_acknowledged_write_ahead_record),
+        TEST(refuses_an_artifact_that_changed),
+        TEST(rejects_digest_that_the_verifier_does_not_confirm),
+        TEST(rejects_key_that_does_not_match_the_certificate),
+        TEST(refuses_a_key_assigned_to_another_organization),
+        TEST(signs_for_each_owner_of_a_shared_key),
+        TEST(reports_a_foreign_label_as_missing),
+        TEST(counts_uses_of_a_shared_key_per_owner),
+        TEST(rejects_unusable_certificates),
+        TEST(reports_whether_the_certificates_key_exists),
+        TEST(refuses_a_manifest_that_is_missing),
+        TEST(signs_nothing_without_a_fresh_lease),
+        TEST(waits_while_trust_registry_is_outdated),
+        TEST(rejects_lease_from_other_roles),
+        TEST(rejects_older_lease),
+        TEST(signs_nothing_that_is_frozen),
+        TEST(signs_nothing_that_was_canceled),
+        TEST(rechecks_lease_before_signing),
+        TEST(signs_nothing_that_was_revoked),
+        TEST(enforces_hourly_limit_of_policy),
+        TEST(enforces_hourly_limit_of_key),
+        TEST(lost_limits_file_grants_no_signatures),
+        TEST(signs_on_a_new_installation),
+        TEST(keeps_signing_while_a_signature_is_stored),
+        TEST(signs_duplicate_job_once),
+        TEST(waits_for_earlier_write_ahead_records),
+        TEST(restarts_keyd_after_a_lost_event),
+        TEST(signs_batch_of_hashes),
+        TEST(signs_whole_batch_or_nothing),
+        TEST(signs_beside_thousands_of_other_limits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
-/* Keys that keyd makes because a gateway asked, and what it signs for them: the real process,
- * software keys, and one thing wrong at a time. SPDX-License-Identifier: Apache-2.0 */
+/* Tests key generation in keyd, and the CSRs and certificates that it signs. The tests run the
+ * real process with software keys, and break one thing at a time.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "world.h"
 
 #include "adapter/softkeys/softkeys.h"
@@ -24,8 +25,8 @@
 
 enum { HOUR_MS = 3600000 };
 
-/* What a gateway asks for, unless a test says something else. */
-static Cs__Commands__KeyRequested words(const char *label)
+/* Returns a valid key request, which a test can then change. */
+static Cs__Commands__KeyRequested key_request(const char *label)
 {
     Cs__Commands__KeyRequested m = CS__COMMANDS__KEY_REQUESTED__INIT;
     m.organization_id = cs_field_text(STORY_ORGANIZATION);
@@ -36,8 +37,8 @@ static Cs__Commands__KeyRequested words(const char *label)
     return m;
 }
 
-static struct cs_bytes asked_by(struct world *w, enum story_role role,
-                                Cs__Commands__KeyRequested *m, int64_t ago_ms)
+static struct cs_bytes seal_as(struct world *w, enum story_role role, Cs__Commands__KeyRequested *m,
+                               int64_t ago_ms)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     w->s->now_ms = cs_now_ms() - ago_ms;
@@ -45,9 +46,9 @@ static struct cs_bytes asked_by(struct world *w, enum story_role role,
     return story_emit(w->s, role, "cs.commands", &m->base, &h, m->key_id);
 }
 
-static struct cs_bytes asked(struct world *w, Cs__Commands__KeyRequested *m)
+static struct cs_bytes seal_request(struct world *w, Cs__Commands__KeyRequested *m)
 {
-    return asked_by(w, STORY_GATEWAY, m, 0);
+    return seal_as(w, STORY_GATEWAY, m, 0);
 }
 
 static enum cs_rc make(struct world *w, struct cs_bytes request, struct cs_err *err)
@@ -58,8 +59,8 @@ static enum cs_rc make(struct world *w, struct cs_bytes request, struct cs_err *
     return keyd_client_make(w->keyd, &wanted, err);
 }
 
-/* The i-th event that went to Kafka, believed. */
-static const ProtobufCMessage *said(struct world *w, size_t i, const char *type)
+/* Verifies the i-th published event, checks its type, and returns it. */
+static const ProtobufCMessage *published_event(struct world *w, size_t i, const char *type)
 {
     struct cs_err err = {0};
     struct cs_event e;
@@ -75,22 +76,22 @@ static const ProtobufCMessage *said(struct world *w, size_t i, const char *type)
     return e.message;
 }
 
-static size_t keys_there(struct world *w);
+static size_t count_keys(struct world *w);
 
-static void makes_a_key_and_its_request(void **state)
+static void creates_key_and_csr(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
     struct cs_use use;
     struct cs_csr_facts facts;
-    Cs__Commands__KeyRequested m = words("new");
+    Cs__Commands__KeyRequested m = key_request("new");
     m.subject = cs_field_text("CN=New,C=AT");
     world_start_keyd(w);
-    assert_ok(make(w, asked(w, &m), &err), &err);
+    assert_ok(make(w, seal_request(w, &m), &err), &err);
     assert_int_equal(w->bus.n, 2);
-    const ProtobufCMessage *making = said(w, 0, "cs.results.KeyMaking");
+    const ProtobufCMessage *making = published_event(w, 0, "cs.results.KeyMaking");
     const Cs__Results__KeyMade *made =
-        (const Cs__Results__KeyMade *)said(w, 1, "cs.results.KeyMade");
+        (const Cs__Results__KeyMade *)published_event(w, 1, "cs.results.KeyMade");
     assert_int_equal(cs_uses_count(making), 1);
     assert_true(cs_uses_announces(making));
     assert_true(cs_uses_next(&made->base, &(struct cs_uses){0}, &use));
@@ -114,18 +115,18 @@ static void creates_more_than_64_keys(void **state)
     for (int i = 0; i < 66; i++) {
         char label[16];
         snprintf(label, sizeof(label), "key-%d", i);
-        Cs__Commands__KeyRequested m = words(label);
-        assert_ok(make(w, asked(w, &m), &err), &err);
+        Cs__Commands__KeyRequested m = key_request(label);
+        assert_ok(make(w, seal_request(w, &m), &err), &err);
     }
 }
 
-/* A job that comes again, to this keyd or to the next one, makes no second key. */
-static void makes_it_once(void **state)
+/* A redelivered job creates no second key, whether it reaches the same keyd or a new one. */
+static void redelivered_job_creates_no_second_key(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    Cs__Commands__KeyRequested m = words("new");
-    const struct cs_bytes request = asked(w, &m);
+    Cs__Commands__KeyRequested m = key_request("new");
+    const struct cs_bytes request = seal_request(w, &m);
     world_start_keyd(w);
     for (int i = 0; i < 3; i++) {
         assert_ok(make(w, request, &err), &err);
@@ -135,9 +136,9 @@ static void makes_it_once(void **state)
         }
     }
     assert_int_equal(w->bus.n, 6);
-    assert_int_equal(keys_there(w), 2); /* and the world's own */
+    assert_int_equal(count_keys(w), 2); /* includes the fixture's key */
     const Cs__Results__KeyMade *first =
-        (const Cs__Results__KeyMade *)said(w, 1, "cs.results.KeyMade");
+        (const Cs__Results__KeyMade *)published_event(w, 1, "cs.results.KeyMade");
     struct cs_csr_facts facts;
     const struct cs_keys *keys = cs_softkeys_port(w->soft);
     const struct cs_key *key = NULL;
@@ -153,7 +154,7 @@ static void count(void *ctx, const char *label, const struct cs_key *key)
     *n += key != NULL;
 }
 
-static size_t keys_there(struct world *w)
+static size_t count_keys(struct world *w)
 {
     const struct cs_keys *keys = cs_softkeys_port(w->soft);
     struct cs_err err = {0};
@@ -163,119 +164,121 @@ static size_t keys_there(struct world *w)
     return n;
 }
 
-/* A certificate that signs code, and that nobody trusts who was not told to. */
-static void a_new_key_may_certify_itself(void **state)
+/* The self-signed certificate is valid for code signing, but is trusted only where it is
+ * installed. */
+static void new_key_can_get_self_signed_certificate(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
     struct cs_chain chain;
-    Cs__Commands__KeyRequested m = words("new");
+    Cs__Commands__KeyRequested m = key_request("new");
     m.self_signed = true;
-    w->s->floor_quorum = 2; /* a key that nobody spoke about is protected: not from this */
+    w->s->floor_quorum = 2; /* the pool's default protection does not apply to a new key */
     story_new_registry(w->s);
     world_start_keyd(w);
-    assert_ok(make(w, asked(w, &m), &err), &err);
+    assert_ok(make(w, seal_request(w, &m), &err), &err);
     const Cs__Results__KeyMade *made =
-        (const Cs__Results__KeyMade *)said(w, 1, "cs.results.KeyMade");
+        (const Cs__Results__KeyMade *)published_event(w, 1, "cs.results.KeyMade");
     assert_int_equal(cs_uses_count(&made->base), 2);
     assert_ok(cs_chain_read(cs_bytes_str(made->certificate), w->s->a, &chain, &err), &err);
     assert_ok(cs_chain_accept(chain.list, chain.n, cs_now_ms(), &err), &err);
 }
 
-/* Nobody's keys are touched for one that cannot be, and no key is used. */
-static void is_refused(struct world *w, struct cs_bytes request, const char *code)
+/* Asserts that a rejected request creates no key and publishes no event. */
+static void assert_refused(struct world *w, struct cs_bytes request, const char *code)
 {
     struct cs_err err = {0};
-    const size_t before = keys_there(w);
+    const size_t before = count_keys(w);
     if (make(w, request, &err) == CS_OK)
         fail_msg("%s: it was made", code);
     assert_string_equal(err.code, code);
-    assert_int_equal(keys_there(w), before);
+    assert_int_equal(count_keys(w), before);
     assert_int_equal(w->bus.n, 0);
 }
 
-static void takes_no_label_twice(void **state)
+static void rejects_duplicate_label(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    Cs__Commands__KeyRequested m = words("story");
+    Cs__Commands__KeyRequested m = key_request("story");
     world_start_keyd(w);
-    is_refused(w, asked(w, &m), "keys.exists");
+    assert_refused(w, seal_request(w, &m), "keys.exists");
     m.existing = true;
-    assert_ok(make(w, asked(w, &m), &err), &err);
-    said(w, 1, "cs.results.KeyMade");
+    assert_ok(make(w, seal_request(w, &m), &err), &err);
+    published_event(w, 1, "cs.results.KeyMade");
 }
 
-static void finds_no_key_that_is_not_there(void **state)
+static void reports_missing_key(void **state)
 {
     struct world *w = *state;
-    Cs__Commands__KeyRequested m = words("nobody");
+    Cs__Commands__KeyRequested m = key_request("nobody");
     m.existing = true;
     world_start_keyd(w);
-    is_refused(w, asked(w, &m), "keys.missing");
+    assert_refused(w, seal_request(w, &m), "keys.missing");
 }
 
-static void believes_a_gateway_alone(void **state)
+static void accepts_requests_only_from_a_gateway(void **state)
 {
     struct world *w = *state;
-    Cs__Commands__KeyRequested m = words("new");
+    Cs__Commands__KeyRequested m = key_request("new");
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Jobs__KeyJob job = CS__JOBS__KEY_JOB__INIT;
     job.header = &h;
     world_start_keyd(w);
-    is_refused(w, asked_by(w, STORY_SCHEDULER, &m, 0), "envelope.wrong_role");
-    is_refused(w, asked_by(w, STORY_SIGNER, &m, 0), "envelope.wrong_role");
-    is_refused(w, story_emit(w->s, STORY_SCHEDULER, "cs.jobs.default.normal", &job.base, &h, KEY),
-               "keyd.request");
+    assert_refused(w, seal_as(w, STORY_SCHEDULER, &m, 0), "envelope.wrong_role");
+    assert_refused(w, seal_as(w, STORY_SIGNER, &m, 0), "envelope.wrong_role");
+    assert_refused(w,
+                   story_emit(w->s, STORY_SCHEDULER, "cs.jobs.default.normal", &job.base, &h, KEY),
+                   "keyd.request");
 }
 
-static void makes_none_for_another_pool(void **state)
+static void rejects_request_for_another_pool(void **state)
 {
     struct world *w = *state;
-    Cs__Commands__KeyRequested m = words("new");
+    Cs__Commands__KeyRequested m = key_request("new");
     m.pool = cs_field_text("release");
     world_start_keyd(w);
-    is_refused(w, asked(w, &m), "keyd.pool");
+    assert_refused(w, seal_request(w, &m), "keyd.pool");
 }
 
-static void makes_none_that_was_asked_for_long_ago(void **state)
+static void rejects_old_or_future_request(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    Cs__Commands__KeyRequested m = words("new");
+    Cs__Commands__KeyRequested m = key_request("new");
     world_start_keyd(w);
-    is_refused(w, asked_by(w, STORY_GATEWAY, &m, 25LL * HOUR_MS), "keyd.old");
-    is_refused(w, asked_by(w, STORY_GATEWAY, &m, -HOUR_MS), "keyd.old");
-    assert_ok(make(w, asked_by(w, STORY_GATEWAY, &m, 23LL * HOUR_MS), &err), &err);
+    assert_refused(w, seal_as(w, STORY_GATEWAY, &m, 25LL * HOUR_MS), "keyd.old");
+    assert_refused(w, seal_as(w, STORY_GATEWAY, &m, -HOUR_MS), "keyd.old");
+    assert_ok(make(w, seal_as(w, STORY_GATEWAY, &m, 23LL * HOUR_MS), &err), &err);
 }
 
-/* Its request it does sign: an authority decides what becomes of that. */
-static void a_protected_key_certifies_not_itself(void **state)
+/* A protected key still signs its CSR, because a CA decides whether to issue a certificate. */
+static void protected_key_gets_no_self_signed_certificate(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    Cs__Commands__KeyRequested m = words("story");
+    Cs__Commands__KeyRequested m = key_request("story");
     m.existing = m.self_signed = true;
     w->s->floor_quorum = 1;
     story_new_registry(w->s);
     world_start_keyd(w);
-    is_refused(w, asked(w, &m), "keys.protected");
+    assert_refused(w, seal_request(w, &m), "keys.protected");
     m.self_signed = false;
-    assert_ok(make(w, asked(w, &m), &err), &err);
+    assert_ok(make(w, seal_request(w, &m), &err), &err);
 }
 
-static void another_organisations_key_is_not_there(void **state)
+static void reports_foreign_key_as_missing(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    Cs__Commands__KeyRequested m = words("story");
+    Cs__Commands__KeyRequested m = key_request("story");
     m.existing = true;
     w->s->owner = "22222222-1111-8111-8111-111111111111";
     story_new_registry(w->s);
     world_start_keyd(w);
-    is_refused(w, asked(w, &m), "keys.missing");
+    assert_refused(w, seal_request(w, &m), "keys.missing");
     m.organization_id = cs_field_text(w->s->owner);
-    assert_ok(make(w, asked(w, &m), &err), &err);
+    assert_ok(make(w, seal_request(w, &m), &err), &err);
 }
 
 static void finds_only_the_keys_that_the_gateway_lists(void **state)
@@ -283,89 +286,90 @@ static void finds_only_the_keys_that_the_gateway_lists(void **state)
     struct world *w = *state;
     struct cs_err err = {0};
     ProtobufCBinaryData key = cs_field_data(cs_bytes(w->s->spki_sha256, 32));
-    Cs__Commands__KeyRequested m = words("story");
+    Cs__Commands__KeyRequested m = key_request("story");
     m.existing = m.owned_keys_only = true;
     m.owned_keys = m.other_pool_keys = &key;
     world_start_keyd(w);
-    is_refused(w, asked(w, &m), "keys.missing");
+    assert_refused(w, seal_request(w, &m), "keys.missing");
     m.n_other_pool_keys = 1;
-    is_refused(w, asked(w, &m), "keys.other_pool");
+    assert_refused(w, seal_request(w, &m), "keys.other_pool");
     m.n_other_pool_keys = 0;
     m.n_owned_keys = 1;
-    assert_ok(make(w, asked(w, &m), &err), &err);
-    assert_false(((const Cs__Results__KeyMade *)said(w, 1, "cs.results.KeyMade"))->created);
+    assert_ok(make(w, seal_request(w, &m), &err), &err);
+    assert_false(
+        ((const Cs__Results__KeyMade *)published_event(w, 1, "cs.results.KeyMade"))->created);
 }
 
 static void creates_a_key_whose_label_another_organization_has(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    Cs__Commands__KeyRequested m = words("story");
+    Cs__Commands__KeyRequested m = key_request("story");
     m.owned_keys_only = m.label_pending = true;
     world_start_keyd(w);
-    is_refused(w, asked(w, &m), "keys.exists");
+    assert_refused(w, seal_request(w, &m), "keys.exists");
     m.label_pending = false;
-    const struct cs_bytes request = asked(w, &m);
+    const struct cs_bytes request = seal_request(w, &m);
     assert_ok(make(w, request, &err), &err);
     assert_ok(make(w, request, &err), &err); /* the job is delivered again */
-    assert_int_equal(keys_there(w), 2);
+    assert_int_equal(count_keys(w), 2);
     const Cs__Results__KeyMade *made =
-        (const Cs__Results__KeyMade *)said(w, 1, "cs.results.KeyMade");
+        (const Cs__Results__KeyMade *)published_event(w, 1, "cs.results.KeyMade");
     assert_true(made->created);
     assert_string_equal(made->label, "story");
     assert_memory_not_equal(made->key_spki_sha256.data, w->s->spki_sha256, 32);
     m.subject = cs_field_text("CN=Another request");
-    assert_rc(CS_EXISTS, make(w, asked(w, &m), &err));
+    assert_rc(CS_EXISTS, make(w, seal_request(w, &m), &err));
     assert_string_equal(err.msg, "this organization already has a key labeled 'story': choose "
                                  "another label");
 }
 
-/* Whoever knows the id of an earlier request gets no other certificate out of its key. */
-static void other_words_under_the_same_id_are_another_key(void **state)
+/* Reusing the ID of an earlier request must not yield another certificate for its key. */
+static void rejects_different_request_with_the_same_id(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    Cs__Commands__KeyRequested m = words("new");
+    Cs__Commands__KeyRequested m = key_request("new");
     world_start_keyd(w);
-    assert_ok(make(w, asked(w, &m), &err), &err);
+    assert_ok(make(w, seal_request(w, &m), &err), &err);
     m.self_signed = true;
-    assert_rc(CS_EXISTS, make(w, asked(w, &m), &err));
+    assert_rc(CS_EXISTS, make(w, seal_request(w, &m), &err));
     assert_string_equal(err.code, "keys.exists");
 }
 
-/* Kafka does not acknowledge the announcement: nothing is signed. */
-static void signs_nothing_that_was_not_announced(void **state)
+/* If Kafka does not acknowledge the write-ahead record, nothing is signed. */
+static void requires_acknowledged_write_ahead_record(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    Cs__Commands__KeyRequested m = words("new");
-    const struct cs_bytes request = asked(w, &m);
+    Cs__Commands__KeyRequested m = key_request("new");
+    const struct cs_bytes request = seal_request(w, &m);
     world_start_keyd(w);
     w->bus.away = true;
     assert_rc(CS_RETRY, make(w, request, &err));
     assert_string_equal(err.code, "kafka.unreachable");
     w->bus.away = false;
     assert_ok(make(w, request, &err), &err);
-    assert_int_equal(keys_there(w), 2);
+    assert_int_equal(count_keys(w), 2);
 }
 
 int main(void)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
-    const struct CMUnitTest tests[] = {PROMISE(makes_a_key_and_its_request),
-                                       PROMISE(makes_it_once),
-                                       PROMISE(creates_more_than_64_keys),
-                                       PROMISE(a_new_key_may_certify_itself),
-                                       PROMISE(takes_no_label_twice),
-                                       PROMISE(finds_no_key_that_is_not_there),
-                                       PROMISE(believes_a_gateway_alone),
-                                       PROMISE(makes_none_for_another_pool),
-                                       PROMISE(makes_none_that_was_asked_for_long_ago),
-                                       PROMISE(a_protected_key_certifies_not_itself),
-                                       PROMISE(another_organisations_key_is_not_there),
-                                       PROMISE(finds_only_the_keys_that_the_gateway_lists),
-                                       PROMISE(creates_a_key_whose_label_another_organization_has),
-                                       PROMISE(other_words_under_the_same_id_are_another_key),
-                                       PROMISE(signs_nothing_that_was_not_announced)};
+#define TEST(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
+    const struct CMUnitTest tests[] = {TEST(creates_key_and_csr),
+                                       TEST(redelivered_job_creates_no_second_key),
+                                       TEST(new_key_can_get_self_signed_certificate),
+                                       TEST(rejects_duplicate_label),
+                                       TEST(creates_more_than_64_keys),
+                                       TEST(reports_missing_key),
+                                       TEST(accepts_requests_only_from_a_gateway),
+                                       TEST(rejects_request_for_another_pool),
+                                       TEST(rejects_old_or_future_request),
+                                       TEST(protected_key_gets_no_self_signed_certificate),
+                                       TEST(reports_foreign_key_as_missing),
+                                       TEST(finds_only_the_keys_that_the_gateway_lists),
+                                       TEST(creates_a_key_whose_label_another_organization_has),
+                                       TEST(rejects_different_request_with_the_same_id),
+                                       TEST(requires_acknowledged_write_ahead_record)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* What keyd is given; see world.h.
+/* Sets up keyd with its keys, certificate and evidence; see world.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "world.h"
 
@@ -43,7 +43,7 @@ static struct cs_bytes der_of(const struct world *w, X509 *x)
 static void extend(X509 *x, int nid, const char *value)
 {
     X509V3_CTX ctx = {0};
-    CONF *empty = NCONF_new(NULL); /* policies are not read without one */
+    CONF *empty = NCONF_new(NULL); /* OpenSSL needs one to parse certificate policies */
     X509V3_set_nconf(&ctx, empty);
     X509_EXTENSION *e = X509V3_EXT_nconf_nid(empty, &ctx, nid, value);
     assert_true(X509_add_ext(x, e, -1) == 1);
@@ -141,7 +141,7 @@ static void add(struct world *w, size_t *n, const char *flag, const char *value)
     w->argv[(*n)++] = value;
 }
 
-/* What a worker would have got from cs.leases, signed just now. */
+/* Returns a freshly signed lease, as the worker would get it from cs.leases. */
 static struct cs_bytes lease(void *ctx, struct cs_arena *a)
 {
     struct world *w = ctx;
@@ -153,10 +153,10 @@ static struct cs_bytes lease(void *ctx, struct cs_arena *a)
 static bool canceled(void *ctx, const char *job_id)
 {
     const struct world *w = ctx;
-    return w->canceled && job_id[0] != '\0' && w->brought > 0; /* the lease was taken first */
+    return w->canceled && job_id[0] != '\0' && w->brought > 0; /* the lease must be fetched first */
 }
 
-/* The guards' switch goes to keyd as the environment of a token's module does. */
+/* CS_GUARD_OFF reaches keyd in the same way as the environment of a PKCS #11 module. */
 void world_start_keyd(struct world *w)
 {
     struct cs_err err = {0};

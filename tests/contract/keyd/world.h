@@ -1,5 +1,6 @@
-/* A real keyd with a software key, and valid evidence for uses of that key: what its tests change
- * one thing of at a time. SPDX-License-Identifier: Apache-2.0 */
+/* Declares the fixture of keyd's contract tests: a real keyd with a software key, and valid
+ * evidence for signing with that key. Each test changes one thing in it.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "fake/bus_fake.h"
 #include "unit/audit/story.h"
@@ -12,7 +13,7 @@ struct cs_softkeys;
 
 enum { WORLD_FLAGS = 32, WORLD_PATH = 400 };
 
-/* keyd with a key, and a chain of evidence for a use of that key. */
+/* keyd, its key, and the evidence for one signing operation. */
 struct world {
     char dir[256];
     char paths[8][WORLD_PATH];
@@ -25,31 +26,33 @@ struct world {
     int artifact;
     struct cs_bytes bundle;
     struct cs_bytes manifest;
-    size_t taken_before;         /* events that were acknowledged when the signature came */
-    Cs__Leases__Lease leases[2]; /* what the worker brings with SIGN and with CONTINUE */
+    size_t taken_before;         /* events acknowledged when the signature arrived */
+    Cs__Leases__Lease leases[2]; /* the leases sent with SIGN and with CONTINUE */
     enum story_role lessor;
-    unsigned brought; /* leases in this use of the key */
-    bool canceled;    /* the request, when its lease comes */
+    unsigned brought; /* leases sent during this operation */
+    bool canceled;    /* report the job as canceled once a lease was fetched */
     bool kept;
 };
 
-/* cmocka's fixtures; *state is a struct world. keyd is not started yet. */
+/* The cmocka setup and teardown functions. *state is a struct world. The setup does not start
+ * keyd. */
 int world_open(void **state);
 int world_close(void **state);
 
-/* A certificate that is wrong in one way at most. */
+/* The properties of a test certificate. */
 struct world_certificate {
-    long from_s; /* from now */
+    long from_s; /* start of validity, in seconds from now */
     long until_s;
     const char *usage; /* extended key usage */
-    bool alone;        /* a public authority's, without its issuer in the chain */
+    bool alone;        /* issued by a public CA that is missing from the chain */
 };
 extern const struct world_certificate world_good;
-/* The key's own certificate, and that of its issuer in the chain. */
+/* Issues a certificate for the key, and puts it and its issuer into the certificate's chain. */
 void world_certify(struct world *w, const struct world_certificate *c);
 
-/* The request's life up to now: its evidence is what keyd is asked with. */
+/* Produces the events of a request, and sets w->bundle and w->manifest to its evidence. */
 void world_tell(struct world *w, const struct story_request *r);
+/* Writes the trust files and connects w->keyd to a new keyd. */
 void world_start_keyd(struct world *w);
-/* The i-th of the world's files: below its directory. */
+/* Stores the path of 'name' in the fixture's directory in w->paths[i], and returns it. */
 const char *world_path(struct world *w, size_t i, const char *name);

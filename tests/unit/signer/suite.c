@@ -1,4 +1,4 @@
-/* An archive to be signed; see suite.h.
+/* Builds the test archives and their manifests; see suite.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "suite.h"
 
@@ -17,7 +17,7 @@ enum { MAX_FILE = 1 << 20, MOST = 300 };
 
 const struct suite_contents suite_submitted = {"Read me.", "A plugin."};
 
-/* Another one for each number. */
+/* Builds a PE file that is different for each number. */
 static void program(uint32_t number, struct cs_buf *out)
 {
     struct made_layout l;
@@ -64,7 +64,7 @@ static ProtobufCBinaryData copy(struct cs_arena *a, const uint8_t *p, size_t n)
     return cs_field_data(cs_bytes(cs_arena_memdup(a, p, n), n));
 }
 
-static struct cs_second_item look_for(const Cs__Evidence__ManifestItem *it, size_t in)
+static struct cs_second_item verifier_item(const Cs__Evidence__ManifestItem *it, size_t in)
 {
     return (struct cs_second_item){.in = in,
                                    .name = cs_field_bytes(&it->name),
@@ -72,13 +72,13 @@ static struct cs_second_item look_for(const Cs__Evidence__ManifestItem *it, size
                                    .algorithm = it->signing != NULL ? "sha256" : NULL};
 }
 
-/* What is true of the file: all that is signed, and the archives around it. */
-static void fill(struct cs_arena *a, int fd, Cs__Evidence__Manifest *m)
+/* Fills in the sizes and digests of the signed files and of the archives around them. */
+static void fill_digests(struct cs_arena *a, int fd, Cs__Evidence__Manifest *m)
 {
     static struct cs_second_item items[MOST];
     static struct cs_second_digest d[MOST];
     size_t of[MOST];
-    size_t archive = 0; /* the last one that began */
+    size_t archive = 0; /* the most recent archive in 'items' */
     size_t n = 0;
     struct cs_err err = {0};
     CS_AUTO_FD room = made_file(cs_bytes(NULL, 0));
@@ -88,7 +88,7 @@ static void fill(struct cs_arena *a, int fd, Cs__Evidence__Manifest *m)
             continue;
         assert_true(n < MOST);
         of[n] = i;
-        items[n] = look_for(m->items[i], begins ? 0 : archive);
+        items[n] = verifier_item(m->items[i], begins ? 0 : archive);
         archive = begins ? n : archive;
         n++;
     }
@@ -106,7 +106,7 @@ static void fill(struct cs_arena *a, int fd, Cs__Evidence__Manifest *m)
 Cs__Evidence__Manifest *suite_inspect(struct cs_arena *a, int fd)
 {
     Cs__Evidence__Manifest *m = describe(a);
-    fill(a, fd, m);
+    fill_digests(a, fd, m);
     return m;
 }
 
@@ -125,6 +125,6 @@ Cs__Evidence__Manifest *suite_programs(struct cs_arena *a, uint32_t first, size_
     }
     made_zip_build(&(struct made_zip){.entries = entries, .n = n}, &archive);
     *fd = made_file(cs_buf_view(&archive));
-    fill(a, *fd, m);
+    fill_digests(a, *fd, m);
     return m;
 }

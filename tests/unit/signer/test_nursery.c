@@ -1,5 +1,6 @@
-/* Children of a nursery: each is a new process that knows nothing of the one before. This program
- * is their program, too. SPDX-License-Identifier: Apache-2.0 */
+/* Tests that each child of a fork server is a new process without state from earlier children.
+ * This test program also serves as the child.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "base/file.h"
@@ -23,7 +24,8 @@ static void prepare(void)
     prepared = true;
 }
 
-/* Says what it found: whether it was prepared, how many were asked before, how many descriptors. */
+/* Reports whether prepare() ran, how many requests this process had before, and how many
+ * descriptors are open. */
 static int child(const char *verb)
 {
     CS_AUTO_BUF question = CS_BUF_INIT(1000);
@@ -42,8 +44,8 @@ static int child(const char *verb)
           cs_frame_send(STDOUT_FILENO, answer, NULL) != CS_OK);
 }
 
-/* Its answer, or the code of what went wrong. */
-static void assert_says(struct cs_nursery *n, const char *verb, const char *expected)
+/* Asserts the child's response, or the error code if the request fails. */
+static void assert_response(struct cs_nursery *n, const char *verb, const char *expected)
 {
     const Cs__Common__KeyValue nothing = CS__COMMON__KEY_VALUE__INIT;
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 16);
@@ -63,49 +65,48 @@ static void assert_says(struct cs_nursery *n, const char *verb, const char *expe
                         expected);
 }
 
-static void each_child_is_a_new_one(void **state)
+static void each_child_is_a_fresh_process(void **state)
 {
     struct cs_nursery n = {0};
     (void)state;
-    assert_says(&n, "look", "look prepared, 0 before, 3 open");
+    assert_response(&n, "look", "look prepared, 0 before, 3 open");
     const pid_t first = n.process.pid;
     for (unsigned i = 1; i < CS_NURSERY_CHILDREN; i++)
-        assert_says(&n, "see", "see prepared, 0 before, 3 open");
+        assert_response(&n, "see", "see prepared, 0 before, 3 open");
     assert_int_equal(n.process.pid, first);
-    assert_says(&n, "look", "look prepared, 0 before, 3 open");
+    assert_response(&n, "look", "look prepared, 0 before, 3 open");
     assert_int_not_equal(n.process.pid, first);
     cs_nursery_end(&n);
 }
 
-static void no_child_has_the_addresses_of_one_that_crashed(void **state)
+static void replaces_fork_server_after_a_crash(void **state)
 {
     struct cs_nursery n = {0};
     (void)state;
-    assert_says(&n, "look", "look prepared, 0 before, 3 open");
+    assert_response(&n, "look", "look prepared, 0 before, 3 open");
     const pid_t first = n.process.pid;
-    assert_says(&n, "crash", "parser.limits");
-    assert_says(&n, "look", "look prepared, 0 before, 3 open");
+    assert_response(&n, "crash", "parser.limits");
+    assert_response(&n, "look", "look prepared, 0 before, 3 open");
     assert_int_not_equal(n.process.pid, first);
     cs_nursery_end(&n);
 }
 
-static void a_dead_nursery_costs_no_answer(void **state)
+static void request_succeeds_after_fork_server_died(void **state)
 {
     struct cs_nursery n = {0};
     (void)state;
-    assert_says(&n, "look", "look prepared, 0 before, 3 open");
+    assert_response(&n, "look", "look prepared, 0 before, 3 open");
     assert_int_equal(kill(n.process.pid, SIGKILL), 0);
-    assert_says(&n, "look", "look started, 0 before, 3 open");
-    assert_says(&n, "look", "look prepared, 0 before, 3 open");
+    assert_response(&n, "look", "look started, 0 before, 3 open");
+    assert_response(&n, "look", "look prepared, 0 before, 3 open");
     cs_nursery_end(&n);
 }
 
 int main(int argc, char **argv)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_child_is_a_new_one),
-        cmocka_unit_test(no_child_has_the_addresses_of_one_that_crashed),
-        cmocka_unit_test(a_dead_nursery_costs_no_answer)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(each_child_is_a_fresh_process),
+                                       cmocka_unit_test(replaces_fork_server_after_a_crash),
+                                       cmocka_unit_test(request_succeeds_after_fork_server_died)};
     if (argc == 2)
         return child(cs_nursery_main(argv[1], prepare));
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,5 @@
-/* Jobs end in any order and are committed in order; partitions come, go and are lost.
+/* Tests the worker's job queue. Jobs finish in any order but offsets are committed in order,
+ * also while partitions are assigned, revoked and lost.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -14,7 +15,7 @@
 enum { WAY_MS = 100 };
 static const char *const topics[] = {"fast", "normal", "bulk"};
 
-/* What was committed, in order. */
+/* The recorded commits, in order. */
 struct commits {
     struct {
         char topic[16];
@@ -52,7 +53,7 @@ static struct job *take(struct queue *q, const char *topic, int64_t offset)
     return j;
 }
 
-static void files_give_way_to_hashes_for_a_moment(void **state)
+static void file_jobs_yield_briefly_to_hash_jobs(void **state)
 {
     struct queue *q = queue_new(topics, 3);
     struct job *hash = NULL;
@@ -64,12 +65,12 @@ static void files_give_way_to_hashes_for_a_moment(void **state)
     const int64_t began = cs_monotonic_ms();
     take(q, "normal", 0);
     assert_int_equal(queue_take_some(q, &hash, 1), 1);
-    take(q, "normal", 1); /* though the first one never ends */
+    take(q, "normal", 1); /* starts although the first file is still running */
     assert_true(cs_monotonic_ms() - began >= WAY_MS);
     queue_free(q);
 }
 
-static void files_pause_while_hashes_do_not(void **state)
+static void frequent_hash_jobs_delay_file_jobs(void **state)
 {
     struct queue *q = queue_new(topics, 3);
     struct job *hashes[2];
@@ -82,12 +83,12 @@ static void files_pause_while_hashes_do_not(void **state)
     const int64_t began = cs_monotonic_ms();
     queue_finish(q, take(q, "normal", 0));
     assert_int_equal(queue_take_some(q, hashes, 2), 2);
-    take(q, "normal", 1); /* though no file runs */
+    take(q, "normal", 1); /* delayed although no file is running */
     assert_true(cs_monotonic_ms() - began >= 20);
     queue_free(q);
 }
 
-static void a_commit_in_doubt_is_made_again(void **state)
+static void repeats_unconfirmed_commit(void **state)
 {
     struct queue *q = queue_new(topics, 3);
     struct commits c = {0};
@@ -103,8 +104,8 @@ static void a_commit_in_doubt_is_made_again(void **state)
     queue_free(q);
 }
 
-/* Those that were never tried, of one partition; the partitions have their turns. */
-static void some_are_taken_together(void **state)
+/* A batch holds jobs of one partition that have not been tried yet. The partitions take turns. */
+static void takes_hash_jobs_in_batches(void **state)
 {
     static const char *const fast[] = {"jobs.fast", "jobs.normal"};
     (void)state;
@@ -124,16 +125,16 @@ static void some_are_taken_together(void **state)
     assert_true(queue_wait(q, j[0], 0, "alone from now on"));
     assert_int_equal(queue_take_some(q, j, 8), 5);
     assert_int_equal(j[0]->track->partition, 1 - first);
-    assert_int_equal(queue_take_some(q, j, 8), 1); /* the one that was put back */
+    assert_int_equal(queue_take_some(q, j, 8), 1); /* the retried job comes alone */
     assert_int_equal(j[0]->attempts, 1);
-    take(q, "jobs.normal", 20); /* though hashes wait, in a lane that is preferred */
+    take(q, "jobs.normal", 20); /* although hashes wait in a preferred lane */
     assert_int_equal(queue_take_some(q, j, 8), 2);
     queue_stop(q);
     assert_int_equal(queue_take_some(q, j, 8), 0);
     queue_free(q);
 }
 
-/* Nothing may run: a stopped queue hands out nothing, so this is the last question to it. */
+/* Asserts that no job is handed out. It stops the queue to avoid blocking, so call it last. */
 static void assert_nothing_runs(struct queue *q)
 {
     queue_stop(q);
@@ -188,7 +189,7 @@ static void a_failed_commit_is_tried_again(void **state)
     queue_free(q);
 }
 
-/* Takes and ends the next job before Kafka has answered. */
+/* Takes and finishes the next job while a commit is in progress. */
 static enum cs_rc slow_commit(void *ctx, const char *topic, int partition, int64_t next)
 {
     struct queue *q = ctx;
@@ -199,12 +200,12 @@ static enum cs_rc slow_commit(void *ctx, const char *topic, int partition, int64
     return CS_OK;
 }
 
-static void jobs_go_on_while_kafka_thinks(void **state)
+static void jobs_continue_during_a_commit(void **state)
 {
     struct commits c = {.answer = CS_OK};
     struct queue *q = queue_new(topics, 3);
     (void)state;
-    alarm(30); /* the lock would never be free */
+    alarm(30); /* ends the test if it deadlocks */
     add(q, "normal", 0, 1);
     add(q, "normal", 0, 2);
     queue_finish(q, take(q, "normal", 1));
@@ -216,7 +217,7 @@ static void jobs_go_on_while_kafka_thinks(void **state)
     queue_free(q);
 }
 
-static void partitions_are_committed_for_themselves(void **state)
+static void commits_partitions_independently(void **state)
 {
     (void)state;
     struct commits c = {.answer = CS_OK};
@@ -252,7 +253,7 @@ static void a_record_read_again_is_one_job(void **state)
     queue_free(q);
 }
 
-static void a_full_fast_lane_starves_nobody(void **state)
+static void full_fast_lane_starves_no_other_lane(void **state)
 {
     (void)state;
     struct queue *q = queue_new(topics, 3);
@@ -271,7 +272,7 @@ static void a_full_fast_lane_starves_nobody(void **state)
         queue_finish(q, j);
     }
     assert_true(fast > others); /* preferred */
-    assert_true(others >= 4);   /* and not alone */
+    assert_true(others >= 4);   /* but not exclusively */
     queue_free(q);
 }
 
@@ -286,20 +287,21 @@ static void a_waiting_job_lets_others_pass_and_comes_back(void **state)
     assert_true(queue_wait(q, j, 3600000, "tsa.unreachable"));
     queue_finish(q, take(q, "normal", 2));
     queue_commit(q, commit, &c);
-    assert_int_equal(c.n, 0); /* what waits holds the offset */
+    assert_int_equal(c.n, 0); /* the waiting job holds back the offset */
     assert_int_equal(queue_held(q), 1);
     add(q, "normal", 0, 3);
     struct job *third = take(q, "normal", 3);
     assert_true(queue_wait(q, third, 1, "keys.pin_incorrect"));
-    third = take(q, "normal", 3); /* after its time, without any other event */
+    third = take(q, "normal", 3); /* due after its delay, without any other event */
     assert_int_equal(third->attempts, 1);
-    assert_false(queue_wait(q, third, 1, "keys.pin_incorrect")); /* said once */
+    assert_false(
+        queue_wait(q, third, 1, "keys.pin_incorrect")); /* the same reason is reported once */
     third = take(q, "normal", 3);
     assert_true(queue_wait(q, third, 1, "tsa.unreachable"));
     third = take(q, "normal", 3);
     assert_int_equal(third->attempts, 3);
     queue_finish(q, third);
-    assert_nothing_runs(q); /* the first one's hour is not over */
+    assert_nothing_runs(q); /* the first job's delay is not over */
     queue_free(q);
 }
 
@@ -318,7 +320,7 @@ static void a_revoked_partition_commits_its_prefix_and_is_forgotten(void **state
     assert_committed(&c, 1, 3);
     assert_int_equal(c.rows[0].partition, 4);
     assert_int_equal(queue_held(q), 0);
-    add(q, "normal", 4, 3); /* it comes back: from what was committed */
+    add(q, "normal", 4, 3); /* reassigned, from the committed offset */
     queue_finish(q, take(q, "normal", 3));
     assert_nothing_runs(q);
     queue_free(q);
@@ -336,7 +338,7 @@ static void *finish_it(void *arg)
     return NULL;
 }
 
-static void what_runs_is_waited_for(void **state)
+static void revocation_waits_for_running_jobs(void **state)
 {
     (void)state;
     struct commits c = {.answer = CS_OK};
@@ -350,11 +352,11 @@ static void what_runs_is_waited_for(void **state)
     pthread_join(t, NULL);
     assert_committed(&c, 1, 2);
     assert_true(queue_idle(q, 0));
-    assert_nothing_runs(q); /* 2 was forgotten: its next owner does it */
+    assert_nothing_runs(q); /* job 2 was dropped for the next owner */
     queue_free(q);
 }
 
-/* A lost partition is committed by nobody here, and what of it still runs ends without a trace. */
+/* No offset is committed for a lost partition, and its running jobs finish without effect. */
 static void a_lost_partition_is_not_committed(void **state)
 {
     (void)state;
@@ -367,21 +369,21 @@ static void a_lost_partition_is_not_committed(void **state)
     queue_revoke(q, "normal", 0, 0, NULL, NULL);
     assert_int_equal(queue_held(q), 0);
     assert_false(queue_idle(q, 0));
-    add(q, "normal", 0, 1); /* ours again, while the old job still runs */
+    add(q, "normal", 0, 1); /* reassigned while the old job still runs */
     queue_finish(q, slow);
     assert_true(queue_idle(q, 0));
     assert_int_equal(queue_held(q), 1);
     queue_commit(q, commit, &c);
-    assert_int_equal(c.n, 0); /* the old job's end says nothing about the new one */
+    assert_int_equal(c.n, 0); /* finishing the old job does not finish the new one */
     queue_finish(q, take(q, "normal", 1));
     queue_commit(q, commit, &c);
     assert_committed(&c, 1, 2);
     queue_free(q);
 }
 
-/* Many threads, jobs that end in any order: every offset is done once, and no commit ever runs
- * ahead of an unfinished job. */
-enum { HANDS = 4, JOBS = 2000 };
+/* With many threads and jobs that finish in any order, each job runs once and no commit passes
+ * an unfinished job. */
+enum { THREADS = 4, JOBS = 2000 };
 
 struct storm {
     struct queue *q;
@@ -389,7 +391,7 @@ struct storm {
     unsigned done[JOBS];
 };
 
-static void *hand(void *arg)
+static void *worker_thread(void *arg)
 {
     struct storm *s = arg;
     for (struct job *j = queue_take(s->q); j != NULL; j = queue_take(s->q)) {
@@ -426,19 +428,19 @@ static bool all_done(void *ctx)
     return queue_held(s->q) == 0;
 }
 
-static void many_hands_keep_the_order_of_commits(void **state)
+static void concurrent_threads_keep_commit_order(void **state)
 {
     (void)state;
     static struct storm s = {.lock = PTHREAD_MUTEX_INITIALIZER};
-    pthread_t threads[HANDS];
+    pthread_t threads[THREADS];
     s.q = queue_new(topics, 3);
-    for (int i = 0; i < HANDS; i++)
-        assert_int_equal(pthread_create(&threads[i], NULL, hand, &s), 0);
+    for (int i = 0; i < THREADS; i++)
+        assert_int_equal(pthread_create(&threads[i], NULL, worker_thread, &s), 0);
     for (int64_t o = 0; o < JOBS; o++)
         add(s.q, "fast", 0, o);
     assert_true(harness_wait(all_done, &s, 30000));
     queue_stop(s.q);
-    for (int i = 0; i < HANDS; i++)
+    for (int i = 0; i < THREADS; i++)
         pthread_join(threads[i], NULL);
     for (int i = 0; i < JOBS; i++)
         assert_int_equal(s.done[i], 1);
@@ -448,21 +450,21 @@ static void many_hands_keep_the_order_of_commits(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(some_are_taken_together),
+        cmocka_unit_test(takes_hash_jobs_in_batches),
         cmocka_unit_test(only_the_finished_prefix_is_committed),
-        cmocka_unit_test(files_give_way_to_hashes_for_a_moment),
-        cmocka_unit_test(files_pause_while_hashes_do_not),
-        cmocka_unit_test(a_commit_in_doubt_is_made_again),
+        cmocka_unit_test(file_jobs_yield_briefly_to_hash_jobs),
+        cmocka_unit_test(frequent_hash_jobs_delay_file_jobs),
+        cmocka_unit_test(repeats_unconfirmed_commit),
         cmocka_unit_test(a_failed_commit_is_tried_again),
-        cmocka_unit_test(jobs_go_on_while_kafka_thinks),
-        cmocka_unit_test(partitions_are_committed_for_themselves),
+        cmocka_unit_test(jobs_continue_during_a_commit),
+        cmocka_unit_test(commits_partitions_independently),
         cmocka_unit_test(a_record_read_again_is_one_job),
-        cmocka_unit_test(a_full_fast_lane_starves_nobody),
+        cmocka_unit_test(full_fast_lane_starves_no_other_lane),
         cmocka_unit_test(a_waiting_job_lets_others_pass_and_comes_back),
         cmocka_unit_test(a_revoked_partition_commits_its_prefix_and_is_forgotten),
-        cmocka_unit_test(what_runs_is_waited_for),
+        cmocka_unit_test(revocation_waits_for_running_jobs),
         cmocka_unit_test(a_lost_partition_is_not_committed),
-        cmocka_unit_test(many_hands_keep_the_order_of_commits),
+        cmocka_unit_test(concurrent_threads_keep_commit_order),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* Archives that are written again with signatures in them: python3 says what is in the new one.
+/* Tests rebuilding archives with signatures. Python's zipfile module reads the results.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "suite.h"
@@ -18,12 +18,12 @@
 
 enum { MAX_FILE = 1 << 20, MOST = 8 };
 
-/* An archive, its manifest, and what is put into it. */
+/* An archive, its manifest, and the signatures to insert. */
 struct work {
     struct cs_arena *a;
     Cs__Evidence__Manifest *m;
     int artifact;
-    int made; /* the signatures */
+    int made; /* the file that holds the signatures */
     struct cs_spool signatures;
     struct rebuild_signature list[MOST];
     size_t n;
@@ -69,8 +69,8 @@ static enum cs_rc rebuild(const struct work *w, int *out, struct cs_err *err)
     return rebuild_run(&plan, CS_WHOLE(w->artifact), CS_SPOOL(*out), err);
 }
 
-/* Each file on a line: whether it is as it was, and which signatures stand in it. */
-static void tell(const struct work *w, int now, struct cs_buf *out)
+/* Prints one line per file: whether it changed, and which signatures it contains. */
+static void describe_changes(const struct work *w, int now, struct cs_buf *out)
 {
     static const char script[] =
         "import io, sys, zipfile\n"
@@ -95,34 +95,34 @@ static void tell(const struct work *w, int now, struct cs_buf *out)
         fail_msg("%s", cs_buf_cstr(out));
 }
 
-static void is_now(const struct work *w, const char *want)
+static void assert_rebuilt(const struct work *w, const char *want)
 {
     CS_AUTO_BUF said = CS_BUF_INIT(MAX_FILE);
     struct cs_err err = {0};
     CS_AUTO_FD out = -1;
     assert_ok(rebuild(w, &out, &err), &err);
-    tell(w, out, &said);
+    describe_changes(w, out, &said);
     assert_string_equal(cs_buf_cstr(&said), want);
 }
 
-/* The same bytes twice are two files, each with its signature. */
-static void signatures_come_into_files(void **state)
+/* Two files with identical contents each get their signature. */
+static void embeds_signatures_in_files(void **state)
 {
     struct work *w = *state;
     sign(w, A, "first");
     sign(w, AGAIN, "first");
     sign(w, PLUGIN, "second");
-    is_now(w, "readme.txt as it was\n"
-              "bin/a.dll signed first\n"
-              "bin/b.dll as it was\n"
-              "bin/again.dll signed first\n"
-              "more.zip:\n"
-              "  plugin.dll signed second\n"
-              "  plugin.txt as it was\n");
+    assert_rebuilt(w, "readme.txt as it was\n"
+                      "bin/a.dll signed first\n"
+                      "bin/b.dll as it was\n"
+                      "bin/again.dll signed first\n"
+                      "more.zip:\n"
+                      "  plugin.dll signed second\n"
+                      "  plugin.txt as it was\n");
 }
 
-/* Behind everything that was there, in the archive of their file. */
-static void signatures_come_beside_files(void **state)
+/* Detached signatures follow all existing entries, in the archive that holds the signed file. */
+static void adds_detached_signatures(void **state)
 {
     struct work *w = *state;
     inspected_beside(w->a, w->m, README, "readme.txt.sig");
@@ -130,16 +130,16 @@ static void signatures_come_beside_files(void **state)
     sign(w, BESIDE, "third");
     sign(w, BESIDE + 1, "first");
     sign(w, BESIDE + 2, "second");
-    is_now(w, "readme.txt as it was\n"
-              "bin/a.dll as it was\n"
-              "bin/b.dll as it was\n"
-              "bin/again.dll as it was\n"
-              "more.zip:\n"
-              "  plugin.dll as it was\n"
-              "  plugin.txt as it was\n"
-              "  plugin.dll.p7s new third\n"
-              "readme.txt.sig new first\n"
-              "readme.txt.asc new second\n");
+    assert_rebuilt(w, "readme.txt as it was\n"
+                      "bin/a.dll as it was\n"
+                      "bin/b.dll as it was\n"
+                      "bin/again.dll as it was\n"
+                      "more.zip:\n"
+                      "  plugin.dll as it was\n"
+                      "  plugin.txt as it was\n"
+                      "  plugin.dll.p7s new third\n"
+                      "readme.txt.sig new first\n"
+                      "readme.txt.asc new second\n");
 }
 
 static void hash_file(int fd, uint8_t out[32])
@@ -151,7 +151,7 @@ static void hash_file(int fd, uint8_t out[32])
     munmap(p, (size_t)size);
 }
 
-/* Another try of a job makes the same file, and no signature makes none but the old one. */
+/* A retry of a job produces the same file. Without signatures, the output equals the input. */
 static void the_same_signatures_make_the_same_file(void **state)
 {
     struct work *w = *state;
@@ -174,10 +174,9 @@ static void the_same_signatures_make_the_same_file(void **state)
     assert_memory_not_equal(hashes[0], hashes[1], 32);
 }
 
-/* --- what does not fit --------------------------------------------------------------------------
- */
+/* --- mismatches ------------------------------------------------------------------------------- */
 
-static void is_refused(struct work *w, const char *code, const char *named)
+static void assert_refused(struct work *w, const char *code, const char *named)
 {
     struct cs_err err = {0};
     CS_AUTO_FD out = -1;
@@ -187,7 +186,7 @@ static void is_refused(struct work *w, const char *code, const char *named)
         fail_msg("'%s' names no '%s'", err.msg, named);
 }
 
-/* Takes an item out of its place, behind the others. */
+/* Removes an item from the manifest. */
 static void drop(struct work *w, size_t item)
 {
     for (size_t i = item; i + 1 < w->m->n_items; i++)
@@ -203,24 +202,24 @@ static void a_manifest_of_another_archive_is_refused(void **state)
     const ProtobufCBinaryData name = b->name;
     sign(w, A, "first");
     b->name = cs_field_data(cs_bytes_str("bin/B.dll"));
-    is_refused(w, "rebuild.entry", "bin/b.dll");
+    assert_refused(w, "rebuild.entry", "bin/b.dll");
     b->name = name;
     items[B] = items[AGAIN];
     items[AGAIN] = b;
-    is_refused(w, "rebuild.entry", "bin/b.dll"); /* in another order */
+    assert_refused(w, "rebuild.entry", "bin/b.dll"); /* wrong order */
     items[AGAIN] = items[B];
     items[B] = b;
     inspected_file(w->a, w->m, ARCHIVE, "more.txt", "", "");
-    is_refused(w, "rebuild.entry", "more.txt"); /* one more than there are */
+    assert_refused(w, "rebuild.entry", "more.txt"); /* a file that the archive lacks */
     w->m->n_items--;
     items[PLUGIN]->container = cs_field_text("99");
-    is_refused(w, "rebuild.entry", "plugin.dll");
+    assert_refused(w, "rebuild.entry", "plugin.dll");
     items[PLUGIN]->container = items[MORE]->item_id;
     drop(w, B);
-    is_refused(w, "rebuild.entry", "bin/b.dll");
+    assert_refused(w, "rebuild.entry", "bin/b.dll");
 }
 
-static void a_signature_where_none_belongs_is_refused(void **state)
+static void rejects_signature_for_unsigned_item(void **state)
 {
     static const struct {
         size_t item;
@@ -235,23 +234,23 @@ static void a_signature_where_none_belongs_is_refused(void **state)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         w->n = 0;
         sign(w, rows[i].item, "first");
-        is_refused(w, rows[i].code, rows[i].named);
+        assert_refused(w, rows[i].code, rows[i].named);
     }
     w->n = 0;
     sign(w, MORE, "first");
     w->m->items[MORE]->signing = w->m->items[A]->signing;
-    is_refused(w, "format.unsigned", "more.zip");
+    assert_refused(w, "format.unsigned", "more.zip");
 }
 
 int main(void)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, begin, end)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
     const struct CMUnitTest tests[] = {
-        PROMISE(signatures_come_into_files),
-        PROMISE(signatures_come_beside_files),
-        PROMISE(the_same_signatures_make_the_same_file),
-        PROMISE(a_manifest_of_another_archive_is_refused),
-        PROMISE(a_signature_where_none_belongs_is_refused),
+        TEST(embeds_signatures_in_files),
+        TEST(adds_detached_signatures),
+        TEST(the_same_signatures_make_the_same_file),
+        TEST(a_manifest_of_another_archive_is_refused),
+        TEST(rejects_signature_for_unsigned_item),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
-/* Folders and bundles of trusted roots, as people and systems keep them.
+/* Tests loading trusted roots from the kinds of folders and bundles that operators and systems
+ * use.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
 #include "harness/harness.h"
@@ -22,7 +23,7 @@
 
 struct folder {
     char dir[256];
-    char clock[300]; /* the timestamp authorities' roots */
+    char clock[300]; /* the file with the TSA's roots */
     int log;
 };
 
@@ -71,7 +72,7 @@ static int teardown(void **state)
     return 0;
 }
 
-/* What was said since the last time. */
+/* Returns what was logged since the last call. */
 static const char *said(const struct folder *f, struct cs_buf *out)
 {
     struct cs_err err = {0};
@@ -82,7 +83,7 @@ static const char *said(const struct folder *f, struct cs_buf *out)
     return cs_buf_cstr(out);
 }
 
-/* The subjects of the roots that a parser would get: "a b". */
+/* Writes the common names of the roots that a parser would get, such as "a b". */
 static void names_now(struct roots *r, char out[200])
 {
     struct cs_err err = {0};
@@ -114,7 +115,7 @@ static void names_now(struct roots *r, char out[200])
         n += (size_t)snprintf(out + n, 200 - n, "%s%s", n == 0 ? "" : " ", name);
     }
     assert_true(roots->n_stamp == 1);
-    /* A parser that was taken over cannot choose the next one's roots. */
+    /* A compromised parser cannot change the roots of the next one. */
     assert_int_equal(pwrite(fd, "x", 1, 0), -1);
     assert_int_equal(errno, EPERM);
 }
@@ -130,17 +131,18 @@ static void folders_and_bundles_are_read(void **state)
 {
     const struct folder *f = *state;
     static const struct {
-        const char *make; /* in the folder 'roots' */
+        const char *make; /* a shell command that runs in the folder 'roots' */
         const char *want;
         const char *place;
-        const char *complaint; /* NULL: none */
+        const char *complaint; /* the expected log text, or NULL */
     } rows[] = {
         {"cp ../a.pem ../b.pem .", "a b", "roots", NULL},
         {"cp ../a.der ../b.der .", "a b", "roots", NULL},
         {"cat ../a.pem ../b.pem ../c.pem > all.crt", "a b c", "roots/all.crt", NULL},
         {"cp ../a.der only.cer", "a", "roots/only.cer", NULL},
         {"sed 's/$/\\r/' ../a.pem > windows.pem", "a", "roots", NULL},
-        /* As c_rehash leaves it: links by hash, a bundle beside its parts, a folder, a CRL. */
+        /* The layout that c_rehash leaves: hash links, a bundle next to its parts, a subfolder
+         * and a CRL. */
         {"cp ../a.pem ../b.pem .; openssl rehash .; cat a.pem b.pem > ca-certificates.crt; "
          "mkdir java; echo x > java/cacerts; echo x > .hidden; "
          "printf 'default_ca=d\\n[d]\\ndatabase=../i\\ndefault_md=sha256\\n' > ../c.cnf; : > ../i; "
@@ -174,7 +176,7 @@ static void folders_and_bundles_are_read(void **state)
     }
 }
 
-static void a_place_without_roots_is_refused(void **state)
+static void rejects_location_without_roots(void **state)
 {
     const struct folder *f = *state;
     static const char *const places[] = {"nowhere", "empty", "a.key"};
@@ -190,7 +192,7 @@ static void a_place_without_roots_is_refused(void **state)
     }
 }
 
-static void changes_are_seen(void **state)
+static void reloads_changed_files(void **state)
 {
     const struct folder *f = *state;
     char place[300];
@@ -213,14 +215,14 @@ static void changes_are_seen(void **state)
     assert_roots(r, "c");
     said(f, &text);
     shell(f, "rm -r \"$1/roots\"");
-    assert_roots(r, "c"); /* said, and nobody who was trusted is not because of a mishap */
+    assert_roots(r, "c"); /* an accident is logged, and the previous roots stay trusted */
     assert_non_null(strstr(said(f, &text), "roots.refused"));
     assert_roots(r, "c");
-    assert_null(strstr(said(f, &text), "roots.refused")); /* once */
+    assert_null(strstr(said(f, &text), "roots.refused")); /* logged only once */
     roots_close(r);
 }
 
-static void without_a_place_the_system_is_asked(void **state)
+static void defaults_to_system_trust_store(void **state)
 {
     const struct folder *f = *state;
     struct roots *r = NULL;
@@ -238,9 +240,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(folders_and_bundles_are_read),
-        cmocka_unit_test(a_place_without_roots_is_refused),
-        cmocka_unit_test(changes_are_seen),
-        cmocka_unit_test(without_a_place_the_system_is_asked),
+        cmocka_unit_test(rejects_location_without_roots),
+        cmocka_unit_test(reloads_changed_files),
+        cmocka_unit_test(defaults_to_system_trust_store),
     };
     return cmocka_run_group_tests(tests, setup, teardown);
 }

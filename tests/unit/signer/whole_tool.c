@@ -1,7 +1,10 @@
-/* Signs an artifact as its configuration says, from the inside out, as the signer does, with a key
- * in a file; the second implementation judges each step.
- *   whole_tool ARTIFACT OUT CONFIGURATION KEY CERT [NAME=VALUE...]
- * KEY and CERT are PEM and DER. SPDX-License-Identifier: Apache-2.0 */
+/* Signs an artifact level by level as the signer does, but with a key from a file. The
+ * independent verifier checks each level.
+ *
+ * Usage: whole_tool ARTIFACT OUT CONFIGURATION KEY CERT [NAME=VALUE...]
+ *
+ * KEY is a PEM file and CERT is a DER file.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "codec/field.h"
 #include "codec/message.h"
@@ -27,9 +30,9 @@ struct work {
     struct cs_arena *a;
     const Cs__Evidence__Manifest *m;
     struct signature_maker maker;
-    int current; /* with what was signed so far */
+    int current; /* the artifact with the signatures made so far */
     struct cs_second_item items[MOST];
-    size_t place[MOST]; /* in the manifest */
+    size_t place[MOST]; /* each item's index in the manifest */
     size_t n;
     struct cs_second_signature made[MOST];
     size_t n_made;
@@ -69,7 +72,7 @@ static enum cs_rc plan(int argc, char **argv, struct work *w, struct cs_err *err
     return CS_OK;
 }
 
-/* What is signed, and what is around it. */
+/* Selects the signed items and the containers around them. */
 static enum cs_rc choose_items(struct work *w, struct cs_err *err)
 {
     size_t to[4096] = {0};
@@ -115,7 +118,7 @@ static enum cs_rc sign(struct work *w, size_t i, const struct cs_second_digest *
     return cs_spool_add(signatures, der.ptr, der.len, err);
 }
 
-/* Writes the artifact with the signatures of one level in it. */
+/* Signs one level, rebuilds the artifact with those signatures, and verifies it. */
 static enum cs_rc sign_level(struct work *w, unsigned level, const struct cs_part *submitted,
                              struct cs_err *err)
 {
