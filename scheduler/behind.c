@@ -1,6 +1,7 @@
-/* Whether the database has the configuration that cs.config has: requests are not judged by an
- * older one. A gateway brings back what a restored backup lacks. SPDX-License-Identifier:
- * Apache-2.0 */
+/* Checks that the database has all configuration revisions on cs.config, so that no request is
+ * decided under outdated configuration. After a restore, a gateway copies the missing revisions
+ * back.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/uuid.h"
 #include "codec/envelope.h"
 #include "restore.h"
@@ -11,12 +12,12 @@
 
 enum { ARENA = 8 << 20 };
 
-struct looking {
+struct lag_check {
     struct sched *s;
-    struct cs_arena *a; /* of one record */
+    struct cs_arena *a; /* reset for each record */
 };
 
-/* Those that requests are judged by. */
+/* Returns whether the revision is of a kind that decisions about requests depend on. */
 static bool concerns_requests(const Cs__Config__ConfigChanged *m)
 {
     return (m->kind == CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY ||
@@ -25,9 +26,9 @@ static bool concerns_requests(const Cs__Config__ConfigChanged *m)
            cs_uuid_valid(m->entity_id) && cs_uuid_valid(m->organization_id);
 }
 
-static enum cs_rc look_for(void *ctx, const struct cs_record *r, struct cs_err *err)
+static enum cs_rc check_revision_stored(void *ctx, const struct cs_record *r, struct cs_err *err)
 {
-    const struct looking *l = ctx;
+    const struct lag_check *l = ctx;
     struct cs_event e;
     struct cs_rows rows;
     cs_arena_reset(l->a);
@@ -51,8 +52,9 @@ enum cs_rc behind_configuration(struct sched *s, struct cs_err *err)
 {
     struct cs_kafka_stretch all = {.topic = "cs.config"};
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
-    struct looking l = {.s = s, .a = a};
-    const struct cs_kafka_taker taker = {.take = look_for, .ctx = &l, .stop = &s->stop};
+    struct lag_check l = {.s = s, .a = a};
+    const struct cs_kafka_taker taker = {
+        .take = check_revision_stored, .ctx = &l, .stop = &s->stop};
     if (s->configured)
         return CS_OK;
     if (a == NULL)

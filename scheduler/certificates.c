@@ -1,10 +1,10 @@
-/* Whoever waits for a certificate that was revoked; see certificates.h. SPDX-License-Identifier:
- * Apache-2.0 */
+/* Finds requests whose certificate has been revoked; see certificates.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "certificates.h"
 
 #include "codec/message.h"
 
-enum { AT_ONCE = 200 };
+enum { MAX_PER_CERTIFICATE = 200 };
 
 enum cs_rc revoked_find(struct batch *b, struct revoked *out, struct cs_err *err)
 {
@@ -20,7 +20,7 @@ enum cs_rc revoked_find(struct batch *b, struct revoked *out, struct cs_err *err
         ProtobufCMessage *m = NULL;
         if (cs_message_unpack(&cs__config__certificate__descriptor, cs_cell(&rows, i, 0), b->a, &m,
                               NULL) != CS_OK)
-            continue; /* whoever needs it says so */
+            continue; /* the code that needs this certificate reports the error */
         const Cs__Config__Certificate *c = (const Cs__Config__Certificate *)m;
         if (c->revoked_ms != 0)
             out->ids[out->n++] = c->id;
@@ -28,19 +28,21 @@ enum cs_rc revoked_find(struct batch *b, struct revoked *out, struct cs_err *err
     return CS_OK;
 }
 
-/* A policy's body has its certificate's id, and no other id could be the same. What is being
- * inspected is judged right afterwards, and what a signer has is his affair. */
+/* The query searches the encoded policy for the certificate's ID, which no other ID can equal. A
+ * request in inspection is checked when the inspection ends, and one that is being signed is
+ * left to its signer. */
 enum cs_rc revoked_waiting(struct batch *b, const struct revoked *r, int partition,
                            struct revoked *out, struct cs_err *err)
 {
-    *out = (struct revoked){.ids = cs_arena_alloc(b->a, (r->n * AT_ONCE + 1) * sizeof(*out->ids))};
+    *out = (struct revoked){
+        .ids = cs_arena_alloc(b->a, (r->n * MAX_PER_CERTIFICATE + 1) * sizeof(*out->ids))};
     if (out->ids == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < r->n; i++) {
         struct cs_rows rows;
         const struct cs_value v[] = {CS_VI(CS__EVENTS__STATE__STATE_AWAITING_APPROVAL),
                                      CS_VI(CS__EVENTS__STATE__STATE_QUEUED), CS_VI(partition),
-                                     CS_VT(r->ids[i]), CS_VI(AT_ONCE)};
+                                     CS_VT(r->ids[i]), CS_VI(MAX_PER_CERTIFICATE)};
         CS_TRY(cs_db_query(b->s->db,
                            "SELECT r.request_id FROM requests r JOIN config_revisions c ON "
                            "c.entity_id=r.policy_id AND c.revision=r.policy_revision WHERE "
@@ -49,7 +51,7 @@ enum cs_rc revoked_waiting(struct batch *b, const struct revoked *r, int partiti
                            v, 5, b->a, &rows, err));
         for (size_t k = 0; k < rows.rows; k++)
             out->ids[out->n++] = cs_cell_text(&rows, k, 0);
-        out->more = out->more || rows.rows == AT_ONCE;
+        out->more = out->more || rows.rows == MAX_PER_CERTIFICATE;
     }
     return CS_OK;
 }

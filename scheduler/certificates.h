@@ -1,16 +1,19 @@
-/* A certificate was revoked: requests that wait for their approval or for a signer end at once, and
- * nobody decides in vain. SPDX-License-Identifier: Apache-2.0 */
+/* Finds the requests that wait for approval or for a signer although their certificate has been
+ * revoked. The caller fails them at once, so that approvers do not decide in vain.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "batch.h"
 
-/* Ids of the batch. */
+/* A list of certificate IDs or request IDs in the batch's arena. */
 struct revoked {
     const char **ids;
     size_t n;
-    bool more; /* there are others, too */
+    bool more; /* the list may be incomplete */
 };
-/* Certificates that are. */
+/* Sets *out to the IDs of all revoked certificates. Returns CS_NOMEM or the database's error. */
 enum cs_rc revoked_find(struct batch *b, struct revoked *out, struct cs_err *err) CS_MUST_CHECK;
-/* Requests of a partition that wait for one of them, some at a time. */
+/* Sets *out to the partition's requests that await approval or are queued and use one of the
+ * certificates in 'r'. It lists at most 200 per certificate, and sets out->more if it reaches
+ * that limit. Returns CS_NOMEM or the database's error. */
 enum cs_rc revoked_waiting(struct batch *b, const struct revoked *r, int partition,
                            struct revoked *out, struct cs_err *err) CS_MUST_CHECK;

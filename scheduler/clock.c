@@ -1,4 +1,5 @@
-/* Deadlines are moments of this host's clock; the database's tells whether to believe it.
+/* Compares this host's clock with the database's. Deadlines are evaluated on this host's clock,
+ * so a wrong clock would expire requests.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/guard.h"
@@ -8,10 +9,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* Far below what a deadline may be off (30 s); far above what synchronized clocks differ by. */
-enum { MOST_MS = 10000, STEP_MS = 500, FRESH_MS = 1000 };
+/* MAX_SKEW_MS is well below the tolerance of a deadline (30 s) and well above the difference
+ * between synchronized clocks. */
+enum { MAX_SKEW_MS = 10000, STEP_MS = 500, FRESH_MS = 1000 };
 
-/* Asked again when it is a second old, or when the clock went another way than time since. */
+/* The last comparison is reused for one second, unless the wall clock has been stepped since. */
 static bool is_fresh(const struct clock_check *c, int64_t now_ms, int64_t monotonic_ms)
 {
     const int64_t passed = monotonic_ms - c->monotonic_ms;
@@ -30,13 +32,13 @@ enum cs_rc clock_agrees(struct batch *b, struct cs_err *err)
     CS_TRY(cs_db_query(b->s->db, "SELECT CAST(UNIX_TIMESTAMP(NOW(3)) * 1000 AS SIGNED)", NULL, 0,
                        b->a, &rows, err));
     const int64_t ahead = (now_ms + cs_now_ms()) / 2 - cs_cell_int(&rows, 0, 0);
-    if (CS_GUARD("scheduler-clock") && llabs(ahead) > MOST_MS)
+    if (CS_GUARD("scheduler-clock") && llabs(ahead) > MAX_SKEW_MS)
         return cs_err_code(err, CS_RETRY, "scheduler.clock",
                            "this host's clock is %" PRId64 " s %s that of the database's host: "
                            "nothing is decided and nothing expires until they agree to %d s; set "
                            "the clock that is wrong (chronyc tracking)",
                            (int64_t)llabs(ahead) / 1000, ahead > 0 ? "ahead of" : "behind",
-                           MOST_MS / 1000);
+                           MAX_SKEW_MS / 1000);
     *c = (struct clock_check){.now_ms = now_ms, .monotonic_ms = monotonic_ms};
     return CS_OK;
 }

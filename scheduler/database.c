@@ -1,4 +1,4 @@
-/* The scheduler's connections to MariaDB.
+/* Opens the scheduler's connections to MariaDB.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "links/links.h"
 #include "scheduler.h"

@@ -1,4 +1,4 @@
-/* Bundles as blobs, and in two parts for hash requests; see evidence.h.
+/* Stores evidence bundles as blobs, and splits those of hash requests in two; see evidence.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "evidence.h"
 
@@ -11,8 +11,8 @@
 
 enum { AUTHORIZATION_ROOM = 8 * 1024 };
 
-/* Policy and certificate, stored. They are the last fields of a bundle: behind the bytes of the
- * others they make the bytes of the whole. */
+/* The stored policy and certificate that hash requests share. They are the last fields of a
+ * bundle, so appending their encoding to that of the other fields gives the whole bundle. */
 struct shared {
     struct shared *next;
     Cs__Evidence__EvidenceBundle part;
@@ -20,7 +20,7 @@ struct shared {
     uint8_t sha256[CS_SHA256_SIZE];
 };
 
-/* The manifest is a blob of its own. */
+/* The bundle does not contain the manifest, which is a separate blob. */
 enum cs_rc evidence_bundle(struct batch *b, const struct request *q,
                            Cs__Evidence__EvidenceBundle **out, struct cs_err *err)
 {
@@ -56,19 +56,20 @@ static enum cs_rc store_bundle(struct batch *b, const uint8_t sha256[CS_SHA256_S
 {
     char hex[2 * CS_SHA256_SIZE + 1];
     struct cs_err why = {0};
-    CS_AUTO_FD there = -1;
+    CS_AUTO_FD existing = -1;
     uint64_t size = 0;
     cs_hex_encode(sha256, CS_SHA256_SIZE, hex);
     const char *name = cs_arena_printf(b->a, "evidence/%s", hex);
     if (name == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    if (cs_blob_open(b->s->blobs, name, &there, &size, NULL) == CS_OK && size == bytes.len)
+    if (cs_blob_open(b->s->blobs, name, &existing, &size, NULL) == CS_OK && size == bytes.len)
         return CS_OK;
     const enum cs_rc rc = cs_blob_put(b->s->blobs, name, bytes, NULL, &why);
     if (rc == CS_OK)
         return CS_OK;
-    return cs_err_code(err, rc, why.code[0] != '\0' ? why.code : "blob.store", /* for readiness */
-                       "the artifact store: %s", why.msg);
+    return cs_err_code(
+        err, rc, why.code[0] != '\0' ? why.code : "blob.store", /* selects the readiness check */
+        "the artifact store: %s", why.msg);
 }
 
 static bool is_carried(const struct request *q)
@@ -76,18 +77,19 @@ static bool is_carried(const struct request *q)
     return q->r->is_hash && q->r->request_envelope.len + AUTHORIZATION_ROOM <= CS_CARRIED_MAX;
 }
 
-static bool same(const ProtobufCBinaryData *a, const ProtobufCBinaryData *b)
+static bool bytes_equal(const ProtobufCBinaryData *a, const ProtobufCBinaryData *b)
 {
     return cs_bytes_eq(cs_field_bytes(a), cs_field_bytes(b));
 }
 
-/* Looked for in the store once a batch: it may be a restored one. */
-static enum cs_rc share(struct batch *b, const Cs__Store__RequestRecord *r,
-                        const struct shared **out, struct cs_err *err)
+/* Checks the store once per batch instead of caching the result, because the store may have been
+ * restored from a backup. */
+static enum cs_rc store_shared_part(struct batch *b, const Cs__Store__RequestRecord *r,
+                                    const struct shared **out, struct cs_err *err)
 {
     struct shared *s = b->shared;
-    while (s != NULL && !(same(&s->part.policy, &r->policy_envelope) &&
-                          same(&s->part.certificate, &r->certificate_envelope)))
+    while (s != NULL && !(bytes_equal(&s->part.policy, &r->policy_envelope) &&
+                          bytes_equal(&s->part.certificate, &r->certificate_envelope)))
         s = s->next;
     if (s == NULL) {
         if ((s = cs_arena_alloc(b->a, sizeof(*s))) == NULL)
@@ -109,11 +111,12 @@ bool evidence_is_ready(struct batch *b, const struct request *q)
 {
     const struct shared *s = NULL;
     struct cs_err err = {0};
-    return is_carried(q) && share(b, q->r, &s, &err) == CS_OK;
+    return is_carried(q) && store_shared_part(b, q->r, &s, &err) == CS_OK;
 }
 
-/* keyd finds out if the row holds another one: the authorization is over exactly this envelope. */
-static enum cs_rc recall_certificate(struct batch *b, Cs__Store__RequestRecord *r,
+/* Reloads the certificate's envelope if the request kept only its revision. The authorization
+ * covers exactly this envelope, so keyd detects a row that was altered. */
+static enum cs_rc reload_certificate(struct batch *b, Cs__Store__RequestRecord *r,
                                      struct cs_err *err)
 {
     struct cs_rows rows;
@@ -140,10 +143,10 @@ enum cs_rc evidence_store(struct batch *b, struct request *q, struct carried *ou
     if (sha256 == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(store_seal(b, err));
-    CS_TRY(recall_certificate(b, q->r, err));
+    CS_TRY(reload_certificate(b, q->r, err));
     CS_TRY(evidence_bundle(b, q, &e, err));
     if (is_carried(q)) {
-        CS_TRY(share(b, q->r, &s, err));
+        CS_TRY(store_shared_part(b, q->r, &s, err));
         e->policy = e->certificate = (ProtobufCBinaryData){0};
         parts[1] = s->bytes;
     }

@@ -1,4 +1,5 @@
-/* Steps of what goes after a time; see forget.h. SPDX-License-Identifier: Apache-2.0 */
+/* Deletes old inbox rows and invitations; see forget.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "forget.h"
 
 enum { DAY_MS = 86400000, INBOX_DAYS = 14, INVITATION_DAYS = 30 };

@@ -1,5 +1,6 @@
-/* How much waits, for what and for how long, and when certificates end: counted now and then, by
- * one scheduler for all. SPDX-License-Identifier: Apache-2.0 */
+/* Computes the gauges for waiting requests and certificate expiry. One scheduler does this
+ * periodically for the whole installation.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "gauges.h"
 
 #include "base/clock.h"
@@ -16,16 +17,16 @@
 
 enum { EVERY_MS = 5000, SHARE = 100, SERIES = 256, NAME = 48, CERTIFICATES = 100 };
 
-/* The series that were shown. Those that count nothing any more go back to 0; a certificate that is
- * gone is shown no more. */
-static struct shown {
+/* The series that have been exported. A series without matching requests is set to 0, and the
+ * series of a deleted certificate is dropped. */
+static struct series {
     enum scheduler_metric metric;
     char first[NAME];
     char second[NAME];
     int64_t n;
     bool seen;
-} shown[SERIES]; /* of the scheduler's one thread */
-static size_t n_shown;
+} exported[SERIES]; /* only the main thread uses it */
+static size_t n_exported;
 
 static enum cs_rc count_states(struct sched *s, struct cs_err *err)
 {
@@ -50,53 +51,55 @@ static enum cs_rc count_states(struct sched *s, struct cs_err *err)
     return CS_OK;
 }
 
-static struct shown *shown_of(enum scheduler_metric metric, const char *first, const char *second)
+static struct series *find_or_add_series(enum scheduler_metric metric, const char *first,
+                                         const char *second)
 {
-    for (size_t i = 0; i < n_shown; i++) {
-        if (shown[i].metric == metric && strncmp(shown[i].first, first, NAME - 1) == 0 &&
-            strncmp(shown[i].second, second, NAME - 1) == 0)
-            return &shown[i];
+    for (size_t i = 0; i < n_exported; i++) {
+        if (exported[i].metric == metric && strncmp(exported[i].first, first, NAME - 1) == 0 &&
+            strncmp(exported[i].second, second, NAME - 1) == 0)
+            return &exported[i];
     }
-    if (n_shown == SERIES)
+    if (n_exported == SERIES)
         return NULL;
-    struct shown *w = &shown[n_shown++];
-    *w = (struct shown){.metric = metric};
+    struct series *w = &exported[n_exported++];
+    *w = (struct series){.metric = metric};
     strncpy(w->first, first, NAME - 1);
     strncpy(w->second, second, NAME - 1);
     return w;
 }
 
-static struct cs_labels labels_of(const struct shown *w)
+static struct cs_labels labels_of(const struct series *w)
 {
     return w->metric == SCHEDULER_CERTIFICATE ? CS_LABEL(w->first) : CS_LABEL2(w->first, w->second);
 }
 
-/* Rows of two names and a number. */
+/* Sets a gauge from a query that returns two labels and a count per row. */
 static enum cs_rc count_by(struct sched *s, enum scheduler_metric metric, const char *sql,
                            struct cs_err *err)
 {
     struct cs_rows rows;
     CS_TRY(cs_db_query(s->db, sql, NULL, 0, s->arena, &rows, err));
-    for (size_t i = 0; i < n_shown; i++)
-        shown[i].n = shown[i].metric == metric ? 0 : shown[i].n;
+    for (size_t i = 0; i < n_exported; i++)
+        exported[i].n = exported[i].metric == metric ? 0 : exported[i].n;
     for (size_t i = 0; i < rows.rows; i++) {
-        struct shown *w = shown_of(metric, cs_cell_text(&rows, i, 0), cs_cell_text(&rows, i, 1));
+        struct series *w =
+            find_or_add_series(metric, cs_cell_text(&rows, i, 0), cs_cell_text(&rows, i, 1));
         if (w != NULL)
             w->n += cs_cell_int(&rows, i, 2);
     }
-    for (size_t i = 0; i < n_shown; i++) {
-        if (shown[i].metric == metric)
-            cs_metric_set(&scheduler_metrics[metric], labels_of(&shown[i]), shown[i].n);
+    for (size_t i = 0; i < n_exported; i++) {
+        if (exported[i].metric == metric)
+            cs_metric_set(&scheduler_metrics[metric], labels_of(&exported[i]), exported[i].n);
     }
     return CS_OK;
 }
 
-/* States by number: 3 INSPECTING, 5 QUEUED, 6 SIGNING. */
+/* The state numbers in the queries are 3 INSPECTING, 5 QUEUED and 6 SIGNING. */
 static enum cs_rc count_queues(struct sched *s, struct cs_err *err)
 {
-    static const char places[] = "SELECT pool, lane, COUNT(*) FROM requests WHERE state=5 AND "
+    static const char queued[] = "SELECT pool, lane, COUNT(*) FROM requests WHERE state=5 AND "
                                  "queued_at_ms IS NOT NULL GROUP BY pool, lane";
-    static const char unbegun[] =
+    static const char not_started[] =
         "SELECT pool, lane, COUNT(*) FROM requests WHERE state=5 AND queued_at_ms IS NOT NULL "
         "GROUP BY pool, lane UNION ALL "
         "SELECT pool, lane, COUNT(*) FROM requests WHERE state=6 AND key_used_at_ms IS NULL "
@@ -105,14 +108,14 @@ static enum cs_rc count_queues(struct sched *s, struct cs_err *err)
         "w.request_id=r.request_id WHERE r.state=3 AND w.request_id IS NULL GROUP BY r.pool";
     static const char missing[] = "SELECT g.pool, g.code, COUNT(*) FROM waiting w JOIN waits g ON "
                                   "g.wait_id=w.wait_id GROUP BY g.pool, g.code";
-    CS_TRY(count_by(s, SCHEDULER_WAITING, places, err));
+    CS_TRY(count_by(s, SCHEDULER_WAITING, queued, err));
     if (!s->has_waits)
         return CS_OK;
-    CS_TRY(count_by(s, SCHEDULER_UNBEGUN, unbegun, err));
+    CS_TRY(count_by(s, SCHEDULER_UNBEGUN, not_started, err));
     return count_by(s, SCHEDULER_MISSING, missing, err);
 }
 
-static void show_certificate(struct sched *s, struct cs_bytes body)
+static void record_expiry(struct sched *s, struct cs_bytes body)
 {
     ProtobufCMessage *m = NULL;
     struct cs_certificate_facts facts;
@@ -122,15 +125,15 @@ static void show_certificate(struct sched *s, struct cs_bytes body)
     if (c->n_chain == 0 ||
         cs_certificate_describe(cs_field_bytes(&c->chain[0]), &facts, NULL) != CS_OK)
         return;
-    struct shown *w = shown_of(SCHEDULER_CERTIFICATE, c->slug, "");
+    struct series *w = find_or_add_series(SCHEDULER_CERTIFICATE, c->slug, "");
     if (w == NULL)
         return;
     w->n = w->seen && w->n < facts.not_after_ms / 1000 ? w->n : facts.not_after_ms / 1000;
     w->seen = true;
 }
 
-/* When each ends; of several of one name the first. */
-static enum cs_rc show_certificates(struct sched *s, struct cs_err *err)
+/* Exports each certificate's expiry time. If several share a slug, the earliest time is used. */
+static enum cs_rc export_expiries(struct sched *s, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE),
@@ -138,16 +141,16 @@ static enum cs_rc show_certificates(struct sched *s, struct cs_err *err)
     CS_TRY(cs_db_query(
         s->db, "SELECT body FROM config_revisions WHERE kind=? AND is_head AND NOT deleted LIMIT ?",
         v, 2, s->arena, &rows, err));
-    for (size_t i = 0; i < n_shown; i++)
-        shown[i].seen = false;
+    for (size_t i = 0; i < n_exported; i++)
+        exported[i].seen = false;
     for (size_t i = 0; i < rows.rows; i++)
-        show_certificate(s, cs_cell(&rows, i, 0));
-    for (size_t i = 0; i < n_shown; i++) {
-        if (shown[i].metric == SCHEDULER_CERTIFICATE && shown[i].seen)
-            cs_metric_set(&scheduler_metrics[SCHEDULER_CERTIFICATE], labels_of(&shown[i]),
-                          shown[i].n);
-        else if (shown[i].metric == SCHEDULER_CERTIFICATE)
-            cs_metric_drop(&scheduler_metrics[SCHEDULER_CERTIFICATE], labels_of(&shown[i]));
+        record_expiry(s, cs_cell(&rows, i, 0));
+    for (size_t i = 0; i < n_exported; i++) {
+        if (exported[i].metric == SCHEDULER_CERTIFICATE && exported[i].seen)
+            cs_metric_set(&scheduler_metrics[SCHEDULER_CERTIFICATE], labels_of(&exported[i]),
+                          exported[i].n);
+        else if (exported[i].metric == SCHEDULER_CERTIFICATE)
+            cs_metric_drop(&scheduler_metrics[SCHEDULER_CERTIFICATE], labels_of(&exported[i]));
     }
     return CS_OK;
 }
@@ -160,7 +163,7 @@ static enum cs_rc count_outbox(struct sched *s, struct cs_err *err)
     return CS_OK;
 }
 
-static void forget_all(void)
+static void drop_all_series(void)
 {
     struct cs_metric *m = scheduler_metrics;
     for (int i = CS__EVENTS__STATE__STATE_RECEIVED; i < CS__EVENTS__STATE__STATE_COMPLETED; i++) {
@@ -168,12 +171,13 @@ static void forget_all(void)
         cs_metric_drop(&m[SCHEDULER_REQUESTS], state);
         cs_metric_drop(&m[SCHEDULER_OLDEST], state);
     }
-    for (size_t i = 0; i < n_shown; i++)
-        cs_metric_drop(&m[shown[i].metric], labels_of(&shown[i]));
+    for (size_t i = 0; i < n_exported; i++)
+        cs_metric_drop(&m[exported[i].metric], labels_of(&exported[i]));
     cs_metric_drop(&m[SCHEDULER_OUTBOX], CS_NO_LABEL);
 }
 
-/* Counting takes at most a hundredth of the thread's time, however long the queue is. */
+/* The pause grows with the duration of the queries, so they take at most 1% of the thread's time
+ * however long the queue is. */
 void gauges_look(struct sched *s)
 {
     static int64_t next_ms;
@@ -183,7 +187,7 @@ void gauges_look(struct sched *s)
         return;
     next_ms = began + EVERY_MS;
     if (!s->owned[0].mine) {
-        forget_all();
+        drop_all_series();
         return;
     }
     cs_arena_reset(s->arena);
@@ -191,7 +195,7 @@ void gauges_look(struct sched *s)
     if (rc == CS_OK)
         rc = count_queues(s, &err);
     if (rc == CS_OK)
-        rc = show_certificates(s, &err);
+        rc = export_expiries(s, &err);
     if (rc == CS_OK)
         rc = count_outbox(s, &err);
     if (rc != CS_OK)

@@ -1,7 +1,9 @@
-/* How much waits, and for how long, for /metrics. SPDX-License-Identifier: Apache-2.0 */
+/* Updates the gauges in /metrics that show how many requests are waiting and for how long.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "scheduler.h"
 
-/* From the scheduler's thread, between batches: uses its arena. Counts every few seconds; without
- * partition 0, which one scheduler has, it shows nothing. */
+/* Recomputes the gauges if they are due, at most every five seconds. Only the scheduler that
+ * owns partition 0 exports them. Call it on the main thread between batches, because it resets
+ * the scheduler's arena. */
 void gauges_look(struct sched *s);

@@ -1,4 +1,4 @@
-/* Copies of a few records; see hold.h.
+/* Buffers copies of a few Kafka records; see hold.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "hold.h"
 

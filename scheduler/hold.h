@@ -1,28 +1,32 @@
-/* Signers' results that wait a moment for others, to share a transaction: one costs as much as ten
- * records in it. SPDX-License-Identifier: Apache-2.0 */
+/* Buffers signers' results briefly so that several share one database transaction. A transaction
+ * costs about as much as ten records in it.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
 #include "port/bus.h"
 
+/* The buffer's capacity, the normal delay, and the size of its arena. */
 enum { HOLD_RECORDS = 16, HOLD_MS = 40, HOLD_ARENA = 2 << 20 };
 
-/* Begins as zeros, with an arena of HOLD_ARENA bytes. */
+/* Zero the struct, then set 'a' to an arena of RESULT_BUFFER_ARENA bytes. */
 struct hold {
     struct cs_arena *a;
-    struct cs_record records[HOLD_RECORDS]; /* in their order */
+    struct cs_record records[HOLD_RECORDS]; /* in order of arrival */
     size_t n;
     int64_t due_ms;
 };
 
-/* Copies all of them, or none: false when there is no room. */
+/* Copies the n records into the buffer. Returns false and adds none if they do not all fit. */
 bool hold_add(struct hold *h, const struct cs_record *records, size_t n, int64_t now_ms);
-/* How long its records may still wait, 'most_ms' at most. */
+/* Returns the time until the buffered records are due, capped at 'most_ms'. Returns 'most_ms' if
+ * the buffer is empty. */
 int hold_left_ms(const struct hold *h, int64_t now_ms, int most_ms);
-/* Whether what it holds has waited twice its time. */
+/* Returns whether the oldest buffered record has waited twice RESULT_BUFFER_MS. */
 bool hold_is_late(const struct hold *h, int64_t now_ms);
-/* Moves the records of that topic behind the others, each kind in its order. Returns how many the
- * others are. */
+/* Moves the records of 'topic' to the end of the array, keeping the order within both groups.
+ * Returns the number of other records. */
 size_t hold_put_last(struct cs_record *records, size_t n, const char *topic);
-/* Puts what it holds before the n records; there is room for HOLD_RECORDS more. Returns how many
- * they are then. They stay readable until the next hold_add. */
+/* Empties the buffer by inserting its records before the n in 'records', which must have room
+ * for RESULT_BUFFER_RECORDS more. Returns the new count. The inserted records stay valid until
+ * the next result_buffer_add. */
 size_t hold_release(struct hold *h, struct cs_record *records, size_t n);

@@ -1,4 +1,4 @@
-/* The scheduler's key ownership checks; see key_ownership.h.
+/* Implements the scheduler's key ownership checks; see key_ownership.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "key_ownership.h"
 
@@ -89,7 +89,7 @@ enum cs_rc key_ownership_check_key_request(struct batch *b, const Cs__Commands__
                                            struct cs_err *err)
 {
     CS_AUTO_KEY_RECORDS records = {0};
-    /* A gateway of an older version knows nothing about owners. */
+    /* A gateway of an older version sends no ownership fields. */
     if (!m->existing || m->header->schema_version <= CS_SCHEMA_BEFORE_OWNERSHIP ||
         !CS_GUARD("scheduler-csr-owner"))
         return CS_OK;

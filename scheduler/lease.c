@@ -20,17 +20,17 @@ enum { RECORDS = 128, ARENA = 8 << 20, LOG_EVERY_MS = 10000 };
 
 struct leases {
     struct sched *s;
-    struct lease_issuer issuer; /* owns its database connection, arena and standing */
+    struct lease_issuer issuer; /* owns its database connection, arena and deny list */
     struct cs_opener *opener;
     struct cs_kafka_consumer *consumer;
-    int64_t due_ms;  /* monotonic */
-    char said[40];   /* the code of the last complaint */
-    int64_t said_ms; /* monotonic: when trouble was logged last */
+    int64_t due_ms;  /* monotonic: when the next lease is due */
+    char said[40];   /* the code of the last logged error */
+    int64_t said_ms; /* monotonic: when that error may be logged again */
     atomic_ullong epoch;
     struct cs_trust *trust;
     struct cs_signing_key *key;
-    unsigned judged;               /* generation of the registry that 'standing' was judged by */
-    pthread_mutex_t standing_lock; /* this thread changes the standing, and others read it */
+    unsigned judged; /* generation of the trust registry that the deny list was built with */
+    pthread_mutex_t standing_lock; /* this thread changes the deny list, and others read it */
     atomic_bool registry_changed;
     pthread_t thread;
     bool running;
@@ -59,9 +59,9 @@ bool leases_registry_changed(struct leases *l)
     return l != NULL && atomic_exchange(&l->registry_changed, false);
 }
 
-/* --- what cs.config says ---------------------------------------------------------------------- */
+/* --- reading cs.config ------------------------------------------------------------------------ */
 
-static void take(struct leases *l, const struct cs_record *r)
+static void apply_record(struct leases *l, const struct cs_record *r)
 {
     struct cs_err err = {0};
     struct cs_event e;
@@ -78,14 +78,14 @@ static void take(struct leases *l, const struct cs_record *r)
     if (rc != CS_OK)
         cs_log_error("config.ignored", CS_KS("topic", r->topic), CS_KI("offset", r->offset),
                      CS_KS("code", err.code), CS_KERR(&err));
-    atomic_store(&l->s->corrected, true); /* a thaw, another key: who waits for it tries again */
+    atomic_store(&l->s->corrected, true); /* the record may unblock waiting requests */
     l->issuer.head = r->offset + 1;
     cs_arena_reset(l->issuer.arena);
 }
 
 /* --- issuing ---------------------------------------------------------------------------------- */
 
-static void complain(struct leases *l, const struct cs_err *err)
+static void log_failure(struct leases *l, const struct cs_err *err)
 {
     const int64_t now = cs_monotonic_ms();
     if (now < l->said_ms && strcmp(l->said, err->code) == 0)
@@ -95,8 +95,9 @@ static void complain(struct leases *l, const struct cs_err *err)
     cs_log_warn("lease.withheld", CS_KS("code", err->code), CS_KERR(err));
 }
 
-/* This thread's own: a thaw may need an administrator who was added a moment ago. */
-static void renew_trust(struct leases *l)
+/* Refreshes this thread's copy of the trust registry. Lifting a freeze may depend on an
+ * administrator who was added a moment ago. */
+static void refresh_trust(struct leases *l)
 {
     cs_live_look_now(l->s->live);
     cs_trust_free(l->trust);
@@ -106,9 +107,10 @@ static void renew_trust(struct leases *l)
     l->issuer.registry_version = cs_trust_least(l->trust);
 }
 
-/* What counted under the former registry may count no more, such as a thaw by an administrator
- * whose key was revoked. All of cs.config is read again; until that is done there is no lease. */
-static void judge_again(struct leases *l)
+/* Rebuilds the deny list after the trust registry changes. A record that was valid before may no
+ * longer be, such as a thaw signed with an administrator key that is now revoked. All of
+ * cs.config is read again, and no lease is issued until that is done. */
+static void rebuild_after_registry_change(struct leases *l)
 {
     struct cs_err err = {0};
     const struct cs_bus_consumer *c = l->issuer.in;
@@ -120,7 +122,7 @@ static void judge_again(struct leases *l)
     struct standing *fresh = standing_new();
     if (fresh == NULL || c->watermarks(c->self, "cs.config", 0, &low, &high, &err) != CS_OK ||
         c->seek(c->self, "cs.config", 0, low, &err) != CS_OK) {
-        complain(l, &err);
+        log_failure(l, &err);
         standing_free(fresh);
         return;
     }
@@ -135,26 +137,27 @@ static void judge_again(struct leases *l)
 
 /* --- the thread ------------------------------------------------------------------------------- */
 
-/* Takes in what cs.config brings until the next lease is due; says how many records came. */
-static size_t listen_until_due(struct leases *l)
+/* Polls cs.config once, waiting at most until the next lease is due, and applies the records.
+ * Returns their number. */
+static size_t poll_config(struct leases *l)
 {
-    static struct cs_record records[RECORDS]; /* one thread */
+    static struct cs_record records[RECORDS]; /* only this thread uses it */
     struct cs_err err = {0};
     size_t n = 0;
-    judge_again(l);
+    rebuild_after_registry_change(l);
     const int64_t left = l->due_ms - cs_monotonic_ms();
     if (l->issuer.in->poll(l->issuer.in->self, records, RECORDS, left > 0 ? (int)left : 0, &n,
                            &err) != CS_OK)
-        complain(l, &err);
-    renew_trust(l);
+        log_failure(l, &err);
+    refresh_trust(l);
     if (l->issuer.complete && !CS_GUARD("scheduler-lease-follows"))
-        return 0; /* for ever what it knew at its first complete lease */
+        return 0; /* negative control: ignore all records after the first complete lease */
     for (size_t i = 0; i < n; i++)
-        take(l, &records[i]);
+        apply_record(l, &records[i]);
     return n;
 }
 
-static void issue(struct leases *l, bool more_may_come)
+static void try_issue(struct leases *l, bool more_may_come)
 {
     struct cs_err err = {0};
     const uint64_t epoch = atomic_load(&l->epoch);
@@ -162,23 +165,24 @@ static void issue(struct leases *l, bool more_may_come)
      * only catches up with cs.config uses the scopes of the attempt before it. */
     if (epoch != 0 && l->issuer.target_ms == 0 &&
         lease_scopes_collect(l->issuer.db, &l->issuer.contents, &err) != CS_OK)
-        complain(l, &err);
+        log_failure(l, &err);
     const enum cs_rc rc = epoch == 0 ? CS_OK : lease_issue(&l->issuer, epoch, &err);
     if (rc != CS_OK)
-        complain(l, &err);
-    /* Behind: read on at once. Anything else: the next turn tries again. */
+        log_failure(l, &err);
+    /* If the reader is behind and records are arriving, retry at once. Otherwise wait one
+     * interval. */
     l->due_ms = cs_monotonic_ms() + (rc == CS_RETRY && more_may_come ? 1 : LEASE_EVERY_MS);
     cs_arena_reset(l->issuer.arena);
 }
 
-static void follow(struct leases *l)
+static void issue_loop(struct leases *l)
 {
     while (!atomic_load(&l->stop)) {
-        const size_t n = listen_until_due(l);
+        const size_t n = poll_config(l);
         /* A full batch means that more records wait, so an attempt would only cost a query. */
         const bool replaying = n == RECORDS && !l->issuer.complete;
         if (!replaying && cs_monotonic_ms() >= l->due_ms)
-            issue(l, n > 0);
+            try_issue(l, n > 0);
     }
 }
 
@@ -195,17 +199,17 @@ static enum cs_rc open_all(struct leases *l, struct cs_err *err)
     return CS_OK;
 }
 
-static void *run(void *arg)
+static void *lease_thread(void *arg)
 {
     struct leases *l = arg;
     const struct timespec turn = {.tv_nsec = LEASE_EVERY_MS * 1000000L};
     struct cs_err err = {0};
     while (!atomic_load(&l->stop) && open_all(l, &err) != CS_OK) {
-        complain(l, &err);
+        log_failure(l, &err);
         nanosleep(&turn, NULL);
     }
     if (!atomic_load(&l->stop))
-        follow(l);
+        issue_loop(l);
     return NULL;
 }
 
@@ -226,7 +230,7 @@ enum cs_rc leases_start(struct sched *s, struct leases **out, struct cs_err *err
     l->issuer.standing = standing_new();
     if (l->opener == NULL || l->issuer.arena == NULL || l->issuer.standing == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    if (pthread_create(&l->thread, NULL, run, l) != 0)
+    if (pthread_create(&l->thread, NULL, lease_thread, l) != 0)
         return cs_err_set(err, CS_FATAL, "no thread: %s", strerror(errno));
     l->running = true;
     return CS_OK;

@@ -1,6 +1,7 @@
-/* Leases: every half second the scheduler that owns partition 0 of cs.commands says what stands in
- * the way of signing. Without a fresh lease no key is used. A thread of its own, with its own
- * connections: a long batch delays no lease. design.md, trust.
+/* Issues leases. Every half second, the scheduler that owns partition 0 of cs.commands publishes
+ * a signed list of freezes and revocations. keyd signs no request without an unexpired lease.
+ * The work runs on its own thread with its own connections, so a long batch cannot delay a
+ * lease. See DESIGN.md, "Leases".
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "evidence/scope.h"
@@ -10,9 +11,12 @@ enum { LEASE_EVERY_MS = 500 };
 
 struct leases;
 
+/* Starts the thread. The caller passes *out to leases_stop, also after an error. */
 enum cs_rc leases_start(struct sched *s, struct leases **out, struct cs_err *err) CS_MUST_CHECK;
+/* Stops the thread and frees 'l', which may be NULL. */
 void leases_stop(struct leases *l);
-/* This scheduler owns partition 0 under that epoch; 0: it does not. Any thread; 'l' may be NULL. */
+/* Sets the epoch under which this scheduler owns partition 0, or 0 if it does not own it. Any
+ * thread may call it; 'l' may be NULL. */
 void leases_own(struct leases *l, uint64_t epoch);
 
 /* Returns whether a freeze, and no revocation, covers the scope in the part of cs.config that has

@@ -27,19 +27,20 @@ struct lease_contents {
     uint64_t round; /* counts the leases */
 };
 
+/* Frees the memory that 'c' owns and resets it. */
 void lease_contents_done(struct lease_contents *c);
 
 /* Returns whether the previous lease had a placeholder for this organization. With NULL, it returns
  * whether that lease had any placeholder. */
 bool lease_contents_needs_scopes(const struct lease_contents *c, const char *organization_id);
 
-/* Records that a request with this scope is being signed, so that the next leases state its status.
- * The status itself comes from the standing alone. Fails only with CS_NOMEM. */
+/* Records that a request with this scope is being signed, so that the next leases state its
+ * status. The status itself comes from the deny list alone. Fails only with CS_NOMEM. */
 enum cs_rc lease_contents_add_scope(struct lease_contents *c, const struct cs_scope *scope,
                                     struct cs_err *err) CS_MUST_CHECK;
 
-/* Fills the freezes, revoked tokens, revoked policies and scopes of the lease. The results live in
- * the arena or are borrowed until the next standing_apply. Fails only with CS_NOMEM. */
+/* Fills the freezes, revoked tokens, revoked policies and scopes of the lease. The results live
+ * in the arena or are borrowed until the next deny_list_apply. Fails only with CS_NOMEM. */
 enum cs_rc lease_contents_fill(struct lease_contents *c, const struct standing *s,
                                struct cs_arena *a, Cs__Leases__Lease *out,
                                struct cs_err *err) CS_MUST_CHECK;

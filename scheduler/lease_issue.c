@@ -1,4 +1,4 @@
-/* One lease; see lease_issue.h.
+/* Builds, signs and sends a single lease; see lease_issue.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "lease_issue.h"
 
@@ -15,7 +15,8 @@
 /* A backdated lease must outlast the half second until the next one. */
 enum { BACKDATE_MS = 1000 };
 
-/* Whoever lost the partition issues nothing, however long it slept. */
+/* The epoch is checked for every lease, so a scheduler that lost partition 0 while it was paused
+ * issues none. */
 static enum cs_rc check_epoch(struct lease_issuer *l, uint64_t epoch, struct cs_err *err)
 {
     struct cs_rows rows;
@@ -71,7 +72,8 @@ static void fill_header(const struct lease_issuer *l, const char *type, int64_t 
     h->min_reader_version = 1;
 }
 
-static enum cs_rc send(struct lease_issuer *l, uint64_t epoch, int64_t now_ms, struct cs_err *err)
+static enum cs_rc send_lease(struct lease_issuer *l, uint64_t epoch, int64_t now_ms,
+                             struct cs_err *err)
 {
     Cs__Leases__Lease m = CS__LEASES__LEASE__INIT;
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
@@ -96,12 +98,12 @@ static enum cs_rc send(struct lease_issuer *l, uint64_t epoch, int64_t now_ms, s
     return CS_OK;
 }
 
-/* The time is read first: what is acknowledged after it may be missing from the lease, and the
- * lease has lapsed two seconds later. */
+/* The clock is read before the end of cs.config. A record that Kafka acknowledges after that
+ * time may be missing from the lease, but the lease expires two seconds after that time. */
 enum cs_rc lease_issue(struct lease_issuer *l, uint64_t epoch, struct cs_err *err)
 {
     int64_t issued_ms = cs_now_ms();
     CS_TRY(check_epoch(l, epoch, err));
     CS_TRY(check_head(l, &issued_ms, err));
-    return send(l, epoch, issued_ms, err);
+    return send_lease(l, epoch, issued_ms, err);
 }

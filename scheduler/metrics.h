@@ -1,7 +1,9 @@
-/* What the scheduler measures. SPDX-License-Identifier: Apache-2.0 */
+/* Declares the scheduler's Prometheus metrics.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/metric.h"
 
+/* Indexes into scheduler_metrics. */
 enum scheduler_metric {
     SCHEDULER_RECORDS,
     SCHEDULER_BATCHES,
@@ -18,4 +20,5 @@ enum scheduler_metric {
     SCHEDULER_LEASES,
     SCHEDULER_QUARANTINED
 };
+/* The metrics with their help texts. An entry without a name ends the table. */
 extern struct cs_metric scheduler_metrics[];

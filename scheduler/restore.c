@@ -1,9 +1,12 @@
-/* A database that is behind Kafka: a restored backup, or the last moments before a crash. What an
- * earlier scheduler decided stands in cs.events, in its order, each event with its cause. So each
- * cause is applied again, with the clock as it was then: the same decisions come out, under the
- * same ids, and nothing that Kafka has is sent a second time. What no event names as its cause
- * either changed nothing or was never applied: the normal way takes it afterwards.
- * SPDX-License-Identifier: Apache-2.0 */
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Brings a database that is behind Kafka up to date, after a backup was restored or a crash lost
+ * the last transactions.
+ *
+ * cs.events holds the decisions of earlier schedulers in order, and each event names its cause.
+ * This file applies each cause again, with the clock set to the original time. That produces the
+ * same decisions under the same IDs, and events that Kafka already has are not sent again. An
+ * input that no event names as its cause either changed nothing or was never applied. Normal
+ * processing handles it afterward. */
 #include "restore.h"
 #include "base/guard.h"
 #include "base/log.h"
@@ -25,18 +28,18 @@ enum { SKEW_MS = 60000 };
 
 static const char *const input_topics[INPUTS] = {"cs.commands", "cs.results", "cs.notices"};
 
-/* A record that may turn out to be a cause. */
+/* An input record that may be the cause of an event. */
 struct input {
     struct input *next;
     char event_id[CS_UUID_TEXT];
-    char job_id[CS_UUID_TEXT]; /* of a signer's answer; "" */
+    char job_id[CS_UUID_TEXT]; /* set only in a signer's result */
     size_t topic;
     int64_t offset;
     struct cs_bytes value; /* owned */
 };
 
-/* Kafka from where the database stands to where it ended when we began. */
-struct reading {
+/* Reads topics from the database's offsets to the end offsets at the start of the restore. */
+struct topic_reader {
     const char *topics[INPUTS]; /* n of them */
     struct cs_kafka_consumer *consumer;
     const struct cs_bus_consumer *port;
@@ -48,18 +51,18 @@ struct reading {
 struct restore {
     struct sched *s;
     int partition;
-    struct reading events;
-    struct reading inputs;
-    struct cs_arena *scratch; /* of one record */
+    struct topic_reader events;
+    struct topic_reader inputs;
+    struct cs_arena *scratch; /* reset for each record */
     struct cs_arena *group_arena;
-    struct recorded *group; /* events of one cause, in order */
+    struct recorded *group; /* the events of the current cause, in order */
     struct recorded **last;
     struct input *buckets[BUCKETS];
-    int64_t applied_to[INPUTS]; /* one past the newest cause that was applied again */
+    int64_t applied_to[INPUTS]; /* one past the offset of the newest replayed cause */
     size_t applied;
-    bool unmarked; /* an older version did not write down how far the database knows cs.events */
-    bool restored; /* something was published that the database did not know */
-    bool placed;   /* whoever goes on where this one stops knows that, too */
+    bool unmarked; /* an older version did not record the database's offset in cs.events */
+    bool restored; /* Kafka has events that the database did not know, or the jobs were lost */
+    bool placed;   /* 'restored' is recorded in the database, for a scheduler that takes over */
     struct settling settling;
 };
 
@@ -89,7 +92,7 @@ static void restore_done(struct restore *r)
     settle_done(&r->settling);
 }
 
-/* -1: it says nothing. */
+/* Sets *out to the database's next offset for the partition, or to -1 if it has none. */
 static enum cs_rc known_offset(struct sched *s, struct cs_arena *a, const char *topic,
                                int partition, int64_t *out, struct cs_err *err)
 {
@@ -102,7 +105,8 @@ static enum cs_rc known_offset(struct sched *s, struct cs_arena *a, const char *
     return CS_OK;
 }
 
-/* Whatever was decided before the newest event that the inbox has is in this database. */
+/* Without a recorded offset, reading starts shortly before the newest inbox row. The database
+ * has every decision that is older. */
 static enum cs_rc find_unmarked(struct restore *r, int64_t *next, struct cs_err *err)
 {
     struct cs_rows rows;
@@ -116,7 +120,7 @@ static enum cs_rc find_unmarked(struct restore *r, int64_t *next, struct cs_err 
                                                  newest - SKEW_MS, next, err);
 }
 
-static bool read_all(const struct reading *in)
+static bool is_at_end(const struct topic_reader *in)
 {
     bool all = true;
     for (size_t i = 0; i < in->n; i++)
@@ -124,8 +128,8 @@ static bool read_all(const struct reading *in)
     return all;
 }
 
-static enum cs_rc begin_reading(struct restore *r, struct reading *in, const char *const *topics,
-                                size_t n, struct cs_err *err)
+static enum cs_rc begin_reading(struct restore *r, struct topic_reader *in,
+                                const char *const *topics, size_t n, struct cs_err *err)
 {
     struct cs_bus_position p[INPUTS];
     in->n = n;
@@ -144,9 +148,10 @@ static enum cs_rc begin_reading(struct restore *r, struct reading *in, const cha
                                         .start = CS_BUS_OFFSET,
                                         .offset = in->next[i]};
     }
-    if (read_all(in))
-        return CS_OK; /* a reader for nothing would cost each start its time */
-    /* Also when its certificates are being replaced at this moment: they are there soon. */
+    if (is_at_end(in))
+        return CS_OK; /* an unneeded consumer would slow down every start */
+    /* Every error is retried, because the TLS certificates may be in the middle of a
+     * replacement. */
     if (cs_kafka_consumer_assign(&r->s->kafka, p, n, &in->consumer, err) != CS_OK) {
         err->rc = CS_RETRY;
         return CS_RETRY;
@@ -155,11 +160,12 @@ static enum cs_rc begin_reading(struct restore *r, struct reading *in, const cha
     return CS_OK;
 }
 
-typedef enum cs_rc taker(struct restore *r, size_t topic, const struct cs_record *record,
-                         struct cs_err *err);
+typedef enum cs_rc record_handler(struct restore *r, size_t topic, const struct cs_record *record,
+                                  struct cs_err *err);
 
-/* Some more records, each given to 'take'. */
-static enum cs_rc read_some(struct restore *r, struct reading *in, taker *take, struct cs_err *err)
+/* Polls until records arrive, and passes each new one to 'handle'. */
+static enum cs_rc read_some(struct restore *r, struct topic_reader *in, record_handler *handle,
+                            struct cs_err *err)
 {
     struct cs_record records[64] = {0};
     size_t n = 0;
@@ -175,7 +181,7 @@ static enum cs_rc read_some(struct restore *r, struct reading *in, taker *take, 
         if (t == in->n || records[k].offset < in->next[t])
             continue;
         if (records[k].offset < in->end[t])
-            CS_TRY(take(r, t, &records[k], err));
+            CS_TRY(handle(r, t, &records[k], err));
         in->next[t] = records[k].offset + 1;
     }
     return CS_OK;
@@ -189,8 +195,8 @@ static struct input **bucket_of(struct restore *r, const char *event_id)
     return &r->buckets[h % BUCKETS];
 }
 
-/* Those that never change a request are not kept. Keys that were asked for, and what became of
- * them, have no events: the normal way notes them again. */
+/* Returns false for types that never cause an event about a request, so they need not be kept.
+ * Key generation has no events on cs.events; normal processing applies its records again. */
 static bool may_cause(const char *type)
 {
     return strcmp(type, "cs.results.SigningStarted") != 0 &&
@@ -201,7 +207,7 @@ static bool may_cause(const char *type)
             strcmp(type, "cs.notices.InvitationCreated") == 0);
 }
 
-/* The job that a record of cs.results answers. */
+/* Returns the ID of the job that a record on cs.results answers, or "". */
 static const char *answered_job(const struct cs_event *e)
 {
     const char *type = e->type->name;
@@ -218,15 +224,15 @@ static const char *answered_job(const struct cs_event *e)
     return "";
 }
 
-static enum cs_rc take_input(struct restore *r, size_t topic, const struct cs_record *record,
-                             struct cs_err *err)
+static enum cs_rc index_input(struct restore *r, size_t topic, const struct cs_record *record,
+                              struct cs_err *err)
 {
     struct cs_event e;
     cs_arena_reset(r->scratch);
     if (cs_open(r->s->opener, record->value, input_topics[topic], r->partition, r->scratch, &e,
                 NULL) != CS_OK ||
         !may_cause(e.type->name) || !cs_uuid_valid(e.header->event_id))
-        return CS_OK; /* the normal way says what is wrong with it */
+        return CS_OK; /* normal processing reports invalid records */
     struct input *in = cs_calloc(1, sizeof(*in));
     const void *copy = cs_memdup(record->value.ptr, record->value.len);
     if (in == NULL || copy == NULL) {
@@ -245,8 +251,8 @@ static enum cs_rc take_input(struct restore *r, size_t topic, const struct cs_re
     return CS_OK;
 }
 
-/* NULL when it is not among what the database has not applied. Taken out: a cause is applied once.
- */
+/* Finds an input among the records after the database's offsets, or sets *out to NULL. The input
+ * is removed from the table, so each cause is applied once. The caller frees it. */
 static enum cs_rc find_input(struct restore *r, const char *event_id, struct input **out,
                              struct cs_err *err)
 {
@@ -259,9 +265,9 @@ static enum cs_rc find_input(struct restore *r, const char *event_id, struct inp
                 return CS_OK;
             }
         }
-        if (read_all(&r->inputs))
+        if (is_at_end(&r->inputs))
             return CS_OK;
-        CS_TRY(read_some(r, &r->inputs, take_input, err));
+        CS_TRY(read_some(r, &r->inputs, index_input, err));
     }
 }
 
@@ -324,7 +330,7 @@ uint64_t restore_policy_revision(struct batch *b, const char *policy_id)
     return 0;
 }
 
-/* A step that could not be done: the request failed for the reason that was published. */
+/* Replays a step that could not be completed: the request fails with the published reason. */
 static enum cs_rc apply_fault(struct batch *b, struct request *q, const char *cause,
                               struct cs_err *err)
 {
@@ -335,7 +341,8 @@ static enum cs_rc apply_fault(struct batch *b, struct request *q, const char *ca
     return batch_fail(b, q, m->failure, err);
 }
 
-/* What the clock or the meter caused, if this is the next such step of the request. */
+/* Replays a cause that has no input record: a timer, a dispatch, a new inspection or a failed
+ * step. Sets *done if 'cause' is the ID of the request's next step of one of these kinds. */
 static enum cs_rc apply_derived(struct batch *b, const char *cause, const char *request_id,
                                 bool *done, struct cs_err *err)
 {
@@ -374,15 +381,15 @@ static enum cs_rc was_applied(struct batch *b, const char *event_id, bool *out, 
     return CS_OK;
 }
 
-/* Under a configuration that the backup lacks something else may have come out: what was published
- * counts. */
-static enum cs_rc adopt(struct batch *b, const Cs__Events__RequestStateChanged *m,
-                        struct cs_err *err)
+/* The replay can reach another state than the original run, for example under configuration that
+ * the backup lacks. The published state then takes precedence. */
+static enum cs_rc adopt_published_state(struct batch *b, const Cs__Events__RequestStateChanged *m,
+                                        struct cs_err *err)
 {
     struct request *q = NULL;
     CS_TRY(batch_request(b, m->request_id, &q, err));
     if (q == NULL || (q->r->state == m->state && q->r->version == m->version) ||
-        (machine_final(q->r->state) && !q->finished)) /* it had ended before */
+        (machine_final(q->r->state) && !q->finished)) /* it was already final before this batch */
         return CS_OK;
     cs_log_warn("restore.adopted", CS_KS("request", m->request_id),
                 CS_KS("computed", machine_name(q->r->state)),
@@ -406,10 +413,12 @@ static enum cs_rc adopt(struct batch *b, const Cs__Events__RequestStateChanged *
     return CS_OK;
 }
 
-/* A cause that is nowhere is older than the offsets that the database has; or it was a step that
- * only an earlier restore, or another version, takes: then the request is further than the database
- * says, and what was published counts. */
-static enum cs_rc is_beyond(const struct restore *r, struct batch *b, bool *out, struct cs_err *err)
+/* Handles a cause that cannot be found. Usually it precedes the database's offsets and needs no
+ * work. It can also be a step that only an earlier restore or another version performs. The
+ * published version of the request is then ahead of the database, and *out is set so that the
+ * published state is adopted. */
+static enum cs_rc check_published_ahead(const struct restore *r, struct batch *b, bool *out,
+                                        struct cs_err *err)
 {
     for (const struct recorded *e = r->group; e != NULL; e = e->next) {
         struct request *q = NULL;
@@ -437,7 +446,7 @@ static enum cs_rc apply_cause(struct restore *r, struct batch *b, bool *done, st
         return CS_OK;
     CS_TRY(find_input(r, h->cause_event_id, &in, err));
     if (in == NULL)
-        return is_beyond(r, b, done, err);
+        return check_published_ahead(r, b, done, err);
     if (in->offset >= r->applied_to[in->topic])
         r->applied_to[in->topic] = in->offset + 1;
     const void *copy = cs_arena_memdup(b->a, in->value.ptr, in->value.len);
@@ -462,16 +471,16 @@ static enum cs_rc finish_group(struct restore *r, struct batch *b, bool done, st
             (const Cs__Events__RequestStateChanged *)e->event.message;
         if (strcmp(e->event.type->name, "cs.events.RequestStateChanged") == 0 &&
             restore_published(b, m->request_id) == m)
-            CS_TRY(adopt(b, m, err));
+            CS_TRY(adopt_published_state(b, m, err));
     }
     CS_TRY(store_save_requests(b, err));
     CS_TRY(store_keys_used(b, err));
     return store_save_outbox(b, err);
 }
 
-/* It may take hours, and more than one scheduler: the next one goes on where this one stops, and
- * settles in the end what it did not see itself. */
-static void note_restored(struct restore *r)
+/* Records in the database that a restore is in progress. It can take hours, and a scheduler that
+ * takes over must run the final steps even if it replays nothing itself. */
+static void mark_restored(struct restore *r)
 {
     if (r->restored)
         return;
@@ -479,8 +488,8 @@ static void note_restored(struct restore *r)
     r->placed = cs_cluster_lose_jobs(r->s->db, r->partition, NULL) == CS_OK;
 }
 
-/* The group's cause, as one transaction. 'last': nothing follows it, so that some of its events may
- * never have been sent. */
+/* Replays the current group's cause in one transaction. 'last' means that no event follows the
+ * group, so some of its events may never have been sent. */
 static enum cs_rc end_group(struct restore *r, bool last, struct cs_err *err)
 {
     struct batch b;
@@ -497,14 +506,14 @@ static enum cs_rc end_group(struct restore *r, bool last, struct cs_err *err)
     if (rc == CS_OK)
         rc = finish_group(r, &b, done, err);
     if (rc == CS_OK && done)
-        note_restored(r);
+        mark_restored(r);
     if (rc == CS_OK && r->placed && !last)
         rc = store_offset(&b, "cs.events", r->partition, r->events.next[0], err);
     rc = apply_commit(&b, rc, err);
     r->applied += done && rc == CS_OK;
     if (rc == CS_INVALID || rc == CS_DENIED || rc == CS_NOT_FOUND || rc == CS_LIMIT) {
         cs_log_warn("restore.left_out", CS_KS("cause", r->group->event.header->cause_event_id),
-                    CS_KERR(err)); /* the normal way will quarantine it */
+                    CS_KERR(err)); /* normal processing will quarantine it */
         rc = CS_OK;
     }
     r->group = NULL;
@@ -513,8 +522,8 @@ static enum cs_rc end_group(struct restore *r, bool last, struct cs_err *err)
     return rc;
 }
 
-static enum cs_rc take_event(struct restore *r, size_t topic, const struct cs_record *record,
-                             struct cs_err *err)
+static enum cs_rc handle_event(struct restore *r, size_t topic, const struct cs_record *record,
+                               struct cs_err *err)
 {
     struct cs_event e;
     char event_id[CS_UUID_TEXT]; /* end_group reads other records in the scratch arena */
@@ -522,25 +531,25 @@ static enum cs_rc take_event(struct restore *r, size_t topic, const struct cs_re
     cs_arena_reset(r->scratch);
     if (cs_open(r->s->opener, record->value, "cs.events", r->partition, r->scratch, &e, NULL) !=
         CS_OK)
-        return CS_OK; /* not the word of a scheduler */
+        return CS_OK; /* not a valid event of a scheduler */
     cs_str_cut(event_id, sizeof(event_id), e.header->event_id);
     if (r->group != NULL &&
         strcmp(r->group->event.header->cause_event_id, e.header->cause_event_id) != 0)
         CS_TRY(end_group(r, false, err));
     if (settle_seen(&r->settling, event_id))
-        return CS_OK; /* the database has it, and so its cause */
-    struct recorded *mine = cs_arena_alloc(r->group_arena, sizeof(*mine));
+        return CS_OK; /* it is in the outbox, so the database has applied its cause */
+    struct recorded *entry = cs_arena_alloc(r->group_arena, sizeof(*entry));
     const void *copy = cs_arena_memdup(r->group_arena, record->value.ptr, record->value.len);
-    if (mine == NULL || copy == NULL)
+    if (entry == NULL || copy == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(cs_open(r->s->opener, cs_bytes(copy, record->value.len), "cs.events", r->partition,
-                   r->group_arena, &mine->event, err));
-    *r->last = mine;
-    r->last = &mine->next;
+                   r->group_arena, &entry->event, err));
+    *r->last = entry;
+    r->last = &entry->next;
     return CS_OK;
 }
 
-/* Causes that an earlier try of this restore applied again. */
+/* Advances applied_to past the causes that an earlier attempt of this restore replayed. */
 static enum cs_rc find_applied(struct restore *r, struct batch *b, struct cs_err *err)
 {
     for (size_t i = 0; i < BUCKETS; i++) {
@@ -557,10 +566,10 @@ static enum cs_rc find_applied(struct restore *r, struct batch *b, struct cs_err
     return CS_OK;
 }
 
-/* Whatever was read up to a cause that was applied again was applied, too, then: what no event
- * names changed nothing, and is not to change anything now. Their answers to jobs are none any
- * more. */
-static enum cs_rc note_applied(struct restore *r, struct cs_err *err)
+/* Adds to the inbox all inputs that precede a replayed cause. The original scheduler had applied
+ * them too. Those that no event names changed nothing then, and must change nothing now. They
+ * are also no longer treated as pending results of jobs. */
+static enum cs_rc mark_inputs_applied(struct restore *r, struct cs_err *err)
 {
     struct batch b;
     batch_begin(&b, r->s);
@@ -579,7 +588,7 @@ static enum cs_rc note_applied(struct restore *r, struct cs_err *err)
     return apply_commit(&b, rc, err);
 }
 
-/* What signers answered, and the normal way is still to apply. */
+/* Collects the jobs whose results normal processing has yet to apply. */
 static enum cs_rc collect_answers(struct restore *r, struct cs_err *err)
 {
     for (size_t i = 0; i < BUCKETS; i++) {
@@ -608,21 +617,21 @@ static enum cs_rc catch_up(struct restore *r, struct cs_err *err)
 {
     static const char *const events[] = {"cs.events"};
     CS_TRY(begin_reading(r, &r->events, events, 1, err));
-    /* countersign-recover brings back what was decided, and no jobs. */
+    /* countersign-recover restores the decisions, but not the jobs. */
     CS_TRY(cs_cluster_jobs_lost(r->s->db, r->partition, &r->restored, err));
     r->placed = r->restored;
-    if (read_all(&r->events) && !r->restored)
+    if (is_at_end(&r->events) && !r->restored)
         return r->unmarked ? save_end(r, err) : CS_OK;
     CS_TRY(behind_configuration(r->s, err));
     CS_TRY(settle_begin(&r->settling, r->s, r->partition, err));
     CS_TRY(begin_reading(r, &r->inputs, input_topics, INPUTS, err));
-    while (!read_all(&r->events))
-        CS_TRY(read_some(r, &r->events, take_event, err));
+    while (!is_at_end(&r->events))
+        CS_TRY(read_some(r, &r->events, handle_event, err));
     CS_TRY(end_group(r, true, err));
     if (r->restored) {
-        while (!read_all(&r->inputs))
-            CS_TRY(read_some(r, &r->inputs, take_input, err));
-        CS_TRY(note_applied(r, err));
+        while (!is_at_end(&r->inputs))
+            CS_TRY(read_some(r, &r->inputs, index_input, err));
+        CS_TRY(mark_inputs_applied(r, err));
         CS_TRY(collect_answers(r, err));
     }
     if (r->applied > 0)

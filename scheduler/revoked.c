@@ -1,5 +1,6 @@
-/* What was authorized and is not signed when a newer revision of its policy revokes that. Signers
- * refuse it; this is for those that no signer has in hand: it may be long until one comes.
+/* Fails authorized but unsigned requests when a newer revision of their signing policy revokes
+ * the authorization. Signers refuse such requests too, but a request may wait a long time before
+ * a signer sees it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "apply.h"
 #include "base/clock.h"
@@ -9,14 +10,16 @@
 
 #include <string.h>
 
-/* A signer that runs knows it by then, and says so itself; none begins to use a key any more. */
-enum { LAPSE_MS = 4000, EVERY_MS = 3000, SOME = 200 };
+/* After LAPSE_MS, every lease without the revocation has expired. No signer starts to use the
+ * key any more, and a running signer reports the failure itself. */
+enum { LAPSE_MS = 4000, EVERY_MS = 3000, MAX_PER_TICK = 200 };
 
-/* CS_OK: this revision stops what older ones authorized. CS_NOT_FOUND, CS_DENIED, CS_INVALID: it
- * does not; as leases have it (standing.c), one that is not of this policy, or does not follow the
- * one before it, stops nothing. */
-static enum cs_rc stops_older(struct batch *b, const char *policy_id, uint64_t older,
-                              struct cs_bytes envelope, struct config_at *at, struct cs_err *err)
+/* Returns CS_OK if the revision in 'envelope' revokes what revision 'older' authorized, and
+ * CS_NOT_FOUND, CS_DENIED or CS_INVALID if it does not. As in leases (standing.c), a revision
+ * revokes nothing if it belongs to another policy or does not follow its predecessor. */
+static enum cs_rc check_revokes_older(struct batch *b, const char *policy_id, uint64_t older,
+                                      struct cs_bytes envelope, struct config_at *at,
+                                      struct cs_err *err)
 {
     CS_TRY(store_config_open(b, envelope, at, err));
     if (at->change->kind != CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY ||
@@ -28,9 +31,9 @@ static enum cs_rc stops_older(struct batch *b, const char *policy_id, uint64_t o
     return p->revokes_older ? succession_check(b, p, err) : CS_NOT_FOUND;
 }
 
-/* at->change NULL: none of its revisions since does. */
-static enum cs_rc find_stop(struct batch *b, const char *policy_id, uint64_t revision,
-                            struct config_at *at, struct cs_err *err)
+/* Finds a later revision that revokes 'revision'. Sets at->change to NULL if there is none. */
+static enum cs_rc find_revoking_revision(struct batch *b, const char *policy_id, uint64_t revision,
+                                         struct config_at *at, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(policy_id), CS_VI((int64_t)revision),
@@ -40,7 +43,8 @@ static enum cs_rc find_stop(struct batch *b, const char *policy_id, uint64_t rev
                        "created_at_ms<=? ORDER BY revision DESC LIMIT 100",
                        v, 3, b->a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++) {
-        const enum cs_rc rc = stops_older(b, policy_id, revision, cs_cell(&rows, i, 0), at, err);
+        const enum cs_rc rc =
+            check_revokes_older(b, policy_id, revision, cs_cell(&rows, i, 0), at, err);
         if (rc != CS_DENIED && rc != CS_INVALID && rc != CS_NOT_FOUND)
             return rc;
     }
@@ -56,7 +60,7 @@ enum cs_rc revoked_end(struct batch *b, struct request *q, bool *ended, struct c
     if (!CS_GUARD("scheduler-revoked-policy") || (r->state != CS__EVENTS__STATE__STATE_QUEUED &&
                                                   r->state != CS__EVENTS__STATE__STATE_SIGNING))
         return CS_OK;
-    CS_TRY(find_stop(b, r->policy_id, r->policy_revision, &at, err));
+    CS_TRY(find_revoking_revision(b, r->policy_id, r->policy_revision, &at, err));
     if (at.change == NULL)
         return CS_OK;
     *ended = true;
@@ -73,15 +77,15 @@ enum cs_rc revoked_end(struct batch *b, struct request *q, bool *ended, struct c
                         : batch_end(b, q, EV_FAIL, "keys.policy_revoked", text, err);
 }
 
-/* Those whose key was used have their signature, or will in a moment. */
-static enum cs_rc end_all(struct batch *b, const char *policy_id, int64_t revision,
-                          struct cs_err *err)
+/* Skips requests whose key has been used, because their signature exists or is about to. */
+static enum cs_rc fail_revoked_requests(struct batch *b, const char *policy_id, int64_t revision,
+                                        struct cs_err *err)
 {
     struct cs_rows rows;
     int partition = -1;
     bool ready = false;
     const struct cs_value v[] = {CS_VT(policy_id), CS_VI(revision), CS_VI(sched_owned(b->s)),
-                                 CS_VI(SOME)};
+                                 CS_VI(MAX_PER_TICK)};
     CS_TRY(cs_db_query(b->s->db,
                        waits_ready(b)
                            ? "SELECT request_id, partition_no FROM requests WHERE policy_id=? AND "
@@ -102,8 +106,8 @@ static enum cs_rc end_all(struct batch *b, const char *policy_id, int64_t revisi
         if (ready)
             CS_TRY(batch_step(b, cs_cell_text(&rows, i, 0), timers_apply, err));
     }
-    if (rows.rows == SOME)
-        b->s->revoked_look_ms = 0; /* the others with the next tick */
+    if (rows.rows == MAX_PER_TICK)
+        b->s->revoked_look_ms = 0; /* the next tick handles the rest */
     return CS_OK;
 }
 
@@ -123,9 +127,9 @@ enum cs_rc revoked_run(struct batch *b, struct cs_err *err)
     for (size_t i = 0; i < rows.rows; i++) {
         struct config_at at;
         const int64_t revision = cs_cell_int(&rows, i, 1);
-        CS_TRY(find_stop(b, cs_cell_text(&rows, i, 0), (uint64_t)revision, &at, err));
+        CS_TRY(find_revoking_revision(b, cs_cell_text(&rows, i, 0), (uint64_t)revision, &at, err));
         if (at.change != NULL)
-            CS_TRY(end_all(b, cs_cell_text(&rows, i, 0), revision, err));
+            CS_TRY(fail_revoked_requests(b, cs_cell_text(&rows, i, 0), revision, err));
     }
     return CS_OK;
 }

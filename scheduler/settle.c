@@ -1,4 +1,4 @@
-/* Outbox, jobs and files after a restore; see settle.h.
+/* Cleans up the outbox, resends jobs and checks files after a restore; see settle.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "settle.h"
 
@@ -33,7 +33,7 @@ static void read_row(const struct settling *st, const struct cs_rows *rows, size
     out->id = cs_cell_int(rows, i, 0);
     out->fleeting = strcmp(cs_cell_text(rows, i, 1), "cs.leases") == 0;
     if (cs_open(st->s->opener, cs_cell(rows, i, 2), NULL, -1, a, &e, NULL) != CS_OK)
-        return; /* a quarantined record: told to operators twice at worst */
+        return; /* a quarantined record; at worst it is reported twice */
     if (cs_uuid_valid(e.header->event_id))
         memcpy(out->event_id, e.header->event_id, sizeof(out->event_id));
     if (cs_uuid_valid(e.header->aggregate_id))
@@ -132,7 +132,7 @@ static enum cs_rc is_gone(struct batch *b, const char *name, bool *gone, struct 
     return rc == CS_NOT_FOUND ? CS_OK : rc;
 }
 
-/* The uploaded file, or what was found in it. */
+/* Sets *out if the uploaded artifact or its manifest is missing from the artifact store. */
 static enum cs_rc has_lost_file(struct batch *b, const struct request *q, bool *out,
                                 struct cs_err *err)
 {
@@ -147,7 +147,7 @@ static enum cs_rc has_lost_file(struct batch *b, const struct request *q, bool *
     return is_gone(b, cs_arena_printf(b->a, "manifests/%s", hex), out, err);
 }
 
-static enum cs_rc end_lost(struct batch *b, struct request *q, struct cs_err *err)
+static enum cs_rc fail_lost_request(struct batch *b, struct request *q, struct cs_err *err)
 {
     char *cause = cs_arena_alloc(b->a, CS_UUID_TEXT);
     if (cause == NULL)
@@ -158,7 +158,7 @@ static enum cs_rc end_lost(struct batch *b, struct request *q, struct cs_err *er
                      "the uploaded file was lost with the artifact store: submit it again", err);
 }
 
-/* One that is in the outbox goes from there; one that misses something waits (waits.c). */
+/* A job that is still in the outbox is sent from there. A returned job is retried by waits.c. */
 static enum cs_rc repeat_job(const struct settling *st, struct batch *b, struct request *q,
                              struct cs_err *err)
 {
@@ -172,8 +172,8 @@ static enum cs_rc repeat_job(const struct settling *st, struct batch *b, struct 
                                               : approval_again(b, q, err);
 }
 
-static enum cs_rc settle_request(const struct settling *st, struct batch *b, const char *request_id,
-                                 struct cs_err *err)
+static enum cs_rc recover_request(const struct settling *st, struct batch *b,
+                                  const char *request_id, struct cs_err *err)
 {
     struct request *q = NULL;
     bool lost = false;
@@ -182,13 +182,13 @@ static enum cs_rc settle_request(const struct settling *st, struct batch *b, con
     if (q == NULL || machine_final(q->r->state) || is_answered(st, q->r->job_id))
         return CS_OK;
     CS_TRY(has_lost_file(b, q, &lost, err));
-    CS_TRY(lost ? end_lost(b, q, err) : repeat_job(st, b, q, err));
+    CS_TRY(lost ? fail_lost_request(b, q, err) : repeat_job(st, b, q, err));
     CS_TRY(store_save_requests(b, err));
     return store_save_outbox(b, err);
 }
 
-/* Each by itself: one that cannot be repeated ends at its deadline. */
-static enum cs_rc settle_requests(struct settling *st, struct cs_err *err)
+/* Each request has its own transaction. One whose job cannot be resent expires at its deadline. */
+static enum cs_rc recover_requests(struct settling *st, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     struct cs_rows rows;
@@ -205,7 +205,7 @@ static enum cs_rc settle_requests(struct settling *st, struct cs_err *err)
         const char *id = cs_cell_text(&rows, i, 0);
         batch_begin(&b, st->s);
         CS_TRY(cs_db_begin(st->s->db, err));
-        enum cs_rc rc = settle_request(st, &b, id, err);
+        enum cs_rc rc = recover_request(st, &b, id, err);
         rc = apply_commit(&b, rc, err);
         if (rc == CS_RETRY || rc == CS_NOMEM || rc == CS_CONFLICT || rc == CS_FATAL)
             return rc;
@@ -215,7 +215,7 @@ static enum cs_rc settle_requests(struct settling *st, struct cs_err *err)
     return CS_OK;
 }
 
-/* Whether the request still waits for exactly this job. */
+/* Sets *out to whether the request still waits for exactly this job. */
 static enum cs_rc is_wanted(const struct settling *st, struct batch *b, const struct unsent *u,
                             bool *out, struct cs_err *err)
 {
@@ -258,5 +258,5 @@ enum cs_rc settle_run(struct settling *st, bool restored, struct cs_err *err)
         const enum cs_rc rc = drop_rows(st, &b, restored, err);
         CS_TRY(apply_commit(&b, rc, err));
     }
-    return restored ? settle_requests(st, err) : CS_OK;
+    return restored ? recover_requests(st, err) : CS_OK;
 }

@@ -1,38 +1,45 @@
-/* After a restored database has caught up with cs.events: what is left in its outbox, which jobs go
- * out once more, and whose file is gone. SPDX-License-Identifier: Apache-2.0 */
+/* Finishes a restore after the database has caught up with cs.events. It removes obsolete outbox
+ * rows, resends unanswered jobs and fails requests whose files are lost.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/uuid.h"
 #include "scheduler.h"
 
-/* A row of the backup's outbox. */
+/* An outbox row that existed when the restore began. */
 struct unsent {
     int64_t id;
     char event_id[CS_UUID_TEXT];
-    char job_id[CS_UUID_TEXT]; /* of a job; "" */
+    char job_id[CS_UUID_TEXT]; /* "" unless the row is a job */
     char request_id[CS_UUID_TEXT];
-    bool fleeting; /* of cs.leases: it counted for minutes */
-    bool sent;     /* the topic has it */
+    bool fleeting; /* a record for cs.leases, which is useful only for minutes */
+    bool sent;     /* Kafka already has the event */
 };
 
+/* The state for one partition. */
 struct settling {
     struct sched *s;
     int partition;
     struct unsent *unsent;
     size_t n_unsent;
-    char (*answered)[CS_UUID_TEXT]; /* jobs whose answers are still to be applied */
+    char (*answered)[CS_UUID_TEXT]; /* jobs whose results have yet to be applied */
     size_t n_answered;
     size_t room;
 };
 
-/* Looks at the partition's outbox as it is. */
+/* Initializes *st and loads the partition's outbox rows. The caller calls restore_finish_done,
+ * also after an error. */
 enum cs_rc settle_begin(struct settling *st, struct sched *s, int partition,
                         struct cs_err *err) CS_MUST_CHECK;
+/* Frees the memory that 'st' owns. */
 void settle_done(struct settling *st);
-/* cs.events has this one. False: it is in no row, so whoever sent it worked on another database. */
+/* Records that cs.events has this event. Returns false if the event is not in the outbox, which
+ * means that its scheduler worked on a later state of the database. */
 bool settle_seen(struct settling *st, const char *event_id);
+/* Records that a signer has answered this job. Fails only with CS_NOMEM. */
 enum cs_rc settle_answered(struct settling *st, const char *job_id,
                            struct cs_err *err) CS_MUST_CHECK;
-/* Rows that their topic has are dropped. 'restored': the database was out of a backup. Then nobody
- * is sent a job that was answered, those that nobody answered go out under their old ids, and who
- * waits for a file that is gone is told so. */
+/* Deletes the outbox rows that Kafka already has. If 'restored' is set, it also deletes obsolete
+ * jobs and records for cs.leases, resends unanswered jobs under their original IDs, and fails
+ * requests whose files are gone with "artifact.lost". Returns CS_RETRY "blob.empty" if a file is
+ * missing and the artifact store is empty, because the store may not be mounted yet. */
 enum cs_rc settle_run(struct settling *st, bool restored, struct cs_err *err) CS_MUST_CHECK;

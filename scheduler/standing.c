@@ -1,4 +1,4 @@
-/* Freezes and revocations from cs.config; see standing.h.
+/* Tracks the freezes and revocations on cs.config; see standing.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "standing.h"
 
@@ -190,8 +190,8 @@ static void deactivate(struct organization *o, struct entity *e)
 
 /* --- revisions -------------------------------------------------------------------------------- */
 
-/* What administrators signed was to follow another revision: it may bring back what was changed
- * since. The revision before stays in force, if it binds. */
+/* Returns whether the administrators signed this revision as the successor of a different one.
+ * It could then undo later changes. The previous revision stays in force if it is valid. */
 static bool is_misplaced(const struct entity *p, const Cs__Config__ConfigChanged *m,
                          const Cs__Config__SigningPolicy *b)
 {
@@ -202,7 +202,7 @@ static bool is_misplaced(const struct entity *p, const Cs__Config__ConfigChanged
                                  p->revision == 0 ? 0 : CS_SHA256_SIZE));
 }
 
-static enum cs_rc note_misplaced(struct organization *o, const Cs__Config__ConfigChanged *m,
+static enum cs_rc deny_misplaced(struct organization *o, const Cs__Config__ConfigChanged *m,
                                  struct cs_err *err)
 {
     struct entity *e = add_entity(o, RESTRICTION_MISPLACED, m->entity_id, m->revision);
@@ -230,8 +230,8 @@ static enum cs_rc apply_policy(struct organization *o, const struct cs_trust *tr
     p->revision = m->revision;
     cs_sha256(m->body.data, m->body.len, p->body_sha256);
     if (misplaced)
-        return note_misplaced(o, m, err);
-    if (m->deleted) /* whatever was authorized under it is not signed any more */
+        return deny_misplaced(o, m, err);
+    if (m->deleted) /* deleting a policy revokes everything that it authorized */
         p->r.below = m->revision + 1;
     else if (b->revokes_older)
         p->r.below = m->revision;

@@ -16,6 +16,7 @@ enum restriction_kind {
     RESTRICTION_MISPLACED /* the revision 'misplaced' of a policy never took effect */
 };
 
+/* The target of a freeze, who ordered it, and why. */
 struct freeze_details {
     char kind[16];
     char target[CS_SCOPE_KEY_TEXT];
@@ -42,21 +43,26 @@ struct restriction_list {
     size_t lease_bytes; /* an upper bound for their encoded size in a lease */
 };
 
+/* Returns an empty deny list, or NULL if memory runs out. */
 struct standing *standing_new(void);
+/* Frees the deny list, which may be NULL. */
 void standing_free(struct standing *s);
+/* Frees *s and sets it to NULL, for use as a cleanup function. */
 void standing_freep(struct standing **s);
 
-/* Takes one revision, as cs.config has it. Older revisions and repeats change nothing. CS_DENIED
- * ("freeze.signatures") for a thaw of a protected key without two administrators' signatures: the
- * freeze stays. CS_INVALID ("freeze.malformed", "message.malformed") for a body that cannot be
- * read. */
+/* Applies one revision from cs.config. Older and repeated revisions change nothing.
+ *
+ * Returns CS_DENIED "freeze.signatures" for a thaw of a protected key that lacks two
+ * administrators' signatures; the freeze then stays. Returns CS_DENIED "policy.misplaced" for a
+ * policy revision that does not follow its predecessor, and denies that revision. Returns
+ * CS_INVALID "freeze.malformed" or "message.malformed" if the body is unreadable. */
 enum cs_rc standing_apply(struct standing *s, const struct cs_trust *trust,
                           const Cs__Config__ConfigChanged *m, struct cs_err *err) CS_MUST_CHECK;
 
 /* Returns the first of the organizations' lists, or NULL. The lists are valid until the next
- * standing_apply. */
+ * deny_list_apply. */
 const struct restriction_list *standing_lists(const struct standing *s);
 
 /* Returns a restriction that covers the scope, or NULL if signing is allowed. A revocation takes
- * precedence over a freeze. The result is valid until the next standing_apply. */
+ * precedence over a freeze. The result is valid until the next deny_list_apply. */
 const struct restriction *standing_find(const struct standing *s, const struct cs_scope *scope);

@@ -1,4 +1,5 @@
-/* The SQL of one batch.
+/* Declares the SQL operations of a batch. They run in the batch's transaction, allocate in its
+ * arena, and pass on the database's errors.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/mariadb/mariadb.h"
@@ -8,18 +9,18 @@
 
 struct batch;
 
-/* Requests that are read at once. */
+/* The maximum number of requests that store_requests reads at once. */
 enum { STORE_REQUESTS = CS_DB_LIST };
-/* Writes what b->used says. */
+/* Records that the key has been used for the requests in b->used. */
 enum cs_rc store_keys_used(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
-/* Records get the envelopes that they wait for: one signature for all events so far. */
+/* Seals the events emitted so far under one signature, and stores the envelopes in the request
+ * records that need them. */
 enum cs_rc store_seal(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
-/* Writes changed requests and the outbox. */
+/* Writes the requests that the batch changed. */
 enum cs_rc store_save_requests(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
+/* Writes the batch's events to the outbox. */
 enum cs_rc store_save_outbox(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
-/* The newest revision of an entity, opened; of a signing policy the newest that binds: one whose
- * key's floor got the signatures that it asks for. CS_NOT_FOUND; with the code "policy.not_binding"
- * and the reason when there are revisions and none of them binds. */
+/* A verified and decoded configuration revision. */
 struct config_at {
     struct cs_bytes envelope;
     struct cs_bytes body;
@@ -27,31 +28,46 @@ struct config_at {
     const ProtobufCMessage *entity;
     const Cs__Config__ConfigChanged *change;
 };
+/* Loads the newest revision of an entity. For a signing policy it loads the newest one that is
+ * in effect, which requires the administrators' signatures that the minimum key policy demands.
+ * Returns CS_NOT_FOUND if there is none. If revisions exist but none is in effect, the code is
+ * "policy.not_binding" and the message gives the reason. */
 enum cs_rc store_config(struct batch *b, const char *entity_id, Cs__Config__EntityKind kind,
                         struct config_at *out, struct cs_err *err) CS_MUST_CHECK;
-/* The same from an envelope that a record kept. */
+/* Verifies and decodes the revision in an envelope, such as one that a request record kept. */
 enum cs_rc store_config_open(struct batch *b, struct cs_bytes envelope, struct config_at *out,
                              struct cs_err *err) CS_MUST_CHECK;
-/* succession.c: CS_DENIED "policy.misplaced" for one that does not follow the revision before. */
+/* Returns CS_DENIED "policy.misplaced" if the policy revision does not follow the stored
+ * revision before it. Defined in succession.c. */
 enum cs_rc succession_check(struct batch *b, const Cs__Config__SigningPolicy *p,
                             struct cs_err *err) CS_MUST_CHECK;
+/* Adds the event to the inbox, and sets *again if it was already there. */
 enum cs_rc store_seen(struct batch *b, const char *event_id, int partition, bool *again,
                       struct cs_err *err) CS_MUST_CHECK;
-/* The same for all events of a batch. 'again': one of them at least, nobody knows which. */
+/* An event for the inbox. */
 struct store_event {
     const char *id;
     int partition;
 };
+/* Adds n events to the inbox. Sets *again if at least one was already there, without identifying
+ * it. */
 enum cs_rc store_seen_all(struct batch *b, const struct store_event *events, size_t n, bool *again,
                           struct cs_err *err) CS_MUST_CHECK;
+/* Records 'next' as the next offset to read from the topic's partition. */
 enum cs_rc store_offset(struct batch *b, const char *topic, int partition, int64_t next,
                         struct cs_err *err) CS_MUST_CHECK;
-/* The requests of these ids, as far as there are any: rows of record, version and partition. */
+/* Reads the requests with these IDs, skipping unknown IDs. Each row has the columns record,
+ * version and partition. */
 enum cs_rc store_requests(struct batch *b, const char *const *ids, size_t n, struct cs_rows *out,
                           struct cs_err *err) CS_MUST_CHECK;
-/* clock.c: CS_RETRY (scheduler.clock) while this host's clock and the database's differ by more
- * than 10 s. Once a second it asks the database, and at once when the clock was set. */
+/* Returns CS_RETRY "scheduler.clock" while this host's clock and the database's differ by more
+ * than 10 s. A successful comparison is reused for a second, unless the clock is stepped.
+ * Defined in clock.c. */
 enum cs_rc clock_agrees(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
+/* Returns CS_FATAL "scheduler.epoch" if another scheduler now owns the partition. The owner's row
+ * stays locked until the transaction ends. */
 enum cs_rc store_check_owner(struct batch *b, int partition, struct cs_err *err) CS_MUST_CHECK;
+/* Adds the record to the quarantine table and emits it to cs.quarantine, with 'why' as the reason.
+ */
 enum cs_rc store_quarantine(struct batch *b, const struct cs_record *r, const struct cs_err *why,
                             struct cs_err *err) CS_MUST_CHECK;

@@ -1,6 +1,6 @@
-/* Whether a revision of a signing policy follows the one that there is. Rows are as good as who
- * wrote them: leases ask the same of cs.config itself (standing.c). SPDX-License-Identifier:
- * Apache-2.0 */
+/* Checks that a revision of a signing policy follows the stored revision before it. Database
+ * rows can be forged, so leases repeat the check on cs.config itself (standing.c).
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "config/succession.h"
 #include "base/guard.h"
 #include "base/str.h"
@@ -11,8 +11,8 @@
 
 #include <string.h>
 
-/* Asked once for each revision: they stay as they are. */
-static bool is_known(const struct sched *s, const Cs__Config__SigningPolicy *p)
+/* Revisions are immutable, so a successful check is cached. */
+static bool is_cached(const struct sched *s, const Cs__Config__SigningPolicy *p)
 {
     for (size_t i = 0; i < PLACES; i++) {
         const struct placed *k = &s->placed[i];
@@ -24,7 +24,7 @@ static bool is_known(const struct sched *s, const Cs__Config__SigningPolicy *p)
     return false;
 }
 
-static void remember(struct sched *s, const Cs__Config__SigningPolicy *p)
+static void add_to_cache(struct sched *s, const Cs__Config__SigningPolicy *p)
 {
     struct placed *k = &s->placed[s->next_placed++ % PLACES];
     if (p->previous_sha256.len != sizeof(k->previous) ||
@@ -38,19 +38,19 @@ enum cs_rc succession_check(struct batch *b, const Cs__Config__SigningPolicy *p,
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(p->id), CS_VI((int64_t)p->revision - 1)};
-    if (p->previous_sha256.len == 0 || is_known(b->s, p) ||
+    if (p->previous_sha256.len == 0 || is_cached(b->s, p) ||
         !CS_GUARD("scheduler-policy-succession"))
         return CS_OK;
     CS_TRY(cs_db_query(b->s->db,
                        "SELECT body FROM config_revisions WHERE entity_id=? AND revision=?", v, 2,
                        b->a, &rows, err));
-    if (rows.rows == 0 && p->revision > 1) /* a restored database: leases know */
+    if (rows.rows == 0 && p->revision > 1) /* a restored database may lack it; leases still check */
         return CS_OK;
     if (!cs_succession_follows(p, rows.rows == 0 ? cs_bytes(NULL, 0) : cs_cell(&rows, 0, 0)))
         return cs_err_code(err, CS_DENIED, "policy.misplaced",
                            "revision %llu of signing policy '%.100s' follows another one than the "
                            "revision before: let administrators sign it anew",
                            (unsigned long long)p->revision, p->slug);
-    remember(b->s, p);
+    add_to_cache(b->s, p);
     return CS_OK;
 }

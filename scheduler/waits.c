@@ -1,4 +1,4 @@
-/* Who waits for what, and who is tried again; see waits.h.
+/* Groups and retries the requests whose jobs signers returned; see waits.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "waits.h"
 
@@ -14,7 +14,7 @@
 
 #include <string.h>
 
-enum { FIRST_MS = 1000, FREED = 200, DUE = 16, LOOK_MS = 60000, CLOCK_SKEW_MS = 5000 };
+enum { FIRST_MS = 1000, MAX_RESUMED = 200, DUE = 16, TABLE_CHECK_MS = 60000, CLOCK_SKEW_MS = 5000 };
 
 /* The retry time of a group that waits until cs.config lifts its freeze. */
 #define UNTIL_UNFROZEN (INT64_MAX / 2)
@@ -26,7 +26,7 @@ bool waits_ready(struct batch *b)
     const int64_t now = cs_monotonic_ms();
     if (s->has_waits || now < s->waits_look_ms)
         return s->has_waits;
-    s->waits_look_ms = now + LOOK_MS;
+    s->waits_look_ms = now + TABLE_CHECK_MS;
     s->has_waits = cs_db_query(s->db,
                                "SELECT 1 FROM information_schema.tables WHERE "
                                "table_schema=DATABASE() AND table_name='waiting'",
@@ -39,10 +39,10 @@ bool waits_ready(struct batch *b)
     return s->has_waits;
 }
 
-/* What it misses, the same for all of one policy revision: it names the key. A freeze may be of the
- * submitter's token alone. */
-static enum cs_rc name_wait(const struct request *q, const char *code, char out[CS_UUID_TEXT],
-                            struct batch *b, struct cs_err *err)
+/* Derives the group's ID from the error code and the policy revision, which determines the key.
+ * For a freeze it adds the submitter's API token, because a freeze may cover only that token. */
+static enum cs_rc derive_group_id(const struct request *q, const char *code, char out[CS_UUID_TEXT],
+                                  struct batch *b, struct cs_err *err)
 {
     const Cs__Common__Principal *p = q->submitted->submitter;
     const char *of = cs_arena_printf(
@@ -53,8 +53,8 @@ static enum cs_rc name_wait(const struct request *q, const char *code, char out[
     return CS_OK;
 }
 
-/* It was the one that was tried: the next one later, and later each time. */
-static enum cs_rc put_off(struct batch *b, const struct request *q, struct cs_err *err)
+/* If this request was the group's retry, schedules the next retry with a longer delay. */
+static enum cs_rc schedule_next_retry(struct batch *b, const struct request *q, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value group[] = {CS_VT(q->r->waits_for), CS_VT(q->r->request_id)};
@@ -78,9 +78,9 @@ enum cs_rc waits_begin(struct batch *b, struct request *q, const Cs__Common__Fai
     char *id = cs_arena_alloc(b->a, CS_UUID_TEXT);
     if (id == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(name_wait(q, why->code, id, b, err));
+    CS_TRY(derive_group_id(q, why->code, id, b, err));
     if (r->waits_for[0] != '\0')
-        CS_TRY(put_off(b, q, err));
+        CS_TRY(schedule_next_retry(b, q, err));
     const struct cs_value wait[] = {CS_VT(id), CS_VT(r->policy_id), CS_VT(r->pool),
                                     CS_VT(why->code), CS_VI(b->now_ms + FIRST_MS)};
     CS_TRY(cs_db_exec(b->s->db,
@@ -101,13 +101,13 @@ enum cs_rc waits_begin(struct batch *b, struct request *q, const Cs__Common__Fai
     return CS_OK;
 }
 
-static enum cs_rc leave(struct batch *b, struct request *q, struct cs_err *err)
+static enum cs_rc leave_group(struct batch *b, struct request *q, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(q->r->request_id)};
     q->r->waits_for = cs_field_text("");
     q->r->waiting_code = q->r->waiting_message = cs_field_text("");
     if (q->r->queued_at_ms != 0)
-        q->r->queued_at_ms = b->now_ms; /* its place among those that wait for a signer */
+        q->r->queued_at_ms = b->now_ms; /* it joins the end of the queue */
     q->dirty = true;
     return cs_db_exec(b->s->db, "DELETE FROM waiting WHERE request_id=?", v, 1, NULL, err);
 }
@@ -118,7 +118,7 @@ enum cs_rc waits_passed(struct batch *b, struct request *q, struct cs_err *err)
     if (q->r->waits_for[0] == '\0')
         return CS_OK;
     if (strcmp(q->r->waiting_code, "keys.rate_limited") == 0) {
-        b->s->next_tick_ms = 0; /* that one was allowed; perhaps the next one is */
+        b->s->next_tick_ms = 0; /* the limit may allow the next request too */
         CS_TRY(cs_db_exec(b->s->db,
                           "UPDATE waits SET probe_id='', tries=0, retry_at_ms=0 WHERE wait_id=?", v,
                           1, NULL, err));
@@ -127,7 +127,7 @@ enum cs_rc waits_passed(struct batch *b, struct request *q, struct cs_err *err)
                     CS_KS("code", q->r->waiting_code));
         CS_TRY(cs_db_exec(b->s->db, "DELETE FROM waits WHERE wait_id=?", v, 1, NULL, err));
     }
-    return leave(b, q, err);
+    return leave_group(b, q, err);
 }
 
 enum cs_rc waits_left(struct batch *b, struct request *q, struct cs_err *err)
@@ -137,7 +137,7 @@ enum cs_rc waits_left(struct batch *b, struct request *q, struct cs_err *err)
         return CS_OK;
     CS_TRY(cs_db_exec(b->s->db, "UPDATE waits SET probe_id='' WHERE wait_id=? AND probe_id=?", v, 2,
                       NULL, err));
-    return leave(b, q, err);
+    return leave_group(b, q, err);
 }
 
 enum cs_rc waits_forget(struct batch *b, const char *request_id, struct cs_err *err)
@@ -190,41 +190,42 @@ enum cs_rc waits_config_changed(struct batch *b, struct cs_err *err)
     return retry_changed_policies(b, err);
 }
 
-/* Its job goes out again. */
-static enum cs_rc send(struct batch *b, struct request *q, struct cs_err *err)
+/* Sends the request's inspection job or signing job again. */
+static enum cs_rc resend_job(struct batch *b, struct request *q, struct cs_err *err)
 {
     return q->r->state == CS__EVENTS__STATE__STATE_INSPECTING ? approval_again(b, q, err)
                                                               : dispatch_one(b, q, err);
 }
 
-/* What it waited for is there. A queued one goes when its turn comes. */
-static enum cs_rc set_free(struct batch *b, struct request *q, struct cs_err *err)
+/* Resumes a request of a released group. A queued request then waits for its normal turn. */
+static enum cs_rc resume_request(struct batch *b, struct request *q, struct cs_err *err)
 {
     if (q->r->state == CS__EVENTS__STATE__STATE_SIGNING)
-        return CS_OK; /* it is being tried; its end takes it from the list */
-    CS_TRY(leave(b, q, err));
+        return CS_OK; /* a retry is in progress; its result removes the request from the group */
+    CS_TRY(leave_group(b, q, err));
     b->dispatch_due = true;
     return q->r->state == CS__EVENTS__STATE__STATE_INSPECTING ? approval_again(b, q, err) : CS_OK;
 }
 
-static enum cs_rc free_some(struct batch *b, struct cs_err *err)
+static enum cs_rc resume_released(struct batch *b, struct cs_err *err)
 {
     struct cs_rows rows;
-    const struct cs_value v[] = {CS_VI(sched_owned(b->s)), CS_VI(FREED)};
+    const struct cs_value v[] = {CS_VI(sched_owned(b->s)), CS_VI(MAX_RESUMED)};
     CS_TRY(cs_db_query(b->s->db,
                        "SELECT w.request_id FROM waiting w LEFT JOIN waits g ON "
                        "g.wait_id=w.wait_id WHERE g.wait_id IS NULL AND "
                        "((? >> w.partition_no) & 1) = 1 LIMIT ?",
                        v, 2, b->a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++)
-        CS_TRY(batch_step(b, cs_cell_text(&rows, i, 0), set_free, err));
-    b->s->freeing = rows.rows == FREED;
+        CS_TRY(batch_step(b, cs_cell_text(&rows, i, 0), resume_request, err));
+    b->s->freeing = rows.rows == MAX_RESUMED;
     return CS_OK;
 }
 
-/* CS_NOT_FOUND: nobody waits for it any more. *out NULL: those who do are another scheduler's. */
-static enum cs_rc next_of(struct batch *b, const char *wait_id, const char **out,
-                          struct cs_err *err)
+/* Sets *out to the group's least recently tried request, or to NULL if other schedulers own all
+ * its requests. Returns CS_NOT_FOUND if the group is empty. */
+static enum cs_rc pick_retry_request(struct batch *b, const char *wait_id, const char **out,
+                                     struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(wait_id), CS_VI(sched_owned(b->s))};
@@ -250,19 +251,19 @@ static enum cs_rc send_unless_frozen(struct batch *b, struct request *q, struct 
     if (strcmp(q->r->waiting_code, "keys.frozen") != 0 ||
         lease_scope_of_request(q->r, b->a, &scope, NULL) != CS_OK ||
         !leases_is_frozen(b->s->leases, &scope) || !CS_GUARD("scheduler-frozen-no-retry"))
-        return send(b, q, err);
+        return resend_job(b, q, err);
     b->s->freeing = true; /* this sent no job, so the next due groups follow at once */
     return cs_db_exec(b->s->db,
                       "UPDATE waits SET retry_at_ms=?, tries=0, probe_id='' WHERE wait_id=?", v, 2,
                       NULL, err);
 }
 
-/* One alone: thousands would go round for as long as the key is missing. */
-static enum cs_rc try_one(struct batch *b, const char *wait_id, struct cs_err *err)
+/* Retries only one request. Otherwise thousands could circulate for as long as a key is missing. */
+static enum cs_rc retry_group(struct batch *b, const char *wait_id, struct cs_err *err)
 {
     const char *request_id = NULL;
-    uint64_t mine = 0;
-    const enum cs_rc rc = next_of(b, wait_id, &request_id, err);
+    uint64_t claimed = 0;
+    const enum cs_rc rc = pick_retry_request(b, wait_id, &request_id, err);
     const struct cs_value gone[] = {CS_VT(wait_id)};
     if (rc == CS_NOT_FOUND)
         return cs_db_exec(b->s->db, "DELETE FROM waits WHERE wait_id=? AND probe_id=''", gone, 1,
@@ -271,9 +272,9 @@ static enum cs_rc try_one(struct batch *b, const char *wait_id, struct cs_err *e
         return rc;
     const struct cs_value v[] = {CS_VT(request_id), CS_VT(wait_id)};
     CS_TRY(cs_db_exec(b->s->db, "UPDATE waits SET probe_id=? WHERE wait_id=? AND probe_id=''", v, 2,
-                      &mine, err));
-    return mine == 0 ? CS_OK /* another scheduler was first */
-                     : batch_step(b, request_id, send_unless_frozen, err);
+                      &claimed, err));
+    return claimed == 0 ? CS_OK /* another scheduler was first */
+                        : batch_step(b, request_id, send_unless_frozen, err);
 }
 
 enum cs_rc waits_run(struct batch *b, struct cs_err *err)
@@ -282,12 +283,12 @@ enum cs_rc waits_run(struct batch *b, struct cs_err *err)
     const struct cs_value v[] = {CS_VI(b->now_ms), CS_VI(DUE)};
     if (!waits_ready(b))
         return CS_OK;
-    CS_TRY(free_some(b, err));
+    CS_TRY(resume_released(b, err));
     CS_TRY(cs_db_query(b->s->db,
                        "SELECT wait_id FROM waits WHERE probe_id='' AND retry_at_ms<=? "
                        "ORDER BY retry_at_ms LIMIT ?",
                        v, 2, b->a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++)
-        CS_TRY(try_one(b, cs_cell_text(&rows, i, 0), err));
+        CS_TRY(retry_group(b, cs_cell_text(&rows, i, 0), err));
     return CS_OK;
 }

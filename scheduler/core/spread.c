@@ -1,4 +1,4 @@
-/* Jobs that are out, by partition; see spread.h.
+/* Tracks outstanding hash jobs and latency per partition; see spread.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "spread.h"
 
@@ -6,14 +6,14 @@
 
 #include <string.h>
 
-static unsigned mark_of(const char *text)
+static unsigned hash_text(const char *text)
 {
     return cs_murmur2(text, strlen(text));
 }
 
 void spread_answered(struct spread *s, const char *request_id)
 {
-    const unsigned request = mark_of(request_id);
+    const unsigned request = hash_text(request_id);
     for (size_t i = 0; i < s->n; i++) {
         if (s->out[i].request == request) {
             s->out[i] = s->out[--s->n];
@@ -22,8 +22,8 @@ void spread_answered(struct spread *s, const char *request_id)
     }
 }
 
-/* s->n when it is not out. */
-static size_t place_of(const struct spread *s, struct cs_bytes request_id)
+/* Returns the index of the request's job, or s->n if it has no outstanding job. */
+static size_t find_job(const struct spread *s, struct cs_bytes request_id)
 {
     const unsigned request = cs_murmur2(request_id.ptr, request_id.len);
     size_t i = 0;
@@ -34,7 +34,7 @@ static size_t place_of(const struct spread *s, struct cs_bytes request_id)
 
 bool spread_has(const struct spread *s, struct cs_bytes request_id)
 {
-    return place_of(s, request_id) < s->n;
+    return find_job(s, request_id) < s->n;
 }
 
 static bool is_recent(int64_t at_ms, int64_t now_ms)
@@ -42,8 +42,9 @@ static bool is_recent(int64_t at_ms, int64_t now_ms)
     return now_ms - at_ms < SPREAD_LATELY_MS;
 }
 
-/* The oldest one makes room. */
-static void note_pace(struct spread *s, const struct spread_job *job, int64_t now_ms)
+/* Updates the partition's average latency. A partition without an entry replaces the oldest
+ * entry. */
+static void record_latency(struct spread *s, const struct spread_job *job, int64_t now_ms)
 {
     struct spread_pace *to = s->paces;
     int64_t took_ms = now_ms - job->at_ms;
@@ -60,14 +61,14 @@ static void note_pace(struct spread *s, const struct spread_job *job, int64_t no
 
 void spread_heard(struct spread *s, struct cs_bytes request_id, int64_t now_ms)
 {
-    const size_t i = place_of(s, request_id);
+    const size_t i = find_job(s, request_id);
     if (i == s->n || s->out[i].heard)
         return;
     s->out[i].heard = true;
-    note_pace(s, &s->out[i], now_ms);
+    record_latency(s, &s->out[i], now_ms);
 }
 
-/* Their answers may have gone to another scheduler. */
+/* Drops old jobs, whose results may have gone to another scheduler. */
 static void forget_old(struct spread *s, int64_t now_ms)
 {
     for (size_t i = s->n; i-- > 0;) {
@@ -76,14 +77,15 @@ static void forget_old(struct spread *s, int64_t now_ms)
     }
 }
 
-/* The partitions of one topic. */
-struct outlook {
+/* The load and latency of each partition of one topic. */
+struct topic_stats {
     unsigned load[SPREAD_PARTITIONS];
-    int64_t takes_ms[SPREAD_PARTITIONS]; /* what answers took, or what is out has taken so far */
+    int64_t takes_ms[SPREAD_PARTITIONS]; /* recent latency, or a pending job's age if higher */
     bool answers[SPREAD_PARTITIONS];
 };
 
-static void look(const struct spread *s, const struct spread_job *job, struct outlook *o)
+static void collect_stats(const struct spread *s, const struct spread_job *job,
+                          struct topic_stats *o)
 {
     for (const struct spread_pace *p = s->paces; p < s->paces + SPREAD_PACES; p++) {
         if (p->topic == job->topic && is_recent(p->at_ms, job->at_ms)) {
@@ -101,8 +103,9 @@ static void look(const struct spread *s, const struct spread_job *job, struct ou
     }
 }
 
-/* While nobody answers, nobody is slow. */
-static int64_t slow_above_ms(const struct outlook *o, unsigned n)
+/* Returns the latency above which a partition is slow. If no partition has answered recently,
+ * none is slow. */
+static int64_t slow_above_ms(const struct topic_stats *o, unsigned n)
 {
     int64_t limit_ms = INT64_MAX;
     for (unsigned p = 0; p < n; p++) {
@@ -113,14 +116,15 @@ static int64_t slow_above_ms(const struct outlook *o, unsigned n)
     return limit_ms;
 }
 
-/* Among equals the request's id chooses, as it does for every other record. */
-static int emptiest(const struct spread *s, const struct spread_job *job, int partitions)
+/* Ties are broken by the request ID, which also selects the partition of other records. */
+static int least_loaded_partition(const struct spread *s, const struct spread_job *job,
+                                  int partitions)
 {
-    struct outlook o = {0};
+    struct topic_stats o = {0};
     const unsigned n = partitions < SPREAD_PARTITIONS ? (unsigned)partitions : SPREAD_PARTITIONS;
-    const unsigned first = (job->request >> 16) % n; /* ids of one moment share their low bits */
+    const unsigned first = (job->request >> 16) % n; /* IDs created together share their low bits */
     unsigned best = n;
-    look(s, job, &o);
+    collect_stats(s, job, &o);
     const int64_t limit_ms = slow_above_ms(&o, n);
     for (unsigned i = 0; i < n; i++) {
         const unsigned p = (first + i) % n;
@@ -133,11 +137,12 @@ static int emptiest(const struct spread *s, const struct spread_job *job, int pa
 int spread_send(struct spread *s, const char *request_id, const char *topic, int partitions,
                 int64_t now_ms)
 {
-    struct spread_job job = {mark_of(request_id), mark_of(topic), s->last.partition, now_ms, false};
-    spread_answered(s, request_id); /* a batch that is done again */
+    struct spread_job job = {hash_text(request_id), hash_text(topic), s->last.partition, now_ms,
+                             false};
+    spread_answered(s, request_id); /* the batch may be a retry */
     if (job.topic != s->last.topic || now_ms != s->last.at_ms || s->run == SPREAD_RUN) {
         forget_old(s, now_ms);
-        job.partition = emptiest(s, &job, partitions);
+        job.partition = least_loaded_partition(s, &job, partitions);
         s->run = 0;
     }
     s->run++;

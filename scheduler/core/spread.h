@@ -1,14 +1,19 @@
-/* Which partition of their topic the jobs of hash requests go to: the one with the fewest that are
- * not answered, of those that have not been slow lately. What is known of them is a hint: lost or
- * wrong, it costs speed alone. SPDX-License-Identifier: Apache-2.0 */
+/* Chooses the partition for the job of a hash request. It picks the partition with the fewest
+ * unanswered jobs among those that have not been slow recently. The statistics are only a hint:
+ * if they are lost or wrong, signing is slower but still correct.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
+/* The limits on tracked jobs, on partitions and on consecutive jobs for one partition, and the
+ * time after which an unanswered job is forgotten. */
 enum { SPREAD_JOBS = 1024, SPREAD_PARTITIONS = 256, SPREAD_RUN = 22, SPREAD_MEMORY_MS = 60000 };
-/* Slow is who takes TIMES as long as the quickest, and MARGIN more; that is known for LATELY. */
+/* A partition is slow if its latency exceeds PICK_PARTITION_SLOW_FACTOR times that of the
+ * fastest plus PICK_PARTITION_MARGIN_MS. A measurement is valid for PICK_PARTITION_RECENT_MS. */
 enum { SPREAD_TIMES = 3, SPREAD_MARGIN_MS = 10, SPREAD_LATELY_MS = 5000, SPREAD_PACES = 64 };
 
-/* Begins as zeros. */
+/* The outstanding jobs and the recent latency of each partition. Requests and topics are stored
+ * as hashes. A zeroed struct is ready for use. */
 struct spread {
     struct spread_job {
         unsigned request;
@@ -24,15 +29,18 @@ struct spread {
         int64_t at_ms;
     } paces[SPREAD_PACES];
     size_t n;
-    unsigned run; /* jobs that went where the last one did */
+    unsigned run; /* consecutive jobs sent to last.partition */
 };
 
-/* Jobs of one moment stay together, SPREAD_RUN at most: they are signed as a list. */
+/* Returns the partition for the request's job and records the job as outstanding. Up to
+ * PICK_PARTITION_RUN consecutive jobs with the same topic and 'now_ms' go to one partition, so
+ * that the signer can sign them as a batch. */
 int spread_send(struct spread *s, const char *request_id, const char *topic, int partitions,
                 int64_t now_ms);
-/* Its signature has come, by the key of a record; it may wait to be applied. */
+/* Records that the request's result has arrived, and updates the partition's latency. The result
+ * may not have been applied yet. 'request_id' is the key of the Kafka record. */
 void spread_heard(struct spread *s, struct cs_bytes request_id, int64_t now_ms);
-/* Its job is out no more. */
+/* Forgets the request's job, which is no longer outstanding. */
 void spread_answered(struct spread *s, const char *request_id);
-/* Whether it is, by the key of a record. */
+/* Returns whether the request has an outstanding job. 'request_id' is the key of a Kafka record. */
 bool spread_has(const struct spread *s, struct cs_bytes request_id);

@@ -1,4 +1,4 @@
-/* By the code that the part itself gives; see trouble.h.
+/* Selects the readiness check by the prefix of the error code; see trouble.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "trouble.h"
 

@@ -1,8 +1,10 @@
-/* Which part readiness names when a batch has to be done again. Pure.
+/* Maps the error of a batch that must be retried to the readiness check that reports it. It does
+ * no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
 
-/* "mariadb", "clock", "artifacts" (the store: a full disk, a file that cannot be read); "scheduler"
- * for anything else. NULL: it is nobody's fault (a deadlock, a change in between). */
+/* Returns "mariadb", "clock", "artifacts" (a full disk or an unreadable file in the artifact
+ * store), or "scheduler" for any other error. Returns NULL for CS_CONFLICT, because a deadlock
+ * or a concurrent change is not a fault. */
 const char *trouble_part(const struct cs_err *err);

@@ -1,6 +1,8 @@
-/* Exactly once, at the scheduler: what it does with repeated, late, foreign and overtaken records,
- * on a real MariaDB, and what Kafka tells one whose database was restored. scheduler_on_mariadb
- * SOCKET SQL-DIRECTORY DIRECTORY KAFKA. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the scheduler's exactly-once processing on a real MariaDB, with repeated, late, foreign
+ * and outdated records. It also tests how a restored database catches up with a real Kafka.
+ *
+ * Usage: scheduler_on_mariadb SOCKET SQL-DIRECTORY DIRECTORY KAFKA
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "unit/audit/story.h"
 
@@ -45,12 +47,12 @@ static const char *sql_directory;
 static const char *directory;
 static const char *bootstrap;
 
-/* What the fake consumer says is in Kafka: one more record than was applied, or nothing. */
+/* Controls whether the fake consumer reports unread records in Kafka. */
 struct kafka {
     bool unread;
 };
 
-/* Two schedulers on one database, and everybody's keys. */
+/* Two schedulers that share a database, and the service keys of all roles. */
 struct world {
     struct story *s;
     struct cs_trust *trust;
@@ -121,7 +123,7 @@ static void open_scheduler(struct world *w, struct sched *s)
     assert_ok(cs_db_migrate(s->db, sql_directory, &applied, &err), &err);
 }
 
-static void take_all(struct sched *s)
+static void claim_all_partitions(struct sched *s)
 {
     for (int p = 0; p < PARTITIONS; p++) {
         struct cs_err err = {0};
@@ -186,7 +188,7 @@ static void set_artifact_configuration(struct world *w, const char *xml)
                  pack(w, &a.base));
 }
 
-/* Every test has a policy of its own, with times in seconds. */
+/* Each test has its own signing policy. */
 static void set_policy(struct world *w, unsigned quorum, unsigned signing_ttl_s)
 {
     Cs__Config__SigningPolicy p = CS__CONFIG__SIGNING_POLICY__INIT;
@@ -228,7 +230,7 @@ static int world_open(void **state)
     assert_ok(cs_blobs_open(blobs, &w.blobs, &err), &err);
     open_scheduler(&w, &w.a);
     open_scheduler(&w, &w.b);
-    take_all(&w.a);
+    claim_all_partitions(&w.a);
     set_certificate(&w, 1);
     set_artifact_configuration(&w, "");
     w.file_name = "hello.exe";
@@ -253,16 +255,15 @@ static int world_close(void **state)
     return 0;
 }
 
-/* --- what comes in ------------------------------------------------------------------------------
- */
+/* --- input records ---------------------------------------------------------------------------- */
 
 static const struct cs_record *last(const struct world *w)
 {
     return &w->s->records[w->s->n - 1];
 }
 
-/* The newest record of the story goes to that scheduler. */
-static enum cs_rc give(struct world *w, struct sched *s, struct cs_err *err)
+/* Has scheduler 's' apply the most recently emitted record. */
+static enum cs_rc try_apply_last(struct world *w, struct sched *s, struct cs_err *err)
 {
     return apply_records(s, last(w), 1, err);
 }
@@ -270,7 +271,7 @@ static enum cs_rc give(struct world *w, struct sched *s, struct cs_err *err)
 static void apply_last(struct world *w, struct sched *s)
 {
     struct cs_err err = {0};
-    assert_ok(give(w, s, &err), &err);
+    assert_ok(try_apply_last(w, s, &err), &err);
 }
 
 static void submit(struct world *w, bool hash)
@@ -353,7 +354,7 @@ static void deferred(struct world *w, const char *job_id)
     story_emit(w->s, STORY_SIGNER, "cs.results", &m.base, &h, w->request);
 }
 
-/* The signer is done with that try of the job. */
+/* Emits the event with which a signer returns this attempt of the job. */
 static void given_back(struct world *w, const char *code, unsigned attempt)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
@@ -437,8 +438,7 @@ static void reported(struct world *w, const char *kind, const char *refused)
     story_emit(w->s, STORY_NOTIFIER, "cs.notices", &m.base, &h, w->request);
 }
 
-/* --- what is there afterwards -------------------------------------------------------------------
- */
+/* --- inspecting the database ------------------------------------------------------------------ */
 
 static int64_t count(struct world *w, const char *sql)
 {
@@ -467,13 +467,12 @@ static void until_inspecting(struct world *w, unsigned quorum)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_INSPECTING);
 }
 
-static bool second_is_over(void *ctx)
+static bool deadline_passed(void *ctx)
 {
     return cs_now_ms() > *(const int64_t *)ctx;
 }
 
-/* --- the promises -------------------------------------------------------------------------------
- */
+/* --- tests ------------------------------------------------------------------------------------ */
 
 static void a_record_delivered_again_changes_nothing(void **state)
 {
@@ -488,15 +487,15 @@ static void a_record_delivered_again_changes_nothing(void **state)
     assert_int_equal(events(w), before);
 }
 
-static void whoever_lost_a_partition_changes_nothing(void **state)
+static void former_partition_owner_changes_nothing(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
     until_inspecting(w, 1);
     const int64_t before = events(w);
-    take_all(&w->b); /* the other one was thought dead */
+    claim_all_partitions(&w->b); /* the first scheduler is presumed dead */
     inspected(w, record(w)->job_id);
-    assert_rc(CS_FATAL, give(w, &w->a, &err));
+    assert_rc(CS_FATAL, try_apply_last(w, &w->a, &err));
     assert_string_equal(err.code, "scheduler.epoch");
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_INSPECTING);
     assert_int_equal(events(w), before);
@@ -504,8 +503,8 @@ static void whoever_lost_a_partition_changes_nothing(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_AWAITING_APPROVAL);
 }
 
-/* Two at once: whoever read an older version writes nothing. */
-static void a_change_in_between_is_not_overwritten(void **state)
+/* Of two concurrent writers, the one that read the older version writes nothing. */
+static void concurrent_change_is_not_overwritten(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -516,7 +515,7 @@ static void a_change_in_between_is_not_overwritten(void **state)
     batch_begin(&b, &w->a);
     assert_ok(cs_db_begin(w->a.db, &err), &err);
     assert_ok(batch_request(&b, w->request, &q, &err), &err);
-    take_all(&w->b);
+    claim_all_partitions(&w->b);
     inspected(w, r->job_id);
     apply_last(w, &w->b);
     assert_ok(batch_end(&b, q, EV_FAIL, "x", "an older opinion", &err), &err);
@@ -537,7 +536,7 @@ static void the_result_of_another_job_changes_nothing(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_AWAITING_APPROVAL);
 }
 
-static void an_invitation_to_approve_something_else_is_not_issued(void **state)
+static void ignores_invitation_for_another_authorization(void **state)
 {
     struct world *w = *state;
     static const uint8_t other[CS_SHA256_SIZE] = {9};
@@ -554,7 +553,7 @@ static void an_invitation_to_approve_something_else_is_not_issued(void **state)
     assert_int_equal(count(w, issued), 1);
 }
 
-static void whom_no_mail_reaches_is_known_until_one_does(void **state)
+static void records_undelivered_mail_until_a_delivery_succeeds(void **state)
 {
     struct world *w = *state;
     static const struct {
@@ -562,7 +561,7 @@ static void whom_no_mail_reaches_is_known_until_one_does(void **state)
         const char *refused;
         const char *known;
     } rows[] = {{"approval", "no such user", "no such user"},
-                {"decided", "mailbox full", "no such user"}, /* that one asks for nothing */
+                {"decided", "mailbox full", "no such user"}, /* this mail needs no action */
                 {"reminder", "mailbox full", "mailbox full"},
                 {"approval", NULL, ""}};
     until_inspecting(w, 1);
@@ -578,8 +577,8 @@ static void whom_no_mail_reaches_is_known_until_one_does(void **state)
     }
 }
 
-/* What was asked before a deadline counts, however late it is read. */
-static void a_deadline_waits_for_what_is_still_unread(void **state)
+/* A record that was written before the deadline takes effect, however late it is read. */
+static void deadline_waits_for_unread_records(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -588,7 +587,7 @@ static void a_deadline_waits_for_what_is_still_unread(void **state)
     apply_last(w, &w->a);
     int64_t deadline = record(w)->deadline_ms;
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
-    assert_true(harness_wait(second_is_over, &deadline, 5000));
+    assert_true(harness_wait(deadline_passed, &deadline, 5000));
     w->kafka.unread = true;
     assert_ok(apply_timers(&w->a, &err), &err);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
@@ -599,7 +598,7 @@ static void a_deadline_waits_for_what_is_still_unread(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_COMPLETED);
 }
 
-static void a_deadline_ends_what_nobody_finished(void **state)
+static void deadline_expires_unfinished_request(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -607,7 +606,7 @@ static void a_deadline_ends_what_nobody_finished(void **state)
     submit(w, true);
     apply_last(w, &w->a);
     int64_t deadline = record(w)->deadline_ms;
-    assert_true(harness_wait(second_is_over, &deadline, 5000));
+    assert_true(harness_wait(deadline_passed, &deadline, 5000));
     assert_ok(apply_timers(&w->a, &err), &err);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_EXPIRED);
     const int64_t before = events(w);
@@ -617,8 +616,8 @@ static void a_deadline_ends_what_nobody_finished(void **state)
     assert_int_equal(events(w), before);
 }
 
-/* No inspection, no invitation: its signature would verify nowhere. */
-static void a_certificate_that_cannot_sign_ends_the_request(void **state)
+/* The request fails before inspection and approval, because its signature would not verify. */
+static void unusable_certificate_fails_request(void **state)
 {
     struct world *w = *state;
     set_policy(w, 1, 60);
@@ -642,8 +641,8 @@ static void assert_revoked(struct world *w)
     assert_non_null(strstr(record(w)->failure->message, "the key was stolen"));
 }
 
-/* A change of the configuration ends it; nobody decides in vain. */
-static void a_revoked_certificate_ends_who_waits_for_approval(void **state)
+/* The configuration change fails the request, so that approvers do not decide in vain. */
+static void revoked_certificate_fails_pending_request(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -655,7 +654,7 @@ static void a_revoked_certificate_ends_who_waits_for_approval(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_AWAITING_APPROVAL);
     revoke(w);
     atomic_store(&w->a.corrected, true);
-    w->kafka.unread = true; /* what was asked before may still change something */
+    w->kafka.unread = true; /* an earlier record may still change the outcome */
     assert_ok(apply_timers(&w->a, &err), &err);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_AWAITING_APPROVAL);
     w->kafka.unread = false;
@@ -663,8 +662,8 @@ static void a_revoked_certificate_ends_who_waits_for_approval(void **state)
     assert_revoked(w);
 }
 
-/* It was authorized, and had its turn a moment later. */
-static void nothing_goes_to_a_signer_with_a_revoked_certificate(void **state)
+/* The certificate is revoked between authorization and dispatch. */
+static void revoked_certificate_prevents_dispatch(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -692,8 +691,9 @@ static const char *text_of(struct world *w, size_t n)
     return text;
 }
 
-/* Parameters and configuration may each be fine, and no event takes both to the signer. */
-static void what_no_event_can_carry_ends_the_request(void **state)
+/* The parameters and the artifact configuration each fit, but together they exceed the size of a
+ * job. */
+static void oversized_job_fails_request(void **state)
 {
     struct world *w = *state;
     set_policy(w, 1, 60);
@@ -705,8 +705,8 @@ static void what_no_event_can_carry_ends_the_request(void **state)
     assert_string_equal(record(w)->failure->code, "request.too_large");
 }
 
-/* Whatever else is too long: its record is put aside, and the scheduler goes on. */
-static void an_event_that_is_too_large_ends_no_scheduler(void **state)
+/* Any other oversized event quarantines its input record, and the scheduler continues. */
+static void oversized_event_quarantines_its_input(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -726,8 +726,9 @@ static void an_event_that_is_too_large_ends_no_scheduler(void **state)
     assert_string_equal(cs_cell_text(&rows, 0, 0), "event.too_large");
 }
 
-/* Long before the policy's own times, and whoever owns the partition by then. */
-static void a_request_is_canceled_when_its_submitter_said(void **state)
+/* The submitter's timeout applies before the policy's deadlines, even after the partition has
+ * moved to another scheduler. */
+static void cancels_request_at_submitters_timeout(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -738,17 +739,17 @@ static void a_request_is_canceled_when_its_submitter_said(void **state)
     const Cs__Store__RequestRecord *r = record(w);
     int64_t deadline = r->submitted_at_ms + 1000;
     assert_int_equal(r->state, CS__EVENTS__STATE__STATE_AWAITING_APPROVAL);
-    assert_int_equal(r->deadline_ms, deadline); /* what approvers are told */
-    take_all(&w->b);                            /* the first one died */
-    assert_true(harness_wait(second_is_over, &deadline, 5000));
+    assert_int_equal(r->deadline_ms, deadline); /* the deadline shown to approvers */
+    claim_all_partitions(&w->b);                /* the first scheduler died */
+    assert_true(harness_wait(deadline_passed, &deadline, 5000));
     assert_ok(apply_timers(&w->b, &err), &err);
     r = record(w);
     assert_int_equal(r->state, CS__EVENTS__STATE__STATE_CANCELED);
     assert_string_equal(r->failure->code, "request.timeout");
 }
 
-/* Signers stop at the same moment: their evidence ends with it. */
-static void no_key_is_used_after_that(void **state)
+/* The authorization expires with the submitter's timeout, so signers stop at the same moment. */
+static void authorization_expires_at_submitters_timeout(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -764,15 +765,15 @@ static void no_key_is_used_after_that(void **state)
                                 cs_field_bytes(&r->authorization_body), w->s->a, &m, &err),
               &err);
     assert_int_equal(((const Cs__Evidence__AuthorizationBody *)m)->expires_at_ms, deadline);
-    assert_true(harness_wait(second_is_over, &deadline, 5000));
+    assert_true(harness_wait(deadline_passed, &deadline, 5000));
     assert_ok(apply_timers(&w->a, &err), &err);
     r = record(w);
     assert_int_equal(r->state, CS__EVENTS__STATE__STATE_EXPIRED);
     assert_string_equal(r->failure->code, "request.timeout");
 }
 
-/* Timers wait for what was there before them: whoever begins again further back must not hide it.
- */
+/* Timers wait until earlier records are applied. Rereading from a lower offset must not undo
+ * that progress. */
 static void an_applied_offset_never_goes_back(void **state)
 {
     static const char applied[] =
@@ -780,7 +781,7 @@ static void an_applied_offset_never_goes_back(void **state)
     struct world *w = *state;
     struct cs_err err = {0};
     until_inspecting(w, 1);
-    submit(w, false); /* said twice */
+    submit(w, false); /* a duplicate submission */
     apply_last(w, &w->a);
     const int64_t before = count(w, applied);
     size_t first = 0;
@@ -791,16 +792,16 @@ static void an_applied_offset_never_goes_back(void **state)
     assert_int_equal(count(w, applied), before);
 }
 
-/* 0: as it is. */
+/* Sets the database's clock 'ahead_s' seconds ahead, or back to the real time for 0. */
 static void set_database_clock(struct sched *s, int64_t ahead_s)
 {
     struct cs_err err = {0};
     const struct cs_value v[] = {CS_VI(ahead_s == 0 ? 0 : cs_now_ms() / 1000 + ahead_s)};
     assert_ok(cs_db_exec(s->db, "SET timestamp=?", v, 1, NULL, &err), &err);
-    s->clock = (struct clock_check){0}; /* a second has passed */
+    s->clock = (struct clock_check){0}; /* force a new comparison */
 }
 
-/* A clock that is wrong ends no request before its time, and postpones none for ever. */
+/* A wrong clock neither expires a request early nor delays it forever. */
 static void nothing_is_decided_while_clocks_differ(void **state)
 {
     struct world *w = *state;
@@ -809,21 +810,21 @@ static void nothing_is_decided_while_clocks_differ(void **state)
     submit(w, true);
     apply_last(w, &w->a);
     int64_t deadline = record(w)->deadline_ms;
-    assert_true(harness_wait(second_is_over, &deadline, 5000));
-    set_database_clock(&w->a, -60); /* it is not late at all */
+    assert_true(harness_wait(deadline_passed, &deadline, 5000));
+    set_database_clock(&w->a, -60); /* by this clock the deadline has not passed */
     assert_rc(CS_RETRY, apply_timers(&w->a, &err));
     assert_string_equal(err.code, "scheduler.clock");
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
     completed(w, record(w)->job_id);
     set_database_clock(&w->a, 60);
-    assert_rc(CS_RETRY, give(w, &w->a, &err));
+    assert_rc(CS_RETRY, try_apply_last(w, &w->a, &err));
     assert_string_equal(err.code, "scheduler.clock");
     set_database_clock(&w->a, 0);
     apply_last(w, &w->a);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_COMPLETED);
 }
 
-/* One record that cannot be applied is set aside with its reason; the one behind it is done. */
+/* Inserts n requests of another project in the given state. */
 static void backlog(struct world *w, const char *state, const char *n)
 {
     char sql[800];
@@ -838,13 +839,13 @@ static void backlog(struct world *w, const char *state, const char *n)
     assert_ok(cs_db_exec_once(w->b.db, sql, &err), &err);
 }
 
-/* However many wait in front of it, and however long they have. */
-static void nobody_waits_for_the_thousands_of_another_project(void **state)
+/* It does not matter how many of them are ahead in the queue, or for how long they have waited. */
+static void backlog_of_another_project_causes_no_delay(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
     backlog(w, "5", "2000"); /* queued */
-    backlog(w, "6", "128");  /* at the signers: as many as one project may have */
+    backlog(w, "6", "128");  /* signing: the limit for one project */
     set_policy(w, 0, 3600);
     submit(w, true);
     apply_last(w, &w->a);
@@ -858,7 +859,8 @@ static void nobody_waits_for_the_thousands_of_another_project(void **state)
         &err);
 }
 
-static void poison_holds_nobody_up(void **state)
+/* A record that cannot be applied is quarantined with its reason, and the next one is applied. */
+static void malformed_record_does_not_block_the_next(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -884,7 +886,7 @@ static void poison_holds_nobody_up(void **state)
 
 enum revision { CHANGES, REVOKES, REMOVES };
 
-/* Another revision of the policy, as if it had been there for long. */
+/* Adds a revision of the policy, dated long ago, and runs the timers. */
 static void revise(struct world *w, enum story_role by, uint64_t revision, enum revision what)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
@@ -919,9 +921,9 @@ static void revise(struct world *w, enum story_role by, uint64_t revision, enum 
     assert_ok(apply_timers(&w->a, &err), &err);
 }
 
-/* Whoever writes to the database puts a newer revision there, under a key that may not say so: the
- * former one stays in force, for those who wait and for those who come. */
-static void a_revision_that_nobody_may_believe_changes_nothing(void **state)
+/* An attacker with database access adds a revision that is signed by a role that may not change
+ * configuration. The previous revision stays in force for both waiting and new requests. */
+static void ignores_revision_signed_by_wrong_role(void **state)
 {
     struct world *w = *state;
     until_inspecting(w, 1);
@@ -944,14 +946,14 @@ static void begin_signing(struct world *w)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
 }
 
-/* No signer runs that could say so. */
-static void what_a_newer_revision_revokes_ends_at_once(void **state)
+/* The scheduler fails the request itself, because no signer is running. */
+static void revoking_revision_fails_authorized_request(void **state)
 {
     struct world *w = *state;
     begin_signing(w);
     revise(w, STORY_GATEWAY, 2, CHANGES);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
-    revise(w, STORY_AUDITOR, 3, REVOKES); /* who may not say so */
+    revise(w, STORY_AUDITOR, 3, REVOKES); /* a role that may not change configuration */
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
     revise(w, STORY_GATEWAY, 4, REVOKES);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_FAILED);
@@ -959,7 +961,7 @@ static void what_a_newer_revision_revokes_ends_at_once(void **state)
     assert_non_null(strstr(record(w)->failure->message, "submit it again"));
 }
 
-static void what_waits_for_a_key_is_revoked_too(void **state)
+static void revoking_revision_fails_deferred_request(void **state)
 {
     struct world *w = *state;
     begin_signing(w);
@@ -971,7 +973,7 @@ static void what_waits_for_a_key_is_revoked_too(void **state)
     assert_string_equal(record(w)->failure->code, "keys.policy_revoked");
 }
 
-static void what_a_removed_policy_authorized_ends(void **state)
+static void deleted_policy_fails_authorized_request(void **state)
 {
     struct world *w = *state;
     begin_signing(w);
@@ -981,8 +983,8 @@ static void what_a_removed_policy_authorized_ends(void **state)
     assert_non_null(strstr(record(w)->failure->message, "under another one"));
 }
 
-/* Its signature is there in a moment. */
-static void what_is_being_signed_is_not_revoked(void **state)
+/* The key has been used, so the signature is about to arrive. */
+static void revocation_spares_request_whose_key_was_used(void **state)
 {
     struct world *w = *state;
     begin_signing(w);
@@ -994,9 +996,9 @@ static void what_is_being_signed_is_not_revoked(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_COMPLETED);
 }
 
-/* A lease says that nothing stands in the way: only the owner of partition 0 may say so, and only
- * when it knows everything. */
-static void issues_leases_only_as_owner_who_knows_everything(void **state)
+/* A lease permits signing. So only the owner of partition 0 may issue one, and only after it has
+ * read all of cs.config. */
+static void issues_leases_only_as_up_to_date_owner(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -1014,24 +1016,24 @@ static void issues_leases_only_as_owner_who_knows_everything(void **state)
     cs_uuid_random(s.boot_id);
     assert_ok(lease_issue(&l, epoch, &err), &err);
     assert_int_equal(sent, 1);
-    w->kafka.unread = true; /* perhaps a freeze */
+    w->kafka.unread = true; /* the unread record could be a freeze */
     assert_rc(CS_RETRY, lease_issue(&l, epoch, &err));
     assert_string_equal(err.code, "lease.behind");
     assert_rc(CS_RETRY, lease_issue(&l, epoch, &err));
-    l.target_head = l.head; /* it has read as far as that attempt asked, but more has come since */
+    l.target_head = l.head; /* it reached that attempt's end offset, and more has arrived */
     l.target_ms = cs_now_ms();
     assert_ok(lease_issue(&l, epoch, &err), &err);
     assert_int_equal(sent--, 2);
     w->kafka.unread = false;
-    take_all(&w->b); /* another scheduler owns it now */
+    claim_all_partitions(&w->b); /* another scheduler owns it now */
     assert_rc(CS_CONFLICT, lease_issue(&l, epoch, &err));
     assert_string_equal(err.code, "lease.epoch");
     assert_int_equal(sent, 1);
     standing_free(l.standing);
 }
 
-/* An operator's word reaches the signers of that pool under the scheduler's signature; another
- * pool's name on it does not. */
+/* An operator's resume command reaches the pool's signers under the scheduler's signature. A
+ * command whose aggregate ID is not the pool's name does not. */
 static void a_corrected_pin_reaches_the_pool(void **state)
 {
     struct world *w = *state;
@@ -1041,7 +1043,7 @@ static void a_corrected_pin_reaches_the_pool(void **state)
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Commands__KeysResumeRequested m = CS__COMMANDS__KEYS_RESUME_REQUESTED__INIT;
     char pool[CS_UUID_TEXT];
-    cs_uuid_random(pool); /* no earlier run had it */
+    cs_uuid_random(pool); /* a name that no earlier run used */
     m.header = &h;
     m.pool = pool;
     story_emit(w->s, STORY_GATEWAY, "cs.commands", &m.base, &h, pool);
@@ -1059,14 +1061,13 @@ static void a_corrected_pin_reaches_the_pool(void **state)
     assert_string_equal(e.type->name, "cs.leases.KeysResume");
     assert_string_equal(((const Cs__Leases__KeysResume *)e.message)->pool, pool);
     story_emit(w->s, STORY_GATEWAY, "cs.commands", &m.base, &h,
-               w->request); /* about something else */
+               w->request); /* wrong aggregate ID */
     apply_last(w, &w->a);
     assert_ok(cs_db_query(w->b.db, sql, v, 1, w->s->a, &rows, &err), &err);
     assert_int_equal(rows.rows, 1);
 }
 
-/* --- keys that are asked for --------------------------------------------------------------------
- */
+/* --- key generation --------------------------------------------------------------------------- */
 
 static void ask_for_key(struct world *w, const char *id, const char *pool)
 {
@@ -1129,7 +1130,8 @@ static void assert_key(struct world *w, const char *id, const char *state, const
     assert_string_equal(cs_cell_text(&rows, 0, 1), code);
 }
 
-/* Jobs on their way to the signers; the last one asks for readers that know it. */
+/* Returns the number of the key's jobs in the outbox, and checks the newest one's attempt and
+ * minimum reader version. */
 static size_t key_jobs(struct world *w, const char *id)
 {
     struct cs_err err = {0};
@@ -1160,7 +1162,7 @@ static void pass_time_of_keys(struct world *w, const char *sql)
     assert_ok(apply_timers(&w->a, &err), &err);
 }
 
-static void a_key_is_asked_for_until_it_is_there(void **state)
+static void retries_key_job_until_it_succeeds(void **state)
 {
     struct world *w = *state;
     char id[CS_UUID_TEXT];
@@ -1173,17 +1175,18 @@ static void a_key_is_asked_for_until_it_is_there(void **state)
     assert_key(w, id, "asked", "keys.pin_incorrect");
     pass_time_of_keys(w, "UPDATE pool_keys SET next_at_ms=0 WHERE next_at_ms IS NOT NULL");
     assert_int_equal(key_jobs(w, id), 2);
-    give_key_back(w, id, 1); /* of the first try: the second is out */
+    give_key_back(w, id, 1); /* about attempt 1, while attempt 2 is in progress */
     pass_time_of_keys(w, "DO 0");
     assert_int_equal(key_jobs(w, id), 2);
     answer_key(w, id, true);
     assert_key(w, id, "made", "");
-    answer_key(w, id, false); /* whoever took the first job finds the label */
+    answer_key(w, id, false); /* the signer of the first job finds the label in use */
     assert_key(w, id, "made", "");
 }
 
-/* It is in the token all the same: whoever asks for it again is told so, unless this is. */
-static void a_key_that_comes_too_late_is_there(void **state)
+/* The key exists in the HSM token anyway. If the result were dropped, a new request would only
+ * report that the label is in use. */
+static void accepts_key_created_after_the_deadline(void **state)
 {
     struct world *w = *state;
     char id[CS_UUID_TEXT];
@@ -1196,13 +1199,13 @@ static void a_key_that_comes_too_late_is_there(void **state)
     assert_key(w, id, "made", "");
 }
 
-static void another_pools_word_makes_no_key(void **state)
+static void ignores_key_result_from_another_pool(void **state)
 {
     struct world *w = *state;
     char id[CS_UUID_TEXT];
     cs_uuid_random(id);
     ask_for_key(w, id, "release");
-    answer_key(w, id, true); /* by a key daemon of pool default */
+    answer_key(w, id, true); /* signed by a keyd of the pool "default" */
     answer_key(w, id, false);
     assert_key(w, id, "asked", "");
 }
@@ -1328,15 +1331,15 @@ static void run_timers(struct world *w)
     assert_ok(apply_timers(&w->a, &err), &err);
 }
 
-/* The next try is due. */
-static void time_passes(struct world *w)
+/* Makes all retries due and runs the timers. */
+static void run_due_retries(struct world *w)
 {
     struct cs_err err = {0};
     assert_ok(cs_db_exec(w->b.db, "UPDATE waits SET retry_at_ms=0", NULL, 0, NULL, &err), &err);
     run_timers(w);
 }
 
-/* How many of this test's policy are in that state. */
+/* Counts the requests of this test's policy that are in the state. */
 static int64_t in_state(struct world *w, Cs__Events__State state)
 {
     struct cs_err err = {0};
@@ -1348,8 +1351,8 @@ static int64_t in_state(struct world *w, Cs__Events__State state)
     return cs_cell_int(&rows, 0, 0);
 }
 
-/* The request of this test's policy that is in that state becomes the one in hand. */
-static void take_up(struct world *w, Cs__Events__State state)
+/* Makes the policy's only request in this state the current request. */
+static void select_request(struct world *w, Cs__Events__State state)
 {
     struct cs_err err = {0};
     struct cs_rows rows;
@@ -1361,26 +1364,26 @@ static void take_up(struct world *w, Cs__Events__State state)
     assert_ok(cs_strf(w->request, sizeof(w->request), &err, "%s", cs_cell_text(&rows, 0, 0)), &err);
 }
 
-static void what_waits_for_an_operator_holds_no_place(void **state)
+static void deferred_request_holds_no_queue_slot(void **state)
 {
     struct world *w = *state;
     const int64_t others = count(w, "SELECT COUNT(*) FROM requests WHERE state=6 AND ?<>''");
-    w->a.meter = (unsigned)others + 1; /* one place is free */
+    w->a.meter = (unsigned)others + 1; /* one slot is free */
     set_policy(w, 0, 3600);
     submit_another(w);
     given_back(w, "keys.not_found", 1);
     apply_last(w, &w->a);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_QUEUED);
     assert_string_equal(record(w)->waiting_code, "keys.not_found");
-    set_policy(w, 0, 3600); /* another one of the same project */
+    set_policy(w, 0, 3600); /* another policy of the same project */
     submit_another(w);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
     completed(w, record(w)->job_id);
     apply_last(w, &w->a);
 }
 
-/* However many wait: one asks whether the key is there by now, and the others hear it from it. */
-static void one_is_tried_again_for_all(void **state)
+/* Only one request of a group is retried. Its success releases the others. */
+static void retries_one_request_per_group(void **state)
 {
     struct world *w = *state;
     set_policy(w, 0, 3600);
@@ -1391,18 +1394,18 @@ static void one_is_tried_again_for_all(void **state)
     }
     assert_int_equal(in_state(w, CS__EVENTS__STATE__STATE_QUEUED), 5);
     for (unsigned tries = 0; tries < 3; tries++) {
-        time_passes(w);
-        time_passes(w);
+        run_due_retries(w);
+        run_due_retries(w);
         assert_int_equal(in_state(w, CS__EVENTS__STATE__STATE_SIGNING), 1);
-        take_up(w, CS__EVENTS__STATE__STATE_SIGNING);
-        assert_string_equal(record(w)->waiting_code, "keys.not_found"); /* shown all the time */
+        select_request(w, CS__EVENTS__STATE__STATE_SIGNING);
+        assert_string_equal(record(w)->waiting_code, "keys.not_found"); /* kept during the retry */
         given_back(w, "keys.not_found", record(w)->attempt);
         apply_last(w, &w->a);
         run_timers(w); /* not yet due */
         assert_int_equal(in_state(w, CS__EVENTS__STATE__STATE_SIGNING), 0);
     }
-    time_passes(w);
-    take_up(w, CS__EVENTS__STATE__STATE_SIGNING);
+    run_due_retries(w);
+    select_request(w, CS__EVENTS__STATE__STATE_SIGNING);
     completed(w, record(w)->job_id);
     apply_last(w, &w->a);
     run_timers(w);
@@ -1410,8 +1413,8 @@ static void one_is_tried_again_for_all(void **state)
     assert_int_equal(count(w, "SELECT COUNT(*) FROM waiting WHERE ?<>''"), 0);
 }
 
-/* Nobody was asked to approve yet: it waits where it is, as long as a signature may, and begins
- * anew each time, under what is configured by then. */
+/* The request stays in INSPECTING for as long as the policy allows for signing. Each retry
+ * starts a new inspection under the current configuration. */
 static void an_inspection_waits_for_the_key(void **state)
 {
     struct world *w = *state;
@@ -1425,14 +1428,14 @@ static void an_inspection_waits_for_the_key(void **state)
     static const char jobs[] =
         "SELECT COUNT(*) FROM outbox WHERE record_key=? AND topic='cs.inspections.default'";
     assert_int_equal(count(w, jobs), 1);
-    time_passes(w);
+    run_due_retries(w);
     assert_int_equal(count(w, jobs), 2);
-    time_passes(w);
-    assert_int_equal(count(w, jobs), 2); /* that one is out */
+    run_due_retries(w);
+    assert_int_equal(count(w, jobs), 2); /* the retry is still in progress */
     assert_string_equal(record(w)->waiting_code, "keys.not_found");
     given_back(w, "keys.not_found", 0);
     apply_last(w, &w->a);
-    time_passes(w);
+    run_due_retries(w);
     assert_int_equal(count(w, jobs), 3);
     assert_true(record(w)->deadline_ms > before + 1800 * 1000);
     inspected(w, record(w)->job_id);
@@ -1441,15 +1444,15 @@ static void an_inspection_waits_for_the_key(void **state)
     assert_string_equal(record(w)->waiting_code, "");
 }
 
-/* A signer that died after it gave a job back has another one say it again. */
-static void an_older_tries_word_changes_nothing(void **state)
+/* If a signer dies after it returned a job, the next signer may return the same attempt again. */
+static void ignores_deferral_of_earlier_attempt(void **state)
 {
     struct world *w = *state;
     set_policy(w, 0, 3600);
     submit_another(w);
     given_back(w, "tsa.unreachable", 1);
     apply_last(w, &w->a);
-    time_passes(w);
+    run_due_retries(w);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
     given_back(w, "tsa.unreachable", 1);
     apply_last(w, &w->a);
@@ -1460,7 +1463,7 @@ static void an_older_tries_word_changes_nothing(void **state)
 }
 
 /* "keys resume" and a change of the request's own policy cause a retry. Other changes do not. */
-static void a_correction_is_tried_at_once(void **state)
+static void correction_triggers_immediate_retry(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -1503,7 +1506,7 @@ static void a_correction_is_tried_at_once(void **state)
     apply_last(w, &w->a);
 }
 
-/* Each success under an hourly limit says no more than that the next one may be tried. */
+/* Under an hourly limit, a success only allows a retry of the next request. */
 static void a_limit_lets_one_through_at_a_time(void **state)
 {
     struct world *w = *state;
@@ -1513,9 +1516,9 @@ static void a_limit_lets_one_through_at_a_time(void **state)
         given_back(w, "keys.rate_limited", 1);
         apply_last(w, &w->a);
     }
-    time_passes(w);
+    run_due_retries(w);
     for (int left = 3; left >= 0; left--) {
-        take_up(w, CS__EVENTS__STATE__STATE_SIGNING);
+        select_request(w, CS__EVENTS__STATE__STATE_SIGNING);
         completed(w, record(w)->job_id);
         apply_last(w, &w->a);
         run_timers(w);
@@ -1523,7 +1526,7 @@ static void a_limit_lets_one_through_at_a_time(void **state)
     }
 }
 
-static void a_job_is_canceled_until_its_key_was_used(void **state)
+static void job_can_be_canceled_until_its_key_is_used(void **state)
 {
     struct world *w = *state;
     set_policy(w, 0, 3600);
@@ -1533,14 +1536,14 @@ static void a_job_is_canceled_until_its_key_was_used(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_CANCELED);
     assert_int_equal(count(w, "SELECT COUNT(*) FROM outbox WHERE topic='cs.leases' AND "
                               "INSTR(envelope, ?)>0"),
-                     1); /* the signers hear of it */
+                     1); /* the signers are notified */
     submit_another(w);
     key_announced(w);
     apply_last(w, &w->a);
     canceled(w);
     apply_last(w, &w->a);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
-    /* The timestamp authority is away: its signature is kept, and nobody is obliged to want it. */
+    /* The TSA is unavailable and the signature is stored. The request can be canceled again. */
     given_back(w, "tsa.unreachable", 1);
     apply_last(w, &w->a);
     canceled(w);
@@ -1549,9 +1552,9 @@ static void a_job_is_canceled_until_its_key_was_used(void **state)
     assert_int_equal(count(w, "SELECT COUNT(*) FROM waiting WHERE request_id=?"), 0);
 }
 
-/* What a timer would say of one request fits into no event: that one ends, the next one's timer
- * does its work. */
-static void a_timer_that_cannot_be_done_ends_its_request_alone(void **state)
+/* One request's timer produces an oversized event. That request fails, and the other request's
+ * timer still runs. */
+static void failing_timer_fails_only_its_request(void **state)
 {
     struct world *w = *state;
     char other[CS_UUID_TEXT];
@@ -1566,10 +1569,10 @@ static void a_timer_that_cannot_be_done_ends_its_request_alone(void **state)
     char first[CS_UUID_TEXT];
     memcpy(first, w->request, sizeof(first));
     memcpy(w->request, other, sizeof(other));
-    set_artifact_configuration(w, text_of(w, 50000)); /* its job goes out again, and is longer */
+    set_artifact_configuration(w, text_of(w, 50000)); /* makes the resent jobs larger */
     given_back(w, "keyd.other_key", 1);
     apply_last(w, &w->a);
-    time_passes(w);
+    run_due_retries(w);
     memcpy(w->request, first, sizeof(first));
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_FAILED);
     assert_string_equal(record(w)->failure->code, "event.too_large");
@@ -1580,7 +1583,7 @@ static void a_timer_that_cannot_be_done_ends_its_request_alone(void **state)
                      2);
 }
 
-/* The request's newest row of a topic in the outbox. */
+/* Returns the request's newest event for the topic in the outbox. */
 static struct cs_event newest_in_outbox(struct world *w, const char *topic)
 {
     struct cs_err err = {0};
@@ -1607,20 +1610,20 @@ static int partition_of(struct world *w)
     return (int)count(w, "SELECT partition_no FROM requests WHERE request_id=?");
 }
 
-/* Signers have seen leases of every epoch since the backup, and take none of an older one. */
-static void a_restored_database_gives_no_epoch_twice(void **state)
+/* Signers have seen the epochs since the backup, and reject leases of an older epoch. */
+static void restored_database_reuses_no_epoch(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
     const uint64_t seen = w->a.owned[0].epoch;
     assert_ok(cs_db_exec(w->b.db, "UPDATE partition_owners SET epoch=1", NULL, 0, NULL, &err),
               &err);
-    take_all(&w->b);
+    claim_all_partitions(&w->b);
     assert_true(w->b.owned[0].epoch > seen);
 }
 
-/* What a restored backup holds for unsent, and its topic has. */
-static void what_kafka_has_is_not_sent_again(void **state)
+/* A restored outbox can list events as unsent that Kafka already has. */
+static void does_not_resend_events_that_kafka_has(void **state)
 {
     struct world *w = *state;
     struct settling st;
@@ -1633,7 +1636,7 @@ static void what_kafka_has_is_not_sent_again(void **state)
     assert_ok(settle_run(&st, false, &err), &err);
     settle_done(&st);
     assert_int_equal(events(w), 1);
-    newest_event(w, "cs.inspections.default"); /* nobody knows whether that was sent */
+    newest_event(w, "cs.inspections.default"); /* the job may not have been sent */
 }
 
 static void a_job_that_was_answered_is_not_sent_again(void **state)
@@ -1651,7 +1654,7 @@ static void a_job_that_was_answered_is_not_sent_again(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_INSPECTING);
 }
 
-static void a_lost_upload_ends_its_request(void **state)
+static void lost_upload_fails_its_request(void **state)
 {
     struct world *w = *state;
     struct settling st;
@@ -1668,7 +1671,7 @@ static void a_lost_upload_ends_its_request(void **state)
     assert_string_equal(record(w)->failure->code, "artifact.lost");
 }
 
-static void a_store_that_is_not_mounted_loses_nothing(void **state)
+static void unmounted_store_fails_no_request(void **state)
 {
     struct world *w = *state;
     struct settling st;
@@ -1703,28 +1706,30 @@ static void another_kafka_is_refused(void **state)
 /* --- a database behind Kafka --------------------------------------------------------------------
  */
 
-static const char *const kept[] = {"requests", "final_states", "inbox", "outbox",
-                                   "consumed_offsets"};
+static const char *const backup_tables[] = {"requests", "final_states", "inbox", "outbox",
+                                            "consumed_offsets"};
 
-/* A backup, and the way back: by the prefixes of the tables' names. */
+/* Makes or restores a backup by copying between tables with the name prefixes 'from' and 'to'. */
 static void copy_tables(struct world *w, const char *from, const char *to)
 {
-    for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++) {
+    for (size_t i = 0; i < sizeof(backup_tables) / sizeof(backup_tables[0]); i++) {
         struct cs_err err = {0};
         char sql[3][200];
         assert_ok(cs_strf(sql[0], sizeof(sql[0]), &err,
-                          "CREATE TABLE IF NOT EXISTS kept_%s LIKE %s", kept[i], kept[i]),
+                          "CREATE TABLE IF NOT EXISTS kept_%s LIKE %s", backup_tables[i],
+                          backup_tables[i]),
                   &err);
-        assert_ok(cs_strf(sql[1], sizeof(sql[1]), &err, "DELETE FROM %s%s", to, kept[i]), &err);
+        assert_ok(cs_strf(sql[1], sizeof(sql[1]), &err, "DELETE FROM %s%s", to, backup_tables[i]),
+                  &err);
         assert_ok(cs_strf(sql[2], sizeof(sql[2]), &err, "INSERT INTO %s%s SELECT * FROM %s%s", to,
-                          kept[i], from, kept[i]),
+                          backup_tables[i], from, backup_tables[i]),
                   &err);
         for (size_t k = 0; k < 3; k++)
             assert_ok(cs_db_exec_once(w->b.db, sql[k], &err), &err);
     }
 }
 
-/* From here on what the first scheduler sends goes to a real one. */
+/* Connects the first scheduler to the real Kafka. */
 static void join_kafka(struct world *w)
 {
     static const char *const topics[] = {"cs.config",           "cs.commands",
@@ -1750,7 +1755,8 @@ static void join_kafka(struct world *w)
     w->a.bus = cs_kafka_producer_port(w->a.producer);
     assert_ok(cs_kafka_consumer_assign(&k, &any, 1, &w->a.consumer, &err), &err);
     w->a.in = cs_kafka_consumer_port(w->a.consumer);
-    while (w->request[0] % PARTITIONS != cs_partition_of(w->request, PARTITIONS)) /* as story.c */
+    while (w->request[0] % PARTITIONS !=
+           cs_partition_of(w->request, PARTITIONS)) /* so that story.c picks the same partition */
         cs_uuid_random(w->request);
 }
 
@@ -1770,15 +1776,15 @@ static void catch_up(struct world *w)
     assert_ok(restore_run(&w->a, partition_of(w), &err), &err);
 }
 
-static int64_t mark(struct world *w)
+static int64_t events_offset(struct world *w)
 {
     return count(w,
                  "SELECT COALESCE(SUM(next_offset), -1) FROM consumed_offsets JOIN requests USING "
                  "(partition_no) WHERE topic='cs.events' AND request_id=?");
 }
 
-/* A request that ended after the backup, which is back. */
-static void lose_an_end(struct world *w)
+/* Makes a backup, lets a request fail, and then restores the backup. */
+static void restore_before_failure(struct world *w)
 {
     struct settling st;
     struct cs_err err = {0};
@@ -1796,11 +1802,11 @@ static void lose_an_end(struct world *w)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_INSPECTING);
 }
 
-/* Its cause is no record and no timer: only what was published tells of it. */
-static void what_an_earlier_restore_ended_has_ended(void **state)
+/* The failure was caused by neither a record nor a timer, so only the published event shows it. */
+static void adopts_failure_from_earlier_restore(void **state)
 {
     struct world *w = *state;
-    lose_an_end(w);
+    restore_before_failure(w);
     catch_up(w);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_FAILED);
     assert_string_equal(record(w)->failure->code, "artifact.lost");
@@ -1808,9 +1814,10 @@ static void what_an_earlier_restore_ended_has_ended(void **state)
     assert_int_equal(count(w, "SELECT COUNT(*) FROM final_states WHERE request_id=?"), 1);
 }
 
-/* An older version wrote nothing down about cs.events; and since partitions were added, another
- * partition's owner may have sent what is there. */
-static void a_database_that_knows_all_is_no_restored_one(void **state)
+/* The offset in cs.events can be missing, because an older version did not record it. It can
+ * also be too low, because after partitions were added another partition's owner may have sent
+ * the events. */
+static void current_database_is_not_treated_as_restored(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -1818,14 +1825,14 @@ static void a_database_that_knows_all_is_no_restored_one(void **state)
     until_inspecting(w, 1);
     assert_ok(cs_blob_put(w->blobs, "a/b/c", cs_bytes_str("x"), NULL, &err), &err);
     send_outbox(w);
-    const int64_t end = mark(w);
+    const int64_t end = events_offset(w);
     assert_true(end > 0);
     assert_ok(cs_db_exec(w->b.db, "DELETE FROM consumed_offsets WHERE topic='cs.events'", NULL, 0,
                          NULL, &err),
               &err);
     catch_up(w);
-    assert_int_equal(events(w), 0); /* no job goes out once more */
-    assert_int_equal(mark(w), end);
+    assert_int_equal(events(w), 0); /* no job is resent */
+    assert_int_equal(events_offset(w), end);
     assert_ok(cs_db_exec(w->b.db,
                          "UPDATE consumed_offsets SET next_offset=0 WHERE "
                          "topic='cs.events'",
@@ -1833,15 +1840,16 @@ static void a_database_that_knows_all_is_no_restored_one(void **state)
               &err);
     catch_up(w);
     assert_int_equal(events(w), 0);
-    assert_int_equal(mark(w), end);
+    assert_int_equal(events_offset(w), end);
 }
 
-/* There may be millions of events, and it has all that are older than what its inbox has. */
-static void what_an_older_version_knows_is_not_read_again(void **state)
+/* There may be millions of events. The database already has all that are older than its newest
+ * inbox row. */
+static void skips_events_older_than_the_inbox(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    lose_an_end(w);
+    restore_before_failure(w);
     assert_ok(cs_db_exec(w->b.db, "DELETE FROM consumed_offsets WHERE topic='cs.events'", NULL, 0,
                          NULL, &err),
               &err);
@@ -1849,10 +1857,10 @@ static void what_an_older_version_knows_is_not_read_again(void **state)
               &err);
     catch_up(w);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_INSPECTING);
-    assert_true(mark(w) > 0);
+    assert_true(events_offset(w) > 0);
 }
 
-/* What came in goes to the real Kafka, too. */
+/* Sends the input records to the real Kafka too. */
 static void send_inputs(struct world *w)
 {
     struct cs_err err = {0};
@@ -1866,8 +1874,8 @@ static void send_inputs(struct world *w)
     assert_ok(w->a.bus->flush(w->a.bus->self, 30000, &err), &err);
 }
 
-/* Nothing is left of the database but its configuration. */
-static void kafka_tells_everything(void **state)
+/* The database has lost everything except its configuration. */
+static void rebuilds_requests_from_kafka(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -1878,20 +1886,19 @@ static void kafka_tells_everything(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
     send_outbox(w);
     send_inputs(w);
-    for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++) {
+    for (size_t i = 0; i < sizeof(backup_tables) / sizeof(backup_tables[0]); i++) {
         char sql[100];
-        assert_ok(cs_strf(sql, sizeof(sql), &err, "DELETE FROM %s", kept[i]), &err);
+        assert_ok(cs_strf(sql, sizeof(sql), &err, "DELETE FROM %s", backup_tables[i]), &err);
         assert_ok(cs_db_exec_once(w->b.db, sql, &err), &err);
     }
     for (int p = 0; p < PARTITIONS; p++)
         assert_ok(restore_run(&w->a, p, &err), &err);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
-    assert_int_equal(events(w), 1); /* the job, which nobody has answered */
+    assert_int_equal(events(w), 1); /* the unanswered job */
     newest_event(w, "cs.jobs.default.fast");
 }
 
-/* --- what goes ----------------------------------------------------------------------------------
- */
+/* --- retention -------------------------------------------------------------------------------- */
 
 static void sweep(struct world *w)
 {
@@ -1900,8 +1907,8 @@ static void sweep(struct world *w)
     assert_ok(apply_sweep(&w->a, &err), &err);
 }
 
-/* A restored database may have to read an event again that its inbox has known for months. */
-static void the_inbox_forgets_nothing_that_may_still_come(void **state)
+/* A restored database may read an event again that has been in its inbox for months. */
+static void keeps_inbox_rows_while_records_are_unread(void **state)
 {
     static const char known[] = "SELECT COUNT(*) FROM inbox WHERE at_ms=5 AND ?<>''";
     struct world *w = *state;
@@ -1917,7 +1924,7 @@ static void the_inbox_forgets_nothing_that_may_still_come(void **state)
     assert_true(count(w, "SELECT COUNT(*) FROM inbox WHERE ?<>''") > 0);
 }
 
-static void invitations_are_forgotten_long_after_their_end(void **state)
+static void deletes_long_expired_invitations(void **state)
 {
     static const char n[] = "SELECT COUNT(*) FROM invitations WHERE request_id=?";
     struct world *w = *state;
@@ -1947,7 +1954,7 @@ static void finish(struct world *w)
     assert_true(record(w)->policy_envelope.len > 0);
 }
 
-/* The rest is in the evidence bundle. */
+/* The dropped envelopes remain available in the evidence bundle. */
 static void a_finished_request_keeps_no_evidence(void **state)
 {
     struct world *w = *state;
@@ -1958,7 +1965,7 @@ static void a_finished_request_keeps_no_evidence(void **state)
     assert_int_equal(record(w)->authorization_envelope.len, 0);
 }
 
-/* Its job carries the evidence, but for what all requests of its policy have in common. */
+/* The job carries the evidence, except for the part that all requests of the policy share. */
 static void a_hash_request_writes_no_file(void **state)
 {
     struct world *w = *state;
@@ -1986,8 +1993,8 @@ static void a_hash_request_writes_no_file(void **state)
     assert_true(record(w)->authorization_envelope.len > 0);
 }
 
-/* A gateway may have handed the signature over already. */
-static void a_hash_that_is_waited_for_goes_at_once_and_is_not_canceled(void **state)
+/* It cannot be canceled, because a gateway may already have returned the signature. */
+static void fast_hash_is_dispatched_at_once_and_cannot_be_canceled(void **state)
 {
     struct world *w = *state;
     w->fast = true;
@@ -2000,7 +2007,7 @@ static void a_hash_that_is_waited_for_goes_at_once_and_is_not_canceled(void **st
     finish(w);
 }
 
-static void hashes_that_are_waited_for_take_no_more_places_than_others(void **state)
+static void fast_hashes_respect_the_concurrency_limit(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -2024,66 +2031,66 @@ static void hashes_that_are_waited_for_take_no_more_places_than_others(void **st
 
 int main(int argc, char **argv)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
     const struct CMUnitTest tests[] = {
-        PROMISE(a_record_delivered_again_changes_nothing),
-        PROMISE(whoever_lost_a_partition_changes_nothing),
-        PROMISE(a_change_in_between_is_not_overwritten),
-        PROMISE(the_result_of_another_job_changes_nothing),
-        PROMISE(an_invitation_to_approve_something_else_is_not_issued),
-        PROMISE(whom_no_mail_reaches_is_known_until_one_does),
-        PROMISE(a_deadline_waits_for_what_is_still_unread),
-        PROMISE(a_deadline_ends_what_nobody_finished),
-        PROMISE(a_certificate_that_cannot_sign_ends_the_request),
-        PROMISE(a_revoked_certificate_ends_who_waits_for_approval),
-        PROMISE(nothing_goes_to_a_signer_with_a_revoked_certificate),
-        PROMISE(what_no_event_can_carry_ends_the_request),
-        PROMISE(an_event_that_is_too_large_ends_no_scheduler),
-        PROMISE(a_request_is_canceled_when_its_submitter_said),
-        PROMISE(no_key_is_used_after_that),
-        PROMISE(an_applied_offset_never_goes_back),
-        PROMISE(nothing_is_decided_while_clocks_differ),
-        PROMISE(nobody_waits_for_the_thousands_of_another_project),
-        PROMISE(poison_holds_nobody_up),
-        PROMISE(a_revision_that_nobody_may_believe_changes_nothing),
-        PROMISE(what_a_newer_revision_revokes_ends_at_once),
-        PROMISE(what_waits_for_a_key_is_revoked_too),
-        PROMISE(what_a_removed_policy_authorized_ends),
-        PROMISE(what_is_being_signed_is_not_revoked),
-        PROMISE(issues_leases_only_as_owner_who_knows_everything),
-        PROMISE(a_key_is_asked_for_until_it_is_there),
-        PROMISE(a_key_that_comes_too_late_is_there),
-        PROMISE(another_pools_word_makes_no_key),
+        TEST(a_record_delivered_again_changes_nothing),
+        TEST(former_partition_owner_changes_nothing),
+        TEST(concurrent_change_is_not_overwritten),
+        TEST(the_result_of_another_job_changes_nothing),
+        TEST(ignores_invitation_for_another_authorization),
+        TEST(records_undelivered_mail_until_a_delivery_succeeds),
+        TEST(deadline_waits_for_unread_records),
+        TEST(deadline_expires_unfinished_request),
+        TEST(unusable_certificate_fails_request),
+        TEST(revoked_certificate_fails_pending_request),
+        TEST(revoked_certificate_prevents_dispatch),
+        TEST(oversized_job_fails_request),
+        TEST(oversized_event_quarantines_its_input),
+        TEST(cancels_request_at_submitters_timeout),
+        TEST(authorization_expires_at_submitters_timeout),
+        TEST(an_applied_offset_never_goes_back),
+        TEST(nothing_is_decided_while_clocks_differ),
+        TEST(backlog_of_another_project_causes_no_delay),
+        TEST(malformed_record_does_not_block_the_next),
+        TEST(ignores_revision_signed_by_wrong_role),
+        TEST(revoking_revision_fails_authorized_request),
+        TEST(revoking_revision_fails_deferred_request),
+        TEST(deleted_policy_fails_authorized_request),
+        TEST(revocation_spares_request_whose_key_was_used),
+        TEST(issues_leases_only_as_up_to_date_owner),
+        TEST(retries_key_job_until_it_succeeds),
+        TEST(accepts_key_created_after_the_deadline),
+        TEST(ignores_key_result_from_another_pool),
         cmocka_unit_test_setup_teardown(
             rejects_requests_for_a_key_that_the_organization_does_not_own, world_open,
             remove_organizations),
         cmocka_unit_test_setup_teardown(rejects_a_csr_request_for_a_foreign_key, world_open,
                                         remove_organizations),
-        PROMISE(a_corrected_pin_reaches_the_pool),
-        PROMISE(what_waits_for_an_operator_holds_no_place),
-        PROMISE(one_is_tried_again_for_all),
-        PROMISE(an_inspection_waits_for_the_key),
-        PROMISE(an_older_tries_word_changes_nothing),
-        PROMISE(a_correction_is_tried_at_once),
-        PROMISE(a_limit_lets_one_through_at_a_time),
-        PROMISE(a_job_is_canceled_until_its_key_was_used),
-        PROMISE(a_timer_that_cannot_be_done_ends_its_request_alone),
-        PROMISE(a_restored_database_gives_no_epoch_twice),
-        PROMISE(what_kafka_has_is_not_sent_again),
-        PROMISE(a_job_that_was_answered_is_not_sent_again),
-        PROMISE(a_lost_upload_ends_its_request),
-        PROMISE(a_store_that_is_not_mounted_loses_nothing),
-        PROMISE(another_kafka_is_refused),
-        PROMISE(kafka_tells_everything),
-        PROMISE(what_an_earlier_restore_ended_has_ended),
-        PROMISE(a_database_that_knows_all_is_no_restored_one),
-        PROMISE(what_an_older_version_knows_is_not_read_again),
-        PROMISE(the_inbox_forgets_nothing_that_may_still_come),
-        PROMISE(invitations_are_forgotten_long_after_their_end),
-        PROMISE(a_finished_request_keeps_no_evidence),
-        PROMISE(a_hash_request_writes_no_file),
-        PROMISE(a_hash_that_is_waited_for_goes_at_once_and_is_not_canceled),
-        PROMISE(hashes_that_are_waited_for_take_no_more_places_than_others),
+        TEST(a_corrected_pin_reaches_the_pool),
+        TEST(deferred_request_holds_no_queue_slot),
+        TEST(retries_one_request_per_group),
+        TEST(an_inspection_waits_for_the_key),
+        TEST(ignores_deferral_of_earlier_attempt),
+        TEST(correction_triggers_immediate_retry),
+        TEST(a_limit_lets_one_through_at_a_time),
+        TEST(job_can_be_canceled_until_its_key_is_used),
+        TEST(failing_timer_fails_only_its_request),
+        TEST(restored_database_reuses_no_epoch),
+        TEST(does_not_resend_events_that_kafka_has),
+        TEST(a_job_that_was_answered_is_not_sent_again),
+        TEST(lost_upload_fails_its_request),
+        TEST(unmounted_store_fails_no_request),
+        TEST(another_kafka_is_refused),
+        TEST(rebuilds_requests_from_kafka),
+        TEST(adopts_failure_from_earlier_restore),
+        TEST(current_database_is_not_treated_as_restored),
+        TEST(skips_events_older_than_the_inbox),
+        TEST(keeps_inbox_rows_while_records_are_unread),
+        TEST(deletes_long_expired_invitations),
+        TEST(a_finished_request_keeps_no_evidence),
+        TEST(a_hash_request_writes_no_file),
+        TEST(fast_hash_is_dispatched_at_once_and_cannot_be_canceled),
+        TEST(fast_hashes_respect_the_concurrency_limit),
     };
     if (argc != 5)
         return 64;

@@ -1,4 +1,4 @@
-/* Results wait for others: a moment, a few of them, and in their order.
+/* Tests the result buffer's capacity, delay and record order.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-static void they_come_out_as_they_came_and_before_newer_ones(void **state)
+static void releases_records_in_order_before_newer_ones(void **state)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(HOLD_ARENA);
     struct hold h = {.a = a};
@@ -26,7 +26,7 @@ static void they_come_out_as_they_came_and_before_newer_ones(void **state)
     assert_int_equal(hold_release(&h, polled, 0), 0);
 }
 
-static void the_first_one_says_how_long(void **state)
+static void oldest_record_sets_the_delay(void **state)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(HOLD_ARENA);
     struct hold h = {.a = a};
@@ -41,7 +41,7 @@ static void the_first_one_says_how_long(void **state)
     assert_true(hold_is_late(&h, 1000 + 2 * HOLD_MS));
 }
 
-static void others_go_ahead_and_each_kind_keeps_its_order(void **state)
+static void moves_topic_last_and_keeps_order(void **state)
 {
     struct cs_record r[] = {{.topic = "t", .offset = 2},
                             {.topic = "a", .offset = 0},
@@ -54,7 +54,7 @@ static void others_go_ahead_and_each_kind_keeps_its_order(void **state)
         assert_int_equal(r[i].offset, i);
 }
 
-static void what_is_too_large_is_not_held(void **state)
+static void rejects_records_that_do_not_fit(void **state)
 {
     static const uint8_t large[HOLD_ARENA];
     CS_AUTO(cs_arena) a = cs_arena_new(HOLD_ARENA);
@@ -69,9 +69,9 @@ static void what_is_too_large_is_not_held(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(they_come_out_as_they_came_and_before_newer_ones),
-        cmocka_unit_test(the_first_one_says_how_long),
-        cmocka_unit_test(others_go_ahead_and_each_kind_keeps_its_order),
-        cmocka_unit_test(what_is_too_large_is_not_held)};
+        cmocka_unit_test(releases_records_in_order_before_newer_ones),
+        cmocka_unit_test(oldest_record_sets_the_delay),
+        cmocka_unit_test(moves_topic_last_and_keeps_order),
+        cmocka_unit_test(rejects_records_that_do_not_fit)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

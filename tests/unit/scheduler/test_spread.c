@@ -1,4 +1,4 @@
-/* Jobs of hash requests go where the fewest are unanswered.
+/* Tests that the jobs of hash requests go to the least loaded partition that is not slow.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -16,7 +16,7 @@ static const char *request(unsigned n)
     return id;
 }
 
-static void jobs_of_one_moment_stay_together(void **state)
+static void simultaneous_jobs_share_a_partition(void **state)
 {
     static struct spread s;
     (void)state;
@@ -26,7 +26,7 @@ static void jobs_of_one_moment_stay_together(void **state)
     assert_int_not_equal(spread_send(&s, request(SPREAD_RUN), "fast", PARTITIONS, 1), first);
 }
 
-static void a_signer_that_answers_nothing_gets_one_until_that_is_forgotten(void **state)
+static void silent_partition_gets_one_job_per_period(void **state)
 {
     static struct spread s;
     unsigned unanswered = 0;
@@ -42,8 +42,8 @@ static void a_signer_that_answers_nothing_gets_one_until_that_is_forgotten(void 
     }
 }
 
-/* One job after the other, for a while; partitions 0 and 1 answer in 10 ms. Returns how many the
- * others got. */
+/* Sends jobs one after another from 'from_ms' to 'to_ms'. Partitions 0 and 1 answer in 10 ms,
+ * and the others in 'others_ms'. Returns the number of jobs that the others got. */
 static unsigned others_get(struct spread *s, int64_t others_ms, int64_t from_ms, int64_t to_ms)
 {
     unsigned got = 0;
@@ -58,7 +58,7 @@ static unsigned others_get(struct spread *s, int64_t others_ms, int64_t from_ms,
     return got;
 }
 
-static void a_slow_signer_is_passed_over_and_tried_again(void **state)
+static void slow_partition_is_skipped_and_retried(void **state)
 {
     static struct spread s;
     (void)state;
@@ -66,14 +66,14 @@ static void a_slow_signer_is_passed_over_and_tried_again(void **state)
     assert_true(others_get(&s, 10, 2 * SPREAD_LATELY_MS, 3 * SPREAD_LATELY_MS) > 150);
 }
 
-static void one_that_is_a_little_slower_gets_its_share(void **state)
+static void slightly_slower_partition_gets_its_share(void **state)
 {
     static struct spread s;
     (void)state;
     assert_true(others_get(&s, 30, 1, SPREAD_LATELY_MS) > 90);
 }
 
-static void more_jobs_than_it_remembers_find_a_partition(void **state)
+static void picks_partition_when_job_table_is_full(void **state)
 {
     static struct spread s;
     (void)state;
@@ -84,11 +84,10 @@ static void more_jobs_than_it_remembers_find_a_partition(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(jobs_of_one_moment_stay_together),
-        cmocka_unit_test(a_signer_that_answers_nothing_gets_one_until_that_is_forgotten),
-        cmocka_unit_test(a_slow_signer_is_passed_over_and_tried_again),
-        cmocka_unit_test(one_that_is_a_little_slower_gets_its_share),
-        cmocka_unit_test(more_jobs_than_it_remembers_find_a_partition)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(simultaneous_jobs_share_a_partition),
+                                       cmocka_unit_test(silent_partition_gets_one_job_per_period),
+                                       cmocka_unit_test(slow_partition_is_skipped_and_retried),
+                                       cmocka_unit_test(slightly_slower_partition_gets_its_share),
+                                       cmocka_unit_test(picks_partition_when_job_table_is_full)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

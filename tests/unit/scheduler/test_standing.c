@@ -1,4 +1,5 @@
-/* What a lease says: freezes, thaws, revoked tokens and policy revisions, as cs.config told them.
+/* Tests how freezes, thaws, revoked API tokens and policy revisions on cs.config appear in a
+ * lease.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "unit/audit/story.h"
@@ -21,13 +22,13 @@
 
 struct world {
     struct story *story;
-    struct cs_trust *trust; /* its pool has a floor of quorum 1: every key is protected */
+    struct cs_trust *trust; /* by default, every key of the pool "default" is protected */
     struct standing *standing;
     struct cs_arena *a;
     struct cs_signing_key *admins[2];
-    bool unsigned_policy; /* the next revisions of the policy bind nothing where a floor asks */
-    uint64_t follows;     /* the next revision names this one's body; 0: none */
-    unsigned revoked;     /* bits: whose key was revoked, later than any event says */
+    bool unsigned_policy; /* the next policy revisions get no administrator's signature */
+    uint64_t follows;     /* the revision that the next one names as its predecessor; 0: none */
+    unsigned revoked;     /* bit mask of administrators whose key was revoked after all events */
 };
 
 static char *text(struct world *w, const char *s)
@@ -35,8 +36,8 @@ static char *text(struct world *w, const char *s)
     return cs_arena_strdup(w->a, s);
 }
 
-/* A registry with two administrators, a pool whose floor protects or does not, and one whose floor
- * does not. */
+/* Builds a trust registry with two administrators and two pools. "default" requires the given
+ * number of administrators' signatures, and "trial" requires none. */
 static void make_trust(struct world *w, unsigned administrator_signatures)
 {
     struct cs_err err = {0};
@@ -108,8 +109,8 @@ struct revision {
     uint64_t revision;
     const ProtobufCMessage *body;
     bool deleted;
-    unsigned signers; /* bits: which administrators sign it */
-    bool twice;       /* the first one signs twice */
+    unsigned signers; /* bit mask of the administrators who sign it */
+    bool twice;       /* the first administrator signs twice */
 };
 
 static void sign(struct world *w, size_t who, Cs__Config__ConfigChanged *m)
@@ -151,7 +152,7 @@ static enum cs_rc apply(struct world *w, const struct revision *r, struct cs_err
     return standing_apply(w->standing, w->trust, &m, err);
 }
 
-/* Of the policy's revisions, as put_policy makes them: they differ in their number. */
+/* Sets the digest of the predecessor, assuming that revisions differ only in their number. */
 static void name_previous(struct world *w, Cs__Config__SigningPolicy *p)
 {
     struct cs_err err = {0};
@@ -210,7 +211,7 @@ static char *freeze_id(struct world *w, const struct target *t)
     return text(w, id);
 }
 
-/* Freezes (or thaws) something, under the id of 'under'. */
+/* Freezes or thaws the target 't', using the freeze ID of 'under'. */
 static enum cs_rc put_freeze_of(struct world *w, const struct target *t, const struct target *under,
                                 uint64_t revision, bool thawed, unsigned signers, bool twice,
                                 struct cs_err *err)
@@ -250,7 +251,7 @@ static const Cs__Leases__Lease *lease(struct world *w)
     return m;
 }
 
-/* --- promises --------------------------------------------------------------------------------- */
+/* --- tests ------------------------------------------------------------------------------------ */
 
 static void a_freeze_is_in_the_lease_until_it_is_thawed(void **state)
 {
@@ -264,7 +265,7 @@ static void a_freeze_is_in_the_lease_until_it_is_thawed(void **state)
     assert_string_equal(lease(w)->freezes[0]->by, "ada");
     assert_ok(put_freeze(w, 2, true, 0, false, &err), &err); /* its key is not protected */
     assert_int_equal(lease(w)->n_freezes, 0);
-    assert_ok(put_freeze(w, 1, false, 0, false, &err), &err); /* a repeat of the past */
+    assert_ok(put_freeze(w, 1, false, 0, false, &err), &err); /* a replay of an old revision */
     assert_int_equal(lease(w)->n_freezes, 0);
 }
 
@@ -311,7 +312,7 @@ static void protected_key_of_another_organization_adds_no_signatures(void **stat
     reach_free(reach);
 }
 
-static void a_freeze_that_says_nothing_is_refused(void **state)
+static void rejects_empty_freeze(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -325,9 +326,9 @@ static void a_freeze_that_says_nothing_is_refused(void **state)
     assert_int_equal(lease(w)->n_freezes, 0);
 }
 
-/* Somebody with the gateway's key lets a later revision of the policy lead to a key that nobody
- * protects, or to another project, and thaws then. */
-static void a_policy_that_moved_is_as_protected_as_it_ever_was(void **state)
+/* An attacker with the gateway's key moves the policy to an unprotected key and another project,
+ * and then tries to lift the freeze. */
+static void moved_policy_stays_protected(void **state)
 {
     static const struct target *const targets[] = {&the_policy, &the_project, &the_organization};
     struct world *w = *state;
@@ -346,8 +347,9 @@ static void a_policy_that_moved_is_as_protected_as_it_ever_was(void **state)
     assert_int_equal(lease(w)->n_freezes, 0);
 }
 
-/* A revision that no administrator signed leads nowhere: nothing is signed under it. */
-static void what_does_not_bind_protects_nothing(void **state)
+/* A revision that lacks the required signatures never takes effect, so its key does not make the
+ * policy protected. */
+static void unsigned_revision_adds_no_protection(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -359,7 +361,7 @@ static void what_does_not_bind_protects_nothing(void **state)
     assert_int_equal(lease(w)->n_freezes, 0);
 }
 
-/* Nor does a freeze of something else lift it by taking its place. */
+/* Otherwise a freeze of another target could lift a freeze by reusing its ID. */
 static void a_freeze_has_the_id_of_its_target(void **state)
 {
     struct world *w = *state;
@@ -372,7 +374,7 @@ static void a_freeze_has_the_id_of_its_target(void **state)
     assert_string_equal(lease(w)->freezes[0]->target, STORY_POLICY);
 }
 
-static void a_revoked_key_thaws_nothing_by_naming_an_earlier_time(void **state)
+static void rejects_backdated_thaw_by_revoked_key(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -385,7 +387,7 @@ static void a_revoked_key_thaws_nothing_by_naming_an_earlier_time(void **state)
     assert_int_equal(lease(w)->n_freezes, 1);
 }
 
-static void a_thaw_in_advance_hinders_no_freeze(void **state)
+static void early_thaw_does_not_block_later_freeze(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -395,7 +397,7 @@ static void a_thaw_in_advance_hinders_no_freeze(void **state)
     assert_int_equal(lease(w)->n_freezes, 1);
 }
 
-static void revoked_revisions_and_removed_policies_are_named(void **state)
+static void lists_revoked_revisions_and_deleted_policies(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -411,7 +413,7 @@ static void revoked_revisions_and_removed_policies_are_named(void **state)
     assert_int_equal(lease(w)->revoked_policies[0]->below, 6);
 }
 
-static void a_revision_that_follows_another_one_never_counts(void **state)
+static void denies_revision_with_wrong_predecessor(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -419,7 +421,8 @@ static void a_revision_that_follows_another_one_never_counts(void **state)
     w->follows = 1;
     assert_ok(put_policy(w, 2, false, false, &err), &err);
     assert_int_equal(lease(w)->n_revoked_policies, 0);
-    assert_rc(CS_DENIED, put_policy(w, 3, true, false, &err)); /* signed over 1, and 2 came first */
+    assert_rc(CS_DENIED,
+              put_policy(w, 3, true, false, &err)); /* names 1 as its predecessor, but follows 2 */
     assert_string_equal(err.code, "policy.misplaced");
     const Cs__Leases__Lease *l = lease(w);
     assert_int_equal(l->n_revoked_policies, 1);
@@ -427,7 +430,7 @@ static void a_revision_that_follows_another_one_never_counts(void **state)
     assert_int_equal(l->revoked_policies[0]->below, 0); /* and revokes nothing */
 }
 
-static void revoked_tokens_are_named(void **state)
+static void lists_revoked_tokens(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
@@ -447,20 +450,20 @@ static void revoked_tokens_are_named(void **state)
 
 int main(void)
 {
-#define PROMISE(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
     const struct CMUnitTest tests[] = {
-        PROMISE(a_freeze_is_in_the_lease_until_it_is_thawed),
-        PROMISE(two_administrators_thaw_a_protected_key),
-        PROMISE(protected_key_of_another_organization_adds_no_signatures),
-        PROMISE(a_freeze_that_says_nothing_is_refused),
-        PROMISE(a_policy_that_moved_is_as_protected_as_it_ever_was),
-        PROMISE(what_does_not_bind_protects_nothing),
-        PROMISE(a_freeze_has_the_id_of_its_target),
-        PROMISE(a_thaw_in_advance_hinders_no_freeze),
-        PROMISE(a_revoked_key_thaws_nothing_by_naming_an_earlier_time),
-        PROMISE(revoked_revisions_and_removed_policies_are_named),
-        PROMISE(a_revision_that_follows_another_one_never_counts),
-        PROMISE(revoked_tokens_are_named),
+        TEST(a_freeze_is_in_the_lease_until_it_is_thawed),
+        TEST(two_administrators_thaw_a_protected_key),
+        TEST(protected_key_of_another_organization_adds_no_signatures),
+        TEST(rejects_empty_freeze),
+        TEST(moved_policy_stays_protected),
+        TEST(unsigned_revision_adds_no_protection),
+        TEST(a_freeze_has_the_id_of_its_target),
+        TEST(early_thaw_does_not_block_later_freeze),
+        TEST(rejects_backdated_thaw_by_revoked_key),
+        TEST(lists_revoked_revisions_and_deleted_policies),
+        TEST(denies_revision_with_wrong_predecessor),
+        TEST(lists_revoked_tokens),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
