@@ -1,4 +1,4 @@
-/* Calls in the log; see access.h.
+/* Writes the access log; see access.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "access.h"
 
@@ -14,7 +14,8 @@ enum cs_rc access_open(const struct cs_options *o, struct access *out, struct cs
     return CS_OK;
 }
 
-/* Files that are there have the names that we gave them. */
+/* Returns whether the path is safe to log in full: a valid API route, or a static file that
+ * exists. */
 static bool path_is_ours(const struct call *c)
 {
     const unsigned status = http_status(c->http);

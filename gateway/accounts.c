@@ -1,4 +1,4 @@
-/* Sealed rows and how they are found; see accounts.h.
+/* Reads, writes and finds sealed account rows; see accounts.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "accounts.h"
 
@@ -85,7 +85,7 @@ static enum cs_rc write_row(struct call *c, const Cs__Accounts__Account *m, stru
     return rc;
 }
 
-static enum cs_rc write(struct call *c, Cs__Accounts__Account *m, struct cs_err *err)
+static enum cs_rc write_account(struct call *c, Cs__Accounts__Account *m, struct cs_err *err)
 {
     struct cs_bytes sealed;
     m->version++;
@@ -107,14 +107,14 @@ static enum cs_rc write(struct call *c, Cs__Accounts__Account *m, struct cs_err 
 enum cs_rc account_write(struct call *c, Cs__Accounts__Account *m, struct cs_err *err)
 {
     m->invited_until_s = 0;
-    return write(c, m, err);
+    return write_account(c, m, err);
 }
 
 enum cs_rc account_invite(struct call *c, Cs__Accounts__Account *m, int64_t until_s,
                           struct cs_err *err)
 {
     m->invited_until_s = until_s;
-    return write(c, m, err);
+    return write_account(c, m, err);
 }
 
 enum cs_rc account_forget(struct cs_db *db, const char *user_id, struct cs_err *err)
@@ -130,7 +130,7 @@ enum cs_rc account_forget(struct cs_db *db, const char *user_id, struct cs_err *
 /* --- finding ------------------------------------------------------------------------------------
  */
 
-static bool names(const Cs__Accounts__Account *m, const char *issuer, const char *subject)
+static bool has_identity(const Cs__Accounts__Account *m, const char *issuer, const char *subject)
 {
     for (size_t i = 0; i < m->n_identities; i++) {
         if (strcmp(m->identities[i]->issuer, issuer) == 0 &&
@@ -153,7 +153,7 @@ enum cs_rc account_of_identity(struct call *c, const char *issuer, const char *s
     if (rows.rows == 0)
         return cs_err_set(err, CS_NOT_FOUND, "nobody's account has this identity");
     CS_TRY(account_read(c, cs_cell_text(&rows, 0, 0), &m, err));
-    if (!names(m, issuer, subject) && CS_GUARD("gateway-identity"))
+    if (!has_identity(m, issuer, subject) && CS_GUARD("gateway-identity"))
         return cs_err_set(err, CS_NOT_FOUND, "nobody's account has this identity");
     *out = m;
     return CS_OK;
@@ -170,7 +170,8 @@ const struct Cs__Config__User *account_user(struct call *c, const char *user_id)
     return u->disabled || u->is_ci ? NULL : u;
 }
 
-/* As configured: what the database says was only a way to find them. */
+/* The database row is only an index. The address hash in the signed configuration is
+ * authoritative. */
 static bool has_address(const Cs__Config__User *u, const char *address)
 {
     uint8_t hash[CS_SHA256_SIZE];

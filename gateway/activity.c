@@ -1,4 +1,5 @@
-/* GET Activity: who changed what, of the organisation and of each entity.
+/* Handles GET Activity, which lists configuration changes for the organization or for one
+ * entity.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "config/fields.h"
@@ -12,13 +13,13 @@
 
 enum { PAGE = 50, MOST = 100 };
 
-static bool bad(struct call *c, const char *field, const char *what)
+static bool reject_query(struct call *c, const char *field, const char *what)
 {
     answer_problem(c, 400, "query.value", field, "%s: %s", field, what);
     return false;
 }
 
-static bool read_who(struct call *c, struct history_query *q)
+static bool read_author(struct call *c, struct history_query *q)
 {
     struct view_entity e;
     const char *slug = http_query(c->http, "user");
@@ -26,9 +27,9 @@ static bool read_who(struct call *c, struct history_query *q)
         return true;
     if (view_find(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->route.organization, slug,
                   c->a, &e, NULL) != CS_OK)
-        return bad(c, "user", "there is no such user: a slug is expected");
+        return reject_query(c, "user", "there is no such user: a slug is expected");
     q->user_id = cs_arena_strdup(c->a, e.id);
-    return q->user_id != NULL || bad(c, "user", "no memory");
+    return q->user_id != NULL || reject_query(c, "user", "no memory");
 }
 
 static bool read_kind(struct call *c, struct history_query *q)
@@ -41,7 +42,7 @@ static bool read_kind(struct call *c, struct history_query *q)
               : strcasecmp(name, "freezes") == 0 ? CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE
                                                  : 0;
     return q->kind != 0 ||
-           bad(c, "kind", "a kind as routes name it is expected, such as SigningPolicies");
+           reject_query(c, "kind", "a kind as routes name it is expected, such as SigningPolicies");
 }
 
 static bool read_query(struct call *c, struct history_query *q)
@@ -49,20 +50,21 @@ static bool read_query(struct call *c, struct history_query *q)
     const char *log = http_query(c->http, "log");
     int64_t limit = PAGE;
     if (!query_number(http_query(c->http, "limit"), 1, MOST, PAGE, &limit))
-        return bad(c, "limit", "a number from 1 to 100 is expected");
+        return reject_query(c, "limit", "a number from 1 to 100 is expected");
     if (!query_moment(http_query(c->http, "from"), false, &q->from_ms))
-        return bad(c, "from",
-                   "a day like 2026-12-31, or a moment like 2026-12-31T23:59:59Z, is expected");
+        return reject_query(
+            c, "from", "a day like 2026-12-31, or a moment like 2026-12-31T23:59:59Z, is expected");
     if (!query_moment(http_query(c->http, "to"), true, &q->to_ms))
-        return bad(c, "to",
-                   "a day like 2026-12-31, or a moment like 2026-12-31T23:59:59Z, is expected");
+        return reject_query(
+            c, "to", "a day like 2026-12-31, or a moment like 2026-12-31T23:59:59Z, is expected");
     q->limit = (size_t)limit;
     q->cursor = http_query(c->http, "cursor");
     q->log = log != NULL && strcmp(log, "true") == 0 && q->entity_id != NULL;
-    return read_who(c, q) && read_kind(c, q);
+    return read_author(c, q) && read_kind(c, q);
 }
 
-/* Whose changes: of one entity, or of everything. False after it answered. */
+/* Selects one entity or the whole organization. On failure it answers the call and returns
+ * false. */
 static bool read_subject(struct call *c, struct view_entity *e, struct history_query *q)
 {
     const struct subject nothing = {0};

@@ -1,4 +1,4 @@
-/* Submissions without their file; see awaited.h.
+/* Stores submissions whose artifact is uploaded later; see awaited.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "awaited.h"
 
@@ -41,8 +41,9 @@ enum cs_rc awaited_put(struct call *c, struct cs_db *db, const Cs__Commands__Req
                       v, 4, NULL, err);
 }
 
-/* By the registry, as an event would be: only the topic is none. */
-static bool is_ours(struct call *c, struct cs_bytes envelope)
+/* Verifies the gateway's signature against the trust registry, as for an event but without a
+ * topic. */
+static bool is_signed_by_gateway(struct call *c, struct cs_bytes envelope)
 {
     CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
     struct cs_raw_envelope raw;
@@ -67,7 +68,7 @@ static enum cs_rc read_row(struct call *c, const char *request_id,
     if (rows.rows == 0)
         return cs_err_set(err, CS_NOT_FOUND, "nobody waits for this file");
     const struct cs_bytes envelope = cs_cell(&rows, 0, 0);
-    if (!is_ours(c, envelope))
+    if (!is_signed_by_gateway(c, envelope))
         return cs_err_set(err, CS_DENIED, "no gateway wrote this");
     CS_TRY(cs_envelope_stored(envelope, &cs__store__awaited__descriptor, c->a, &m, err));
     const Cs__Store__Awaited *w = (const Cs__Store__Awaited *)m;

@@ -1,29 +1,35 @@
-/* Submissions whose file comes later: kept in MariaDB until it is there, then sent like any other.
- * Nobody but a gateway makes one. SPDX-License-Identifier: Apache-2.0 */
+/* Stores submissions whose artifact is uploaded later. Such a submission stays in MariaDB,
+ * signed by a gateway, until the artifact arrives. It is then published like any other.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
 #include "proto/commands.pb-c.h"
 
-/* Keeps it for a day; the first one stays. 'db' NULL: CS_RETRY. */
+/* Stores the submission for one day. An unexpired submission with the same id is kept instead.
+ * Returns CS_RETRY if 'db' is NULL. */
 enum cs_rc awaited_put(struct call *c, struct cs_db *db, const Cs__Commands__RequestSubmitted *m,
                        struct cs_err *err) CS_MUST_CHECK;
-/* The one of this organisation, in the arena; needs c->db. CS_NOT_FOUND; CS_DENIED
- * ("upload.expired", "upload.canceled", or no gateway wrote it). */
+/* Reads a submission of the call's organization into the call's arena. Needs c->db. Returns
+ * CS_NOT_FOUND if there is none. Returns CS_DENIED with "upload.expired" or "upload.canceled",
+ * or without a code if no gateway signed the row. */
 enum cs_rc awaited_get(struct call *c, const char *request_id, Cs__Commands__RequestSubmitted **out,
                        struct cs_err *err) CS_MUST_CHECK;
-/* Like awaited_get, for the submitter only. Anyone else gets CS_DENIED without a code, whatever
- * became of the submission. */
+/* Like deferred_upload_get, but for the submitter only. Any other caller gets CS_DENIED without
+ * a code, whatever the state of the submission. */
 enum cs_rc awaited_get_own(struct call *c, const char *request_id,
                            Cs__Commands__RequestSubmitted **out, struct cs_err *err) CS_MUST_CHECK;
 /* Returns whether the caller submitted 'm', and uses a token that covers its signing policy. */
 bool awaited_is_submitter(struct call *c, const Cs__Commands__RequestSubmitted *m);
-/* Nobody waits for its file any longer. */
+/* Marks the submission as canceled, so that its artifact is no longer accepted. Needs c->db. */
 enum cs_rc awaited_cancel(struct call *c, const char *request_id, struct cs_err *err) CS_MUST_CHECK;
-/* Its file is there. */
+/* Deletes the stored submission after its artifact has arrived. */
 enum cs_rc awaited_end(struct cs_db *db, const char *request_id, struct cs_err *err) CS_MUST_CHECK;
-/* Forgets those whose time was over a week ago, as their submissions are. */
+/* Deletes up to 1,000 submissions that expired or were canceled more than a week ago. Rows of
+ * the table 'submissions' are kept equally long. */
 void awaited_sweep(struct cs_db *db);
+/* Whether a submission still waits for its artifact, has expired, or was canceled. */
 enum awaited_fate { AWAITED_OPEN, AWAITED_LATE, AWAITED_CANCELED };
-/* What became of one that is no request yet. */
+/* Returns the state of a submission that is not a signing request yet. An unknown id or a
+ * database error yields DEFERRED_UPLOAD_OPEN. */
 enum awaited_fate awaited_fate(struct cs_db *db, const char *request_id, struct cs_arena *a);

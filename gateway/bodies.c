@@ -1,4 +1,5 @@
-/* What every body has to be; see bodies.h. SPDX-License-Identifier: Apache-2.0 */
+/* Validates the bodies of configuration revisions; see bodies.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "bodies.h"
 
 #include "certificates.h"
@@ -11,7 +12,7 @@ static const char *check_configuration(struct call *c, const Cs__Config__Artifac
                                        struct cs_err *err)
 {
     struct cs_artifact parsed = {0};
-    /* The parser's words say more than the schema's. */
+    /* The parser runs first because its messages are more helpful than the schema validator's. */
     return cs_artifact_parse(cs_field_bytes(&m->xml), c->a, &parsed, err) != CS_OK ||
                    cs_artifact_validate(cs_field_bytes(&m->xml), err) != CS_OK
                ? err->msg

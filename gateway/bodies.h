@@ -1,9 +1,10 @@
-/* Bodies of revisions, judged before they are taken, whoever built them.
+/* Validates the body of a configuration revision before it is stored, whether the gateway or a
+ * client built it.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "config_view.h"
 #include "gateway.h"
 
-/* Why this body is not taken (kind, id, revision and message are set); NULL when it is. Text in
- * *err or static. */
+/* Returns NULL if the body is valid, and otherwise the reason. 'e' must have kind, id, revision
+ * and message set. The text is static, in *err or in the call's arena. */
 const char *body_refused(struct call *c, const struct view_entity *e, struct cs_err *err);

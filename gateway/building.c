@@ -1,10 +1,10 @@
-/* The port of lib/config, filled with changes; see building.h.
+/* Implements the callbacks of lib/config's builder; see building.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "building.h"
 
 #include "base/log.h"
 
-static enum cs_rc take_revision(void *self, const struct cs_build_revision *r, struct cs_err *err)
+static enum cs_rc add_revision(void *self, const struct cs_build_revision *r, struct cs_err *err)
 {
     struct building *b = self;
     Cs__Config__ConfigChanged *m = cs_arena_alloc(b->c->a, sizeof(*m));
@@ -21,8 +21,8 @@ static enum cs_rc take_revision(void *self, const struct cs_build_revision *r, s
     return CS_OK;
 }
 
-static enum cs_rc take_person(void *self, const char *user_id, const char *name, const char *email,
-                              struct cs_err *err)
+static enum cs_rc add_person(void *self, const char *user_id, const char *name, const char *email,
+                             struct cs_err *err)
 {
     struct building *b = self;
     if (b->changes->n_people == CHANGES_MOST)
@@ -32,7 +32,8 @@ static enum cs_rc take_person(void *self, const char *user_id, const char *name,
     return CS_OK;
 }
 
-static enum cs_rc take_secret(void *self, const char *token, const char *secret, struct cs_err *err)
+static enum cs_rc store_secret(void *self, const char *token, const char *secret,
+                               struct cs_err *err)
 {
     struct building *b = self;
     (void)token;
@@ -40,7 +41,7 @@ static enum cs_rc take_secret(void *self, const char *token, const char *secret,
     return secret != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-static enum cs_rc know_person(void *self, const char *user_id, const char **name,
+static enum cs_rc load_person(void *self, const char *user_id, const char **name,
                               const char **email, struct cs_err *err)
 {
     const struct building *b = self;
@@ -54,8 +55,8 @@ static enum cs_rc know_person(void *self, const char *user_id, const char **name
     return CS_OK;
 }
 
-static enum cs_rc take_webhook(void *self, const char *webhook_id, const char *authorization,
-                               const char *secret, struct cs_err *err)
+static enum cs_rc add_webhook(void *self, const char *webhook_id, const char *authorization,
+                              const char *secret, struct cs_err *err)
 {
     struct building *b = self;
     if (b->changes->n_webhooks == CHANGES_WEBHOOKS)
@@ -74,8 +75,8 @@ static enum cs_rc no_files(void *self, const char *name, struct cs_buf *out, con
     return cs_err_set(err, CS_UNSUPPORTED, "'%s' would be a file of the gateway", name);
 }
 
-static void tell_log(void *self, const char *change, const char *what, uint64_t revision,
-                     const char *detail)
+static void log_change(void *self, const char *change, const char *what, uint64_t revision,
+                       const char *detail)
 {
     const struct building *b = self;
     cs_log_info("config.changed", CS_KS("by", b->c->who.user->slug), CS_KS("change", change),
@@ -96,13 +97,13 @@ enum cs_rc building_begin(struct call *c, struct changes *ch, struct building *o
                                    .organization_id = c->route.organization,
                                    .heads = cs_arena_alloc(c->a, (n + 1) * sizeof(*out->b.heads))},
                              .port = {.self = out,
-                                      .revision = take_revision,
-                                      .person = take_person,
-                                      .known = know_person,
-                                      .webhook = take_webhook,
-                                      .secret = take_secret,
+                                      .revision = add_revision,
+                                      .person = add_person,
+                                      .known = load_person,
+                                      .webhook = add_webhook,
+                                      .secret = store_secret,
                                       .read = no_files,
-                                      .tell = tell_log}};
+                                      .tell = log_change}};
     out->b.port = &out->port;
     if (out->b.heads == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -111,7 +112,8 @@ enum cs_rc building_begin(struct call *c, struct changes *ch, struct building *o
             (struct cs_build_head){.kind = (int)all[i].kind,
                                    .id = all[i].id,
                                    .slug = all[i].slug,
-                                   /* one that cs.config does not have yet has taken its number */
+                                   /* a revision that is not on cs.config yet still occupies its
+                                    * number */
                                    .revision = view_known(c->g->view, all[i].id),
                                    .deleted = all[i].deleted,
                                    .body = all[i].body};

@@ -1,4 +1,4 @@
-/* From an identity token to the signing policies that trust its build; see builds.h.
+/* Verifies CI identity tokens and finds the signing policies that trust them; see builds.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "builds.h"
 
@@ -75,13 +75,13 @@ bool builds_is_token(const char *token)
     return cs_str_starts(token, "ey") && strchr(token, '.') != NULL;
 }
 
-/* Of the call's organisation. */
+/* The signing policies of the call's organization. */
 struct policies {
     struct view_entity *all;
     size_t n;
 };
 
-/* NULL: it binds nobody. */
+/* Returns NULL if the policy is deleted or still lacks administrators' signatures. */
 static const Cs__Config__SigningPolicy *in_force(const struct view_entity *e)
 {
     return e->deleted || e->unsigned_by > 0 ? NULL : (const Cs__Config__SigningPolicy *)e->message;
@@ -125,7 +125,7 @@ void builds_refuse(struct call *c, const struct build *b, const char *where, con
                        where, explain_mismatch(c, b, policy_id), words == NULL ? "..." : words);
 }
 
-static bool name_issuer(const struct policies *p, const char *issuer)
+static bool any_rule_names_issuer(const struct policies *p, const char *issuer)
 {
     for (size_t i = 0; i < p->n; i++) {
         const Cs__Config__SigningPolicy *m = in_force(&p->all[i]);
@@ -137,8 +137,8 @@ static bool name_issuer(const struct policies *p, const char *issuer)
     return false;
 }
 
-/* Anybody can write any issuer into a token: only one that both the operator and a policy name is
- * asked for its keys. */
+/* The issuer claim is not verified yet. So the gateway fetches keys only from an issuer that
+ * both the operator and a signing policy name. */
 static enum cs_rc find_issuer(struct call *c, const char *token, struct policies *p,
                               struct cs_openid **out, struct cs_err *err)
 {
@@ -162,7 +162,7 @@ static enum cs_rc find_issuer(struct call *c, const char *token, struct policies
                            issuer);
     CS_TRY(view_list(c->g->view, c->route.organization,
                      CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, c->a, &p->all, &p->n, err));
-    if (!name_issuer(p, issuer) && CS_GUARD("build-issuer-unasked"))
+    if (!any_rule_names_issuer(p, issuer) && CS_GUARD("build-issuer-unasked"))
         return cs_err_code(err, CS_DENIED, "identity.no_rule",
                            "no signing policy of this organisation trusts builds of %.200s: check "
                            "its id, or an administrator adds a line to a policy's trusted-builds",
@@ -176,7 +176,8 @@ static const char *get_claim(const void *self, const char *name)
     return cs_openid_claim(self, name);
 }
 
-/* NULL: nobody acts as this one. */
+/* Returns the rule's user if that is an enabled CI user of this organization, and otherwise
+ * NULL. */
 static const Cs__Config__User *user_of(struct call *c, const Cs__Config__TrustedBuild *rule)
 {
     struct view_entity e;

@@ -1,4 +1,4 @@
-/* Judges certificates for configuration and submissions; see certificates.h.
+/* Validates certificates for configuration changes and submissions; see certificates.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "certificates.h"
 
@@ -32,13 +32,13 @@ const char *certificate_refused(struct call *c, const Cs__Config__Certificate *m
         CS_GUARD("gateway-certificate-revocation"))
         return err->msg;
     if (cs_certificate_same(before, m) || cs_certificate_accept(m, cs_now_ms(), err) == CS_OK ||
-        strcmp(err->code, "certificate.not_yet_valid") == 0) /* it may lie ready */
+        strcmp(err->code, "certificate.not_yet_valid") == 0) /* it may be added in advance */
         return NULL;
     return CS_GUARD("gateway-certificate") ? err->msg : NULL;
 }
 
-/* What whoever submits can do about it. */
-static const char *what_now(struct call *c, const Cs__Config__Certificate *m)
+/* Returns advice for the submitter when the certificate can no longer sign. */
+static const char *submitter_advice(struct call *c, const Cs__Config__Certificate *m)
 {
     struct view_entity e;
     char from[CS_TIME_TEXT];
@@ -59,8 +59,8 @@ static const char *what_now(struct call *c, const Cs__Config__Certificate *m)
     return text == NULL ? "Submit it again later" : text;
 }
 
-static enum cs_rc check_again(struct gateway *g, const Cs__Config__Certificate *m,
-                              struct cs_err *err)
+static enum cs_rc check_chain_cached(struct gateway *g, const Cs__Config__Certificate *m,
+                                     struct cs_err *err)
 {
     pthread_mutex_lock(&g->chains_lock);
     const enum cs_rc rc = cs_certificate_check(m, cs_now_ms(), &g->chains, err);
@@ -89,20 +89,20 @@ bool certificate_signs(struct call *c, const Cs__Config__SigningPolicy *p, bool 
     if (!CS_GUARD("gateway-submission-certificate") ||
         view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, p->certificate_id, false,
                  c->a, &e, NULL) != CS_OK)
-        return true; /* the scheduler says that it is gone */
+        return true; /* the scheduler reports the missing certificate */
     const Cs__Config__Certificate *m = (const Cs__Config__Certificate *)e.message;
-    if (check_again(c->g, m, &err) != CS_OK && (!hash || cs_certificate_ended(&err))) {
+    if (check_chain_cached(c->g, m, &err) != CS_OK && (!hash || cs_certificate_ended(&err))) {
         if (cs_certificate_standing(m, NULL) != CS_OK) {
             answer_problem(c, 400, err.code, field,
                            "nothing new is signed with certificate '%s': %s. %s", m->slug, err.msg,
-                           what_now(c, m));
+                           submitter_advice(c, m));
             return false;
         }
         answer_problem(c, 400, err.code, field,
                        "nothing signed with certificate '%s' would verify: %s", m->slug, err.msg);
         return false;
     }
-    cs_live_look_now(c->g->live); /* the floor may have been set a moment ago */
+    cs_live_look_now(c->g->live); /* the minimum key policy may have just been set */
     CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
     if (cs_trust_floor(trust, m->organization_id, m->pool, cs_field_bytes(&m->spki_sha256), &floor,
                        &err) == CS_OK)

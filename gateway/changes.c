@@ -1,4 +1,4 @@
-/* One way into force for whatever is changed; see changes.h.
+/* Checks and applies configuration changes; see changes.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "changes.h"
 
@@ -19,7 +19,8 @@
 
 #include <string.h>
 
-/* How long an answer waits for Kafka, and for this gateway to read what Kafka has. */
+/* How long a call waits for Kafka (plus EACH_MS per change), and for this gateway's view to
+ * catch up. */
 enum { SENT_MS = 5000, EACH_MS = 20, VIEW_MS = 10000 };
 
 struct changes *changes_new(struct call *c)
@@ -54,7 +55,8 @@ static ProtobufCMessage *body_of(struct call *c, const Cs__Config__ConfigChanged
                : NULL;
 }
 
-/* Who applies a file sends everybody in it: only what is new needs a permission. */
+/* Drops unchanged users. 'config apply' sends every user in the file, and only real changes
+ * should need permission. */
 static enum cs_rc keep_new_people(struct call *c, struct changes *ch, struct cs_err *err)
 {
     size_t kept = 0;
@@ -85,7 +87,7 @@ static const char *refuse_new_person(struct call *c, const char *user_id)
                                                                   : "people are not your affair";
 }
 
-/* False after it answered 403, naming everything that this caller may not change. */
+/* If the caller may not make all changes, answers 403 with the forbidden ones and returns false. */
 static bool permitted(struct call *c, const struct changes *ch)
 {
     json_t *errors = json_object();
@@ -149,8 +151,8 @@ bool changes_late(struct call *c, const struct changes *ch)
     return false;
 }
 
-/* What would not bind is not taken: whoever made it hears why, now and not when nothing signs. The
- * scheduler, the notifier and keyd ask the same again. */
+/* Rejects a policy revision that would not be valid, so that its author learns why now rather
+ * than when signing fails. The scheduler, the notifier and keyd repeat this check. */
 static bool check_signatures(struct call *c, const struct changes *ch)
 {
     cs_live_look_now(c->g->live);
@@ -175,11 +177,11 @@ static bool check_signatures(struct call *c, const struct changes *ch)
     return false;
 }
 
-/* --- making them --------------------------------------------------------------------------------
- */
+/* --- applying --------------------------------------------------------------------------------- */
 
-/* Two people, or the same one again, before cs.config had what was changed first. */
-static void refuse(struct call *c, struct cs_err *err)
+/* A revision conflict while changes are pending usually means that an earlier change has not
+ * reached cs.config yet. That gets its own error. */
+static void answer_write_error(struct call *c, struct cs_err *err)
 {
     const int64_t waiting = relay_waiting(c->g->relay);
     if (strcmp(err->code, "config.revision") == 0 && waiting > 0)
@@ -190,8 +192,8 @@ static void refuse(struct call *c, struct cs_err *err)
     answer_error(c, err);
 }
 
-/* Applied is what Kafka has acknowledged. Whoever reads here next sees it, too, unless this gateway
- * lags behind. */
+/* Returns whether Kafka acknowledged the changes. It also waits for the view, so that the next
+ * read from this gateway sees them unless the gateway lags. */
 static bool wait_until_sent(struct call *c, const struct changes *ch)
 {
     const int64_t until = cs_monotonic_ms() + VIEW_MS;
@@ -225,8 +227,9 @@ static enum cs_rc write_all(struct call *c, struct changes *ch, struct cs_err *e
     return config_writer_apply(c->g->writer, c->db, &write, err);
 }
 
-/* A token for some signing policies makes no other token, either. */
-static bool is_narrow(struct call *c)
+/* A token that is restricted to signing policies may not change anything, not even create a
+ * token. */
+static bool reject_restricted_token(struct call *c)
 {
     if (c->who.token == NULL || c->who.token->n_policy_ids == 0 ||
         !CS_GUARD("gateway-token-narrow"))
@@ -239,7 +242,7 @@ static bool is_narrow(struct call *c)
 bool changes_make(struct call *c, struct changes *ch, bool *sent)
 {
     struct cs_err err = {0};
-    if (is_narrow(c))
+    if (reject_restricted_token(c))
         return false;
     err.rc = call_take_db(c, &err);
     if (err.rc == CS_OK)
@@ -272,6 +275,6 @@ bool changes_commit(struct call *c, struct changes *ch, bool *sent)
     if (err.rc == CS_OK)
         *sent = wait_until_sent(c, ch);
     else
-        refuse(c, &err);
+        answer_write_error(c, &err);
     return err.rc == CS_OK;
 }

@@ -1,5 +1,6 @@
-/* Revisions on their way into force: permission, signatures, one person behind one mailbox,
- * MariaDB, Kafka. SPDX-License-Identifier: Apache-2.0 */
+/* Applies configuration changes. It checks permissions, administrators' signatures and that
+ * approvers are distinct people, then writes the revisions to MariaDB and waits for Kafka.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "config_writer.h"
 #include "gateway.h"
@@ -8,6 +9,8 @@
 
 enum { CHANGES_MOST = 2000, CHANGES_WEBHOOKS = 256 };
 
+/* The revisions of one call, with the personal data and webhook secrets that are stored beside
+ * them. */
 struct changes {
     Cs__Config__ConfigChanged *list[CHANGES_MOST];
     size_t n;
@@ -15,23 +18,26 @@ struct changes {
     size_t n_people;
     struct config_webhook webhooks[CHANGES_WEBHOOKS];
     size_t n_webhooks;
-    json_t *errors; /* each bad entity, by name */
-    bool may_wait;  /* what administrators still have to sign is kept for them (drafts.h) */
+    json_t *errors; /* lists of error messages, by entity name */
+    bool may_wait;  /* changes that lack signatures become a draft (drafts.h) */
 };
 
-/* In the call's arena; NULL after it answered. The caller decrefs 'errors'. */
+/* Returns an empty set in the call's arena, or answers the call and returns NULL. The caller
+ * releases 'errors' with json_decref. */
 struct changes *changes_new(struct call *c);
+/* Appends the message 'why' to ch->errors, under the name 'what'. */
 void changes_bad(struct changes *ch, const char *what, const char *why);
-/* configuration.c: changes as command lines and drafts have them: at most CHANGES_MOST of each
- * kind. What is wrong goes to 'errors'. */
+/* Parses changes in the JSON format of the CLI and of drafts into 'ch', at most CHANGES_MAX of
+ * each kind. Problems are added to ch->errors. Defined in configuration.c. */
 void configuration_read(struct call *c, const json_t *body, struct changes *ch);
-/* How many more administrators have to sign before all of them bind. */
+/* Returns how many more administrators must sign before all the changes can take effect. */
 unsigned changes_unsigned(struct call *c, const struct changes *ch);
-/* The last day on which one of them may take effect has passed. */
+/* Returns whether the deadline for one of the changes to take effect has passed. */
 bool changes_late(struct call *c, const struct changes *ch);
-/* All or none. Answers the call and returns false when they were not taken. *sent: they are in
- * force; else they will be, once Kafka answers. */
+/* Checks and applies all changes, or none. Returns false after it answered the call with an
+ * error or with a new draft. On success, *sent is true if the changes are in force; otherwise
+ * they take effect once Kafka acknowledges them. */
 bool changes_make(struct call *c, struct changes *ch, bool *sent);
-/* The last step of changes_make, for changes that need no permission and no signatures. Needs
- * c->db, and releases it. */
+/* Performs the last step of changes_apply, for changes that need no permission and no
+ * signatures. Needs c->db, and releases it. */
 bool changes_commit(struct call *c, struct changes *ch, bool *sent);

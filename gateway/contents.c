@@ -1,4 +1,5 @@
-/* GET SigningRequests/{id}/Contents, and what the decision page shows of it; see contents.h.
+/* Handles GET SigningRequests/{id}/Contents, and supplies the same data to the decision page;
+ * see contents.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "contents.h"
 
@@ -17,9 +18,10 @@
 
 #include <string.h>
 
-/* Which certificate it is, or was, to be signed by; false when that is not known. */
-static bool describe(struct call *c, const char *certificate_id, const Cs__Config__Certificate **is,
-                     struct cs_certificate_facts *out)
+/* Loads a certificate and its details. Returns false if it is unknown or cannot be parsed. */
+static bool describe_certificate(struct call *c, const char *certificate_id,
+                                 const Cs__Config__Certificate **is,
+                                 struct cs_certificate_facts *out)
 {
     struct view_entity e;
     if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, certificate_id, true,
@@ -47,16 +49,15 @@ static void put_certificate(json_t *j, const Cs__Config__Certificate *m,
     json_object_set_new(j, "certificate", one);
 }
 
-/* --- the release before -------------------------------------------------------------------------
- */
+/* --- the previous release --------------------------------------------------------------------- */
 
 enum { CANDIDATES = 20 };
 
-/* What is compared, and the best that was found. */
+/* The state of the search: the current request, and the best candidate so far. */
 struct search {
     struct call *c;
     const struct found_request *f;
-    struct found_request found; /* r is NULL: nothing yet */
+    struct found_request found; /* found.r is NULL until there is a candidate */
     bool same_product;
 };
 
@@ -69,9 +70,9 @@ static const char *purpose_of(struct call *c, const Cs__Config__SigningPolicy *p
     return ((const Cs__Config__Certificate *)e.message)->purpose;
 }
 
-/* A project may sign several products, each in files that change their number only. Where none has
- * the same name, the newest file of the same kind is the one before. */
-static void consider(struct search *s, const struct found_request *one)
+/* A project may sign several products, whose file names change only in their version. A matching
+ * name wins. Without one, the newest request with the same artifact configuration is used. */
+static void consider_candidate(struct search *s, const struct found_request *one)
 {
     const Cs__Common__Artifact *file = one->request->artifact;
     if (file == NULL ||
@@ -97,12 +98,13 @@ static enum cs_rc search_policy(struct search *s, const char *policy_id, struct 
     for (size_t i = 0; i < rows.rows; i++) {
         struct found_request one = {0};
         CS_TRY(request_open(cs_cell(&rows, i, 0), s->c->a, &one, err));
-        consider(s, &one);
+        consider_candidate(s, &one);
     }
     return CS_OK;
 }
 
-/* A test signature is no release: certificates of the same purpose are compared. */
+/* Only policies whose certificate has the same purpose are searched, so that a test signature is
+ * never taken for a release. */
 static void search(struct search *s, const Cs__Config__User *reader)
 {
     struct call *c = s->c;
@@ -121,7 +123,7 @@ static void search(struct search *s, const Cs__Config__User *reader)
         if (strcmp(all[i].parent, s->f->r->project_id) == 0 &&
             strcmp(purpose_of(c, other.policy), purpose) == 0 &&
             (authorize(reader, ACTION_READ, &other) || !CS_GUARD("gateway-last-signed")))
-            cs_ignore(search_policy(s, all[i].id, NULL), "it is shown without");
+            cs_ignore(search_policy(s, all[i].id, NULL), "the comparison is optional");
     }
 }
 
@@ -141,22 +143,21 @@ static void put_last_signed(struct call *c, json_t *j, const struct found_reques
                   q->artifact->file_name, "size", (json_int_t)q->artifact->size, "signedAt",
                   answer_time(r->finished_at_ms), "origin", status_origin(q), "items", items,
                   "submitter", names_person(c, q->submitter == NULL ? "" : q->submitter->user_id));
-    if (describe(c, r->certificate_id, &certificate, &facts))
+    if (describe_certificate(c, r->certificate_id, &certificate, &facts))
         put_certificate(last, certificate, &facts);
     json_object_set_new(j, "lastSigned", last);
 }
 
-/* --- all of it -----------------------------------------------------------------------------------
- */
+/* --- the response ----------------------------------------------------------------------------- */
 
-/* The artifact, and what was in the release before. */
-struct opened {
+/* The manifests of the artifact and of the previous release. */
+struct manifests {
     struct manifest now;
     struct manifest before;
 };
 
 static enum cs_rc put_inside(struct call *c, json_t *j, const struct found_request *last,
-                             const struct inside_wish *w, struct opened *o, struct cs_err *err)
+                             const struct inside_wish *w, struct manifests *o, struct cs_err *err)
 {
     struct cs_survey *now = &o->now.survey;
     if (now->n > 0 && last->r != NULL &&
@@ -169,11 +170,11 @@ bool contents_put(struct call *c, json_t *j, const struct found_request *f,
                   const Cs__Config__User *reader, const struct inside_wish *w)
 {
     struct cs_err err = {0};
-    struct opened o = {0};
+    struct manifests o = {0};
     struct search s = {.c = c, .f = f};
     struct cs_certificate_facts facts;
     const Cs__Config__Certificate *certificate = NULL;
-    const bool known = describe(c, f->r->certificate_id, &certificate, &facts);
+    const bool known = describe_certificate(c, f->r->certificate_id, &certificate, &facts);
     if (f->request->artifact != NULL && reader != NULL)
         search(&s, reader);
     json_object_set_new(j, "items", json_array());

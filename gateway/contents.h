@@ -1,12 +1,13 @@
-/* What is in an artifact, what will be signed of it and by whom; and the release before it, so that
- * people see what changed. SPDX-License-Identifier: Apache-2.0 */
+/* Describes what an artifact contains, what will be signed and with which certificate. It
+ * compares the artifact with the previous release, so that approvers see what changed.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "inside.h"
 #include "requests.h"
 
-/* Sets "items" (none while nothing is known) and "inside", "certificate": the one that a request
- * is, or was, to be signed by, and "lastSigned": the newest release of the same product before this
- * request, among those that 'reader' may see (NULL: none). Answers the call and returns false when
- * it cannot. */
+/* Adds these members to 'j': "items" (empty until the artifact is inspected), "inside",
+ * "certificate" (the request's certificate) and "lastSigned". The last is the newest earlier
+ * release of the same product that 'reader' may see; it is omitted if 'reader' is NULL. On
+ * failure it answers the call and returns false. */
 bool contents_put(struct call *c, json_t *j, const struct found_request *f,
                   const Cs__Config__User *reader, const struct inside_wish *w);

@@ -1,4 +1,4 @@
-/* Cookies; see cookies.h.
+/* Sets and reads cookies; see cookies.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cookies.h"
 
@@ -6,15 +6,16 @@
 
 #include <string.h>
 
-static bool by_tls(const struct call *c)
+static bool uses_tls(const struct call *c)
 {
     return cs_str_starts(c->g->public_url, "https://");
 }
 
-/* "__Host-": a browser takes it over TLS only, from this very host, for all of its paths. */
+/* Browsers accept a "__Host-" cookie only over TLS, only for this exact host, and for all its
+ * paths. */
 static const char *full_name(struct call *c, const char *name)
 {
-    const char *full = by_tls(c) ? cs_arena_printf(c->a, "__Host-%s", name) : name;
+    const char *full = uses_tls(c) ? cs_arena_printf(c->a, "__Host-%s", name) : name;
     return full == NULL ? name : full;
 }
 
@@ -25,7 +26,7 @@ void cookie_set(struct call *c, const char *name, const char *value, int seconds
                                                : cs_arena_printf(c->a, "; Max-Age=%d", seconds);
     const char *line =
         cs_arena_printf(c->a, "%s=%s; Path=/; HttpOnly; SameSite=Lax%s%s", full_name(c, name),
-                        value, by_tls(c) ? "; Secure" : "", age == NULL ? "" : age);
+                        value, uses_tls(c) ? "; Secure" : "", age == NULL ? "" : age);
     if (line != NULL)
         http_reply_header(c->http, "Set-Cookie", line);
 }

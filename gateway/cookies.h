@@ -1,11 +1,13 @@
-/* Cookies that only this host gets back, and no script reads. SPDX-License-Identifier: Apache-2.0
- */
+/* Sets and reads cookies that the browser returns only to this host and hides from scripts.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
-enum { COOKIE_GONE = -1, COOKIE_OPEN = 0 }; /* the latter: until the browser ends */
+enum { COOKIE_GONE = -1, COOKIE_OPEN = 0 }; /* delete now; keep until the browser closes */
 
-/* With the answer that follows. */
+/* Adds a Set-Cookie header to the call's response. 'seconds' is the lifetime, or one of the
+ * constants above. */
 void cookie_set(struct call *c, const char *name, const char *value, int seconds);
-/* The value among all that were sent, in the call's arena; NULL: there is none. */
+/* Returns the value of the named cookie in the call's arena, or NULL if the client did not send
+ * it. */
 const char *cookie_get(struct call *c, const char *name);

@@ -1,5 +1,6 @@
-/* What was sent to a webhook lately, and sending one of them again. The notifier writes and sends
- * (notifier/hook_queue.h). SPDX-License-Identifier: Apache-2.0 */
+/* Lists a webhook's recent deliveries and queues redeliveries. The notifier creates and sends
+ * the deliveries (notifier/hook_queue.h).
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/clock.h"
 #include "core/authorize.h"
@@ -32,8 +33,9 @@ static json_t *describe(const struct cs_rows *rows, size_t i)
     return j;
 }
 
-/* What a backup did not know has no status: only its report was found. */
-static void list(struct call *c, const char *webhook_id)
+/* Rows without a status are skipped. They were missing from a restored backup, and only their
+ * delivery report was recovered. */
+static void list_deliveries(struct call *c, const char *webhook_id)
 {
     struct cs_rows rows;
     struct cs_err err = {0};
@@ -53,9 +55,9 @@ static void list(struct call *c, const char *webhook_id)
     answer_json(c, 200, json_pack("{s:o}", "deliveries", all));
 }
 
-/* A delivery of its own, with an id of its own: whoever passes over repeats takes it, too. */
-static enum cs_rc add_again(struct call *c, const char *webhook_id, const char *delivery_id,
-                            uint64_t *added, struct cs_err *err)
+/* A redelivery gets a new id, so that receivers that drop duplicates accept it. */
+static enum cs_rc insert_redelivery(struct call *c, const char *webhook_id, const char *delivery_id,
+                                    uint64_t *added, struct cs_err *err)
 {
     char id[CS_UUID_TEXT];
     const int64_t now = cs_now_ms();
@@ -71,7 +73,7 @@ static enum cs_rc add_again(struct call *c, const char *webhook_id, const char *
                       v, 6, added, err);
 }
 
-static void send_again(struct call *c, const char *webhook_id)
+static void redeliver(struct call *c, const char *webhook_id)
 {
     struct fields f = {.c = c};
     struct cs_rows rows;
@@ -81,7 +83,7 @@ static void send_again(struct call *c, const char *webhook_id)
     if (!fields_good(&f))
         return;
     const struct cs_value v[] = {CS_VT(delivery_id), CS_VT(webhook_id)};
-    err.rc = add_again(c, webhook_id, delivery_id, &added, &err);
+    err.rc = insert_redelivery(c, webhook_id, delivery_id, &added, &err);
     if (err.rc == CS_OK && added == 0)
         err.rc = cs_db_query(c->db,
                              "SELECT 1 FROM webhook_deliveries WHERE delivery_id=? AND "
@@ -110,7 +112,7 @@ void deliveries_end(struct call *c)
         return;
     }
     if (strcmp(http_method(c->http), "POST") == 0)
-        send_again(c, e.id);
+        redeliver(c, e.id);
     else
-        list(c, e.id);
+        list_deliveries(c, e.id);
 }

@@ -1,4 +1,4 @@
-/* From cs.results to the call that waits; see direct.h.
+/* Passes results from cs.results to waiting calls; see direct.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "direct.h"
 
@@ -13,7 +13,7 @@
 
 #include <string.h>
 
-/* A scheduler whose clock is further off than this decides nothing. */
+/* The margin before a deadline. A scheduler whose clock is further off makes no decisions. */
 enum { CLOCKS_S = 20 };
 
 void direct_expect(struct waiters *w, struct waiter *me, const Cs__Config__SigningPolicy *policy,
@@ -25,9 +25,10 @@ void direct_expect(struct waiters *w, struct waiter *me, const Cs__Config__Signi
         waiter_expect(w, me, policy->pool, cs_monotonic_ms() + (life_s - CLOCKS_S) * 1000);
 }
 
-/* What the scheduler will make of the event, if it is the signature of that request. */
-static bool as_end(const struct cs_event *e, const char *request_id, struct cs_arena *a,
-                   struct cs_bytes *out)
+/* If the event completes the request's first job, builds the state change that the scheduler
+ * will publish. */
+static bool build_final_state(const struct cs_event *e, const char *request_id, struct cs_arena *a,
+                              struct cs_bytes *out)
 {
     Cs__Events__RequestStateChanged end = CS__EVENTS__REQUEST_STATE_CHANGED__INIT;
     const Cs__Results__SigningCompleted *m = (const Cs__Results__SigningCompleted *)e->message;
@@ -55,9 +56,9 @@ void direct_take(struct waiters *w, struct cs_opener *opener, const struct cs_re
     const char *type = cs_envelope_peek(r->value, a).type;
     if (strcmp(type, "cs.results.SigningStarted") == 0 ||
         strcmp(type, "cs.results.SignatureMade") == 0)
-        return; /* no result */
+        return; /* progress events, not results */
     const bool is_signed =
         cs_open(opener, r->value, r->topic, r->partition, a, &e, NULL) == CS_OK &&
-        as_end(&e, request_id, a, &end);
+        build_final_state(&e, request_id, a, &end);
     waiters_answer(w, request_id, is_signed ? e.pool : NULL, end);
 }

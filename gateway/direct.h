@@ -1,6 +1,8 @@
-/* Who waits for the signature of a hash gets it from the signer's SigningCompleted, a step before
- * the scheduler says the same: it takes the first result of the job, too, and nothing else ends
- * such a request meanwhile. In every doubt the scheduler's word is waited for.
+/* Answers a waiting hash request from the signer's SigningCompleted event, one step before the
+ * scheduler publishes the final state.
+ *
+ * This is safe because the scheduler also accepts the job's first result, and nothing else ends
+ * such a request in the meantime. In any doubtful case the call waits for the scheduler.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "port/bus.h"
@@ -9,10 +11,11 @@
 
 #include "proto/config.pb-c.h"
 
-/* Before a new request is published. The policy is borrowed for the waiter's life; 'timeout_s' is
- * the submitter's own, 0: none. */
+/* Lets the waiter 'me' accept the signer's result. Call it before a new request is published.
+ * 'policy' must outlive the waiter. 'timeout_s' is the submitter's timeout, or 0. */
 void direct_expect(struct waiters *w, struct waiter *me, const Cs__Config__SigningPolicy *policy,
                    int64_t timeout_s);
-/* Every record of cs.results, in order. */
+/* Passes a result to the call that waits for it, if any. Call it for every record of cs.results,
+ * in order. */
 void direct_take(struct waiters *w, struct cs_opener *opener, const struct cs_record *r,
                  struct cs_arena *a);

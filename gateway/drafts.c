@@ -1,4 +1,4 @@
-/* Drafts: kept, shown, signed and then made; see drafts.h.
+/* Stores, lists, signs and applies drafts; see drafts.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "drafts.h"
 
@@ -22,14 +22,13 @@ enum { KEPT_DAYS = 90, SIGNATURES = 8 };
 
 struct draft {
     const char *id;
-    const char *user_id; /* who prepared it */
+    const char *user_id; /* the author */
     int64_t version;
     int64_t at_ms;
     json_t *document;
 };
 
-/* --- keeping ------------------------------------------------------------------------------------
- */
+/* --- storing ---------------------------------------------------------------------------------- */
 
 static json_t *signatures_json(const Cs__Config__ConfigChanged *m)
 {
@@ -128,7 +127,8 @@ static bool read_row(const struct cs_rows *rows, size_t i, struct draft *out)
     return out->document != NULL;
 }
 
-/* What the draft would change, as far as it still fits. NULL after it answered. */
+/* Parses the draft's changes; those that are no longer valid are listed in 'errors'. Returns
+ * NULL after it answered the call. */
 static struct changes *changes_of(struct call *c, const struct draft *d)
 {
     struct changes *ch = changes_new(c);
@@ -137,8 +137,8 @@ static struct changes *changes_of(struct call *c, const struct draft *d)
     return ch;
 }
 
-/* Somebody changed one of its entities since it was prepared, so that its revisions are taken; or
- * its last day has passed. */
+/* A draft is outdated if its deadline has passed, or if a later change has used one of its
+ * revision numbers. */
 static bool is_outdated(struct call *c, const struct changes *ch)
 {
     if (changes_late(c, ch))
@@ -166,7 +166,8 @@ static json_t *entities_of(struct call *c, const struct changes *ch)
         json_t *j = json_pack("{s:s,s:s,s:s,s:I}", "kind", k->path, "id", ch->list[i]->entity_id,
                               "slug", view_slug(&e), "revision", (json_int_t)ch->list[i]->revision);
         json_array_append_new(list, j);
-        cs_ignore(history_would(c, ch->list[i], j, NULL), "it is listed without");
+        cs_ignore(history_would(c, ch->list[i], j, NULL),
+                  "the entity is listed without its fields");
     }
     return list;
 }
@@ -185,7 +186,7 @@ static json_t *describe(struct call *c, const struct draft *d)
     return j;
 }
 
-static enum cs_rc find(struct call *c, struct cs_rows *rows, struct cs_err *err)
+static enum cs_rc query_drafts(struct call *c, struct cs_rows *rows, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(c->route.organization), CS_VT(c->route.request)};
     const bool one = c->route.request[0] != '\0';
@@ -214,7 +215,8 @@ static void list(struct call *c, const struct cs_rows *rows)
 /* --- signing ------------------------------------------------------------------------------------
  */
 
-/* One administrator's signature of one change; the same key's again replaces it. */
+/* Adds an administrator's signature to one change. It replaces an earlier signature by the same
+ * key. */
 static bool add_signature(json_t *document, const json_t *s)
 {
     const char *id = json_string_value(json_object_get(s, "id"));
@@ -266,11 +268,13 @@ static void discard(struct call *c, const char *id)
     const struct cs_value v[] = {CS_VT(id)};
     if (call_take_db(c, &err) != CS_OK ||
         cs_db_exec(c->db, "DELETE FROM drafts WHERE draft_id=?", v, 1, NULL, &err) != CS_OK)
-        cs_log_warn("draft.left", CS_KS("draft", id), CS_KERR(&err)); /* it is outdated now */
+        cs_log_warn("draft.left", CS_KS("draft", id),
+                    CS_KERR(&err)); /* an applied draft that remains shows as outdated */
 }
 
-/* Its changes, made by whoever signs last; the one who prepared it is who changed something. */
-static void make(struct call *c, const struct draft *d, struct changes *ch)
+/* Applies the draft with the last signer's permissions, but records its author as the user who
+ * made the change. */
+static void apply_draft(struct call *c, const struct draft *d, struct changes *ch)
 {
     bool sent = false;
     Cs__Common__Principal *by = cs_arena_alloc(c->a, sizeof(*by));
@@ -289,7 +293,7 @@ static void make(struct call *c, const struct draft *d, struct changes *ch)
     answer_json(c, sent ? 200 : 202, json_pack("{s:b}", "pending", !sent));
 }
 
-static void sign(struct call *c, const struct draft *d)
+static void sign_draft(struct call *c, const struct draft *d)
 {
     struct cs_err err = {0};
     const json_t *s = NULL;
@@ -317,7 +321,7 @@ static void sign(struct call *c, const struct draft *d)
                     json_pack("{s:b,s:s,s:i}", "pending", 1, "draftId", d->id, "signaturesMissing",
                               (int)changes_unsigned(c, ch)));
     else
-        make(c, d, ch);
+        apply_draft(c, d, ch);
     json_decref(ch->errors);
 }
 
@@ -325,7 +329,7 @@ static void one(struct call *c, const struct draft *d)
 {
     const char *method = http_method(c->http);
     if (strcmp(method, "PUT") == 0) {
-        sign(c, d);
+        sign_draft(c, d);
     } else if (strcmp(method, "DELETE") == 0) {
         discard(c, d->id);
         answer_json(c, 200, json_object());
@@ -346,7 +350,7 @@ void drafts_end(struct call *c)
         answer_forbidden(c);
         return;
     }
-    err.rc = find(c, &rows, &err);
+    err.rc = query_drafts(c, &rows, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     else if (lists)

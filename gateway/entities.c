@@ -1,6 +1,7 @@
-/* Organisation, groups, certificates, projects, artifact configurations, signing policies,
- * webhooks: one way for all of them, by the table of config/fields.h. People and tokens have more
- * to them (users.c, tokens.c). SPDX-License-Identifier: Apache-2.0 */
+/* Handles the routes for the organization, groups, certificates, projects, artifact
+ * configurations, signing policies and webhooks, all driven by the table in config/fields.h.
+ * Users and tokens need more, and are in users.c and tokens.c.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/clock.h"
 #include "base/hex.h"
@@ -18,7 +19,7 @@
 #include <string.h>
 #include <strings.h>
 
-/* One entity, with everything that it may name. */
+/* The entity that a call edits, and a builder that knows all entities it may refer to. */
 struct entity {
     struct call *c;
     const struct cs_kind *kind;
@@ -33,8 +34,8 @@ static const struct cs_kind *kind_of(const struct call *c)
                                  : cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION);
 }
 
-/* False after it answered. Whoever got true calls end(). */
-static bool begin(struct call *c, struct entity *e)
+/* Returns false after it answered the call. After success, the caller must call close_entity. */
+static bool open_entity(struct call *c, struct entity *e)
 {
     struct cs_err err = {0};
     *e = (struct entity){.c = c, .kind = kind_of(c), .changes = changes_new(c)};
@@ -50,7 +51,7 @@ static bool begin(struct call *c, struct entity *e)
     return false;
 }
 
-static void end(struct entity *e)
+static void close_entity(struct entity *e)
 {
     json_decref(e->changes->errors);
 }
@@ -83,7 +84,7 @@ static void put_hex(json_t *j, const char *name, const uint8_t *bytes, size_t n)
     json_object_set_new(j, name, json_string(text));
 }
 
-/* What a certificate says of itself. */
+/* Adds the details from the X.509 certificate, and any problem that prevents its use. */
 static void put_details(struct call *c, json_t *j, const Cs__Config__Certificate *m)
 {
     struct cs_certificate_facts facts;
@@ -180,8 +181,8 @@ static void list(const struct entity *e)
 /* --- changing -----------------------------------------------------------------------------------
  */
 
-/* What the table cannot know: the schema of an XML, a certificate's use. By the field to correct.
- */
+/* Runs the checks that the field table cannot express, such as the XML schema and a
+ * certificate's usage. An error names the field to correct. */
 static bool check_bodies(struct entity *e)
 {
     static const struct {
@@ -212,8 +213,8 @@ static bool check_bodies(struct entity *e)
     return true;
 }
 
-/* Makes what the words say. Answers in any case. */
-static void make(struct entity *e, const char *parent, const char *id, unsigned status)
+/* Builds and applies the definition. It always answers the call. */
+static void apply_definition(struct entity *e, const char *parent, const char *id, unsigned status)
 {
     struct call *c = e->c;
     struct cs_err err = {0};
@@ -232,11 +233,12 @@ static void make(struct entity *e, const char *parent, const char *id, unsigned 
                          NULL) == CS_OK)
         answer_entity(e, status, &is);
     else
-        answer_json(c, 202, json_pack("{s:b}", "pending", 1)); /* Kafka is away */
+        answer_json(c, 202, json_pack("{s:b}", "pending", 1)); /* Kafka is unavailable */
 }
 
-/* The project that something new stands in; takes the member out. NULL after it answered. */
-static const char *take_project(struct entity *e)
+/* Returns the id of a new entity's project, and removes that member from the body. Returns NULL
+ * after it answered the call. */
+static const char *extract_project(struct entity *e)
 {
     struct view_entity project;
     struct call *c = e->c;
@@ -255,13 +257,13 @@ static const char *take_project(struct entity *e)
     return cs_arena_strdup(c->a, project.id);
 }
 
-static void add(struct entity *e)
+static void create_entity(struct entity *e)
 {
     struct call *c = e->c;
     struct view_entity is;
     const char *const *slug = e->words;
     const bool in_project = e->kind->parent == CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT;
-    const char *parent = in_project ? take_project(e) : c->route.organization;
+    const char *parent = in_project ? extract_project(e) : c->route.organization;
     if (parent == NULL || !entity_read(c, e->kind, c->json, false, e->words))
         return;
     if (view_find(c->g->view, (Cs__Config__EntityKind)e->kind->kind, parent, *slug, c->a, &is,
@@ -271,10 +273,10 @@ static void add(struct entity *e)
                             why == NULL ? "it is there already" : why);
         return;
     }
-    make(e, parent, NULL, 201);
+    apply_definition(e, parent, NULL, 201);
 }
 
-/* Ids are made of slugs: another slug would be another entity. */
+/* The slug and the project cannot change, because the id is derived from them. */
 static bool keeps_name(struct entity *e, const struct view_entity *is)
 {
     const char *project = entity_project(e->c, is);
@@ -292,7 +294,7 @@ static bool keeps_name(struct entity *e, const struct view_entity *is)
     return false;
 }
 
-static void change(struct entity *e, const struct view_entity *is)
+static void update_entity(struct entity *e, const struct view_entity *is)
 {
     struct cs_err err = {0};
     const struct cs_build_head head = {
@@ -308,11 +310,10 @@ static void change(struct entity *e, const struct view_entity *is)
     if (err.rc != CS_OK)
         answer_error(e->c, &err);
     else if (entity_read(e->c, e->kind, e->c->json, true, e->words))
-        make(e, is->parent, is->id, 200);
+        apply_definition(e, is->parent, is->id, 200);
 }
 
-/* --- taking away --------------------------------------------------------------------------------
- */
+/* --- deleting --------------------------------------------------------------------------------- */
 
 static bool in(char *const *ids, size_t n, const char *id)
 {
@@ -322,8 +323,8 @@ static bool in(char *const *ids, size_t n, const char *id)
     return i < n;
 }
 
-/* Whether a policy or project would lack something. */
-static bool names(const struct view_entity *e, const char *id)
+/* Returns whether a policy, project or webhook refers to 'id'. */
+static bool refers_to(const struct view_entity *e, const char *id)
 {
     const Cs__Config__SigningPolicy *p = (const Cs__Config__SigningPolicy *)e->message;
     const Cs__Config__Project *j = (const Cs__Config__Project *)e->message;
@@ -360,7 +361,8 @@ static bool add_removal(struct entity *e, const struct view_entity *is)
     return m->entity_id != NULL;
 }
 
-/* With what stands in it. False after it answered what still needs it. */
+/* Adds deletions for the entity and its children. If another entity still refers to it, answers
+ * the call and returns false. */
 static bool remove_all(struct entity *e, const struct view_entity *is)
 {
     struct call *c = e->c;
@@ -377,7 +379,7 @@ static bool remove_all(struct entity *e, const struct view_entity *is)
             continue;
         if (strcmp(all[i].parent, is->id) == 0 && !add_removal(e, &all[i]))
             err.rc = cs_err_set(&err, CS_NOMEM, "no memory");
-        else if (names(&all[i], is->id))
+        else if (refers_to(&all[i], is->id))
             err.rc = cs_err_code(&err, CS_CONFLICT, "entity.used",
                                  "%s %s%s%s needs it: change that first",
                                  cs_kind_of((int)all[i].kind)->word, project == NULL ? "" : project,
@@ -388,7 +390,7 @@ static bool remove_all(struct entity *e, const struct view_entity *is)
     return err.rc == CS_OK;
 }
 
-static void take_away(struct entity *e, const struct view_entity *is)
+static void delete_entity(struct entity *e, const struct view_entity *is)
 {
     bool sent = false;
     if (is->kind == CS__CONFIG__ENTITY_KIND__ENTITY_USER) {
@@ -408,17 +410,17 @@ void entities_end(struct call *c)
     struct view_entity is;
     const char *method = http_method(c->http);
     const bool one = c->route.id == ROUTE_ENTITY;
-    if ((one && !entity_find(c, &is)) || !begin(c, &e))
+    if ((one && !entity_find(c, &is)) || !open_entity(c, &e))
         return;
     if (!one && strcmp(method, "POST") == 0)
-        add(&e);
+        create_entity(&e);
     else if (!one)
         list(&e);
     else if (strcmp(method, "PUT") == 0)
-        change(&e, &is);
+        update_entity(&e, &is);
     else if (strcmp(method, "DELETE") == 0)
-        take_away(&e, &is);
+        delete_entity(&e, &is);
     else
         answer_entity(&e, 200, &is);
-    end(&e);
+    close_entity(&e);
 }

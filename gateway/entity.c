@@ -1,4 +1,5 @@
-/* JSON and words; see entity.h. SPDX-License-Identifier: Apache-2.0 */
+/* Converts between JSON and entity definitions; see entity.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "entity.h"
 
 #include "answer.h"
@@ -33,7 +34,7 @@ void entity_name(const char *field, char out[ENTITY_NAME])
     out[n] = '\0';
 }
 
-/* The way back. */
+/* The inverse of entity_name. */
 static const char *field_name(struct call *c, const char *member)
 {
     const size_t n = strlen(member);
@@ -46,8 +47,7 @@ static const char *field_name(struct call *c, const char *member)
     return out;
 }
 
-/* --- words into JSON ----------------------------------------------------------------------------
- */
+/* --- definitions to JSON ---------------------------------------------------------------------- */
 
 static json_t *texts_json(const struct cs_org_texts *t)
 {
@@ -88,10 +88,9 @@ json_t *entity_json(struct call *c, const struct cs_kind *k, const void *words)
     return j;
 }
 
-/* --- JSON into words ----------------------------------------------------------------------------
- */
+/* --- JSON to definitions ---------------------------------------------------------------------- */
 
-/* What the table reads: a tree as that of YAML. */
+/* The field table reads YAML trees, so JSON values are converted to one. */
 static struct cs_yaml *tree_of(struct call *c, const json_t *j)
 {
     struct cs_yaml *n = cs_arena_alloc(c->a, sizeof(*n));
@@ -110,7 +109,8 @@ static struct cs_yaml *tree_of(struct call *c, const json_t *j)
         n->items = cs_arena_alloc(c->a, (json_array_size(j) + 1) * sizeof(*n->items));
     for (size_t i = 0; n->items != NULL && i < json_array_size(j); i++) {
         const json_t *one = json_array_get(j, i);
-        /* Lists hold texts: whatever else is in one is told, and not looked into. */
+        /* Lists hold strings. Any other element becomes null, so it is reported but not
+         * traversed. */
         n->items[n->n] = tree_of(c, json_is_string(one) ? one : json_null());
         n->n += n->items[n->n] != NULL;
     }
@@ -127,7 +127,7 @@ static const struct cs_yaml *object_tree(struct call *c, const json_t *from)
     *top = (struct cs_yaml){.kind = CS_YAML_MAP,
                             .items = cs_arena_alloc(c->a, (n + 1) * sizeof(*top->items)),
                             .names = cs_arena_alloc(c->a, (n + 1) * sizeof(*top->names))};
-    union { /* jansson iterates with what is not const */
+    union { /* jansson's iterators do not accept const */
         const json_t *in;
         json_t *out;
     } u = {.in = from};
@@ -158,7 +158,7 @@ static void add_error(json_t *errors, const char *field, const char *what)
     json_array_append_new(list, json_string(what));
 }
 
-static void tell(void *ctx, const char *field, const char *what)
+static void report_error(void *ctx, const char *field, const char *what)
 {
     add_error(ctx, field, what);
 }
@@ -173,7 +173,8 @@ bool entity_read(struct call *c, const struct cs_kind *k, const json_t *from, bo
                  void *words)
 {
     json_t *errors = json_object();
-    const struct cs_words_reader r = {.a = c->a, .tell = tell, .ctx = errors, .changes = changes};
+    const struct cs_words_reader r = {
+        .a = c->a, .tell = report_error, .ctx = errors, .changes = changes};
     const struct cs_yaml *tree = object_tree(c, from);
     if (tree == NULL) {
         json_decref(errors);
@@ -199,7 +200,7 @@ void entity_refused(struct call *c, const struct cs_kind *k, const void *words, 
         answer_error(c, err);
         return;
     }
-    /* "signing policy x: ": whoever asks knows that. */
+    /* Drops the prefix "signing policy x: ", because the caller knows which entity it sent. */
     const struct cs_field *name = k->fields;
     while (name->kind != CS_FIELD_SLUG)
         name++;
@@ -214,8 +215,7 @@ void entity_refused(struct call *c, const struct cs_kind *k, const void *words, 
                         errors, err->msg);
 }
 
-/* --- which one ----------------------------------------------------------------------------------
- */
+/* --- lookup and visibility -------------------------------------------------------------------- */
 
 const char *entity_project(struct call *c, const struct view_entity *e)
 {
@@ -228,7 +228,7 @@ const char *entity_project(struct call *c, const struct view_entity *e)
     return cs_arena_strdup(c->a, project.slug);
 }
 
-/* What stands in a project, and the project itself, are seen by whoever sees that. */
+/* A project and its entities are visible to users who may read the project. */
 static bool project_visible(struct call *c, const struct view_entity *e)
 {
     struct view_entity project = *e;
@@ -269,7 +269,7 @@ bool entity_find(struct call *c, struct view_entity *out)
                                             ? CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION
                                             : (Cs__Config__EntityKind)c->route.kind->kind;
     const char *id = c->route.kind == NULL ? c->route.organization : c->route.request;
-    const bool past = c->route.id == ROUTE_ACTIVITY; /* is told of what is gone, too */
+    const bool past = c->route.id == ROUTE_ACTIVITY; /* deleted entities still have a history */
     if (view_get(c->g->view, kind, id, past, c->a, out, NULL) == CS_OK &&
         strcmp(out->organization, c->route.organization) == 0 && entity_visible(c, out))
         return true;

@@ -1,6 +1,7 @@
-/* Entities between JSON and the words of organization.yaml, by one table (config/fields.h). Names
- * are written as JavaScript does: "approval-time" is approvalTime. SPDX-License-Identifier:
- * Apache-2.0 */
+/* Converts between JSON and entity definitions (the structs that organization.yaml is read
+ * into), driven by the table in config/fields.h. JSON names use camel case: "approval-time"
+ * becomes approvalTime.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "config/build.h"
 #include "gateway.h"
@@ -8,25 +9,26 @@
 #include <jansson.h>
 
 enum { ENTITY_NAME = 64 };
+/* Writes the JSON name of a field to 'out'. */
 void entity_name(const char *field, char out[ENTITY_NAME]);
 
-/* What was said; what was not is absent, unless it must be there, and lists and booleans always
- * are. Secrets never are. */
+/* Returns the definition 'words' as a new JSON object. Unset fields are omitted, except required
+ * fields, lists and booleans. Secrets are always omitted. */
 json_t *entity_json(struct call *c, const struct cs_kind *k, const void *words);
 
-/* Reads the members of 'from' into the kind's struct; with 'changes' only what is there. False
- * after it answered 400 with everything that is wrong. */
+/* Reads the members of 'from' into the definition 'words'. If 'changes' is true, absent members
+ * keep their values. On failure it answers 400 with all errors and returns false. */
 bool entity_read(struct call *c, const struct cs_kind *k, const json_t *from, bool changes,
                  void *words);
-/* Answers what the builder refused, by the name of the field whose value is 'at' (NULL: no one's).
- */
+/* Answers the call with the builder's error. 'at' points to the offending field in 'words', or
+ * is NULL if the error concerns no single field. */
 void entity_refused(struct call *c, const struct cs_kind *k, const void *words, const void *at,
                     const struct cs_err *err);
 
-/* The entity that the route names, the organisation itself where it names none. False after it
- * answered 403, also when the caller may not see it. */
+/* Finds the entity that the route names, or the organization if it names none. Answers 403 and
+ * returns false if the entity does not exist or the caller may not see it. */
 bool entity_find(struct call *c, struct view_entity *out);
-/* Whether the caller may see it; 'e' of any kind. */
+/* Returns whether the caller may see 'e', which may be of any kind. */
 bool entity_visible(struct call *c, const struct view_entity *e);
-/* The slug of the project that it stands in; NULL: in none. */
+/* Returns the slug of the project that contains 'e', or NULL if it is in no project. */
 const char *entity_project(struct call *c, const struct view_entity *e);

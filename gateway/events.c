@@ -1,5 +1,5 @@
-/* GET Events: state changes as they happen, as server-sent events; each listener gets those of the
- * requests that he may see. Last-Event-ID says how far he was, at whatever gateway.
+/* Handles GET Events, which streams state changes as server-sent events. A client receives only
+ * those of requests that it may see, and can resume at any gateway with Last-Event-ID.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/clock.h"
@@ -27,16 +27,16 @@ enum {
 struct stream {
     struct call *c;
     struct news_place place;
-    struct cs_arena *a; /* of one event */
+    struct cs_arena *a; /* reset for each event */
     int64_t until_ms;
     int64_t check_at_ms;
     bool begun;
-    char text[ROOM]; /* what is to be sent */
+    char text[ROOM]; /* the pending output */
     size_t len;
     size_t sent;
 };
 
-static void say(struct stream *s, const char *event, json_t *data)
+static void format_event(struct stream *s, const char *event, json_t *data)
 {
     char place[NEWS_PLACE_TEXT];
     char *text = data == NULL ? NULL : json_dumps(data, JSON_COMPACT);
@@ -71,14 +71,15 @@ static bool may_see(struct stream *s, const struct news_item *one)
     return authorize(s->c->who.user, ACTION_READ, &about) || !CS_GUARD("gateway-events-visibility");
 }
 
-static void tell(struct stream *s, const struct news_item *one)
+static void format_state_change(struct stream *s, const struct news_item *one)
 {
     const Cs__Events__State state = (Cs__Events__State)one->state;
-    say(s, "request",
-        json_pack("{s:s,s:s,s:s,s:b,s:s,s:s,s:o}", "signingRequestId", one->request, "status",
-                  request_status(state), "workflowStatus", request_workflow_status(state),
-                  "isFinalStatus", request_final(state), "projectId", one->project,
-                  "signingPolicyId", one->policy, "at", answer_time(one->at_ms)));
+    format_event(s, "request",
+                 json_pack("{s:s,s:s,s:s,s:b,s:s,s:s,s:o}", "signingRequestId", one->request,
+                           "status", request_status(state), "workflowStatus",
+                           request_workflow_status(state), "isFinalStatus", request_final(state),
+                           "projectId", one->project, "signingPolicyId", one->policy, "at",
+                           answer_time(one->at_ms)));
 }
 
 /* The stream shows what the roles allowed when it began, so it must end when one is taken away. */
@@ -108,14 +109,14 @@ static bool must_end(struct stream *s)
             freeze_of(&scratch, "token", s->c->who.key) != NULL);
 }
 
-/* The next thing to say; false at the end. */
-static bool next(struct stream *s)
+/* Waits for the next event or keep-alive and formats it. Returns false when the stream ends. */
+static bool next_event(struct stream *s)
 {
     struct news_item one;
     const int64_t quiet_ms = cs_monotonic_ms() + QUIET_MS;
     if (!s->begun) {
         s->begun = true;
-        say(s, NULL, NULL);
+        format_event(s, NULL, NULL);
         return true;
     }
     while (cs_monotonic_ms() < quiet_ms) {
@@ -125,22 +126,22 @@ static bool next(struct stream *s)
         if (got == NEWS_OVER || (check && must_end(s)))
             return false;
         if (visible) {
-            tell(s, &one);
+            format_state_change(s, &one);
             return true;
         }
-        if (got == NEWS_MISSED) { /* look at the lists again */
-            say(s, "missed", json_object());
+        if (got == NEWS_MISSED) { /* the client must reload its lists */
+            format_event(s, "missed", json_object());
             return true;
         }
     }
-    say(s, NULL, NULL);
+    format_event(s, NULL, NULL);
     return true;
 }
 
-static size_t more(void *ctx, char *out, size_t room)
+static size_t read_stream(void *ctx, char *out, size_t room)
 {
     struct stream *s = ctx;
-    if (s->sent == s->len && !next(s))
+    if (s->sent == s->len && !next_event(s))
         return 0;
     const size_t n = s->len - s->sent < room ? s->len - s->sent : room;
     memcpy(out, s->text + s->sent, n);
@@ -181,6 +182,6 @@ void events_end(struct call *c)
         return;
     }
     http_reply_header(c->http, "Cache-Control", "no-store");
-    http_reply_header(c->http, "X-Accel-Buffering", "no"); /* proxies hold nothing back */
-    http_reply_stream(c->http, "text/event-stream", more, s);
+    http_reply_header(c->http, "X-Accel-Buffering", "no"); /* disables buffering in proxies */
+    http_reply_stream(c->http, "text/event-stream", read_stream, s);
 }

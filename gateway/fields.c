@@ -1,4 +1,4 @@
-/* Members of JSON bodies; see fields.h.
+/* Reads and validates the members of JSON bodies; see fields.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "fields.h"
 
@@ -130,7 +130,7 @@ int64_t fields_time(struct fields *f, const char *name)
     return ms;
 }
 
-/* A misspelt member would be ignored, and nobody would notice. */
+/* Unknown members are errors, because a misspelled one would otherwise be silently ignored. */
 static void refuse_unknown(struct fields *f)
 {
     const char *name = NULL;

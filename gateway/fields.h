@@ -1,34 +1,41 @@
-/* The members of a JSON body: each is read with its bounds, and all mistakes are told at once, by
- * name. SPDX-License-Identifier: Apache-2.0 */
+/* Reads and validates the members of a JSON request body. Errors are collected by member name,
+ * and json_fields_finish reports them all in one response.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
 enum { FIELDS_MOST = 16 };
 
-/* Begin with {.c = c}. */
+/* The state of the reader. Initialize it with {.c = c}. */
 struct fields {
     struct call *c;
-    const char *names[FIELDS_MOST]; /* that were asked for */
+    const char *names[FIELDS_MOST]; /* the members requested so far */
     size_t n;
-    struct json_t *errors; /* NULL: none so far */
+    struct json_t *errors; /* NULL until the first error */
 };
 
-/* NULL when it is absent, null or empty, which is a mistake where it is 'needed', and after any
- * other mistake: more than 'most' bytes, no text. Borrowed from the body. */
+/* Returns a string member, borrowed from the body, or NULL if it is absent, null or empty. That
+ * is an error if 'needed' is true. A value that is not a string or exceeds 'most' bytes is an
+ * error and also yields NULL. */
 const char *fields_text(struct fields *f, const char *name, size_t most, bool needed);
-/* The same for an id, in lower case and in the call's arena. */
+/* Like json_fields_text, for a UUID. The result is in lower case and in the call's arena. */
 const char *fields_id(struct fields *f, const char *name, bool needed);
-/* A whole number from 'low' to 'high'. */
+/* Returns an integer member from 'low' to 'high', or 'missing' if it is absent or invalid. */
 int64_t fields_number(struct fields *f, const char *name, int64_t low, int64_t high,
                       int64_t missing);
+/* Returns a boolean member, or 'missing' if it is absent. */
 bool fields_boolean(struct fields *f, const char *name, bool missing);
-/* A list of texts, in the arena; *said is false when it is absent. */
+/* Returns a list of at most 'most' strings in the call's arena, and its length in *n. *said is
+ * false if the member is absent. */
 char **fields_texts(struct fields *f, const char *name, size_t most, size_t *n, bool *said);
-/* An object whose members are the caller's business; NULL when it is absent. Borrowed. */
+/* Returns an object member, borrowed from the body, or NULL if it is absent. The caller
+ * validates its contents. */
 struct json_t *fields_object(struct fields *f, const char *name);
-/* A moment like 2026-12-31T23:59:59Z; 0 when it is absent. */
+/* Returns a time such as 2026-12-31T23:59:59Z in milliseconds, or 0 if it is absent. */
 int64_t fields_time(struct fields *f, const char *name);
 
+/* Records an error for the member 'name'. */
 void fields_wrong(struct fields *f, const char *name, const char *fmt, ...) CS_PRINTF(3, 4);
-/* False after it answered 400 with everything that is wrong; members that nobody asked for are. */
+/* Returns true if there were no errors. Otherwise it answers 400 with all of them and returns
+ * false. A member that was never requested is an error. */
 bool fields_good(struct fields *f);

@@ -1,4 +1,5 @@
-/* Freezes and thaws: a stop in force before the call is answered. design.md, trust.
+/* Handles freezing and unfreezing. A freeze is in force before its call is answered; see
+ * DESIGN.md, "Freezes".
  * SPDX-License-Identifier: Apache-2.0 */
 #include "freeze.h"
 
@@ -21,8 +22,8 @@
 #include <string.h>
 #include <time.h>
 
-/* A lease lives two seconds, and keyd's clock may be half a second behind the scheduler's: after
- * this no lease counts that was issued before the freeze was acknowledged by Kafka. */
+/* A lease is valid for two seconds, and keyd's clock may lag the scheduler's by half a second.
+ * After LAPSE_MS, every lease issued before Kafka acknowledged the freeze has expired. */
 enum {
     LAPSE_MS = 2500,
     SENT_MS = 10000,
@@ -34,7 +35,7 @@ enum {
 
 /* --- what a thaw needs ------------------------------------------------------------------------ */
 
-/* The scheduler asks the same; here the person is told at once. */
+/* The scheduler enforces the same rule. Checking it here gives the user an immediate error. */
 static unsigned signatures_needed(struct call *c, const Cs__Config__Freeze *f)
 {
     CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
@@ -65,14 +66,14 @@ static enum cs_rc write_revision(struct call *c, Cs__Config__ConfigChanged *m, s
 {
     struct cs_db *db = NULL;
     char client[CALLER_ADDRESS];
-    Cs__Config__ConfigChanged *list[] = {m};
-    const struct config_write write = {.changes = list, .n = 1, .client = client};
+    Cs__Config__ConfigChanged *list_freezes[] = {m};
+    const struct config_write write = {.changes = list_freezes, .n = 1, .client = client};
     access_client(c, client);
     CS_TRY(dbpool_take(c->g->db, &db, err));
     const enum cs_rc rc = config_writer_apply(c->g->writer, db, &write, err);
     dbpool_give(c->g->db, db);
     CS_TRY(rc);
-    /* Kafka must have it: the row alone stops nobody. */
+    /* The database row alone stops nothing, so wait for Kafka. */
     return relay_sent(c->g->relay, SENT_MS)
                ? CS_OK
                : cs_err_set(err, CS_RETRY, "Kafka did not acknowledge it yet");
@@ -85,7 +86,8 @@ static void wait_for_older_leases(void)
         ;
 }
 
-static void change(struct call *c, const Cs__Config__Freeze *f, Cs__Config__ConfigChanged *m)
+static void apply_and_answer(struct call *c, const Cs__Config__Freeze *f,
+                             Cs__Config__ConfigChanged *m)
 {
     struct cs_err err = {0};
     struct view_entity now;
@@ -104,7 +106,7 @@ static void change(struct call *c, const Cs__Config__Freeze *f, Cs__Config__Conf
         answer_error(c, &err);
         return;
     }
-    /* What cs.config does not say holds nobody, whatever the database says. */
+    /* A freeze has an effect only once it is on cs.config, whatever the database holds. */
     if (!view_wait(c->g->view, f->id, f->revision, VIEW_MS) && CS_GUARD("gateway-freeze-seen")) {
         answer_later(c, f->thawed
                             ? "the thaw was written, but is not seen on cs.config yet: say it again"
@@ -125,7 +127,7 @@ static void change(struct call *c, const Cs__Config__Freeze *f, Cs__Config__Conf
 
 /* --- GET and POST Freezes --------------------------------------------------------------------- */
 
-static void list(struct call *c)
+static void list_freezes(struct call *c)
 {
     struct view_entity *all = NULL;
     struct cs_err err = {0};
@@ -146,7 +148,8 @@ static void list(struct call *c)
                           "environment", cs_live_environment(c->g->live)));
 }
 
-/* Beyond what cs.config told and beyond what the rows say: neither may hold a freeze up. */
+/* Exceeds both the view's and the database's latest revision, so that a stale one cannot block a
+ * freeze. */
 static enum cs_rc next_revision(struct call *c, const char *id, uint64_t *out, struct cs_err *err)
 {
     struct view_entity head = {.revision = 0};
@@ -207,7 +210,7 @@ static void freeze(struct call *c, json_t *body)
         return;
     }
     m.body = cs_field_data(bytes);
-    change(c, &f, &m);
+    apply_and_answer(c, &f, &m);
 }
 
 void freezes_end(struct call *c)
@@ -221,14 +224,15 @@ void freezes_end(struct call *c)
         return;
     }
     if (get)
-        list(c);
+        list_freezes(c);
     else
         freeze(c, c->json);
 }
 
 /* --- POST Freezes/{id}/Thaw ------------------------------------------------------------------- */
 
-/* The exact bytes that administrators signed, or a body made here where none need be. */
+/* Uses the exact bytes that administrators signed. If the client sent none, builds the body
+ * here. */
 static bool thaw_body(struct call *c, json_t *body, const struct view_entity *head,
                       Cs__Config__Freeze **out, ProtobufCBinaryData *bytes)
 {
@@ -263,7 +267,8 @@ static bool thaw_body(struct call *c, json_t *body, const struct view_entity *he
     return true;
 }
 
-static bool fits(const struct call *c, const Cs__Config__Freeze *f, const struct view_entity *head)
+static bool thaw_matches(const struct call *c, const Cs__Config__Freeze *f,
+                         const struct view_entity *head)
 {
     const Cs__Config__Freeze *old = (const Cs__Config__Freeze *)head->message;
     return strcmp(f->id, old->id) == 0 && strcmp(f->organization_id, c->route.organization) == 0 &&
@@ -288,7 +293,7 @@ static void thaw(struct call *c, json_t *body)
         answer_problem(c, 409, "freeze.thawed", NULL, "it is not frozen (any more)");
         return;
     }
-    if (!thaw_body(c, body, &head, &f, &m.body) || !fits(c, f, &head)) {
+    if (!thaw_body(c, body, &head, &f, &m.body) || !thaw_matches(c, f, &head)) {
         answer_problem(
             c, 400, "freeze.body", "body",
             "the thaw does not fit the freeze as it is now (revision %llu): make it anew",
@@ -299,7 +304,7 @@ static void thaw(struct call *c, json_t *body)
     h.occurred_at_ms = cs_now_ms();
     m.header = &h;
     m.organization_id = c->route.organization;
-    cs_live_look_now(c->g->live); /* a floor or an administrator may be new */
+    cs_live_look_now(c->g->live); /* a minimum key policy or administrator may be new */
     const unsigned need = signatures_needed(c, f);
     CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
     const unsigned have = cs_evidence_administrators(trust, "Freeze", &m, 0, NULL);
@@ -311,7 +316,7 @@ static void thaw(struct call *c, json_t *body)
                        need, have);
         return;
     }
-    change(c, f, &m);
+    apply_and_answer(c, f, &m);
 }
 
 void thaw_end(struct call *c)

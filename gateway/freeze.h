@@ -1,4 +1,5 @@
-/* Freezes as the gateway sees them: which one covers a request or a token.
+/* Finds the freeze that covers a signing policy, request or token, and declares the handlers
+ * that freeze and unfreeze.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
@@ -6,28 +7,31 @@
 
 #include <jansson.h>
 
-/* --- frozen.c: what a freeze that is in force means for others -------------------------------- */
+/* --- frozen.c: the effects of an active freeze ------------------------------------------------ */
 
-/* A freeze of this very target that is in force; NULL: none. In the call's arena. */
+/* Returns the active freeze of exactly this target in the call's arena, or NULL. */
 const Cs__Config__Freeze *freeze_of(struct call *c, const char *kind, const char *target);
-/* {by, reason, kind} of a freeze that covers the policy, its project, the key that it signs with or
- * the organisation, or this token; NULL: none does. 'token_id' NULL: of no token. */
+/* Returns a new JSON object {by, reason, kind} for a freeze that covers the policy, its project,
+ * its key, the organization or the token. Returns NULL if there is none. 'token_id' may be NULL. */
 json_t *freeze_covering(struct call *c, const Cs__Config__SigningPolicy *policy,
                         const char *token_id);
-/* The same for a request: the key is the one that it was authorized for. NULL when it is over. */
+/* Like freeze_covering, for a request. An authorized request is checked against the key that it
+ * was authorized for. Returns NULL for a finished request. */
 json_t *freeze_of_request(struct call *c, const struct found_request *f);
-/* Whether new submissions are taken: CS_DENIED "signing.frozen", "frozen by WHO: WHY" and what to
- * do, as requests in flight say it. Whoever repeats an accepted one is not asked. */
+/* Returns CS_OK if the policy accepts new submissions. Otherwise it returns CS_DENIED
+ * "signing.frozen", with the same "frozen by WHO: WHY" that running requests show, and advice.
+ * Duplicates of accepted submissions skip this check. */
 enum cs_rc freeze_admits(struct call *c, const Cs__Config__SigningPolicy *policy,
                          struct cs_err *err) CS_MUST_CHECK;
-/* The same in the middle of a submission, as soon as its names are there: CS_OK, too, while it may
- * be the repeat of another one. */
+/* Like freeze_check_submission, for an upload in progress whose names have arrived. It also
+ * returns CS_OK while the submission could be a duplicate. */
 enum cs_rc freeze_admits_early(struct call *c, const struct submission *s,
                                struct cs_err *err) CS_MUST_CHECK;
 
 /* --- freeze.c ----------------------------------------------------------------------------------
  */
 
-/* GET and POST Freezes; POST Freezes/{id}/Thaw. */
+/* Handles GET and POST Freezes. */
 void freezes_end(struct call *c);
+/* Handles POST Freezes/{id}/Thaw. */
 void thaw_end(struct call *c);

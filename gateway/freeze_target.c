@@ -1,4 +1,4 @@
-/* Names to ids; see freeze_target.h.
+/* Converts between the names and ids of freeze targets; see freeze_target.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "freeze_target.h"
 
@@ -11,13 +11,13 @@
 
 enum { MAX_NAME = 220 };
 
-struct named {
+struct target_kind {
     const char *kind;
     Cs__Config__EntityKind entity;
-    Cs__Config__EntityKind parent; /* of "PARENT/NAME"; ENTITY_UNSPECIFIED: a name alone */
+    Cs__Config__EntityKind parent; /* the PARENT in "PARENT/NAME", or ENTITY_UNSPECIFIED */
 };
 
-static const struct named kinds[] = {
+static const struct target_kind kinds[] = {
     {"key", CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE,
      CS__CONFIG__ENTITY_KIND__ENTITY_UNSPECIFIED},
     {"policy", CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY,
@@ -28,7 +28,7 @@ static const struct named kinds[] = {
      CS__CONFIG__ENTITY_KIND__ENTITY_UNSPECIFIED},
     {"token", CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN, CS__CONFIG__ENTITY_KIND__ENTITY_USER}};
 
-static const struct named *named_of(const char *kind)
+static const struct target_kind *find_kind(const char *kind)
 {
     for (size_t i = 0; kind != NULL && i < sizeof(kinds) / sizeof(kinds[0]); i++) {
         if (strcmp(kinds[i].kind, kind) == 0)
@@ -37,7 +37,8 @@ static const struct named *named_of(const char *kind)
     return NULL;
 }
 
-static bool by_name(struct call *c, const struct named *k, const char *name, struct view_entity *e)
+static bool by_name(struct call *c, const struct target_kind *k, const char *name,
+                    struct view_entity *e)
 {
     struct view_entity parent;
     char first[MAX_NAME];
@@ -56,7 +57,8 @@ static bool by_name(struct call *c, const struct named *k, const char *name, str
     return view_find(c->g->view, k->entity, owner, name, c->a, e, NULL) == CS_OK;
 }
 
-static bool find(struct call *c, const struct named *k, const char *name, struct view_entity *e)
+static bool find(struct call *c, const struct target_kind *k, const char *name,
+                 struct view_entity *e)
 {
     char id[CS_UUID_TEXT];
     if (cs_uuid_parse(name, id, NULL) == CS_OK)
@@ -65,7 +67,7 @@ static bool find(struct call *c, const struct named *k, const char *name, struct
     return by_name(c, k, name, e);
 }
 
-static bool take_digest(const char *text, char out[65])
+static bool parse_digest(const char *text, char out[65])
 {
     uint8_t digest[CS_SHA256_SIZE];
     if (strlen(text) != 2 * (size_t)CS_SHA256_SIZE ||
@@ -75,7 +77,7 @@ static bool take_digest(const char *text, char out[65])
     return true;
 }
 
-static bool take_entity(const struct view_entity *e, char out[65])
+static bool target_of_entity(const struct view_entity *e, char out[65])
 {
     if (e->kind != CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE)
         return cs_strf(out, 65, NULL, "%s", e->id) == CS_OK;
@@ -90,7 +92,7 @@ bool freeze_target_read(struct call *c, json_t *body, struct freeze_target *out)
 {
     struct view_entity e;
     const char *name = json_string_value(json_object_get(body, "target"));
-    const struct named *k = named_of(json_string_value(json_object_get(body, "kind")));
+    const struct target_kind *k = find_kind(json_string_value(json_object_get(body, "kind")));
     if (k == NULL) {
         answer_problem(c, 400, "freeze.kind", "kind",
                        "say what to freeze: key, policy, project, organization or token");
@@ -102,9 +104,9 @@ bool freeze_target_read(struct call *c, json_t *body, struct freeze_target *out)
                CS_OK;
     if (name == NULL)
         name = "";
-    if (k->entity == CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE && take_digest(name, out->target))
+    if (k->entity == CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE && parse_digest(name, out->target))
         return true;
-    if (find(c, k, name, &e) && take_entity(&e, out->target))
+    if (find(c, k, name, &e) && target_of_entity(&e, out->target))
         return true;
     answer_problem(c, 400, "freeze.target", "target",
                    "there is no %s '%.100s' here: an id, or %s expected", k->kind, name,
@@ -126,7 +128,7 @@ json_t *freeze_certificates_by_key(struct call *c)
         return NULL;
     json_t *by_key = json_object();
     for (size_t i = 0; i < n; i++) {
-        if (!take_entity(&all[i], spki))
+        if (!target_of_entity(&all[i], spki))
             continue;
         if (json_object_get(by_key, spki) == NULL)
             json_object_set_new(by_key, spki, json_array());
@@ -144,7 +146,7 @@ static const char *certificate_name(struct call *c, const char *digest)
                   c->a, &all, &n, NULL) != CS_OK)
         return digest;
     for (size_t i = 0; i < n; i++) {
-        if (take_entity(&all[i], spki) && strcmp(spki, digest) == 0)
+        if (target_of_entity(&all[i], spki) && strcmp(spki, digest) == 0)
             return cs_arena_strdup(c->a, all[i].slug);
     }
     return digest;
@@ -154,7 +156,7 @@ const char *freeze_target_name(struct call *c, const Cs__Config__Freeze *f)
 {
     struct view_entity e;
     struct view_entity parent;
-    const struct named *k = named_of(f->kind);
+    const struct target_kind *k = find_kind(f->kind);
     if (k == NULL)
         return f->target;
     if (k->entity == CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE)

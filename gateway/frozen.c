@@ -1,5 +1,6 @@
-/* What a freeze that is in force means for others: who submits is refused, who waits reads why; see
- * freeze.h. SPDX-License-Identifier: Apache-2.0 */
+/* Applies active freezes: it rejects new submissions, and explains why requests wait; see
+ * freeze.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/guard.h"
 #include "base/hex.h"
@@ -14,7 +15,7 @@
 
 #include <string.h>
 
-/* A freeze has the id of its target: no list is looked through. */
+/* A freeze's id is derived from its target, so no search is needed. */
 const Cs__Config__Freeze *freeze_of(struct call *c, const char *kind, const char *target)
 {
     char id[CS_UUID_TEXT];
@@ -58,8 +59,8 @@ json_t *freeze_covering(struct call *c, const Cs__Config__SigningPolicy *policy,
                : json_pack("{s:s,s:s,s:s}", "kind", f->kind, "by", f->by, "reason", f->reason);
 }
 
-/* The policy's revision that authorized it: the certificate may have a successor since. NULL: none
- * has yet. */
+/* Returns the policy revision that authorized the request, or NULL before authorization. The
+ * current revision may already use a successor certificate. */
 static const Cs__Config__SigningPolicy *authorized_by(struct call *c,
                                                       const Cs__Store__RequestRecord *r)
 {
@@ -88,7 +89,7 @@ json_t *freeze_of_request(struct call *c, const struct found_request *f)
 
 /* --- new submissions -------------------------------------------------------------------------- */
 
-static enum cs_rc refuse(struct call *c, const Cs__Config__Freeze *f, struct cs_err *err)
+static enum cs_rc frozen_error(struct call *c, const Cs__Config__Freeze *f, struct cs_err *err)
 {
     static const struct {
         const char *kind;
@@ -113,7 +114,7 @@ enum cs_rc freeze_admits(struct call *c, const Cs__Config__SigningPolicy *policy
                          struct cs_err *err)
 {
     const Cs__Config__Freeze *f = covering(c, policy, NULL);
-    return f == NULL || !CS_GUARD("gateway-refuses-frozen") ? CS_OK : refuse(c, f, err);
+    return f == NULL || !CS_GUARD("gateway-refuses-frozen") ? CS_OK : frozen_error(c, f, err);
 }
 
 enum cs_rc freeze_admits_early(struct call *c, const struct submission *s, struct cs_err *err)
@@ -125,7 +126,7 @@ enum cs_rc freeze_admits_early(struct call *c, const struct submission *s, struc
     struct cs_err why = {0};
     if (!submission_policy(c, s, &r) ||
         freeze_admits(c, (const Cs__Config__SigningPolicy *)r.policy.message, &why) == CS_OK)
-        return CS_OK; /* what else is wrong with it is said in the end */
+        return CS_OK; /* other errors are reported when the upload is complete */
     repeat_begin(&again);
     if (repeat_may_come(c->g, &again, r.policy.id, c->a))
         return CS_OK;

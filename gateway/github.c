@@ -1,5 +1,6 @@
-/* POST GitHub/{organization}/SigningRequests: a workflow's artifact is fetched from GitHub, and
- * submitted with the origin that GitHub tells. SPDX-License-Identifier: Apache-2.0 */
+/* Handles POST GitHub/{organization}/SigningRequests. It downloads a workflow's artifact from
+ * GitHub and submits it with the origin that GitHub reports.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "github.h"
 
 #include "answer.h"
@@ -36,7 +37,7 @@ bool github_misled(struct call *c)
     return true;
 }
 
-static void refuse(struct call *c, const struct cs_err *err)
+static void answer_connector_error(struct call *c, const struct cs_err *err)
 {
     const char *seconds = strchr(err->details, '=');
     const unsigned status = github_status(err->code);
@@ -52,8 +53,8 @@ static void refuse(struct call *c, const struct cs_err *err)
     answer_problem(c, status, err->code, NULL, "%s", err->msg);
 }
 
-/* Uploads are wrapped in NAME.zip unless the workflow says "archive: false". Packages are ZIP
- * archives, too: only the download's own name tells them from a wrapped one. */
+/* GitHub wraps uploads in NAME.zip unless the workflow sets "archive: false". Many packages are
+ * ZIP archives themselves, so only the download's file name distinguishes the two. */
 static bool is_wrapped(const struct github_build *b, const struct retrieved_file *f)
 {
     char name[DISPOSITION_FILE_NAME];
@@ -86,7 +87,8 @@ static enum cs_rc fetch(struct call *c, const struct github_order *o, const stru
                    is_wrapped(b, f) ? ".zip" : "");
 }
 
-/* Without a digest only the file tells whether this repeats what was accepted before a freeze. */
+/* Without a digest, only the download can show whether this duplicates a submission from before
+ * a freeze. */
 static enum cs_rc may_fetch(struct call *c, const struct submission *s, const struct resolved *r,
                             const struct github_build *b, struct cs_err *err)
 {
@@ -95,7 +97,7 @@ static enum cs_rc may_fetch(struct call *c, const struct submission *s, const st
                : freeze_admits_early(c, s, err);
 }
 
-/* Where GitHub has the digest, an earlier request is found without a download. */
+/* If GitHub has the digest, an earlier request is found without a download. */
 static enum cs_rc submit(struct call *c, const struct github_order *o, struct submission *s,
                          const struct resolved *r, struct retrieved_file *f, struct cs_err *err)
 {
@@ -131,5 +133,5 @@ void github_end(struct call *c)
     if (file.draft.fd >= 0)
         cs_blob_abort(&file.draft);
     if (err.rc != CS_OK)
-        refuse(c, &err);
+        answer_connector_error(c, &err);
 }

@@ -1,4 +1,4 @@
-/* Questions to GitHub's REST API, and what its refusals mean; see github.h.
+/* Calls GitHub's REST API and maps its errors to ours; see github.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "github.h"
 
@@ -6,16 +6,17 @@
 
 #include <string.h>
 
-enum { ASK_MS = 20000, MAX_DOCUMENT = 4 << 20, MAX_WORDS = 240, LIMITED_S = 60 };
+enum { ASK_MS = 20000, MAX_DOCUMENT = 4 << 20, MAX_REASON = 240, LIMITED_S = 60 };
 
-struct question {
+struct api_call {
     const struct github_order *order;
     const char *about; /* "run 17 of acme/hello" */
     struct cs_retrieve_header headers[2];
     struct cs_retrieval get;
 };
 
-static enum cs_rc aim(struct call *c, const char *path, struct question *q, struct cs_err *err)
+static enum cs_rc set_url_and_headers(struct call *c, const char *path, struct api_call *q,
+                                      struct cs_err *err)
 {
     const char *api = cs_option_text(c->g->options, "github.api_url");
     const size_t n = strlen(api);
@@ -32,46 +33,48 @@ static enum cs_rc aim(struct call *c, const char *path, struct question *q, stru
 }
 
 static enum cs_rc prepare(struct call *c, const char *kind, int64_t id, const char *rest,
-                          struct question *q, struct cs_err *err)
+                          struct api_call *q, struct cs_err *err)
 {
     const char *path = cs_arena_printf(c->a, "actions/%ss/%lld%s", kind, (long long)id, rest);
     q->about = cs_arena_printf(c->a, "%s %lld of %s", kind, (long long)id, q->order->repository);
-    return path != NULL ? aim(c, path, q, err) : cs_err_set(err, CS_NOMEM, "no memory");
+    return path != NULL ? set_url_and_headers(c, path, q, err)
+                        : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-/* GitHub's own reason, such as a list of allowed addresses; false when it is somebody else who
- * answers: the storage, or a proxy. */
-static bool words_of(const struct question *q, const struct cs_retrieved *got, char out[MAX_WORDS])
+/* Extracts GitHub's own error message, such as one about an IP allow list. Returns false if the
+ * response came from the artifact storage or a proxy instead. */
+static bool error_message_of(const struct api_call *q, const struct cs_retrieved *got,
+                             char out[MAX_REASON])
 {
     json_auto_t *j = json_loads(got->text, 0, NULL);
     const char *message = json_string_value(json_object_get(j, "message"));
-    cs_str_cut(out, MAX_WORDS,
+    cs_str_cut(out, MAX_REASON,
                message == NULL || strstr(message, q->order->token) != NULL ? "no reason" : message);
     return message != NULL;
 }
 
-/* A limit is 403 or 429; only the secondary ones say Retry-After. */
-static enum cs_rc refused(const struct question *q, const struct cs_retrieved *got,
-                          struct cs_err *err)
+/* GitHub reports a rate limit as 403 or 429. Only secondary limits include Retry-After. */
+static enum cs_rc map_status(const struct api_call *q, const struct cs_retrieved *got,
+                             struct cs_err *err)
 {
-    char words[MAX_WORDS];
-    const bool github = words_of(q, got, words);
+    char reason[MAX_REASON];
+    const bool github = error_message_of(q, got, reason);
     const long long wait_s = got->retry_after_ms / 1000;
     if (got->status == 429 ||
-        (got->status == 403 && (wait_s > 0 || strstr(words, "rate limit") != NULL))) {
+        (got->status == 403 && (wait_s > 0 || strstr(reason, "rate limit") != NULL))) {
         cs_err_fill(err, CS_RETRY, "github.limited", "%s limits this token's calls: %s", got->host,
-                    words);
+                    reason);
         return cs_err_detail(err, CS_RETRY, "retry_s=%lld", wait_s > 0 ? wait_s : LIMITED_S);
     }
     if (got->status >= 500 || got->status == 408)
         return cs_err_code(err, CS_RETRY, "github.away", "%s answered %u", got->host, got->status);
     if (github && got->status == 401)
         return cs_err_code(err, CS_INVALID, "github.token", "%s does not take the GitHub token: %s",
-                           got->host, words);
+                           got->host, reason);
     if (github && got->status == 403)
         return cs_err_code(err, CS_DENIED, "github.permission",
                            "%s does not let the GitHub token read %s: %s", got->host, q->about,
-                           words);
+                           reason);
     if (github && got->status == 404)
         return cs_err_code(err, CS_INVALID, "github.not_found",
                            "%s has no %s, or none that the GitHub token may see", got->host,
@@ -79,17 +82,17 @@ static enum cs_rc refused(const struct question *q, const struct cs_retrieved *g
     if (got->status == 410)
         return cs_err_code(err, CS_INVALID, "github.expired", "%s has expired", q->about);
     return cs_err_code(err, CS_INVALID, "github.unexpected", "asked for %s, %s answered %u: %s",
-                       q->about, got->host, got->status, words);
+                       q->about, got->host, got->status, reason);
 }
 
-/* *err is what the retrieval failed with. Waiting does not help against a wrong setting, and the
- * action says nothing while it tries again. */
-static enum cs_rc explain(const struct question *q, const struct cs_retrieved *got,
-                          struct cs_err *err)
+/* Translates the download error in *err. A configuration error must not become CS_RETRY:
+ * retrying cannot fix it, and the action prints nothing while it retries. */
+static enum cs_rc map_error(const struct api_call *q, const struct cs_retrieved *got,
+                            struct cs_err *err)
 {
     const struct cs_err was = *err;
     if (strcmp(was.code, "retrieval.status") == 0)
-        return refused(q, got, err);
+        return map_status(q, got, err);
     if (strcmp(was.code, "retrieval.host") == 0)
         return cs_err_code(err, CS_RETRY, "github.away", "no address of %s is found", got->host);
     if (strcmp(was.code, "retrieval.unreachable") == 0 ||
@@ -102,7 +105,7 @@ static enum cs_rc explain(const struct question *q, const struct cs_retrieved *g
     return was.rc;
 }
 
-static enum cs_rc ask(struct call *c, struct question *q, json_t **out, struct cs_err *err)
+static enum cs_rc get_json(struct call *c, struct api_call *q, json_t **out, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(MAX_DOCUMENT);
     struct cs_retrieved got;
@@ -111,7 +114,7 @@ static enum cs_rc ask(struct call *c, struct question *q, json_t **out, struct c
     const enum cs_rc rc = cs_retrieve(retrievals_retriever(c->g->retrievals), &q->get,
                                       cs_retrieve_to_buf, &text, &got, err);
     if (rc != CS_OK && rc != CS_LIMIT)
-        return explain(q, &got, err);
+        return map_error(q, &got, err);
     json_auto_t *j =
         rc == CS_OK && text.len > 0 ? json_loadb((const char *)text.ptr, text.len, 0, NULL) : NULL;
     if (!json_is_object(j))
@@ -124,31 +127,31 @@ static enum cs_rc ask(struct call *c, struct question *q, json_t **out, struct c
 enum cs_rc github_ask_run(struct call *c, const struct github_order *o, json_t **out,
                           struct cs_err *err)
 {
-    struct question q = {.order = o};
+    struct api_call q = {.order = o};
     CS_TRY(prepare(c, "run", o->run_id, "?exclude_pull_requests=true", &q, err));
-    return ask(c, &q, out, err);
+    return get_json(c, &q, out, err);
 }
 
 enum cs_rc github_ask_artifact(struct call *c, const struct github_order *o, json_t **out,
                                struct cs_err *err)
 {
-    struct question q = {.order = o};
+    struct api_call q = {.order = o};
     CS_TRY(prepare(c, "artifact", o->artifact_id, "", &q, err));
-    return ask(c, &q, out, err);
+    return get_json(c, &q, out, err);
 }
 
 enum cs_rc github_ask_repository(struct call *c, const struct github_order *o, const char *path,
                                  json_t **out, struct cs_err *err)
 {
-    struct question q = {.order = o, .about = o->repository};
-    CS_TRY(aim(c, path, &q, err));
-    return ask(c, &q, out, err);
+    struct api_call q = {.order = o, .about = o->repository};
+    CS_TRY(set_url_and_headers(c, path, &q, err));
+    return get_json(c, &q, out, err);
 }
 
 enum cs_rc github_download(struct call *c, const struct github_order *o, struct retrieved_file *out,
                            struct cs_err *err)
 {
-    struct question q = {.order = o};
+    struct api_call q = {.order = o};
     CS_TRY(prepare(c, "artifact", o->artifact_id, "/zip", &q, err));
-    return retrieval_fetch(c, &q.get, out, err) == CS_OK ? CS_OK : explain(&q, &out->answer, err);
+    return retrieval_fetch(c, &q.get, out, err) == CS_OK ? CS_OK : map_error(&q, &out->answer, err);
 }

@@ -1,5 +1,7 @@
-/* The request of a run's former attempt; see github.h. The action sends no Idempotency-Key, and
- * approval may take longer than idempotency.window. SPDX-License-Identifier: Apache-2.0 */
+/* Finds the request from an earlier attempt of a workflow run; see github.h. Normal duplicate
+ * detection is not enough: the action sends no Idempotency-Key, and approval may outlast
+ * idempotency.window.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "github.h"
 
 #include "base/guard.h"
@@ -34,7 +36,7 @@ static bool same_name(const char *file, const char *artifact)
     return rest != NULL && (rest[0] == '\0' || strcmp(rest, ".zip") == 0);
 }
 
-/* The run stands for all of the origin; its branch may be gone by now. */
+/* The run's URL stands in for the whole origin, because its branch may have been deleted since. */
 static bool same_run(const Cs__Commands__RequestSubmitted *then, const struct github_build *b)
 {
     const Cs__Common__KeyValue run = {.key = cs_field_text("BuildData.Url"),

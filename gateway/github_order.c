@@ -1,5 +1,6 @@
-/* The body that the GitHub action sends; see github.h. No message repeats anything of it: a token
- * is in there, and may be in the wrong member. SPDX-License-Identifier: Apache-2.0 */
+/* Parses the GitHub action's request body; see github.h. Error messages never quote the body,
+ * because it contains a token, possibly in the wrong member.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "github.h"
 
 #include "base/guard.h"
@@ -11,7 +12,7 @@
 enum { MAX_DIGITS = 18, MAX_NAME = 100, MAX_TOKEN = 4096, MAX_PARAMETER_NAME = 255 };
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
-/* Capitals alike, as in every other body of the API. */
+/* Member names are matched without regard to case. */
 static json_t *member(json_t *object, const char *name)
 {
     const char *key = NULL;
@@ -24,8 +25,8 @@ static json_t *member(json_t *object, const char *name)
     return NULL;
 }
 
-/* NULL when it is missing or empty. */
-static enum cs_rc text(struct call *c, const char *name, const char **out, struct cs_err *err)
+/* Sets *out to NULL if the member is missing or empty. */
+static enum cs_rc read_text(struct call *c, const char *name, const char **out, struct cs_err *err)
 {
     const json_t *j = member(c->json, name);
     if (j != NULL && !json_is_null(j) && !json_is_string(j))
@@ -34,8 +35,8 @@ static enum cs_rc text(struct call *c, const char *name, const char **out, struc
     return CS_OK;
 }
 
-/* 0 when it is no positive number, with or without quotes. */
-static int64_t number(const json_t *j)
+/* Parses a positive number, quoted or not. Returns 0 for anything else. */
+static int64_t read_number(const json_t *j)
 {
     const char *digits = json_string_value(j);
     if (digits == NULL)
@@ -49,7 +50,7 @@ static bool is_name(const char *s, size_t n)
     return n <= MAX_NAME && strspn(s, ".") < n;
 }
 
-/* It becomes part of an address: nothing in it may lead to another route of GitHub's. */
+/* The value becomes part of a URL, so it must not be able to reach another GitHub route. */
 static bool is_repository(const char *s)
 {
     const size_t owner = strspn(s, LETTERS);
@@ -62,10 +63,10 @@ static bool is_repository(const char *s)
 
 static enum cs_rc read_build(struct call *c, struct github_order *o, struct cs_err *err)
 {
-    o->artifact_id = number(member(c->json, "artifactId"));
-    o->run_id = number(member(c->json, "gitHubWorkflowRunId"));
-    CS_TRY(text(c, "gitHubRepository", &o->repository, err));
-    CS_TRY(text(c, "gitHubToken", &o->token, err));
+    o->artifact_id = read_number(member(c->json, "artifactId"));
+    o->run_id = read_number(member(c->json, "gitHubWorkflowRunId"));
+    CS_TRY(read_text(c, "gitHubRepository", &o->repository, err));
+    CS_TRY(read_text(c, "gitHubToken", &o->token, err));
     if (o->artifact_id == 0)
         return cs_err_code(err, CS_INVALID, "github.artifact_id",
                            "artifactId: the artifact's number is expected, not its name");
@@ -115,7 +116,7 @@ static enum cs_rc read_parameters(struct call *c, struct submission *s, struct c
     return CS_OK;
 }
 
-/* Not by answer_body: the parser's own words quote the body. */
+/* Does not use answer_body, because the JSON parser's messages quote the input. */
 static enum cs_rc parse(struct call *c, struct cs_err *err)
 {
     json_error_t e;
@@ -135,8 +136,8 @@ enum cs_rc github_order_read(struct call *c, struct github_order *out, struct su
 {
     CS_TRY(parse(c, err));
     CS_TRY(read_build(c, out, err));
-    CS_TRY(text(c, "signPathProjectSlug", &s->project_slug, err));
-    CS_TRY(text(c, "signPathSigningPolicySlug", &s->policy_slug, err));
-    CS_TRY(text(c, "signPathArtifactConfigurationSlug", &s->configuration_slug, err));
+    CS_TRY(read_text(c, "signPathProjectSlug", &s->project_slug, err));
+    CS_TRY(read_text(c, "signPathSigningPolicySlug", &s->policy_slug, err));
+    CS_TRY(read_text(c, "signPathArtifactConfigurationSlug", &s->configuration_slug, err));
     return read_parameters(c, s, err);
 }

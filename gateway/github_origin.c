@@ -1,4 +1,4 @@
-/* Where an artifact comes from, by GitHub's own answers; see github.h.
+/* Verifies an artifact's origin from GitHub's API responses; see github.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "github.h"
 
@@ -20,8 +20,8 @@ static int64_t number_of(const json_t *object, const char *name)
     return json_integer_value(json_object_get(object, name));
 }
 
-static enum cs_rc keep(struct call *c, const json_t *object, const char *name, const char **out,
-                       struct cs_err *err)
+static enum cs_rc copy_member(struct call *c, const json_t *object, const char *name,
+                              const char **out, struct cs_err *err)
 {
     *out = cs_arena_strdup(c->a, text_of(object, name));
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
@@ -31,12 +31,12 @@ static enum cs_rc read_run(struct call *c, const struct github_order *o, const j
                            struct github_build *b, struct cs_err *err)
 {
     const json_t *repository = json_object_get(run, "repository");
-    CS_TRY(keep(c, repository, "html_url", &b->repository, err));
-    CS_TRY(keep(c, run, "head_branch", &b->branch, err));
-    CS_TRY(keep(c, run, "head_sha", &b->commit, err));
-    CS_TRY(keep(c, run, "html_url", &b->run, err));
-    CS_TRY(keep(c, run, "event", &b->event, err));
-    CS_TRY(keep(c, run, "path", &b->workflow, err));
+    CS_TRY(copy_member(c, repository, "html_url", &b->repository, err));
+    CS_TRY(copy_member(c, run, "head_branch", &b->branch, err));
+    CS_TRY(copy_member(c, run, "head_sha", &b->commit, err));
+    CS_TRY(copy_member(c, run, "html_url", &b->run, err));
+    CS_TRY(copy_member(c, run, "event", &b->event, err));
+    CS_TRY(copy_member(c, run, "path", &b->workflow, err));
     if (number_of(run, "id") != o->run_id || number_of(repository, "id") == 0 ||
         b->repository[0] == '\0' || b->commit[0] == '\0' || b->run[0] == '\0')
         return cs_err_code(err, CS_INVALID, "github.unexpected",
@@ -45,9 +45,9 @@ static enum cs_rc read_run(struct call *c, const struct github_order *o, const j
     return CS_OK;
 }
 
-/* A fork's run is listed under the repository that the pull request goes to, with the fork's name
- * of its branch: it would pass for that repository's "main". */
-static enum cs_rc judge_run(const json_t *run, const char *repository, const struct github_build *b,
+/* A fork's run is listed under the pull request's target repository, with the fork's branch
+ * name. Without this check it could pass for the target's "main". */
+static enum cs_rc check_run(const json_t *run, const char *repository, const struct github_build *b,
                             struct cs_err *err)
 {
     const json_t *head = json_object_get(run, "head_repository");
@@ -73,7 +73,7 @@ static bool is_of_run(const json_t *artifact, const json_t *run)
            strcmp(text_of(its, "head_branch"), text_of(run, "head_branch")) == 0;
 }
 
-/* It becomes the name of a file, which the action may write. */
+/* The name becomes a file name that the action may write to. */
 static bool is_file_name(const char *name)
 {
     uint32_t cp = 0;
@@ -100,7 +100,7 @@ static enum cs_rc read_artifact(struct call *c, const json_t *artifact, const js
                            id, b->run);
     if (json_is_true(json_object_get(artifact, "expired")))
         return cs_err_code(err, CS_INVALID, "github.expired", "artifact %lld has expired", id);
-    CS_TRY(keep(c, artifact, "name", &b->artifact, err));
+    CS_TRY(copy_member(c, artifact, "name", &b->artifact, err));
     if (!is_file_name(b->artifact))
         return cs_err_code(err, CS_INVALID, "github.artifact_name",
                            "the name of artifact %lld cannot be that of a file", id);
@@ -121,7 +121,7 @@ enum cs_rc github_verify(struct call *c, const struct github_order *o, const cha
     struct github_build b = {.size = 0};
     CS_TRY(github_ask_run(c, o, &run, err));
     CS_TRY(read_run(c, o, run, &b, err));
-    CS_TRY(judge_run(run, repository, &b, err));
+    CS_TRY(check_run(run, repository, &b, err));
     CS_TRY(github_ask_artifact(c, o, &artifact, err));
     CS_TRY(read_artifact(c, artifact, run, &b, err));
     CS_TRY(github_name_ref(c, o, &b, err));
@@ -129,14 +129,14 @@ enum cs_rc github_verify(struct call *c, const struct github_order *o, const cha
     return CS_OK;
 }
 
-static const char *voucher(struct call *c)
+static const char *verifier_name(struct call *c)
 {
     const char *scheme = strstr(cs_option_text(c->g->options, "github.api_url"), "://");
     const char *host = scheme == NULL ? "" : scheme + 3;
     return cs_arena_printf(c->a, "GitHub (%.*s)", (int)strcspn(host, "/"), host);
 }
 
-/* Only the branch's line may change when the run is attempted again. */
+/* When the run is attempted again, only the branch entry may differ. */
 enum cs_rc github_describe(struct call *c, const struct github_build *b, struct submission *s,
                            struct cs_err *err)
 {
@@ -148,7 +148,7 @@ enum cs_rc github_describe(struct call *c, const struct github_build *b, struct 
     const size_t n = sizeof(lines) / sizeof(lines[0]);
     Cs__Common__KeyValue *pairs = cs_arena_alloc(c->a, n * sizeof(*pairs));
     s->description = cs_arena_printf(c->a, "Workflow %s, started by %s", b->workflow, b->event);
-    s->verified_by = voucher(c);
+    s->verified_by = verifier_name(c);
     if (pairs == NULL || s->description == NULL || s->verified_by == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < n; i++) {

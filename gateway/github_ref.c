@@ -1,5 +1,5 @@
-/* Whether the name that GitHub gives a run is a branch's or a tag's; see github.h. A run has both
- * in head_branch, and whoever may push a tag can call it "main".
+/* Determines whether a run's ref is a branch or a tag; see github.h. GitHub reports both as
+ * head_branch, and a user who may push tags can name one "main".
  * SPDX-License-Identifier: Apache-2.0 */
 #include "github.h"
 
@@ -12,9 +12,9 @@
 
 enum { MAX_PATH = 4096 };
 
-/* *out stays NULL where GitHub has no such thing, or does not let the token read it. */
-static enum cs_rc ask(struct call *c, const struct github_order *o, const char *path, json_t **out,
-                      struct cs_err *err)
+/* Leaves *out NULL if the object does not exist or the token may not read it. */
+static enum cs_rc get_optional(struct call *c, const struct github_order *o, const char *path,
+                               json_t **out, struct cs_err *err)
 {
     struct cs_err why = {0};
     if (path == NULL)
@@ -26,7 +26,7 @@ static enum cs_rc ask(struct call *c, const struct github_order *o, const char *
     return rc;
 }
 
-/* A name may have # and %. */
+/* Percent-encodes the name, which may contain # and %. */
 static const char *ref_path(struct call *c, const char *kind, const char *name)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(MAX_PATH);
@@ -40,7 +40,7 @@ static const char *ref_path(struct call *c, const char *kind, const char *name)
     return cs_arena_printf(c->a, "git/ref/%s/%.*s", kind, (int)text.len, (const char *)text.ptr);
 }
 
-/* What a ref or an annotated tag points to; "": nothing of this type. */
+/* Returns the SHA that a ref or annotated tag points to, or "" if the object has another type. */
 static const char *target(const json_t *j, const char *type)
 {
     const json_t *object = json_object_get(j, "object");
@@ -49,19 +49,21 @@ static const char *target(const json_t *j, const char *type)
     return is != NULL && sha != NULL && strcmp(is, type) == 0 ? sha : "";
 }
 
-/* The branch may have gone on since. The second page of a comparison has no files. */
+/* The branch may have advanced since the run. Page 2 of the comparison is requested because it
+ * omits the file list. */
 static enum cs_rc is_on_branch(struct call *c, const struct github_order *o,
                                const struct github_build *b, bool *out, struct cs_err *err)
 {
     json_auto_t *ref = NULL;
     json_auto_t *compared = NULL;
-    CS_TRY(ask(c, o, ref_path(c, "heads", b->branch), &ref, err));
+    CS_TRY(get_optional(c, o, ref_path(c, "heads", b->branch), &ref, err));
     const char *head = target(ref, "commit");
     *out = strcmp(head, b->commit) == 0;
     if (*out || head[0] == '\0')
         return CS_OK;
-    CS_TRY(ask(c, o, cs_arena_printf(c->a, "compare/%s...%s?per_page=1&page=2", head, b->commit),
-               &compared, err));
+    CS_TRY(get_optional(c, o,
+                        cs_arena_printf(c->a, "compare/%s...%s?per_page=1&page=2", head, b->commit),
+                        &compared, err));
     const char *status = json_string_value(json_object_get(compared, "status"));
     *out = status != NULL && strcmp(status, "behind") == 0;
     return CS_OK;
@@ -72,10 +74,10 @@ static enum cs_rc is_tagged(struct call *c, const struct github_order *o,
 {
     json_auto_t *ref = NULL;
     json_auto_t *annotated = NULL;
-    CS_TRY(ask(c, o, ref_path(c, "tags", b->branch), &ref, err));
+    CS_TRY(get_optional(c, o, ref_path(c, "tags", b->branch), &ref, err));
     if (target(ref, "tag")[0] != '\0')
-        CS_TRY(
-            ask(c, o, cs_arena_printf(c->a, "git/tags/%s", target(ref, "tag")), &annotated, err));
+        CS_TRY(get_optional(c, o, cs_arena_printf(c->a, "git/tags/%s", target(ref, "tag")),
+                            &annotated, err));
     *out = strcmp(target(annotated != NULL ? annotated : ref, "commit"), b->commit) == 0;
     return CS_OK;
 }
@@ -99,7 +101,7 @@ enum cs_rc github_name_ref(struct call *c, const struct github_order *o, struct 
     if (!branch)
         CS_TRY(is_tagged(c, o, b, &tag, err));
     b->ref_unknown = !branch && !tag;
-    if (b->ref_unknown) /* no ref has a blank */
+    if (b->ref_unknown) /* a real ref cannot contain a space */
         b->branch = cs_arena_printf(c->a, "%s (or a tag of that name)", b->branch);
     else if (tag || cs_str_starts(b->branch, "refs/"))
         b->branch = cs_arena_printf(c->a, "refs/%s/%s", tag ? "tags" : "heads", b->branch);

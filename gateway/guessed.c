@@ -1,5 +1,6 @@
-/* Rows of failed_signins; see guessed.h. Redis says what was told, so that whoever goes on guessing
- * costs no statement a try. SPDX-License-Identifier: Apache-2.0 */
+/* Writes the rows of failed_signins; see guessed.h. Redis tracks which alerts were recorded, so
+ * that continued guessing does not cost an SQL statement per attempt.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "guessed.h"
 
 #include "accounts.h"
@@ -12,11 +13,11 @@
 
 #include <inttypes.h>
 
-enum { DAY_MS = 86400000, MOST = 10 /* accounts of an organisation a day */ };
-#define NOBODY "nobody"
+enum { DAY_MS = 86400000, MOST = 10 /* accounts per organization and day */ };
+#define UNKNOWN_ACCOUNT "nobody"
 
-/* Whether this is one of the first 'most' today. */
-static bool first(struct call *c, const char *of, int64_t most)
+/* Counts an alert for 'of', and returns whether it is among the first 'most' within a day. */
+static bool within_daily_limit(struct call *c, const char *of, int64_t most)
 {
     const struct cs_cache *cache = c->g->cache;
     char key[CS_CACHE_KEY];
@@ -25,12 +26,12 @@ static bool first(struct call *c, const char *of, int64_t most)
            cache->count(cache->self, key, DAY_MS, &n, NULL) == CS_OK && n <= most;
 }
 
-/* 'u' is NULL for what is nobody's. */
-static enum cs_rc write_down(struct call *c, const Cs__Config__User *u, int64_t tries,
-                             struct cs_err *err)
+/* 'u' is NULL if no account matches. */
+static enum cs_rc insert_alert(struct call *c, const Cs__Config__User *u, int64_t tries,
+                               struct cs_err *err)
 {
     const int64_t now = cs_now_ms();
-    const char *who = u == NULL ? NOBODY : u->id;
+    const char *who = u == NULL ? UNKNOWN_ACCOUNT : u->id;
     char client[CALLER_ADDRESS];
     char cause[100];
     char id[CS_UUID_TEXT];
@@ -49,9 +50,11 @@ static enum cs_rc write_down(struct call *c, const Cs__Config__User *u, int64_t 
                       v, 6, NULL, err);
 }
 
-/* Whose account was meant: none, or a place in several organisations. */
-static enum cs_rc find(struct call *c, const char *account,
-                       struct account_person out[ACCOUNTS_MOST], size_t *n, struct cs_err *err)
+/* Resolves a user id or an address, which may belong to users of several organizations or to
+ * none. */
+static enum cs_rc find_users(struct call *c, const char *account,
+                             struct account_person out[ACCOUNTS_MOST], size_t *n,
+                             struct cs_err *err)
 {
     const Cs__Config__User *u = account_user(c, account);
     if (u == NULL)
@@ -61,20 +64,21 @@ static enum cs_rc find(struct call *c, const char *account,
     return CS_OK;
 }
 
-static enum cs_rc tell(struct call *c, const struct guessed *what, struct cs_err *err)
+static enum cs_rc record_alerts(struct call *c, const struct guessed *what, struct cs_err *err)
 {
     struct account_person people[ACCOUNTS_MOST];
     size_t n = 0;
     CS_TRY(call_take_db(c, err));
     if (what->account != NULL)
-        CS_TRY(find(c, what->account, people, &n, err));
+        CS_TRY(find_users(c, what->account, people, &n, err));
     if (n == 0)
-        return first(c, NOBODY, 1) ? write_down(c, NULL, what->tries, err) : CS_OK;
+        return within_daily_limit(c, UNKNOWN_ACCOUNT, 1) ? insert_alert(c, NULL, what->tries, err)
+                                                         : CS_OK;
     for (size_t i = 0; i < n; i++) {
         const Cs__Config__User *u = people[i].user;
-        if (first(c, u->id, 1) &&
-            (first(c, u->organization_id, MOST) || !CS_GUARD("gateway-guessed-few")))
-            CS_TRY(write_down(c, u, what->tries, err));
+        if (within_daily_limit(c, u->id, 1) &&
+            (within_daily_limit(c, u->organization_id, MOST) || !CS_GUARD("gateway-guessed-few")))
+            CS_TRY(insert_alert(c, u, what->tries, err));
     }
     return CS_OK;
 }
@@ -82,6 +86,6 @@ static enum cs_rc tell(struct call *c, const struct guessed *what, struct cs_err
 void guessed_tell(struct call *c, const struct guessed *what)
 {
     struct cs_err err = {0};
-    if (first(c, what->counter, 1) && tell(c, what, &err) != CS_OK)
+    if (within_daily_limit(c, what->counter, 1) && record_alerts(c, what, &err) != CS_OK)
         cs_log_warn("signin.untold", CS_KERR(&err));
 }

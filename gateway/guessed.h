@@ -1,14 +1,17 @@
-/* Administrators hear of accounts that somebody tries too often: the notifier mails what is written
- * down here. SPDX-License-Identifier: Apache-2.0 */
+/* Records accounts with too many failed sign-ins. The notifier mails these records to
+ * administrators.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
+/* A sign-in limit that was reached. */
 struct guessed {
     const char
-        *account; /* whatever was typed as one, or a user's id; NULL: one client tried many */
-    const char *counter; /* the one that is full */
+        *account; /* the entered address or a user id; NULL if one client tried many accounts */
+    const char *counter; /* the Redis key of the counter that reached its limit */
     int64_t tries;
 };
-/* After a refusal by guesses.c. Each account once a day, ten of an organisation, and once for
- * whatever is nobody's. What was typed is not kept. The caller's answer does not depend on it. */
+/* Records an alert after guesses.c rejected a sign-in. Per day it records each account once, at
+ * most ten accounts per organization, and one alert for all unknown accounts. The entered text
+ * is not stored. Failures are only logged and do not affect the response. */
 void guessed_tell(struct call *c, const struct guessed *what);

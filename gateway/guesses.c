@@ -1,5 +1,6 @@
-/* Counters of wrong tries; see guesses.h. Right ones are not counted: a whole office signs in from
- * one address at nine. SPDX-License-Identifier: Apache-2.0 */
+/* Counts failed sign-in attempts; see guesses.h. Successful ones are not counted, because a
+ * whole office may sign in from one address at the same time.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "guesses.h"
 
 #include "answer.h"
@@ -15,8 +16,8 @@
 
 enum { WINDOW_MS = 15 * 60 * 1000, COUNTERS = 3, ACCOUNT = 256 };
 
-/* Somebody at one address gets ten tries; a crowd that tries one account, or one that tries many,
- * more of them, so that nobody locks others out quickly. */
+/* The limits per account and address, per account, and per address. The last two are higher, so
+ * that an attacker cannot easily lock other users out. */
 static const int64_t limits[COUNTERS] = {10, 50, 100};
 
 struct counters {
@@ -90,5 +91,5 @@ void guesses_wrong(struct call *c, const char *account)
     name_counters(c, account, &n);
     for (size_t i = 0; i < COUNTERS; i++)
         cs_ignore(cache->count(cache->self, n.key[i], WINDOW_MS, &have, NULL),
-                  "who asked before the try will ask again");
+                  "the next attempt checks that Redis is available");
 }

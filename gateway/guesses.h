@@ -1,10 +1,12 @@
-/* How often somebody may try to sign in, counted in Redis for all gateways together: by account, by
- * address, and by both. SPDX-License-Identifier: Apache-2.0 */
+/* Limits failed sign-in attempts per account, per client address and per pair of both. All
+ * gateways share the counters in Redis.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
-/* Answers 429 and returns false after too many wrong tries; 503 while nobody can count. 'account'
- * is whatever was typed as one. */
+/* Returns whether another attempt is allowed. Otherwise it answers 429, or 503 while Redis is
+ * unavailable. 'account' is the text that the user entered, whether or not such an account
+ * exists. */
 bool guesses_allow(struct call *c, const char *account);
-/* This one was wrong. */
+/* Counts one failed attempt. */
 void guesses_wrong(struct call *c, const char *account);

@@ -1,4 +1,5 @@
-/* Revisions read back and compared; see history.h. SPDX-License-Identifier: Apache-2.0 */
+/* Reads revisions from the database and compares them; see history.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "history.h"
 
 #include "answer.h"
@@ -24,12 +25,12 @@ enum { ROWS = 100, MOST_READ = 2000, MOST_MISSED = 20, REVISION = 24 };
 struct history {
     struct call *c;
     const struct history_query *q;
-    struct cs_build *b; /* names behind ids */
+    struct cs_build *b; /* resolves ids to names */
     struct logged_event *logged;
     size_t n_logged;
 };
 
-/* One revision, as its row has it. */
+/* One row of config_revisions. */
 struct revision {
     const char *entity_id;
     uint64_t number;
@@ -43,8 +44,7 @@ struct revision {
     const Cs__Config__ConfigChanged *change;
 };
 
-/* --- what is different --------------------------------------------------------------------------
- */
+/* --- differences ------------------------------------------------------------------------------ */
 
 static void add_field(json_t *list, const char *name, const char *before, const char *after)
 {
@@ -54,10 +54,10 @@ static void add_field(json_t *list, const char *name, const char *before, const 
     json_array_append_new(list, j);
 }
 
-/* Text on the page is bounded; whoever wants all of it has both revisions. */
+/* Displayed values are cut at this length. The revisions keep the full text. */
 enum { LONGEST = 4000 };
 
-static const char *shown(struct call *c, const char *text)
+static const char *truncated(struct call *c, const char *text)
 {
     const size_t n = strlen(text);
     return n <= LONGEST
@@ -65,8 +65,8 @@ static const char *shown(struct call *c, const char *text)
                : cs_arena_printf(c->a, "%.*s...", (int)cs_utf8_fit(text, n, LONGEST), text);
 }
 
-/* How much of both is the same whole lines, at the start; and at the end, not reaching into that.
- */
+/* Returns the length of the common leading lines. same_end does so for trailing lines, without
+ * overlap. */
 static size_t same_start(const char *a, const char *b)
 {
     size_t lines = 0;
@@ -91,7 +91,7 @@ static const char *between(struct call *c, const char *text, size_t start, size_
                            (int)(strlen(text) - start - end), text + start, end > 0 ? "\n..." : "");
 }
 
-/* Of long texts only the lines between the first and the last one that differ. */
+/* Reduces long texts to the lines from the first difference to the last. */
 static void leave_out_equal_lines(struct call *c, const char **old, const char **new)
 {
     if (strlen(*old) <= LONGEST && strlen(*new) <= LONGEST)
@@ -104,8 +104,8 @@ static void leave_out_equal_lines(struct call *c, const char **old, const char *
     *new = after == NULL ? *new : after;
 }
 
-static void compare_words(const struct history *h, const struct cs_kind *k, const void *before,
-                          const void *after, json_t *out)
+static void compare_definitions(const struct history *h, const struct cs_kind *k,
+                                const void *before, const void *after, json_t *out)
 {
     for (const struct cs_field *f = k->fields; f->name != NULL; f++) {
         char name[ENTITY_NAME];
@@ -115,7 +115,7 @@ static void compare_words(const struct history *h, const struct cs_kind *k, cons
             continue;
         entity_name(f->name, name);
         leave_out_equal_lines(h->c, &old, &new);
-        add_field(out, name, shown(h->c, old), shown(h->c, new));
+        add_field(out, name, truncated(h->c, old), truncated(h->c, new));
     }
 }
 
@@ -127,7 +127,8 @@ static void compare_freezes(const Cs__Config__Freeze *before, const Cs__Config__
     add_field(out, "reason", NULL, after->reason);
 }
 
-/* Hashes stand for what no event has in clear. */
+/* Events hold only hashes of e-mail addresses and token secrets, so a change is reported without
+ * values. */
 static void compare_hidden(int kind, const ProtobufCMessage *before, const ProtobufCMessage *after,
                            json_t *out)
 {
@@ -151,13 +152,15 @@ static const ProtobufCMessage *parsed(const struct history *h, int kind, struct 
                : NULL;
 }
 
-static const void *words_of(const struct history *h, const struct cs_kind *k, struct cs_bytes body)
+static const void *definition_of(const struct history *h, const struct cs_kind *k,
+                                 struct cs_bytes body)
 {
     const struct cs_build_head head = {.kind = k->kind, .body = body};
     void *words = body.ptr == NULL ? NULL : cs_arena_alloc(h->c->a, k->size);
     if (words == NULL || cs_build_words(h->b, &head, words, NULL) != CS_OK)
         return NULL;
-    if (k->kind == CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK) { /* old revisions have it in clear */
+    if (k->kind ==
+        CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK) { /* old revisions have a plaintext URL */
         struct cs_org_webhook *webhook = words;
         webhook->url = cs_webhook_url_mask(webhook->url, h->c->a);
     }
@@ -175,7 +178,8 @@ static void compare_webhook_urls(const struct history *h, struct cs_bytes before
         add_field(out, "url", NULL, NULL);
 }
 
-/* The revision before; nothing when there is none, or the entity was removed with it. */
+/* Loads the previous revision's body. It is empty if there is none, or if that revision was a
+ * deletion. */
 static enum cs_rc body_before(const struct history *h, const struct revision *r,
                               struct cs_bytes *out, struct cs_err *err)
 {
@@ -201,7 +205,7 @@ static enum cs_rc fields_of(const struct history *h, const struct revision *r, j
     CS_TRY(body_before(h, r, &before, err));
     *first = before.ptr == NULL;
     if (k != NULL)
-        compare_words(h, k, words_of(h, k, before), words_of(h, k, after), out);
+        compare_definitions(h, k, definition_of(h, k, before), definition_of(h, k, after), out);
     else if (r->kind == CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE)
         compare_freezes((const Cs__Config__Freeze *)parsed(h, r->kind, before),
                         (const Cs__Config__Freeze *)parsed(h, r->kind, r->body), out);
@@ -214,10 +218,9 @@ static enum cs_rc fields_of(const struct history *h, const struct revision *r, j
     return CS_OK;
 }
 
-/* --- who, and from where ------------------------------------------------------------------------
- */
+/* --- author and origin ------------------------------------------------------------------------ */
 
-static void put_who(const struct history *h, json_t *j, const struct revision *r)
+static void put_author(const struct history *h, json_t *j, const struct revision *r)
 {
     struct view_entity token;
     struct cs_rows rows;
@@ -265,8 +268,7 @@ static void put_leaf(const struct history *h, json_t *j, const struct revision *
     }
 }
 
-/* --- one by one ---------------------------------------------------------------------------------
- */
+/* --- listing ---------------------------------------------------------------------------------- */
 
 static const char *path_of(int kind)
 {
@@ -292,14 +294,15 @@ static enum cs_rc describe(const struct history *h, const struct revision *r, js
     const struct cs_kind *k = cs_kind_of(r->kind);
     if (k != NULL && k->parent == CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT)
         answer_set(j, "project", project);
-    put_who(h, j, r);
+    put_author(h, j, r);
     put_signers(h, j, r);
     put_leaf(h, j, r);
     return CS_OK;
 }
 
-/* Registries have rows, too, and are nobody's change here. */
-static bool wanted(const struct history *h, struct revision *r, struct cs_bytes envelope)
+/* Applies the author filter. Also skips trust registries, which share the table but are not
+ * changes. */
+static bool matches_query(const struct history *h, struct revision *r, struct cs_bytes envelope)
 {
     ProtobufCMessage *m = NULL;
     if (cs_envelope_stored(envelope, &cs__config__config_changed__descriptor, h->c->a, &m, NULL) !=
@@ -348,7 +351,8 @@ static struct revision revision_of(const struct cs_rows *rows, size_t i)
                              .event_id = cs_cell_text(rows, i, 8)};
 }
 
-/* Somebody's own changes may be far between: so much is read for one page, then its end is told. */
+/* One user's changes may be sparse. So a page scans at most MOST_READ rows, and then returns a
+ * cursor even if it is not full. */
 static enum cs_rc read_page(const struct history *h, struct query_cursor *at, json_t *list,
                             bool *more, struct cs_err *err)
 {
@@ -362,7 +366,7 @@ static enum cs_rc read_page(const struct history *h, struct query_cursor *at, js
                 return CS_OK;
             at->at_ms = r.at_ms;
             CS_TRY(cs_strf(at->id, sizeof(at->id), err, "%s", r.event_id));
-            if (wanted(h, &r, cs_cell(&rows, i, 9)))
+            if (matches_query(h, &r, cs_cell(&rows, i, 9)))
                 CS_TRY(describe(h, &r, list, err));
         }
         *more = rows.rows == ROWS;
@@ -405,7 +409,7 @@ enum cs_rc history_read(struct call *c, const struct history_query *q, json_t **
         return cs_err_code(err, CS_INVALID, "query.value",
                            "cursor: the value of 'next' of the page before is expected");
     CS_TRY(building_begin(c, NULL, &b, err));
-    b.port.known = NULL; /* who people are is no part of what changed */
+    b.port.known = NULL; /* current names and addresses are not part of a revision */
     h.b = &b.b;
     if (q->log && logged_events(c, q->entity_id, &h.logged, &h.n_logged, NULL) != CS_OK)
         h.n_logged = 0;
@@ -421,8 +425,7 @@ enum cs_rc history_read(struct call *c, const struct history_query *q, json_t **
     return CS_OK;
 }
 
-/* --- who changed it meanwhile -------------------------------------------------------------------
- */
+/* --- concurrent changes ----------------------------------------------------------------------- */
 
 void history_etag(struct call *c, const struct view_entity *is)
 {

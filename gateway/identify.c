@@ -1,4 +1,4 @@
-/* From a call's headers to a principal; see identify.h.
+/* Derives the principal from a call's headers; see identify.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "identify.h"
 
@@ -17,7 +17,7 @@
 
 enum { MAX_TOKEN_TEXT = 512 };
 
-/* "Bearer token" or "Bearer token:tbs-token"; only the hash of it is looked up. */
+/* Hashes the first token of "token" or "token:tbs-token". Tokens are looked up only by hash. */
 static bool token_hash(const char *token, uint8_t out[CS_SHA256_SIZE])
 {
     const size_t n = strcspn(token, ": \t");
@@ -27,8 +27,8 @@ static bool token_hash(const char *token, uint8_t out[CS_SHA256_SIZE])
     return true;
 }
 
-/* 'sha256': of the secret that was sent, which may be the one before the token was renewed. */
-static bool token_counts(const Cs__Config__Token *t, struct cs_bytes sha256, int64_t now_ms)
+/* 'sha256' is the hash of the presented secret, which may be the one from before a rotation. */
+static bool is_token_valid(const Cs__Config__Token *t, struct cs_bytes sha256, int64_t now_ms)
 {
     const bool former = !cs_bytes_eq(cs_field_bytes(&t->sha256), sha256);
     return !CS_GUARD("gateway-token-revoked") ||
@@ -36,7 +36,7 @@ static bool token_counts(const Cs__Config__Token *t, struct cs_bytes sha256, int
             (!former || now_ms < t->former_until_ms));
 }
 
-static bool from_there(const struct call *c, const Cs__Config__Token *t)
+static bool is_network_allowed(const struct call *c, const Cs__Config__Token *t)
 {
     char client[CALLER_ADDRESS];
     access_client(c, client);
@@ -58,7 +58,7 @@ bool identify_covers(const struct call *c, const char *policy_id)
     return covers(c->who.token, policy_id);
 }
 
-static void know(struct call *c, const Cs__Config__User *u)
+static void set_user(struct call *c, const Cs__Config__User *u)
 {
     c->who.user = u;
     cs__common__principal__init(&c->who.id);
@@ -68,8 +68,8 @@ static void know(struct call *c, const Cs__Config__User *u)
     c->known = true;
 }
 
-/* A token for some signing policies does what its user may do there, and nothing as administrator.
- */
+/* A token that is restricted to signing policies has its user's rights there, but no
+ * administrative roles. */
 static const Cs__Config__User *without_roles(struct call *c, const Cs__Config__User *u)
 {
     Cs__Config__User *narrow = cs_arena_memdup(c->a, u, sizeof(*u));
@@ -78,7 +78,7 @@ static const Cs__Config__User *without_roles(struct call *c, const Cs__Config__U
     return narrow;
 }
 
-/* An API token that counts now, and its user. */
+/* Finds a currently valid API token and its user. */
 static bool find_token(struct call *c, const char *text, const Cs__Config__Token **found,
                        const Cs__Config__User **whose)
 {
@@ -90,14 +90,16 @@ static bool find_token(struct call *c, const char *text, const Cs__Config__Token
         view_token(v, cs_bytes(sha256, sizeof(sha256)), c->a, &token, NULL) != CS_OK)
         return false;
     const Cs__Config__Token *t = (const Cs__Config__Token *)token.message;
-    if (!token_counts(t, cs_bytes(sha256, sizeof(sha256)), cs_now_ms()) || !from_there(c, t) ||
+    if (!is_token_valid(t, cs_bytes(sha256, sizeof(sha256)), cs_now_ms()) ||
+        !is_network_allowed(c, t) ||
         view_get(v, CS__CONFIG__ENTITY_KIND__ENTITY_USER, t->user_id, false, c->a, &user, NULL) !=
             CS_OK)
         return false;
     const Cs__Config__User *u = (const Cs__Config__User *)user.message;
     if (u->disabled || (CS_GUARD("gateway-revoked-early") && (token.ends || user.ends)))
         return false;
-    /* Whoever configures one organisation must not make tokens for another one's people. */
+    /* An administrator of one organization must not be able to create tokens for another's
+     * users. */
     if (CS_GUARD("gateway-token-organization") &&
         strcmp(token.organization, user.organization) != 0)
         return false;
@@ -115,7 +117,7 @@ static bool by_token(struct call *c, const char *text)
     const Cs__Config__User *as = t->n_policy_ids > 0 ? without_roles(c, u) : u;
     if (as == NULL)
         return false;
-    know(c, as);
+    set_user(c, as);
     c->who.token = t;
     c->who.key = t->id;
     c->who.id.token_id = t->id;
@@ -144,11 +146,12 @@ void identify_for(struct call *c, const char *policy_id)
     const struct trusted_build *b = c->who.build;
     for (size_t i = 0; b != NULL && i < b->n; i++) {
         if (strcmp(b->policy_ids[i], policy_id) == 0)
-            know(c, b->users[i]);
+            set_user(c, b->users[i]);
     }
 }
 
-/* A build has what a token for some signing policies has. Its calls count with its user's. */
+/* A build gets the rights of a token that is restricted to its policies. Its calls count toward
+ * its CI user's rate limit. */
 static void by_identity_token(struct call *c, const char *text)
 {
     const struct trusted_build *b = builds_identify(c, text);
@@ -163,7 +166,7 @@ static void by_identity_token(struct call *c, const char *text)
         return;
     }
     c->who.build = b;
-    know(c, b->users[0]);
+    set_user(c, b->users[0]);
     cs__config__token__init(t);
     t->name = cs_field_text(b->build.repository);
     t->policy_ids = b->policy_ids;
@@ -180,20 +183,20 @@ static enum cs_rc by_session(struct call *c, struct cs_err *err)
     const Cs__Config__User *u = account_user(c, s->user_id);
     if (u == NULL)
         return CS_NOT_FOUND;
-    know(c, u);
+    set_user(c, u);
     c->who.session = s;
     c->who.key = s->session_id;
     c->who.id.session_id = s->session_id;
     return CS_OK;
 }
 
-static bool changes(const struct call *c)
+static bool is_mutating(const struct call *c)
 {
     const char *method = http_method(c->http);
     return strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0;
 }
 
-/* "Bearer cst_..." with letters missing or changed. */
+/* Detects a "Bearer cst_..." token with missing or altered characters. */
 static bool is_mistyped(struct call *c, const char *header)
 {
     const char *token = header == NULL ? "" : header + 7 + strspn(header + 7, " ");
@@ -232,7 +235,7 @@ bool identify(struct call *c)
         answer_error(c, &err);
     } else if (err.rc != CS_OK) {
         answer_unknown(c, NULL, c->cookie != NULL);
-    } else if (changes(c) && CS_GUARD("gateway-csrf") && !session_proved(c)) {
+    } else if (is_mutating(c) && CS_GUARD("gateway-csrf") && !session_proved(c)) {
         answer_problem(c, 403, "session.csrf", NULL,
                        "a change needs the header X-CSRF-Token: GET /Api/v1/Me has its value");
         c->known = false;

@@ -1,25 +1,25 @@
-/* Who calls: an API token, a build with its identity token, or somebody who is signed in.
+/* Authenticates a call by API token, CI identity token or session cookie.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
-/* Fills c->who. Answers the call and returns false when nobody is known: 401, or 503 while a
- * session cannot be looked up. A session that changes something has to prove that its own page
- * asks. */
+/* Fills c->who. On failure it answers 401, or 503 while the session store is unavailable, and
+ * returns false. A session must also send its CSRF token with any method but GET and HEAD, or
+ * gets 403. */
 bool identify(struct call *c);
 /* Returns whether the token or session that identified the call is still valid, and its user still
  * enabled. It does not answer the call, and allocates only in 'scratch'. */
 bool identify_still_valid(const struct call *c, struct cs_arena *scratch);
-/* False: the token that was sent is for other signing policies only. */
+/* Returns false if the caller's token is restricted to other signing policies. */
 bool identify_covers(const struct call *c, const char *policy_id);
-/* Before what the caller may do under a policy is asked: a build is the user that this policy's
- * rule names, from now on. Anybody else stays who they are. */
+/* Makes a build act as the CI user that this policy's trust rule names, for the rest of the
+ * call. Call it before checking permissions under a policy. It does not affect other callers. */
 void identify_for(struct call *c, const char *policy_id);
 
-/* "Bearer token:second". */
+/* The build system's token in "Authorization: Bearer token:second". */
 struct second_token {
-    const Cs__Config__User *user; /* NULL: it does not count for this policy */
+    const Cs__Config__User *user; /* NULL if the token is not valid for this policy */
     const char *token_id;
 };
-/* False: none was sent. */
+/* Looks up the second token and fills *out. Returns false if none was sent. */
 bool identify_second(struct call *c, const char *policy_id, struct second_token *out);

@@ -1,4 +1,4 @@
-/* What is in an artifact, as documents; see inside.h.
+/* Renders an artifact's contents as JSON; see inside.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "inside.h"
 
@@ -9,7 +9,8 @@
 
 #include <string.h>
 
-/* So many files at once; of each group where there are more. */
+/* PAGE is the number of files per response. The overview of a larger archive shows FEW per
+ * group. */
 enum { PAGE = 50, FEW = 10, REMOVED = 20, MOST_PAGES = 1000000, ARENA = 16 << 20 };
 
 static const char *const groups[] = {[CS_SURVEY_SIGNED] = "signed",
@@ -20,10 +21,9 @@ static const char *const groups[] = {[CS_SURVEY_SIGNED] = "signed",
 static const char *const changes[] = {
     [CS_SURVEY_NEW] = "new", [CS_SURVEY_CHANGED] = "changed", [CS_SURVEY_SAME] = "same"};
 
-/* --- what is asked for ---------------------------------------------------------------------------
- */
+/* --- the filter ------------------------------------------------------------------------------- */
 
-static const char *said(struct call *c, const char *name)
+static const char *parameter(struct call *c, const char *name)
 {
     const json_t *j = json_object_get(c->json, name);
     if (c->json == NULL)
@@ -32,10 +32,11 @@ static const char *said(struct call *c, const char *name)
                               : json_string_value(j);
 }
 
-/* One of the names, or -1 for none; false: it is no such name. */
+/* Sets *out to the value's index in 'names', or to -1 if it is absent. Answers 400 and returns
+ * false for an unknown value. */
 static bool read_name(struct call *c, const char *field, const char *const *names, int n, int *out)
 {
-    const char *text = said(c, field);
+    const char *text = parameter(c, field);
     *out = -1;
     for (int i = 0; text != NULL && i < n; i++) {
         if (strcmp(text, names[i]) == 0)
@@ -50,18 +51,18 @@ static bool read_name(struct call *c, const char *field, const char *const *name
 
 bool inside_read(struct call *c, struct inside_wish *out)
 {
-    struct inside_wish w = {.files = {.text = said(c, "q")}};
+    struct inside_wish w = {.files = {.text = parameter(c, "q")}};
     int64_t page = 1;
     if (!read_name(c, "group", groups, CS_SURVEY_GROUPS, &w.files.group) ||
         !read_name(c, "change", changes, CS_SURVEY_CHANGES, &w.files.change))
         return false;
-    if (!query_number(said(c, "page"), 1, MOST_PAGES, 1, &page)) {
+    if (!query_number(parameter(c, "page"), 1, MOST_PAGES, 1, &page)) {
         answer_problem(c, 400, "query.value", "page", "page: a number from 1 is expected");
         return false;
     }
     w.files.from = (size_t)(page - 1) * PAGE;
     w.some = w.files.group >= 0 || w.files.change >= 0 || w.files.text != NULL ||
-             said(c, "page") != NULL;
+             parameter(c, "page") != NULL;
     *out = w;
     return true;
 }

@@ -1,5 +1,6 @@
-/* countersign-gateway invite: a link for a person, where no mail helps. Whoever may read the
- * gateway's files may do this. SPDX-License-Identifier: Apache-2.0 */
+/* Implements 'countersign-gateway invite', which prints an invitation link when mail is not an
+ * option. It needs no permission other than read access to the gateway's files.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/str.h"
 #include "codec/message.h"
 #include "links.h"

@@ -1,4 +1,4 @@
-/* Files of a manifest as documents; see items.h.
+/* Renders the files of a manifest as JSON; see items.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "items.h"
 
@@ -7,7 +7,7 @@
 
 #include <ctype.h>
 
-/* NULL: the manifest is older than the judgement. */
+/* Returns NULL for a manifest from a version that did not evaluate trust. */
 static const char *trust_name(const Cs__Evidence__ExistingSigner *s)
 {
     if (s->trust == CS__EVIDENCE__EXISTING_SIGNER__TRUST__NOT_JUDGED)
@@ -35,7 +35,7 @@ json_t *items_signers(const Cs__Evidence__ManifestItem *item)
     return list;
 }
 
-static char small(char c)
+static char ascii_lower(char c)
 {
     return (char)tolower((unsigned char)c);
 }
@@ -47,7 +47,7 @@ json_t *items_version(const Cs__Evidence__ManifestItem *it)
         char key[64];
         if (cs_strf(key, sizeof(key), NULL, "%s", it->version[i]->key) != CS_OK)
             continue;
-        key[0] = small(key[0]);
+        key[0] = ascii_lower(key[0]);
         answer_set(j, key, it->version[i]->value);
     }
     return j;
@@ -57,7 +57,7 @@ json_t *items_one(const Cs__Evidence__ManifestItem *it)
 {
     json_t *j = json_pack("{s:s,s:o,s:o}", "path", it->path, "version", items_version(it),
                           "existingSigners", items_signers(it));
-    if (it->sha256.len > 0) { /* what signing adds has none yet */
+    if (it->sha256.len > 0) { /* a file that signing will add has no digest yet */
         json_object_set_new(j, "size", json_integer((json_int_t)it->size));
         json_object_set_new(j, "sha256", answer_hex(&it->sha256));
     }

@@ -1,4 +1,4 @@
-/* Files of a manifest as documents. What is returned is the caller's.
+/* Renders the files of a manifest as JSON. The caller releases each result.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
@@ -7,8 +7,10 @@
 
 #include <jansson.h>
 
+/* Returns an object with the file's path, size, digest, version, and existing and planned
+ * signatures. */
 json_t *items_one(const Cs__Evidence__ManifestItem *item);
-/* {"productVersion", ...}: the file's own words, and names for them. */
+/* Returns the file's version information as an object, such as {"productVersion": ...}. */
 json_t *items_version(const Cs__Evidence__ManifestItem *item);
-/* Who had signed it. */
+/* Returns an array of the file's existing signers. */
 json_t *items_signers(const Cs__Evidence__ManifestItem *item);

@@ -1,5 +1,6 @@
-/* Signing in with an identity provider: there, back, and on to the page or the command line that
- * began. SPDX-License-Identifier: Apache-2.0 */
+/* Implements sign-in with an OpenID Connect provider: the redirect to the provider, its
+ * callback, and the return to the web page or CLI that started it.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "accounts.h"
 #include "answer.h"
 #include "base/clock.h"
@@ -23,7 +24,13 @@
 #include <string.h>
 
 #define COOKIE "countersign-journey"
-enum { AWAY_S = 15 * 60, HANDOVER_S = 60, SECRET = 32, MOST_PLACE = 600, MOST_LINK = 2048 };
+enum {
+    LOGIN_TIMEOUT_S = 15 * 60,
+    HANDOVER_S = 60,
+    SECRET = 32,
+    MAX_RETURN_URL = 600,
+    MOST_LINK = 2048
+};
 
 void providers_end(struct call *c)
 {
@@ -49,8 +56,8 @@ static const char *redirect_uri(struct call *c, const struct provider *p)
     return uri == NULL ? "" : uri;
 }
 
-/* For a message: its own, never NULL. */
-static char *own(struct call *c, const char *text)
+/* Returns an arena copy for a protobuf field. It yields "" rather than NULL. */
+static char *copy_text(struct call *c, const char *text)
 {
     static char none[] = "";
     char *copy = text == NULL ? NULL : cs_arena_strdup(c->a, text);
@@ -62,14 +69,13 @@ static char *random_text(struct call *c)
     uint8_t bytes[SECRET];
     cs_random(bytes, sizeof(bytes));
     CS_AUTO_STR text = cs_base64url_encode(bytes, sizeof(bytes));
-    return own(c, text);
+    return copy_text(c, text);
 }
 
-/* --- there --------------------------------------------------------------------------------------
- */
+/* --- redirect to the provider ----------------------------------------------------------------- */
 
-/* A page of ours; or, for a command line, its own address on the same machine (RFC 8252). */
-static bool is_place(const char *then, bool command_line)
+/* Accepts only a path on this site or, for the CLI, a loopback URL (RFC 8252). */
+static bool is_return_url(const char *then, bool command_line)
 {
     static const char local[] = "http://127.0.0.1:";
     for (const char *p = then; *p != '\0'; p++) {
@@ -83,7 +89,7 @@ static bool is_place(const char *then, bool command_line)
     return digits > 0 && digits <= 5 && strcmp(port + digits, "/") == 0;
 }
 
-/* POST Providers/{name}/SignIn: where the browser goes next. */
+/* Handles POST Providers/{name}/SignIn, which returns the provider's URL for the browser. */
 void provider_begin_end(struct call *c)
 {
     struct cs_err err = {0};
@@ -91,24 +97,24 @@ void provider_begin_end(struct call *c)
     Cs__Accounts__State s = CS__ACCOUNTS__STATE__INIT;
     const char *sealed = NULL;
     const char *address = NULL;
-    const char *then = fields_text(&f, "then", MOST_PLACE, false);
+    const char *then = fields_text(&f, "then", MAX_RETURN_URL, false);
     const char *link = fields_text(&f, "link", MOST_LINK, false);
     const char *challenge = fields_text(&f, "challenge", 64, false);
     const struct provider *p = NULL;
-    if (then != NULL && !is_place(then, challenge != NULL))
+    if (then != NULL && !is_return_url(then, challenge != NULL))
         fields_wrong(&f, "then",
                      "a path of this site is expected; with 'challenge' an address "
                      "like http://127.0.0.1:PORT/");
     if (!fields_good(&f) || (p = provider_of(c)) == NULL)
         return;
-    s.provider = own(c, p->slug);
+    s.provider = copy_text(c, p->slug);
     s.state = random_text(c);
     s.nonce = random_text(c);
     s.verifier = random_text(c);
-    s.expires_at_s = cs_now_ms() / 1000 + AWAY_S;
-    s.then = own(c, then == NULL ? "/" : then);
-    s.link = own(c, link);
-    s.challenge = own(c, challenge);
+    s.expires_at_s = cs_now_ms() / 1000 + LOGIN_TIMEOUT_S;
+    s.then = copy_text(c, then == NULL ? "/" : then);
+    s.link = copy_text(c, link);
+    s.challenge = copy_text(c, challenge);
     const struct cs_openid_journey j = {.redirect_uri = redirect_uri(c, p),
                                         .state = s.state,
                                         .nonce = s.nonce,
@@ -120,16 +126,15 @@ void provider_begin_end(struct call *c)
         answer_error(c, &err);
         return;
     }
-    cookie_set(c, COOKIE, sealed, AWAY_S);
+    cookie_set(c, COOKIE, sealed, LOGIN_TIMEOUT_S);
     answer_json(c, 200, json_pack("{s:s}", "location", address));
 }
 
-/* --- and back -----------------------------------------------------------------------------------
- */
+/* --- the callback ----------------------------------------------------------------------------- */
 
-/* The journey that this browser began with this provider; answers and returns NULL if it did not.
- */
-static const Cs__Accounts__State *journey_of(struct call *c, const struct provider *p)
+/* Returns the state of the sign-in that this browser started with this provider. If there is
+ * none, answers 403 and returns NULL. */
+static const Cs__Accounts__State *read_login_state(struct call *c, const struct provider *p)
 {
     ProtobufCMessage *m = NULL;
     const char *sealed = cookie_get(c, COOKIE);
@@ -146,9 +151,10 @@ static const Cs__Accounts__State *journey_of(struct call *c, const struct provid
     return NULL;
 }
 
-/* The account, with this identity in it from now on. */
-static enum cs_rc bind(struct call *c, const struct provider *p, const struct cs_openid_person *who,
-                       Cs__Accounts__Account *m, struct cs_err *err)
+/* Links the identity to the account and stores the account. */
+static enum cs_rc link_identity(struct call *c, const struct provider *p,
+                                const struct cs_openid_person *who, Cs__Accounts__Account *m,
+                                struct cs_err *err)
 {
     Cs__Accounts__Identity *one = cs_arena_alloc(c->a, sizeof(*one));
     Cs__Accounts__Identity **all =
@@ -156,9 +162,9 @@ static enum cs_rc bind(struct call *c, const struct provider *p, const struct cs
     if (one == NULL || all == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs__accounts__identity__init(one);
-    one->issuer = own(c, who->issuer);
-    one->subject = own(c, who->subject);
-    one->provider = own(c, p->slug);
+    one->issuer = copy_text(c, who->issuer);
+    one->subject = copy_text(c, who->subject);
+    one->provider = copy_text(c, p->slug);
     one->bound_at_ms = cs_now_ms();
     for (size_t i = 0; i < m->n_identities; i++)
         all[i] = m->identities[i];
@@ -169,7 +175,7 @@ static enum cs_rc bind(struct call *c, const struct provider *p, const struct cs
     return CS_OK;
 }
 
-static enum cs_rc unknown(struct cs_err *err, const struct provider *p)
+static enum cs_rc unknown_user_error(struct cs_err *err, const struct provider *p)
 {
     return cs_err_code(err, CS_INVALID, "provider.unknown",
                        "%s knows you, Countersign does not: follow the link of your invitation, "
@@ -207,36 +213,36 @@ static enum cs_rc find_by_address(struct call *c, const struct provider *p,
     Cs__Accounts__Account *m = NULL;
     size_t n = 0;
     if (!provider_vouches(p, who->email) && CS_GUARD("gateway-provider-domain"))
-        return unknown(err, p);
+        return unknown_user_error(err, p);
     if (!provider_verified_email(p, who))
         return refuse_unverified(err, p);
     CS_TRY(account_people(c, who->email, NULL, people, &n, err));
     if (n != 1)
-        return unknown(err, p);
+        return unknown_user_error(err, p);
     CS_TRY(account_read(c, people[0].user_id, &m, err));
     if ((m->password_hash[0] != '\0' || m->n_identities > 0) && CS_GUARD("provider-first-sign-in"))
         return refuse_existing_account(err, p);
     *user_id = people[0].user_id;
-    return bind(c, p, who, m, err);
+    return link_identity(c, p, who, m, err);
 }
 
-/* False after it answered. */
-static bool take_invitation(struct call *c, const struct provider *p,
-                            const struct cs_openid_person *who, const char *link,
-                            const char **user_id)
+/* Links the identity to the invited user's account. Returns false after it answered the call. */
+static bool accept_invitation(struct call *c, const struct provider *p,
+                              const struct cs_openid_person *who, const char *link,
+                              const char **user_id)
 {
     struct cs_err err = {0};
     struct link_followed l = {0};
     if (!link_follow(c, link, &l))
         return false;
-    if (!l.link->invitation) /* anybody with the mailbox can ask for the other kind */
-        err.rc = unknown(&err, p);
+    if (!l.link->invitation) /* mailbox access alone is enough to get a reset link */
+        err.rc = unknown_user_error(&err, p);
     if (err.rc == CS_OK && l.link->resets_second_factor) {
         l.account->totp_secret = (ProtobufCBinaryData){0};
         l.account->n_recovery_sha256 = 0;
     }
     if (err.rc == CS_OK)
-        err.rc = bind(c, p, who, l.account, &err);
+        err.rc = link_identity(c, p, who, l.account, &err);
     if (err.rc == CS_OK)
         err.rc = session_close_all(c, l.user->id, NULL, &err);
     if (err.rc != CS_OK)
@@ -245,9 +251,10 @@ static bool take_invitation(struct call *c, const struct provider *p,
     return err.rc == CS_OK;
 }
 
-/* The user who may sign in; answers and returns NULL if there is none. */
-static const struct Cs__Config__User *find(struct call *c, const struct provider *p,
-                                           const struct cs_openid_person *who, const char *link)
+/* Returns the user for this identity. If none may sign in, answers the call and returns NULL. */
+static const struct Cs__Config__User *find_user(struct call *c, const struct provider *p,
+                                                const struct cs_openid_person *who,
+                                                const char *link)
 {
     struct cs_err err = {0};
     Cs__Accounts__Account *m = NULL;
@@ -256,27 +263,27 @@ static const struct Cs__Config__User *find(struct call *c, const struct provider
     if (err.rc == CS_OK)
         user_id = m->user_id;
     else if (err.rc == CS_NOT_FOUND && link[0] != '\0') {
-        if (!take_invitation(c, p, who, link, &user_id))
+        if (!accept_invitation(c, p, who, link, &user_id))
             return NULL;
         err.rc = CS_OK;
     } else if (err.rc == CS_NOT_FOUND)
         err.rc = find_by_address(c, p, who, &user_id, &err);
     const struct Cs__Config__User *u = err.rc == CS_OK ? account_user(c, user_id) : NULL;
     if (u == NULL && err.rc == CS_OK)
-        err.rc = unknown(&err, p);
+        err.rc = unknown_user_error(&err, p);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     return u;
 }
 
-static void go_on(struct call *c, const char *to)
+static void redirect(struct call *c, const char *to)
 {
     http_reply_header(c->http, "Location", to);
     http_reply_header(c->http, "Cache-Control", "no-store");
     http_reply(c->http, 302, "text/plain", cs_bytes_str(""));
 }
 
-/* A page gets the session; a command line gets what it can have one for. */
+/* A web page gets the session. The CLI gets a code that it redeems for one. */
 static enum cs_rc finish(struct call *c, const Cs__Accounts__State *s,
                          const struct Cs__Config__User *u, struct cs_err *err)
 {
@@ -288,7 +295,7 @@ static enum cs_rc finish(struct call *c, const Cs__Accounts__State *s,
         CS_TRY(session_open(c, &o, &session, err));
         cs_log_info("signin.opened", CS_KS("user", u->slug), CS_KS("session", session->session_id),
                     CS_KS("with", s->provider));
-        go_on(c, s->then);
+        redirect(c, s->then);
         return CS_OK;
     }
     h.user_id = u->id;
@@ -298,17 +305,17 @@ static enum cs_rc finish(struct call *c, const Cs__Accounts__State *s,
     const char *to = cs_arena_printf(c->a, "%s?code=%s", s->then, code);
     if (to == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    go_on(c, to);
+    redirect(c, to);
     return CS_OK;
 }
 
-/* GET Providers/{name}/Callback: the provider sends the browser here. */
+/* Handles GET Providers/{name}/Callback, to which the provider redirects the browser. */
 void provider_end_end(struct call *c)
 {
     struct cs_err err = {0};
     struct cs_openid_person who = {0};
     const struct provider *p = provider_of(c);
-    const Cs__Accounts__State *s = p == NULL ? NULL : journey_of(c, p);
+    const Cs__Accounts__State *s = p == NULL ? NULL : read_login_state(c, p);
     const char *code = http_query(c->http, "code");
     const char *refusal = http_query(c->http, "error");
     if (s == NULL)
@@ -321,17 +328,17 @@ void provider_end_end(struct call *c)
     }
     const struct cs_openid_journey j = {
         .redirect_uri = redirect_uri(c, p), .nonce = s->nonce, .verifier = s->verifier};
-    if (!guesses_allow(c, s->nonce)) /* by address: each costs the provider a question */
+    if (!guesses_allow(c, s->nonce)) /* in effect per address; each try calls the provider */
         return;
     err.rc = cs_openid_redeem(p->openid, &j, code, c->a, &who, &err);
-    if (err.rc == CS_DENIED) { /* in its own words: nothing of ours is told by them */
+    if (err.rc == CS_DENIED) { /* the message is safe to pass on */
         guesses_wrong(c, s->nonce);
         answer_problem(c, 403, err.code, NULL, "%s", err.msg);
         return;
     }
     if (err.rc == CS_OK)
         err.rc = call_take_db(c, &err);
-    const struct Cs__Config__User *u = err.rc == CS_OK ? find(c, p, &who, s->link) : NULL;
+    const struct Cs__Config__User *u = err.rc == CS_OK ? find_user(c, p, &who, s->link) : NULL;
     if (err.rc == CS_OK && u == NULL)
         return;
     if (err.rc == CS_OK)
@@ -343,7 +350,7 @@ void provider_end_end(struct call *c)
 /* --- the command line ---------------------------------------------------------------------------
  */
 
-static bool knows(const char *verifier, const char *challenge)
+static bool verifier_matches(const char *verifier, const char *challenge)
 {
     uint8_t sha256[CS_SHA256_SIZE];
     cs_sha256(verifier, strlen(verifier), sha256);
@@ -351,7 +358,7 @@ static bool knows(const char *verifier, const char *challenge)
     return text != NULL && strcmp(text, challenge) == 0;
 }
 
-/* Each counts once, whichever gateway is asked. */
+/* Marks the code as used in Redis, so that it works only once across all gateways. */
 static enum cs_rc claim(struct call *c, const char *code, struct cs_err *err)
 {
     CS_AUTO_BUF taken = CS_BUF_INIT(16);
@@ -365,7 +372,8 @@ static enum cs_rc claim(struct call *c, const char *code, struct cs_err *err)
                                         &taken, err);
 }
 
-/* POST Sessions/Redeem {"code", "verifier"}: the session of whoever signed in with a browser. */
+/* Handles POST Sessions/Redeem {"code", "verifier"}, which gives the CLI a session after a
+ * sign-in in the browser. */
 void handover_end(struct call *c)
 {
     struct cs_err err = {0};
@@ -381,7 +389,7 @@ void handover_end(struct call *c)
     const Cs__Accounts__Handover *h = (const Cs__Accounts__Handover *)m;
     const struct Cs__Config__User *u =
         err.rc == CS_OK && cs_now_ms() / 1000 < h->expires_at_s &&
-                (knows(verifier, h->challenge) || !CS_GUARD("gateway-handover"))
+                (verifier_matches(verifier, h->challenge) || !CS_GUARD("gateway-handover"))
             ? account_user(c, h->user_id)
             : NULL;
     err.rc = u == NULL ? CS_EXISTS : claim(c, code, &err);

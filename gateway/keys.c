@@ -1,4 +1,5 @@
-/* An operator says that a pool's PIN was corrected: its signers try their tokens once more.
+/* Handles an operator's report that a pool's PIN was corrected, so that its signers retry their
+ * HSM tokens.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "core/authorize.h"

@@ -1,4 +1,4 @@
-/* Fixed windows of a minute; see limiter.h.
+/* Counts calls in fixed one-minute windows; see limiter.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "limiter.h"
 
@@ -10,9 +10,9 @@
 #include <pthread.h>
 #include <string.h>
 
-enum { MINUTE_MS = 60000, PLACES = 4096, PROBES = 16, STEPS = 1000 };
+enum { MINUTE_MS = 60000, SLOTS = 4096, PROBES = 16, STEPS = 1000 };
 
-struct place {
+struct slot {
     char token[CS_UUID_TEXT];
     int64_t minute;
     int64_t n;
@@ -23,7 +23,7 @@ struct limiter {
     const char *what;
     int64_t limit;
     pthread_mutex_t lock; /* guards places */
-    struct place places[PLACES];
+    struct slot places[SLOTS];
 };
 
 struct limiter *limiter_new(const struct cs_cache *cache, const char *what, int64_t limit)
@@ -51,30 +51,30 @@ static size_t hash_of(const char *token)
     uint64_t h = 14695981039346656037ULL; /* FNV-1a: ids are not chosen by callers */
     for (; *token != '\0'; token++)
         h = (h ^ (uint8_t)*token) * 1099511628211ULL;
-    return (size_t)(h % PLACES);
+    return (size_t)(h % SLOTS);
 }
 
-/* The token's own place, or the one that has rested longest near it. */
-static struct place *place_of(struct limiter *l, const char *token)
+/* Returns the token's slot. A new token evicts the least recently used of the probed slots. */
+static struct slot *find_slot(struct limiter *l, const char *token)
 {
     const size_t start = hash_of(token);
-    struct place *oldest = &l->places[start];
+    struct slot *oldest = &l->places[start];
     for (size_t i = 0; i < PROBES; i++) {
-        struct place *p = &l->places[(start + i) % PLACES];
+        struct slot *p = &l->places[(start + i) % SLOTS];
         if (strcmp(p->token, token) == 0)
             return p;
         if (p->minute < oldest->minute)
             oldest = p;
     }
-    *oldest = (struct place){.minute = 0};
+    *oldest = (struct slot){.minute = 0};
     cs_ignore(cs_strf(oldest->token, sizeof(oldest->token), NULL, "%s", token), "ids fit");
     return oldest;
 }
 
-static int64_t count_here(struct limiter *l, const char *token, int64_t minute)
+static int64_t count_locally(struct limiter *l, const char *token, int64_t minute)
 {
     pthread_mutex_lock(&l->lock);
-    struct place *p = place_of(l, token);
+    struct slot *p = find_slot(l, token);
     if (p->minute != minute) {
         p->minute = minute;
         p->n = 0;
@@ -87,14 +87,14 @@ static int64_t count_here(struct limiter *l, const char *token, int64_t minute)
 static void use_up(struct limiter *l, const char *token, int64_t minute)
 {
     pthread_mutex_lock(&l->lock);
-    struct place *p = place_of(l, token);
+    struct slot *p = find_slot(l, token);
     if (p->minute == minute)
         p->n = l->limit;
     pthread_mutex_unlock(&l->lock);
 }
 
-/* 0 when nobody can say. */
-static int64_t count_everywhere(struct limiter *l, const char *token, int64_t minute)
+/* Increments the shared count. Returns 0 if the cache is unavailable. */
+static int64_t count_shared(struct limiter *l, const char *token, int64_t minute)
 {
     char key[CS_CACHE_KEY];
     int64_t n = 0;
@@ -110,11 +110,12 @@ bool limiter_allows(struct limiter *l, const char *id, int64_t *wait_s)
     const int64_t minute = now / MINUTE_MS;
     if (l->limit == 0)
         return true;
-    const int64_t here = count_here(l, id, minute);
-    /* A high limit is shared out in thousandths: the cache is asked with the first call of each. */
+    const int64_t here = count_locally(l, id, minute);
+    /* A high limit is counted in the cache in thousandths, to save round trips. The first call
+     * of each thousandth increments it. */
     const int64_t step = l->limit < STEPS ? 1 : l->limit / STEPS;
     const bool asks = here <= l->limit && (here - 1) % step == 0;
-    const bool over = asks && (count_everywhere(l, id, minute) - 1) * step >= l->limit;
+    const bool over = asks && (count_shared(l, id, minute) - 1) * step >= l->limit;
     if (over && step > 1)
         use_up(l, id, minute);
     *wait_s = (MINUTE_MS - now % MINUTE_MS) / 1000 + 1;

@@ -1,6 +1,7 @@
-/* How many calls one token makes in a minute (or anything else that has an id and a limit): counted
- * here, and with the other gateways in the cache. The stricter count decides, so a cache that is
- * away or forgets loosens nothing of this gateway's own. SPDX-License-Identifier: Apache-2.0 */
+/* Limits the calls per minute of a token, or of anything else with an id. Calls are counted both
+ * in this process and in the cache that all gateways share. The stricter count applies, so an
+ * unavailable or emptied cache does not loosen this gateway's limit. Thread-safe.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "port/cache.h"
 
@@ -8,11 +9,12 @@
 
 struct limiter;
 
-/* 'cache' may be NULL and is borrowed, like 'what', which keeps counts of one thing apart from
- * those of another; limit 0: any number. NULL without memory. Thread-safe. */
+/* Returns a limiter, or NULL without memory. 'what' is the prefix of its cache keys. Both 'what'
+ * and 'cache', which may be NULL, are borrowed. A limit of 0 means unlimited. */
 struct limiter *limiter_new(const struct cs_cache *cache, const char *what, int64_t limit);
+/* Frees the limiter. Accepts NULL. */
 void limiter_free(struct limiter *l);
 
-/* Counts one call of this id (a UUID). False: too many; 'wait_s' seconds later there is room again.
- */
+/* Counts one call for 'id' (a UUID). Returns false if that exceeds the limit; *wait_s is then
+ * the number of seconds until calls are allowed again. */
 bool limiter_allows(struct limiter *l, const char *id, int64_t *wait_s);

@@ -1,4 +1,4 @@
-/* Submissions with a link instead of their file; see linked.h.
+/* Accepts submissions with a URL instead of a file; see linked.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "linked.h"
 
@@ -20,7 +20,7 @@ static const char sha256_field[] = LINKED_PART "Sha256Hash";
 
 #define UNNUMBERED ULONG_MAX
 
-/* The one of this number, or a new one. */
+/* Returns the header with this index, and adds it if it is new. */
 static enum cs_rc header_of(struct linked *l, unsigned long number, struct cs_retrieve_header **out,
                             struct cs_err *err)
 {
@@ -38,14 +38,14 @@ static enum cs_rc header_of(struct linked *l, unsigned long number, struct cs_re
     return CS_OK;
 }
 
-static enum cs_rc unknown(struct cs_err *err)
+static enum cs_rc unknown_field_error(struct cs_err *err)
 {
     return cs_err_code(err, CS_INVALID, "field.unknown",
                        "there is no such part; a link has Url, FileName, Sha256Hash, "
                        "HttpHeaders[0].Key and HttpHeaders[0].Value");
 }
 
-/* ".name" or "[name]", as parameters are written. */
+/* Parses ".name" or "[name]", the notation that parameters use. */
 static enum cs_rc named_header(struct linked *l, char *rest, const char *value, struct cs_err *err)
 {
     struct cs_retrieve_header *h = NULL;
@@ -53,14 +53,14 @@ static enum cs_rc named_header(struct linked *l, char *rest, const char *value, 
     if (rest[0] == '[' && rest[n - 1] == ']')
         rest[n - 1] = '\0';
     else if (rest[0] != '.')
-        return unknown(err);
+        return unknown_field_error(err);
     CS_TRY(header_of(l, UNNUMBERED, &h, err));
     *h = (struct cs_retrieve_header){.name = rest + 1, .value = value};
     return CS_OK;
 }
 
-/* "[0].Key" or "[0].Value", in any order. */
-static enum cs_rc header(struct linked *l, char *rest, const char *value, struct cs_err *err)
+/* Parses "[0].Key" or "[0].Value", which may come in either order. */
+static enum cs_rc parse_header(struct linked *l, char *rest, const char *value, struct cs_err *err)
 {
     struct cs_retrieve_header *h = NULL;
     const size_t digits = rest[0] == '[' ? strspn(rest + 1, "0123456789") : 0;
@@ -68,7 +68,7 @@ static enum cs_rc header(struct linked *l, char *rest, const char *value, struct
         return named_header(l, rest, value, err);
     const bool key = strcasecmp(rest + 1 + digits, "].Key") == 0;
     if (!key && strcasecmp(rest + 1 + digits, "].Value") != 0)
-        return unknown(err);
+        return unknown_field_error(err);
     CS_TRY(header_of(l, strtoul(rest + 1, NULL, 10), &h, err));
     *(key ? &h->name : &h->value) = value;
     return CS_OK;
@@ -78,9 +78,9 @@ enum cs_rc linked_take(struct linked *l, char *name, const char *value, struct c
 {
     static const char headers[] = "HttpHeaders";
     if (strncasecmp(name, headers, sizeof(headers) - 1) == 0)
-        return header(l, name + sizeof(headers) - 1, value, err);
+        return parse_header(l, name + sizeof(headers) - 1, value, err);
     if (strcasecmp(name, "Url") != 0)
-        return unknown(err);
+        return unknown_field_error(err);
     l->url = value;
     return CS_OK;
 }
@@ -106,14 +106,14 @@ static const char *advice(const struct cs_err *err, unsigned status)
                          : "; correct the address, and publish the file before it is submitted";
 }
 
-/* Clients repeat a 503 for minutes and then show nothing of it: it is for what will pass. */
-static void refuse(struct call *c, const struct cs_err *err, unsigned status)
+/* Clients retry a 503 for minutes without showing it, so it is used only for transient errors. */
+static void answer_download_error(struct call *c, const struct cs_err *err, unsigned status)
 {
-    const bool passes = strcmp(err->code, "retrieval.busy") == 0 ||
-                        strcmp(err->code, "retrieval.stopped") == 0 || status == 429 ||
-                        status == 503;
+    const bool transient = strcmp(err->code, "retrieval.busy") == 0 ||
+                           strcmp(err->code, "retrieval.stopped") == 0 || status == 429 ||
+                           status == 503;
     const char *field = strcmp(err->code, "retrieval.header") == 0 ? headers_field : url_field;
-    if (passes)
+    if (transient)
         answer_later(c, err->msg);
     else if (cs_str_starts(err->code, "retrieval.") || strcmp(err->code, "tls.refused") == 0)
         answer_problem(c, err->rc == CS_LIMIT ? 413 : 400, err->code, field, "%s: %s%s", field,
@@ -122,8 +122,8 @@ static void refuse(struct call *c, const struct cs_err *err, unsigned status)
         answer_error(c, err);
 }
 
-/* The digest that was found is not told: with it, whoever may submit could have any file of a
- * listed network taken in, and download it. */
+/* The error omits the actual digest. With it, a submitter could have any file in a permitted
+ * network accepted, and then download it. */
 static bool fetch(struct call *c, const struct cs_retrieval *what, struct submission *s)
 {
     struct retrieved_file file;
@@ -131,7 +131,7 @@ static bool fetch(struct call *c, const struct cs_retrieval *what, struct submis
     if (retrieval_fetch(c, what, &file, &err) != CS_OK) {
         cs_log_info("artifact.not_retrieved", CS_KS("host", file.answer.host),
                     CS_KS("by", c->who.user->slug), CS_KERR(&err));
-        refuse(c, &err, file.answer.status);
+        answer_download_error(c, &err, file.answer.status);
         return false;
     }
     const bool same = memcmp(file.sha256, s->sha256, sizeof(s->sha256)) == 0;
@@ -157,7 +157,7 @@ bool linked_accept(struct call *c, struct linked *l, struct submission *s, struc
         .url = l->url == NULL ? "" : l->url, .headers = l->headers, .n_headers = l->n_headers};
     struct cs_err err = {0};
     if (cs_retrieve_check(retrievals_retriever(c->g->retrievals), &what, &err) != CS_OK) {
-        refuse(c, &err, 0);
+        answer_download_error(c, &err, 0);
         return false;
     }
     if (CS_GUARD("retrieval-asks-first")) {
@@ -168,6 +168,6 @@ bool linked_accept(struct call *c, struct linked *l, struct submission *s, struc
         if (out->again)
             return true;
     }
-    /* Everything is asked again: minutes may have passed. */
+    /* All checks are repeated, because the download may have taken minutes. */
     return fetch(c, &what, s) && submission_accept(c, s, s->fast, out);
 }

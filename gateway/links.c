@@ -1,4 +1,4 @@
-/* Links: made, mailed, followed; see links.h.
+/* Creates, mails and verifies password links, and changes passwords; see links.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "links.h"
 
@@ -43,7 +43,7 @@ enum cs_rc link_make(struct call *c, const struct link_order *o, const char **ou
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-/* One copy for each key that a notifier may have now. */
+/* Encrypts one copy of the link for each currently valid notifier key. */
 static enum cs_rc seal_link(struct call *c, const char *link, Cs__Commands__AccountLinkIssued *m,
                             struct cs_err *err)
 {
@@ -97,8 +97,7 @@ enum cs_rc link_withdraw(struct call *c, const char *user_id, struct cs_err *err
     return account->invited_until_s == 0 ? CS_OK : account_write(c, account, err);
 }
 
-/* --- following one ------------------------------------------------------------------------------
- */
+/* --- using a link ----------------------------------------------------------------------------- */
 
 bool link_follow(struct call *c, const char *token, struct link_followed *out)
 {
@@ -139,9 +138,9 @@ static void describe(struct call *c, const struct link_followed *l)
     answer_json(c, 200, j);
 }
 
-/* Whoever was signed in is no longer: it may have been somebody else. */
-static enum cs_rc choose(struct call *c, struct link_followed *l, const char *password,
-                         struct cs_err *err)
+/* Sets the password and revokes all sessions, because an attacker may hold one. */
+static enum cs_rc set_password(struct call *c, struct link_followed *l, const char *password,
+                               struct cs_err *err)
 {
     Cs__Accounts__Account *m = l->account;
     CS_TRY(passwords_hash(c, password, &m->password_hash, err));
@@ -155,7 +154,7 @@ static enum cs_rc choose(struct call *c, struct link_followed *l, const char *pa
     return session_close_all(c, m->user_id, NULL, err);
 }
 
-/* {"token"}: whom it is for; with a "password" it becomes theirs. */
+/* Handles {"token"} by describing the link's user. With "password", it also sets their password. */
 void link_end(struct call *c)
 {
     struct cs_err err = {0};
@@ -171,7 +170,7 @@ void link_end(struct call *c)
         describe(c, &l);
         return;
     }
-    err.rc = choose(c, &l, password, &err);
+    err.rc = set_password(c, &l, password, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return;
@@ -184,7 +183,7 @@ void link_end(struct call *c)
 /* --- forgotten passwords ------------------------------------------------------------------------
  */
 
-/* The answer says nothing about who has an account. */
+/* The response does not reveal whether the address has an account. */
 void reset_end(struct call *c)
 {
     struct fields f = {.c = c};
@@ -193,7 +192,7 @@ void reset_end(struct call *c)
     const char *address = fields_text(&f, "address", 254, true);
     if (!fields_good(&f) || !guesses_allow(c, address))
         return;
-    guesses_wrong(c, address); /* mails cost, too */
+    guesses_wrong(c, address); /* counted to limit the number of mails */
     struct cs_err err = {0};
     err.rc = account_people(c, address, NULL, people, &n, &err);
     for (size_t i = 0; i < n && err.rc == CS_OK; i++) {
@@ -212,10 +211,9 @@ void reset_end(struct call *c)
         answer_json(c, 202, json_object());
 }
 
-/* --- changing it --------------------------------------------------------------------------------
- */
+/* --- changing a password ---------------------------------------------------------------------- */
 
-/* PUT Me/Password {"password", "newPassword"}: the other sessions end. */
+/* Handles PUT Me/Password {"password", "newPassword"}, and revokes the user's other sessions. */
 void password_end(struct call *c)
 {
     struct cs_err err = {0};

@@ -1,30 +1,35 @@
-/* Links by which somebody chooses a password: once, within a time, for the account as it is now.
+/* Creates and verifies the links with which users set a password. A link works once, expires,
+ * and is bound to the current version of the account.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "accounts.h"
 
+/* Describes the link to create. */
 struct link_order {
     const struct Cs__Config__User *user;
-    bool invitation;           /* of an administrator; else somebody forgot the password */
+    bool invitation;           /* an administrator's invitation; otherwise a password reset */
     bool resets_second_factor; /* invitations only */
 };
 
-/* The link, and until when it works. An invitation makes every earlier link useless. In the call's
- * arena; needs c->db. */
+/* Creates a link in the call's arena and stores its expiry. An invitation invalidates all
+ * earlier links. Needs c->db. */
 enum cs_rc link_make(struct call *c, const struct link_order *o, const char **out,
                      int64_t *expires_at_ms, struct cs_err *err) CS_MUST_CHECK;
-/* The invitation that somebody has not used opens nothing any more. Needs c->db. */
+/* Revokes the user's unused invitation, if there is one. Needs c->db. */
 enum cs_rc link_withdraw(struct call *c, const char *user_id, struct cs_err *err) CS_MUST_CHECK;
+/* A verified link, with its user and account. */
 struct link_followed {
     const Cs__Accounts__Link *link;
     const struct Cs__Config__User *user;
     Cs__Accounts__Account *account;
 };
-/* Whom it is for. Answers and returns false when it does not work (any more). */
+/* Verifies a link's token and fills *out. If the link is invalid, used or expired, it answers
+ * 403 and returns false. */
 bool link_follow(struct call *c, const char *token, struct link_followed *out);
-/* countersign-gateway invite: prints a link, for who sets an installation up, or has locked
- * everybody out. Exit status. */
+/* Runs 'countersign-gateway invite', which prints a link for initial setup or for when all users
+ * are locked out. Returns the exit status. */
 int invite_run(const struct cs_options *o);
-/* Has it mailed: sealed for the notifiers, through Kafka. CS_RETRY in doubt. */
+/* Creates a link and publishes it to Kafka, encrypted for the notifiers, which mail it. Needs
+ * c->db, and releases it before publishing. Returns CS_RETRY if the outcome is unknown. */
 enum cs_rc link_send(struct call *c, const struct link_order *o, int64_t *expires_at_ms,
                      struct cs_err *err) CS_MUST_CHECK;

@@ -1,5 +1,6 @@
-/* GET SigningRequests: newest first, filters, a cursor; everybody sees there what they may read one
- * by one. SPDX-License-Identifier: Apache-2.0 */
+/* Handles GET SigningRequests, with filters and a cursor, newest first. The list contains
+ * exactly the requests that the caller could read individually.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/clock.h"
 #include "base/guard.h"
@@ -19,16 +20,16 @@
 
 enum { PAGE = 100, SHA256 = 32 };
 
-/* What was asked for, and what the caller may see of it. */
-struct wanted {
+/* The parsed filters, and the caller's visibility. */
+struct list_request {
     int64_t limit;
     uint8_t sha256[SHA256];
     char words[WORDS_MOST][WORD];
     const char *word_list[WORDS_MOST];
-    struct pages_query q; /* refers to what is above */
+    struct pages_query q; /* points into the members above */
 };
 
-static bool bad(struct call *c, const char *field, const char *what)
+static bool reject_query(struct call *c, const char *field, const char *what)
 {
     answer_problem(c, 400, "query.value", field, "%s: %s", field, what);
     return false;
@@ -42,8 +43,8 @@ static bool is_status(const char *word, size_t n, Cs__Events__State state)
     return strlen(name) == n && strncasecmp(word, name, n) == 0;
 }
 
-/* Public names, such as "Completed,Failed"; each stands for one or more states. */
-static bool read_status(struct call *c, const char *text, struct wanted *w)
+/* Parses API status names such as "Completed,Failed". Each stands for one or more states. */
+static bool read_status(struct call *c, const char *text, struct list_request *w)
 {
     for (const char *word = text; text != NULL && *word != '\0';) {
         const size_t n = strcspn(word, ",");
@@ -56,16 +57,17 @@ static bool read_status(struct call *c, const char *text, struct wanted *w)
             w->q.states |= 1U << s;
         }
         if (!known)
-            return bad(c, "status",
-                       "InProgress, WaitingForApproval, Completed, Failed, Denied or Canceled is "
-                       "expected, or several with commas between them");
+            return reject_query(
+                c, "status",
+                "InProgress, WaitingForApproval, Completed, Failed, Denied or Canceled is "
+                "expected, or several with commas between them");
         word += n + (word[n] == ',');
     }
     return true;
 }
 
-/* Whoever submitted it: a slug, or "me". */
-static bool read_person(struct call *c, struct wanted *w)
+/* Parses the submitter filter: a slug or "me". */
+static bool read_submitter(struct call *c, struct list_request *w)
 {
     struct view_entity e;
     const char *slug = http_query(c->http, "submitter");
@@ -77,13 +79,13 @@ static bool read_person(struct call *c, struct wanted *w)
     }
     if (view_find(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->route.organization, slug,
                   c->a, &e, NULL) != CS_OK)
-        return bad(c, "submitter", "there is no such user: a slug, or 'me', is expected");
+        return reject_query(c, "submitter", "there is no such user: a slug, or 'me', is expected");
     w->q.by = cs_arena_strdup(c->a, e.id);
-    return w->q.by != NULL || bad(c, "submitter", "no memory");
+    return w->q.by != NULL || reject_query(c, "submitter", "no memory");
 }
 
-/* "hello set" finds HelloSetup.exe. */
-static bool read_words(struct call *c, struct wanted *w)
+/* Parses the file name filter. For example, "hello set" finds HelloSetup.exe. */
+static bool read_words(struct call *c, struct list_request *w)
 {
     const char *text = http_query(c->http, "fileName");
     if (text == NULL)
@@ -92,21 +94,21 @@ static bool read_words(struct call *c, struct wanted *w)
     for (size_t i = 0; i < w->q.words.n; i++)
         w->word_list[i] = w->words[i];
     w->q.words.of = w->word_list;
-    return w->q.words.n > 0 || bad(c, "fileName", "a word, or its beginning, is expected");
+    return w->q.words.n > 0 || reject_query(c, "fileName", "a word, or its beginning, is expected");
 }
 
-static bool read_times(struct call *c, struct wanted *w)
+static bool read_times(struct call *c, struct list_request *w)
 {
     static const char *const expected =
         "a day like 2026-12-31, or a moment like 2026-12-31T23:59:59Z, is expected";
     const char *signed_from = http_query(c->http, "signedFrom");
     int64_t to = INT64_MAX;
     if (!query_moment(http_query(c->http, "from"), false, &w->q.since_ms))
-        return bad(c, "from", expected);
+        return reject_query(c, "from", expected);
     if (!query_moment(http_query(c->http, "to"), true, &to))
-        return bad(c, "to", expected);
+        return reject_query(c, "to", expected);
     if (!query_moment(signed_from, false, &w->q.signed_ms))
-        return bad(c, "signedFrom", expected);
+        return reject_query(c, "signedFrom", expected);
     w->q.until_ms = to == INT64_MAX ? 0 : to;
     if (signed_from != NULL && w->q.signed_ms < 1)
         w->q.signed_ms = 1;
@@ -115,34 +117,34 @@ static bool read_times(struct call *c, struct wanted *w)
     return true;
 }
 
-static bool read_query(struct call *c, struct wanted *w)
+static bool read_query(struct call *c, struct list_request *w)
 {
     const char *cursor = http_query(c->http, "cursor");
     const char *before = http_query(c->http, "before");
     const char *sha256 = http_query(c->http, "sha256");
     if (!query_number(http_query(c->http, "limit"), 1, PAGE, PAGE, &w->limit))
-        return bad(c, "limit", "a number from 1 to 100 is expected");
+        return reject_query(c, "limit", "a number from 1 to 100 is expected");
     w->q.before = (struct query_cursor){.at_ms = INT64_MAX};
     if (cursor != NULL && !query_cursor_parse(cursor, &w->q.before))
-        return bad(c, "cursor", "the value of 'next' of the page before is expected");
+        return reject_query(c, "cursor", "the value of 'next' of the page before is expected");
     if (cursor == NULL && before != NULL && !query_before_parse(before, &w->q.before))
-        return bad(c, "before", "the value of 'next' of the page before is expected");
+        return reject_query(c, "before", "the value of 'next' of the page before is expected");
     w->q.sha256 = sha256 == NULL ? NULL : w->sha256;
     if (sha256 != NULL && cs_hex_decode(sha256, w->sha256, SHA256, NULL) != CS_OK)
-        return bad(c, "sha256", "64 hexadecimal digits are expected");
+        return reject_query(c, "sha256", "64 hexadecimal digits are expected");
     return read_words(c, w) && read_status(c, http_query(c->http, "status"), w) &&
-           read_person(c, w) && read_times(c, w);
+           read_submitter(c, w) && read_times(c, w);
 }
 
 /* --- visibility ------------------------------------------------------------------------------- */
 
-static bool fits(const char *filter, const char *slug)
+static bool slug_matches(const char *filter, const char *slug)
 {
     return filter == NULL || strcasecmp(filter, slug) == 0;
 }
 
-/* Whether it ever signed with the certificate that is asked for. */
-static bool fits_certificate(const struct wanted *w, const char *policy_id)
+/* Returns whether the policy ever used the requested certificate, if one was requested. */
+static bool fits_certificate(const struct list_request *w, const char *policy_id)
 {
     size_t i = 0;
     while (i < w->q.n_revisions && strcmp(w->q.revisions[i].policy, policy_id) != 0)
@@ -150,18 +152,18 @@ static bool fits_certificate(const struct wanted *w, const char *policy_id)
     return w->q.revisions == NULL || i < w->q.n_revisions;
 }
 
-/* One policy: is it asked for, may its requests be read? The rule is that of a single request. Of
- * one that may not, the caller's own are shown. */
-static void look_at_policy(struct call *c, const struct view_entity *policy, const char **readable,
-                           const char **others, struct wanted *w)
+/* Adds a policy that matches the filters to 'readable' or 'others', by the same rule as for a
+ * single request. Under 'others', only the caller's own requests are listed. */
+static void classify_policy(struct call *c, const struct view_entity *policy, const char **readable,
+                            const char **others, struct list_request *w)
 {
     struct view_entity project = {.slug = ""};
     struct subject s = {.policy = (const Cs__Config__SigningPolicy *)policy->message};
     if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT, policy->parent, true, c->a,
                  &project, NULL) == CS_OK)
         s.project = (const Cs__Config__Project *)project.message;
-    if (!fits(http_query(c->http, "projectSlug"), project.slug) ||
-        !fits(http_query(c->http, "signingPolicySlug"), policy->slug) ||
+    if (!slug_matches(http_query(c->http, "projectSlug"), project.slug) ||
+        !slug_matches(http_query(c->http, "signingPolicySlug"), policy->slug) ||
         !fits_certificate(w, policy->id))
         return;
     identify_for(c, policy->id);
@@ -171,7 +173,7 @@ static void look_at_policy(struct call *c, const struct view_entity *policy, con
         others[w->q.own.n++] = policy->id;
 }
 
-static enum cs_rc look_at_policies(struct call *c, struct wanted *w, struct cs_err *err)
+static enum cs_rc classify_policies(struct call *c, struct list_request *w, struct cs_err *err)
 {
     const struct subject nothing = {0};
     struct view_entity *all = NULL;
@@ -193,7 +195,7 @@ static enum cs_rc look_at_policies(struct call *c, struct wanted *w, struct cs_e
     if (readable == NULL || others == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < n; i++)
-        look_at_policy(c, &all[i], readable, others, w);
+        classify_policy(c, &all[i], readable, others, w);
     w->q.policies.of = readable;
     w->q.own.of = others;
     w->q.own_of_any = !by_policy;
@@ -204,8 +206,9 @@ static enum cs_rc look_at_policies(struct call *c, struct wanted *w, struct cs_e
 
 /* --- the page --------------------------------------------------------------------------------- */
 
-/* The statement goes by what the database has: it may be migrated, or replaced, at any time. */
-static enum cs_rc query(struct call *c, struct wanted *w, struct cs_rows *rows, struct cs_err *err)
+/* The SQL depends on the schema, and the database can be migrated or replaced at any time. */
+static enum cs_rc query(struct call *c, struct list_request *w, struct cs_rows *rows,
+                        struct cs_err *err)
 {
     w->q.limit = w->limit + 1;
     w->q.migrated = atomic_load(&c->g->grown);
@@ -219,8 +222,8 @@ static enum cs_rc query(struct call *c, struct wanted *w, struct cs_rows *rows, 
     return rc;
 }
 
-/* One row more than asked for tells whether there is another page. */
-static enum cs_rc page(struct call *c, struct wanted *w, json_t *j, struct cs_err *err)
+/* One extra row is read to learn whether there is another page. */
+static enum cs_rc list_page(struct call *c, struct list_request *w, json_t *j, struct cs_err *err)
 {
     struct cs_rows rows;
     json_t *items = json_object_get(j, "signingRequests");
@@ -242,8 +245,10 @@ static enum cs_rc page(struct call *c, struct wanted *w, json_t *j, struct cs_er
     return CS_OK;
 }
 
-/* The filters that are lists of their own; false: neither is asked for. */
-static bool special(struct call *c, const struct wanted *w, json_t *j, struct cs_err *err)
+/* Handles the filters waitsFor and stuck, which have their own queries. Returns false if neither
+ * is given. */
+static bool list_pending(struct call *c, const struct list_request *w, json_t *j,
+                         struct cs_err *err)
 {
     json_t *items = json_object_get(j, "signingRequests");
     if (http_query(c->http, "waitsFor") != NULL)
@@ -255,27 +260,28 @@ static bool special(struct call *c, const struct wanted *w, json_t *j, struct cs
     return true;
 }
 
-static bool read_special(struct call *c)
+static bool check_pending_filters(struct call *c)
 {
     const char *waits_for = http_query(c->http, "waitsFor");
     const char *stuck = http_query(c->http, "stuck");
     if (waits_for != NULL && strcmp(waits_for, "me") != 0)
-        return bad(c, "waitsFor", "'me' is expected");
-    return stuck == NULL || strcmp(stuck, "true") == 0 || bad(c, "stuck", "'true' is expected");
+        return reject_query(c, "waitsFor", "'me' is expected");
+    return stuck == NULL || strcmp(stuck, "true") == 0 ||
+           reject_query(c, "stuck", "'true' is expected");
 }
 
 void list_end(struct call *c)
 {
     struct cs_err err = {0};
-    struct wanted w = {0};
-    if (!read_query(c, &w) || !read_special(c))
+    struct list_request w = {0};
+    if (!read_query(c, &w) || !check_pending_filters(c))
         return;
     json_t *j = json_pack("{s:[]}", "signingRequests");
     err.rc = call_take_db(c, &err);
     if (err.rc == CS_OK)
-        err.rc = look_at_policies(c, &w, &err);
-    if (err.rc == CS_OK && !special(c, &w, j, &err))
-        err.rc = page(c, &w, j, &err);
+        err.rc = classify_policies(c, &w, &err);
+    if (err.rc == CS_OK && !list_pending(c, &w, j, &err))
+        err.rc = list_page(c, &w, j, &err);
     if (err.rc == CS_OK) {
         answer_json(c, 200, j);
         return;

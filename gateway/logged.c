@@ -1,4 +1,4 @@
-/* Events found in the log; see logged.h.
+/* Finds a request's events in the audit log; see logged.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "logged.h"
 
@@ -19,12 +19,12 @@ enum { MOST = 1000, ENTRY_ARENA = 4 << 20 };
 struct reading {
     struct call *c;
     const char *request_id;
-    struct cs_arena *a; /* of one entry */
+    struct cs_arena *a; /* reset for each entry */
     struct logged_event *events;
     size_t n;
 };
 
-static bool is_end(const struct cs_raw_envelope *raw, struct cs_arena *a)
+static bool is_final_state(const struct cs_raw_envelope *raw, struct cs_arena *a)
 {
     ProtobufCMessage *m = NULL;
     return strcmp(raw->type, "cs.events.RequestStateChanged") == 0 &&
@@ -33,8 +33,8 @@ static bool is_end(const struct cs_raw_envelope *raw, struct cs_arena *a)
            request_final(((const Cs__Events__RequestStateChanged *)m)->state);
 }
 
-/* What is no event of this request is passed over. */
-static void take(struct reading *r, struct cs_bytes entry, uint64_t leaf)
+/* Skips entries that are not events of this request. */
+static void add_entry(struct reading *r, struct cs_bytes entry, uint64_t leaf)
 {
     ProtobufCMessage *m = NULL;
     struct cs_raw_envelope raw;
@@ -51,7 +51,7 @@ static void take(struct reading *r, struct cs_bytes entry, uint64_t leaf)
     const char *id = h == NULL ? NULL : cs_arena_strdup(r->c->a, h->event_id);
     if (id != NULL)
         r->events[r->n++] =
-            (struct logged_event){.event_id = id, .leaf = leaf, .end = is_end(&raw, r->a)};
+            (struct logged_event){.event_id = id, .leaf = leaf, .end = is_final_state(&raw, r->a)};
 }
 
 static enum cs_rc read_log(struct reading *r, struct cs_log_source *log,
@@ -68,7 +68,7 @@ static enum cs_rc read_log(struct reading *r, struct cs_log_source *log,
         CS_TRY(
             cs_log_source_bundle(log, places->bundles[b], point.head.size, &bytes, &entries, err));
         for (unsigned i = 0; i < entries.n; i++)
-            take(r, entries.list[i], places->bundles[b] * CS_TLOG_TILE + i);
+            add_entry(r, entries.list[i], places->bundles[b] * CS_TLOG_TILE + i);
     }
     return CS_OK;
 }

@@ -1,5 +1,6 @@
-/* GET SigningRequests/Repeat: whether a submission is known under its Idempotency-Key, before its
- * file is sent. SPDX-License-Identifier: Apache-2.0 */
+/* Handles GET SigningRequests/Repeat, which lets a client check an Idempotency-Key before it
+ * uploads the artifact.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/guard.h"
 #include "codec/envelope.h"
@@ -22,7 +23,7 @@ static bool signed_file_is_there(struct call *c, const Cs__Store__RequestRecord 
     return rc != CS_NOT_FOUND;
 }
 
-/* 0 when it cannot be read: then it is another one. */
+/* Returns 0 if the revision cannot be read, so that it compares as changed. */
 static uint64_t certificate_revision(struct call *c, const Cs__Store__RequestRecord *r)
 {
     ProtobufCMessage *m = NULL;
@@ -50,10 +51,10 @@ bool repeat_is_current(struct call *c, const struct found_request *f, const stru
            (state != CS__EVENTS__STATE__STATE_COMPLETED || signed_file_is_there(c, f->r));
 }
 
-/* 'f' stays empty while the scheduler has not applied it. One that Kafka may not have is not known:
- * sending it again finds it. */
-static enum cs_rc find(struct call *c, struct cs_db *db, const char *request_id, bool *known,
-                       struct found_request *f, struct cs_err *err)
+/* 'f' stays empty until the scheduler has applied the submission. A submission that Kafka may
+ * lack is reported as unknown, so that the client submits it again and it is published. */
+static enum cs_rc find_submission(struct call *c, struct cs_db *db, const char *request_id,
+                                  bool *known, struct found_request *f, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(request_id), CS_VT(c->route.organization)};
@@ -69,8 +70,8 @@ static enum cs_rc find(struct call *c, struct cs_db *db, const char *request_id,
     return CS_OK;
 }
 
-static void answer(struct call *c, const char *request_id, const struct found_request *f,
-                   const struct resolved *now)
+static void answer_found(struct call *c, const char *request_id, const struct found_request *f,
+                         const struct resolved *now)
 {
     const Cs__Events__State state =
         f->r == NULL ? CS__EVENTS__STATE__STATE_RECEIVED : request_state(f);
@@ -108,7 +109,7 @@ void repeat_end(struct call *c)
     repeat_begin(&r);
     err.rc = dbpool_take(c->g->db, &db, &err);
     if (err.rc == CS_OK)
-        err.rc = find(c, db, r.request_id, &known, &f, &err);
+        err.rc = find_submission(c, db, r.request_id, &known, &f, &err);
     dbpool_give(c->g->db, db);
     /* Submissions are accepted without the database, so this lookup must not stop them. */
     if (err.rc == CS_RETRY && CS_GUARD("gateway-repeat-without-database"))
@@ -116,7 +117,7 @@ void repeat_end(struct call *c)
     else if (err.rc != CS_OK)
         answer_error(c, &err);
     else if (known && (f.r == NULL || identify_covers(c, f.r->policy_id)))
-        answer(c, r.request_id, &f, &now);
+        answer_found(c, r.request_id, &f, &now);
     else
         answer_json(c, 200, json_pack("{s:b}", "found", 0));
 }

@@ -1,4 +1,5 @@
-/* Submissions that were answered 201 and that Kafka lost: nobody waits for them in vain.
+/* Detects submissions that were answered with 201 but that Kafka lost, so that clients do not
+ * wait forever.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "requests.h"
 
@@ -7,8 +8,8 @@
 
 enum { OLD_MS = 30 * 1000 };
 
-/* Only one that is old enough is asked about: Kafka is, too. */
-static enum cs_rc waits_long(struct cs_db *db, const char *request_id, struct cs_arena *a,
+/* Only submissions older than OLD_MS are candidates, because the full check queries Kafka. */
+static enum cs_rc is_overdue(struct cs_db *db, const char *request_id, struct cs_arena *a,
                              bool *out, struct cs_err *err)
 {
     struct cs_rows rows;
@@ -29,8 +30,8 @@ bool submission_is_lost(struct gateway *g, struct cs_db *db, const char *request
     bool waits = false;
     bool applied = false;
     return CS_GUARD("gateway-submission-lost") &&
-           waits_long(db, request_id, a, &waits, NULL) == CS_OK && waits &&
+           is_overdue(db, request_id, a, &waits, NULL) == CS_OK && waits &&
            commands_end(g, request_id, &end, NULL) == CS_OK &&
            commands_applied(db, a, &end, &applied, NULL) == CS_OK && applied &&
-           waits_long(db, request_id, a, &waits, NULL) == CS_OK && waits;
+           is_overdue(db, request_id, a, &waits, NULL) == CS_OK && waits;
 }

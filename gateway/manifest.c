@@ -1,4 +1,4 @@
-/* Reads manifests for those who show them; see manifest.h.
+/* Reads manifests from the blob store; see manifest.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "manifest.h"
 
@@ -8,8 +8,8 @@
 
 #include <unistd.h>
 
-/* 20,000 files with all their version data take 20 MiB. HEAD has the artifact itself in it: whoever
- * asks for a request's state again and again does not read more. */
+/* A manifest of 20,000 files with version data takes 20 MiB. The first HEAD bytes contain the
+ * artifact's own entry, so status polling reads no more than that. */
 enum { MAX_MANIFEST = 64 << 20, ARENA = 256 << 20, HEAD = 1 << 20 };
 
 static const char *name_of(struct call *c, const ProtobufCBinaryData *sha256)

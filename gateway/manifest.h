@@ -1,4 +1,5 @@
-/* What inspection found in an artifact.
+/* Reads manifests, which record what inspection found in an artifact. A manifest is named by its
+ * SHA-256.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
@@ -6,17 +7,19 @@
 
 #include "proto/evidence.pb-c.h"
 
-/* Of the artifact itself, whatever is in it: in the call's arena. NULL: there is none (yet, or any
- * more). */
+/* Returns the entry for the artifact itself in the call's arena, without the files inside it.
+ * Returns NULL if the manifest does not exist yet or was deleted. */
 const Cs__Evidence__ManifestItem *manifest_file(struct call *c, const ProtobufCBinaryData *sha256);
 
-/* All of it. Begin with {0}. */
+/* A complete manifest in memory. Initialize it with {0}. */
 struct manifest {
     struct cs_arena *a;
     struct cs_buf bytes;
     struct cs_survey survey;
 };
-/* False: there is none (yet, or any more). 'own' is the subject of the certificate, or NULL. */
+/* Loads a manifest. Returns false if it does not exist or cannot be read. 'own' is the subject
+ * of the signing certificate, or NULL. */
 bool manifest_open(struct call *c, const ProtobufCBinaryData *sha256, const char *own,
                    struct manifest *out);
+/* Frees the manifest's memory. */
 void manifest_done(struct manifest *m);

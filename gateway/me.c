@@ -1,4 +1,4 @@
-/* GET Me, and the caller's own sessions; see me.h.
+/* Handles GET Me, and lists and revokes the caller's sessions; see me.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "me.h"
 
@@ -95,7 +95,7 @@ void me_end(struct call *c)
     Cs__Accounts__Account *m = NULL;
     if (c->g->vault == NULL || c->who.user->is_ci ||
         account_read(c, c->who.user->id, &m, NULL) != CS_OK)
-        m = NULL; /* the rest is worth telling without it */
+        m = NULL; /* the rest of the response is still useful */
     answer_json(c, 200, me_document(c, m));
 }
 
@@ -118,8 +118,8 @@ static void list_own(struct call *c)
     answer_json(c, 200, json_pack("{s:o}", "sessions", list));
 }
 
-/* DELETE Sessions ends all of the caller's, everywhere; with an id, that one. */
-static enum cs_rc end_some(struct call *c, struct cs_err *err)
+/* DELETE Sessions revokes all of the caller's sessions, or only one if the route has an id. */
+static enum cs_rc revoke_sessions(struct call *c, struct cs_err *err)
 {
     const Cs__Accounts__Session **all = NULL;
     size_t n = 0;
@@ -140,7 +140,7 @@ void sessions_end(struct call *c)
         list_own(c);
         return;
     }
-    err.rc = end_some(c, &err);
+    err.rc = revoke_sessions(c, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return;

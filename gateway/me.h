@@ -1,15 +1,16 @@
-/* Who is asking, as they see themselves. SPDX-License-Identifier: Apache-2.0 */
+/* Describes the current user and their sessions as JSON. The caller releases each result.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "accounts.h"
 
 #include <jansson.h>
 
-/* From now on the call is made by this user, who has just signed in. */
+/* Makes 'u', who has just signed in with session 's', the call's principal. */
 void me_known(struct call *c, const struct Cs__Config__User *u, const Cs__Accounts__Session *s);
-/* Name, organisation, roles, and of a session when it ends and the token that changes need. 'm' may
- * be NULL. */
+/* Returns the caller's name, organization and roles. For a session it includes the expiry and
+ * the CSRF token. The account 'm' may be NULL. */
 json_t *me_document(struct call *c, const Cs__Accounts__Account *m);
-/* One session as its owner sees it. */
+/* Returns a session as it is shown to its owner. */
 json_t *me_session(const struct call *c, const Cs__Accounts__Session *s);
-/* An organisation's id and name. */
+/* Returns an organization's id and name. */
 json_t *me_organization(struct call *c, const char *id);

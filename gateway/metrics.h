@@ -1,7 +1,9 @@
-/* What the gateway measures. SPDX-License-Identifier: Apache-2.0 */
+/* Declares the gateway's metrics.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/metric.h"
 
+/* Indexes into gateway_metrics, whose entries describe each metric. */
 enum gateway_metric {
     GATEWAY_REQUESTS,
     GATEWAY_IN_FLIGHT,

@@ -1,4 +1,4 @@
-/* People as their call knows them; see names.h.
+/* Caches users' names and keys for the duration of a call; see names.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "names.h"
 
@@ -13,12 +13,12 @@ struct named {
     const char *name;
     const char *slug;
     bool is_ci;
-    const uint8_t *key; /* CS_PERSON_KEY bytes; NULL: there is none */
+    const uint8_t *key; /* CS_PERSON_KEY bytes, or NULL */
     struct named *next;
 };
 
-/* NULL without memory. */
-static const struct named *know(struct call *c, const char *user_id)
+/* Returns the cached entry, and loads it on first use. Returns NULL without memory. */
+static const struct named *load_user(struct call *c, const char *user_id)
 {
     struct cs_rows rows;
     struct view_entity user;
@@ -51,20 +51,20 @@ static const struct named *know(struct call *c, const char *user_id)
 
 const char *names_of(struct call *c, const char *user_id)
 {
-    const struct named *n = know(c, user_id);
+    const struct named *n = load_user(c, user_id);
     return n == NULL ? "" : n->name;
 }
 
 const char *names_label(struct call *c, const char *user_id)
 {
-    const struct named *n = know(c, user_id);
+    const struct named *n = load_user(c, user_id);
     const char *label = n == NULL ? NULL : cs_arena_printf(c->a, "%s (%s)", n->name, n->slug);
     return label == NULL ? "" : label;
 }
 
 json_t *names_add_user(struct call *c, json_t *j, const char *user_id)
 {
-    const struct named *n = know(c, user_id);
+    const struct named *n = load_user(c, user_id);
     json_object_set_new(j, "name", json_string(names_of(c, user_id)));
     json_object_set_new(j, "slug", json_string(n == NULL ? "" : n->slug));
     json_object_set_new(j, "isCi", json_boolean(n != NULL && n->is_ci));
@@ -85,7 +85,7 @@ json_t *names_submitter(struct call *c, const Cs__Common__Principal *submitter)
 
 const char *names_text(struct call *c, const Cs__Common__SealedText *t)
 {
-    const struct named *author = t == NULL ? NULL : know(c, t->person_id);
+    const struct named *author = t == NULL ? NULL : load_user(c, t->person_id);
     CS_AUTO_BUF text = CS_BUF_INIT(TEXT_MAX);
     if (author == NULL || author->key == NULL ||
         cs_text_open(author->key, cs_field_bytes(&t->nonce), cs_field_bytes(&t->ciphertext), &text,

@@ -1,4 +1,4 @@
-/* A ring of state changes; see news.h.
+/* Keeps state changes in a ring buffer; see news.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "news.h"
 
@@ -18,9 +18,9 @@ struct news {
     pthread_cond_t more;
     bool over;
     int partitions;
-    int64_t from[NEWS_PARTITIONS]; /* all that came since are in the ring */
+    int64_t from[NEWS_PARTITIONS]; /* the ring is complete from this offset on */
     int64_t next[NEWS_PARTITIONS];
-    uint64_t count; /* that ever came; the last KEPT of them are there */
+    uint64_t count; /* items ever added; the ring holds the last KEPT */
     struct news_item ring[KEPT];
 };
 
@@ -71,7 +71,7 @@ void news_add(struct news *n, int partition, int64_t offset, const struct news_i
     n->next[partition] = offset + 1;
     if (item != NULL) {
         struct news_item *place = &n->ring[n->count % KEPT];
-        if (n->count >= KEPT) /* its former one goes */
+        if (n->count >= KEPT) /* the oldest item is overwritten */
             n->from[place->partition] = place->offset + 1;
         *place = *item;
         n->count++;
@@ -89,22 +89,23 @@ void news_now(struct news *n, struct news_place *out)
     pthread_mutex_unlock(&n->lock);
 }
 
-/* The first that nobody reads any more, or is not here yet; under the lock. */
-static bool missed(struct news *n, struct news_place *p)
+/* Moves the position past dropped events, and returns whether there were any. The caller holds
+ * the lock. */
+static bool skip_dropped(struct news *n, struct news_place *p)
 {
     bool gone = false;
     for (int i = 0; i < n->partitions; i++) {
         if (i < p->n && p->next[i] >= n->from[i])
             continue;
-        gone = gone || i < p->n; /* one that is new to the place has lost nothing */
+        gone = gone || i < p->n; /* a partition that is new to the position has no gap */
         p->next[i] = n->from[i];
     }
     p->n = n->partitions;
     return gone;
 }
 
-/* Under the lock. */
-static bool take(struct news *n, struct news_place *p, struct news_item *out)
+/* Copies the next unread item to *out. The caller holds the lock. */
+static bool read_next(struct news *n, struct news_place *p, struct news_item *out)
 {
     const uint64_t first = n->count > KEPT ? n->count - KEPT : 0;
     if (p->at < first)
@@ -126,12 +127,12 @@ enum news_answer news_next(struct news *n, struct news_place *p, int timeout_ms,
     const int64_t until_ms = cs_monotonic_ms() + timeout_ms;
     enum news_answer answer = NEWS_NONE;
     pthread_mutex_lock(&n->lock);
-    if (missed(n, p))
+    if (skip_dropped(n, p))
         answer = NEWS_MISSED;
     for (bool waits = true; waits && answer == NEWS_NONE;) {
         if (n->over)
             answer = NEWS_OVER;
-        else if (take(n, p, out))
+        else if (read_next(n, p, out))
             answer = NEWS_ONE;
         else
             waits = cs_cond_wait(&n->more, &n->lock, until_ms);

@@ -1,6 +1,6 @@
-/* The last state changes of all requests, as cs.events has them: whoever follows them goes on at
- * any gateway where he was, and hears it if that is too long ago. SPDX-License-Identifier:
- * Apache-2.0 */
+/* Buffers the most recent request state changes from cs.events. A client can resume from its
+ * position at any gateway, and learns if that position is too old. Thread-safe.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/uuid.h"
 
@@ -10,8 +10,9 @@
 enum {
     NEWS_PARTITIONS = 64,
     NEWS_TAIL = 1000
-}; /* records of each partition, from before a start */
+}; /* the tail is the records per partition that are loaded at startup */
 
+/* One state change, and its position in cs.events. */
 struct news_item {
     int partition;
     int64_t offset;
@@ -24,33 +25,40 @@ struct news_item {
     char submitter[CS_UUID_TEXT];
 };
 
-/* How far somebody has read: the next offset of each partition. */
+/* A reader's position: the next offset in each partition. */
 struct news_place {
     int64_t next[NEWS_PARTITIONS];
     int n;
-    uint64_t at; /* in the list of this gateway; 0: not there yet */
+    uint64_t at; /* index in this gateway's buffer; 0 if not known yet */
 };
 enum { NEWS_PLACE_TEXT = NEWS_PARTITIONS * 21 };
-/* "17.0.4093": the same at every gateway. False for anything else. */
+/* Parses a position such as "17.0.4093", which is valid at every gateway. Returns false for
+ * malformed text. */
 bool news_place_parse(const char *text, struct news_place *out);
+/* Writes a position as text. */
 void news_place_format(const struct news_place *p, char out[NEWS_PLACE_TEXT]);
 
 struct news;
 
+/* Returns an empty buffer, or NULL without memory. */
 struct news *news_new(void);
+/* Frees the buffer. Accepts NULL. */
 void news_free(struct news *n);
-/* Whoever reads them is told to go. */
+/* Wakes all readers and makes event_buffer_next return EVENT_BUFFER_CLOSED. */
 void news_end(struct news *n);
 
-/* One thread: where a partition begins to be read, and everything that comes out of it, in order.
- * 'item' NULL: something else than a state change. */
+/* Sets the offset at which reading of a partition starts. Only the consumer thread calls it. */
 void news_begin(struct news *n, int partition, int64_t offset);
+/* Adds a record. The consumer thread calls it for every record, in order. 'item' is NULL if the
+ * record is not a state change. */
 void news_add(struct news *n, int partition, int64_t offset, const struct news_item *item);
 
-/* Where it ends now. */
+/* Stores the position after the newest record in *out. */
 void news_now(struct news *n, struct news_place *out);
+/* The result of a read: an event, a timeout, a gap, or shutdown. */
 enum news_answer { NEWS_ONE, NEWS_NONE, NEWS_MISSED, NEWS_OVER };
-/* The next one behind the place, which moves on. NEWS_MISSED: what is between is not here any more,
- * and the place is behind it now. */
+/* Waits up to 'timeout_ms' for the next event after *p, copies it to *out and advances *p.
+ * EVENT_BUFFER_MISSED means that events after *p were already dropped; *p is then moved past the
+ * gap. */
 enum news_answer news_next(struct news *n, struct news_place *p, int timeout_ms,
                            struct news_item *out);

@@ -1,11 +1,11 @@
-/* From the table to the topic; see outbox.h.
+/* Publishes config_outbox to cs.config; see outbox.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "outbox.h"
 
 #include "base/failpoint.h"
 #include "base/guard.h"
 
-/* Kafka's producer decides within 8 s what becomes of a record. */
+/* The Kafka producer reports success or failure within 8 s, which ACK_MS exceeds. */
 enum { ROWS = 100, ARENA = 8 << 20, SMALL = 4096, ACK_MS = 10000 };
 
 enum cs_rc outbox_waiting(struct cs_db *db, int64_t *out, struct cs_err *err)
@@ -19,8 +19,8 @@ enum cs_rc outbox_waiting(struct cs_db *db, int64_t *out, struct cs_err *err)
     return CS_OK;
 }
 
-/* The lock belongs to the connection: whoever loses that cannot take a row out any more, stops, and
- * has sent at most one record that the next one sends again. */
+/* The lock belongs to the connection. A gateway that loses the connection cannot delete rows and
+ * stops, so its successor resends at most one record. */
 enum cs_rc outbox_take_turn(struct cs_db *db, unsigned wait_s, struct cs_arena *a,
                             struct cs_err *err)
 {

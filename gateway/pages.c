@@ -1,5 +1,7 @@
-/* The statement of a page; see pages.h. A stretch is a part of an index that is in the order of the
- * list already: the newest of each are put together, and only the rows of the page itself are read.
+/* Builds the SQL for one page of requests; see pages.h.
+ *
+ * A range is a part of an index that is already in list order. The query merges the newest rows
+ * of each range, and reads full records only for the rows of the page.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pages.h"
 
@@ -11,15 +13,15 @@
 
 enum {
     MAX_BYTES = 4 << 20,
-    MAX_STRETCHES = 64, /* each takes the database a fifth of a millisecond */
-    MAX_SIGNED = 16,    /* ... and of what was signed the rows themselves are looked at */
-    SELDOM = 5000,      /* files that have a word */
-    OFTEN = 100000,     /* an index that is read to there takes a fifth of a second */
-    RECENT = 5000,      /* requests that are looked through before anybody asks which policies */
-    MAX_IDS = 500       /* in one IN: the database makes a table of longer lists */
+    MAX_RANGES = 64,      /* each range costs the database about 0.2 ms */
+    MAX_SIGNED = 16,      /* fewer for lists of signed requests, which read rows */
+    RARE_TERM = 5000,     /* a term in at most this many files is rare */
+    COMMON_TERM = 100000, /* reading this many index entries takes about 0.2 s */
+    RECENT = 5000,        /* newest requests scanned before querying per policy */
+    MAX_IDS = 500         /* per IN list; MariaDB turns longer ones into a table */
 };
 
-/* The requests of one policy, or those of one state. */
+/* The range of one policy, or of one state of that policy. */
 struct head {
     const char *policy;
     int state; /* 0: any */
@@ -30,39 +32,40 @@ struct heads {
     size_t n;
 };
 
-/* A statement and its values while it is written. */
-struct writing {
+/* A statement under construction, with its parameters. */
+struct sql_builder {
     const struct pages_query *q;
-    struct heads heads;    /* of the policies; 'of' is NULL while nobody has looked for them */
-    struct cs_buf *sql;    /* literals and places for values, nothing else */
+    struct heads heads;    /* the policies' ranges; 'of' is NULL until they are known */
+    struct cs_buf *sql;    /* only literals and placeholders */
     struct cs_buf *values; /* struct cs_value */
     bool begun;
-    const char *found_by; /* a word that few files have; NULL: none */
-    bool among_recent;    /* ... requests alone */
-    bool by_signed;       /* there is that index */
+    const char *found_by; /* the rare term that drives the query, or NULL */
+    bool among_recent;    /* search only the RECENT newest requests */
+    bool by_signed;       /* the index by_signed exists */
 };
 
-static enum cs_rc text(struct writing *w, const char *sql, struct cs_err *err)
+static enum cs_rc add_sql(struct sql_builder *w, const char *sql, struct cs_err *err)
 {
     return cs_buf_add_str(w->sql, sql, err);
 }
 
-/* One value, and the text before it. */
-static enum cs_rc part(struct writing *w, const char *sql, struct cs_value v, struct cs_err *err)
+/* Appends SQL text that contains one placeholder, and its value. */
+static enum cs_rc add_value(struct sql_builder *w, const char *sql, struct cs_value v,
+                            struct cs_err *err)
 {
-    CS_TRY(text(w, sql, err));
+    CS_TRY(add_sql(w, sql, err));
     return cs_buf_add(w->values, &v, sizeof(v), err);
 }
 
-/* "column IN (?,?...)"; nothing is in an empty list. */
-static enum cs_rc in_ids(struct writing *w, const char *column, struct pages_ids ids,
+/* Appends "column IN (?,?...)". An empty list matches no id. */
+static enum cs_rc in_ids(struct sql_builder *w, const char *column, struct pages_ids ids,
                          struct cs_err *err)
 {
-    CS_TRY(text(w, column, err));
-    CS_TRY(text(w, " IN (''", err));
+    CS_TRY(add_sql(w, column, err));
+    CS_TRY(add_sql(w, " IN (''", err));
     for (size_t i = 0; i < ids.n; i++)
-        CS_TRY(part(w, ",?", CS_VT(ids.of[i]), err));
-    return text(w, ")", err);
+        CS_TRY(add_value(w, ",?", CS_VT(ids.of[i]), err));
+    return add_sql(w, ")", err);
 }
 
 static bool is_wanted(const struct pages_query *q, int state)
@@ -75,159 +78,161 @@ static int count_states(const struct pages_query *q)
     return q->states == 0 ? 1 : __builtin_popcount(q->states);
 }
 
-/* --- what has to be true of a row ---------------------------------------------------------------
- */
+/* --- row conditions --------------------------------------------------------------------------- */
 
-typedef enum cs_rc condition(struct writing *w, struct cs_err *err);
+typedef enum cs_rc condition(struct sql_builder *w, struct cs_err *err);
 
-/* Somebody's own, where not all of them are asked for. */
-static enum cs_rc is_own(struct writing *w, struct cs_err *err)
+/* Restricts the submitter's own requests to q->own, unless all of them are wanted. */
+static enum cs_rc is_own(struct sql_builder *w, struct cs_err *err)
 {
     return w->q->own_of_any ? CS_OK : in_ids(w, " AND policy_id", w->q->own, err);
 }
 
-/* All but the one that the rows were found by. */
-static enum cs_rc has_words(struct writing *w, struct cs_err *err)
+/* Requires every search term except the one that drives the query. */
+static enum cs_rc has_words(struct sql_builder *w, struct cs_err *err)
 {
     for (size_t i = 0; i < w->q->words.n; i++) {
         if (w->found_by != NULL && w->found_by == w->q->words.of[i])
             continue;
-        CS_TRY(part(w,
-                    " AND EXISTS (SELECT 1 FROM request_words x WHERE x.request=request_id AND "
-                    "x.word LIKE CONCAT(?,'%'))",
-                    CS_VT(w->q->words.of[i]), err));
+        CS_TRY(
+            add_value(w,
+                      " AND EXISTS (SELECT 1 FROM request_words x WHERE x.request=request_id AND "
+                      "x.word LIKE CONCAT(?,'%'))",
+                      CS_VT(w->q->words.of[i]), err));
     }
     return CS_OK;
 }
 
-static enum cs_rc has_revisions(struct writing *w, struct cs_err *err)
+static enum cs_rc has_revisions(struct sql_builder *w, struct cs_err *err)
 {
     if (w->q->revisions == NULL)
         return CS_OK;
-    CS_TRY(text(w, " AND (FALSE", err));
+    CS_TRY(add_sql(w, " AND (FALSE", err));
     for (size_t i = 0; i < w->q->n_revisions; i++) {
         const struct pages_revisions *r = &w->q->revisions[i];
-        CS_TRY(part(w, " OR (policy_id=?", CS_VT(r->policy), err));
-        CS_TRY(part(w, " AND policy_revision BETWEEN ?", CS_VI(r->first), err));
-        CS_TRY(part(w, " AND ?)", CS_VI(r->last), err));
+        CS_TRY(add_value(w, " OR (policy_id=?", CS_VT(r->policy), err));
+        CS_TRY(add_value(w, " AND policy_revision BETWEEN ?", CS_VI(r->first), err));
+        CS_TRY(add_value(w, " AND ?)", CS_VI(r->last), err));
     }
-    return text(w, ")", err);
+    return add_sql(w, ")", err);
 }
 
-static enum cs_rc is_visible(struct writing *w, struct cs_err *err)
+static enum cs_rc is_visible(struct sql_builder *w, struct cs_err *err)
 {
     if (w->q->whole)
         return CS_OK;
     CS_TRY(in_ids(w, " AND (policy_id", w->q->policies, err));
     if (w->q->submitter != NULL) {
-        CS_TRY(part(w, " OR (submitter_id=?", CS_VT(w->q->submitter), err));
+        CS_TRY(add_value(w, " OR (submitter_id=?", CS_VT(w->q->submitter), err));
         CS_TRY(is_own(w, err));
-        CS_TRY(text(w, ")", err));
+        CS_TRY(add_sql(w, ")", err));
     }
-    return text(w, ")", err);
+    return add_sql(w, ")", err);
 }
 
-/* Everything that was asked for. */
-static enum cs_rc is_listed(struct writing *w, struct cs_err *err)
+/* Applies the submitter, digest and state filters, and visibility. */
+static enum cs_rc is_listed(struct sql_builder *w, struct cs_err *err)
 {
     if (w->q->by != NULL)
-        CS_TRY(part(w, " AND submitter_id=?", CS_VT(w->q->by), err));
+        CS_TRY(add_value(w, " AND submitter_id=?", CS_VT(w->q->by), err));
     if (w->q->sha256 != NULL)
-        CS_TRY(part(w, " AND artifact_sha256=?", CS_VB(cs_bytes(w->q->sha256, 32)), err));
+        CS_TRY(add_value(w, " AND artifact_sha256=?", CS_VB(cs_bytes(w->q->sha256, 32)), err));
     if (w->q->states != 0)
-        CS_TRY(part(w, " AND (? >> state & 1)=1", CS_VI(w->q->states), err));
+        CS_TRY(add_value(w, " AND (? >> state & 1)=1", CS_VI(w->q->states), err));
     return is_visible(w, err);
 }
 
-/* --- stretches ----------------------------------------------------------------------------------
- */
+/* --- ranges ----------------------------------------------------------------------------------- */
 
-/* How to get at the rows of one organisation, policy or submitter. */
-struct way {
-    const char *with;     /* what is before it: " UNION " where a row may be there already */
-    const char *index;    /* in the order of the list; NULL: the database chooses */
-    const char *by_state; /* the same of one state; NULL: 'index' is used for all of them */
+/* An access path to the rows of one organization, policy or submitter. */
+struct access_path {
+    const char *with;     /* the set operator; " UNION " if rows may repeat */
+    const char *index;    /* an index in list order; NULL lets the database choose */
+    const char *by_state; /* the index for one state; NULL: use 'index' for all */
     const char *column;
-    condition *condition; /* of the rest; NULL: none */
-    int64_t among;        /* the condition is asked of so many rows, and of no others; 0: of all */
+    condition *condition; /* appends further conditions, or NULL */
+    int64_t among;        /* test only this many newest rows; 0: all */
 };
 
-static enum cs_rc behind(struct writing *w, struct cs_err *err)
+static enum cs_rc after_cursor(struct sql_builder *w, struct cs_err *err)
 {
     if (w->q->since_ms != 0)
-        CS_TRY(part(w, " AND submitted_at_ms>=?", CS_VI(w->q->since_ms), err));
+        CS_TRY(add_value(w, " AND submitted_at_ms>=?", CS_VI(w->q->since_ms), err));
     if (w->q->before.at_ms == INT64_MAX)
         return CS_OK;
-    /* two ranges that an index knows how to begin at */
-    CS_TRY(part(w, " AND (submitted_at_ms<?", CS_VI(w->q->before.at_ms), err));
-    CS_TRY(part(w, " OR (submitted_at_ms=?", CS_VI(w->q->before.at_ms), err));
-    return part(w, " AND request_id<?))", CS_VT(w->q->before.id), err);
+    /* written as two ranges, so that the index can seek to each */
+    CS_TRY(add_value(w, " AND (submitted_at_ms<?", CS_VI(w->q->before.at_ms), err));
+    CS_TRY(add_value(w, " OR (submitted_at_ms=?", CS_VI(w->q->before.at_ms), err));
+    return add_value(w, " AND request_id<?))", CS_VT(w->q->before.id), err);
 }
 
-static enum cs_rc newest(struct writing *w, int64_t limit, struct cs_err *err)
+static enum cs_rc newest(struct sql_builder *w, int64_t limit, struct cs_err *err)
 {
-    return part(w, " ORDER BY submitted_at_ms DESC, request_id DESC LIMIT ?)", CS_VI(limit), err);
+    return add_value(w, " ORDER BY submitted_at_ms DESC, request_id DESC LIMIT ?)", CS_VI(limit),
+                     err);
 }
 
-static enum cs_rc stretch(struct writing *w, const struct way *by, struct cs_value v, int state,
-                          struct cs_err *err)
+static enum cs_rc add_range(struct sql_builder *w, const struct access_path *by, struct cs_value v,
+                            int state, struct cs_err *err)
 {
     const char *index = state != 0 ? by->by_state : by->index;
-    CS_TRY(text(w, w->begun ? by->with : "", err));
+    CS_TRY(add_sql(w, w->begun ? by->with : "", err));
     w->begun = true;
-    CS_TRY(text(w, "(SELECT submitted_at_ms, request_id FROM ", err));
+    CS_TRY(add_sql(w, "(SELECT submitted_at_ms, request_id FROM ", err));
     if (by->among != 0)
-        CS_TRY(text(w,
+        CS_TRY(
+            add_sql(w,
                     "(SELECT submitted_at_ms, request_id, policy_id, policy_revision, submitter_id "
                     "FROM ",
                     err));
-    CS_TRY(text(w, "requests", err));
+    CS_TRY(add_sql(w, "requests", err));
     if (index != NULL) {
-        CS_TRY(text(w, " FORCE INDEX (", err));
-        CS_TRY(text(w, index, err));
-        CS_TRY(text(w, ")", err));
+        CS_TRY(add_sql(w, " FORCE INDEX (", err));
+        CS_TRY(add_sql(w, index, err));
+        CS_TRY(add_sql(w, ")", err));
     }
-    CS_TRY(text(w, " WHERE ", err));
-    CS_TRY(part(w, by->column, v, err));
+    CS_TRY(add_sql(w, " WHERE ", err));
+    CS_TRY(add_value(w, by->column, v, err));
     if (state != 0)
-        CS_TRY(part(w, " AND state=?", CS_VI(state), err));
+        CS_TRY(add_value(w, " AND state=?", CS_VI(state), err));
     if (by->among != 0) {
-        CS_TRY(behind(w, err));
+        CS_TRY(after_cursor(w, err));
         CS_TRY(newest(w, by->among, err));
-        CS_TRY(text(w, " recent WHERE TRUE", err));
+        CS_TRY(add_sql(w, " recent WHERE TRUE", err));
     }
     if (by->condition != NULL)
         CS_TRY(by->condition(w, err));
     CS_TRY(has_words(w, err));
     CS_TRY(has_revisions(w, err));
     if (by->among == 0)
-        CS_TRY(behind(w, err));
+        CS_TRY(after_cursor(w, err));
     return newest(w, w->q->limit, err);
 }
 
-static enum cs_rc stretches(struct writing *w, const struct way *by, struct cs_value v,
-                            struct cs_err *err)
+static enum cs_rc add_state_ranges(struct sql_builder *w, const struct access_path *by,
+                                   struct cs_value v, struct cs_err *err)
 {
     if (by->by_state == NULL || (w->q->states == 0 && by->index != NULL))
-        return stretch(w, by, v, 0, err);
+        return add_range(w, by, v, 0, err);
     for (int s = CS__EVENTS__STATE__STATE_RECEIVED; s <= CS__EVENTS__STATE__STATE_EXPIRED; s++) {
         if (is_wanted(w->q, s))
-            CS_TRY(stretch(w, by, v, s, err));
+            CS_TRY(add_range(w, by, v, s, err));
     }
     return CS_OK;
 }
 
-/* Through the organisation's requests in the order of time; NULL: by their policies. */
-static const struct way *through_all(const struct writing *w)
+/* Returns the path that scans the organization's requests by time, or NULL to query per policy. */
+static const struct access_path *organization_path(const struct sql_builder *w)
 {
-    static const struct way slow = {NULL, NULL, NULL, "organization_id=?", is_listed, 0};
-    static const struct way file = {NULL, "by_file", NULL, "organization_id=?", is_listed, 0};
-    static const struct way all = {" UNION ALL ",       "by_time", "by_state",
-                                   "organization_id=?", NULL,      0};
-    static const struct way recent = {" UNION ALL ",       "by_time",  "by_state",
-                                      "organization_id=?", is_visible, RECENT};
-    static const struct way seen = {" UNION ALL ",       "by_time",  "by_state",
-                                    "organization_id=?", is_visible, 0};
+    static const struct access_path slow = {NULL, NULL, NULL, "organization_id=?", is_listed, 0};
+    static const struct access_path file = {NULL,      "by_file", NULL, "organization_id=?",
+                                            is_listed, 0};
+    static const struct access_path all = {" UNION ALL ",       "by_time", "by_state",
+                                           "organization_id=?", NULL,      0};
+    static const struct access_path recent = {" UNION ALL ",       "by_time",  "by_state",
+                                              "organization_id=?", is_visible, RECENT};
+    static const struct access_path seen = {" UNION ALL ",       "by_time",  "by_state",
+                                            "organization_id=?", is_visible, 0};
     const struct pages_query *q = w->q;
     if (!q->migrated)
         return &slow;
@@ -242,92 +247,92 @@ static const struct way *through_all(const struct writing *w)
     return q->words.n > 0 || q->revisions != NULL ? &seen : &recent;
 }
 
-static enum cs_rc add_stretches(struct writing *w, struct cs_err *err)
+static enum cs_rc add_ranges(struct sql_builder *w, struct cs_err *err)
 {
-    static const struct way policy = {" UNION ALL ", "by_policy", "by_policy_state",
-                                      "policy_id=?", NULL,        0};
-    static const struct way own = {" UNION ", NULL, "by_submitter", "submitter_id=?", is_own, 0};
-    static const struct way person = {" UNION ALL ",    NULL,       "by_submitter",
-                                      "submitter_id=?", is_visible, 0};
+    static const struct access_path policy = {" UNION ALL ", "by_policy", "by_policy_state",
+                                              "policy_id=?", NULL,        0};
+    static const struct access_path own = {" UNION ",        NULL,   "by_submitter",
+                                           "submitter_id=?", is_own, 0};
+    static const struct access_path person = {" UNION ALL ",    NULL,       "by_submitter",
+                                              "submitter_id=?", is_visible, 0};
     const struct pages_query *q = w->q;
     if (q->migrated && q->sha256 == NULL && q->by != NULL)
-        return stretches(w, &person, CS_VT(q->by), err);
-    const struct way *by_time = through_all(w);
+        return add_state_ranges(w, &person, CS_VT(q->by), err);
+    const struct access_path *by_time = organization_path(w);
     if (by_time != NULL)
-        return stretches(w, by_time, CS_VT(q->organization), err);
+        return add_state_ranges(w, by_time, CS_VT(q->organization), err);
     for (size_t i = 0; i < w->heads.n; i++)
-        CS_TRY(stretch(w, &policy, CS_VT(w->heads.of[i].policy), w->heads.of[i].state, err));
-    return q->submitter == NULL ? CS_OK : stretches(w, &own, CS_VT(q->submitter), err);
+        CS_TRY(add_range(w, &policy, CS_VT(w->heads.of[i].policy), w->heads.of[i].state, err));
+    return q->submitter == NULL ? CS_OK : add_state_ranges(w, &own, CS_VT(q->submitter), err);
 }
 
-static enum cs_rc write_page(struct writing *w, struct cs_err *err)
+static enum cs_rc write_page(struct sql_builder *w, struct cs_err *err)
 {
-    CS_TRY(text(w, "SELECT r.record, r.submitted_at_ms, r.request_id FROM (", err));
-    CS_TRY(add_stretches(w, err));
-    CS_TRY(part(w, " ORDER BY submitted_at_ms DESC, request_id DESC LIMIT ?", CS_VI(w->q->limit),
-                err));
-    CS_TRY(part(w, ") p JOIN requests r ON r.request_id=p.request_id AND r.organization_id=?",
-                CS_VT(w->q->organization), err));
-    return text(w, " ORDER BY p.submitted_at_ms DESC, p.request_id DESC", err);
+    CS_TRY(add_sql(w, "SELECT r.record, r.submitted_at_ms, r.request_id FROM (", err));
+    CS_TRY(add_ranges(w, err));
+    CS_TRY(add_value(w, " ORDER BY submitted_at_ms DESC, request_id DESC LIMIT ?",
+                     CS_VI(w->q->limit), err));
+    CS_TRY(add_value(w, ") p JOIN requests r ON r.request_id=p.request_id AND r.organization_id=?",
+                     CS_VT(w->q->organization), err));
+    return add_sql(w, " ORDER BY p.submitted_at_ms DESC, p.request_id DESC", err);
 }
 
-/* By the index of the words. */
-static enum cs_rc write_found(struct writing *w, struct cs_err *err)
+/* Builds a query that starts from the index of search terms. */
+static enum cs_rc write_by_term(struct sql_builder *w, struct cs_err *err)
 {
-    CS_TRY(text(w,
-                "SELECT r.record, r.submitted_at_ms, r.request_id FROM (SELECT DISTINCT "
-                "submitted_at_ms, request_id FROM request_words w FORCE INDEX (by_word) JOIN "
-                "requests FORCE INDEX (by_time) ON organization_id=w.organization AND "
-                "submitted_at_ms=w.at_ms AND request_id=w.request WHERE ",
-                err));
-    CS_TRY(part(w, "w.organization=?", CS_VT(w->q->organization), err));
-    CS_TRY(part(w, " AND w.word LIKE CONCAT(?,'%')", CS_VT(w->found_by), err));
+    CS_TRY(add_sql(w,
+                   "SELECT r.record, r.submitted_at_ms, r.request_id FROM (SELECT DISTINCT "
+                   "submitted_at_ms, request_id FROM request_words w FORCE INDEX (by_word) JOIN "
+                   "requests FORCE INDEX (by_time) ON organization_id=w.organization AND "
+                   "submitted_at_ms=w.at_ms AND request_id=w.request WHERE ",
+                   err));
+    CS_TRY(add_value(w, "w.organization=?", CS_VT(w->q->organization), err));
+    CS_TRY(add_value(w, " AND w.word LIKE CONCAT(?,'%')", CS_VT(w->found_by), err));
     CS_TRY(has_words(w, err));
     CS_TRY(has_revisions(w, err));
     CS_TRY(is_listed(w, err));
-    CS_TRY(behind(w, err));
+    CS_TRY(after_cursor(w, err));
     CS_TRY(newest(w, w->q->limit, err));
-    return text(w,
-                " p JOIN requests r ON r.request_id=p.request_id ORDER BY p.submitted_at_ms DESC, "
-                "p.request_id DESC",
-                err);
+    return add_sql(
+        w,
+        " p JOIN requests r ON r.request_id=p.request_id ORDER BY p.submitted_at_ms DESC, "
+        "p.request_id DESC",
+        err);
 }
 
-/* --- what was signed since a moment -------------------------------------------------------------
- */
+/* --- requests signed since a given time ------------------------------------------------------- */
 
-/* The beginning of a stretch of an index that is in the order of their ends; 'key' has one value.
- */
-static enum cs_rc signed_of(struct writing *w, const char *index, const char *key,
+/* Starts a range of an index that is ordered by finish time. 'key' has one placeholder. */
+static enum cs_rc signed_of(struct sql_builder *w, const char *index, const char *key,
                             struct cs_value v, struct cs_err *err)
 {
     const struct pages_query *q = w->q;
-    CS_TRY(text(w, w->begun ? " UNION ALL " : "", err));
+    CS_TRY(add_sql(w, w->begun ? " UNION ALL " : "", err));
     w->begun = true;
-    CS_TRY(text(w, "(SELECT finished_at_ms, request_id FROM requests ", err));
-    CS_TRY(text(w, index, err));
-    CS_TRY(text(w, " WHERE ", err));
-    CS_TRY(part(w, key, v, err));
-    CS_TRY(part(w, " AND finished_at_ms>=?", CS_VI(q->signed_ms), err));
+    CS_TRY(add_sql(w, "(SELECT finished_at_ms, request_id FROM requests ", err));
+    CS_TRY(add_sql(w, index, err));
+    CS_TRY(add_sql(w, " WHERE ", err));
+    CS_TRY(add_value(w, key, v, err));
+    CS_TRY(add_value(w, " AND finished_at_ms>=?", CS_VI(q->signed_ms), err));
     if (q->before.at_ms != INT64_MAX) {
-        CS_TRY(part(w, " AND (finished_at_ms<?", CS_VI(q->before.at_ms), err));
-        CS_TRY(part(w, " OR (finished_at_ms=?", CS_VI(q->before.at_ms), err));
-        CS_TRY(part(w, " AND request_id<?))", CS_VT(q->before.id), err));
+        CS_TRY(add_value(w, " AND (finished_at_ms<?", CS_VI(q->before.at_ms), err));
+        CS_TRY(add_value(w, " OR (finished_at_ms=?", CS_VI(q->before.at_ms), err));
+        CS_TRY(add_value(w, " AND request_id<?))", CS_VT(q->before.id), err));
     }
-    CS_TRY(part(w, " AND state=?", CS_VI(CS__EVENTS__STATE__STATE_COMPLETED), err));
+    CS_TRY(add_value(w, " AND state=?", CS_VI(CS__EVENTS__STATE__STATE_COMPLETED), err));
     if (q->since_ms != 0)
-        CS_TRY(part(w, " AND submitted_at_ms>=?", CS_VI(q->since_ms), err));
+        CS_TRY(add_value(w, " AND submitted_at_ms>=?", CS_VI(q->since_ms), err));
     if (q->until_ms != 0)
-        CS_TRY(part(w, " AND submitted_at_ms<=?", CS_VI(q->until_ms), err));
+        CS_TRY(add_value(w, " AND submitted_at_ms<=?", CS_VI(q->until_ms), err));
     return CS_OK;
 }
 
-static enum cs_rc signed_rest(struct writing *w, struct cs_err *err)
+static enum cs_rc signed_rest(struct sql_builder *w, struct cs_err *err)
 {
     CS_TRY(has_words(w, err));
     CS_TRY(is_listed(w, err));
-    return part(w, " ORDER BY finished_at_ms DESC, request_id DESC LIMIT ?)", CS_VI(w->q->limit),
-                err);
+    return add_value(w, " ORDER BY finished_at_ms DESC, request_id DESC LIMIT ?)",
+                     CS_VI(w->q->limit), err);
 }
 
 static int64_t count_revisions(const struct pages_query *q)
@@ -338,25 +343,25 @@ static int64_t count_revisions(const struct pages_query *q)
     return n;
 }
 
-static enum cs_rc each_revision(struct writing *w, struct cs_err *err)
+static enum cs_rc each_revision(struct sql_builder *w, struct cs_err *err)
 {
     for (size_t i = 0; i < w->q->n_revisions; i++) {
         const struct pages_revisions *r = &w->q->revisions[i];
         for (int64_t k = r->first; k <= r->last; k++) {
             CS_TRY(signed_of(w, "FORCE INDEX (by_end)", "policy_id=?", CS_VT(r->policy), err));
-            CS_TRY(part(w, " AND policy_revision=?", CS_VI(k), err));
+            CS_TRY(add_value(w, " AND policy_revision=?", CS_VI(k), err));
             CS_TRY(signed_rest(w, err));
         }
     }
     return CS_OK;
 }
 
-/* Few revisions may have signed little of all: each is looked at. */
-static enum cs_rc write_signed(struct writing *w, struct cs_err *err)
+/* A few revisions may account for a small share of all requests, so each gets its own range. */
+static enum cs_rc write_signed(struct sql_builder *w, struct cs_err *err)
 {
     const struct pages_query *q = w->q;
     const int64_t revisions = count_revisions(q);
-    CS_TRY(text(w, "SELECT r.record, r.finished_at_ms, r.request_id FROM (", err));
+    CS_TRY(add_sql(w, "SELECT r.record, r.finished_at_ms, r.request_id FROM (", err));
     if (q->migrated && revisions > 0 && revisions <= MAX_SIGNED) {
         CS_TRY(each_revision(w, err));
     } else {
@@ -365,16 +370,17 @@ static enum cs_rc write_signed(struct writing *w, struct cs_err *err)
         CS_TRY(has_revisions(w, err));
         CS_TRY(signed_rest(w, err));
     }
-    CS_TRY(part(w, " ORDER BY finished_at_ms DESC, request_id DESC LIMIT ?", CS_VI(q->limit), err));
-    CS_TRY(part(w, ") p JOIN requests r ON r.request_id=p.request_id AND r.organization_id=?",
-                CS_VT(q->organization), err));
-    return text(w, " ORDER BY p.finished_at_ms DESC, p.request_id DESC", err);
+    CS_TRY(add_value(w, " ORDER BY finished_at_ms DESC, request_id DESC LIMIT ?", CS_VI(q->limit),
+                     err));
+    CS_TRY(add_value(w, ") p JOIN requests r ON r.request_id=p.request_id AND r.organization_id=?",
+                     CS_VT(q->organization), err));
+    return add_sql(w, " ORDER BY p.finished_at_ms DESC, p.request_id DESC", err);
 }
 
-typedef enum cs_rc writer(struct writing *w, struct cs_err *err);
+typedef enum cs_rc writer(struct sql_builder *w, struct cs_err *err);
 
-/* Who is asked, and where the answer is kept. */
-struct asking {
+/* The connection, the query, and the arena for the result. */
+struct query_context {
     struct cs_db *db;
     const struct pages_query *q;
     struct cs_arena *a;
@@ -383,18 +389,18 @@ struct asking {
     bool by_signed;
 };
 
-static enum cs_rc ask(const struct asking *k, struct heads heads, writer *write,
-                      struct cs_rows *out, struct cs_err *err)
+static enum cs_rc run_query(const struct query_context *k, struct heads heads, writer *write,
+                            struct cs_rows *out, struct cs_err *err)
 {
     CS_AUTO_BUF sql = CS_BUF_INIT(MAX_BYTES);
     CS_AUTO_BUF values = CS_BUF_INIT(MAX_BYTES);
-    struct writing w = {.q = k->q,
-                        .heads = heads,
-                        .sql = &sql,
-                        .values = &values,
-                        .found_by = k->found_by,
-                        .among_recent = k->among_recent,
-                        .by_signed = k->by_signed};
+    struct sql_builder w = {.q = k->q,
+                            .heads = heads,
+                            .sql = &sql,
+                            .values = &values,
+                            .found_by = k->found_by,
+                            .among_recent = k->among_recent,
+                            .by_signed = k->by_signed};
     CS_TRY(write(&w, err));
     const char *statement = cs_buf_cstr(&sql);
     const void *v = values.ptr;
@@ -406,33 +412,32 @@ static enum cs_rc ask(const struct asking *k, struct heads heads, writer *write,
     return rc;
 }
 
-/* --- whose requests there are -------------------------------------------------------------------
- */
+/* --- choosing the ranges ---------------------------------------------------------------------- */
 
-/* The time of the newest request of each policy, or of each of its states: an index knows them
- * without reading what is between. */
-static enum cs_rc write_heads(struct writing *w, struct cs_err *err)
+/* Queries the newest request's time per policy, or per policy and state. The index yields these
+ * without a scan. */
+static enum cs_rc write_heads(struct sql_builder *w, struct cs_err *err)
 {
     const struct pages_query *q = w->q;
     for (size_t i = 0; i < q->policies.n; i += MAX_IDS) {
         const size_t left = q->policies.n - i;
         const struct pages_ids some = {q->policies.of + i, left < MAX_IDS ? left : MAX_IDS};
-        CS_TRY(text(w, i == 0 ? "SELECT policy_id, " : " UNION ALL SELECT policy_id, ", err));
-        CS_TRY(text(w,
-                    q->states == 0
-                        ? "0, MAX(submitted_at_ms) FROM requests FORCE INDEX (by_policy) WHERE "
-                        : "state, MAX(submitted_at_ms) FROM requests FORCE INDEX "
-                          "(by_policy_state) WHERE ",
-                    err));
+        CS_TRY(add_sql(w, i == 0 ? "SELECT policy_id, " : " UNION ALL SELECT policy_id, ", err));
+        CS_TRY(add_sql(w,
+                       q->states == 0
+                           ? "0, MAX(submitted_at_ms) FROM requests FORCE INDEX (by_policy) WHERE "
+                           : "state, MAX(submitted_at_ms) FROM requests FORCE INDEX "
+                             "(by_policy_state) WHERE ",
+                       err));
         CS_TRY(in_ids(w, "policy_id", some, err));
-        CS_TRY(part(w, " AND submitted_at_ms<=?", CS_VI(q->before.at_ms), err));
-        CS_TRY(text(w, q->states == 0 ? "" : " AND state IN (0", err));
+        CS_TRY(add_value(w, " AND submitted_at_ms<=?", CS_VI(q->before.at_ms), err));
+        CS_TRY(add_sql(w, q->states == 0 ? "" : " AND state IN (0", err));
         for (int s = 0; q->states != 0 && s < 32; s++) {
             if (is_wanted(q, s))
-                CS_TRY(part(w, ",?", CS_VI(s), err));
+                CS_TRY(add_value(w, ",?", CS_VI(s), err));
         }
-        CS_TRY(
-            text(w, q->states == 0 ? " GROUP BY policy_id" : ") GROUP BY policy_id, state", err));
+        CS_TRY(add_sql(w, q->states == 0 ? " GROUP BY policy_id" : ") GROUP BY policy_id, state",
+                       err));
     }
     return CS_OK;
 }
@@ -444,8 +449,9 @@ static int by_newest(const void *a, const void *b)
     return x > y ? -1 : x < y;
 }
 
-/* Those that a page may be from: as many as it has rows, and who is as new as the last of them. Of
- * the time that the page begins at, all of a policy's may have been on the page before. */
+/* Returns how many ranges can contribute to the page: one per row, plus any that tie with the
+ * last. A range whose newest row has the cursor's time does not count toward the limit, because
+ * the previous page may have consumed it. */
 static size_t count_newest(const struct heads *all, const struct pages_query *q)
 {
     size_t n = 0;
@@ -457,10 +463,10 @@ static size_t count_newest(const struct heads *all, const struct pages_query *q)
     return n;
 }
 
-static enum cs_rc find_heads(const struct asking *k, struct heads *out, struct cs_err *err)
+static enum cs_rc find_heads(const struct query_context *k, struct heads *out, struct cs_err *err)
 {
     struct cs_rows rows;
-    CS_TRY(ask(k, (struct heads){0}, write_heads, &rows, err));
+    CS_TRY(run_query(k, (struct heads){0}, write_heads, &rows, err));
     out->of = cs_arena_alloc(k->a, (rows.rows + 1) * sizeof(*out->of));
     if (out->of == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -473,11 +479,11 @@ static enum cs_rc find_heads(const struct asking *k, struct heads *out, struct c
     return CS_OK;
 }
 
-/* Of few policies each is looked at. */
-static enum cs_rc all_heads(const struct asking *k, struct heads *out, struct cs_err *err)
+/* With few policies, every policy gets a range. */
+static enum cs_rc all_heads(const struct query_context *k, struct heads *out, struct cs_err *err)
 {
     const struct pages_query *q = k->q;
-    out->of = cs_arena_alloc(k->a, (MAX_STRETCHES + 1) * sizeof(*out->of));
+    out->of = cs_arena_alloc(k->a, (MAX_RANGES + 1) * sizeof(*out->of));
     if (out->of == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < q->policies.n; i++) {
@@ -491,23 +497,24 @@ static enum cs_rc all_heads(const struct asking *k, struct heads *out, struct cs
     return CS_OK;
 }
 
-/* Who may see many policies mostly finds enough of them among the newest requests of all, or of one
- * state; those of several states go back to different times. */
-static enum cs_rc read_many(const struct asking *k, struct cs_rows *out, struct cs_err *err)
+/* A user who sees many policies usually fills the page from the newest requests overall. That
+ * shortcut needs at most one state, because the newest requests of different states reach back
+ * to different times. */
+static enum cs_rc read_many(const struct query_context *k, struct cs_rows *out, struct cs_err *err)
 {
     struct heads heads = {0};
     if (count_states(k->q) == 1)
-        CS_TRY(ask(k, heads, write_page, out, err));
+        CS_TRY(run_query(k, heads, write_page, out, err));
     if (out->rows == (size_t)k->q->limit)
         return CS_OK;
     CS_TRY(find_heads(k, &heads, err));
     if (heads.n == 0 && k->q->submitter == NULL)
-        return CS_OK; /* nobody submitted anything there */
-    return ask(k, heads, write_page, out, err);
+        return CS_OK; /* these policies have no requests */
+    return run_query(k, heads, write_page, out, err);
 }
 
-/* The word that the fewest files have, if they are no more than 'most'. */
-static enum cs_rc find_seldom(struct asking *k, int64_t most, struct cs_err *err)
+/* Sets k->found_by to the term that the fewest files have, if at most 'most' have it. */
+static enum cs_rc find_rarest_term(struct query_context *k, int64_t most, struct cs_err *err)
 {
     int64_t fewest = most + 1;
     for (size_t i = 0; i < k->q->words.n; i++) {
@@ -526,12 +533,13 @@ static enum cs_rc find_seldom(struct asking *k, int64_t most, struct cs_err *err
     return CS_OK;
 }
 
-/* A word that few files have leads to them. What many have mostly fills a page from the newest
- * requests; else the fewest lead again, or all are met on the way through the list. */
-static enum cs_rc read_found(struct asking *k, struct cs_rows *out, struct cs_err *err)
+/* A rare term drives the query. Common terms usually fill the page from the newest requests.
+ * Failing that, the rarest term drives it after all, or the whole list is scanned if even that
+ * term is very common. */
+static enum cs_rc read_by_terms(struct query_context *k, struct cs_rows *out, struct cs_err *err)
 {
     struct heads heads = {0};
-    const enum cs_rc rc = find_seldom(k, SELDOM, err);
+    const enum cs_rc rc = find_rarest_term(k, RARE_TERM, err);
     if (rc == CS_INVALID)
         return cs_err_set(err, CS_INVALID,
                           "names cannot be looked for yet: this database needs countersign-migrate "
@@ -540,18 +548,18 @@ static enum cs_rc read_found(struct asking *k, struct cs_rows *out, struct cs_er
     const bool plain = k->q->migrated && k->q->sha256 == NULL && k->q->by == NULL;
     if (k->found_by == NULL && plain && count_states(k->q) == 1) {
         k->among_recent = true;
-        CS_TRY(ask(k, heads, write_page, out, err));
+        CS_TRY(run_query(k, heads, write_page, out, err));
         k->among_recent = false;
         if (out->rows == (size_t)k->q->limit)
             return CS_OK;
     }
     if (k->found_by == NULL)
-        CS_TRY(find_seldom(k, OFTEN, err));
+        CS_TRY(find_rarest_term(k, COMMON_TERM, err));
     if (k->found_by != NULL)
-        return ask(k, heads, write_found, out, err);
-    if (!k->q->whole && k->q->policies.n * (size_t)count_states(k->q) <= MAX_STRETCHES)
+        return run_query(k, heads, write_by_term, out, err);
+    if (!k->q->whole && k->q->policies.n * (size_t)count_states(k->q) <= MAX_RANGES)
         CS_TRY(all_heads(k, &heads, err));
-    return ask(k, heads, write_page, out, err);
+    return run_query(k, heads, write_page, out, err);
 }
 
 static enum cs_rc has_index(struct cs_db *db, const char *name, struct cs_arena *a, bool *out,
@@ -567,20 +575,21 @@ static enum cs_rc has_index(struct cs_db *db, const char *name, struct cs_arena 
     return CS_OK;
 }
 
-static enum cs_rc write_revisions(struct writing *w, struct cs_err *err)
+static enum cs_rc write_revisions(struct sql_builder *w, struct cs_err *err)
 {
-    CS_TRY(text(w, "SELECT policy_id, policy_revision FROM requests FORCE INDEX (by_end) WHERE ",
-                err));
+    CS_TRY(add_sql(w, "SELECT policy_id, policy_revision FROM requests FORCE INDEX (by_end) WHERE ",
+                   err));
     CS_TRY(in_ids(w, "policy_id", w->q->policies, err));
-    return text(w, " GROUP BY policy_id, policy_revision", err);
+    return add_sql(w, " GROUP BY policy_id, policy_revision", err);
 }
 
-/* Under which revisions those policies had requests: an index knows it without reading what is
- * between. Of too many 'q' stays as it is. */
-static enum cs_rc find_revisions(const struct asking *k, struct pages_query *q, struct cs_err *err)
+/* Restricts 'q' to the revisions under which its policies have requests, which the index yields
+ * without a scan. If there are too many, 'q' is unchanged. */
+static enum cs_rc find_revisions(const struct query_context *k, struct pages_query *q,
+                                 struct cs_err *err)
 {
     struct cs_rows rows;
-    CS_TRY(ask(k, (struct heads){0}, write_revisions, &rows, err));
+    CS_TRY(run_query(k, (struct heads){0}, write_revisions, &rows, err));
     struct pages_revisions *list = cs_arena_alloc(k->a, (rows.rows + 1) * sizeof(*list));
     if (list == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -595,9 +604,10 @@ static enum cs_rc find_revisions(const struct asking *k, struct pages_query *q, 
     return CS_OK;
 }
 
-static enum cs_rc read_signed(const struct asking *asked, struct cs_rows *out, struct cs_err *err)
+static enum cs_rc read_signed(const struct query_context *asked, struct cs_rows *out,
+                              struct cs_err *err)
 {
-    struct asking k = *asked;
+    struct query_context k = *asked;
     const struct heads heads = {0};
     struct pages_query q = *k.q;
     if (!is_wanted(&q, CS__EVENTS__STATE__STATE_COMPLETED))
@@ -606,16 +616,16 @@ static enum cs_rc read_signed(const struct asking *asked, struct cs_rows *out, s
         q.policies.n <= MAX_SIGNED)
         CS_TRY(find_revisions(&k, &q, err));
     if (q.revisions != NULL && q.n_revisions == 0)
-        return CS_OK; /* nobody submitted anything there */
+        return CS_OK; /* no revision matches */
     CS_TRY(has_index(k.db, "by_signed", k.a, &k.by_signed, err));
     k.q = &q;
-    return ask(&k, heads, write_signed, out, err);
+    return run_query(&k, heads, write_signed, out, err);
 }
 
 enum cs_rc pages_read(struct cs_db *db, const struct pages_query *q, struct cs_arena *a,
                       struct cs_rows *out, struct cs_err *err)
 {
-    struct asking k = {.db = db, .q = q, .a = a};
+    struct query_context k = {.db = db, .q = q, .a = a};
     struct heads heads = {0};
     *out = (struct cs_rows){0};
     if (!q->whole && q->policies.n == 0 && q->submitter == NULL)
@@ -623,14 +633,14 @@ enum cs_rc pages_read(struct cs_db *db, const struct pages_query *q, struct cs_a
     if (q->signed_ms != 0)
         return read_signed(&k, out, err);
     if (q->words.n > 0)
-        return read_found(&k, out, err);
+        return read_by_terms(&k, out, err);
     if (q->whole || !q->migrated || q->sha256 != NULL || q->by != NULL)
-        return ask(&k, heads, write_page, out, err);
-    if (q->policies.n * (size_t)count_states(q) > MAX_STRETCHES)
-        return q->revisions != NULL ? ask(&k, heads, write_page, out, err)
+        return run_query(&k, heads, write_page, out, err);
+    if (q->policies.n * (size_t)count_states(q) > MAX_RANGES)
+        return q->revisions != NULL ? run_query(&k, heads, write_page, out, err)
                                     : read_many(&k, out, err);
     CS_TRY(all_heads(&k, &heads, err));
-    return ask(&k, heads, write_page, out, err);
+    return run_query(&k, heads, write_page, out, err);
 }
 
 enum cs_rc pages_migrated(struct cs_db *db, struct cs_arena *a, bool *out, struct cs_err *err)

@@ -1,4 +1,4 @@
-/* A few at a time; see passwords.h.
+/* Limits concurrent password hashing with a semaphore; see passwords.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "passwords.h"
 
@@ -6,7 +6,7 @@
 
 enum { WAIT_S = 10 };
 
-static enum cs_rc begin(struct call *c, struct cs_err *err)
+static enum cs_rc acquire_slot(struct call *c, struct cs_err *err)
 {
     struct timespec until;
     clock_gettime(CLOCK_REALTIME, &until);
@@ -19,7 +19,7 @@ static enum cs_rc begin(struct call *c, struct cs_err *err)
 enum cs_rc passwords_is(struct call *c, const char *password, const char *hash, bool *out,
                         struct cs_err *err)
 {
-    CS_TRY(begin(c, err));
+    CS_TRY(acquire_slot(c, err));
     *out = cs_password_is(password, hash);
     sem_post(&c->g->hashing);
     return CS_OK;
@@ -30,7 +30,7 @@ enum cs_rc passwords_hash(struct call *c, const char *password, char **out, stru
     char *text = cs_arena_alloc(c->a, CS_PASSWORD_HASH);
     if (text == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(begin(c, err));
+    CS_TRY(acquire_slot(c, err));
     const enum cs_rc rc = cs_password_hash(password, text, err);
     sem_post(&c->g->hashing);
     if (rc == CS_OK)

@@ -1,5 +1,6 @@
-/* GET SigningRequests?waitsFor=me, ?stuck=true: what somebody is asked to decide, and what goes on
- * only when something is brought or mended. Both are few: no cursor.
+/* Implements GET SigningRequests?waitsFor=me and ?stuck=true: requests that need the caller's
+ * approval, and requests that are blocked until something is provided or fixed. Both lists are
+ * short, so they have no cursor.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pending.h"
 
@@ -10,7 +11,7 @@
 
 enum { CANDIDATES = 300 };
 
-/* Whose answer is asked for, the one with the least time first. */
+/* The invitation that expires first comes first. */
 enum cs_rc pending_decisions(struct call *c, int64_t limit, json_t *items, struct cs_err *err)
 {
     struct cs_rows rows;
@@ -29,7 +30,7 @@ enum cs_rc pending_decisions(struct call *c, int64_t limit, json_t *items, struc
     return CS_OK;
 }
 
-/* Says why, if it is stuck. */
+/* Returns the request's row with the reason, or NULL if it is not blocked or not visible. */
 static json_t *stuck_row(struct call *c, const struct found_request *f)
 {
     if (!request_readable(c, f))
@@ -44,7 +45,8 @@ static json_t *stuck_row(struct call *c, const struct found_request *f)
     return NULL;
 }
 
-/* The oldest first. Who waits for a signer has a place in the queue, and is not stuck. */
+/* Within each state the oldest comes first. A request that is queued for a signer is not
+ * blocked. */
 enum cs_rc pending_stuck(struct call *c, int64_t limit, json_t *items, struct cs_err *err)
 {
     static const char *const candidates[] = {

@@ -1,4 +1,4 @@
-/* docs/reference/permissions.md, out of the table that the gateway goes by.
+/* Generates docs/reference/permissions.md from the table that the gateway enforces.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "core/authorize.h"
 #include "permits.h"

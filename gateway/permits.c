@@ -1,4 +1,4 @@
-/* Who may change what; see permits.h.
+/* Checks permissions for configuration changes; see permits.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "permits.h"
 
@@ -9,10 +9,10 @@
 
 #include <string.h>
 
-/* One change while it is looked at. */
-struct asked {
+/* The change that is being checked. */
+struct change_check {
     struct call *c;
-    const ProtobufCMessage *before; /* the revision in force; NULL: none */
+    const ProtobufCMessage *before; /* the current revision, or NULL */
     const ProtobufCMessage *body;
 };
 
@@ -31,27 +31,27 @@ const char *permits_refuse_person(struct call *c, const Cs__Config__User *u)
     return NULL;
 }
 
-static const char *refuse_user(const struct asked *q)
+static const char *refuse_user(const struct change_check *q)
 {
     const char *why =
         q->before == NULL ? NULL : permits_refuse_person(q->c, (const Cs__Config__User *)q->before);
     return why != NULL ? why : permits_refuse_person(q->c, (const Cs__Config__User *)q->body);
 }
 
-/* One's own is one's own affair. */
-static const char *refuse_token(const struct asked *q)
+/* Users other than CI users may manage their own tokens. */
+static const char *refuse_token(const struct change_check *q)
 {
     struct view_entity user;
     const Cs__Config__Token *t = (const Cs__Config__Token *)q->body;
     if (strcmp(t->user_id, q->c->who.user->id) == 0 && !q->c->who.user->is_ci)
         return NULL;
     if (view_get(q->c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, t->user_id, true, q->c->a,
-                 &user, NULL) != CS_OK) /* made by this very call */
+                 &user, NULL) != CS_OK) /* the user is created in this same call */
         return may(q->c, ACTION_CHANGE_PEOPLE) ? NULL
                                                : "tokens of others are the administrators' affair";
     const Cs__Config__User *u = (const Cs__Config__User *)user.message;
     if (u->is_ci && u->n_roles == 0 && strcmp(u->responsible_user_id, q->c->who.user->id) == 0)
-        return NULL; /* who answers for a build server looks after its tokens */
+        return NULL; /* a CI user's owner manages its tokens */
     return permits_refuse_person(q->c, u);
 }
 
@@ -64,7 +64,7 @@ static bool in(char *const *ids, size_t n, const char *id)
     return false;
 }
 
-static bool is_part(const Cs__Config__SigningPolicy *p, const char *id)
+static bool is_in_policy(const Cs__Config__SigningPolicy *p, const char *id)
 {
     for (size_t i = 0; p != NULL && i < p->n_approvers; i++) {
         if (strcmp(p->approvers[i]->user_id, id) == 0)
@@ -79,8 +79,9 @@ static bool is_in_project(const Cs__Config__Project *p, const char *id)
                          in(p->configurator_ids, p->n_configurator_ids, id));
 }
 
-/* Global administrators have every permission already; whoever has some gives himself no more. */
-static const char *refuse_own(const struct asked *q, bool is, bool was)
+/* Administrators may not grant themselves access. Global administrators are exempt, because they
+ * have every permission already. */
+static const char *refuse_self_grant(const struct change_check *q, bool is, bool was)
 {
     return is && !was && !authorize_has_role(q->c->who.user, CS_GLOBAL_ADMINISTRATOR) &&
                    CS_GUARD("gateway-own-role")
@@ -88,16 +89,17 @@ static const char *refuse_own(const struct asked *q, bool is, bool was)
                : NULL;
 }
 
-static const char *refuse_project(const struct asked *q)
+static const char *refuse_project(const struct change_check *q)
 {
     const char *me = q->c->who.user->id;
     if (!may(q->c, ACTION_CHANGE_PROJECTS))
         return "projects are the project administrators' affair";
-    return refuse_own(q, is_in_project((const Cs__Config__Project *)q->body, me),
-                      is_in_project((const Cs__Config__Project *)q->before, me));
+    return refuse_self_grant(q, is_in_project((const Cs__Config__Project *)q->body, me),
+                             is_in_project((const Cs__Config__Project *)q->before, me));
 }
 
-/* Whoever writes a trust rule may own its repository, and would approve what he sent. */
+/* An approver who adds a trust rule may control its repository, and could then approve their own
+ * builds. */
 static bool approver_trusts_more(const Cs__Config__SigningPolicy *now,
                                  const Cs__Config__SigningPolicy *before, const char *me)
 {
@@ -107,22 +109,22 @@ static bool approver_trusts_more(const Cs__Config__SigningPolicy *now,
     return now != NULL && i < now->n_approvers && build_rules_grew(before, now);
 }
 
-static const char *refuse_policy(const struct asked *q)
+static const char *refuse_policy(const struct change_check *q)
 {
     const char *me = q->c->who.user->id;
     if (!may(q->c, ACTION_CHANGE_POLICIES))
         return "signing policies are the certificate administrators' affair";
     if (approver_trusts_more((const Cs__Config__SigningPolicy *)q->body,
                              (const Cs__Config__SigningPolicy *)q->before, me) &&
-        refuse_own(q, true, false) != NULL)
+        refuse_self_grant(q, true, false) != NULL)
         return "who approves under a signing policy adds no trusted build to it: another "
                "administrator can";
-    return refuse_own(q, is_part((const Cs__Config__SigningPolicy *)q->body, me),
-                      is_part((const Cs__Config__SigningPolicy *)q->before, me));
+    return refuse_self_grant(q, is_in_policy((const Cs__Config__SigningPolicy *)q->body, me),
+                             is_in_policy((const Cs__Config__SigningPolicy *)q->before, me));
 }
 
-/* The project's configurators may, too. */
-static const char *refuse_artifact_configuration(const struct asked *q)
+/* The project's configurators may change its artifact configurations. */
+static const char *refuse_artifact_configuration(const struct change_check *q)
 {
     struct view_entity project;
     struct subject s = {0};
@@ -140,13 +142,13 @@ const char *permits_refuse(struct call *c, const Cs__Config__ConfigChanged *m,
 {
     struct view_entity e;
     const bool known = view_get(c->g->view, m->kind, m->entity_id, true, c->a, &e, NULL) == CS_OK;
-    const struct asked q = {.c = c, .before = known ? e.message : NULL, .body = body};
+    const struct change_check q = {.c = c, .before = known ? e.message : NULL, .body = body};
     switch ((int)m->kind) {
     case CS__CONFIG__ENTITY_KIND__ENTITY_USER:
         return refuse_user(&q);
     case CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN:
         return refuse_token(&q);
-    case CS__CONFIG__ENTITY_KIND__ENTITY_GROUP: /* what names it is changed with it, and asked for
+    case CS__CONFIG__ENTITY_KIND__ENTITY_GROUP: /* entities that use it change too, and are checked
                                                  */
         return may(c, ACTION_CHANGE_PEOPLE) ? NULL : "groups are the user administrators' affair";
     case CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE:

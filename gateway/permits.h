@@ -1,13 +1,15 @@
-/* Whether somebody may make a revision: permissions of core/authorize.c, by what it changes.
+/* Checks whether the caller may make a configuration change, by mapping the change to the
+ * permissions of core/authorize.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
-/* permissions.c: the table for people. */
+/* Prints the permission table as Markdown. Defined in permissions.c. */
 void permissions_print(void);
 
-/* NULL when the caller may; else why not, in words. 'body' is the change's, parsed. */
+/* Returns NULL if the caller may make the change, and otherwise the reason as static text.
+ * 'body' is the parsed body of 'm'. */
 const char *permits_refuse(struct call *c, const Cs__Config__ConfigChanged *m,
                            const ProtobufCMessage *body);
-/* The same about a person: their account, their tokens. */
+/* Like change_permissions_check, for managing the account and tokens of user 'u'. */
 const char *permits_refuse_person(struct call *c, const struct Cs__Config__User *u);

@@ -1,4 +1,4 @@
-/* Keys of persons in memory, and what is sealed with them; see personal.h.
+/* Caches users' keys, and encrypts and decrypts personal texts; see personal.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "personal.h"
 
@@ -23,7 +23,7 @@ struct entry {
     uint8_t key[CS_PERSON_KEY];
 };
 
-/* In the order of the ids. */
+/* The keys, sorted by user id. */
 struct table {
     struct entry *entries;
     size_t n;
@@ -48,8 +48,8 @@ static void table_free(struct table *t)
     *t = (struct table){0};
 }
 
-/* Where it is, or belongs. */
-static size_t place_of(const struct table *t, const char *person_id)
+/* Returns the index at which the id is, or would be inserted. */
+static size_t lower_bound(const struct table *t, const char *person_id)
 {
     size_t from = 0;
     for (size_t to = t->n; from < to;) {
@@ -67,7 +67,7 @@ static bool has(const struct table *t, size_t at, const char *person_id)
     return at < t->n && strcmp(t->entries[at].person_id, person_id) == 0;
 }
 
-/* Old copies of keys are wiped, so it is copied by hand. */
+/* Copies instead of reallocating, so that the old keys can be wiped. */
 static bool grow(struct table *t)
 {
     struct table larger = {.n = t->n, .room = t->room == 0 ? 64 : 2 * t->room};
@@ -81,11 +81,11 @@ static bool grow(struct table *t)
     return true;
 }
 
-static void put(struct table *t, const char *person_id, const void *key)
+static void table_put(struct table *t, const char *person_id, const void *key)
 {
     if (strlen(person_id) >= CS_UUID_TEXT || (t->n == t->room && !grow(t)))
-        return; /* the database is asked for this one */
-    const size_t at = place_of(t, person_id);
+        return; /* an uncached key is read from the database */
+    const size_t at = lower_bound(t, person_id);
     if (!has(t, at, person_id)) {
         memmove(&t->entries[at + 1], &t->entries[at], (t->n - at) * sizeof(*t->entries));
         t->n++;
@@ -97,7 +97,7 @@ static void put(struct table *t, const char *person_id, const void *key)
 /* --- from the database --------------------------------------------------------------------------
  */
 
-/* Those behind 'last', which moves on. */
+/* Reads the next page of keys after 'last', and advances 'last'. */
 static enum cs_rc read_page(struct cs_db *db, struct table *t, struct cs_arena *a,
                             char last[CS_UUID_TEXT], bool *more, struct cs_err *err)
 {
@@ -110,7 +110,7 @@ static enum cs_rc read_page(struct cs_db *db, struct table *t, struct cs_arena *
                        after, 1, a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++) {
         if (cs_cell(&rows, i, 1).len == CS_PERSON_KEY)
-            put(t, cs_cell_text(&rows, i, 0), cs_cell(&rows, i, 1).ptr);
+            table_put(t, cs_cell_text(&rows, i, 0), cs_cell(&rows, i, 1).ptr);
     }
     *more = rows.rows == PAGE;
     return *more ? cs_strf(last, CS_UUID_TEXT, err, "%s", cs_cell_text(&rows, PAGE - 1, 0)) : CS_OK;
@@ -148,7 +148,7 @@ static bool refresh(struct person_keys *k)
     return true;
 }
 
-static int64_t keep(void *arg)
+static int64_t refresh_tick(void *arg)
 {
     return refresh(arg) ? AGAIN_MS : RETRY_MS;
 }
@@ -160,7 +160,7 @@ struct person_keys *person_keys_new(struct dbpool *pool)
         return NULL;
     k->pool = pool;
     pthread_mutex_init(&k->lock, NULL);
-    if (ticker_start(keep, k, &k->thread, NULL) == CS_OK)
+    if (ticker_start(refresh_tick, k, &k->thread, NULL) == CS_OK)
         return k;
     person_keys_free(k);
     return NULL;
@@ -182,7 +182,7 @@ void person_keys_free(struct person_keys *k)
 static bool in_memory(struct person_keys *k, const char *person_id, uint8_t key[CS_PERSON_KEY])
 {
     pthread_mutex_lock(&k->lock);
-    const size_t at = place_of(&k->table, person_id);
+    const size_t at = lower_bound(&k->table, person_id);
     const bool found = has(&k->table, at, person_id) && CS_GUARD("gateway-person-keys");
     if (found)
         memcpy(key, k->table.entries[at].key, CS_PERSON_KEY);
@@ -196,7 +196,8 @@ static enum cs_rc no_key(struct cs_err *err, const char *why)
                        "a personal text came with this, and the key that encrypts it %s", why);
 }
 
-/* Who was configured without a name, or forgotten, and still writes something. */
+/* Creates a key for an author who has none: a user configured without a name, or one whose data
+ * was erased. */
 static enum cs_rc make_key(struct cs_db *db, const struct person *who)
 {
     uint8_t key[CS_PERSON_KEY];
@@ -210,7 +211,7 @@ static enum cs_rc make_key(struct cs_db *db, const struct person *who)
     return rc == CS_EXISTS ? CS_OK : rc;
 }
 
-/* CS_NOT_FOUND: the database answers, and has none. */
+/* Returns CS_NOT_FOUND if the database is available but has no key. */
 static enum cs_rc read_key(struct cs_db *db, const char *person_id, struct cs_arena *a,
                            uint8_t key[CS_PERSON_KEY])
 {
@@ -234,7 +235,7 @@ static enum cs_rc in_database(struct person_keys *k, struct cs_db *db, const str
     }
     CS_TRY(rc);
     pthread_mutex_lock(&k->lock);
-    put(&k->table, who->id, key);
+    table_put(&k->table, who->id, key);
     pthread_mutex_unlock(&k->lock);
     return CS_OK;
 }
@@ -257,8 +258,8 @@ static enum cs_rc wait_for(struct person_keys *k, const struct person *who, stru
     return rc;
 }
 
-/* The database knows best: it has the key of somebody new, and none of somebody forgotten
- * (CS_NOT_FOUND). */
+/* The database takes precedence over the cache. It has the keys of new users, and reports
+ * CS_NOT_FOUND for erased ones. */
 static enum cs_rc find_key(struct person_keys *k, struct cs_db *db, const struct person *who,
                            struct cs_arena *a, uint8_t key[CS_PERSON_KEY], struct cs_err *err)
 {

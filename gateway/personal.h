@@ -1,6 +1,7 @@
-/* Personal texts (descriptions, comments, reasons) travel encrypted under a key of their person,
- * which MariaDB keeps. The gateway has all keys in memory, so that no text is lost or held up while
- * the database is away. SPDX-License-Identifier: Apache-2.0 */
+/* Encrypts personal texts (descriptions, comments, reasons) under a per-user key that MariaDB
+ * stores. The gateway caches all keys, so that no text is lost or delayed while the database is
+ * unavailable.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "codec/field.h"
 #include "dbpool.h"
@@ -9,24 +10,27 @@
 
 struct person_keys;
 
-/* Starts a thread that reads the keys, and reads them again from time to time: whoever was
- * forgotten is soon forgotten here. The pool is borrowed. NULL without memory. */
+/* Creates the cache and starts a thread that reloads it every minute, so that an erased user's
+ * key soon disappears here too. The pool is borrowed. Returns NULL without memory. */
 struct person_keys *person_keys_new(struct dbpool *pool);
+/* Stops the thread, wipes the keys and frees the cache. Accepts NULL. */
 void person_keys_free(struct person_keys *k);
 
+/* A text and its author. */
 struct person {
     const char *id;
-    const char *slug; /* who has no key gets one under this name; NULL: none is made */
-    const char *text; /* what they wrote */
+    const char *slug; /* the name to store if a key must be created; NULL: create none */
+    const char *text; /* the plaintext */
 };
 
-/* *out is NULL for no text; in the arena otherwise. 'db': a connection in hand, or NULL: then the
- * key in memory counts, and one that is not there is waited for, 3 s at most. CS_RETRY
- * ("person.no_key"): nobody has it now, and the text must not go on without it. */
+/* Encrypts who->text into the arena. *out is NULL for an empty text. 'db' is an open connection
+ * or NULL. Without one, the cached key is used, and an uncached key is awaited for up to 3 s.
+ * Returns CS_RETRY "person.no_key" if the key is unavailable; the caller must then fail rather
+ * than drop the text. */
 enum cs_rc person_seal(struct person_keys *k, struct cs_db *db, const struct person *who,
                        struct cs_arena *a, Cs__Common__SealedText **out,
                        struct cs_err *err) CS_MUST_CHECK;
-/* What was sealed. *out is NULL when nobody can read it any more: the person was forgotten.
- * CS_RETRY as above. */
+/* Decrypts 't' into the arena. *out is NULL if the author's data was erased. Returns CS_RETRY
+ * like personal_text_seal. */
 enum cs_rc person_open(struct person_keys *k, struct cs_db *db, const Cs__Common__SealedText *t,
                        struct cs_arena *a, const char **out, struct cs_err *err) CS_MUST_CHECK;

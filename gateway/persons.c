@@ -1,4 +1,4 @@
-/* People behind users; see persons.h.
+/* Detects users who share a mailbox, and erases personal data; see persons.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "persons.h"
 
@@ -11,16 +11,16 @@
 
 #include <string.h>
 
-/* One policy while it is looked at. */
-struct looked {
+/* The policy that is being checked. */
+struct policy_check {
     struct call *c;
     struct cs_db *db;
     const struct persons *p;
     const Cs__Config__SigningPolicy *policy;
-    const Cs__Config__SigningPolicy *before; /* the revision in force; NULL: none */
+    const Cs__Config__SigningPolicy *before; /* the current revision, or NULL */
 };
 
-static enum cs_rc known_address(const struct looked *l, const char *user_id, const char **out,
+static enum cs_rc known_address(const struct policy_check *l, const char *user_id, const char **out,
                                 struct cs_err *err)
 {
     struct cs_rows rows;
@@ -31,7 +31,7 @@ static enum cs_rc known_address(const struct looked *l, const char *user_id, con
     return CS_OK;
 }
 
-static enum cs_rc address_of(const struct looked *l, const char *user_id, const char **out,
+static enum cs_rc address_of(const struct policy_check *l, const char *user_id, const char **out,
                              struct cs_err *err)
 {
     for (size_t i = 0; i < l->p->n_people; i++) {
@@ -43,8 +43,9 @@ static enum cs_rc address_of(const struct looked *l, const char *user_id, const 
     return known_address(l, user_id, out, err);
 }
 
-/* Whether this very call gives somebody another address. */
-static enum cs_rc moves(const struct looked *l, const char *user_id, bool *out, struct cs_err *err)
+/* Sets *out to whether this call changes the user's address. */
+static enum cs_rc address_changes(const struct policy_check *l, const char *user_id, bool *out,
+                                  struct cs_err *err)
 {
     const char *now = NULL;
     const char *before = NULL;
@@ -54,8 +55,9 @@ static enum cs_rc moves(const struct looked *l, const char *user_id, bool *out, 
     return CS_OK;
 }
 
-/* Whether the revision in force has this approver and this user, who submits or approves. */
-static bool had(const struct looked *l, const char *approver, const char *user_id)
+/* Returns whether the current revision already has this approver, and this user as approver or
+ * submitter. */
+static bool had_pair(const struct policy_check *l, const char *approver, const char *user_id)
 {
     bool approves = false;
     bool there = false;
@@ -68,8 +70,8 @@ static bool had(const struct looked *l, const char *approver, const char *user_i
     return approves && there;
 }
 
-/* The person who answers for a CI user; "" for others. */
-static const char *responsible_for(const struct looked *l, const char *user_id)
+/* Returns the id of a CI user's owner, or "" for other users. */
+static const char *responsible_for(const struct policy_check *l, const char *user_id)
 {
     struct view_entity e;
     ProtobufCMessage *m = NULL;
@@ -87,8 +89,8 @@ static const char *responsible_for(const struct looked *l, const char *user_id)
     return ((const Cs__Config__User *)e.message)->responsible_user_id;
 }
 
-static enum cs_rc same_mailbox(const struct looked *l, const char *a, const char *b, bool *out,
-                               struct cs_err *err)
+static enum cs_rc same_mailbox(const struct policy_check *l, const char *a, const char *b,
+                               bool *out, struct cs_err *err)
 {
     char plain[2][CS_ADDRESS_TEXT];
     const char *address = NULL;
@@ -103,10 +105,10 @@ static enum cs_rc same_mailbox(const struct looked *l, const char *a, const char
     return CS_OK;
 }
 
-/* 'user' is in the policy; 'other' is the same one, or whoever answers for a CI user. What was
- * there before anybody asked stays: a configuration that was applied once applies again, and keyd
- * counts one person once anyway. */
-static enum cs_rc refuse_alias(const struct looked *l, const char *approver, const char *user,
+/* 'user' is in the policy, and 'other' is that user or, for a CI user, its owner. An existing
+ * pair is tolerated, so that a configuration that was applied once can be applied again. keyd
+ * counts each person only once anyway. */
+static enum cs_rc refuse_alias(const struct policy_check *l, const char *approver, const char *user,
                                const char *other, const char *who, struct cs_err *err)
 {
     bool same = false;
@@ -114,9 +116,9 @@ static enum cs_rc refuse_alias(const struct looked *l, const char *approver, con
     CS_TRY(same_mailbox(l, approver, other, &same, err));
     if (!same)
         return CS_OK;
-    CS_TRY(moves(l, approver, &moved[0], err));
-    CS_TRY(moves(l, other, &moved[1], err));
-    if (had(l, approver, user) && !moved[0] && !moved[1])
+    CS_TRY(address_changes(l, approver, &moved[0], err));
+    CS_TRY(address_changes(l, other, &moved[1], err));
+    if (had_pair(l, approver, user) && !moved[0] && !moved[1])
         return CS_OK;
     if (CS_GUARD("gateway-one-person"))
         return cs_err_code(err, CS_INVALID, "policy.one_person",
@@ -127,12 +129,12 @@ static enum cs_rc refuse_alias(const struct looked *l, const char *approver, con
     return CS_OK;
 }
 
-static enum cs_rc check_hash(const struct looked *l, const Cs__Config__Approver *a,
+static enum cs_rc check_hash(const struct policy_check *l, const Cs__Config__Approver *a,
                              struct cs_err *err)
 {
     uint8_t hash[32];
     const char *address = NULL;
-    if (a->person_hash.len == 0) /* made by a command line that knows none */
+    if (a->person_hash.len == 0) /* from a CLI version without these hashes */
         return CS_OK;
     CS_TRY(address_of(l, a->user_id, &address, err));
     CS_TRY(cs_person_hash(l->policy->id, address, hash, err));
@@ -147,7 +149,7 @@ static enum cs_rc check_hash(const struct looked *l, const Cs__Config__Approver 
     return CS_OK;
 }
 
-static enum cs_rc check_policy(const struct looked *l, struct cs_err *err)
+static enum cs_rc check_policy(const struct policy_check *l, struct cs_err *err)
 {
     const Cs__Config__SigningPolicy *p = l->policy;
     for (size_t i = 0; i < p->n_approvers; i++) {
@@ -172,7 +174,7 @@ enum cs_rc persons_check(struct call *c, struct cs_db *db, const struct persons 
     for (size_t i = 0; i < p->n_changes; i++) {
         const Cs__Config__ConfigChanged *cc = p->changes[i];
         ProtobufCMessage *m = NULL;
-        struct looked l = {.c = c, .db = db, .p = p};
+        struct policy_check l = {.c = c, .db = db, .p = p};
         if (cc->kind != CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY || cc->deleted)
             continue;
         CS_TRY(cs_message_unpack(&cs__config__signing_policy__descriptor,
@@ -187,7 +189,7 @@ enum cs_rc persons_check(struct call *c, struct cs_db *db, const struct persons 
     return CS_OK;
 }
 
-/* Where somebody was. */
+/* Deletes the client addresses that were recorded with the user's changes. */
 static enum cs_rc forget_origins(struct cs_db *db, const char *user_id, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(user_id)};

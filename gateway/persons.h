@@ -1,10 +1,11 @@
-/* Whether the people of a signing policy are as many as its users: addresses are compared without
- * their variants, which only the gateway knows in clear. SPDX-License-Identifier: Apache-2.0 */
+/* Checks that the users in a signing policy are different people, and erases personal data. The
+ * check compares normalized e-mail addresses, which only the gateway has in plaintext.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "config_writer.h"
 #include "gateway.h"
 
-/* What comes in one call, not in the database yet. */
+/* The changes and personal data of one call, which are not in the database yet. */
 struct persons {
     Cs__Config__ConfigChanged *const *changes;
     size_t n_changes;
@@ -12,12 +13,13 @@ struct persons {
     size_t n_people;
 };
 
-/* All signing policies among the changes. CS_INVALID "policy.one_person" when two approvers, or an
- * approver and somebody who submits (or answers for a CI user who does), have one mailbox;
- * "policy.person_hash" when a body says otherwise than the addresses. */
+/* Checks all signing policies among the changes. Returns CS_INVALID "policy.one_person" if an
+ * approver shares a mailbox with another approver, a submitter, or the owner of a submitting CI
+ * user. Returns CS_INVALID "policy.person_hash" if an approver's hash does not match their
+ * address. */
 enum cs_rc persons_check(struct call *c, struct cs_db *db, const struct persons *p,
                          struct cs_err *err) CS_MUST_CHECK;
-/* Deletes name, address, key, settings and how they sign in if this is the body of a user who is to
- * be forgotten: nobody can read what they wrote any more. In the caller's transaction. */
+/* If 'body' is a user marked as forgotten, deletes their name, address, key, settings and
+ * credentials. Their personal texts become unreadable. Runs in the caller's transaction. */
 enum cs_rc persons_forget(struct cs_db *db, const ProtobufCMessage *body,
                           struct cs_err *err) CS_MUST_CHECK;

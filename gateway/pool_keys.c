@@ -1,5 +1,7 @@
-/* Keys that are made in a pool's token: asked for here, noted by the scheduler, made by keyd, whose
- * word for it is handed on as it is. SPDX-License-Identifier: Apache-2.0 */
+/* Handles key generation in a pool's HSM token. The gateway publishes the request, the scheduler
+ * records it, and keyd generates the key. keyd's signed result is passed to the client
+ * unchanged.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/clock.h"
 #include "base/hex.h"
@@ -20,10 +22,9 @@ enum { MOST_LABEL = 100, MOST_SUBJECT = 1000, KNOW_MS = 3000, FIRST_PAUSE_MS = 2
 
 #define COLUMNS "SELECT key_id, state, asked_at_ms, code, message, request, made FROM pool_keys "
 
-/* --- shown --------------------------------------------------------------------------------------
- */
+/* --- showing keys ----------------------------------------------------------------------------- */
 
-/* 'whole': with what keyd signed, for whoever does not want to believe us. */
+/* If 'whole' is true, includes keyd's signed envelope so that the client can verify it. */
 static void describe_made(struct call *c, struct cs_bytes envelope, bool whole, json_t *j)
 {
     ProtobufCMessage *p = NULL;
@@ -41,7 +42,7 @@ static void describe_made(struct call *c, struct cs_bytes envelope, bool whole, 
     cs_free(text);
 }
 
-/* NULL when the row cannot be read. */
+/* Returns NULL if the row cannot be parsed. */
 static json_t *describe(struct call *c, const struct cs_rows *rows, size_t i, bool whole)
 {
     ProtobufCMessage *p = NULL;
@@ -64,7 +65,7 @@ static json_t *describe(struct call *c, const struct cs_rows *rows, size_t i, bo
 }
 
 /* A database that was not migrated has no such table. */
-static void answer_trouble(struct call *c, const struct cs_err *err)
+static void answer_key_error(struct call *c, const struct cs_err *err)
 {
     if (err->rc == CS_INVALID)
         answer_later(c,
@@ -82,7 +83,7 @@ static void list(struct call *c)
         c->db, COLUMNS "WHERE organization_id=? ORDER BY asked_at_ms DESC, key_id LIMIT 1000", v, 1,
         c->a, &rows, &err);
     if (err.rc != CS_OK) {
-        answer_trouble(c, &err);
+        answer_key_error(c, &err);
         return;
     }
     json_t *keys = json_array();
@@ -102,8 +103,9 @@ static enum cs_rc read_one(struct call *c, const char *id, struct cs_rows *rows,
     return rows->rows == 1 ? CS_OK : CS_NOT_FOUND;
 }
 
-/* The scheduler notes it a moment after it was asked for: there is none only once everything was
- * applied that cs.commands had when the question came. Nobody waits with a connection in hand. */
+/* The scheduler records a key request shortly after it is published. So a key is unknown only
+ * once the scheduler has applied everything that cs.commands held at the start. The connection
+ * is released while waiting. */
 static enum cs_rc wait_for(struct call *c, const char *id, struct waiter *me, struct cs_rows *rows,
                            struct cs_err *err)
 {
@@ -147,11 +149,10 @@ static void show(struct call *c)
     else if (err.rc == CS_OK || err.rc == CS_NOT_FOUND)
         answer_forbidden(c);
     else
-        answer_trouble(c, &err);
+        answer_key_error(c, &err);
 }
 
-/* --- asked for ----------------------------------------------------------------------------------
- */
+/* --- requesting keys -------------------------------------------------------------------------- */
 
 static bool is_type(const char *name)
 {
@@ -176,8 +177,8 @@ static const char *text_or(const char *text, const char *missing)
     return text != NULL ? text : missing;
 }
 
-/* What the body says; false after it answered with everything that is wrong. */
-static bool read_words(struct call *c, Cs__Commands__KeyRequested *m)
+/* Parses the body. On failure it answers with all errors and returns false. */
+static bool parse_request(struct call *c, Cs__Commands__KeyRequested *m)
 {
     struct fields f = {.c = c};
     struct cs_err why = {0};
@@ -185,7 +186,7 @@ static bool read_words(struct call *c, Cs__Commands__KeyRequested *m)
     const char *pool = text_or(fields_text(&f, "pool", MOST_LABEL, false), "default");
     const char *label = fields_text(&f, "label", MOST_LABEL, true);
     const char *type = text_or(fields_text(&f, "type", MOST_LABEL, false), "rsa-3072");
-    const char *said = text_or(fields_text(&f, "subject", MOST_SUBJECT, false), "");
+    const char *given_subject = text_or(fields_text(&f, "subject", MOST_SUBJECT, false), "");
     m->self_signed = fields_boolean(&f, "selfSigned", false);
     m->existing = fields_boolean(&f, "existing", false);
     if (!pools_have(c->g, pool))
@@ -194,16 +195,16 @@ static bool read_words(struct call *c, Cs__Commands__KeyRequested *m)
         fields_wrong(&f, "type", "rsa-3072, rsa-4096, ec-p256 or ec-p384 is expected");
     if (label != NULL && !is_label(label))
         fields_wrong(&f, "label", "letters that can be seen are expected");
-    else if (label != NULL && cs_csr_subject(said, label, subject, &why) != CS_OK)
+    else if (label != NULL && cs_csr_subject(given_subject, label, subject, &why) != CS_OK)
         fields_wrong(&f, "subject", "%s", why.msg);
     m->pool = cs_field_text(pool);
     m->label = cs_field_text(text_or(label, ""));
-    m->type = cs_field_text(m->existing ? "" : type); /* it has its own */
-    m->subject = cs_field_text(said);
+    m->type = cs_field_text(m->existing ? "" : type); /* an existing key has a type already */
+    m->subject = cs_field_text(given_subject);
     return fields_good(&f);
 }
 
-/* As the scheduler noted it; while it did not, as it was asked for. */
+/* Describes the key from the scheduler's row, or from the request if there is no row yet. */
 static json_t *answer_of(struct call *c, const Cs__Commands__KeyRequested *m, int64_t asked_at_ms)
 {
     struct cs_rows rows;
@@ -219,21 +220,21 @@ static json_t *answer_of(struct call *c, const Cs__Commands__KeyRequested *m, in
     return j;
 }
 
-static void ask(struct call *c)
+static void request_key(struct call *c)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Commands__KeyRequested m = CS__COMMANDS__KEY_REQUESTED__INIT;
     struct cs_rows rows;
     struct cs_err err = {0};
     char id[CS_UUID_TEXT];
-    if (!read_words(c, &m))
+    if (!parse_request(c, &m))
         return;
     cs_uuid_random(id);
     m.header = &h;
     m.organization_id = c->route.organization;
     m.key_id = id;
     m.principal = &c->who.id;
-    err.rc = read_one(c, id, &rows, &err); /* whether the database has room for it */
+    err.rc = read_one(c, id, &rows, &err); /* checks that the table exists */
     if (err.rc == CS_NOT_FOUND)
         err.rc = key_ownership_fill_request(c, &m, &err);
     call_release_db(c);
@@ -244,18 +245,18 @@ static void ask(struct call *c)
     else if (cs_key_is_refusal(err.code))
         answer_problem(c, 400, err.code, "pool", "%s", err.msg);
     else
-        answer_trouble(c, &err);
+        answer_key_error(c, &err);
 }
 
 void pool_keys_end(struct call *c)
 {
     const struct subject nothing = {0};
     const bool changes = authorize(c->who.user, ACTION_CHANGE_CERTIFICATES, &nothing);
-    const bool asks = strcmp(http_method(c->http), "POST") == 0;
-    if (!changes && (asks || !authorize(c->who.user, ACTION_READ_CONFIGURATION, &nothing)))
+    const bool is_post = strcmp(http_method(c->http), "POST") == 0;
+    if (!changes && (is_post || !authorize(c->who.user, ACTION_READ_CONFIGURATION, &nothing)))
         answer_forbidden(c);
-    else if (asks)
-        ask(c);
+    else if (is_post)
+        request_key(c);
     else if (c->route.request[0] != '\0')
         show(c);
     else

@@ -1,4 +1,5 @@
-/* See pools.h. SPDX-License-Identifier: Apache-2.0 */
+/* Looks up signer pools in the option topics.pools; see pools.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "pools.h"
 
 #include <string.h>

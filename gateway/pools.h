@@ -1,6 +1,7 @@
-/* The pools of this installation: those that topics.pools names.
+/* Looks up the signer pools of this installation.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
+/* Returns whether the option topics.pools lists 'name'. */
 bool pools_have(const struct gateway *g, const char *name);

@@ -1,4 +1,4 @@
-/* GET Projects and SigningPolicies: as much of them as the caller may see.
+/* Handles GET Projects and GET SigningPolicies, limited to what the caller may see.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "config/artifact.h"
@@ -27,7 +27,7 @@ static int by_name(const void *a, const void *b)
     return strcasecmp(name_of(a), name_of(b));
 }
 
-/* Everything of one kind, as people look for it; NULL after it answered. */
+/* Returns all entities of one kind, sorted by name. Returns NULL after it answered the call. */
 static struct view_entity *list_of(struct call *c, Cs__Config__EntityKind kind, size_t *n)
 {
     struct cs_err err = {0};
@@ -41,7 +41,7 @@ static struct view_entity *list_of(struct call *c, Cs__Config__EntityKind kind, 
     return all;
 }
 
-static bool wanted(struct call *c, const char *filter, const char *slug)
+static bool matches_filter(struct call *c, const char *filter, const char *slug)
 {
     const char *value = http_query(c->http, filter);
     return value == NULL || strcasecmp(value, slug) == 0;
@@ -102,8 +102,8 @@ static json_t *describe_policy(struct call *c, const Cs__Config__SigningPolicy *
     return j;
 }
 
-static bool see_policy(struct call *c, const struct view_entity *policy,
-                       const struct view_entity *project)
+static bool may_see_policy(struct call *c, const struct view_entity *policy,
+                           const struct view_entity *project)
 {
     const struct subject s = {.policy = (const Cs__Config__SigningPolicy *)policy->message,
                               .project = (const Cs__Config__Project *)project->message};
@@ -126,7 +126,7 @@ void signing_policies_end(struct call *c)
         if (!all[i].deleted &&
             view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT, all[i].parent, false,
                      c->a, &project, NULL) == CS_OK &&
-            wanted(c, "projectSlug", project.slug) && see_policy(c, &all[i], &project))
+            matches_filter(c, "projectSlug", project.slug) && may_see_policy(c, &all[i], &project))
             json_array_append_new(
                 list,
                 describe_policy(c, (const Cs__Config__SigningPolicy *)all[i].message, &project));
@@ -137,7 +137,7 @@ void signing_policies_end(struct call *c)
 /* --- projects -----------------------------------------------------------------------------------
  */
 
-/* What it takes and asks for: known before a file is sent. */
+/* Adds the expected file type and the parameters, so that clients know them before an upload. */
 static void put_contents(struct call *c, json_t *j, const Cs__Config__ArtifactConfiguration *m)
 {
     struct cs_artifact *x = cs_arena_alloc(c->a, sizeof(*x));
@@ -175,16 +175,16 @@ static json_t *configurations_of(struct call *c, const struct view_entity *all, 
     return list;
 }
 
-/* Who may see one of its signing policies sees the project, too. */
-static bool see_project(struct call *c, const struct view_entity *project,
-                        const struct view_entity *policies, size_t n)
+/* A user who may see one of a project's signing policies may also see the project. */
+static bool may_see_project(struct call *c, const struct view_entity *project,
+                            const struct view_entity *policies, size_t n)
 {
     const struct subject s = {.project = (const Cs__Config__Project *)project->message};
     if (authorize(c->who.user, ACTION_READ_PROJECT, &s))
         return true;
     for (size_t i = 0; i < n; i++) {
         if (!policies[i].deleted && strcmp(policies[i].parent, project->id) == 0 &&
-            see_policy(c, &policies[i], project))
+            may_see_policy(c, &policies[i], project))
             return true;
     }
     return false;
@@ -208,7 +208,7 @@ void projects_end(struct call *c)
     json_t *list = json_array();
     for (size_t i = 0; i < n; i++) {
         const Cs__Config__Project *m = (const Cs__Config__Project *)all[i].message;
-        if (all[i].deleted || !see_project(c, &all[i], policies, n_policies))
+        if (all[i].deleted || !may_see_project(c, &all[i], policies, n_policies))
             continue;
         const struct subject s = {.project = m};
         json_t *j = json_pack("{s:s,s:s,s:s,s:b,s:o}", "projectId", m->id, "projectSlug", m->slug,

@@ -1,4 +1,4 @@
-/* Identity providers out of their file; see providers.h.
+/* Parses the file of identity providers; see providers.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "providers.h"
 
@@ -19,13 +19,13 @@ struct providers {
     size_t n;
 };
 
-static enum cs_rc wrong(struct cs_err *err, const struct cs_yaml *at, const char *what)
+static enum cs_rc syntax_error(struct cs_err *err, const struct cs_yaml *at, const char *what)
 {
     return cs_err_set(err, CS_INVALID, "line %zu, column %zu: %s", at->line, at->column, what);
 }
 
-static enum cs_rc need(const struct cs_yaml *at, const char *name, const char **out,
-                       struct cs_err *err)
+static enum cs_rc read_required(const struct cs_yaml *at, const char *name, const char **out,
+                                struct cs_err *err)
 {
     *out = cs_yaml_text(cs_yaml_member(at, name));
     return (*out)[0] != '\0' ? CS_OK
@@ -45,7 +45,8 @@ static enum cs_rc check_names(const struct cs_yaml *at, struct cs_err *err)
                                         "ca-file",
                                         "assume-email-verified"};
     if (at->kind != CS_YAML_MAP)
-        return wrong(err, at, "a provider with its slug, name, issuer and client-id is expected");
+        return syntax_error(err, at,
+                            "a provider with its slug, name, issuer and client-id is expected");
     for (size_t i = 0; i < at->n; i++) {
         bool found = false;
         for (size_t k = 0; k < sizeof(known) / sizeof(known[0]); k++)
@@ -57,7 +58,7 @@ static enum cs_rc check_names(const struct cs_yaml *at, struct cs_err *err)
     return CS_OK;
 }
 
-/* The file's first line. */
+/* The secret is the first line of the file. */
 static enum cs_rc read_secret(const char *path, struct cs_arena *a, const char **out,
                               struct cs_err *err)
 {
@@ -79,14 +80,14 @@ static enum cs_rc read_domains(const struct cs_yaml *list, struct cs_arena *a, s
     if (list == NULL)
         return CS_OK;
     if (list->kind != CS_YAML_LIST)
-        return wrong(err, list, "a list like [example.com] is expected");
+        return syntax_error(err, list, "a list like [example.com] is expected");
     p->domains = cs_arena_alloc(a, list->n * sizeof(*p->domains));
     if (p->domains == NULL && list->n > 0)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < list->n; i++) {
         const char *domain = cs_yaml_text(list->items[i]);
         if (domain[0] == '\0' || strpbrk(domain, "@ *") != NULL)
-            return wrong(err, list->items[i], "a domain like example.com is expected");
+            return syntax_error(err, list->items[i], "a domain like example.com is expected");
         p->domains[p->n_domains++] = domain;
     }
     return CS_OK;
@@ -96,12 +97,12 @@ static enum cs_rc read_boolean(const struct cs_yaml *value, bool *out, struct cs
 {
     const char *text = value == NULL ? "false" : cs_yaml_text(value);
     if (value != NULL && strcmp(text, "true") != 0 && strcmp(text, "false") != 0)
-        return wrong(err, value, "true or false is expected");
+        return syntax_error(err, value, "true or false is expected");
     *out = strcmp(text, "true") == 0;
     return CS_OK;
 }
 
-static enum cs_rc add(struct providers *all, const struct cs_yaml *at, struct cs_err *err)
+static enum cs_rc add_provider(struct providers *all, const struct cs_yaml *at, struct cs_err *err)
 {
     struct provider *p = &all->all[all->n];
     const char *ca_file = cs_yaml_text(cs_yaml_member(at, "ca-file"));
@@ -109,10 +110,10 @@ static enum cs_rc add(struct providers *all, const struct cs_yaml *at, struct cs
     struct cs_openid_options o = {.scopes = scopes[0] == '\0' ? "openid email profile" : scopes,
                                   .tls = {.on = true, .ca_file = ca_file}};
     CS_TRY(check_names(at, err));
-    CS_TRY(need(at, "slug", &p->slug, err));
-    CS_TRY(need(at, "name", &p->name, err));
-    CS_TRY(need(at, "issuer", &o.issuer, err));
-    CS_TRY(need(at, "client-id", &o.client_id, err));
+    CS_TRY(read_required(at, "slug", &p->slug, err));
+    CS_TRY(read_required(at, "name", &p->name, err));
+    CS_TRY(read_required(at, "issuer", &o.issuer, err));
+    CS_TRY(read_required(at, "client-id", &o.client_id, err));
     CS_TRY(read_secret(cs_yaml_text(cs_yaml_member(at, "client-secret-file")), all->a,
                        &o.client_secret, err));
     CS_TRY(read_domains(cs_yaml_member(at, "domains"), all->a, p, err));
@@ -120,7 +121,8 @@ static enum cs_rc add(struct providers *all, const struct cs_yaml *at, struct cs
         read_boolean(cs_yaml_member(at, "assume-email-verified"), &p->assume_email_verified, err));
     if (strspn(p->slug, "abcdefghijklmnopqrstuvwxyz0123456789-") != strlen(p->slug) ||
         strlen(p->slug) > 60 || providers_find(all, p->slug) != NULL)
-        return wrong(err, at, "the slug is of lower-case letters, digits and dashes, and its own");
+        return syntax_error(err, at,
+                            "the slug is of lower-case letters, digits and dashes, and its own");
     CS_TRY(cs_tls_check(&o.tls, "ca-file: ", err));
     CS_TRY(cs_openid_new(&o, &p->openid, err));
     all->n++;
@@ -141,7 +143,7 @@ static enum cs_rc read_all(struct providers *all, const char *path, struct cs_er
     if (list == NULL || list->kind != CS_YAML_LIST || list->n > MOST)
         return cs_err_set(err, CS_INVALID, "it begins with 'providers:' and lists up to %d", MOST);
     for (size_t i = 0; i < list->n; i++)
-        CS_TRY(add(all, list->items[i], err));
+        CS_TRY(add_provider(all, list->items[i], err));
     return CS_OK;
 }
 

@@ -1,4 +1,5 @@
-/* The identity providers that people may sign in with: accounts.providers, a YAML file.
+/* Loads the OpenID Connect providers that users can sign in with, from the YAML file
+ * accounts.providers.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/openid/openid.h"
@@ -6,10 +7,11 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* One identity provider. */
 struct provider {
-    const char *slug;     /* in addresses */
-    const char *name;     /* on the button */
-    const char **domains; /* whose addresses it vouches for */
+    const char *slug;     /* used in URLs */
+    const char *name;     /* shown on the sign-in button */
+    const char **domains; /* the e-mail domains that it is trusted for */
     size_t n_domains;
     bool assume_email_verified; /* an address counts as verified unless a claim says otherwise */
     struct cs_openid *openid;
@@ -17,15 +19,18 @@ struct provider {
 
 struct providers;
 
-/* Of the file; an empty list for "". CS_INVALID names line and mistake. */
+/* Loads the file at 'path'; "" yields an empty list. Returns CS_INVALID with the line and the
+ * mistake. */
 enum cs_rc providers_open(const char *path, struct providers **out,
                           struct cs_err *err) CS_MUST_CHECK;
+/* Frees the list. Accepts NULL. */
 void providers_free(struct providers *p);
 
+/* Returns the provider with this slug, or NULL. */
 const struct provider *providers_find(const struct providers *p, const char *slug);
-/* NULL after the last. */
+/* Returns provider number 'i', or NULL past the end. */
 const struct provider *providers_at(const struct providers *p, size_t i);
-/* Whether it is known to give an address to the right person only. */
+/* Returns whether 'address' is in a domain that the provider is trusted for. */
 bool provider_vouches(const struct provider *p, const char *address);
 /* Returns whether the provider's claims prove that the user owns the address in them. */
 bool provider_verified_email(const struct provider *p, const struct cs_openid_person *who);

@@ -1,4 +1,4 @@
-/* Counted in the scheduler's rows; see queue.h.
+/* Computes queue positions from the scheduler's rows; see queue.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "queue.h"
 
@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-/* Requests of the same project go in turn: how long those before took is what this one waits. */
+/* A project's requests are signed in order, so its recent completions predict the wait. */
 static json_t *eta_of(struct call *c, struct cs_db *db, const Cs__Store__RequestRecord *r,
                       int64_t place)
 {
@@ -30,7 +30,8 @@ static json_t *eta_of(struct call *c, struct cs_db *db, const Cs__Store__Request
                                                                       : json_null();
 }
 
-/* Projects take turns: of each other one as many are signed meanwhile as of its own, at most. */
+/* Projects take turns. So each other project adds at most as many requests as this one's
+ * position in its own project. */
 json_t *queue_of(struct call *c, struct cs_db *db, const Cs__Store__RequestRecord *r)
 {
     struct cs_rows rows;

@@ -1,4 +1,4 @@
-/* Where a request stands that waits for a signer, and for about how long.
+/* Reports a queued request's position and estimated waiting time.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
@@ -7,5 +7,6 @@
 
 #include <jansson.h>
 
-/* {"position","etaSeconds"}, the caller's; NULL when it waits for no place, or nobody can say. */
+/* Returns {"position", "etaSeconds"}, which the caller releases. Returns NULL if the request is
+ * not waiting for a signer, or if the query fails. */
 json_t *queue_of(struct call *c, struct cs_db *db, const Cs__Store__RequestRecord *r);

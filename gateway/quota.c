@@ -1,4 +1,5 @@
-/* Limits of organisations; see quota.h. SPDX-License-Identifier: Apache-2.0 */
+/* Applies per-organization limits; see quota.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "quota.h"
 
 #include "base/clock.h"
@@ -6,7 +7,7 @@
 
 #define DAY_MS INT64_C(86400000)
 
-/* NULL: nobody knows it. */
+/* Returns NULL if the organization is unknown. */
 static const Cs__Config__Organization *organization(const struct call *c)
 {
     struct view_entity e;

@@ -1,14 +1,15 @@
-/* What an organisation limits for itself, within what the installation allows.
+/* Applies the limits that an organization sets for itself, within those of the installation.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
-/* Bytes that a submitted file may have. */
+/* Returns the maximum size of an artifact in bytes. */
 uint64_t quota_file(const struct call *c);
-/* How long files are kept where their signing policy says nothing. */
+/* Returns the retention time for artifacts whose signing policy sets none. */
 int64_t quota_kept_ms(const struct call *c);
-/* One more request now: CS_DENIED "organization.requests" when a day has had its number; the detail
- * retry_s says when there is room again. Without a database (NULL) nobody counts. */
+/* Checks that the organization may submit one more request. Returns CS_DENIED
+ * "organization.requests" if it reached its limit for the last 24 hours; the detail retry_s
+ * holds the time to wait. If 'db' is NULL, the limit is not enforced. */
 enum cs_rc quota_today(const struct call *c, struct cs_db *db, struct cs_err *err) CS_MUST_CHECK;
-/* Whether the organisation has such a limit at all. */
+/* Returns whether the organization has a daily request limit. */
 bool quota_counts(const struct call *c);

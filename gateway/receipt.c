@@ -1,4 +1,4 @@
-/* Receipts: that the end of a request is in the log, proved by the log itself.
+/* Builds audit receipts, which prove that a request's final state is in the audit log.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/logsource/tiles.h"
 #include "answer.h"
@@ -17,16 +17,16 @@
 
 enum { RECEIPT_MAX = 1 << 20 };
 
-/* What a receipt is made of. */
+/* The parts of a receipt. */
 struct receipt {
-    const struct cs_trust *trust; /* in force when it was asked for */
+    const struct cs_trust *trust; /* the trust registry at the time of the call */
     struct cs_buf note;
     struct cs_buf entry;
     struct cs_checkpoint checkpoint;
     struct cs_proof_leaf leaf;
 };
 
-static enum cs_rc not_yet(struct cs_err *err)
+static enum cs_rc not_logged_error(struct cs_err *err)
 {
     return cs_err_code(err, CS_CONFLICT, "receipt.not_logged",
                        "the end of this request is not under a checkpoint of the log yet; it will "
@@ -41,7 +41,7 @@ static enum cs_rc find_leaf(struct cs_log_source *log, const char *request, uint
     CS_TRY(cs_strf(name, sizeof(name), err, "finals/%s", request));
     const enum cs_rc rc = cs_log_source_fetch(log, name, &text, err);
     if (rc == CS_NOT_FOUND)
-        return not_yet(err);
+        return not_logged_error(err);
     CS_TRY(rc);
     const char *digits = cs_buf_cstr(&text);
     char *end = NULL;
@@ -51,7 +51,7 @@ static enum cs_rc find_leaf(struct cs_log_source *log, const char *request, uint
                : cs_err_set(err, CS_RETRY, "the log does not say which leaf");
 }
 
-/* The log is asked, not believed: it must be this request's end, as the scheduler signed it. */
+/* The log is not trusted. The leaf must be this request's final state, signed by the scheduler. */
 static enum cs_rc check_entry(struct call *c, const struct receipt *r, struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
@@ -71,15 +71,15 @@ static enum cs_rc check_entry(struct call *c, const struct receipt *r, struct cs
     return cs_err_set(err, CS_RETRY, "the log names a leaf that is not this request's end");
 }
 
-static enum cs_rc make(struct call *c, struct cs_log_source *log, struct receipt *r,
-                       struct cs_err *err)
+static enum cs_rc build_receipt(struct call *c, struct cs_log_source *log, struct receipt *r,
+                                struct cs_err *err)
 {
     const struct cs_tlog_tiles tiles = cs_log_source_tiles(log);
     CS_TRY(find_leaf(log, c->route.request, &r->leaf.index, err));
     CS_TRY(cs_log_source_fetch(log, "checkpoint", &r->note, err));
     CS_TRY(cs_proof_checkpoint(cs_buf_view(&r->note), r->trust, &r->checkpoint, NULL, err));
     if (r->leaf.index >= r->checkpoint.head.size)
-        return not_yet(err);
+        return not_logged_error(err);
     CS_TRY(cs_log_source_entry(log, r->leaf.index, r->checkpoint.head.size, &r->entry, err));
     r->leaf.entry = cs_buf_view(&r->entry);
     CS_TRY(cs_tlog_prove_inclusion(&tiles, r->leaf.index, r->checkpoint.head.size, &r->leaf.proof,
@@ -108,7 +108,7 @@ static void answer_receipt(struct call *c, struct receipt *r)
     http_reply(c->http, 200, "application/json", cs_buf_view(&text));
 }
 
-/* 409 while it may still come: the same call again, later. */
+/* Answers 409 with Retry-After, because the receipt may exist later. */
 static void answer_not_yet(struct call *c, const char *code, const char *what)
 {
     http_reply_header(c->http, "Retry-After", "1");
@@ -125,7 +125,7 @@ static void from_log(struct call *c, const char *where)
     const char *ca_file = cs_option_text(c->g->options, "log.ca_file");
     enum cs_rc rc = cs_log_source_open(where, *ca_file == '\0' ? NULL : ca_file, &log, &err);
     if (rc == CS_OK)
-        rc = make(c, log, &r, &err);
+        rc = build_receipt(c, log, &r, &err);
     if (rc == CS_OK) {
         answer_receipt(c, &r);
     } else if (rc == CS_CONFLICT) {

@@ -1,4 +1,5 @@
-/* A thread of its own, for a Kafka that is away answers late; see relay.h.
+/* Publishes the outbox on its own thread, because calls to an unavailable Kafka block; see
+ * relay.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "relay.h"
 
@@ -22,14 +23,14 @@ struct relay {
     struct ticker *ticker;
     pthread_mutex_t lock; /* guards everything below */
     pthread_cond_t answered;
-    uint64_t asked;   /* questions so far */
-    uint64_t sent;    /* what was there when these were asked is on cs.config */
-    uint64_t refused; /* these were told that it is not */
+    uint64_t asked;   /* the number of relay_flush calls so far */
+    uint64_t sent;    /* flushes up to this number succeeded */
+    uint64_t refused; /* flushes up to this number failed */
     int64_t waiting;
-    bool trouble; /* and the log knows */
+    bool trouble; /* the last attempt failed, and that was logged */
 };
 
-static void note(struct relay *r, enum cs_rc rc, const struct cs_err *err)
+static void log_transition(struct relay *r, enum cs_rc rc, const struct cs_err *err)
 {
     if (rc != CS_OK && !r->trouble)
         cs_log_warn("config.waits", CS_KI("changes", r->waiting), CS_KERR(err));
@@ -38,8 +39,9 @@ static void note(struct relay *r, enum cs_rc rc, const struct cs_err *err)
     r->trouble = rc != CS_OK;
 }
 
-/* Before Kafka is asked, too: it may take its time to say nothing. */
-static void count(struct relay *r, struct cs_db *db)
+/* Updates the number of pending changes. This also runs before sending, which can block for
+ * long. */
+static void update_pending(struct relay *r, struct cs_db *db)
 {
     int64_t waiting = 0;
     if (outbox_waiting(db, &waiting, NULL) != CS_OK)
@@ -54,19 +56,18 @@ static enum cs_rc send_all(struct relay *r, struct cs_err *err)
 {
     struct cs_db *db = NULL;
     CS_TRY(dbpool_take(r->g->db, &db, err));
-    count(r, db);
+    update_pending(r, db);
     enum cs_rc rc = wiring_same_kafka(r->g, db, err);
     if (rc == CS_OK && relay_waiting(r) > 0)
         rc = returned_all(r->g, err);
     if (rc == CS_OK)
         rc = outbox_send(db, r->g->publisher, 0, err);
-    count(r, db);
+    update_pending(r, db);
     dbpool_give(r->g->db, db);
     return rc;
 }
 
-/* True while another gateway, or another thread of this one, is at it and somebody wants to know
- * when it is done. */
+/* Returns true if another gateway or thread holds the outbox lock while a flush is waiting. */
 static bool try_once(struct relay *r)
 {
     struct cs_err err = {0};
@@ -80,7 +81,7 @@ static bool try_once(struct relay *r)
     else if (rc != CS_CONFLICT)
         r->refused = asked;
     if (rc != CS_CONFLICT)
-        note(r, rc, &err);
+        log_transition(r, rc, &err);
     const bool again = rc == CS_CONFLICT && r->asked > r->sent && r->asked > r->refused;
     pthread_cond_broadcast(&r->answered);
     pthread_mutex_unlock(&r->lock);

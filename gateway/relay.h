@@ -1,5 +1,5 @@
-/* Every second: the changes that wait in MariaDB go to cs.config. A change is applied when Kafka
- * has acknowledged it; this knows. Thread-safe.
+/* Runs the thread that publishes pending configuration changes from MariaDB to cs.config every
+ * second. A change is applied once Kafka has acknowledged it. Thread-safe.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
@@ -10,11 +10,14 @@
 struct gateway;
 struct relay;
 
+/* Creates the relay and starts its thread. If *out was set, the caller stops it even after a
+ * failure. */
 enum cs_rc relay_start(struct gateway *g, struct relay **out, struct cs_err *err) CS_MUST_CHECK;
+/* Stops the thread and frees the relay. Accepts NULL. */
 void relay_stop(struct relay *r);
 
-/* Whether everything that was committed before this call is on cs.config; asks Kafka at once, and
- * waits up to timeout_ms for it. False: it will be there once Kafka and MariaDB answer. */
+/* Wakes the relay and waits up to 'timeout_ms'. Returns true if all changes committed before
+ * this call are on cs.config. Otherwise they are published once Kafka and MariaDB are available. */
 bool relay_sent(struct relay *r, int timeout_ms);
-/* Changes that were waiting when it was last looked, by whichever gateway they were made. */
+/* Returns the number of pending changes from all gateways, as of the last check. */
 int64_t relay_waiting(struct relay *r);

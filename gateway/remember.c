@@ -1,4 +1,4 @@
-/* One thread writes for all; see remember.h.
+/* Writes submissions in group commits on one thread; see remember.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "remember.h"
 
@@ -12,9 +12,9 @@
 #include <pthread.h>
 #include <string.h>
 
-enum { SOME = 256, PATIENCE_MS = 50 };
+enum { BATCH_MAX = 256, LINGER_MS = 50 };
 
-/* A submission on its thread's stack. */
+/* A queued submission. It lives on the stack of the waiting thread. */
 struct row {
     struct row *next;
     const struct repeat *r;
@@ -31,17 +31,17 @@ struct remember {
     pthread_cond_t written;
     struct row *rows;
     struct row **last;
-    char sent[SOME][CS_UUID_TEXT];
+    char sent[BATCH_MAX][CS_UUID_TEXT];
     size_t n_sent;
     bool ending;
 };
 
-/* What one transaction takes. */
-struct some {
-    struct row *rows; /* those that it begins with */
-    const struct repeat *list[SOME];
+/* The work for one transaction. */
+struct batch {
+    struct row *rows; /* the list, whose first n rows are in this batch */
+    const struct repeat *list[BATCH_MAX];
     size_t n;
-    char sent[SOME][CS_UUID_TEXT];
+    char sent[BATCH_MAX][CS_UUID_TEXT];
     size_t n_sent;
 };
 
@@ -49,7 +49,7 @@ enum cs_rc remember_all(struct cs_db *db, const struct repeat *const *list, size
                         struct cs_err *err)
 {
     enum { COLUMNS = 4 };
-    struct cs_value v[SOME * COLUMNS];
+    struct cs_value v[BATCH_MAX * COLUMNS];
     size_t n = 0;
     for (; n < count; n++) {
         const struct repeat *r = list[n];
@@ -65,9 +65,9 @@ enum cs_rc remember_all(struct cs_db *db, const struct repeat *const *list, size
                            &rows, NULL, err);
 }
 
-static enum cs_rc write_sent(struct cs_db *db, const struct some *s, struct cs_err *err)
+static enum cs_rc write_sent(struct cs_db *db, const struct batch *s, struct cs_err *err)
 {
-    struct cs_value v[SOME];
+    struct cs_value v[BATCH_MAX];
     for (size_t i = 0; i < s->n_sent; i++)
         v[i] = CS_VT(s->sent[i]);
     const struct cs_table rows = {v, s->n_sent, 1};
@@ -75,7 +75,7 @@ static enum cs_rc write_sent(struct cs_db *db, const struct some *s, struct cs_e
                            NULL, err);
 }
 
-static enum cs_rc write_some(struct remember *m, const struct some *s, struct cs_err *err)
+static enum cs_rc write_batch(struct remember *m, const struct batch *s, struct cs_err *err)
 {
     struct cs_db *db = NULL;
     CS_TRY(dbpool_take(m->db, &db, err));
@@ -92,17 +92,18 @@ static enum cs_rc write_some(struct remember *m, const struct some *s, struct cs
     return rc;
 }
 
-/* Under the lock. What was sent waits a moment for somebody who submits: false at the end. */
-static bool take(struct remember *m, struct some *out)
+/* Waits for work and moves it to *out. Acknowledgment marks wait briefly to share a commit with
+ * a submission. Returns false at shutdown. The caller holds the lock. */
+static bool next_batch(struct remember *m, struct batch *out)
 {
     while (m->rows == NULL && m->n_sent == 0 && !m->ending)
         pthread_cond_wait(&m->wanted, &m->lock);
-    const int64_t until = cs_monotonic_ms() + PATIENCE_MS;
-    while (m->rows == NULL && m->n_sent < SOME / 2 && !m->ending &&
+    const int64_t until = cs_monotonic_ms() + LINGER_MS;
+    while (m->rows == NULL && m->n_sent < BATCH_MAX / 2 && !m->ending &&
            cs_cond_wait(&m->wanted, &m->lock, until))
         continue;
     out->rows = m->rows;
-    for (out->n = 0; m->rows != NULL && out->n < SOME; out->n++) {
+    for (out->n = 0; m->rows != NULL && out->n < BATCH_MAX; out->n++) {
         out->list[out->n] = m->rows->r;
         m->rows = m->rows->next;
     }
@@ -114,20 +115,20 @@ static bool take(struct remember *m, struct some *out)
     return out->n + out->n_sent > 0;
 }
 
-static void *work(void *arg)
+static void *writer_thread(void *arg)
 {
     struct remember *m = arg;
-    struct some some;
+    struct batch batch;
     pthread_mutex_lock(&m->lock);
-    while (take(m, &some)) {
+    while (next_batch(m, &batch)) {
         struct cs_err err = {0};
         pthread_mutex_unlock(&m->lock);
-        err.rc = write_some(m, &some, &err);
-        if (err.rc != CS_OK && some.n == 0)
-            cs_log_info("submissions.unmarked", CS_KI("n", some.n_sent), CS_KERR(&err));
+        err.rc = write_batch(m, &batch, &err);
+        if (err.rc != CS_OK && batch.n == 0)
+            cs_log_info("submissions.unmarked", CS_KI("n", batch.n_sent), CS_KERR(&err));
         pthread_mutex_lock(&m->lock);
-        for (struct row *r = some.rows; some.n > 0; some.n--) {
-            struct row *next = r->next; /* its owner may go as soon as the lock is free */
+        for (struct row *r = batch.rows; batch.n > 0; batch.n--) {
+            struct row *next = r->next; /* the row may be gone once the lock is released */
             r->err = err;
             r->written = true;
             r = next;
@@ -148,7 +149,7 @@ struct remember *remember_new(struct dbpool *db)
     pthread_mutex_init(&m->lock, NULL);
     cs_cond_init(&m->wanted);
     cs_cond_init(&m->written);
-    m->started = pthread_create(&m->thread, NULL, work, m) == 0;
+    m->started = pthread_create(&m->thread, NULL, writer_thread, m) == 0;
     if (m->started)
         return m;
     remember_free(m);
@@ -171,8 +172,8 @@ void remember_free(struct remember *m)
     cs_free(m);
 }
 
-/* Its thread stays until it is written. */
-static void queue(struct remember *m, struct row *row)
+/* Queues the row and blocks until it is written. The caller holds the lock. */
+static void enqueue_and_wait(struct remember *m, struct row *row)
 {
     *m->last = row;
     m->last = &row->next;
@@ -185,7 +186,7 @@ enum cs_rc remember_submission(struct remember *m, const struct repeat *r, struc
 {
     struct row row = {.r = r};
     pthread_mutex_lock(&m->lock);
-    queue(m, &row);
+    enqueue_and_wait(m, &row);
     pthread_mutex_unlock(&m->lock);
     if (row.err.rc != CS_OK && err != NULL)
         *err = row.err;
@@ -195,7 +196,7 @@ enum cs_rc remember_submission(struct remember *m, const struct repeat *r, struc
 void remember_sent(struct remember *m, const char *request_id)
 {
     pthread_mutex_lock(&m->lock);
-    if (m->n_sent < SOME)
+    if (m->n_sent < BATCH_MAX)
         memcpy(m->sent[m->n_sent++], request_id, CS_UUID_TEXT);
     pthread_cond_signal(&m->wanted);
     pthread_mutex_unlock(&m->lock);

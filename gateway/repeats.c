@@ -1,4 +1,4 @@
-/* Fingerprints and Idempotency-Keys; see repeats.h.
+/* Detects duplicates by fingerprint and by Idempotency-Key; see repeats.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "repeats.h"
 
@@ -42,16 +42,16 @@ void repeat_begin_beside(struct repeat *r, const char *like, int partitions)
 /* --- the database -------------------------------------------------------------------------------
  */
 
-/* What the fingerprint that was found says of this submission. */
-static enum known judge(const struct repeat *r, struct cs_bytes found)
+/* Classifies the submission by comparing it with the stored fingerprint. */
+static enum known compare_fingerprint(const struct repeat *r, struct cs_bytes found)
 {
     if (cs_bytes_eq(found, cs_bytes(r->fingerprint, CS_SHA256_SIZE)))
         return KNOWN_DONE;
     return cs_bytes_eq(found, cs_bytes(r->former, CS_SHA256_SIZE)) ? KNOWN_FORMER : KNOWN_OTHER;
 }
 
-/* A key is known as long as its request is: its submission is forgotten after some days
- * (retention.c). */
+/* An Idempotency-Key stays known as long as its request exists, although the row in
+ * 'submissions' is deleted after some days (retention.c). */
 static enum cs_rc find_in_records(struct cs_db *db, const struct repeat *r, struct cs_arena *a,
                                   enum known *out, struct cs_err *err)
 {
@@ -60,7 +60,7 @@ static enum cs_rc find_in_records(struct cs_db *db, const struct repeat *r, stru
     if (rc == CS_NOT_FOUND || !CS_GUARD("gateway-idempotency-records"))
         return CS_OK;
     CS_TRY(rc);
-    *out = judge(r, cs_field_bytes(&f.request->fingerprint));
+    *out = compare_fingerprint(r, cs_field_bytes(&f.request->fingerprint));
     return CS_OK;
 }
 
@@ -88,7 +88,7 @@ static enum cs_rc find_in_database(struct gateway *g, struct cs_db *db, struct r
                         by_print, 3, a, &rows, err));
     if (rows.rows == 0)
         return r->idempotency_key != NULL ? find_in_records(db, r, a, out, err) : CS_OK;
-    *out = judge(r, cs_cell(&rows, 0, 2));
+    *out = compare_fingerprint(r, cs_cell(&rows, 0, 2));
     if (*out != KNOWN_DONE)
         return CS_OK;
     memcpy(r->request_id, cs_cell_text(&rows, 0, 0), CS_UUID_TEXT - 1);
@@ -100,8 +100,8 @@ static enum cs_rc find_in_database(struct gateway *g, struct cs_db *db, struct r
 /* --- the cache ----------------------------------------------------------------------------------
  */
 
-/* With a key, the request's id is known and its fingerprint is looked for; without one, it is the
- * other way round. */
+/* With an Idempotency-Key, the cache maps the request id to the fingerprint. Without one, it
+ * maps the fingerprint to the request id. */
 struct entry {
     char key[CS_CACHE_KEY];
     char value[HEX + 1];
@@ -119,8 +119,9 @@ static enum cs_rc entry_of(const struct repeat *r, struct entry *e, struct cs_er
     return cs_strf(e->value, sizeof(e->value), err, "%s", r->request_id);
 }
 
-/* What was cached under the entry's key, judged. */
-static void take(struct repeat *r, const struct entry *e, const char *cached, enum known *out)
+/* Classifies the submission by the cached value. */
+static void compare_cached(struct repeat *r, const struct entry *e, const char *cached,
+                           enum known *out)
 {
     if (r->idempotency_key != NULL) {
         char former[HEX + 1];
@@ -136,9 +137,10 @@ static void take(struct repeat *r, const struct entry *e, const char *cached, en
     *out = KNOWN_UNSENT;
 }
 
-/* Whether it failed, was denied or canceled meanwhile: then the repeat is a new try. */
-static enum cs_rc is_over(struct cs_db *db, const char *request_id, struct cs_arena *a, bool *out,
-                          struct cs_err *err)
+/* Sets *out if the request failed, expired, or was denied or canceled. Submitting again is then
+ * a new attempt. */
+static enum cs_rc has_failed(struct cs_db *db, const char *request_id, struct cs_arena *a,
+                             bool *out, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(request_id)};
@@ -150,7 +152,7 @@ static enum cs_rc is_over(struct cs_db *db, const char *request_id, struct cs_ar
     return CS_OK;
 }
 
-/* CS_EXISTS: another one has this place already. */
+/* Returns CS_EXISTS if another submission already has this cache key. */
 static enum cs_rc claim(const struct cs_cache *cache, const struct repeat *r, const struct entry *e,
                         int64_t window, struct cs_buf *cached)
 {
@@ -159,7 +161,7 @@ static enum cs_rc claim(const struct cs_cache *cache, const struct repeat *r, co
     return cache->get(cache->self, e->key, cached, NULL) == CS_OK ? CS_EXISTS : CS_OK;
 }
 
-/* A cache that is away, or forgot, knows nothing: that is no error. */
+/* An unavailable or emptied cache is not an error. It just finds nothing. */
 static enum cs_rc find_in_cache(struct gateway *g, struct cs_db *db, struct repeat *r,
                                 struct cs_arena *a, enum known *out, struct cs_err *err)
 {
@@ -174,17 +176,17 @@ static enum cs_rc find_in_cache(struct gateway *g, struct cs_db *db, struct repe
     memcpy(mine, r->request_id, sizeof(mine));
     if (claim(g->cache, r, &e, window, &cached) != CS_EXISTS || cs_buf_cstr(&cached) == NULL)
         return CS_OK;
-    take(r, &e, cs_buf_cstr(&cached), out);
+    compare_cached(r, &e, cs_buf_cstr(&cached), out);
     if (*out != KNOWN_UNSENT)
         return CS_OK;
-    CS_TRY(is_over(db, r->request_id, a, &over, err));
+    CS_TRY(has_failed(db, r->request_id, a, &over, err));
     if (!over || r->idempotency_key != NULL)
         return CS_OK;
     memcpy(r->request_id, mine, sizeof(mine));
     *out = KNOWN_NOT;
     if (!r->only_look)
         cs_ignore(g->cache->set(g->cache->self, e.key, cs_bytes_str(e.value), window, NULL),
-                  "the database finds it");
+                  "the database also detects duplicates");
     return CS_OK;
 }
 
@@ -201,8 +203,7 @@ enum cs_rc repeat_find(struct gateway *g, struct cs_db *db, struct repeat *r, st
     return *out == KNOWN_NOT ? find_in_cache(g, db, r, a, out, err) : CS_OK;
 }
 
-/* --- several at once ---------------------------------------------------------------------------
- */
+/* --- batches ---------------------------------------------------------------------------------- */
 
 static enum cs_rc sift_by_database(struct cs_db *db, const struct repeat **list, size_t *n,
                                    struct cs_arena *a, struct cs_err *err)
@@ -241,7 +242,8 @@ static enum cs_rc sift_by_cache(struct gateway *g, const struct repeat **list, s
         claims[i] =
             (struct cs_cache_claim){.key = entries[i].key, .value = cs_bytes_str(entries[i].value)};
     }
-    cs_ignore(g->cache->claim_all(g->cache->self, claims, *n, window, NULL), "it knows nothing");
+    cs_ignore(g->cache->claim_all(g->cache->self, claims, *n, window, NULL),
+              "an unavailable cache finds no duplicates");
     for (size_t i = 0; i < *n; i++) {
         if (!claims[i].taken)
             list[left++] = list[i];
@@ -260,14 +262,13 @@ enum cs_rc repeat_sift(struct gateway *g, struct cs_db *db, const struct repeat 
                                                                 : CS_OK;
 }
 
-/* --- before the file is there ------------------------------------------------------------------
- */
+/* --- before the artifact arrives -------------------------------------------------------------- */
 
-/* Without a key only the file tells. None is the repeat of another one where nothing was submitted
- * lately: neither what the scheduler has, nor what it has not applied yet, which is among the
- * newest. */
-static bool is_quiet(struct gateway *g, struct cs_db *db, const struct repeat *r,
-                     const char *policy_id, struct cs_arena *a)
+/* Without a key, only the artifact identifies a duplicate. But there can be none if the policy
+ * had no recent request, and none of the newest submissions of the organization is still
+ * unapplied. */
+static bool has_no_recent_submission(struct gateway *g, struct cs_db *db, const struct repeat *r,
+                                     const char *policy_id, struct cs_arena *a)
 {
     struct cs_rows rows;
     const int64_t from =
@@ -294,7 +295,7 @@ bool repeat_may_come(struct gateway *g, struct repeat *r, const char *policy_id,
     if (dbpool_take(g->db, &db, NULL) != CS_OK)
         return true;
     const bool may = r->idempotency_key == NULL
-                         ? !is_quiet(g, db, r, policy_id, a)
+                         ? !has_no_recent_submission(g, db, r, policy_id, a)
                          : repeat_find(g, db, r, a, &known, NULL) != CS_OK || known != KNOWN_NOT;
     dbpool_give(g->db, db);
     return may;

@@ -1,50 +1,58 @@
-/* Finds a submission again: one that a client repeats, because it never got the answer to the
- * first. MariaDB is the truth; Redis helps while that is away. SPDX-License-Identifier: Apache-2.0
- */
+/* Detects duplicate submissions, which a client sends when it did not receive the first
+ * response. MariaDB is authoritative, and Redis covers for it while it is unavailable.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
 #include "base/uuid.h"
 
+/* The result of a search for an earlier submission. */
 enum known {
     KNOWN_NOT,
-    KNOWN_DONE,   /* Kafka has it */
-    KNOWN_UNSENT, /* nobody knows whether Kafka has it: sending it again does no harm */
-    KNOWN_OTHER,  /* the same Idempotency-Key with something else */
-    KNOWN_FORMER  /* perhaps: a gateway of the first version stored it, and compared less */
+    KNOWN_DONE,   /* a duplicate whose event Kafka has */
+    KNOWN_UNSENT, /* a duplicate whose event Kafka may lack; publishing again is harmless */
+    KNOWN_OTHER,  /* the same Idempotency-Key with different content */
+    KNOWN_FORMER  /* possibly a duplicate: the first gateway version stored it and compared fewer
+                     fields */
 };
 
+/* Identifies a submission for duplicate detection. */
 struct repeat {
     const char *organization;
     const char *user_id;
     const char *idempotency_key;   /* NULL: none was sent */
-    const uint8_t *fingerprint;    /* CS_SHA256_SIZE bytes; of the body, when there is a key */
-    const uint8_t *former;         /* the same as the first version made it */
-    bool only_look;                /* a new one is not taken: nothing is noted of it */
-    char request_id[CS_UUID_TEXT]; /* out */
+    const uint8_t *fingerprint;    /* CS_SHA256_SIZE bytes; with a key, of the body only */
+    const uint8_t *former;         /* the fingerprint in the format of the first version */
+    bool only_look;                /* only search; do not record a new submission */
+    char request_id[CS_UUID_TEXT]; /* output: the new id, or that of the original */
 };
 
-/* The id that the request has if it is new: made from the key, or random. */
+/* Sets the id that the request gets if it is new. The id is derived from the Idempotency-Key, or
+ * random without one. */
 void repeat_begin(struct repeat *r);
-/* Another random id, of the same partition as 'like' (NULL: any) and beginning with the time (UUID
- * version 7): rows that are written together lie together in every index. */
+/* Sets a random id in the same Kafka partition as 'like', or in any if that is NULL. The id
+ * starts with the time (UUID version 7), so that rows written together are adjacent in every
+ * index. */
 void repeat_begin_beside(struct repeat *r, const char *like, int partitions);
-/* Of up to CS_DB_LIST submissions of one organisation without a key: leaves those in the list that
- * nobody has heard of, in their order, noted in the cache as by repeat_find. */
+/* Removes possible duplicates from 'list', keeps the order of the rest and updates *n. New
+ * submissions are recorded in the cache, as by idempotency_find. The list has up to CS_DB_LIST
+ * submissions of one organization, none with an Idempotency-Key. */
 enum cs_rc repeat_sift(struct gateway *g, struct cs_db *db, const struct repeat **list, size_t *n,
                        struct cs_arena *a, struct cs_err *err) CS_MUST_CHECK;
-/* Looks in the database (NULL: it is away) and in the cache; sets the id of the first one. Without
- * both, everything is new. CS_RETRY when the database goes away. */
+/* Searches the database and the cache, and sets r->request_id to the original's id for a
+ * duplicate. 'db' is NULL while the database is unavailable. Without both stores, every
+ * submission is new. Returns CS_RETRY if the database fails during the search. */
 enum cs_rc repeat_find(struct gateway *g, struct cs_db *db, struct repeat *r, struct cs_arena *a,
                        enum known *out, struct cs_err *err) CS_MUST_CHECK;
-/* Whether a submission whose file is not there yet may be the repeat of one to this policy. True
- * while nobody can know. */
+/* Returns whether a submission whose artifact has not arrived yet could duplicate one under this
+ * policy. Also returns true if that cannot be determined. */
 bool repeat_may_come(struct gateway *g, struct repeat *r, const char *policy_id,
                      struct cs_arena *a);
 
 struct found_request;
 struct resolved;
-/* lookup.c: whether a new request would come to the same: this one is not over without a signature,
- * and nothing that is configured for it has changed. Who waits for approval is asked again under a
- * changed policy by itself. Needs f->r. */
+/* Returns whether a new request would have the same result as 'f': it has not ended without a
+ * signature, and its configuration is unchanged. A policy change does not matter while approval
+ * is pending, because approvers are then asked again automatically. Needs f->r. Defined in
+ * lookup.c. */
 bool repeat_is_current(struct call *c, const struct found_request *f, const struct resolved *now);

@@ -1,5 +1,6 @@
-/* SigningRequests/Resubmit: the same file under another policy. Its origin and parameters go with
- * it; whether it may be signed is asked anew. SPDX-License-Identifier: Apache-2.0 */
+/* Implements SigningRequests/Resubmit, which submits the same artifact under another policy. The
+ * origin and parameters are copied, but the request is authorized again.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/guard.h"
 #include "base/str.h"
@@ -7,7 +8,8 @@
 
 #include <string.h>
 
-/* The request, which the caller may see; answers and returns false when there is none. */
+/* Loads the original request. If it does not exist or is not visible, answers the call and
+ * returns false. */
 static bool find_original(struct call *c, const char *request_id, struct found_request *out)
 {
     struct cs_err err = {0};
@@ -26,7 +28,8 @@ static bool find_original(struct call *c, const char *request_id, struct found_r
     return false;
 }
 
-/* Under the names that the new submission uses: all by id, or all by slug. */
+/* Defaults to the original's project and artifact configuration, by id or by slug to match the
+ * new submission. */
 static void keep_names(struct call *c, struct submission *s, const struct found_request *f)
 {
     struct view_entity e;
@@ -94,9 +97,9 @@ bool resubmit_fill(struct call *c, struct submission *s)
     keep_names(c, s, &f);
     if (s->n_parameters == 0)
         keep_pairs(f.request->parameters, f.request->n_parameters, s->parameters, &s->n_parameters);
-    if (c->who.build != NULL) /* what it states is dropped */
+    if (c->who.build != NULL) /* a build's stated origin is dropped */
         s->n_origin = 0;
-    /* Nobody vouches for lines that are added. */
+    /* Added origin entries are unverified, so the origin as a whole loses its verification. */
     if (f.request->origin_verified_by[0] != '\0' && (s->n_origin == 0 || !CS_GUARD("origin-added")))
         s->verified_by = f.request->origin_verified_by;
     keep_pairs(f.request->origin, f.request->n_origin, s->origin, &s->n_origin);

@@ -1,4 +1,5 @@
-/* Steps of what goes after a time; see retention.h and DESIGN.md, "What goes".
+/* Deletes expired artifacts and submissions in steps; see retention.h and DESIGN.md,
+ * "Retention".
  * SPDX-License-Identifier: Apache-2.0 */
 #include "retention.h"
 
@@ -15,12 +16,12 @@
 #include <string.h>
 
 enum {
-    STEP = 50,        /* artifacts */
-    SUBMISSIONS = 20, /* in one step: their rows lie all over the tables */
+    STEP = 50,        /* requests per step */
+    SUBMISSIONS = 20, /* per step; their rows are scattered over the tables */
     DAY_MS = 86400000,
-    LATE_MS = 600000,          /* a request that ended may appear in the table so much later */
-    SUBMISSION_MS = 7 * DAY_MS /* longer than idempotency.window can be, and than a file waits for
-                                  its request (sweep.c) */
+    LATE_MS = 600000,          /* a finished request may reach the table this late */
+    SUBMISSION_MS = 7 * DAY_MS /* exceeds the largest idempotency.window, and the grace period of
+                                  orphaned files (sweep.c) */
 };
 
 /* --- artifacts ----------------------------------------------------------------------------------
@@ -41,8 +42,8 @@ int64_t retention_of(const Cs__Store__RequestRecord *q, int64_t missing_ms, stru
     return days == 0 ? missing_ms : (int64_t)days * DAY_MS;
 }
 
-/* Whose artifacts may go: those of requests that ended before that. */
-static int64_t until(const struct retention *r, const Cs__Store__RequestRecord *q)
+/* Returns the cutoff: artifacts of requests that finished by then may be deleted. */
+static int64_t purge_cutoff(const struct retention *r, const Cs__Store__RequestRecord *q)
 {
     return CS_GUARD("gateway-purge-early") ? r->now_ms - retention_of(q, r->kept_ms, r->a)
                                            : r->now_ms;
@@ -70,7 +71,7 @@ static enum cs_rc remove_artifacts(struct retention *r, const Cs__Store__Request
     return remove_blob(r, s->artifact, err);
 }
 
-/* The next revision of a policy that there are requests of; *out false: that was the last one. */
+/* Advances to the next policy revision that has requests. Sets *out to false after the last one. */
 static enum cs_rc next_group(struct retention *r, bool *out, struct cs_err *err)
 {
     struct retention_group *g = &r->group;
@@ -97,7 +98,7 @@ static enum cs_rc next_group(struct retention *r, bool *out, struct cs_err *err)
     return cs_strf(g->request, sizeof(g->request), err, "%s", cs_cell_text(&rows, 0, 1));
 }
 
-/* Requests of the group behind those that are done, the first that ended first. */
+/* Reads the group's next unpurged requests, ordered by finish time. */
 static enum cs_rc read_group(struct retention *r, int64_t until_ms, int64_t limit,
                              struct cs_rows *rows, struct cs_err *err)
 {
@@ -114,8 +115,9 @@ static enum cs_rc read_group(struct retention *r, int64_t until_ms, int64_t limi
                        v, 7, r->a, rows, err);
 }
 
-/* What may still appear among those that are done is looked at again next time. */
-static enum cs_rc remember(struct retention *r, struct cs_err *err)
+/* Progress within the last LATE_MS is not saved, because requests may still appear in that
+ * period. */
+static enum cs_rc save_progress(struct retention *r, struct cs_err *err)
 {
     const struct retention_group *g = &r->group;
     const struct cs_value v[] = {CS_VT(g->policy), CS_VI(g->revision), CS_VI(g->ended_ms),
@@ -137,7 +139,7 @@ static enum cs_rc purge_rows(struct retention *r, const struct cs_rows *rows, st
         CS_TRY(cs_message_unpack(&cs__store__request_record__descriptor, cs_cell(rows, i, 0), r->a,
                                  &m, err));
         const Cs__Store__RequestRecord *q = (const Cs__Store__RequestRecord *)m;
-        if (ended_ms > until(r, q)) {
+        if (ended_ms > purge_cutoff(r, q)) {
             g->open = false;
             return CS_OK;
         }
@@ -148,8 +150,9 @@ static enum cs_rc purge_rows(struct retention *r, const struct cs_rows *rows, st
     return CS_OK;
 }
 
-/* What the organisation says of its own: out of the database, for this may be no daemon. */
-static enum cs_rc know_organization(struct retention *r, const char *id, struct cs_err *err)
+/* Reads the organization's retention from the database, because the purge command has no view. */
+static enum cs_rc load_organization_retention(struct retention *r, const char *id,
+                                              struct cs_err *err)
 {
     struct cs_rows rows;
     ProtobufCMessage *m = NULL;
@@ -167,7 +170,7 @@ static enum cs_rc know_organization(struct retention *r, const char *id, struct 
     return CS_OK;
 }
 
-/* The first one tells how long they are kept: whether it is over for others, too. */
+/* The first request yields the retention time, which is the same for the whole group. */
 static enum cs_rc purge_group(struct retention *r, struct cs_err *err)
 {
     struct retention_group *g = &r->group;
@@ -180,14 +183,15 @@ static enum cs_rc purge_group(struct retention *r, struct cs_err *err)
     }
     CS_TRY(cs_message_unpack(&cs__store__request_record__descriptor, cs_cell(&rows, 0, 0), r->a, &m,
                              err));
-    CS_TRY(know_organization(r, ((const Cs__Store__RequestRecord *)m)->organization_id, err));
-    const int64_t until_ms = until(r, (const Cs__Store__RequestRecord *)m);
+    CS_TRY(load_organization_retention(r, ((const Cs__Store__RequestRecord *)m)->organization_id,
+                                       err));
+    const int64_t until_ms = purge_cutoff(r, (const Cs__Store__RequestRecord *)m);
     CS_TRY(read_group(r, until_ms, STEP, &rows, err));
     g->open = rows.rows == STEP;
     if (rows.rows == 0)
         return CS_OK;
     CS_TRY(purge_rows(r, &rows, err));
-    return remember(r, err);
+    return save_progress(r, err);
 }
 
 static enum cs_rc check_migrated(struct retention *r, struct cs_err *err)
@@ -219,7 +223,8 @@ enum cs_rc retention_artifacts(struct retention *r, bool *more, struct cs_err *e
 
 #define TEN "?,?,?,?,?,?,?,?,?,?"
 
-static enum cs_rc forget(struct retention *r, const struct cs_rows *rows, struct cs_err *err)
+static enum cs_rc delete_submissions(struct retention *r, const struct cs_rows *rows,
+                                     struct cs_err *err)
 {
     static const char sql[] = "DELETE FROM submissions WHERE request_id IN (" TEN "," TEN ")";
     struct cs_value v[SUBMISSIONS];
@@ -238,8 +243,8 @@ static enum cs_rc forget(struct retention *r, const struct cs_rows *rows, struct
     return CS_OK;
 }
 
-/* One that the scheduler has is found in its record (repeats.c). One that Kafka has, and the
- * scheduler has not yet, stays. */
+/* A submission that the scheduler has applied can be deleted, because repeats.c finds it in the
+ * request's record. One that is in Kafka but not applied yet is kept. */
 enum cs_rc retention_submissions(struct retention *r, bool *more, struct cs_err *err)
 {
     struct cs_rows rows;
@@ -258,7 +263,7 @@ enum cs_rc retention_submissions(struct retention *r, bool *more, struct cs_err 
         v, 5, r->a, &rows, err));
     if (rows.rows == 0)
         return CS_OK;
-    CS_TRY(forget(r, &rows, err));
+    CS_TRY(delete_submissions(r, &rows, err));
     *more = rows.rows == SUBMISSIONS;
     r->submitted_ms = cs_cell_int(&rows, rows.rows - 1, 1);
     return cs_strf(r->submitted, sizeof(r->submitted), err, "%s",

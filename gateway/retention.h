@@ -1,5 +1,6 @@
-/* What goes after a time, in small steps: artifacts whose retention is over, and what found
- * submissions again before the scheduler had them. SPDX-License-Identifier: Apache-2.0 */
+/* Deletes expired data in small steps: artifacts past their retention time, and old rows of the
+ * table 'submissions'.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/fsblob/fsblob.h"
 #include "adapter/mariadb/mariadb.h"
@@ -7,36 +8,39 @@
 
 #include "proto/store.pb-c.h"
 
-/* Requests of one revision of a policy: their artifacts are kept equally long, so that those that
- * are gone are the first that ended. How far that is, the table 'purged' remembers; without a row
- * they are looked at from the beginning, which costs time and nothing else. */
+/* The requests under one policy revision. They share a retention time, so their artifacts expire
+ * in the order in which they finished. The table 'purged' stores the progress. Without a row the
+ * scan restarts from the beginning, which only costs time. */
 struct retention_group {
     char policy[CS_UUID_TEXT];
     uint64_t revision;
-    int64_t ended_ms; /* the last one that was done */
+    int64_t ended_ms; /* finish time of the last purged request */
     char request[CS_UUID_TEXT];
-    bool open; /* there may be more of it */
+    bool open; /* the group may have more expired requests */
 };
 
+/* The inputs and the progress of one purge. */
 struct retention {
     struct cs_db *db;
     struct cs_blobs *blobs;
-    struct cs_arena *a;   /* of one step */
-    int64_t artifacts_ms; /* where neither policy nor organisation say anything */
-    int64_t kept_ms;      /* where the policy of the group says nothing */
+    struct cs_arena *a;   /* reset at each step */
+    int64_t artifacts_ms; /* retention if neither policy nor organization sets one */
+    int64_t kept_ms;      /* retention if the current group's policy sets none */
     int64_t now_ms;
-    size_t artifacts;   /* removed so far */
-    size_t submissions; /* forgotten so far */
+    size_t artifacts;   /* number deleted so far */
+    size_t submissions; /* number deleted so far */
     struct retention_group group;
-    int64_t submitted_ms; /* the last submission that was looked at */
+    int64_t submitted_ms; /* creation time of the last submission examined */
     char submitted[CS_UUID_TEXT];
 };
 
-/* How long the policy that a request was signed under keeps its artifacts after its end;
- * 'missing_ms' where it says nothing. */
+/* Returns how long a finished request's artifacts are kept under its policy revision, or
+ * 'missing_ms' if that sets no retention. */
 int64_t retention_of(const Cs__Store__RequestRecord *q, int64_t missing_ms, struct cs_arena *a);
 
-/* Each call is one step, which takes the database a few milliseconds. *more: call it again.
- * Artifacts need 005_growth.sql: CS_INVALID ("db.not_migrated"). */
+/* Deletes some expired artifacts, using a few milliseconds of database time. Sets *more if it
+ * should be called again. Returns CS_INVALID "db.not_migrated" without 005_growth.sql. */
 enum cs_rc retention_artifacts(struct retention *r, bool *more, struct cs_err *err) CS_MUST_CHECK;
+/* Deletes some rows of 'submissions' that are older than seven days. Sets *more if it should be
+ * called again. */
 enum cs_rc retention_submissions(struct retention *r, bool *more, struct cs_err *err) CS_MUST_CHECK;

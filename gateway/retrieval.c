@@ -1,4 +1,4 @@
-/* Downloads into draft blobs; see retrieval.h.
+/* Downloads files into draft blobs; see retrieval.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "retrieval.h"
 
@@ -54,7 +54,7 @@ struct download {
     uint64_t size;
 };
 
-static enum cs_rc keep(void *ctx, struct cs_bytes piece, struct cs_err *err)
+static enum cs_rc write_piece(void *ctx, struct cs_bytes piece, struct cs_err *err)
 {
     struct download *d = ctx;
     d->size += piece.len;
@@ -70,8 +70,8 @@ static enum cs_rc download(struct call *c, const struct cs_retrieval *what,
     CS_TRY(cs_blob_begin(c->g->blobs, &out->draft, err));
     struct download d = {.draft = &out->draft, .hash = cs_sha256_stream_new()};
     const enum cs_rc rc = d.hash == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
-                                         : cs_retrieve(c->g->retrievals->retriever, &limited, keep,
-                                                       &d, &out->answer, err);
+                                         : cs_retrieve(c->g->retrievals->retriever, &limited,
+                                                       write_piece, &d, &out->answer, err);
     if (rc == CS_OK)
         cs_sha256_stream_final(d.hash, out->sha256);
     else

@@ -1,27 +1,31 @@
-/* Files that the gateway fetches itself: into a draft blob while they are hashed, a few at a time.
+/* Downloads artifacts into draft blobs and hashes them on the way, with limited concurrency.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/retrieve/retrieve.h"
 #include "gateway.h"
 
-/* From the options retrieval.*. CS_INVALID names the one that is wrong. */
+/* Creates the downloader from the options retrieval.*. Returns CS_INVALID, naming the option, if
+ * one is wrong. */
 enum cs_rc retrievals_open(const struct cs_options *o, struct retrievals **out,
                            struct cs_err *err) CS_MUST_CHECK;
-/* The gateway ends: what is under way fails with CS_RETRY "retrieval.stopped". */
+/* Aborts running downloads at shutdown. They fail with CS_RETRY "retrieval.stopped". */
 void retrievals_end(struct retrievals *r);
+/* Frees the downloader. Accepts NULL. */
 void retrievals_close(struct retrievals *r);
-/* For small answers (cs_retrieve with cs_retrieve_to_buf), which are not counted. Borrowed. */
+/* Returns the borrowed HTTP client, for small responses (cs_retrieve with cs_retrieve_to_buf).
+ * The concurrency limit does not apply to these. */
 struct cs_retriever *retrievals_retriever(struct retrievals *r);
 
+/* The result of a download. */
 struct retrieved_file {
-    struct cs_blob_draft draft; /* the caller's to commit or abort; fd is -1 after a failure */
+    struct cs_blob_draft draft; /* the caller commits or aborts it; fd is -1 after a failure */
     uint8_t sha256[32];
-    struct cs_retrieved answer; /* with the size; filled after a failure, too */
+    struct cs_retrieved answer; /* includes the size; also filled after a failure */
 };
 
-/* In the call's thread, which should hold no connection to the database meanwhile. The file may be
- * as large as the organisation's artifacts, whatever what->max_bytes says. Fails as cs_retrieve
- * does, as the store does, or with CS_RETRY "retrieval.busy" when retrieval.concurrent are under
- * way. */
+/* Downloads a file on the call's thread, which should not hold a database connection. The
+ * organization's artifact size limit replaces what->max_bytes. Returns the errors of cs_retrieve
+ * and the blob store, or CS_RETRY "retrieval.busy" if retrieval.concurrent downloads are
+ * running. */
 enum cs_rc retrieval_fetch(struct call *c, const struct cs_retrieval *what,
                            struct retrieved_file *out, struct cs_err *err) CS_MUST_CHECK;

@@ -1,5 +1,5 @@
-/* Reads cs.config once, beside the rows that MariaDB has; see returned.h. Names, addresses and keys
- * of persons are in no event: they come with `config apply`.
+/* Compares cs.config with MariaDB once and inserts what is missing; see returned.h. Users'
+ * names, addresses and keys are in no event, so `config apply` must restore them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "returned.h"
 
@@ -17,16 +17,16 @@
 
 enum { ROWS_ARENA = 256 << 20, ARENA = 8 << 20, TURN_S = 5 };
 
-struct returning {
+struct restore {
     struct gateway *g;
     struct cs_db *db;
     struct cs_opener *opener;
-    struct cs_arena *kept;   /* the event ids that MariaDB has */
-    struct cs_arena *record; /* of one record */
-    struct cs_rows known;    /* sorted */
-    struct cs_rows waiting;  /* config_outbox: id, event id in the envelope */
+    struct cs_arena *kept;   /* holds 'known' and 'waiting' */
+    struct cs_arena *record; /* reset for each record */
+    struct cs_rows known;    /* the event ids in MariaDB, sorted */
+    struct cs_rows waiting;  /* the rows of config_outbox: id, envelope */
     int64_t end;
-    bool has_turn; /* and a transaction */
+    bool has_turn; /* holds the outbox lock and a transaction */
     int64_t returned;
     int64_t dropped;
 };
@@ -36,20 +36,21 @@ static int compare(const void *event_id, const void *cell)
     return strcmp(event_id, (const char *)((const struct cs_bytes *)cell)->ptr);
 }
 
-static bool is_known(const struct returning *r, const char *event_id)
+static bool is_known(const struct restore *r, const char *event_id)
 {
     return r->known.rows > 0 && bsearch(event_id, r->known.cells, r->known.rows,
                                         sizeof(*r->known.cells), compare) != NULL;
 }
 
-static enum cs_rc open_all(struct returning *r, struct cs_err *err)
+static enum cs_rc open_all(struct restore *r, struct cs_err *err)
 {
     r->opener = cs_opener_follow(r->g->live);
     r->kept = cs_arena_new(ROWS_ARENA);
     r->record = cs_arena_new(ARENA);
     if (r->opener == NULL || r->kept == NULL || r->record == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    /* First the end: what comes to cs.config later is in the database before. */
+    /* Read the end offset first. Any later record was in the database before it reached
+     * cs.config. */
     CS_TRY(cs_kafka_producer_end(r->g->producer, "cs.config", 0, &r->end, err));
     CS_TRY(dbpool_take(r->g->db, &r->db, err));
     CS_TRY(cs_db_query(r->db, "SELECT event_id FROM config_revisions ORDER BY BINARY event_id",
@@ -58,8 +59,9 @@ static enum cs_rc open_all(struct returning *r, struct cs_err *err)
                        r->kept, &r->waiting, err);
 }
 
-/* The first thing that is to be changed: no other gateway sends or returns anything meanwhile. */
-static enum cs_rc begin(struct returning *r, struct cs_err *err)
+/* Before the first write, takes the outbox lock so that no other gateway sends or restores
+ * meanwhile. */
+static enum cs_rc lock_and_begin(struct restore *r, struct cs_err *err)
 {
     if (r->has_turn)
         return CS_OK;
@@ -68,7 +70,7 @@ static enum cs_rc begin(struct returning *r, struct cs_err *err)
     return cs_db_begin(r->db, err);
 }
 
-/* One row of config_revisions as it was written when the change was made. */
+/* A row of config_revisions, as it was originally written. */
 struct revision {
     const char *entity_id;
     uint64_t revision;
@@ -77,11 +79,11 @@ struct revision {
     const char *slug;
     const char *parent;
     struct cs_bytes body;
-    const ProtobufCMessage *read; /* the body of a change; NULL: a registry */
+    const ProtobufCMessage *read; /* the parsed body; NULL for a trust registry */
     bool deleted;
 };
 
-static enum cs_rc insert(struct returning *r, const struct cs_event *e, const struct revision *v,
+static enum cs_rc insert(struct restore *r, const struct cs_event *e, const struct revision *v,
                          struct cs_err *err)
 {
     struct cs_rows rows;
@@ -114,10 +116,10 @@ static enum cs_rc insert(struct returning *r, const struct cs_event *e, const st
         "VALUES(?,?,?,?,?,?,?,?,?,?,?,?)",
         row, sizeof(row) / sizeof(row[0]), NULL, err);
     r->returned += rc == CS_OK;
-    return rc == CS_EXISTS ? CS_OK : rc; /* sent twice, or another gateway was quicker */
+    return rc == CS_EXISTS ? CS_OK : rc; /* a duplicate record, or another gateway was first */
 }
 
-static enum cs_rc return_change(struct returning *r, const struct cs_event *e, struct cs_err *err)
+static enum cs_rc restore_change(struct restore *r, const struct cs_event *e, struct cs_err *err)
 {
     const Cs__Config__ConfigChanged *m = (const Cs__Config__ConfigChanged *)e->message;
     struct view_entity entity = {.kind = m->kind};
@@ -126,7 +128,7 @@ static enum cs_rc return_change(struct returning *r, const struct cs_event *e, s
         !cs_uuid_valid(m->organization_id) ||
         cs_message_unpack(view_descriptor(m->kind), cs_field_bytes(&m->body), r->record, &body,
                           NULL) != CS_OK)
-        return CS_OK; /* nobody takes it for configuration (config_view.c) */
+        return CS_OK; /* config_view.c ignores such a record too */
     entity.message = body;
     memcpy(entity.organization, m->organization_id, CS_UUID_TEXT);
     const struct revision v = {.entity_id = m->entity_id,
@@ -141,7 +143,7 @@ static enum cs_rc return_change(struct returning *r, const struct cs_event *e, s
     return insert(r, e, &v, err);
 }
 
-static enum cs_rc return_registry(struct returning *r, const struct cs_event *e, struct cs_err *err)
+static enum cs_rc restore_registry(struct restore *r, const struct cs_event *e, struct cs_err *err)
 {
     const Cs__Config__RegistryPublished *m = (const Cs__Config__RegistryPublished *)e->message;
     const struct revision v = {.entity_id = e->header->aggregate_id,
@@ -153,23 +155,23 @@ static enum cs_rc return_registry(struct returning *r, const struct cs_event *e,
     return insert(r, e, &v, err);
 }
 
-/* A change that was sent since the backup was made is not sent again. */
-static enum cs_rc drop_waiting(struct returning *r, struct cs_bytes envelope, struct cs_err *err)
+/* Drops an outbox row that was published after the backup was made. */
+static enum cs_rc drop_waiting(struct restore *r, struct cs_bytes envelope, struct cs_err *err)
 {
     for (size_t i = 0; i < r->waiting.rows; i++) {
         if (!cs_bytes_eq(cs_cell(&r->waiting, i, 1), envelope))
             continue;
         const struct cs_value v[] = {CS_VI(cs_cell_int(&r->waiting, i, 0))};
-        CS_TRY(begin(r, err));
+        CS_TRY(lock_and_begin(r, err));
         CS_TRY(cs_db_exec(r->db, "DELETE FROM config_outbox WHERE id=?", v, 1, NULL, err));
         r->dropped++;
     }
     return CS_OK;
 }
 
-static enum cs_rc take(void *ctx, const struct cs_record *record, struct cs_err *err)
+static enum cs_rc restore_record(void *ctx, const struct cs_record *record, struct cs_err *err)
 {
-    struct returning *r = ctx;
+    struct restore *r = ctx;
     struct cs_event e;
     cs_arena_reset(r->record);
     const Cs__Common__Header *h = cs_envelope_header(record->value, r->record);
@@ -178,23 +180,23 @@ static enum cs_rc take(void *ctx, const struct cs_record *record, struct cs_err 
     CS_TRY(drop_waiting(r, record->value, err));
     if (is_known(r, h->event_id) || cs_open(r->opener, record->value, record->topic,
                                             record->partition, r->record, &e, NULL) != CS_OK)
-        return CS_OK; /* or it counts nowhere */
-    CS_TRY(begin(r, err));
+        return CS_OK; /* already stored, or not validly signed */
+    CS_TRY(lock_and_begin(r, err));
     if (strcmp(e.type->name, "cs.config.ConfigChanged") == 0)
-        return return_change(r, &e, err);
-    return strcmp(e.type->name, "cs.config.RegistryPublished") == 0 ? return_registry(r, &e, err)
+        return restore_change(r, &e, err);
+    return strcmp(e.type->name, "cs.config.RegistryPublished") == 0 ? restore_registry(r, &e, err)
                                                                     : CS_OK;
 }
 
-static enum cs_rc read_all(struct returning *r, struct cs_err *err)
+static enum cs_rc read_all(struct restore *r, struct cs_err *err)
 {
     const struct cs_kafka_options k = cs_link_kafka(r->g->options, "countersign-gateway");
-    const struct cs_kafka_taker taker = {.take = take, .ctx = r, .stop = &r->g->stop};
+    const struct cs_kafka_taker taker = {.take = restore_record, .ctx = r, .stop = &r->g->stop};
     struct cs_kafka_stretch all = {.topic = "cs.config", .end = r->end};
     return cs_kafka_read(&k, &all, 1, &taker, err);
 }
 
-static enum cs_rc finish(struct returning *r, enum cs_rc rc, struct cs_err *err)
+static enum cs_rc finish(struct restore *r, enum cs_rc rc, struct cs_err *err)
 {
     if (r->has_turn && rc == CS_OK)
         rc = cs_db_commit(r->db, err);
@@ -216,7 +218,7 @@ enum cs_rc returned_all(struct gateway *g, struct cs_err *err)
     enum cs_rc rc = CS_OK;
     pthread_mutex_lock(&g->returning);
     if (!g->returned && CS_GUARD("gateway-config-returns")) {
-        struct returning r = {.g = g};
+        struct restore r = {.g = g};
         rc = open_all(&r, err);
         if (rc == CS_OK)
             rc = finish(&r, read_all(&r, err), err);
@@ -225,7 +227,7 @@ enum cs_rc returned_all(struct gateway *g, struct cs_err *err)
         cs_arena_free(r.kept);
         cs_arena_free(r.record);
     }
-    if (rc == CS_CONFLICT) /* another gateway is at it, and may die before it is done */
+    if (rc == CS_CONFLICT) /* another gateway is restoring, and may not finish */
         rc = err->rc = CS_RETRY;
     g->returned = rc == CS_OK;
     pthread_mutex_unlock(&g->returning);

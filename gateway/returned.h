@@ -1,11 +1,12 @@
-/* A database that is behind cs.config, out of a backup: what it lacks comes back.
+/* After a database restore, copies missing revisions from cs.config into MariaDB.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
 
 struct gateway;
 
-/* Once: every revision and registry that cs.config has is in config_revisions, and no change that
- * cs.config has waits to be sent there. From then on CS_OK at once. CS_RETRY while MariaDB or Kafka
- * is away. Any thread; may take seconds. */
+/* Ensures that config_revisions has every revision and trust registry on cs.config, and that the
+ * outbox holds no change that is already there. After the first success it returns CS_OK
+ * immediately. Returns CS_RETRY while MariaDB or Kafka is unavailable. Any thread may call it,
+ * and it can take seconds. */
 enum cs_rc returned_all(struct gateway *g, struct cs_err *err) CS_MUST_CHECK;

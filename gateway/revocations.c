@@ -1,4 +1,4 @@
-/* Newer heads of users and tokens than the view has, each read once; see revocations.h.
+/* Reads each user and token revision that is newer than the view, once; see revocations.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "revocations.h"
 
@@ -11,8 +11,8 @@
 
 #include <string.h>
 
-/* Gateways' clocks may differ, and a transaction takes its time: what was written within OVERLAP_MS
- * is looked at again. The index by_time has all that is looked at. */
+/* Each poll looks back OVERLAP_MS, because gateways' clocks differ and transactions take time.
+ * The index by_time covers the query. */
 enum { EVERY_MS = 1000, OVERLAP_MS = 600000, ARENA = 8 << 20 };
 
 struct revocations {
@@ -20,11 +20,12 @@ struct revocations {
     struct ticker *ticker;
     struct cs_opener *opener;
     struct cs_arena *arena;
-    int64_t since_ms; /* older ones were seen */
+    int64_t since_ms; /* older revisions were already examined */
 };
 
-/* A revision says no more than that: what it allows counts when cs.config says so. */
-static bool ends(const Cs__Config__ConfigChanged *m, const ProtobufCMessage *body)
+/* Only revocations are applied early. A revision that grants something must first reach
+ * cs.config. */
+static bool is_revocation(const Cs__Config__ConfigChanged *m, const ProtobufCMessage *body)
 {
     if (m->deleted)
         return true;
@@ -34,7 +35,7 @@ static bool ends(const Cs__Config__ConfigChanged *m, const ProtobufCMessage *bod
     return t->revoked || (t->expires_at_ms != 0 && cs_now_ms() >= t->expires_at_ms);
 }
 
-/* The row is believed as the record will be: a gateway signed it. */
+/* The row is verified like the Kafka record: it must carry a gateway's signature. */
 static enum cs_rc read_revision(struct revocations *r, struct cs_db *db, const char *id,
                                 uint64_t revision, bool *out, struct cs_err *err)
 {
@@ -56,11 +57,11 @@ static enum cs_rc read_revision(struct revocations *r, struct cs_db *db, const c
         return cs_err_set(err, CS_INVALID, "the row and its event say different things");
     CS_TRY(cs_message_unpack(view_descriptor(m->kind), cs_field_bytes(&m->body), r->arena, &body,
                              err));
-    *out = ends(m, body);
+    *out = is_revocation(m, body);
     return CS_OK;
 }
 
-static enum cs_rc look(struct revocations *r, struct cs_db *db, struct cs_err *err)
+static enum cs_rc poll_revisions(struct revocations *r, struct cs_db *db, struct cs_err *err)
 {
     const int64_t began = cs_now_ms();
     const struct cs_value v[] = {CS_VI(r->since_ms), CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_USER),
@@ -90,7 +91,7 @@ static enum cs_rc look(struct revocations *r, struct cs_db *db, struct cs_err *e
     return CS_OK;
 }
 
-/* While MariaDB is away, what was known holds. */
+/* While MariaDB is unavailable, the known revocations stay in effect. */
 static int64_t tick(void *ctx)
 {
     struct revocations *r = ctx;
@@ -98,7 +99,7 @@ static int64_t tick(void *ctx)
     struct cs_err err = {0};
     if (!view_complete(r->g->view) || dbpool_take(r->g->db, &db, &err) != CS_OK)
         return EVERY_MS;
-    if (look(r, db, &err) != CS_OK)
+    if (poll_revisions(r, db, &err) != CS_OK)
         cs_log_warn("revocations.later", CS_KERR(&err));
     dbpool_give(r->g->db, db);
     cs_arena_reset(r->arena);

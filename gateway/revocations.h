@@ -1,5 +1,5 @@
-/* Tokens and people that ended, as MariaDB says before cs.config does: a revocation holds on every
- * gateway within a second, whether Kafka answers or not.
+/* Polls MariaDB for revoked tokens and disabled users that are not on cs.config yet. A
+ * revocation thus takes effect on every gateway within a second, even without Kafka.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
@@ -7,8 +7,10 @@
 struct gateway;
 struct revocations;
 
+/* Starts the polling thread. If *out was set, the caller stops it even after a failure. */
 enum cs_rc revocations_start(struct gateway *g, struct revocations **out,
                              struct cs_err *err) CS_MUST_CHECK;
+/* Stops the thread and frees its state. Accepts NULL. */
 void revocations_stop(struct revocations *r);
-/* Any thread: something was changed, look now. */
+/* Makes the thread poll immediately. Any thread may call it. */
 void revocations_look(struct revocations *r);

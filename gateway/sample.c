@@ -1,5 +1,6 @@
-/* POST ArtifactConfigurations/Trial: the file goes to the parser that signers use, confined as
- * there (signer/DESIGN.md), and its answer is told as that of a request. Nothing is kept.
+/* Handles POST ArtifactConfigurations/Trial. The file goes to the signers' parser, in the same
+ * sandbox (signer/DESIGN.md), and the result is rendered like a request's contents. Nothing is
+ * stored.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sample.h"
 
@@ -25,7 +26,7 @@
 #include <strings.h>
 
 enum {
-    AT_ONCE = 2, /* each takes a processor and 256 MiB */
+    AT_ONCE = 2, /* each run takes a core and 256 MiB */
     MAX_TEXT = 1 << 20,
     MAX_PARAMETERS = 64,
     ARENA = 256 << 20,
@@ -68,14 +69,14 @@ struct sample {
     struct multipart mp;
     char part[MULTIPART_MAX_NAME];
     bool in_file;
-    struct cs_buf text; /* of the part in hand */
+    struct cs_buf text; /* the current form field */
     struct cs_blob_draft draft;
     uint64_t limit;
     uint64_t received;
     Cs__Jobs__InspectionJob job;
     Cs__Common__Artifact artifact;
     Cs__Common__KeyValue *parameters[MAX_PARAMETERS];
-    struct cs_err err; /* the first mistake: the rest is read and dropped */
+    struct cs_err err; /* the first error; the rest of the body is discarded */
 };
 
 static enum cs_rc part_begin(void *ctx, const struct multipart_part *p, struct cs_err *err)
@@ -186,11 +187,10 @@ void sample_begin(struct call *c)
         answer_error(c, &s->err);
 }
 
-/* --- the answer ---------------------------------------------------------------------------------
- */
+/* --- the response ----------------------------------------------------------------------------- */
 
-static enum cs_rc look(struct sample *s, struct cs_arena *a, struct cs_bytes *manifest,
-                       struct cs_err *err)
+static enum cs_rc run_parser(struct sample *s, struct cs_arena *a, struct cs_bytes *manifest,
+                             struct cs_err *err)
 {
     struct samples *all = s->c->g->samples;
     struct cs_blob_draft room = {.fd = -1};
@@ -216,19 +216,20 @@ static enum cs_rc look(struct sample *s, struct cs_arena *a, struct cs_bytes *ma
     return CS_OK;
 }
 
-static enum cs_rc tell(struct sample *s, const struct inside_wish *w, json_t *j, struct cs_err *err)
+static enum cs_rc inspect_to_json(struct sample *s, const struct inside_wish *w, json_t *j,
+                                  struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     struct cs_survey survey;
     struct cs_bytes manifest;
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(look(s, a, &manifest, err));
+    CS_TRY(run_parser(s, a, &manifest, err));
     CS_TRY(cs_survey_read(manifest, NULL, a, &survey, err));
     return inside_put(s->c, j, &survey, w, err);
 }
 
-static bool complete(struct sample *s)
+static bool finish_body(struct sample *s)
 {
     if (s->err.rc == CS_OK)
         s->err.rc = multipart_finish(&s->mp, &s->err);
@@ -247,14 +248,14 @@ void sample_end(struct call *c)
     struct sample *s = c->upload;
     struct inside_wish w;
     struct cs_err err = {0};
-    if (!complete(s) || !inside_read(c, &w))
+    if (!finish_body(s) || !inside_read(c, &w))
         return;
     json_t *j = json_object();
     if (atomic_fetch_add(&c->g->samples->busy, 1) < AT_ONCE)
-        err.rc = tell(s, &w, j, &err);
+        err.rc = inspect_to_json(s, &w, j, &err);
     else
         cs_ignore(cs_err_code(&err, CS_RETRY, "sample.busy", "other files are being tried"),
-                  "it is answered");
+                  "the error is reported below");
     atomic_fetch_sub(&c->g->samples->busy, 1);
     if (err.rc == CS_OK) {
         answer_json(c, 200, j);

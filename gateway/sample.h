@@ -1,11 +1,13 @@
-/* What an artifact configuration would do to a file, before either counts.
+/* Runs an artifact configuration against a sample file, without storing either.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
 struct samples;
 
-/* 'trusted_roots' as roots_open (signer/roots.h) takes it. NULL, and a line in the log, where the
- * parser does not lie beside this program or no roots can be read: nothing is tried then. */
+/* Locates the parser and loads the trusted roots; 'trusted_roots' is passed to roots_open
+ * (signer/roots.h). If the parser is not next to this program or the roots cannot be read, it
+ * logs a warning and returns NULL, which disables dry runs. */
 struct samples *samples_open(const char *trusted_roots);
+/* Frees the state. Accepts NULL. */
 void samples_close(struct samples *s);

@@ -1,4 +1,4 @@
-/* Authenticators and recovery codes; see second_factor.h.
+/* Sets up, verifies and removes authenticators and recovery codes; see second_factor.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "second_factor.h"
 
@@ -25,7 +25,8 @@ enum { USED_MS = 5 * 60 * 1000, CODE = 9 };
 /* --- codes --------------------------------------------------------------------------------------
  */
 
-/* No code counts twice, whichever gateway is asked; a new authenticator has codes of its own. */
+/* Marks the time step as used, so that a code works once across all gateways. The key includes
+ * the secret, so a new authenticator is not affected. */
 static enum cs_rc claim_step(struct call *c, const Cs__Accounts__Account *m, uint64_t step,
                              bool *fresh, struct cs_err *err)
 {
@@ -85,13 +86,12 @@ enum cs_rc second_factor_judge(struct call *c, Cs__Accounts__Account *m, const c
     return CS_OK;
 }
 
-/* --- setting it up ------------------------------------------------------------------------------
- */
+/* --- setup and removal ------------------------------------------------------------------------ */
 
-/* The same each time until the account changes: nothing is stored before a code proves that the
- * authenticator has it. */
-static void coming_secret(struct call *c, const Cs__Accounts__Account *m,
-                          uint8_t out[CS_SHA256_SIZE])
+/* The secret is derived from the account's version, so nothing is stored until a code proves
+ * that the authenticator has it. */
+static void pending_secret(struct call *c, const Cs__Accounts__Account *m,
+                           uint8_t out[CS_SHA256_SIZE])
 {
     const char *version = cs_arena_printf(c->a, "%llu", (unsigned long long)m->version);
     const struct cs_bytes parts[] = {cs_bytes_str(m->user_id),
@@ -99,7 +99,7 @@ static void coming_secret(struct call *c, const Cs__Accounts__Account *m,
     vault_derive(c->g->vault, "countersign/totp/v1", parts, 2, out);
 }
 
-/* A mailbox may not give what is to be worth more than a mailbox. */
+/* Mailbox access alone must not lead to a factor that is trusted more than the mailbox. */
 static bool may_begin(struct call *c, const Cs__Accounts__Account *m)
 {
     const Cs__Accounts__Session *s = c->who.session;
@@ -118,13 +118,13 @@ static bool may_begin(struct call *c, const Cs__Accounts__Account *m)
     return false;
 }
 
-static void begin(struct call *c, const Cs__Accounts__Account *m)
+static void begin_setup(struct call *c, const Cs__Accounts__Account *m)
 {
     uint8_t secret[CS_SHA256_SIZE];
     char text[CS_TOTP_TEXT];
     if (!may_begin(c, m))
         return;
-    coming_secret(c, m, secret);
+    pending_secret(c, m, secret);
     cs_totp_text(secret, text);
     const char *uri =
         cs_arena_printf(c->a, "otpauth://totp/Countersign:%s?secret=%s&issuer=Countersign",
@@ -155,7 +155,7 @@ static json_t *make_recovery(struct call *c, Cs__Accounts__Account *m)
     return codes;
 }
 
-/* Whoever has just shown both has a session that says so. */
+/* Replaces the session with one that also records the authenticator as a factor. */
 static enum cs_rc renew_session(struct call *c, struct cs_err *err)
 {
     const Cs__Accounts__Session *old = c->who.session;
@@ -168,7 +168,7 @@ static enum cs_rc renew_session(struct call *c, struct cs_err *err)
     return session_close(c, old, err);
 }
 
-static void confirm(struct call *c, Cs__Accounts__Account *m)
+static void confirm_setup(struct call *c, Cs__Accounts__Account *m)
 {
     struct cs_err err = {0};
     struct fields f = {.c = c};
@@ -178,7 +178,7 @@ static void confirm(struct call *c, Cs__Accounts__Account *m)
     bool fresh = false;
     if (!fields_good(&f) || !may_begin(c, m))
         return;
-    coming_secret(c, m, secret);
+    pending_secret(c, m, secret);
     if (!cs_totp_is(secret, code, cs_now_ms(), &step)) {
         answer_problem(
             c, 400, "second_factor.code", "code",
@@ -187,7 +187,7 @@ static void confirm(struct call *c, Cs__Accounts__Account *m)
     }
     m->totp_secret = cs_field_data(cs_bytes(secret, CS_TOTP_SECRET));
     json_t *codes = make_recovery(c, m);
-    err.rc = claim_step(c, m, step, &fresh, &err); /* it opens no session any more */
+    err.rc = claim_step(c, m, step, &fresh, &err); /* this code cannot also be used to sign in */
     if (err.rc == CS_OK)
         err.rc = account_write(c, m, &err);
     if (err.rc == CS_OK)
@@ -201,7 +201,7 @@ static void confirm(struct call *c, Cs__Accounts__Account *m)
     answer_json(c, 200, json_pack("{s:o,s:o}", "recoveryCodes", codes, "me", me_document(c, m)));
 }
 
-static void take_away(struct call *c, Cs__Accounts__Account *m)
+static void remove_authenticator(struct call *c, Cs__Accounts__Account *m)
 {
     struct cs_err err = {0};
     struct fields f = {.c = c};
@@ -236,9 +236,9 @@ void second_factor_end(struct call *c)
     if (err.rc != CS_OK)
         answer_error(c, &err);
     else if (c->route.id == ROUTE_SECOND_FACTOR_REMOVE)
-        take_away(c, m);
+        remove_authenticator(c, m);
     else if (strcmp(http_method(c->http), "PUT") == 0)
-        confirm(c, m);
+        confirm_setup(c, m);
     else
-        begin(c, m);
+        begin_setup(c, m);
 }

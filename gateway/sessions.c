@@ -1,4 +1,4 @@
-/* Sessions: random ids, stored by their hash; see sessions.h.
+/* Stores sessions under the hash of their random cookie; see sessions.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sessions.h"
 
@@ -16,7 +16,7 @@
 
 #define COOKIE "countersign"
 
-/* A page that is looked at says so once a minute, not with every call. */
+/* A session's activity is written at most once per SEEN_MS, not on every call. */
 enum { ID = 32, ID_TEXT = 43, SEEN_MS = 60000, AGENT = 200, SHA256_TEXT = 2 * CS_SHA256_SIZE + 1 };
 
 void session_clear_cookie(struct call *c)
@@ -38,14 +38,15 @@ static enum cs_rc store_of(const struct call *c, const struct cs_sessions **out,
     return *out != NULL && c->g->vault != NULL ? CS_OK : no_store(err);
 }
 
-static void name_of(const char *id, char out[SHA256_TEXT])
+static void hash_cookie(const char *id, char out[SHA256_TEXT])
 {
     cs_sha256_hex(id, strlen(id), out);
 }
 
-/* Under the name of its id; it ends when nobody used it for a while, or when its time is over. */
-static enum cs_rc put(struct call *c, const char *name, Cs__Accounts__Session *s, bool anew,
-                      struct cs_err *err)
+/* Stores the session under 'name', the hash of its cookie. It expires after sessions.idle or at
+ * the end of its lifetime, whichever is first. */
+static enum cs_rc store_session(struct call *c, const char *name, Cs__Accounts__Session *s,
+                                bool is_new, struct cs_err *err)
 {
     const struct cs_sessions *store = NULL;
     struct cs_bytes sealed;
@@ -55,11 +56,11 @@ static enum cs_rc put(struct call *c, const char *name, Cs__Accounts__Session *s
     CS_TRY(vault_seal(c->g->vault, VAULT_SESSION, &s->base, c->a, &sealed, err));
     const struct cs_session_entry e = {
         .owner = s->user_id, .id = name, .value = sealed, .ttl_ms = left < idle ? left : idle};
-    return store->put(store->self, &e, anew, err);
+    return store->put(store->self, &e, is_new, err);
 }
 
-static enum cs_rc describe(struct call *c, const struct opened *o, const char *name,
-                           Cs__Accounts__Session *s, struct cs_err *err)
+static enum cs_rc fill_session(struct call *c, const struct opened *o, const char *name,
+                               Cs__Accounts__Session *s, struct cs_err *err)
 {
     const char *agent = http_header(c->http, "User-Agent");
     char *id = cs_arena_alloc(c->a, CS_UUID_TEXT);
@@ -96,9 +97,9 @@ enum cs_rc session_open(struct call *c, const struct opened *o, const Cs__Accoun
     if (s == NULL || id == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs__accounts__session__init(s);
-    name_of(id, name);
-    CS_TRY(describe(c, o, name, s, err));
-    if (put(c, name, s, true, err) != CS_OK)
+    hash_cookie(id, name);
+    CS_TRY(fill_session(c, o, name, s, err));
+    if (store_session(c, name, s, true, err) != CS_OK)
         return no_store(err);
     c->cookie = cs_arena_strdup(c->a, id);
     cookie_set(c, COOKIE, id, COOKIE_OPEN);
@@ -151,12 +152,12 @@ enum cs_rc session_find(struct call *c, const Cs__Accounts__Session **out, struc
     c->cookie = cookie_get(c, COOKIE);
     if (c->cookie == NULL || strlen(c->cookie) != ID_TEXT)
         return ended(err);
-    name_of(c->cookie, name);
+    hash_cookie(c->cookie, name);
     CS_TRY(read_session(c, name, &s, err));
     const int64_t now = cs_now_ms();
     if (now - s->seen_at_ms >= SEEN_MS) {
         s->seen_at_ms = now;
-        if (put(c, name, s, false, NULL) == CS_NOT_FOUND)
+        if (store_session(c, name, s, false, NULL) == CS_NOT_FOUND)
             return ended(err);
     }
     *out = s;
@@ -168,7 +169,7 @@ bool session_is_open(struct call *c)
     char name[SHA256_TEXT];
     Cs__Accounts__Session *s = NULL;
     struct cs_err err = {0};
-    name_of(c->cookie, name);
+    hash_cookie(c->cookie, name);
     return read_session(c, name, &s, &err) == CS_OK;
 }
 

@@ -1,40 +1,45 @@
-/* Who is signed in: a cookie, and what it stands for in Redis. SPDX-License-Identifier: Apache-2.0
- */
+/* Manages sign-in sessions. The browser holds a random cookie, and Redis holds the sealed
+ * session. Results are in the call's arena.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
 #include "proto/accounts.pb-c.h"
 
-/* What it was opened with: names of model/factors.h. */
+/* The maximum number of authentication factors per session. */
 enum { OPENED_MOST = 4 };
+/* The user of a new session, and the factors (model/factors.h) that they presented. */
 struct opened {
     const char *user_id;
     const char *with[OPENED_MOST];
     size_t n;
 };
 
-/* Opens one; the answer that follows carries its cookie. CS_RETRY ("session.store"): Redis is away.
- */
+/* Creates a session and adds its cookie to the response. Returns CS_RETRY "session.store" if
+ * Redis is unavailable. */
 enum cs_rc session_open(struct call *c, const struct opened *o, const Cs__Accounts__Session **out,
                         struct cs_err *err) CS_MUST_CHECK;
-/* By the call's cookie. CS_NOT_FOUND: there is none, or it has ended; CS_RETRY as above. */
+/* Finds the session of the call's cookie. Returns CS_NOT_FOUND if there is none or it has
+ * expired, and CS_RETRY like session_open. */
 enum cs_rc session_find(struct call *c, const Cs__Accounts__Session **out,
                         struct cs_err *err) CS_MUST_CHECK;
 /* Returns whether the session that the call was identified by is still open. This does not count as
  * activity. Returns false while Redis is unavailable. */
 bool session_is_open(struct call *c);
-/* Whether the call comes from a page of ours: it has the token that only those can read. */
+/* Returns whether the call's X-CSRF-Token header is correct. Only our own pages can read that
+ * token. */
 bool session_proved(struct call *c);
-/* The token, for a page that has the cookie. */
+/* Returns the CSRF token of the call's session, or "" without memory. */
 const char *session_proof(struct call *c);
 
-/* All of a user, in the call's arena. */
+/* Lists all sessions of a user. */
 enum cs_rc session_list(struct call *c, const char *user_id, const Cs__Accounts__Session ***out,
                         size_t *n, struct cs_err *err) CS_MUST_CHECK;
+/* Revokes one session. */
 enum cs_rc session_close(struct call *c, const Cs__Accounts__Session *s,
                          struct cs_err *err) CS_MUST_CHECK;
-/* All of a user, but 'but' (NULL: none is spared). */
+/* Revokes all sessions of a user except the one with the id 'but', which may be NULL. */
 enum cs_rc session_close_all(struct call *c, const char *user_id, const char *but,
                              struct cs_err *err) CS_MUST_CHECK;
-/* The browser forgets it with the answer that follows. */
+/* Makes the response delete the session cookie. */
 void session_clear_cookie(struct call *c);

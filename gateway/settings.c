@@ -1,4 +1,4 @@
-/* PUT Me, PUT Me/Settings; see settings.h.
+/* Handles PUT Me and PUT Me/Settings; see settings.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "settings.h"
 
@@ -94,7 +94,7 @@ static void read_policies(struct fields *f, Cs__Store__Settings *s)
         if (view_get(f->c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, id, false,
                      f->c->a, &e, NULL) != CS_OK ||
             strcmp(e.organization, f->c->who.user->organization_id) != 0)
-            continue; /* it went since the page was opened */
+            continue; /* deleted since the page was loaded */
         one->policy_id = cs_arena_strdup(f->c->a, id);
         if (!read_mails(json_string_value(value), &one->mails))
             fields_wrong(f, "policyMails", "all, needed or none is expected for each policy");
@@ -112,7 +112,8 @@ static bool approves(const Cs__Config__SigningPolicy *p, const char *user_id)
     return false;
 }
 
-/* Another approver of a policy: nobody becomes one by standing in. */
+/* A substitute must already approve under one of the user's policies. Substitution grants no
+ * rights. */
 static bool may_stand_in(struct call *c, const char *user_id)
 {
     struct view_entity *all = NULL;
@@ -169,7 +170,7 @@ static enum cs_rc write_settings(struct call *c, const Cs__Store__Settings *s, s
                             : rc;
 }
 
-/* Names stand in mails and beside approvals: nobody takes that of somebody else. */
+/* Names appear in mails and next to approvals, so a user may not take another user's name. */
 static enum cs_rc check_name_unused(struct call *c, const char *name, struct cs_err *err)
 {
     struct cs_rows rows;
@@ -218,7 +219,7 @@ void rename_end(struct call *c)
     answer_me(c, &err);
 }
 
-/* All of them: what is not said is as if it had never been chosen. */
+/* Replaces all settings. An omitted one returns to its default. */
 void settings_end(struct call *c)
 {
     struct fields f = {.c = c};

@@ -1,5 +1,6 @@
-/* What people choose for themselves: their name, the time zone of their pages, which mails they
- * want, and who is asked while they are away. SPDX-License-Identifier: Apache-2.0 */
+/* Stores users' own settings: name, time zone, mail preferences, and a substitute approver for
+ * an absence.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
@@ -7,12 +8,13 @@
 
 #include <jansson.h>
 
-/* What somebody chose; NULL: nothing, or the database has no such table yet. In the call's arena;
- * needs c->db. */
+/* Returns the user's settings in the call's arena, or NULL if there are none or the table does
+ * not exist yet. Needs c->db. */
 const Cs__Store__Settings *settings_read(struct call *c, const char *user_id);
-/* The same for people to read. */
+/* Returns the settings as JSON, which the caller releases. NULL yields the defaults. */
 json_t *settings_document(const Cs__Store__Settings *s);
-/* Until when somebody is away and another approver is asked; 0: they are here. */
+/* Returns the end of the user's current absence, during which a substitute is asked, or 0 if
+ * they are not absent. */
 int64_t settings_away_until(const Cs__Store__Settings *s);
-/* Deletes them. CS_OK as well where the database has no such table yet. */
+/* Deletes the user's settings. Also returns CS_OK if the table does not exist yet. */
 enum cs_rc settings_forget(struct cs_db *db, const char *user_id, struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* Signatures out of JSON; see signatures.h.
+/* Parses administrators' signatures from JSON; see signatures.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "signatures.h"
 

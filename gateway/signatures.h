@@ -1,9 +1,10 @@
-/* Administrators' signatures out of a JSON body: [{"keyId","sig"}].
+/* Parses administrators' signatures, [{"keyId", "sig"}], from a JSON body.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
 #include <jansson.h>
 
-/* Adds what can be read to the change; what cannot be is no signature. In the call's arena. */
+/* Sets the signatures of 'm' from the member "signatures" of 'from', in the call's arena.
+ * Malformed entries are not added. */
 void signatures_read(struct call *c, json_t *from, Cs__Config__ConfigChanged *m);

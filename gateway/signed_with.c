@@ -1,10 +1,11 @@
-/* Revisions that named a certificate; see signed_with.h. SPDX-License-Identifier: Apache-2.0 */
+/* Finds the policy revisions that used a certificate; see signed_with.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "signed_with.h"
 
 #include <string.h>
 #include <strings.h>
 
-/* Removed ones signed something, too. */
+/* Deleted certificates are included, because they signed requests too. */
 static enum cs_rc certificate_id(struct call *c, const char *slug, const char **out,
                                  struct cs_err *err)
 {
@@ -29,7 +30,8 @@ enum cs_rc signed_with(struct call *c, const char *slug, const struct pages_revi
     const struct cs_value v[] = {CS_VT(c->route.organization),
                                  CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY), CS_VT(id),
                                  CS_VT(id)};
-    /* A policy's body has its certificate's id, and no other id could be the same. */
+    /* A substring search is enough: a policy's body contains its certificate's id, and ids are
+     * unique. */
     CS_TRY(cs_db_query(c->db,
                        "SELECT entity_id, revision FROM config_revisions WHERE organization_id=? "
                        "AND kind=? AND ?<>'' AND LOCATE(CAST(? AS BINARY), body)>0 "

@@ -1,9 +1,11 @@
-/* Which requests a certificate signed, or would have: those under the revisions of signing policies
- * that named it. SPDX-License-Identifier: Apache-2.0 */
+/* Finds the signing policy revisions that used a certificate, so that requests can be filtered
+ * by certificate.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "pages.h"
 #include "requests.h"
 
-/* By the certificate's slug, in any capitals; in the arena. None for an unknown one. */
+/* Lists the revision ranges for the certificate with this slug (ignoring case), in the call's
+ * arena. The list is empty for an unknown slug. Needs c->db. */
 enum cs_rc signed_with(struct call *c, const char *slug, const struct pages_revisions **out,
                        size_t *n, struct cs_err *err) CS_MUST_CHECK;

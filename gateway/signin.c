@@ -1,4 +1,5 @@
-/* POST Sessions: address and password, and a code where the account wants one.
+/* Handles POST Sessions, the sign-in with e-mail address, password and, if the account has one,
+ * a second factor.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "accounts.h"
 #include "answer.h"
@@ -14,7 +15,7 @@
 
 #include <string.h>
 
-/* Somebody who tries. */
+/* One sign-in attempt. */
 struct attempt {
     const char *address;
     const char *password;
@@ -22,7 +23,7 @@ struct attempt {
     const char *organization_id;
     struct account_person person;
     Cs__Accounts__Account *account;
-    json_t *places; /* where address and password fit */
+    json_t *places; /* the organizations in which the password matches */
 };
 
 static void refuse(struct call *c, const struct attempt *t, const char *code, const char *detail)
@@ -36,8 +37,8 @@ static void refuse(struct call *c, const struct attempt *t, const char *code, co
     answer_problem(c, 401, code, NULL, "%s", detail);
 }
 
-/* One mailbox may have a place in several organisations; the password says which. Who is nobody
- * waits as long as somebody. */
+/* An address may have accounts in several organizations, and the password selects among them. An
+ * unknown address also costs one hash, so that timing does not reveal it. */
 static enum cs_rc find_person(struct call *c, struct attempt *t, struct cs_err *err)
 {
     struct account_person people[ACCOUNTS_MOST];
@@ -57,7 +58,7 @@ static enum cs_rc find_person(struct call *c, struct attempt *t, struct cs_err *
     return n > 0 ? CS_OK : passwords_is(c, t->password, NULL, &right, err);
 }
 
-/* False after it answered. */
+/* Verifies the second factor, if any. Returns false after it answered the call. */
 static bool check_second(struct call *c, struct attempt *t, struct opened *o)
 {
     struct cs_err err = {0};

@@ -1,4 +1,5 @@
-/* What a date changes, made as whoever chose it; see successors.h.
+/* Performs scheduled certificate rollovers on behalf of the user who set them up; see
+ * successors.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "successors.h"
 
@@ -19,8 +20,8 @@ static bool is_due(const struct view_entity *e)
     return !e->deleted && m->successor_id[0] != '\0' && m->successor_from_ms <= cs_now_ms();
 }
 
-/* Who said it: the last one who changed the certificate. */
-static enum cs_rc know_who(struct call *c, const struct view_entity *e, struct cs_err *err)
+/* The rollover is attributed to the last user who changed the certificate. */
+static enum cs_rc load_author(struct call *c, const struct view_entity *e, struct cs_err *err)
 {
     struct cs_rows rows;
     ProtobufCMessage *m = NULL;
@@ -44,7 +45,7 @@ static enum cs_rc know_who(struct call *c, const struct view_entity *e, struct c
     return CS_OK;
 }
 
-/* One draft for one set of revisions, whichever gateway is first. */
+/* The draft's id is derived from the first revision, so all gateways create the same draft. */
 static enum cs_rc keep_draft(struct call *c, const struct changes *ch, struct cs_err *err)
 {
     char id[CS_UUID_TEXT];
@@ -52,7 +53,8 @@ static enum cs_rc keep_draft(struct call *c, const struct changes *ch, struct cs
     return drafts_put(c, ch, id, err);
 }
 
-/* The certificate's own words again: what names it is renewed by them, and nothing else changes. */
+/* Rebuilds the certificate from its unchanged definition. That updates the policies that use it,
+ * and nothing else. */
 static enum cs_rc take_over(struct call *c, const struct view_entity *e, struct cs_err *err)
 {
     struct building b;
@@ -62,7 +64,7 @@ static enum cs_rc take_over(struct call *c, const struct view_entity *e, struct 
     void *words = cs_arena_alloc(c->a, k->size);
     if (ch == NULL || words == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(know_who(c, e, err));
+    CS_TRY(load_author(c, e, err));
     CS_TRY(building_begin(c, ch, &b, err));
     CS_TRY(cs_build_words(&b.b, &head, words, err));
     CS_TRY(cs_build_entity(&b.b, k, c->route.organization, words, err));
@@ -72,10 +74,10 @@ static enum cs_rc take_over(struct call *c, const struct view_entity *e, struct 
         return keep_draft(c, ch, err);
     const struct config_write write = {.changes = ch->list, .n = ch->n};
     const enum cs_rc rc = config_writer_apply(c->g->writer, c->db, &write, err);
-    return rc == CS_CONFLICT ? CS_OK : rc; /* another gateway was quicker */
+    return rc == CS_CONFLICT ? CS_OK : rc; /* another gateway was first */
 }
 
-/* Whether a signing policy still signs with it. */
+/* Returns whether a signing policy still uses the certificate. */
 static bool is_used(struct gateway *g, const struct view_entity *e, struct cs_arena *a)
 {
     struct view_entity *all = NULL;
@@ -91,7 +93,7 @@ static bool is_used(struct gateway *g, const struct view_entity *e, struct cs_ar
     return false;
 }
 
-static void look(struct gateway *g, const struct view_entity *e)
+static void roll_over_certificate(struct gateway *g, const struct view_entity *e)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     struct call c = {.g = g, .a = a};
@@ -116,7 +118,7 @@ int64_t successors_take_over(void *gateway)
         return EVERY_MS / 30;
     for (size_t i = 0; i < n; i++) {
         if (is_due(&all[i]) && is_used(g, &all[i], a))
-            look(g, &all[i]);
+            roll_over_certificate(g, &all[i]);
     }
     return EVERY_MS;
 }

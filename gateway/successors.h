@@ -1,7 +1,8 @@
-/* Certificates whose successor takes over: signing policies sign with that one from then on.
+/* Switches signing policies to a certificate's successor once its start date arrives.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdint.h>
 
-/* With ticker.h; ctx: the gateway. What protected keys want signed becomes a draft, once. */
+/* Performs the rollovers that are due. A change that needs administrators' signatures becomes a
+ * single draft. This is a ticker.h callback; it returns the milliseconds until the next call. */
 int64_t successors_take_over(void *gateway);

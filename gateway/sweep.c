@@ -1,5 +1,5 @@
-/* Removes the files of submissions that never became a request. DESIGN.md, "Files that belong to no
- * request", is the rule; find_fate() goes through it in that order.
+/* Deletes the files of submissions that never became a request. find_fate applies the rule in
+ * DESIGN.md, "Orphaned files", in the order given there.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sweep.h"
 
@@ -13,14 +13,14 @@
 
 enum { AGE_MS = 24 * 3600 * 1000, EVERY_MS = 600 * 1000, ARENA = 1 << 20 };
 
-struct look {
+struct sweep_context {
     struct gateway *g;
     struct cs_db *db;
     struct cs_arena *a;
 };
 
-static enum cs_rc has_row(const struct look *l, const char *sql, const char *request_id, bool *out,
-                          struct cs_err *err)
+static enum cs_rc has_row(const struct sweep_context *l, const char *sql, const char *request_id,
+                          bool *out, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(request_id)};
@@ -29,8 +29,8 @@ static enum cs_rc has_row(const struct look *l, const char *sql, const char *req
     return CS_OK;
 }
 
-static enum cs_rc find_fate(const struct look *l, const char *request_id, enum cs_folder_fate *out,
-                            struct cs_err *err)
+static enum cs_rc find_fate(const struct sweep_context *l, const char *request_id,
+                            enum cs_folder_fate *out, struct cs_err *err)
 {
     struct commands_end end;
     bool applied = false;
@@ -51,9 +51,9 @@ static enum cs_rc find_fate(const struct look *l, const char *request_id, enum c
     return CS_OK;
 }
 
-static enum cs_folder_fate judge(void *ctx, const char *folder)
+static enum cs_folder_fate classify_folder(void *ctx, const char *folder)
 {
-    const struct look *l = ctx;
+    const struct sweep_context *l = ctx;
     struct cs_err err = {0};
     enum cs_folder_fate fate = CS_FOLDER_LATER;
     cs_arena_reset(l->a);
@@ -66,10 +66,10 @@ static enum cs_folder_fate judge(void *ctx, const char *folder)
 
 int sweep_once(struct gateway *g)
 {
-    struct look l = {.g = g, .a = cs_arena_new(ARENA)};
+    struct sweep_context l = {.g = g, .a = cs_arena_new(ARENA)};
     int removed = cs_blobs_sweep(g->blobs, AGE_MS);
     if (l.a != NULL && dbpool_take(g->db, &l.db, NULL) == CS_OK)
-        removed += cs_folders_sweep(g->blobs, AGE_MS, judge, &l);
+        removed += cs_folders_sweep(g->blobs, AGE_MS, classify_folder, &l);
     if (l.db != NULL)
         awaited_sweep(l.db);
     dbpool_give(g->db, l.db);

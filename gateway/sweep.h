@@ -1,10 +1,12 @@
-/* Files that belong to no request are removed after a time; the rule is in DESIGN.md.
+/* Deletes stored files that belong to no signing request. DESIGN.md, "Orphaned files", has the
+ * rule.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 
-/* One look; returns how many files went. What cannot be decided now (Kafka or MariaDB away, a
- * scheduler that is behind) stays. */
+/* Runs one sweep and returns the number of files deleted. It keeps files whose status is unknown
+ * because Kafka or MariaDB is unavailable or the scheduler lags. */
 int sweep_once(struct gateway *g);
-/* For a thread (ticker.h): one look, and how long it is to the next. */
+/* Runs one sweep and purges old submissions. This is a ticker.h callback; it returns the
+ * milliseconds until the next call. */
 int64_t sweep_now_and_again(void *gateway);

@@ -1,4 +1,4 @@
-/* One thread, one condition; see ticker.h.
+/* Implements the periodic thread with one condition variable; see ticker.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "ticker.h"
 

@@ -1,5 +1,6 @@
-/* GET SigningRequests/{id}/Timeline: what happened to a request, in order. Each line is in the
- * signed event that the audit log keeps. SPDX-License-Identifier: Apache-2.0 */
+/* Handles GET SigningRequests/{id}/Timeline, the history of a request in order. Each entry comes
+ * from a signed event that the audit log keeps.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/hex.h"
 #include "base/log.h"
@@ -16,23 +17,23 @@
 
 enum { MAX_EVIDENCE = 4 << 20 };
 
-struct story {
+struct timeline {
     struct call *c;
     json_t *lines;
     struct logged_event *logged;
     size_t n_logged;
 };
 
-/* One line: when, and by which event. */
-struct happened {
-    int64_t at_ms; /* 0: it did not */
+/* One timeline entry and the event that it comes from. */
+struct timeline_entry {
+    int64_t at_ms; /* 0 if the step did not happen */
     const char *event_id;
-    bool end;       /* whose event is known only by what it says */
-    const char *by; /* NULL: nobody */
+    bool end;       /* the final state, whose event is matched by content */
+    const char *by; /* the acting user, or NULL */
     const Cs__Common__SealedText *comment;
 };
 
-static void put_leaf(const struct story *s, json_t *j, const struct happened *h)
+static void put_leaf(const struct timeline *s, json_t *j, const struct timeline_entry *h)
 {
     for (size_t i = 0; i < s->n_logged; i++) {
         const struct logged_event *e = &s->logged[i];
@@ -43,7 +44,7 @@ static void put_leaf(const struct story *s, json_t *j, const struct happened *h)
     }
 }
 
-static void add(struct story *s, const char *what, const struct happened *h)
+static void add_entry(struct timeline *s, const char *what, const struct timeline_entry *h)
 {
     if (h->at_ms == 0)
         return;
@@ -55,12 +56,12 @@ static void add(struct story *s, const char *what, const struct happened *h)
     json_array_append_new(s->lines, j);
 }
 
-/* The event of a stored envelope. */
-static struct happened event_of(struct call *c, const ProtobufCBinaryData *envelope)
+/* Returns the time and id of the event in a stored envelope. */
+static struct timeline_entry event_of(struct call *c, const ProtobufCBinaryData *envelope)
 {
     const Cs__Common__Header *h =
         envelope->len == 0 ? NULL : cs_envelope_header(cs_field_bytes(envelope), c->a);
-    struct happened out = {.at_ms = 0};
+    struct timeline_entry out = {.at_ms = 0};
     if (h != NULL) {
         out.at_ms = h->occurred_at_ms;
         out.event_id = h->event_id;
@@ -68,8 +69,8 @@ static struct happened event_of(struct call *c, const ProtobufCBinaryData *envel
     return out;
 }
 
-/* What a finished record has given up is in the evidence that its key was used for; NULL: there is
- * none. */
+/* Loads the evidence bundle, which keeps the envelopes that a finished record drops. Returns
+ * NULL if there is none. */
 static const Cs__Evidence__EvidenceBundle *evidence_of(struct call *c,
                                                        const Cs__Store__RequestRecord *r)
 {
@@ -87,69 +88,70 @@ static const Cs__Evidence__EvidenceBundle *evidence_of(struct call *c,
     return (const Cs__Evidence__EvidenceBundle *)m;
 }
 
-static void add_submitted(struct story *s, const struct found_request *f)
+static void add_submitted(struct timeline *s, const struct found_request *f)
 {
-    struct happened h = event_of(s->c, &f->r->request_envelope);
+    struct timeline_entry h = event_of(s->c, &f->r->request_envelope);
     h.at_ms = f->r->submitted_at_ms;
     h.by = f->request->submitter->user_id;
     h.comment = f->request->description;
-    add(s, "submitted", &h);
+    add_entry(s, "submitted", &h);
 }
 
-/* What a finished record has given up is in its evidence. */
-static void add_checked(struct story *s, const char *what, const ProtobufCBinaryData *envelope,
+/* Falls back to 'kept', from the evidence bundle, if the record has dropped the envelope. */
+static void add_checked(struct timeline *s, const char *what, const ProtobufCBinaryData *envelope,
                         const ProtobufCBinaryData *kept)
 {
-    struct happened h = event_of(s->c, envelope);
+    struct timeline_entry h = event_of(s->c, envelope);
     if (h.at_ms == 0 && kept != NULL)
         h = event_of(s->c, kept);
-    add(s, what, &h);
+    add_entry(s, what, &h);
 }
 
-static void add_asked(struct story *s, const Cs__Store__RequestRecord *r)
+static void add_invitations(struct timeline *s, const Cs__Store__RequestRecord *r)
 {
     for (size_t i = 0; i < r->n_invitations; i++) {
-        struct happened h = event_of(s->c, &r->invitations[i]->envelope);
+        struct timeline_entry h = event_of(s->c, &r->invitations[i]->envelope);
         h.by = r->invitations[i]->approver_id;
-        add(s, "asked", &h);
+        add_entry(s, "asked", &h);
     }
 }
 
-static void add_decided(struct story *s, const Cs__Store__RequestRecord *r)
+static void add_decisions(struct timeline *s, const Cs__Store__RequestRecord *r)
 {
     for (size_t i = 0; i < r->n_votes; i++) {
         const Cs__Store__Vote *v = r->votes[i];
-        const struct happened h = {.at_ms = v->at_ms,
-                                   .event_id = v->event_id,
-                                   .by = v->approver_id,
-                                   .comment = v->comment};
-        add(s, v->decision == CS__COMMANDS__DECISION__DECISION_DENY ? "denied" : "approved", &h);
+        const struct timeline_entry h = {.at_ms = v->at_ms,
+                                         .event_id = v->event_id,
+                                         .by = v->approver_id,
+                                         .comment = v->comment};
+        add_entry(s, v->decision == CS__COMMANDS__DECISION__DECISION_DENY ? "denied" : "approved",
+                  &h);
     }
 }
 
-static void add_end(struct story *s, const Cs__Store__RequestRecord *r)
+static void add_final_state(struct timeline *s, const Cs__Store__RequestRecord *r)
 {
-    struct happened h = {.at_ms = r->finished_at_ms, .end = true};
+    struct timeline_entry h = {.at_ms = r->finished_at_ms, .end = true};
     switch ((int)r->state) {
     case CS__EVENTS__STATE__STATE_COMPLETED:
-        add(s, "signed", &h);
+        add_entry(s, "signed", &h);
         break;
     case CS__EVENTS__STATE__STATE_FAILED:
-        add(s, "failed", &h);
+        add_entry(s, "failed", &h);
         break;
     case CS__EVENTS__STATE__STATE_CANCELED:
         h.by = r->by == NULL ? NULL : r->by->user_id;
-        add(s, "canceled", &h);
+        add_entry(s, "canceled", &h);
         break;
     case CS__EVENTS__STATE__STATE_EXPIRED:
-        add(s, "expired", &h);
+        add_entry(s, "expired", &h);
         break;
-    default: /* it goes on, or a denial ended it */
+    default: /* still running, or ended by a denial that is already listed */
         break;
     }
 }
 
-/* Times are text of one form: their order is that of the letters. */
+/* All times have the same format, so they sort as strings. */
 static void sort(json_t *lines)
 {
     for (size_t i = 1; i < json_array_size(lines); i++) {
@@ -166,9 +168,9 @@ static void sort(json_t *lines)
     }
 }
 
-/* Reading the log takes longer than the rest: only who asks for it waits for it, without a
- * connection in hand. While it cannot be read, the story is told without. */
-static void find_in_log(struct story *s, const char *request_id)
+/* Reading the audit log is slow, so it is done only for log=true, and without holding a database
+ * connection. If the log is unavailable, the timeline has no log indexes. */
+static void find_in_log(struct timeline *s, const char *request_id)
 {
     struct cs_err err = {0};
     const char *wanted = http_query(s->c->http, "log");
@@ -183,7 +185,7 @@ void timeline_end(struct call *c)
 {
     struct found_request f;
     struct cs_err err = {0};
-    struct story s = {.c = c};
+    struct timeline s = {.c = c};
     if (!request_load(c, &f))
         return;
     if (f.r != NULL)
@@ -198,11 +200,11 @@ void timeline_end(struct call *c)
         const Cs__Evidence__EvidenceBundle *e = evidence_of(c, f.r);
         add_submitted(&s, &f);
         add_checked(&s, "inspected", &f.r->inspection_envelope, e == NULL ? NULL : &e->inspection);
-        add_asked(&s, f.r);
-        add_decided(&s, f.r);
+        add_invitations(&s, f.r);
+        add_decisions(&s, f.r);
         add_checked(&s, "authorized", &f.r->authorization_envelope,
                     e == NULL ? NULL : &e->authorization);
-        add_end(&s, f.r);
+        add_final_state(&s, f.r);
         sort(s.lines);
     }
     answer_json(c, 200, json_pack("{s:o}", "timeline", s.lines));

@@ -1,4 +1,5 @@
-/* Tokens: made, shown once, listed, revoked. SPDX-License-Identifier: Apache-2.0 */
+/* Creates, lists, rotates and revokes API tokens. A secret is shown only once.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/clock.h"
 #include "base/str.h"
@@ -21,7 +22,7 @@ static json_t *texts(char *const *list, size_t n)
     return j;
 }
 
-/* "project/policy", as they are named when a token is made. */
+/* Returns the token's policies as "project/policy", the form used to create it. */
 static json_t *policies_of(struct call *c, const Cs__Config__Token *t)
 {
     json_t *j = json_array();
@@ -55,7 +56,7 @@ static json_t *describe(struct call *c, const Cs__Config__Token *t, const json_t
     return j;
 }
 
-/* One's own, and all of them for who changes people. */
+/* Lists the caller's own tokens, or all tokens if the caller may read or manage users. */
 static void list(struct call *c)
 {
     const struct subject nothing = {0};
@@ -82,9 +83,10 @@ static void list(struct call *c)
     answer_error(c, &err);
 }
 
-/* Makes what the words say; the secret of a new one in 'b'. False after it answered. */
-static bool make(struct call *c, const struct cs_org_token *words, int64_t renews_until_ms,
-                 struct building *b, bool *sent)
+/* Builds and applies the token's definition. A new secret is left in 'b'. Returns false after it
+ * answered the call. */
+static bool apply_definition(struct call *c, const struct cs_org_token *definition,
+                             int64_t renews_until_ms, struct building *b, bool *sent)
 {
     struct cs_err err = {0};
     struct changes *ch = changes_new(c);
@@ -94,9 +96,10 @@ static bool make(struct call *c, const struct cs_org_token *words, int64_t renew
     b->b.renews_token_until_ms = renews_until_ms;
     if (err.rc == CS_OK)
         err.rc = cs_build_entity(&b->b, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN),
-                                 c->route.organization, words, &err);
+                                 c->route.organization, definition, &err);
     if (err.rc != CS_OK)
-        entity_refused(c, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN), words, b->b.at, &err);
+        entity_refused(c, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN), definition, b->b.at,
+                       &err);
     const bool made = err.rc == CS_OK && changes_make(c, ch, sent);
     json_decref(ch->errors);
     return made;
@@ -114,10 +117,10 @@ static const char *owner_of(struct call *c, const char *user_id)
 
 static void read_texts(struct fields *f, const char *name, struct cs_org_texts *out)
 {
-    bool said = false;
+    bool present = false;
     size_t n = 0;
-    char **list = fields_texts(f, name, CS_ORG_MAX, &n, &said);
-    for (size_t i = 0; said && i < n; i++)
+    char **list = fields_texts(f, name, CS_ORG_MAX, &n, &present);
+    for (size_t i = 0; present && i < n; i++)
         out->list[out->n++] = list[i];
 }
 
@@ -130,7 +133,7 @@ static void answer_secret(struct call *c, const struct building *b, const char *
                           b->secret == NULL ? "" : b->secret, "pending", !sent));
 }
 
-static void add(struct call *c)
+static void create_token(struct call *c)
 {
     struct fields f = {.c = c};
     struct building b;
@@ -142,18 +145,18 @@ static void add(struct call *c)
     const int64_t expires = fields_time(&f, "expiresAt");
     if (user_id == NULL)
         user_id = c->who.user->id;
-    struct cs_org_token *words = cs_arena_alloc(c->a, sizeof(*words));
-    if (words == NULL) {
+    struct cs_org_token *definition = cs_arena_alloc(c->a, sizeof(*definition));
+    if (definition == NULL) {
         answer_later(c, "no memory");
         return;
     }
-    words->user = owner_of(c, user_id);
-    words->name = name;
+    definition->user = owner_of(c, user_id);
+    definition->name = name;
     if (expires != 0) {
         cs_time_format(expires, until);
-        words->expires = until;
+        definition->expires = until;
     }
-    if (words->user == NULL)
+    if (definition->user == NULL)
         fields_wrong(&f, "userId", "there is no such user");
     if (name != NULL && !cs_slug_valid(name))
         fields_wrong(&f, "name", "1 to 100 of a-z 0-9 . _ - are expected");
@@ -167,14 +170,15 @@ static void add(struct call *c)
                            "records stay clear"
                          : "there is a token '%s' already: take another name",
                      name);
-    read_texts(&f, "policies", &words->policies);
-    read_texts(&f, "networks", &words->networks);
-    if (fields_good(&f) && make(c, words, 0, &b, &sent))
+    read_texts(&f, "policies", &definition->policies);
+    read_texts(&f, "networks", &definition->networks);
+    if (fields_good(&f) && apply_definition(c, definition, 0, &b, &sent))
         answer_secret(c, &b, name, user_id, sent);
 }
 
-/* The token that the route names, in words. False after it answered. */
-static bool find(struct call *c, struct view_entity *e, struct cs_org_token *words)
+/* Loads the token that the route names, and its definition. Returns false after it answered the
+ * call. */
+static bool load_token(struct call *c, struct view_entity *e, struct cs_org_token *definition)
 {
     struct cs_err err = {0};
     struct building b;
@@ -185,29 +189,29 @@ static bool find(struct call *c, struct view_entity *e, struct cs_org_token *wor
         return false;
     }
     const struct cs_build_head head = {.kind = (int)e->kind, .id = e->id, .body = e->body};
-    err.rc = words == NULL ? CS_NOMEM : building_begin(c, NULL, &b, &err);
+    err.rc = definition == NULL ? CS_NOMEM : building_begin(c, NULL, &b, &err);
     if (err.rc == CS_OK)
-        err.rc = cs_build_words(&b.b, &head, words, &err);
+        err.rc = cs_build_words(&b.b, &head, definition, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     return err.rc == CS_OK;
 }
 
-/* A new secret; the one before it works on for a while, so that whoever uses it can change over. */
-static void renew(struct call *c)
+/* Rotates the secret. The old one stays valid for overlapHours, so that clients can switch. */
+static void rotate_token(struct call *c)
 {
     struct fields f = {.c = c};
     struct building b;
     struct view_entity e;
     bool sent = false;
-    struct cs_org_token *words = cs_arena_alloc(c->a, sizeof(*words));
+    struct cs_org_token *definition = cs_arena_alloc(c->a, sizeof(*definition));
     const int64_t hours = fields_number(&f, "overlapHours", 0, MOST_HOURS, 24);
-    if (!fields_good(&f) || !find(c, &e, words))
+    if (!fields_good(&f) || !load_token(c, &e, definition))
         return;
     const Cs__Config__Token *t = (const Cs__Config__Token *)e.message;
     if (t->revoked)
         answer_problem(c, 409, "token.revoked", NULL, "it was ended: make another one");
-    else if (make(c, words, cs_now_ms() + hours * HOUR_MS, &b, &sent))
+    else if (apply_definition(c, definition, cs_now_ms() + hours * HOUR_MS, &b, &sent))
         answer_secret(c, &b, t->name, t->user_id, sent);
 }
 
@@ -216,15 +220,15 @@ static void revoke(struct call *c)
     struct building b;
     struct view_entity e;
     bool sent = false;
-    struct cs_org_token *words = cs_arena_alloc(c->a, sizeof(*words));
-    if (!find(c, &e, words))
+    struct cs_org_token *definition = cs_arena_alloc(c->a, sizeof(*definition));
+    if (!load_token(c, &e, definition))
         return;
-    if (words->revoked) {
+    if (definition->revoked) {
         answer_json(c, 200, json_object());
         return;
     }
-    words->revoked = true;
-    if (make(c, words, 0, &b, &sent))
+    definition->revoked = true;
+    if (apply_definition(c, definition, 0, &b, &sent))
         answer_json(c, sent ? 200 : 202, json_object());
 }
 
@@ -232,9 +236,9 @@ void tokens_end(struct call *c)
 {
     const char *method = http_method(c->http);
     if (c->route.id == ROUTE_TOKEN_RENEW)
-        renew(c);
+        rotate_token(c);
     else if (strcmp(method, "POST") == 0)
-        add(c);
+        create_token(c);
     else if (strcmp(method, "DELETE") == 0)
         revoke(c);
     else

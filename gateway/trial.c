@@ -1,4 +1,5 @@
-/* POST SigningPolicies/{id}/Trial: what a change would have meant for the last requests.
+/* Handles POST SigningPolicies/{id}/Trial, which shows how a policy change would have affected
+ * recent requests.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "core/trial.h"
 
@@ -12,28 +13,28 @@
 
 enum { LAST = 50 };
 
-/* The policy as the call's body would make it; NULL after it answered. */
-static const Cs__Config__SigningPolicy *changed(struct call *c, const struct view_entity *is,
-                                                struct changes *ch)
+/* Returns the policy with the call's changes applied. Returns NULL after it answered the call. */
+static const Cs__Config__SigningPolicy *
+build_changed_policy(struct call *c, const struct view_entity *is, struct changes *ch)
 {
     struct building b;
     struct cs_err err = {0};
     const struct cs_kind *k = cs_kind_of((int)is->kind);
     const struct cs_build_head head = {.kind = (int)is->kind, .id = is->id, .body = is->body};
-    void *words = cs_arena_alloc(c->a, k->size);
+    void *definition = cs_arena_alloc(c->a, k->size);
     ProtobufCMessage *m = NULL;
-    err.rc = words == NULL ? CS_NOMEM : building_begin(c, ch, &b, &err);
+    err.rc = definition == NULL ? CS_NOMEM : building_begin(c, ch, &b, &err);
     if (err.rc == CS_OK)
-        err.rc = cs_build_words(&b.b, &head, words, &err);
+        err.rc = cs_build_words(&b.b, &head, definition, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return NULL;
     }
-    if (!entity_read(c, k, c->json, true, words))
+    if (!entity_read(c, k, c->json, true, definition))
         return NULL;
-    err.rc = cs_build_entity(&b.b, k, is->parent, words, &err);
+    err.rc = cs_build_entity(&b.b, k, is->parent, definition, &err);
     if (err.rc != CS_OK) {
-        entity_refused(c, k, words, b.b.at, &err);
+        entity_refused(c, k, definition, b.b.at, &err);
         return NULL;
     }
     if (ch->n == 0)
@@ -74,7 +75,7 @@ void trial_end(struct call *c)
     size_t n = 0;
     c->route.kind = cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY);
     struct changes *ch = entity_find(c, &is) ? changes_new(c) : NULL;
-    const Cs__Config__SigningPolicy *p = ch == NULL ? NULL : changed(c, &is, ch);
+    const Cs__Config__SigningPolicy *p = ch == NULL ? NULL : build_changed_policy(c, &is, ch);
     if (ch != NULL)
         json_decref(ch->errors);
     if (p == NULL)

@@ -1,5 +1,6 @@
-/* SigningRequests/{id}/UploadUnsignedArtifact: the file of a submission that came without it, raw,
- * in one piece or in several. SPDX-License-Identifier: Apache-2.0 */
+/* Handles SigningRequests/{id}/UploadUnsignedArtifact, which receives a submission's artifact
+ * later, as a raw body in one or more parts.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "awaited.h"
 #include "base/file.h"
@@ -19,24 +20,24 @@
 
 enum { PIECE = 1 << 20 };
 
-struct coming {
+struct upload_state {
     Cs__Commands__RequestSubmitted *m;
     struct cs_blob_draft draft;
-    uint64_t size; /* of what is there */
+    uint64_t size; /* bytes received so far */
     uint64_t total;
     uint64_t limit;
-    struct cs_err err; /* answered at the end */
+    struct cs_err err; /* reported when the body ends */
 };
 
-static void coming_gone(struct call *c)
+static void upload_cleanup(struct call *c)
 {
-    struct coming *u = c->upload;
+    struct upload_state *u = c->upload;
     cs_blob_leave(&u->draft);
 }
 
-static void coming_body(struct call *c, struct cs_bytes piece)
+static void upload_write(struct call *c, struct cs_bytes piece)
 {
-    struct coming *u = c->upload;
+    struct upload_state *u = c->upload;
     cs_metric_add(&gateway_metrics[GATEWAY_UPLOADED], CS_NO_LABEL, (int64_t)piece.len);
     if (atomic_load(&c->g->cut)) {
         answer_later(c, "this gateway is being stopped; go on with Content-Range");
@@ -56,8 +57,8 @@ static void coming_body(struct call *c, struct cs_bytes piece)
     u->err.rc = cs_blob_add(&u->draft, piece, u->size, &u->err);
 }
 
-/* "bytes=0-99": what is there. */
-static void tell_range(struct call *c, const struct coming *u)
+/* Reports the received bytes in a header such as "Range: bytes=0-99". */
+static void set_range_header(struct call *c, const struct upload_state *u)
 {
     const char *there =
         u->size == 0 ? NULL
@@ -66,8 +67,9 @@ static void tell_range(struct call *c, const struct coming *u)
         http_reply_header(c->http, "Range", there);
 }
 
-/* Where this part of the file begins; false after it answered. Without a header all of it comes. */
-static bool place_part(struct call *c, struct coming *u)
+/* Seeks to the start of this part. Without Content-Range the body is the whole file. Returns
+ * false after it answered the call. */
+static bool seek_to_part(struct call *c, struct upload_state *u)
 {
     struct part p = {.total = PART_UNKNOWN};
     const char *header = http_header(c->http, "Content-Range");
@@ -77,7 +79,7 @@ static bool place_part(struct call *c, struct coming *u)
         return false;
     }
     if (p.first > u->size) {
-        tell_range(c, u);
+        set_range_header(c, u);
         answer_problem(c, 416, "upload.range", NULL,
                        "%llu bytes are there: go on with the next one",
                        (unsigned long long)u->size);
@@ -116,8 +118,8 @@ static void check_repeated_upload(struct call *c)
 
 void upload_begin(struct call *c)
 {
-    static const struct body_sink sink = {.body = coming_body, .gone = coming_gone};
-    struct coming *u = cs_arena_alloc(c->a, sizeof(*u));
+    static const struct body_sink sink = {.body = upload_write, .gone = upload_cleanup};
+    struct upload_state *u = cs_arena_alloc(c->a, sizeof(*u));
     struct cs_err err = {0};
     if (u == NULL) {
         answer_later(c, "no memory");
@@ -132,9 +134,9 @@ void upload_begin(struct call *c)
         err.rc = awaited_get_own(c, c->route.request, &u->m, &err);
     if (err.rc == CS_NOT_FOUND)
         check_repeated_upload(c);
-    call_release_db(c); /* an upload takes its time */
+    call_release_db(c); /* an upload can take a long time */
     if (err.rc == CS_NOT_FOUND)
-        return; /* the same file once more: it is read, and nothing is done */
+        return; /* a repeated upload is read and discarded */
     if (err.rc == CS_OK)
         err.rc = cs_blob_continue(c->g->blobs, c->route.request, &u->draft, &u->size, &err);
     if (err.rc == CS_DENIED && cs_str_starts(err.code, "upload."))
@@ -142,10 +144,10 @@ void upload_begin(struct call *c)
     else if (err.rc != CS_OK)
         answer_error(c, &err);
     else if (strcmp(http_method(c->http), "POST") == 0)
-        place_part(c, u);
+        seek_to_part(c, u);
 }
 
-static enum cs_rc check_digest(const struct coming *u, struct cs_err *err)
+static enum cs_rc check_digest(const struct upload_state *u, struct cs_err *err)
 {
     uint8_t sha256[CS_SHA256_SIZE];
     CS_AUTO(cs_sha256_stream) s = cs_sha256_stream_new();
@@ -168,8 +170,8 @@ static enum cs_rc check_digest(const struct coming *u, struct cs_err *err)
                        "nothing change it between hashing and sending");
 }
 
-/* As submission.c does it: marked until Kafka has the event. */
-static enum cs_rc send_on(struct call *c, struct coming *u, struct cs_err *err)
+/* As in submission.c, the folder stays marked as unclaimed until Kafka has the event. */
+static enum cs_rc commit_and_publish(struct call *c, struct upload_state *u, struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     char traceparent[CS_TRACEPARENT];
@@ -186,26 +188,27 @@ static enum cs_rc send_on(struct call *c, struct coming *u, struct cs_err *err)
     cs_folder_unmark(c->g->blobs, folder);
     remember_sent(c->g->remember, c->route.request);
     if (call_take_db(c, NULL) == CS_OK)
-        cs_ignore(awaited_end(c->db, c->route.request, NULL), "it expires");
+        cs_ignore(awaited_end(c->db, c->route.request, NULL), "the row expires anyway");
     cs_log_info("request.accepted", CS_KS("request", c->route.request), CS_KI("size", u->size));
     cs_metric_add(&gateway_metrics[GATEWAY_SUBMISSIONS], CS_NO_LABEL, 1);
     return CS_OK;
 }
 
-static void answer_received(struct call *c, const struct coming *u, unsigned status, bool complete)
+static void answer_received(struct call *c, const struct upload_state *u, unsigned status,
+                            bool complete)
 {
-    tell_range(c, u);
+    set_range_header(c, u);
     answer_json(c, status,
                 json_pack("{s:I,s:b}", "received", (json_int_t)u->size, "complete", complete));
 }
 
 void upload_end(struct call *c)
 {
-    struct coming *u = c->upload;
+    struct upload_state *u = c->upload;
     struct cs_err err = u->err;
-    const bool asks = strcmp(http_method(c->http), "POST") != 0;
-    if (u->m == NULL || asks) {
-        answer_received(c, u, asks ? 200 : 202, u->m == NULL);
+    const bool is_query = strcmp(http_method(c->http), "POST") != 0;
+    if (u->m == NULL || is_query) {
+        answer_received(c, u, is_query ? 200 : 202, u->m == NULL);
         return;
     }
     if (err.rc == CS_OK && u->total != PART_UNKNOWN && u->size < u->total) {
@@ -217,7 +220,7 @@ void upload_end(struct call *c)
     if (err.rc == CS_INVALID)
         cs_blob_abort(&u->draft);
     if (err.rc == CS_OK)
-        err.rc = send_on(c, u, &err);
+        err.rc = commit_and_publish(c, u, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     else

@@ -1,4 +1,4 @@
-/* Users: who there is, invitations, roles, disabling.
+/* Lists, creates, changes, invites, disables and erases users.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "accounts.h"
 #include "answer.h"
@@ -30,7 +30,8 @@ static const char *slug_of(struct call *c, const char *user_id)
     return ((const Cs__Config__User *)e.message)->slug;
 }
 
-static json_t *describe(struct call *c, const Cs__Config__User *u, const struct cs_org_user *words)
+static json_t *describe(struct call *c, const Cs__Config__User *u,
+                        const struct cs_org_user *definition)
 {
     json_t *roles = json_array();
     for (size_t i = 0; i < u->n_roles; i++)
@@ -39,12 +40,12 @@ static json_t *describe(struct call *c, const Cs__Config__User *u, const struct 
         json_pack("{s:s,s:s,s:b,s:b,s:b,s:o}", "userId", u->id, "slug", u->slug, "isCi", u->is_ci,
                   "disabled", u->disabled, "forgotten", u->forgotten, "roles", roles);
     answer_set(j, "responsible", slug_of(c, u->responsible_user_id));
-    answer_set(j, "name", words->name);
-    answer_set(j, "email", words->email);
+    answer_set(j, "name", definition->name);
+    answer_set(j, "email", definition->email);
     return j;
 }
 
-/* Until when an invitation waits for somebody. An account that no gateway wrote has none. */
+/* Adds the expiry of an open invitation. An account row that no gateway sealed is ignored. */
 static void put_invitation(struct call *c, const Cs__Config__User *u, json_t *j)
 {
     Cs__Accounts__Account *m = NULL;
@@ -53,9 +54,9 @@ static void put_invitation(struct call *c, const Cs__Config__User *u, json_t *j)
         json_object_set_new(j, "invitedUntil", answer_time(m->invited_until_s * 1000));
 }
 
-/* What the words of organization.yaml would say of a user now. */
-static enum cs_rc words_of(struct call *c, const Cs__Config__User *u, struct cs_org_user *out,
-                           struct cs_err *err)
+/* Fills *out with the user's current definition, as organization.yaml would have it. */
+static enum cs_rc load_definition(struct call *c, const Cs__Config__User *u,
+                                  struct cs_org_user *out, struct cs_err *err)
 {
     struct cs_rows rows;
     const char *responsible = slug_of(c, u->responsible_user_id);
@@ -83,18 +84,19 @@ static void list(struct call *c)
     struct view_entity *all = NULL;
     size_t n = 0;
     json_t *users = json_array();
-    struct cs_org_user *words = cs_arena_alloc(c->a, sizeof(*words));
-    err.rc = words == NULL ? CS_NOMEM
-                           : view_list(c->g->view, c->route.organization,
-                                       CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->a, &all, &n, &err);
+    struct cs_org_user *definition = cs_arena_alloc(c->a, sizeof(*definition));
+    err.rc = definition == NULL
+                 ? CS_NOMEM
+                 : view_list(c->g->view, c->route.organization,
+                             CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->a, &all, &n, &err);
     for (size_t i = 0; i < n && err.rc == CS_OK; i++) {
         const Cs__Config__User *u = (const Cs__Config__User *)all[i].message;
         if (all[i].deleted)
             continue;
-        err.rc = words_of(c, u, words, &err);
+        err.rc = load_definition(c, u, definition, &err);
         if (err.rc != CS_OK)
             continue;
-        json_t *one = describe(c, u, words);
+        json_t *one = describe(c, u, definition);
         json_object_set_new(one, "revision", json_integer((json_int_t)all[i].revision));
         json_array_append_new(users, one);
         put_invitation(c, u, one);
@@ -110,9 +112,9 @@ static void list(struct call *c)
 /* --- changing -----------------------------------------------------------------------------------
  */
 
-/* Builds what the words say and makes it so; false after it answered a refusal. */
-static bool make(struct call *c, const struct cs_org_user *words, struct view_entity *out,
-                 bool *sent)
+/* Builds and applies the definition. Returns false after it answered with an error or with 202. */
+static bool apply_definition(struct call *c, const struct cs_org_user *definition,
+                             struct view_entity *out, bool *sent)
 {
     struct cs_err err = {0};
     struct building b;
@@ -122,29 +124,30 @@ static bool make(struct call *c, const struct cs_org_user *words, struct view_en
     err.rc = building_begin(c, ch, &b, &err);
     if (err.rc == CS_OK)
         err.rc = cs_build_entity(&b.b, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_USER),
-                                 c->route.organization, words, &err);
+                                 c->route.organization, definition, &err);
     if (err.rc != CS_OK)
-        entity_refused(c, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_USER), words, b.b.at, &err);
+        entity_refused(c, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_USER), definition, b.b.at,
+                       &err);
     bool made = err.rc == CS_OK && changes_make(c, ch, sent);
     json_decref(ch->errors);
     if (made && view_find(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->route.organization,
-                          words->slug, c->a, out, NULL) != CS_OK) {
-        answer_json(c, 202, json_pack("{s:b}", "pending", 1)); /* Kafka is away */
+                          definition->slug, c->a, out, NULL) != CS_OK) {
+        answer_json(c, 202, json_pack("{s:b}", "pending", 1)); /* Kafka is unavailable */
         made = false;
     }
     return made;
 }
 
-static void read_roles(struct fields *f, struct cs_org_user *words)
+static void read_roles(struct fields *f, struct cs_org_user *definition)
 {
-    bool said = false;
+    bool present = false;
     size_t n = 0;
-    char **roles = fields_texts(f, "roles", CS_ORG_MAX, &n, &said);
-    if (!said)
+    char **roles = fields_texts(f, "roles", CS_ORG_MAX, &n, &present);
+    if (!present)
         return;
-    words->roles.n = 0;
+    definition->roles.n = 0;
     for (size_t i = 0; i < n; i++)
-        words->roles.list[words->roles.n++] = roles[i];
+        definition->roles.list[definition->roles.n++] = roles[i];
 }
 
 static bool send_invitation(struct call *c, const Cs__Config__User *u, bool resets, int64_t *until)
@@ -164,63 +167,64 @@ static bool send_invitation(struct call *c, const Cs__Config__User *u, bool rese
 static void answer_user(struct call *c, unsigned status, const struct view_entity *e)
 {
     struct cs_err err = {0};
-    struct cs_org_user *words = cs_arena_alloc(c->a, sizeof(*words));
+    struct cs_org_user *definition = cs_arena_alloc(c->a, sizeof(*definition));
     const Cs__Config__User *u = (const Cs__Config__User *)e->message;
-    err.rc = words == NULL ? CS_NOMEM : words_of(c, u, words, &err);
+    err.rc = definition == NULL ? CS_NOMEM : load_definition(c, u, definition, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return;
     }
-    json_t *j = describe(c, u, words);
+    json_t *j = describe(c, u, definition);
     json_object_set_new(j, "revision", json_integer((json_int_t)e->revision));
     put_invitation(c, u, j);
     history_etag(c, e);
     answer_json(c, status, j);
 }
 
-static void add(struct call *c)
+static void create_user(struct call *c)
 {
     struct fields f = {.c = c};
     struct view_entity e;
     int64_t until = 0;
     bool sent = false;
-    struct cs_org_user *words = cs_arena_alloc(c->a, sizeof(*words));
-    if (words == NULL) {
+    struct cs_org_user *definition = cs_arena_alloc(c->a, sizeof(*definition));
+    if (definition == NULL) {
         answer_later(c, "no memory");
         return;
     }
-    words->slug = fields_text(&f, "slug", 100, true);
-    words->name = fields_text(&f, "name", NAME, true);
-    words->ci = fields_boolean(&f, "isCi", false);
-    words->email = fields_text(&f, "email", ADDRESS, !words->ci);
-    words->responsible = fields_text(&f, "responsible", 100, words->ci);
-    const bool invites = fields_boolean(&f, "invite", !words->ci && c->g->vault != NULL);
-    read_roles(&f, words);
-    if (words->slug != NULL && !cs_slug_valid(words->slug))
+    definition->slug = fields_text(&f, "slug", 100, true);
+    definition->name = fields_text(&f, "name", NAME, true);
+    definition->ci = fields_boolean(&f, "isCi", false);
+    definition->email = fields_text(&f, "email", ADDRESS, !definition->ci);
+    definition->responsible = fields_text(&f, "responsible", 100, definition->ci);
+    const bool invites = fields_boolean(&f, "invite", !definition->ci && c->g->vault != NULL);
+    read_roles(&f, definition);
+    if (definition->slug != NULL && !cs_slug_valid(definition->slug))
         fields_wrong(&f, "slug", "1 to 100 of a-z 0-9 . _ - are expected");
-    if (words->slug != NULL &&
+    if (definition->slug != NULL &&
         view_find(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->route.organization,
-                  words->slug, c->a, &e, NULL) == CS_OK)
-        fields_wrong(&f, "slug", "there is a user '%s' already", words->slug);
-    if (invites && words->ci)
+                  definition->slug, c->a, &e, NULL) == CS_OK)
+        fields_wrong(&f, "slug", "there is a user '%s' already", definition->slug);
+    if (invites && definition->ci)
         fields_wrong(&f, "invite", "a CI user cannot sign in");
-    if (!fields_good(&f) || !make(c, words, &e, &sent))
+    if (!fields_good(&f) || !apply_definition(c, definition, &e, &sent))
         return;
     if (!invites || send_invitation(c, (const Cs__Config__User *)e.message, false, &until))
         answer_user(c, 201, &e);
 }
 
-/* Whoever is forgotten has no name and no address any more, and can do nothing. */
-static void forget(struct cs_org_user *words)
+/* An erased user has no name, address or roles. */
+static void erase_definition(struct cs_org_user *definition)
 {
-    words->name = NULL;
-    words->email = NULL;
-    words->roles.n = 0;
-    words->forgotten = true;
+    definition->name = NULL;
+    definition->email = NULL;
+    definition->roles.n = 0;
+    definition->forgotten = true;
 }
 
-/* A build server without anybody who answers for it could approve what its former one sends. */
-static bool answers_for_nobody(struct call *c, const char *user_id)
+/* The owner of an enabled CI user cannot be erased. Without an owner on record, nothing would stop
+ * the former owner from approving that CI user's requests. */
+static bool check_owns_no_ci_user(struct call *c, const char *user_id)
 {
     struct cs_err err = {0};
     struct view_entity *all = NULL;
@@ -238,17 +242,17 @@ static bool answers_for_nobody(struct call *c, const char *user_id)
     return err.rc == CS_OK;
 }
 
-/* Only what is said changes. Signing policies have the hash of an approver's address: they get a
- * new revision with it. */
-static void change(struct call *c, const struct view_entity *is)
+/* Only the given members change. Signing policies contain a hash of each approver's address, so
+ * a new address gives them a new revision. */
+static void update_user(struct call *c, const struct view_entity *is)
 {
     const Cs__Config__User *u = (const Cs__Config__User *)is->message;
     struct cs_err err = {0};
     struct fields f = {.c = c};
     struct view_entity e;
     bool sent = false;
-    struct cs_org_user *words = cs_arena_alloc(c->a, sizeof(*words));
-    err.rc = words == NULL ? CS_NOMEM : words_of(c, u, words, &err);
+    struct cs_org_user *definition = cs_arena_alloc(c->a, sizeof(*definition));
+    err.rc = definition == NULL ? CS_NOMEM : load_definition(c, u, definition, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return;
@@ -256,21 +260,22 @@ static void change(struct call *c, const struct view_entity *is)
     const char *name = fields_text(&f, "name", NAME, false);
     const char *email = fields_text(&f, "email", ADDRESS, false);
     const char *responsible = fields_text(&f, "responsible", 100, false);
-    words->name = name == NULL ? words->name : name;
-    words->email = email == NULL ? words->email : email;
-    words->responsible = responsible == NULL ? words->responsible : responsible;
-    words->disabled = fields_boolean(&f, "disabled", words->disabled);
-    read_roles(&f, words);
+    definition->name = name == NULL ? definition->name : name;
+    definition->email = email == NULL ? definition->email : email;
+    definition->responsible = responsible == NULL ? definition->responsible : responsible;
+    definition->disabled = fields_boolean(&f, "disabled", definition->disabled);
+    read_roles(&f, definition);
     if (u->forgotten)
         fields_wrong(&f, "disabled", "who is forgotten stays so");
     const bool forgets = fields_boolean(&f, "forgotten", false);
     if (forgets)
-        forget(words);
-    if (!fields_good(&f) || (forgets && !answers_for_nobody(c, u->id)) || !history_matches(c, is) ||
-        !make(c, words, &e, &sent))
+        erase_definition(definition);
+    if (!fields_good(&f) || (forgets && !check_owns_no_ci_user(c, u->id)) ||
+        !history_matches(c, is) || !apply_definition(c, definition, &e, &sent))
         return;
-    if ((words->disabled || words->forgotten) && c->g->vault != NULL)
-        cs_ignore(session_close_all(c, u->id, NULL, NULL), "nobody is let in with them anyway");
+    if ((definition->disabled || definition->forgotten) && c->g->vault != NULL)
+        cs_ignore(session_close_all(c, u->id, NULL, NULL),
+                  "sessions of a disabled user are rejected anyway");
     answer_user(c, 200, &e);
 }
 
@@ -325,7 +330,7 @@ void users_end(struct call *c)
     }
     if (c->route.request[0] == '\0') {
         if (strcmp(method, "POST") == 0)
-            add(c);
+            create_user(c);
         else
             list(c);
         return;
@@ -339,7 +344,7 @@ void users_end(struct call *c)
     else if (c->route.id == ROUTE_INVITE)
         invite(c, (const Cs__Config__User *)e.message);
     else if (strcmp(method, "PUT") == 0)
-        change(c, &e);
+        update_user(c, &e);
     else
         answer_user(c, 200, &e);
 }

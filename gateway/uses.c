@@ -1,4 +1,4 @@
-/* Last uses of tokens; see uses.h.
+/* Tracks the last use of API tokens; see uses.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "uses.h"
 
@@ -9,7 +9,7 @@
 #include <pthread.h>
 #include <string.h>
 
-/* Who uses more tokens at once finds some of them a minute later. */
+/* If more than MOST tokens are used between writes, the others are recorded on a later use. */
 enum { MOST = 1024, EVERY_MS = 20000, LATER_MS = 60000 };
 
 struct use {
@@ -38,7 +38,7 @@ void uses_free(struct uses *u)
     cs_free(u);
 }
 
-static void note(struct uses *u, const struct use *one)
+static void record_use(struct uses *u, const struct use *one)
 {
     size_t i = 0;
     while (i < u->n && strcmp(u->list[i].token, one->token) != 0)
@@ -56,7 +56,7 @@ void uses_note(struct uses *u, const char *token_id)
         return;
     memcpy(one.token, token_id, strlen(token_id) + 1);
     pthread_mutex_lock(&u->lock);
-    note(u, &one);
+    record_use(u, &one);
     pthread_mutex_unlock(&u->lock);
 }
 
@@ -69,7 +69,7 @@ static enum cs_rc write_one(struct cs_db *db, const struct use *one, struct cs_e
                       v, 3, NULL, err);
 }
 
-/* What cannot be written now is noted again. */
+/* An entry that cannot be written is put back for the next attempt. */
 int64_t uses_write(void *gateway)
 {
     struct gateway *g = gateway;
@@ -92,7 +92,7 @@ int64_t uses_write(void *gateway)
         return EVERY_MS;
     if (some.at_ms != 0) {
         pthread_mutex_lock(&g->uses->lock);
-        note(g->uses, &some);
+        record_use(g->uses, &some);
         pthread_mutex_unlock(&g->uses->lock);
     }
     cs_log_info("uses.later", CS_KERR(&err)); /* such as a database without 008_settings.sql */

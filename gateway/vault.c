@@ -1,4 +1,4 @@
-/* Keys out of a file, and what is sealed with them; see vault.h.
+/* Loads the sealing keys, and seals and unseals messages; see vault.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "vault.h"
 
@@ -27,7 +27,7 @@ enum {
 struct vault {
     size_t n;
     uint8_t keys[MOST_KEYS][KINDS][KEY]; /* the newest first */
-    uint8_t derived[KEY];                /* of the newest */
+    uint8_t derived[KEY];                /* derived from the newest key */
 };
 
 static void derive(const uint8_t master[KEY], const char *label, uint8_t out[KEY])
@@ -120,8 +120,8 @@ enum cs_rc vault_seal(const struct vault *v, enum vault_kind kind, const Protobu
     return CS_OK;
 }
 
-/* Test builds without the guard take what is in the clear behind the room for a nonce, as somebody
- * who writes the database could leave it there. */
+/* With the guard disabled, test builds accept plaintext after the nonce, as an attacker with
+ * write access to the database would store it. */
 static enum cs_rc open_sealed(const struct vault *v, enum vault_kind kind, struct cs_bytes sealed,
                               struct cs_buf *plain, struct cs_err *err)
 {

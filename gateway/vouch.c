@@ -1,4 +1,4 @@
-/* Origins that more than their sender stands for; see vouch.h.
+/* Verifies the origin of submissions; see vouch.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "vouch.h"
 
@@ -12,7 +12,7 @@
 
 #include <string.h>
 
-/* A branch may be called like a tag's ref. */
+/* A branch could be named "refs/tags/...", so such names get an explicit prefix. */
 static const char *ref_name(const struct build *b, struct cs_arena *a)
 {
     if (b->tag[0] != '\0')
@@ -60,7 +60,7 @@ static bool is_named(const Cs__Config__SigningPolicy *p, const Cs__Config__User 
     return i < p->n_build_system_ids || !CS_GUARD("build-system-named");
 }
 
-/* Clients that must send a second token send anything where no policy asks for one. */
+/* Some clients always send a second token. It is ignored unless the policy lists build systems. */
 static bool by_build_system(struct call *c, const Cs__Config__SigningPolicy *p,
                             struct submission *s)
 {

@@ -1,9 +1,10 @@
-/* Who vouches for the origin of a submission: the identity token that it came with, or a build
- * system that its signing policy names. SPDX-License-Identifier: Apache-2.0 */
+/* Verifies a submission's origin, either by its CI identity token or by the token of a build
+ * system that the signing policy lists.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "requests.h"
 
-/* Sets s->verified_by; an identity token's origin replaces the one that was stated. A submission
- * that has one already, or repeats another, is left as it is. False after it answered: the token of
- * a build system was sent and does not count. */
+/* Sets s->verified_by if the origin can be verified. An identity token's origin replaces the
+ * stated one. Resubmissions and already verified submissions are unchanged. Answers the call and
+ * returns false if a build system's token was sent but is not valid. */
 bool vouch_origin(struct call *c, const Cs__Config__SigningPolicy *policy, struct submission *s);

@@ -1,4 +1,5 @@
-/* The first of a wave waits for the others, and works for all; see waves.h.
+/* Batches hash requests; see waves.h. The first request of a batch is its leader: it waits for
+ * the others and sends them all.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "waves.h"
 
@@ -12,10 +13,10 @@
 #include <semaphore.h>
 #include <string.h>
 
-/* On the stack of its first rider. */
-struct wave {
-    void *riders[WAVE_MOST];
-    sem_t *sent[WAVE_MOST]; /* on the stacks of the others */
+/* A batch. It lives on its leader's stack. */
+struct batch {
+    void *entries[WAVE_MOST];
+    sem_t *sent[WAVE_MOST]; /* on the followers' stacks */
     size_t n;
     pthread_cond_t ready;
 };
@@ -24,14 +25,14 @@ struct shore {
     struct shore *next;
     struct waves *all;
     char policy_id[CS_UUID_TEXT];
-    size_t requests;        /* gathering, or under way */
-    struct wave *gathering; /* NULL: nobody is */
-    unsigned sending;       /* waves */
+    size_t requests;         /* being collected or in progress */
+    struct batch *gathering; /* the open batch, or NULL */
+    unsigned sending;        /* the number of batches being sent */
 };
 
 struct waves {
-    pthread_mutex_t lock; /* guards shores, and waves while they gather */
-    struct shore *shores;
+    pthread_mutex_t lock; /* guards the queues and their open batches */
+    struct shore *queues;
     int gather_ms;
 };
 
@@ -52,9 +53,9 @@ void waves_free(struct waves *w)
     cs_free(w);
 }
 
-static struct shore **place_of(struct waves *w, const char *policy_id)
+static struct shore **find_queue(struct waves *w, const char *policy_id)
 {
-    struct shore **at = &w->shores;
+    struct shore **at = &w->queues;
     while (*at != NULL && strcmp((*at)->policy_id, policy_id) != 0)
         at = &(*at)->next;
     return at;
@@ -63,7 +64,7 @@ static struct shore **place_of(struct waves *w, const char *policy_id)
 struct shore *waves_enter(struct waves *w, const char *policy_id)
 {
     pthread_mutex_lock(&w->lock);
-    struct shore **at = place_of(w, policy_id);
+    struct shore **at = find_queue(w, policy_id);
     if (*at == NULL && (*at = cs_calloc(1, sizeof(**at))) != NULL) {
         (*at)->all = w;
         cs_str_cut((*at)->policy_id, sizeof((*at)->policy_id), policy_id);
@@ -75,7 +76,8 @@ struct shore *waves_enter(struct waves *w, const char *policy_id)
     return s;
 }
 
-/* With a third of all in each wave one is signed, one waits for the key, and one is on the way. */
+/* A batch aims at a third of the requests in progress: one batch is being signed, one waits for
+ * the key, and one is in transit. */
 static bool is_ready(const struct shore *s)
 {
     const size_t n = s->gathering->n;
@@ -84,7 +86,7 @@ static bool is_ready(const struct shore *s)
     return n == WAVE_MOST || (n >= WAVE_FEW && 3 * n >= s->requests);
 }
 
-static void look(struct shore *s)
+static void wake_leader_if_ready(struct shore *s)
 {
     if (s->gathering != NULL && is_ready(s))
         pthread_cond_signal(&s->gathering->ready);
@@ -97,66 +99,66 @@ void waves_leave(struct shore *s)
     struct waves *w = s->all;
     pthread_mutex_lock(&w->lock);
     if (--s->requests > 0) {
-        look(s);
+        wake_leader_if_ready(s);
     } else {
-        *place_of(w, s->policy_id) = s->next;
+        *find_queue(w, s->policy_id) = s->next;
         cs_free(s);
     }
     pthread_mutex_unlock(&w->lock);
 }
 
-static void close_wave(struct shore *s)
+static void close_batch(struct shore *s)
 {
     s->gathering = NULL;
     s->sending++;
 }
 
-/* Called under the lock, returns without it. */
-static void lead(struct shore *s, void *rider, wave_sender *send)
+/* Opens a batch, waits for it to fill, and sends it. Called with the lock held; releases it. */
+static void lead(struct shore *s, void *entry, wave_sender *send)
 {
     struct waves *w = s->all;
-    struct wave mine = {.riders = {rider}, .n = 1};
+    struct batch mine = {.entries = {entry}, .n = 1};
     const int64_t until = cs_monotonic_ms() + w->gather_ms;
     cs_cond_init(&mine.ready);
-    /* cppcheck-suppress autoVariables ; the wave is closed before this returns */
+    /* cppcheck-suppress autoVariables ; the batch is closed before this returns */
     s->gathering = &mine;
     while (s->gathering == &mine && !is_ready(s) && cs_cond_wait(&mine.ready, &w->lock, until))
         continue;
     if (s->gathering == &mine)
-        close_wave(s);
+        close_batch(s);
     pthread_mutex_unlock(&w->lock);
     pthread_cond_destroy(&mine.ready);
-    send(mine.riders, mine.n);
+    send(mine.entries, mine.n);
     for (size_t i = 1; i < mine.n; i++)
         sem_post(mine.sent[i]);
     pthread_mutex_lock(&w->lock);
     s->sending--;
-    look(s);
+    wake_leader_if_ready(s);
     pthread_mutex_unlock(&w->lock);
 }
 
-/* Called under the lock, returns without it. */
-static void follow(struct shore *s, void *rider)
+/* Joins the open batch and waits until it is sent. Called with the lock held; releases it. */
+static void follow(struct shore *s, void *entry)
 {
-    struct wave *wave = s->gathering;
+    struct batch *batch = s->gathering;
     sem_t sent;
     sem_init(&sent, 0, 0);
-    wave->riders[wave->n] = rider;
-    wave->sent[wave->n++] = &sent;
-    look(s);
-    if (wave->n == WAVE_MOST)
-        close_wave(s);
+    batch->entries[batch->n] = entry;
+    batch->sent[batch->n++] = &sent;
+    wake_leader_if_ready(s);
+    if (batch->n == WAVE_MOST)
+        close_batch(s);
     pthread_mutex_unlock(&s->all->lock);
     while (sem_wait(&sent) != 0)
-        continue; /* a signal */
+        continue; /* interrupted by a signal */
     sem_destroy(&sent);
 }
 
-void waves_ride(struct shore *s, void *rider, wave_sender *send)
+void waves_ride(struct shore *s, void *entry, wave_sender *send)
 {
     pthread_mutex_lock(&s->all->lock);
     if (s->gathering == NULL)
-        lead(s, rider, send);
+        lead(s, entry, send);
     else
-        follow(s, rider);
+        follow(s, entry);
 }

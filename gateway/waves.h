@@ -1,25 +1,32 @@
-/* Hash requests of one policy go on their way in waves. Every hop has about as much work with one
- * of them as with twenty, and hands on together what came together: so while many are under way,
- * new ones gather. While few are, nobody waits. Thread-safe. SPDX-License-Identifier: Apache-2.0 */
+/* Batches hash requests per signing policy. Thread-safe.
+ *
+ * Each later stage does about as much work for twenty requests as for one, and forwards a batch
+ * as a batch. So while many requests are in progress, new ones are collected. Under low load a
+ * request is sent at once.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>
 
+/* The maximum size of a batch, and the number of requests in progress at which batching starts. */
 enum { WAVE_MOST = 44, WAVE_FEW = 12 };
 
 struct waves;
-/* Where the waves of one policy gather. */
+/* The queue in which one policy's batches form. */
 struct shore;
 
-/* 'gather_ms': the longest that anybody waits for others. NULL without memory. */
+/* Returns a batcher, or NULL without memory. 'gather_ms' is the longest that a request waits for
+ * others. */
 struct waves *waves_new(int gather_ms);
+/* Frees the batcher. Accepts NULL. */
 void waves_free(struct waves *w);
 
-/* For one request, until it has its answer. NULL without memory. */
+/* Registers a request as in progress and returns its policy's queue, or NULL without memory. */
 struct shore *waves_enter(struct waves *w, const char *policy_id);
+/* Unregisters a request once it has its response. This may free the queue. Accepts NULL. */
 void waves_leave(struct shore *s);
 
-/* Does what is to be done for all riders of a wave, on the thread of the first. */
-typedef void wave_sender(void *const *riders, size_t n);
-/* Returns when 'send' has been done for the wave that took this rider. */
-void waves_ride(struct shore *s, void *rider, wave_sender *send);
+/* Processes all 'n' entries of a batch. It runs on the thread of the first entry. */
+typedef void wave_sender(void *const *entries, size_t n);
+/* Adds 'entry' to the current batch, and returns after 'send' has processed that batch. */
+void waves_ride(struct shore *s, void *entry, wave_sender *send);

@@ -1,4 +1,4 @@
-/* Requests get their words; see words.h.
+/* Indexes the file names of new requests; see words.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "words.h"
 
@@ -8,13 +8,14 @@
 
 enum { AT_ONCE = 200, COLUMNS = 4, EVERY_MS = 1000, LATER_MS = 60000, ARENA = 64 << 20 };
 
-/* Of some requests: their words, and that they have them. */
+/* The search terms of a batch of requests, and the requests to mark as indexed. */
 struct rows {
     struct cs_value *words;
     size_t n_words;
     struct cs_value ended[AT_ONCE];
     size_t n_ended;
-    struct cs_value open[AT_ONCE]; /* one by one: a scheduler locks these, in an order of its own */
+    struct cs_value
+        open[AT_ONCE]; /* updated singly: the scheduler locks these rows in its own order */
     size_t n_open;
 };
 
@@ -42,7 +43,7 @@ static enum cs_rc add_words(struct rows *to, struct cs_bytes record, struct cs_a
     return CS_OK;
 }
 
-static enum cs_rc some(struct cs_db *db, struct cs_arena *a, size_t *n, struct cs_err *err)
+static enum cs_rc index_batch(struct cs_db *db, struct cs_arena *a, size_t *n, struct cs_err *err)
 {
     static const char done[] = "UPDATE requests SET worded=TRUE WHERE request_id=?";
     struct cs_rows rows;
@@ -77,7 +78,7 @@ int64_t words_now_and_again(void *gateway)
         cs_arena_reset(a);
         err.rc = dbpool_take(g->db, &db, &err);
         if (err.rc == CS_OK)
-            err.rc = some(db, a, &n, &err);
+            err.rc = index_batch(db, a, &n, &err);
         dbpool_give(g->db, db);
     }
     cs_arena_free(a);

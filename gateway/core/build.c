@@ -1,4 +1,4 @@
-/* Claims to a build, and a build against trust rules; see build.h.
+/* Parses CI claims and matches builds against trust rules; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "build.h"
 
@@ -16,18 +16,18 @@ static const char *claim(const struct build_claims *c, const char *name)
     return c->get(c->self, name);
 }
 
-static const char *behind(const char *text, const char *prefix)
+static const char *after_prefix(const char *text, const char *prefix)
 {
     return cs_str_starts(text, prefix) ? text + strlen(prefix) : "";
 }
 
-/* Where people look at repositories: GitHub's issuers have hosts or paths of their own. */
+/* Derives the web site's URL from a GitHub issuer, which has its own host or path. */
 static const char *github_site(const char *issuer, struct cs_arena *a)
 {
     const char *scheme_end = strstr(issuer, "://");
     const char *host = scheme_end == NULL ? issuer : scheme_end + 3;
     const char *site =
-        cs_str_starts(host, "token.actions.") ? behind(host, "token.actions.") : host;
+        cs_str_starts(host, "token.actions.") ? after_prefix(host, "token.actions.") : host;
     const size_t n = strcspn(site, "/");
     static const char own[] = "githubusercontent.com";
     if (n == sizeof(own) - 1 && strncmp(site, own, n) == 0)
@@ -35,7 +35,7 @@ static const char *github_site(const char *issuer, struct cs_arena *a)
     return cs_arena_printf(a, "%.*s%.*s", (int)(host - issuer), issuer, (int)n, site);
 }
 
-/* pull_request_target runs with the ref of the branch that it is aimed at. */
+/* pull_request_target runs with the ref of its target branch, so that ref must be ignored. */
 static void read_github(const struct build_claims *c, struct cs_arena *a, struct build *b)
 {
     b->event = claim(c, "event_name");
@@ -44,8 +44,8 @@ static void read_github(const struct build_claims *c, struct cs_arena *a, struct
     const char *site = github_site(b->issuer, a);
     b->repository = claim(c, "repository");
     b->repository_id = claim(c, "repository_id");
-    b->branch = proposed ? "" : behind(claim(c, "ref"), "refs/heads/");
-    b->tag = proposed ? "" : behind(claim(c, "ref"), "refs/tags/");
+    b->branch = proposed ? "" : after_prefix(claim(c, "ref"), "refs/heads/");
+    b->tag = proposed ? "" : after_prefix(claim(c, "ref"), "refs/tags/");
     b->default_events = CS_GITHUB_DEFAULT_EVENTS;
     b->workflow = claim(c, "workflow_ref");
     b->job_workflow = claim(c, "job_workflow_ref");
@@ -107,23 +107,23 @@ static bool same_letter(char a, char b, bool any_case)
     return any_case ? tolower((unsigned char)a) == tolower((unsigned char)b) : a == b;
 }
 
-/* Only * is special. What is not there fits nothing. */
-static bool fits(const char *pattern, const char *text, bool any_case)
+/* Matches a pattern in which only * is special. Empty text matches nothing, not even "*". */
+static bool glob_matches(const char *pattern, const char *text, bool any_case)
 {
     const char *star = NULL;
-    const char *taken = text; /* up to here by that star */
+    const char *star_end = text; /* the last star matches up to here */
     if (text[0] == '\0')
         return false;
     while (*text != '\0') {
         if (*pattern == '*') {
             star = pattern++;
-            taken = text;
+            star_end = text;
         } else if (same_letter(*pattern, *text, any_case)) {
             pattern++;
             text++;
         } else if (star != NULL) {
             pattern = star + 1;
-            text = ++taken;
+            text = ++star_end;
         } else {
             return false;
         }
@@ -132,7 +132,7 @@ static bool fits(const char *pattern, const char *text, bool any_case)
 }
 
 /* A claim is FILE@REF. A pattern may omit the ref, and the build's own repository. */
-static bool workflow_fits(const char *pattern, const char *claimed, const char *own_prefix)
+static bool workflow_claim_matches(const char *pattern, const char *claimed, const char *own_prefix)
 {
     char text[LONGEST_WORKFLOW];
     if (cs_strf(text, sizeof(text), NULL, "%s", claimed) != CS_OK)
@@ -140,7 +140,8 @@ static bool workflow_fits(const char *pattern, const char *claimed, const char *
     char *ref = strrchr(text, '@');
     if (ref != NULL && strchr(pattern, '@') == NULL)
         *ref = '\0';
-    return fits(pattern, text, false) || fits(pattern, behind(text, own_prefix), false);
+    return glob_matches(pattern, text, false) ||
+           glob_matches(pattern, after_prefix(text, own_prefix), false);
 }
 
 static const char *permitted_events(const Cs__Config__TrustedBuild *r, const struct build *b)
@@ -153,13 +154,14 @@ static bool repository_matches(const Cs__Config__TrustedBuild *r, const struct b
     const char *repository =
         r->restricted_repository[0] != '\0' ? r->restricted_repository : r->repository;
     return (strcmp(r->issuer, b->issuer) == 0 || !CS_GUARD("build-issuer")) &&
-           (fits(repository, b->repository, true) || !CS_GUARD("build-repository"));
+           (glob_matches(repository, b->repository, true) || !CS_GUARD("build-repository"));
 }
 
 static bool workflow_matches(const Cs__Config__TrustedBuild *r, const struct build *b)
 {
-    return r->workflow[0] == '\0' || workflow_fits(r->workflow, b->workflow, b->workflow_prefix) ||
-           workflow_fits(r->workflow, b->job_workflow, b->workflow_prefix) ||
+    return r->workflow[0] == '\0' ||
+           workflow_claim_matches(r->workflow, b->workflow, b->workflow_prefix) ||
+           workflow_claim_matches(r->workflow, b->job_workflow, b->workflow_prefix) ||
            !CS_GUARD("build-workflow");
 }
 
@@ -170,10 +172,10 @@ enum build_part build_mismatch(const Cs__Config__TrustedBuild *r, const struct b
     if (r->repository_id[0] != '\0' && strcmp(r->repository_id, b->repository_id) != 0 &&
         CS_GUARD("build-repository"))
         return BUILD_PART_REPOSITORY_ID;
-    if (!fits(r->branch, b->branch, false) && !fits(r->tag, b->tag, false) &&
+    if (!glob_matches(r->branch, b->branch, false) && !glob_matches(r->tag, b->tag, false) &&
         CS_GUARD("build-branch"))
         return BUILD_PART_REF;
-    if (r->environment[0] != '\0' && !fits(r->environment, b->environment, false) &&
+    if (r->environment[0] != '\0' && !glob_matches(r->environment, b->environment, false) &&
         CS_GUARD("build-environment"))
         return BUILD_PART_ENVIRONMENT;
     if (!workflow_matches(r, b))

@@ -1,5 +1,6 @@
-/* A build, as the identity token of its CI system describes it, and whether a trust rule of a
- * signing policy means it. Pure. SPDX-License-Identifier: Apache-2.0 */
+/* Describes a build from the claims of its CI identity token, and matches it against the trust
+ * rules of a signing policy. Does no I/O.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
 #include "base/err.h"
@@ -8,35 +9,37 @@
 
 #include <stdbool.h>
 
-/* No text is NULL. */
+/* A build. No string is NULL. */
 struct build {
     const char *issuer;
     const char *repository; /* "acme/hello" */
     const char *repository_id;
-    const char *branch; /* or */
-    const char *tag; /* neither, for a pull or merge request: anybody may have written its code */
+    const char *branch; /* empty for a tag */
+    const char *tag; /* empty for a branch; both are empty for a pull or merge request, whose code
+                        is untrusted */
     const char *environment;
     const char *commit;
     const char *repository_url;
-    const char *url;             /* of the run */
+    const char *url;             /* the URL of the run */
     const char *event;           /* GitHub's event_name, GitLab's pipeline_source */
     const char *default_events;  /* what a rule without event= permits for this CI system */
     const char *workflow;        /* workflow_ref or ci_config_ref_uri */
     const char *job_workflow;    /* job_workflow_ref: differs in a reusable workflow */
-    const char *workflow_prefix; /* how both start if the file is in the build's repository */
+    const char *workflow_prefix; /* prefix of both if the file is in the build's repository */
     bool ref_protected;
 };
 
+/* Gives access to the claims of a token. */
 struct build_claims {
-    const char *(*get)(const void *self, const char *name); /* "": it has no such claim */
+    const char *(*get)(const void *self, const char *name); /* returns "" for a missing claim */
     const void *self;
 };
 
-/* From claims that were verified, GitHub's or GitLab's; new text is in the arena. CS_DENIED
- * "identity.claims": they are neither's. */
+/* Fills *out from verified claims of GitHub or GitLab. New strings are in the arena. Returns
+ * CS_DENIED "identity.claims" if the claims are from neither system. */
 enum cs_rc build_read(const struct build_claims *claims, struct cs_arena *a, struct build *out,
                       struct cs_err *err) CS_MUST_CHECK;
-/* The first rule of the policy that means it; NULL: none. */
+/* Returns the first trust rule of the policy that matches the build, or NULL. */
 const Cs__Config__TrustedBuild *build_rule(const struct build *b,
                                            const Cs__Config__SigningPolicy *policy);
 /* The parts of a rule, in the order in which they are compared with a build. */
@@ -56,8 +59,9 @@ enum build_part build_mismatch(const Cs__Config__TrustedBuild *r, const struct b
  * "" if the rule matches or is for another repository, and NULL without memory. */
 const char *build_mismatch_text(const Cs__Config__TrustedBuild *r, const struct build *b,
                                 struct cs_arena *a);
-/* The words of the rule that would mean just this build, but for its user; NULL: no memory. */
+/* Returns the text of a trust rule that matches exactly this build, without the user= part.
+ * Returns NULL without memory. */
 const char *build_words(const struct build *b, struct cs_arena *a);
-/* Whether 'now' has a rule that 'before' (NULL: there was none) has not. */
+/* Returns whether 'now' has a trust rule that 'before' lacks. 'before' is NULL for a new policy. */
 bool build_rules_grew(const Cs__Config__SigningPolicy *before,
                       const Cs__Config__SigningPolicy *now);

@@ -1,4 +1,4 @@
-/* Addresses, networks, paths; see caller.h.
+/* Resolves client addresses and redacts paths; see caller.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "caller.h"
 
@@ -7,7 +7,7 @@
 #include <arpa/inet.h>
 #include <string.h>
 
-enum { MOST_TEXT = 64, WORD = 20 };
+enum { MOST_TEXT = 64, MAX_PLAIN_SEGMENT = 20 };
 
 static void write_address(const struct cs_ip *a, char out[CALLER_ADDRESS])
 {
@@ -39,8 +39,8 @@ static bool read_forwarded(char *text, struct cs_ip *out)
     return cs_ip_read(text + (*text == '['), out);
 }
 
-/* One item of a list, without the spaces around it; false when it is longer than any address. */
-static bool item(const char *from, size_t len, char out[MOST_TEXT])
+/* Copies a list item without surrounding spaces. Returns false if it is too long for an address. */
+static bool copy_item(const char *from, size_t len, char out[MOST_TEXT])
 {
     while (len > 0 && (*from == ' ' || *from == '\t')) {
         from++;
@@ -71,7 +71,7 @@ enum cs_rc proxies_parse(const char *text, struct proxies *out, struct cs_err *e
     *out = (struct proxies){.n = 0};
     while (*text != '\0') {
         const size_t len = strcspn(text, ",");
-        if (!item(text, len, one))
+        if (!copy_item(text, len, one))
             return cs_err_set(err, CS_INVALID, "'%.60s...' is no address", text);
         if (one[0] != '\0')
             CS_TRY(add_network(one, out, err));
@@ -94,7 +94,7 @@ void caller_address(const struct proxies *p, const char *peer, const char *forwa
         struct cs_ip next;
         while (from > 0 && forwarded[from - 1] != ',')
             from--;
-        if (!item(forwarded + from, end - from, one) || !read_forwarded(one, &next))
+        if (!copy_item(forwarded + from, end - from, one) || !read_forwarded(one, &next))
             break;
         a = next;
         end = from > 0 ? from - 1 : 0;
@@ -102,10 +102,11 @@ void caller_address(const struct proxies *p, const char *peer, const char *forwa
     write_address(&a, out);
 }
 
-/* Tokens are longer than words, and codes are two groups of four. A file's name has a dot. */
-static bool secretive(const char *s, size_t len)
+/* Returns whether a path segment looks like a token (long, and without the dot of a file name)
+ * or a code (two groups of four characters). */
+static bool looks_secret(const char *s, size_t len)
 {
-    return (len > WORD && memchr(s, '.', len) == NULL) || (len == 9 && s[4] == '-');
+    return (len > MAX_PLAIN_SEGMENT && memchr(s, '.', len) == NULL) || (len == 9 && s[4] == '-');
 }
 
 void caller_path(const char *path, bool known, char out[CALLER_PATH])
@@ -118,7 +119,7 @@ void caller_path(const char *path, bool known, char out[CALLER_PATH])
         const size_t len = path[i] == '/'                  ? 1
                            : strcspn(path + i, "/") < left ? strcspn(path + i, "/")
                                                            : left;
-        const bool hide = !known && secretive(path + i, len) && CS_GUARD("gateway-log-secrets");
+        const bool hide = !known && looks_secret(path + i, len) && CS_GUARD("gateway-log-secrets");
         const size_t shown = hide ? 3 : len;
         if (n + shown >= CALLER_PATH)
             break;

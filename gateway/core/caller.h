@@ -1,5 +1,6 @@
-/* What the log may say of a call: who it came from, and its path without what could be a secret.
- * Pure. SPDX-License-Identifier: Apache-2.0 */
+/* Determines a client's address behind proxies, and removes possible secrets from a path before
+ * it is logged. Does no I/O.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/network.h"
 
@@ -9,25 +10,27 @@
 
 enum { CALLER_ADDRESS = 46, CALLER_PATH = 256, CALLER_MOST_PROXIES = 32 };
 
-/* Networks whose word for somebody else's address counts. */
+/* The networks of the proxies whose X-Forwarded-For header is trusted. */
 struct proxies {
     struct cs_network list[CALLER_MOST_PROXIES];
     size_t n;
 };
 
-/* "10.0.0.7, 192.168.0.0/16, fd00::/8"; "": none. CS_INVALID names what is no address. */
+/* Parses a list such as "10.0.0.7, 192.168.0.0/16, fd00::/8", which may be empty. Returns
+ * CS_INVALID, naming the entry, if one is not an address or network. */
 enum cs_rc proxies_parse(const char *text, struct proxies *out, struct cs_err *err) CS_MUST_CHECK;
 
-/* The address that a connection's other end has; when that is a trusted proxy, the last one that
- * 'forwarded' (X-Forwarded-For; NULL: not sent) names and that is none. What is no address ends the
- * search: whoever stands before it is as far as anybody knows. */
+/* Writes the client's address to 'out'. That is 'peer', unless 'peer' is a trusted proxy. Then
+ * it is the last entry of 'forwarded' (X-Forwarded-For, or NULL) that is not a trusted proxy. A
+ * malformed entry ends the search, and the last valid address is used. */
 void caller_address(const struct proxies *p, const char *peer, const char *forwarded,
                     char out[CALLER_ADDRESS]);
 
-/* Whether an address is in one of these networks; without any, everybody is. */
+/* Returns whether 'address' is in one of the 'n' networks. An empty list permits every address. */
 bool caller_within(char *const *networks, size_t n, const char *address);
 
-/* 'known': a route of the API, whose path holds ids and names only. Any other one is what somebody
- * typed, such as the link of a mail with its token: it ends at the first '#', '?' or '&', and a
- * piece that could be a token or a code is "...". */
+/* Writes the loggable form of 'path' to 'out'. If 'known' is true, the path is an API route with
+ * only ids and names, and is not redacted. Any other path may be a mistyped link with a token.
+ * It is cut at the first '#', '?' or '&', and each segment that could be a token or code becomes
+ * "...". */
 void caller_path(const char *path, bool known, char out[CALLER_PATH]);

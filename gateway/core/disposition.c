@@ -1,4 +1,5 @@
-/* Parameters, their quoting, and the four ways to write a name; see disposition.h.
+/* Parses header parameters, their quoting, and the four encodings of a file name; see
+ * disposition.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "disposition.h"
 
@@ -21,26 +22,26 @@ struct value {
     bool quoted;
 };
 
-static const char *blanks(const char *p)
+static const char *skip_blanks(const char *p)
 {
     return p + strspn(p, " \t\r\n");
 }
 
-/* Whether a quote at p ends its text: nothing follows, or another parameter. */
+/* Returns whether the quote at p closes its string: the header ends or another parameter
+ * follows. */
 static bool ends_here(const char *p)
 {
-    p = blanks(p + 1);
+    p = skip_blanks(p + 1);
     if (*p == '\0')
         return true;
     if (*p != ';')
         return false;
-    p = blanks(p + 1);
+    p = skip_blanks(p + 1);
     const size_t name = strcspn(p, "=;\" \t");
-    return name > 0 && *blanks(p + name) == '=';
+    return name > 0 && *skip_blanks(p + name) == '=';
 }
 
-/* A backslash before a quote escapes it, but for clients that escape nothing: "C:\dir\"; name=...
- */
+/* A backslash escapes a quote, except from clients that escape nothing: "C:\dir\"; name=... */
 static const char *closing_quote(const char *p)
 {
     for (; *p != '\0' && *p != '"'; p++) {
@@ -50,10 +51,10 @@ static const char *closing_quote(const char *p)
     return p;
 }
 
-/* The value at p, after the equals sign; returns what follows it. */
-static const char *take_value(const char *p, struct value *v)
+/* Parses the value that starts at p, after the equals sign. Returns the text that follows it. */
+static const char *parse_value(const char *p, struct value *v)
 {
-    p = blanks(p);
+    p = skip_blanks(p);
     v->quoted = *p == '"';
     if (v->quoted) {
         const char *end = closing_quote(++p);
@@ -69,19 +70,19 @@ static const char *take_value(const char *p, struct value *v)
     return p;
 }
 
-/* Goes from parameter to parameter, so that none is found inside another's text. */
-static bool find(const char *header, const char *name, struct value *v)
+/* Walks the parameters in order, so that a name inside another parameter's value does not match. */
+static bool find_parameter(const char *header, const char *name, struct value *v)
 {
     const char *p = header + strcspn(header, ";");
     while (*p == ';') {
-        const char *word = blanks(p + 1);
+        const char *word = skip_blanks(p + 1);
         const size_t n = strcspn(word, "=; \t");
-        p = blanks(word + n);
+        p = skip_blanks(word + n);
         if (*p != '=') {
             p += strcspn(p, ";");
             continue;
         }
-        p = take_value(p + 1, v);
+        p = parse_value(p + 1, v);
         if (n == strlen(name) && strncasecmp(word, name, n) == 0)
             return true;
         p += strcspn(p, ";");
@@ -98,8 +99,8 @@ static int from_hex(const char *p)
     return cs_hex_decode(two, &byte, 1, NULL) == CS_OK ? byte : -1;
 }
 
-/* What browsers escape in a name, and nothing else: a percent sign they leave as it is (WHATWG
- * HTML, multipart/form-data). */
+/* Decodes only the three escapes that browsers produce. They leave a percent sign unescaped
+ * (WHATWG HTML, multipart/form-data). */
 static char from_browser(const char *p, size_t left)
 {
     if (left < 3 || p[0] != '%')
@@ -136,12 +137,12 @@ enum disposition_found disposition_parameter(const char *header, const char *nam
 {
     struct value v;
     out[0] = '\0';
-    return find(header, name, &v) ? unescape(&v, false, out, size) : DISPOSITION_MISSING;
+    return find_parameter(header, name, &v) ? unescape(&v, false, out, size) : DISPOSITION_MISSING;
 }
 
 /* ---- character sets ---- */
 
-/* Those that clients write names in; nothing else reaches the converter. */
+/* Only character sets that clients really use are passed to iconv. */
 static bool known_charset(const char *name)
 {
     static const char *const begins[] = {"iso-8859-", "windows-12", "cp125",
@@ -193,8 +194,9 @@ struct word {
     size_t n;
 };
 
-/* =?charset?B or Q?text?= at p; returns what follows it, NULL when there is none. */
-static const char *take_word(const char *p, struct word *w)
+/* Parses "=?charset?B or Q?text?=" at p. Returns the text that follows, or NULL if there is no
+ * such word. */
+static const char *parse_word(const char *p, struct word *w)
 {
     if (strncmp(p, "=?", 2) != 0)
         return NULL;
@@ -236,33 +238,33 @@ static bool add_word(const struct word *w, struct cs_buf *out)
     return true;
 }
 
-/* Words that stand side by side are one text: the blanks between them are not there, and some
- * clients cut inside a character. */
-static const char *take_words(const char *p, struct cs_buf *out)
+/* Adjacent encoded words are decoded as one text. The blanks between them are dropped, and some
+ * clients split inside a character. */
+static const char *decode_adjacent_words(const char *p, struct cs_buf *out)
 {
     CS_AUTO_BUF bytes = CS_BUF_INIT(MAX_VALUE);
     struct word first;
     struct word w;
-    const char *next = take_word(p, &first);
+    const char *next = parse_word(p, &first);
     const char *end = next;
     if (next == NULL)
         return NULL;
     for (w = first; next != NULL && strcasecmp(w.charset, first.charset) == 0;
-         next = take_word(blanks(end), &w)) {
+         next = parse_word(skip_blanks(end), &w)) {
         if (!add_word(&w, &bytes))
             return NULL;
         end = next;
     }
     if (!add_text(first.charset, cs_buf_view(&bytes), out))
         return NULL;
-    return next == NULL ? end : blanks(end);
+    return next == NULL ? end : skip_blanks(end);
 }
 
-/* Whatever is no readable word stays as it is. */
+/* Text that is not a valid encoded word is copied unchanged. */
 static bool read_words(const char *text, struct cs_buf *out)
 {
     for (const char *p = text; *p != '\0';) {
-        const char *end = take_words(p, out);
+        const char *end = decode_adjacent_words(p, out);
         if (end == NULL && cs_buf_add(out, p, 1, NULL) != CS_OK)
             return false;
         p = end == NULL ? p + 1 : end;
@@ -272,7 +274,7 @@ static bool read_words(const char *text, struct cs_buf *out)
 
 /* ---- names ---- */
 
-static enum disposition_found give(struct cs_buf *text, char *out, size_t size)
+static enum disposition_found copy_result(struct cs_buf *text, char *out, size_t size)
 {
     out[0] = '\0';
     if (text->len >= size)
@@ -290,14 +292,14 @@ enum disposition_found disposition_text(const char *header, const char *name, ch
     char plain[MAX_VALUE];
     struct value v;
     out[0] = '\0';
-    if (!find(header, name, &v))
+    if (!find_parameter(header, name, &v))
         return DISPOSITION_MISSING;
     if (unescape(&v, true, plain, sizeof(plain)) != DISPOSITION_FOUND || !read_words(plain, &text))
         return DISPOSITION_TOO_LONG;
-    return give(&text, out, size);
+    return copy_result(&text, out, size);
 }
 
-/* Bytes that are no UTF-8 come from Windows programs, or from those that write Latin-1. */
+/* Bytes that are not UTF-8 are read as Windows-1252, or else as Latin-1. */
 static bool read_plain(const char *header, struct cs_buf *out)
 {
     char text[MAX_VALUE];
@@ -308,7 +310,7 @@ static bool read_plain(const char *header, struct cs_buf *out)
            convert("ISO-8859-1", b, out);
 }
 
-/* utf-8'en'a%20b (RFC 8187). */
+/* Decodes an RFC 8187 value such as utf-8'en'a%20b. */
 static bool read_extended(const struct value *v, struct cs_buf *out)
 {
     CS_AUTO_BUF bytes = CS_BUF_INIT(MAX_VALUE);
@@ -338,15 +340,15 @@ static size_t units(struct cs_bytes text)
     return n;
 }
 
-/* *name is the part of 'text' behind all directories: those are the client's own business. */
+/* Sets *name to the part of 'text' after the last directory separator. */
 static enum disposition_found read_file_name(const char *header, struct cs_buf *text,
                                              struct cs_buf *name)
 {
     struct value v;
-    const bool extended = find(header, "filename*", &v);
+    const bool extended = find_parameter(header, "filename*", &v);
     if (!extended || !read_extended(&v, text)) {
         text->len = 0;
-        if (!find(header, "filename", &v))
+        if (!find_parameter(header, "filename", &v))
             return extended ? DISPOSITION_TOO_LONG : DISPOSITION_MISSING;
         if (!read_plain(header, text))
             return DISPOSITION_TOO_LONG;
@@ -369,8 +371,9 @@ enum disposition_found disposition_file_name(const char *header, char out[DISPOS
     const enum disposition_found found = read_file_name(header, &text, &name);
     if (found != DISPOSITION_FOUND)
         return found;
-    return units(cs_buf_view(&name)) > DISPOSITION_UNITS ? DISPOSITION_TOO_LONG
-                                                         : give(&name, out, DISPOSITION_FILE_NAME);
+    return units(cs_buf_view(&name)) > DISPOSITION_UNITS
+               ? DISPOSITION_TOO_LONG
+               : copy_result(&name, out, DISPOSITION_FILE_NAME);
 }
 
 size_t disposition_file_units(const char *header)
@@ -381,7 +384,7 @@ size_t disposition_file_units(const char *header)
                                                                      : 0;
 }
 
-/* ---- ours ---- */
+/* --- writing ---------------------------------------------------------------------------------- */
 
 enum cs_rc disposition_attachment(const char *file_name, struct cs_buf *out, struct cs_err *err)
 {
@@ -389,9 +392,9 @@ enum cs_rc disposition_attachment(const char *file_name, struct cs_buf *out, str
     CS_TRY(cs_buf_add_str(out, "attachment; filename=\"", err));
     for (size_t i = 0; i < n; i++) {
         const uint8_t c = (uint8_t)file_name[i];
-        /* Some read "%41" as "A", so a percent sign is none of the plain ones. */
+        /* Some clients decode "%41" to "A", so the ASCII name has no percent sign. */
         const char plain = c < ' ' || c > '~' || strchr("\"\\%", c) != NULL ? '_' : (char)c;
-        if ((c & 0xc0) != 0x80) /* one for a character, however many bytes it has */
+        if ((c & 0xc0) != 0x80) /* one output byte per UTF-8 character */
             CS_TRY(cs_buf_add(out, &plain, 1, err));
     }
     CS_TRY(cs_buf_add_str(out, "\"; filename*=UTF-8''", err));

@@ -1,4 +1,4 @@
-/* Digests of submissions; see fingerprint.h.
+/* Computes the fingerprints of submissions; see fingerprint.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "fingerprint.h"
 
@@ -8,8 +8,7 @@
 
 enum { MAX_PARTS = 32 + 4 * FINGERPRINT_PAIRS, FORMER_PARTS = 200 };
 
-/* Parts of one digest; numbers are kept in the order of this machine's bytes, which is every
- * gateway's. */
+/* The inputs of one digest. Numbers are in host byte order, which all gateways must share. */
 struct parts {
     struct cs_bytes list[MAX_PARTS];
     size_t n;
@@ -30,7 +29,8 @@ static void add_number(struct parts *p, const uint64_t *number)
     add(p, cs_bytes(number, sizeof(*number)));
 }
 
-/* In the order of their names; clients that keep them in a hash table send them in any. */
+/* Pairs are sorted by name, because clients that keep them in a hash table send them in any
+ * order. */
 static void add_pairs(struct parts *p, const uint64_t *n, Cs__Common__KeyValue *const *pairs)
 {
     const Cs__Common__KeyValue *sorted[FINGERPRINT_PAIRS];
@@ -47,7 +47,8 @@ static void add_pairs(struct parts *p, const uint64_t *n, Cs__Common__KeyValue *
     }
 }
 
-/* How a hash is to be signed: another scheme is another submission. */
+/* The signature scheme is part of the fingerprint: the same hash with another scheme is a new
+ * submission. */
 static const char *scheme_of(const Cs__Common__HashPayload *h)
 {
     static const char *const names[] = {"", "RsaPkcs1", "RsaPss", "Ecdsa"};
@@ -89,7 +90,7 @@ static void digest(const struct fingerprint_parts *f, const char *label, bool re
     add_number(&p, &timeout_s);
     add_pairs(&p, &n_parameters, f->parameters);
     add_pairs(&p, &n_origin, f->origin);
-    if (f->original != NULL) /* others keep the digest that they had before there was this */
+    if (f->original != NULL) /* added only if set, so that older digests stay valid */
         add_text(&p, f->original);
     if (f->verified_by != NULL)
         add_text(&p, f->verified_by);
@@ -106,7 +107,7 @@ void fingerprint_body(const struct fingerprint_parts *f, uint8_t out[CS_SHA256_S
     digest(f, "countersign/fingerprint-body/v2", false, out);
 }
 
-static void add_former_pairs(struct parts *p, Cs__Common__KeyValue *const *pairs, size_t n)
+static void add_v1_pairs(struct parts *p, Cs__Common__KeyValue *const *pairs, size_t n)
 {
     for (size_t i = 0; i < n && p->n + 2 <= FORMER_PARTS; i++) {
         add_text(p, pairs[i]->key);
@@ -124,7 +125,7 @@ void fingerprint_former(const struct fingerprint_parts *f, uint8_t out[CS_SHA256
     add_text(&p, f->configuration.id);
     add(&p, f->hash != NULL ? cs_field_bytes(&f->hash->hash) : f->sha256);
     add_text(&p, scheme_of(f->hash));
-    add_former_pairs(&p, f->parameters, f->n_parameters);
-    add_former_pairs(&p, f->origin, f->n_origin);
+    add_v1_pairs(&p, f->parameters, f->n_parameters);
+    add_v1_pairs(&p, f->origin, f->n_origin);
     cs_hmac(cs_bytes_str("countersign"), "countersign/fingerprint/v1", p.list, p.n, out);
 }

@@ -1,4 +1,4 @@
-/* The table of refusals; see github_fixes.h.
+/* Holds the table of error codes and advice; see github_fixes.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "github_fixes.h"
 
@@ -7,7 +7,7 @@
 #include <stddef.h>
 
 static const struct row {
-    const char *code; /* or how it begins; the first row that fits counts */
+    const char *code; /* a code or its prefix; the first matching row wins */
     unsigned status;
     const char *fix;
 } rows[] = {

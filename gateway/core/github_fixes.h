@@ -1,8 +1,10 @@
-/* Refusals as the GitHub action prints them: what to change, in the words of a workflow. Pure.
+/* Maps error codes to advice that the GitHub action prints, phrased in terms of the workflow
+ * file. Does no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The HTTP status of a failure of the connector; 0: its class decides. */
+/* Returns the HTTP status for a connector error, or 0 if the error's class determines the
+ * status. */
 unsigned github_status(const char *code);
-/* For any code, and for none (NULL). Static text. */
+/* Returns static advice for any code, including an unknown one and NULL. */
 const char *github_fix(const char *code);

@@ -1,5 +1,6 @@
-/* Hashes as clients send them to be signed: whoever sends something else is told what it looks
- * like. Pure. SPDX-License-Identifier: Apache-2.0 */
+/* Parses the hashes that clients submit for signing, and diagnoses common encoding mistakes.
+ * Does no I/O.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/err.h"
 
@@ -8,9 +9,10 @@
 
 enum { HASHES_MAX = 64 };
 
-/* How many bytes a hash with this object id has; 0 when it is none that is signed. */
+/* Returns the length in bytes of the hash algorithm with this OID, or 0 if it is not supported. */
 size_t hashes_length(const char *oid);
-/* Reads base64 text. 'length' is what the hash must have; 0: any of SHA-256, SHA-384 and SHA-512.
- * CS_INVALID ("hash.form", "hash.length") says what was sent instead and what to do. */
+/* Decodes base64 'text' into 'out' and stores the size in *n. 'length' is the required size; 0
+ * accepts SHA-256, SHA-384 and SHA-512. Returns CS_INVALID "hash.form" or "hash.length" with a
+ * message that explains the mistake and its fix. */
 enum cs_rc hashes_read(const char *text, size_t length, uint8_t out[HASHES_MAX], size_t *n,
                        struct cs_err *err) CS_MUST_CHECK;

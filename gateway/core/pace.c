@@ -1,14 +1,14 @@
-/* Mean time between ends; see pace.h.
+/* Estimates waiting times from the mean time between completions; see pace.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pace.h"
 
 #include <stdlib.h>
 
-enum { LATELY_MS = 3600 * 1000, ENOUGH = 3, FEWEST = 20 };
+enum { RECENT_MS = 3600 * 1000, MIN_COMPLETED = 3, MIN_SAMPLES = 20 };
 
 int64_t pace_samples_for(int64_t place)
 {
-    return place < FEWEST ? FEWEST : place < PACE_SAMPLES ? place : PACE_SAMPLES;
+    return place < MIN_SAMPLES ? MIN_SAMPLES : place < PACE_SAMPLES ? place : PACE_SAMPLES;
 }
 
 static int later_first(const void *a, const void *b)
@@ -25,14 +25,14 @@ bool pace_eta(const struct pace_sample *samples, size_t n, int64_t place, int64_
     size_t kept = 0;
     int64_t sum = 0;
     for (size_t i = 0; i < n && kept < PACE_SAMPLES; i++) {
-        if (samples[i].finished_at_ms >= now_ms - LATELY_MS &&
+        if (samples[i].finished_at_ms >= now_ms - RECENT_MS &&
             samples[i].finished_at_ms >= samples[i].queued_at_ms)
             s[kept++] = samples[i];
     }
-    if (kept < ENOUGH)
+    if (kept < MIN_COMPLETED)
         return false;
     qsort(s, kept, sizeof(s[0]), later_first);
-    for (size_t i = 0; i + 1 < kept; i++) { /* the oldest only says where the next one began */
+    for (size_t i = 0; i + 1 < kept; i++) { /* the oldest sample only bounds the next one's gap */
         const int64_t took = s[i].finished_at_ms - s[i].queued_at_ms;
         const int64_t gap = s[i].finished_at_ms - s[i + 1].finished_at_ms;
         sum += gap < took ? gap : took;

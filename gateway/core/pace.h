@@ -1,4 +1,4 @@
-/* How long a queue will take, judged by what it took lately. Pure.
+/* Estimates the waiting time in a queue from recently completed requests. Does no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
@@ -7,19 +7,19 @@
 
 enum { PACE_SAMPLES = 1000 };
 
-/* How many samples a forecast for that place wants: it looks about as far back as ahead, so that a
- * quick queue is not judged by its last moment. */
+/* Returns how many samples to use for this queue position. The estimate looks about as far back
+ * as ahead, so that the last few moments do not dominate it in a fast queue. */
 int64_t pace_samples_for(int64_t place);
 
-/* A request that was signed. */
+/* The times of one completed request. */
 struct pace_sample {
     int64_t queued_at_ms;
     int64_t finished_at_ms;
 };
 
-/* Seconds until the 'place'-th request (1: the next) is finished: place x the mean time that one
- * takes. While a queue is busy that is the time between two ends; a request that found no queue
- * took what it took. False (and *seconds untouched) when fewer than 3 requests ended within the
- * last hour: then nobody knows. 'samples' newest first. */
+/* Estimates the seconds until the request at position 'place' (1 is next) completes, as the
+ * position times the mean service time. In a busy queue, the service time is the gap between two
+ * completions; otherwise it is the request's own duration. 'samples' are newest first. Returns
+ * false and leaves *seconds unchanged if fewer than 3 requests completed in the last hour. */
 bool pace_eta(const struct pace_sample *samples, size_t n, int64_t place, int64_t now_ms,
               int64_t *seconds);

@@ -1,4 +1,4 @@
-/* Pages for browsers; see page.h.
+/* Maps browser URLs to files and renders error pages; see page.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "page.h"
 
@@ -7,7 +7,8 @@
 #include <string.h>
 #include <strings.h>
 
-/* Names in a page's path may have dots: /stop/token/ci/build.1 */
+/* A dot marks a file only at the top level, because page paths may contain one:
+ * /stop/token/ci/build.1 */
 static bool is_file(const char *path)
 {
     return strncasecmp(path, "/assets/", 8) == 0 ||
@@ -17,7 +18,7 @@ static bool is_file(const char *path)
 const char *page_file(const char *path, bool browser)
 {
     static const struct {
-        const char *path; /* a request's page has its organisation and itself behind it */
+        const char *path; /* exact paths; those under /web/ are matched below */
         const char *file;
     } pages[] = {{"/decide", "/decide.html"},
                  {"/", "/app.html"},

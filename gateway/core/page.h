@@ -1,18 +1,19 @@
-/* What a browser gets: the application's pages by their addresses, and errors as pages. Pure.
+/* Maps browser URLs to the files of the web application, and renders errors as HTML. Does no
+ * I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
-/* The built file behind the address of a page, such as "/app.html"; 'path' itself for any other.
- * The application knows its own pages: a browser gets it for every address that names no file, so
- * that a program which asks for something that is not there still hears 404. */
+/* Returns the built file that serves 'path', such as "/app.html", or 'path' itself if it is not
+ * a page. The application does its own routing, so a browser gets it for every path that does
+ * not name a file. Other clients still get 404 for unknown paths. */
 const char *page_file(const char *path, bool browser);
 
-/* Somebody looks at it: browsers alone ask for XHTML. Some HTTP libraries ask for HTML by default.
- */
+/* Returns whether an Accept header comes from a browser. It tests for XHTML, because some HTTP
+ * libraries accept HTML by default. */
 bool page_wanted(const char *accept);
 
-/* 'code' and 'trace' are for whoever is asked for help; 'code' may be NULL. */
+/* An error to show in a browser. 'code' (which may be NULL) and 'trace' are for the operator. */
 struct page_problem {
     const char *title;
     const char *detail;
@@ -20,5 +21,6 @@ struct page_problem {
     const char *trace;
 };
 
+/* Appends a complete HTML page for the error to 'out', with all texts escaped. */
 enum cs_rc page_problem(const struct page_problem *p, struct cs_buf *out,
                         struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* Parts of uploads; see part.h.
+/* Parses Content-Range headers; see part.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "part.h"
 
@@ -7,8 +7,8 @@
 #include <string.h>
 #include <strings.h>
 
-/* Digits, and what has to follow them. */
-static const char *number(const char *p, char end, uint64_t *out)
+/* Parses a number that must be followed by 'end'. Returns the text after that, or NULL. */
+static const char *parse_number(const char *p, char end, uint64_t *out)
 {
     char *after = NULL;
     if (*p < '0' || *p > '9')
@@ -22,13 +22,13 @@ bool part_parse(const char *header, struct part *out)
 {
     if (strncasecmp(header, "bytes ", 6) != 0)
         return false;
-    const char *p = number(header + 6 + strspn(header + 6, " "), '-', &out->first);
-    p = p == NULL ? NULL : number(p, '/', &out->last);
+    const char *p = parse_number(header + 6 + strspn(header + 6, " "), '-', &out->first);
+    p = p == NULL ? NULL : parse_number(p, '/', &out->last);
     if (p == NULL || out->last < out->first)
         return false;
     if (strcmp(p, "*") == 0) {
         out->total = PART_UNKNOWN;
         return true;
     }
-    return number(p, '\0', &out->total) != NULL && out->last < out->total;
+    return parse_number(p, '\0', &out->total) != NULL && out->last < out->total;
 }

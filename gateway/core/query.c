@@ -1,4 +1,4 @@
-/* Values of a query string; see query.h.
+/* Parses query string values; see query.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "query.h"
 
@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Digits only, and few enough to fit: neither signs nor blanks, which strtoll() would take. */
-static bool digits(const char *text, size_t n, int64_t *out)
+/* Parses up to 18 digits. Unlike strtoll, it rejects signs and blanks. */
+static bool parse_digits(const char *text, size_t n, int64_t *out)
 {
     int64_t v = 0;
     if (n == 0 || n > 18)
@@ -26,7 +26,7 @@ static bool digits(const char *text, size_t n, int64_t *out)
 bool query_number(const char *text, int64_t low, int64_t high, int64_t missing, int64_t *out)
 {
     int64_t v = missing;
-    if (text != NULL && (!digits(text, strlen(text), &v) || v < low))
+    if (text != NULL && (!parse_digits(text, strlen(text), &v) || v < low))
         return false;
     *out = v > high ? high : v;
     return true;
@@ -42,7 +42,7 @@ bool query_cursor_parse(const char *text, struct query_cursor *out)
 {
     struct query_cursor c;
     const size_t n = strcspn(text, ".");
-    if (!digits(text, n, &c.at_ms) || text[n] != '.' ||
+    if (!parse_digits(text, n, &c.at_ms) || text[n] != '.' ||
         cs_uuid_parse(text + n + 1, c.id, NULL) != CS_OK)
         return false;
     *out = c;
@@ -54,9 +54,9 @@ bool query_before_parse(const char *text, struct query_cursor *out)
     int64_t at_ms = 0;
     if (query_cursor_parse(text, out))
         return true;
-    if (!digits(text, strlen(text), &at_ms))
+    if (!parse_digits(text, strlen(text), &at_ms))
         return false;
-    *out = (struct query_cursor){.at_ms = at_ms}; /* no id is smaller than this one */
+    *out = (struct query_cursor){.at_ms = at_ms}; /* the empty id sorts before all others */
     return true;
 }
 

@@ -1,4 +1,4 @@
-/* Values of a query string: numbers, the list's cursor. Pure.
+/* Parses query string values: numbers, times and pagination cursors. Does no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/uuid.h"
@@ -6,26 +6,30 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Where a page of the list ends: the next one begins with what is older, or as old and smaller. */
+/* The last row of a page. The next page starts with the rows that are older, or equally old with
+ * a smaller id. */
 struct query_cursor {
     int64_t at_ms;
     char id[CS_UUID_TEXT];
 };
 enum { QUERY_CURSOR_TEXT = 64 };
 
-/* 'text' NULL: 'missing'. A decimal number from 'low'; above 'high' it is 'high'. False for
- * anything else ("", "5x", "-1"): then 'out' is untouched. */
+/* Parses a decimal number of at least 'low', and caps it at 'high'. A NULL 'text' yields
+ * 'missing'. Returns false and leaves *out unchanged for anything else, such as "", "5x" or
+ * "-1". */
 bool query_number(const char *text, int64_t low, int64_t high, int64_t missing, int64_t *out);
 
+/* Writes the cursor as text for the API. */
 void query_cursor_format(const struct query_cursor *c, char out[QUERY_CURSOR_TEXT]);
-/* False when it is none of ours. */
+/* Parses the output of query_cursor_format. Returns false for any other text. */
 bool query_cursor_parse(const char *text, struct query_cursor *out);
-/* The former parameter 'before': a cursor, or a time alone (milliseconds since 1970), which leaves
- * out everything of that very millisecond. */
+/* Parses the older parameter 'before': either a cursor, or milliseconds since 1970. A time
+ * excludes all rows of that millisecond. Returns false for anything else. */
 bool query_before_parse(const char *text, struct query_cursor *out);
-/* Seconds to wait, 0 to 'high': what begins with no number is no wait, what follows it ("20.0",
- * "5s") does not matter. */
+/* Returns the seconds to wait, from 0 to 'high'. Text that does not start with a number yields
+ * 0, and text after the number ("20.0", "5s") is ignored. */
 int64_t query_wait(const char *text, int64_t high);
-/* "2026-12-31", the whole day in UTC ('end': its last millisecond), or "2026-12-31T23:59:59Z". NULL
- * leaves 'out' as it is; false for anything else. */
+/* Parses "2026-12-31T23:59:59Z", or a UTC day such as "2026-12-31", into milliseconds. A day
+ * yields its first millisecond, or its last if 'end' is true. A NULL 'text' leaves *out
+ * unchanged. Returns false for malformed text. */
 bool query_moment(const char *text, bool end, int64_t *out);

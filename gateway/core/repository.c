@@ -1,4 +1,4 @@
-/* Spellings of repositories; see repository.h.
+/* Normalizes and compares repository addresses; see repository.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "repository.h"
 
@@ -10,8 +10,8 @@ struct piece {
     size_t len;
 };
 
-struct place {
-    struct piece host; /* empty: it was not said */
+struct location {
+    struct piece host; /* empty if the address has none */
     struct piece path;
 };
 
@@ -26,7 +26,7 @@ static struct piece path_of(const char *text)
     return p;
 }
 
-/* OWNER/NAME */
+/* Returns whether the text has the form OWNER/NAME. */
 static bool is_bare(struct piece p)
 {
     const size_t owner = strcspn(p.text, "/:@");
@@ -34,29 +34,30 @@ static bool is_bare(struct piece p)
            memchr(p.text + owner + 1, '/', p.len - owner - 1) == NULL;
 }
 
-static struct place place_of(const char *text)
+static struct location parse_location(const char *text)
 {
     text += strspn(text, " ");
     const char *scheme = strstr(text, "://");
     if (is_bare(path_of(text)))
-        return (struct place){.host = {"", 0}, .path = path_of(text)};
+        return (struct location){.host = {"", 0}, .path = path_of(text)};
     const char *host = scheme == NULL ? text : scheme + 3;
     const char *user = memchr(host, '@', strcspn(host, "/"));
     host = user == NULL ? host : user + 1;
     host += strncasecmp(host, "www.", 4) == 0 ? 4 : 0;
     const size_t len = strcspn(host, ":/");
-    return (struct place){.host = {host, len},
-                          .path = path_of(host + (scheme == NULL ? len : strcspn(host, "/")))};
+    return (struct location){.host = {host, len},
+                             .path = path_of(host + (scheme == NULL ? len : strcspn(host, "/")))};
 }
 
-static bool alike(struct piece a, struct piece b)
+static bool equal_nocase(struct piece a, struct piece b)
 {
     return a.len == b.len && strncasecmp(a.text, b.text, a.len) == 0;
 }
 
 bool repository_same(const char *written, const char *url)
 {
-    const struct place a = place_of(written);
-    const struct place b = place_of(url);
-    return a.path.len > 0 && alike(a.path, b.path) && (a.host.len == 0 || alike(a.host, b.host));
+    const struct location a = parse_location(written);
+    const struct location b = parse_location(url);
+    return a.path.len > 0 && equal_nocase(a.path, b.path) &&
+           (a.host.len == 0 || equal_nocase(a.host, b.host));
 }

@@ -1,10 +1,10 @@
-/* Whether two spellings mean one repository. Pure.
+/* Compares different spellings of a Git repository's address. Does no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 
-/* 'written': as people put it into a project: https://HOST/OWNER/NAME, git@HOST:OWNER/NAME,
- * ssh://git@HOST/OWNER/NAME, HOST/OWNER/NAME or OWNER/NAME alone, with or without ".git" and a last
- * slash, capitals alike. 'url': its page, as the host itself says it. Ports are not compared: SSH
- * has another one. */
+/* Returns whether 'written', from a project's settings, names the repository whose web page is
+ * 'url'. It accepts https://HOST/OWNER/NAME, git@HOST:OWNER/NAME, ssh://git@HOST/OWNER/NAME,
+ * HOST/OWNER/NAME and OWNER/NAME. Case, ".git" and a trailing slash are ignored. So is the port,
+ * because SSH uses a different one. */
 bool repository_same(const char *written, const char *url);

@@ -1,4 +1,4 @@
-/* Sizes of a submission's texts; see sizes.h.
+/* Measures a submission against the event size limits; see sizes.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sizes.h"
 
@@ -7,31 +7,32 @@
 #include <string.h>
 
 enum {
-    SUBMISSION_MAX = CS_ENVELOPE_MAX - 2048, /* what lib/publish takes */
-    PUBLISHED = 240,                         /* the least that a publisher adds */
-    TAGS = 4                                 /* before each text: its field and length */
+    SUBMISSION_MAX = CS_ENVELOPE_MAX - 2048, /* the limit of lib/publish */
+    PUBLISHED = 240,                         /* the minimum that a publisher adds */
+    TAGS = 4                                 /* protobuf tag and length per string */
 };
 
-static size_t name_of(const Cs__Common__Artifact *a)
+static size_t file_name_size(const Cs__Common__Artifact *a)
 {
     return a == NULL ? 0 : strlen(a->file_name) + TAGS;
 }
 
-struct part {
+struct field_size {
     const char *field;
     size_t bytes;
 };
 
-static bool judge_submission(const Cs__Commands__RequestSubmitted *m, struct sizes_excess *out)
+static bool submission_fits(const Cs__Commands__RequestSubmitted *m, struct sizes_excess *out)
 {
-    const struct part parts[] = {
+    const struct field_size parts[] = {
         {"Parameters", cs_pairs_size(m->parameters, m->n_parameters)},
         {"Origin", cs_pairs_size(m->origin, m->n_origin)},
         {"Description", m->description == NULL ? 0 : m->description->ciphertext.len + TAGS},
-        {"Artifact", name_of(m->artifact) + (m->hash == NULL ? 0 : m->hash->document.len + TAGS)},
-        {"Origin.BuildData.BuildSettingsFile", name_of(m->build_settings)}};
+        {"Artifact",
+         file_name_size(m->artifact) + (m->hash == NULL ? 0 : m->hash->document.len + TAGS)},
+        {"Origin.BuildData.BuildSettingsFile", file_name_size(m->build_settings)}};
     const size_t all = protobuf_c_message_get_packed_size(&m->base) + PUBLISHED;
-    const struct part *largest = parts;
+    const struct field_size *largest = parts;
     size_t texts = 0;
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
         texts += parts[i].bytes;
@@ -47,8 +48,8 @@ static bool judge_submission(const Cs__Commands__RequestSubmitted *m, struct siz
     return false;
 }
 
-static bool judge_inspection(const Cs__Commands__RequestSubmitted *m, size_t configuration,
-                             struct sizes_excess *out)
+static bool inspection_job_fits(const Cs__Commands__RequestSubmitted *m, size_t configuration,
+                                struct sizes_excess *out)
 {
     const size_t bytes = cs_pairs_size(m->parameters, m->n_parameters);
     const size_t room = CS_INSPECTION_ROOM;
@@ -64,5 +65,6 @@ static bool judge_inspection(const Cs__Commands__RequestSubmitted *m, size_t con
 bool sizes_fit(const Cs__Commands__RequestSubmitted *m, size_t configuration,
                struct sizes_excess *out)
 {
-    return judge_submission(m, out) && (m->hash != NULL || judge_inspection(m, configuration, out));
+    return submission_fits(m, out) &&
+           (m->hash != NULL || inspection_job_fits(m, configuration, out));
 }

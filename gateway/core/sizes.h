@@ -1,5 +1,5 @@
-/* Whether the texts of a submission fit into every event that will carry them: the submission
- * itself, and the job that takes parameters and artifact configuration to the signer. Pure.
+/* Checks that a submission fits into the events that carry it: the submission itself, and the
+ * inspection job with its parameters and artifact configuration. Does no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "proto/commands.pb-c.h"
@@ -7,15 +7,16 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* What is too large, of how many bytes, and how many it may have. */
+/* Describes an exceeded limit. Sizes are in bytes. */
 struct sizes_excess {
     const char *code;  /* "fields.too_long", "request.too_large" */
-    const char *field; /* the largest part of it */
+    const char *field; /* the field that contributes most */
     size_t size;
     size_t limit;
 };
 
-/* 'm' has everything but what a publisher fills in. 'configuration': bytes of the artifact
- * configuration, 0 for a hash. False fills *out. */
+/* Returns whether the submission fits, and fills *out if it does not. 'm' is complete except for
+ * what the publisher adds. 'configuration' is the size of the artifact configuration, or 0 for a
+ * hash request. */
 bool sizes_fit(const Cs__Commands__RequestSubmitted *m, size_t configuration,
                struct sizes_excess *out);

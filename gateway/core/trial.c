@@ -1,4 +1,5 @@
-/* Past requests under another policy; see trial.h. SPDX-License-Identifier: Apache-2.0 */
+/* Evaluates past requests under another policy; see trial.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "trial.h"
 
 #include "base/str.h"
@@ -26,9 +27,11 @@ static bool may_submit(const Cs__Config__SigningPolicy *p, const char *user_id)
     return i < p->n_submitter_ids;
 }
 
-/* Whether this vote would count: a person counts once, and never for his own request. */
-static bool counts(const Cs__Config__SigningPolicy *p, const Cs__Common__Principal *submitter,
-                   const Cs__Store__RequestRecord *r, size_t at)
+/* An approver's vote is valid once, with enough assurance, and never for a request that they or
+ * their CI user submitted. */
+static bool is_valid_vote(const Cs__Config__SigningPolicy *p,
+                          const Cs__Common__Principal *submitter, const Cs__Store__RequestRecord *r,
+                          size_t at)
 {
     const Cs__Store__Vote *v = r->votes[at];
     bool approver = false;
@@ -51,7 +54,7 @@ enum trial trial_would(const Cs__Config__SigningPolicy *p, const Cs__Common__Pri
     if (p->quorum == 0)
         return TRIAL_SIGNED;
     for (size_t i = 0; i < r->n_votes; i++) {
-        if (!counts(p, submitter, r, i))
+        if (!is_valid_vote(p, submitter, r, i))
             continue;
         if (r->votes[i]->decision == CS__COMMANDS__DECISION__DECISION_DENY)
             return TRIAL_DENIED;

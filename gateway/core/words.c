@@ -1,4 +1,4 @@
-/* Words; see words.h.
+/* Splits file names into search terms; see words.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "words.h"
 
@@ -7,7 +7,8 @@
 #include <ctype.h>
 #include <string.h>
 
-/* Signs and blanks of other scripts are between words as well; everything else is a letter. */
+/* Non-ASCII punctuation and spaces also separate terms. Every other non-ASCII character is a
+ * letter. */
 static int is_letter(uint32_t cp)
 {
     if (cp < 0x80)
@@ -16,7 +17,7 @@ static int is_letter(uint32_t cp)
            (cp < 0x3000 || cp > 0x3004) && (cp < 0xFF00 || cp > 0xFF0F);
 }
 
-static void add(const char *from, size_t len, char out[WORDS_MOST][WORD], size_t *n)
+static void add_term(const char *from, size_t len, char out[WORDS_MOST][WORD], size_t *n)
 {
     if (*n == WORDS_MOST)
         return;
@@ -26,14 +27,14 @@ static void add(const char *from, size_t len, char out[WORDS_MOST][WORD], size_t
     ++*n;
 }
 
-/* A run of letters, and where words begin in it. */
+/* A run of letters, and the positions in it at which terms start. */
 struct run {
     const char *starts[WORDS_MOST];
     size_t n;
-    int was_small; /* the letter before */
+    int was_small; /* the previous letter was lower case */
 };
 
-static void see_letter(struct run *r, const char *p, uint32_t cp, int parts)
+static void extend_run(struct run *r, const char *p, uint32_t cp, int parts)
 {
     const int part = parts && r->was_small && cp < 0x80 && isupper((int)cp);
     if ((r->n == 0 || part) && r->n < WORDS_MOST)
@@ -44,7 +45,7 @@ static void see_letter(struct run *r, const char *p, uint32_t cp, int parts)
 static void end_run(struct run *r, const char *end, char out[WORDS_MOST][WORD], size_t *n)
 {
     for (size_t i = 0; i < r->n; i++)
-        add(r->starts[i], (size_t)(end - r->starts[i]), out, n);
+        add_term(r->starts[i], (size_t)(end - r->starts[i]), out, n);
     r->n = 0;
     r->was_small = 0;
 }
@@ -60,7 +61,7 @@ size_t words_of(const char *text, int parts, char out[WORDS_MOST][WORD])
         if (k == 0)
             break;
         if (is_letter(cp))
-            see_letter(&r, p, cp, parts);
+            extend_run(&r, p, cp, parts);
         else
             end_run(&r, p, out, &n);
     }
@@ -68,12 +69,12 @@ size_t words_of(const char *text, int parts, char out[WORDS_MOST][WORD])
     return n;
 }
 
-static uint32_t small(uint32_t cp)
+static uint32_t ascii_lower(uint32_t cp)
 {
     return cp < 0x80 ? (uint32_t)tolower((int)cp) : cp;
 }
 
-/* The next letter that is no digit, small if it is ASCII; 0 at the end. */
+/* Returns the next letter, skipping digits and lowering ASCII case. Returns 0 at the end. */
 static uint32_t next_letter(const char **p, size_t *left)
 {
     while (*left > 0) {
@@ -84,7 +85,7 @@ static uint32_t next_letter(const char **p, size_t *left)
         *p += k;
         *left -= k;
         if (is_letter(cp) && !(cp >= '0' && cp <= '9'))
-            return small(cp);
+            return ascii_lower(cp);
     }
     return 0;
 }

@@ -1,13 +1,16 @@
-/* The words of a file's name, as people look for it: "HelloSetup-3.2.exe" is found by "hello",
- * "setup", "hellosetup" and "exe". Pure. SPDX-License-Identifier: Apache-2.0 */
+/* Splits file names into search terms. For example, "HelloSetup-3.2.exe" is found by "hello",
+ * "setup", "hellosetup" and "exe". Does no I/O.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>
 
-enum { WORD = 65, WORDS_MOST = 32 }; /* bytes with the end; of one name */
+enum { WORD = 65, WORDS_MOST = 32 }; /* bytes per term with its NUL; terms per name */
 
-/* In their order; what is behind the last goes unnamed. 'parts': "HelloSetup" is "Setup", too. */
+/* Stores the terms of 'text' in order and returns their number. Terms beyond the limit are
+ * dropped. If 'parts' is nonzero, "HelloSetup" also yields "Setup". */
 size_t words_of(const char *text, int parts, char out[WORDS_MOST][WORD]);
 
-/* "HelloSetup-3.2.0.exe" and "hello-setup_3.10.exe": the same but for numbers and signs. */
+/* Returns whether two file names differ only in digits, punctuation and ASCII case, like
+ * "HelloSetup-3.2.0.exe" and "hello-setup_3.10.exe". */
 bool words_same_product(const char *a, const char *b);
