@@ -1,6 +1,7 @@
-/* The JSON bodies of Decisions, Freezes, Thaw, Configuration and keys' Resume, from hostile bytes:
- * each call is answered once, with JSON, and what is handed on has been checked. The gateway's own
- * files, with what they call replaced. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the JSON bodies of Decisions, Freezes, Thaw, Configuration and key Resume. Each call
+ * must get exactly one JSON response, and only validated data may be passed on. It runs the real
+ * handlers with stubbed dependencies.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/log.h"
 #include "base/mem.h"
@@ -36,7 +37,7 @@
 
 enum { BODY = 1 << 20, ARENA = 4 << 20, COMMENT = 2000, SIGNATURES = 8 };
 
-/* What decisions would need ten milliseconds and many megabytes for; see CMakeLists.txt. */
+/* Stubs the decision proof, which would take 10 ms and many megabytes; see CMakeLists.txt. */
 enum cs_rc __wrap_cs_decision_proof(const char *invitation_id, const char *view_token,
                                     const char *code, uint8_t out[CS_SHA256_SIZE],
                                     struct cs_err *err);
@@ -193,7 +194,7 @@ enum cs_rc cs_db_query(struct cs_db *db, const char *sql, const struct cs_value 
     static struct cs_bytes row;
     (void)db;
     (void)err;
-    if (strncmp(sql, "SELECT 1 FROM users_private", 27) == 0) { /* nobody is known */
+    if (strncmp(sql, "SELECT 1 FROM users_private", 27) == 0) { /* no user is stored */
         *out = (struct cs_rows){0};
         return CS_OK;
     }
@@ -523,7 +524,8 @@ static void configure(void)
     add(CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE, FREEZE, &freeze.base);
 }
 
-/* The first byte says which call, the rest is its body; of Resume, which reads none, the pool. */
+/* The first byte selects the call, and the rest is its body. Resume has no body and uses it as
+ * the pool name. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const struct {

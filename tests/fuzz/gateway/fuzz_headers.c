@@ -1,4 +1,5 @@
-/* Request headers from hostile bytes, a line each: Range, Content-Type, and the headers of a part.
+/* Fuzzes the parsers for Range, Content-Type and multipart part headers, with one input line for
+ * each.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/str.h"
 #include "core/caller.h"

@@ -1,5 +1,5 @@
-/* The JSON of hashes to be signed, from hostile bytes: what is handed on is a hash of a known size
- * under a known algorithm. gateway/hash.c itself, with what it calls replaced.
+/* Fuzzes the JSON of hash requests. Only a hash of a known size and algorithm may be passed on.
+ * It runs gateway/hash.c with stubbed dependencies.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/file.h"

@@ -1,5 +1,6 @@
-/* Changes reach cs.config in their order, whatever gateways do at the same time and whatever Kafka
- * answers. outbox_on_mariadb SOCKET SQL-DIRECTORY. SPDX-License-Identifier: Apache-2.0 */
+/* Tests that changes reach cs.config in order, despite concurrent gateways and Kafka failures.
+ * Usage: outbox_on_mariadb SOCKET SQL-DIRECTORY
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "outbox.h"
@@ -13,8 +14,8 @@ enum { MOST = 16 };
 static const char *socket_path;
 static const char *sql_directory;
 
-/* Kafka as one gateway sees it: keeps what it took; 'holds' the answers back, or 'refuses' the
- * n-th record (0: none). */
+/* A fake Kafka for one gateway that records what it accepts. 'holds' delays acknowledgments, and
+ * 'refuses' rejects the n-th record (0: none). */
 struct kafka {
     struct cs_bus_producer port;
     pthread_mutex_t lock;
@@ -124,9 +125,9 @@ static void *send_all(void *arg)
     return NULL;
 }
 
-/* One gateway waits for Kafka's answer to the first change; another one must not go on with the
- * second, which would overtake it. */
-static void one_gateway_at_a_time(void **state)
+/* While one gateway waits for the first acknowledgment, another must not send the second change,
+ * which could overtake the first. */
+static void only_one_gateway_sends_at_a_time(void **state)
 {
     static const char *const all[] = {"first", "second", "third"};
     struct side a;
@@ -153,14 +154,14 @@ static void one_gateway_at_a_time(void **state)
     pthread_join(thread, NULL);
     assert_keys(&a.kafka, all, 3);
     assert_int_equal(rows_left(b.db), 0);
-    add_rows(b.db, 1); /* and now it is the other one's turn */
+    add_rows(b.db, 1); /* now the other gateway gets the lock */
     assert_ok(outbox_send(b.db, b.publisher, 0, &err), &err);
     assert_keys(&b.kafka, all, 1);
     close_side(&a);
     close_side(&b);
 }
 
-static void what_was_not_acknowledged_stays(void **state)
+static void keeps_unacknowledged_rows(void **state)
 {
     static const char *const all[] = {"first", "second", "second", "third"};
     struct side a;
@@ -180,8 +181,8 @@ static void what_was_not_acknowledged_stays(void **state)
 
 int main(int argc, char **argv)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(one_gateway_at_a_time),
-                                       cmocka_unit_test(what_was_not_acknowledged_stays)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(only_one_gateway_sends_at_a_time),
+                                       cmocka_unit_test(keeps_unacknowledged_rows)};
     if (argc != 3)
         return 64;
     socket_path = argv[1];

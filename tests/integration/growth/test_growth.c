@@ -1,5 +1,6 @@
-/* Lists miss nobody and repeat nobody, whatever is asked for and whatever is added meanwhile; what
- * goes after a time is what may. growth_on_mariadb SOCKET SQL-DIRECTORY DIRECTORY.
+/* Tests that paged lists neither skip nor repeat a request under any filter or concurrent
+ * insert, and that retention deletes only expired data. Usage: growth_on_mariadb SOCKET
+ * SQL-DIRECTORY DIRECTORY
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -26,9 +27,9 @@
 enum {
     FIRST = 300,
     MOST = 900,
-    TIMES = 25, /* so few that many are equal */
+    TIMES = 25, /* few enough to cause many ties */
     POLICIES = 5,
-    UNUSED = 120, /* policies without a request: who may see so many gets another statement */
+    UNUSED = 120, /* policies without requests; this many select another query plan */
     USERS = 3,
     WORDS = 2,
     FILES = 3,
@@ -95,7 +96,7 @@ static const char *const policies[POLICIES] = {"policy-0", "policy-1", "policy-2
                                                "policy-4"};
 static const char *const users[USERS] = {"user-0", "user-1", "user-2"};
 
-/* The first one is in so many other names that nobody begins with it. */
+/* The first term occurs in so many other names that no query starts from it. */
 static const char *const words[WORDS] = {"Common", "seldom"};
 
 struct listed {
@@ -105,7 +106,7 @@ struct listed {
     unsigned policy;
     unsigned user;
     uint8_t sha256[32];
-    bool ours; /* of the organisation that is asked for */
+    bool ours; /* belongs to the queried organization */
     bool has[WORDS];
 };
 static struct listed all[MOST];
@@ -148,13 +149,13 @@ static void add_request(void)
     }
 }
 
-/* What somebody asks for, as one may say it without an index. */
+/* A query, and the same filter in a form that the test can evaluate without an index. */
 struct question {
     struct pages_query f;
     const char *readable[POLICIES + UNUSED];
     const char *own[POLICIES];
     uint8_t sha256[32];
-    const char *words[WORDS]; /* their beginnings */
+    const char *words[WORDS]; /* prefixes of the terms */
     bool asks[WORDS];
 };
 
@@ -234,8 +235,8 @@ static size_t plain_sort(const struct question *q, const struct listed *out[MOST
     return n;
 }
 
-/* Page after page; 'adds': others submit meanwhile, with clocks of their own, so that some appear
- * in front of the reader and some behind him. */
+/* Reads all pages. With 'adds', requests are inserted meanwhile with skewed times, so that they
+ * land both before and after the cursor. */
 static void walk(struct question *q, bool adds)
 {
     const struct listed *expected[MOST];
@@ -265,7 +266,7 @@ static void walk(struct question *q, bool adds)
     assert_int_equal(found, n);
 }
 
-static void lists_are_what_a_plain_sort_says(void **state)
+static void lists_match_a_plain_sort(void **state)
 {
     bool migrated = false;
     struct cs_err err = {0};
@@ -287,7 +288,7 @@ static void lists_are_what_a_plain_sort_says(void **state)
     run("DELETE FROM request_words");
 }
 
-/* Page after page of 20, compared with what one plain statement says. */
+/* Reads all pages of 20 and compares them with the result of a plain statement. */
 static void read_old_ones(const struct pages_ids *of, uint32_t states, const char *plainly)
 {
     struct cs_rows expected;
@@ -315,8 +316,9 @@ static void read_old_ones(const struct pages_ids *of, uint32_t states, const cha
     assert_int_equal(found, expected.rows);
 }
 
-/* All that is new is of a policy that is not theirs; what they may see came in three moments. */
-static void who_sees_many_policies_finds_what_is_old(void **state)
+/* All recent requests are under a policy that the user cannot see. The visible ones share three
+ * timestamps. */
+static void finds_old_requests_among_many_policies(void **state)
 {
     enum { MANY = 150 };
     char names[MANY][20];
@@ -340,11 +342,11 @@ static void who_sees_many_policies_finds_what_is_old(void **state)
     read_old_ones(&ids, 1 << 7 | 1 << 9,
                   "SELECT request_id FROM requests WHERE policy_id LIKE 'old-%' AND state IN "
                   "(7, 9) ORDER BY submitted_at_ms DESC, request_id DESC");
-    read_old_ones(&ids, 1 << 2, "SELECT 1 FROM requests WHERE FALSE"); /* none of theirs */
+    read_old_ones(&ids, 1 << 2, "SELECT 1 FROM requests WHERE FALSE"); /* no visible request */
     run("DELETE FROM requests");
 }
 
-/* Page after page, against one plain statement; 'what' is true of those that are asked for. */
+/* Reads all pages and compares them with a plain statement whose condition is 'what'. */
 static void read_signed(const struct pages_query *asked, const char *what)
 {
     struct pages_query q = *asked;
@@ -380,8 +382,9 @@ static void read_signed(const struct pages_query *asked, const char *what)
     assert_int_equal(found, expected.rows);
 }
 
-/* What was submitted first may have been signed last, and many were in the same millisecond. */
-static void what_was_signed_since_comes_last_first(void **state)
+/* The finish order differs from the submission order, and many requests finish in the same
+ * millisecond. */
+static void lists_signed_requests_by_finish_time(void **state)
 {
     static const char *const own[] = {"policy-2"};
     static const struct pages_revisions few[] = {{"policy-0", 2, 3}, {"policy-1", 1, 1}};
@@ -438,7 +441,7 @@ static void what_was_signed_since_comes_last_first(void **state)
     none.organization = "ours";
     none.before.at_ms = INT64_MAX;
     assert_ok(pages_read(db, &none, arena, &rows, &err), &err);
-    assert_int_equal(rows.rows, 0); /* what failed was not signed */
+    assert_int_equal(rows.rows, 0); /* failed requests are not listed as signed */
     run("ALTER TABLE requests ADD KEY by_signed (organization_id, finished_at_ms, request_id)");
     run("DELETE FROM requests");
 }
@@ -462,7 +465,7 @@ static ProtobufCBinaryData wrap(const ProtobufCMessage *m)
     return cs_field_data(pack(&e.base));
 }
 
-/* A request that ended then, with a file that is kept for 'days' (0: the installation's time). */
+/* Adds a finished request whose artifact is kept for 'days' (0: the installation's default). */
 static void add_ended(struct cs_blobs *blobs, const char *name, const char *policy, uint32_t days,
                       int64_t ended_ms)
 {
@@ -507,7 +510,7 @@ static bool is_there(struct cs_blobs *blobs, const char *name)
     return true;
 }
 
-/* How many artifacts went. */
+/* Returns the number of artifacts deleted. */
 static size_t purge(struct cs_blobs *blobs, int64_t now_ms, int64_t kept_ms)
 {
     struct retention r = {
@@ -518,7 +521,7 @@ static size_t purge(struct cs_blobs *blobs, int64_t now_ms, int64_t kept_ms)
     return r.artifacts;
 }
 
-static void artifacts_go_when_their_time_is_over(void **state)
+static void deletes_expired_artifacts(void **state)
 {
     char path[400];
     char name[20];
@@ -529,7 +532,7 @@ static void artifacts_go_when_their_time_is_over(void **state)
     (void)state;
     assert_ok(cs_strf(path, sizeof(path), &err, "%s/blobs", directory), &err);
     assert_ok(cs_blobs_open(path, &blobs, &err), &err);
-    for (int i = 0; i < 250; i++) { /* more than two steps, and all at once */
+    for (int i = 0; i < 250; i++) { /* more than two steps, all with the same time */
         assert_ok(cs_strf(name, sizeof(name), &err, "%d", i), &err);
         add_ended(blobs, name, "policy-0", 0, now - kept - 5);
     }
@@ -539,9 +542,9 @@ static void artifacts_go_when_their_time_is_over(void **state)
     assert_int_equal(purge(blobs, now, kept), 251);
     assert_true(is_there(blobs, "young") && is_there(blobs, "long"));
     assert_false(is_there(blobs, "0") || is_there(blobs, "249") || is_there(blobs, "short"));
-    assert_int_equal(purge(blobs, now, kept), 0); /* nobody is looked at again */
+    assert_int_equal(purge(blobs, now, kept), 0); /* no request is examined again */
     assert_int_equal(purge(blobs, now + 61000, kept), 1);
-    run("TRUNCATE purged"); /* which costs time, and nothing else */
+    run("TRUNCATE purged"); /* losing the progress only costs time */
     assert_int_equal(purge(blobs, now + 61000, kept), 252);
     assert_true(is_there(blobs, "long"));
     cs_blobs_close(blobs);
@@ -549,7 +552,7 @@ static void artifacts_go_when_their_time_is_over(void **state)
 }
 
 /* A batch may be applied long after its clock was read, and hosts' clocks differ. */
-static void who_appears_late_is_not_missed(void **state)
+static void purges_requests_that_appear_late(void **state)
 {
     char path[400];
     struct cs_err err = {0};
@@ -589,7 +592,7 @@ static void add_submission(const char *id, bool acknowledged, bool applied, int6
                   &err);
 }
 
-static void submissions_stay_until_their_request_is_there(void **state)
+static void keeps_submissions_until_applied(void **state)
 {
     const int64_t now = cs_now_ms();
     const int64_t old = now - 8 * (int64_t)DAY;
@@ -597,7 +600,7 @@ static void submissions_stay_until_their_request_is_there(void **state)
     struct cs_err err = {0};
     char id[CS_UUID_TEXT];
     (void)state;
-    for (int i = 0; i < 230; i++) { /* of one millisecond, and the scheduler lacks half of them */
+    for (int i = 0; i < 230; i++) { /* all in one millisecond, and half not applied */
         cs_uuid_random(id);
         add_submission(id, true, i % 2 == 0, old);
     }
@@ -629,8 +632,8 @@ static void add_delivery(const char *id, int64_t happened_ms)
     assert_ok(delivery_add(db, &d, &err), &err);
 }
 
-/* Whoever reads all events again mails nobody twice, neither by a row nor by what was forgotten. */
-static void mails_are_forgotten_and_not_sent_again(void **state)
+/* Replaying all events must not send a mail twice, whether its row still exists or was purged. */
+static void does_not_resend_purged_mails(void **state)
 {
     const int64_t old = cs_now_ms() - 100 * (int64_t)DAY;
     struct cs_err err = {0};
@@ -653,14 +656,13 @@ static void mails_are_forgotten_and_not_sent_again(void **state)
 
 int main(int argc, char **argv)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(lists_are_what_a_plain_sort_says),
-        cmocka_unit_test(who_sees_many_policies_finds_what_is_old),
-        cmocka_unit_test(what_was_signed_since_comes_last_first),
-        cmocka_unit_test(artifacts_go_when_their_time_is_over),
-        cmocka_unit_test(who_appears_late_is_not_missed),
-        cmocka_unit_test(submissions_stay_until_their_request_is_there),
-        cmocka_unit_test(mails_are_forgotten_and_not_sent_again)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(lists_match_a_plain_sort),
+                                       cmocka_unit_test(finds_old_requests_among_many_policies),
+                                       cmocka_unit_test(lists_signed_requests_by_finish_time),
+                                       cmocka_unit_test(deletes_expired_artifacts),
+                                       cmocka_unit_test(purges_requests_that_appear_late),
+                                       cmocka_unit_test(keeps_submissions_until_applied),
+                                       cmocka_unit_test(does_not_resend_purged_mails)};
     if (argc != 4)
         return 64;
     socket_path = argv[1];

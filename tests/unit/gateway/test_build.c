@@ -1,4 +1,5 @@
-/* Builds out of claims, and what trust rules mean. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the parsing of CI claims and the matching of trust rules.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "codec/field.h"
@@ -17,7 +18,7 @@ static const char *get(const void *self, const char *name)
     return "";
 }
 
-static void repositories_are_where_people_look_at_them(void **state)
+static void derives_repository_urls(void **state)
 {
     static const char *const cases[][3] = {
         {"https://token.actions.githubusercontent.com", "repository",
@@ -52,7 +53,7 @@ static void some_text(uint32_t *seed, const char *letters, char out[8])
     out[n] = '\0';
 }
 
-static void a_star_means_what_it_does_to_the_c_library(void **state)
+static void wildcard_matches_like_fnmatch(void **state)
 {
     char pattern[8];
     char branch[8];
@@ -225,8 +226,8 @@ static void changed_restriction_counts_as_new_rule(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(repositories_are_where_people_look_at_them),
-        cmocka_unit_test(a_star_means_what_it_does_to_the_c_library),
+        cmocka_unit_test(derives_repository_urls),
+        cmocka_unit_test(wildcard_matches_like_fnmatch),
         cmocka_unit_test(permits_only_listed_events),
         cmocka_unit_test(matches_workflow_files),
         cmocka_unit_test(requires_protected_ref),

@@ -1,4 +1,4 @@
-/* What the log says of a call: the client's own address, and no secret.
+/* Tests that the access log gets the client's real address and no secrets.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -9,7 +9,7 @@
 
 #define TOKEN "dGhpcyBpcyBhIHZpZXcgdG9rZW4gb2YgYSBtYWls"
 
-static void addresses_are_those_that_trusted_proxies_tell(void **state)
+static void uses_addresses_from_trusted_proxies(void **state)
 {
     static const struct {
         const char *trusted;
@@ -23,7 +23,7 @@ static void addresses_are_those_that_trusted_proxies_tell(void **state)
         {"10.0.0.7", "10.0.0.7", NULL, "10.0.0.7"},
         {"10.0.0.7", "10.0.0.7", "198.51.100.1", "198.51.100.1"},
         {"10.0.0.7", "::ffff:10.0.0.7", "198.51.100.1", "198.51.100.1"},
-        /* What the client itself wrote stands before what the proxy added. */
+        /* Entries that the client supplied come before the proxy's. */
         {"10.0.0.7", "10.0.0.7", "127.0.0.1, 198.51.100.1", "198.51.100.1"},
         {"10.0.0.7, 10.1.0.0/16", "10.0.0.7", "127.0.0.1, 198.51.100.1 ,10.1.2.3", "198.51.100.1"},
         {"10.0.0.0/8", "10.0.0.7", "10.2.2.2, 10.1.2.3", "10.2.2.2"},
@@ -47,7 +47,7 @@ static void addresses_are_those_that_trusted_proxies_tell(void **state)
     }
 }
 
-static void what_is_no_network_is_refused(void **state)
+static void rejects_malformed_networks(void **state)
 {
     static const char *const bad[] = {"proxy.example.com", "10.0.0.0/33", "10.0.0.0/",
                                       "10.0.0.0/x",        "10.0.0",      "fd00::/129",
@@ -58,7 +58,7 @@ static void what_is_no_network_is_refused(void **state)
         assert_int_equal(proxies_parse(bad[i], &p, NULL), CS_INVALID);
 }
 
-static void paths_have_no_secrets(void **state)
+static void redacts_secrets_in_paths(void **state)
 {
     static const struct {
         const char *path;
@@ -91,8 +91,8 @@ static void paths_have_no_secrets(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(addresses_are_those_that_trusted_proxies_tell),
-        cmocka_unit_test(what_is_no_network_is_refused), cmocka_unit_test(paths_have_no_secrets)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(uses_addresses_from_trusted_proxies),
+                                       cmocka_unit_test(rejects_malformed_networks),
+                                       cmocka_unit_test(redacts_secrets_in_paths)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

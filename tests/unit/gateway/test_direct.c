@@ -1,4 +1,5 @@
-/* Who waits for a hash's signature gets a signer's word only where the scheduler will take it, too.
+/* Tests that a waiting hash request gets a signer's result only if the scheduler will accept it
+ * too.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "unit/audit/story.h"
@@ -52,7 +53,7 @@ static int end(void **state)
     return 0;
 }
 
-/* Whether the waiter is woken by it. */
+/* Emits the result and returns whether it wakes the waiter. */
 static bool says(struct world *w, enum story_role role, ProtobufCMessage *m)
 {
     story_emit(w->s, role, "cs.results", m, cs_message_header(m), REQUEST);
@@ -73,7 +74,7 @@ static bool completes(struct world *w, enum story_role role, unsigned round)
     return says(w, role, &m.base);
 }
 
-static void the_first_result_is_the_answer(void **state)
+static void returns_the_first_result(void **state)
 {
     struct world *w = *state;
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
@@ -90,7 +91,7 @@ static void the_first_result_is_the_answer(void **state)
 }
 
 /* The scheduler ends the request with the failure. */
-static void no_signature_behind_a_failure_is(void **state)
+static void ignores_signature_after_failure(void **state)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Results__SigningFailed failed = CS__RESULTS__SIGNING_FAILED__INIT;
@@ -99,7 +100,7 @@ static void no_signature_behind_a_failure_is(void **state)
     assert_false(completes(*state, STORY_SIGNER, 1));
 }
 
-static void no_signature_of_another_pool_is(void **state)
+static void ignores_signature_from_another_pool(void **state)
 {
     struct world *w = *state;
     w->policy.pool = cs_field_text("hsm");
@@ -107,17 +108,17 @@ static void no_signature_of_another_pool_is(void **state)
     assert_false(completes(w, STORY_SIGNER, 1));
 }
 
-static void no_word_of_another_role_is(void **state)
+static void ignores_result_from_another_role(void **state)
 {
     assert_false(completes(*state, STORY_NOTIFIER, 1));
 }
 
-static void no_signature_of_another_job_is(void **state)
+static void ignores_signature_of_another_job(void **state)
 {
     assert_false(completes(*state, STORY_SIGNER, 2));
 }
 
-static void none_is_while_the_request_may_expire(void **state)
+static void ignores_signature_near_the_deadline(void **state)
 {
     struct world *w = *state;
     direct_expect(w->waiters, w->me, &w->policy, 5);
@@ -128,9 +129,11 @@ static void none_is_while_the_request_may_expire(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        TEST(the_first_result_is_the_answer),  TEST(no_signature_behind_a_failure_is),
-        TEST(no_signature_of_another_pool_is), TEST(no_word_of_another_role_is),
-        TEST(no_signature_of_another_job_is),  TEST(none_is_while_the_request_may_expire)};
+    const struct CMUnitTest tests[] = {TEST(returns_the_first_result),
+                                       TEST(ignores_signature_after_failure),
+                                       TEST(ignores_signature_from_another_pool),
+                                       TEST(ignores_result_from_another_role),
+                                       TEST(ignores_signature_of_another_job),
+                                       TEST(ignores_signature_near_the_deadline)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
-/* File names as clients write them, each line as it was on the wire; and ours, read by us.
+/* Tests Content-Disposition parsing with headers captured from real clients, and with our own
+ * output.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -12,7 +13,7 @@
 #define PART "form-data; name=\"Artifact\"; "
 #define ROCKET "Z\u00fcrich \u65e5\u672c \U0001f680.exe"
 
-static void names_of_real_clients_are_read(void **state)
+static void parses_names_from_real_clients(void **state)
 {
     (void)state;
     static const struct {
@@ -84,7 +85,7 @@ static void names_of_real_clients_are_read(void **state)
     }
 }
 
-static void parameters_are_not_found_in_each_other(void **state)
+static void ignores_parameters_inside_values(void **state)
 {
     (void)state;
     char out[64];
@@ -102,7 +103,7 @@ static void parameters_are_not_found_in_each_other(void **state)
 }
 
 /* 255 UTF-16 units, whatever a character takes in bytes. */
-static void a_name_is_as_long_as_windows_allows(void **state)
+static void applies_the_windows_name_limit(void **state)
 {
     (void)state;
     static const struct {
@@ -125,7 +126,7 @@ static void a_name_is_as_long_as_windows_allows(void **state)
     }
 }
 
-static void what_we_write_comes_back(void **state)
+static void parses_its_own_output(void **state)
 {
     (void)state;
     static const struct {
@@ -151,10 +152,10 @@ static void what_we_write_comes_back(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(names_of_real_clients_are_read),
-        cmocka_unit_test(parameters_are_not_found_in_each_other),
-        cmocka_unit_test(a_name_is_as_long_as_windows_allows),
-        cmocka_unit_test(what_we_write_comes_back),
+        cmocka_unit_test(parses_names_from_real_clients),
+        cmocka_unit_test(ignores_parameters_inside_values),
+        cmocka_unit_test(applies_the_windows_name_limit),
+        cmocka_unit_test(parses_its_own_output),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

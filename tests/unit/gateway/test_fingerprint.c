@@ -1,4 +1,4 @@
-/* A repeat is found only when everything that decides the result is the same.
+/* Tests that fingerprints match only if everything that determines the result is the same.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hex.h"
 #include "codec/field.h"
@@ -9,7 +9,7 @@
 #include <cmocka.h>
 #include <string.h>
 
-/* A submission with everything in it; the pairs are its own, so that a test can change them. */
+/* A submission with every field set. It owns its pairs, so that a test can change them. */
 struct sample {
     struct fingerprint_parts p;
     Cs__Common__KeyValue kv[4];
@@ -56,7 +56,7 @@ static void make(struct sample *s)
                                       .cancellation_timeout_s = 60};
 }
 
-/* One change each. 'revision': what only another configuration changes, not the body. */
+/* Each row makes one change. 'revision' marks changes to the configuration rather than the body. */
 #define CHANGES(X)                                                                                 \
     X(organization, false, s->p.organization = "O")                                                \
     X(user, false, s->p.user_id = "U")                                                             \
@@ -116,7 +116,7 @@ static void change(struct sample *s, enum change c)
     }
 }
 
-static void everything_that_decides_counts(void **state)
+static void every_input_changes_the_fingerprint(void **state)
 {
     (void)state;
     uint8_t seen[N_CHANGES + 1][CS_SHA256_SIZE];
@@ -142,7 +142,7 @@ static void everything_that_decides_counts(void **state)
     }
 }
 
-static void hashes_differ_by_what_is_signed(void **state)
+static void hash_payload_changes_the_fingerprint(void **state)
 {
     (void)state;
     uint8_t seen[6][CS_SHA256_SIZE];
@@ -166,7 +166,7 @@ static void hashes_differ_by_what_is_signed(void **state)
     }
 }
 
-static void order_counts_only_below_one_name(void **state)
+static void order_matters_only_for_equal_names(void **state)
 {
     (void)state;
     uint8_t first[CS_SHA256_SIZE];
@@ -186,9 +186,9 @@ static void order_counts_only_below_one_name(void **state)
     assert_memory_not_equal(first, second, sizeof(first));
 }
 
-/* What is stored was made by the first version; HMAC-SHA-256 under "countersign" of the label and
- * the parts, each after its length in 64 bits. */
-static void former_ones_are_recognised(void **state)
+/* Stored v1 fingerprints are HMAC-SHA-256 with the key "countersign" over the label and the
+ * parts, each prefixed with its 64-bit length. */
+static void recognizes_v1_fingerprints(void **state)
 {
     (void)state;
     uint8_t out[CS_SHA256_SIZE];
@@ -202,9 +202,9 @@ static void former_ones_are_recognised(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(everything_that_decides_counts),
-                                       cmocka_unit_test(hashes_differ_by_what_is_signed),
-                                       cmocka_unit_test(order_counts_only_below_one_name),
-                                       cmocka_unit_test(former_ones_are_recognised)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(every_input_changes_the_fingerprint),
+                                       cmocka_unit_test(hash_payload_changes_the_fingerprint),
+                                       cmocka_unit_test(order_matters_only_for_equal_names),
+                                       cmocka_unit_test(recognizes_v1_fingerprints)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

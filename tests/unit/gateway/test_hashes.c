@@ -1,4 +1,4 @@
-/* Hashes to be signed: the right ones are read, and whoever sends something else is told what.
+/* Tests that valid hashes are parsed, and that errors name the client's mistake.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hex.h"
 #include "base/mem.h"
@@ -12,10 +12,10 @@
 /* SHA-256 of "abc", as `openssl dgst` and `base64` write it. */
 #define HEXADECIMAL "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
 #define BASE64 "ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0="
-/* The same after the ASN.1 that RSA signatures put before it. */
+/* The same hash with the DigestInfo prefix of RSA signatures. */
 #define DIGEST_INFO "MDEwDQYJYIZIAWUDBAIBBQAEILp4Fr+PAc/qQUFA3l2uIiOwA2GjlhdqnLQQ/2HyABWt"
 
-static void the_right_ones_are_read(void **state)
+static void parses_valid_hashes(void **state)
 {
     (void)state;
     static const size_t lengths[] = {32, 48, 64};
@@ -39,7 +39,7 @@ static void the_right_ones_are_read(void **state)
     assert_int_equal(hashes_length(""), 0);
 }
 
-static void others_are_called_by_their_names(void **state)
+static void explains_invalid_hashes(void **state)
 {
     (void)state;
     static const struct {
@@ -80,7 +80,7 @@ static void others_are_called_by_their_names(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(the_right_ones_are_read),
-                                       cmocka_unit_test(others_are_called_by_their_names)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(parses_valid_hashes),
+                                       cmocka_unit_test(explains_invalid_hashes)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,5 @@
-/* What the gateway answers about an archive: small, whatever is in it, and page by page. The web
- * pages' tests show the golden files; UPDATE_GOLDEN=1 rewrites them.
+/* Tests that the description of an archive is paged and stays small for any contents. The web
+ * tests display the golden files; UPDATE_GOLDEN=1 rewrites them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -32,7 +32,7 @@ static void look(struct shown *s, const struct archive *now, const struct archiv
     assert_ok(cs_survey_compare(&s->now, &s->before, s->a, &err), &err);
 }
 
-/* The answer to a wish, as JSON; the caller's. */
+/* Returns the JSON response for a filter. The caller releases it. */
 static json_t *answer(struct shown *s, const char *wish)
 {
     struct cs_err err = {0};
@@ -81,7 +81,7 @@ static size_t length(const json_t *j)
     return n;
 }
 
-static void a_file_alone_is_all_there_is(void **state)
+static void single_file_has_no_groups(void **state)
 {
     (void)state;
     CS_AUTO(cs_arena) a = cs_arena_new(ROOM);
@@ -90,12 +90,12 @@ static void a_file_alone_is_all_there_is(void **state)
     json_t *j = answer(&s, "{}");
     const json_t *file = json_array_get(json_object_get(j, "items"), 0);
     assert_int_equal(json_object_size(j), 1);
-    assert_int_equal(json_object_size(file), 5); /* as clients have always known it */
+    assert_int_equal(json_object_size(file), 5); /* the format that existing clients expect */
     assert_string_equal(text(file, "path"), "hello.exe");
     json_decref(j);
 }
 
-static void an_overview_has_what_matters_most(void **state)
+static void overview_lists_the_most_relevant_files(void **state)
 {
     (void)state;
     CS_AUTO(cs_arena) a = cs_arena_new(ROOM);
@@ -120,7 +120,7 @@ static void an_overview_has_what_matters_most(void **state)
     json_decref(j);
 }
 
-static void others_come_page_by_page(void **state)
+static void lists_other_files_in_pages(void **state)
 {
     (void)state;
     CS_AUTO(cs_arena) a = cs_arena_new(ROOM);
@@ -157,9 +157,9 @@ static void the_largest_archive_has_a_small_answer(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_file_alone_is_all_there_is),
-        cmocka_unit_test(an_overview_has_what_matters_most),
-        cmocka_unit_test(others_come_page_by_page),
+        cmocka_unit_test(single_file_has_no_groups),
+        cmocka_unit_test(overview_lists_the_most_relevant_files),
+        cmocka_unit_test(lists_other_files_in_pages),
         cmocka_unit_test(the_largest_archive_has_a_small_answer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

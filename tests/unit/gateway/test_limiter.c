@@ -1,4 +1,4 @@
-/* Gateways share a token's calls of a minute, also where they count them in steps.
+/* Tests that gateways share a token's rate limit, also when they count it in steps.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "fake/cache_fake.h"
 #include "harness/harness.h"
@@ -10,7 +10,8 @@
 
 #define TOKEN "99999999-9999-8999-8999-999999999999"
 
-/* Of twice the limit, asked of two gateways in turns. -1: a new minute began meanwhile. */
+/* Makes twice the limit of calls, alternating between two gateways, and returns how many were
+ * allowed. Returns -1 if a new minute began meanwhile. */
 static int64_t allowed(int64_t limit)
 {
     static struct cache_fake cache;
@@ -27,7 +28,7 @@ static int64_t allowed(int64_t limit)
     return cs_now_ms() / 60000 == minute ? n : -1;
 }
 
-static void two_gateways_allow_what_one_does(void **state)
+static void two_gateways_share_one_limit(void **state)
 {
     static const int64_t limits[] = {1, 10, 999, 60000};
     (void)state;
@@ -39,6 +40,6 @@ static void two_gateways_allow_what_one_does(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(two_gateways_allow_what_one_does)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(two_gateways_share_one_limit)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* Whoever follows the news hears each once, at whatever gateway, or that some are gone.
+/* Tests that a reader gets each event once at any gateway, or learns that events were dropped.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "news.h"
@@ -31,7 +31,7 @@ static void expect(struct news *n, struct news_place *p, int partition, int64_t 
     assert_int_equal(one.offset, offset);
 }
 
-static void a_listener_goes_on_at_another_gateway(void **state)
+static void resumes_at_another_gateway(void **state)
 {
     struct news *here = begin(100, 7);
     struct news *there = begin(90, 0);
@@ -43,13 +43,13 @@ static void a_listener_goes_on_at_another_gateway(void **state)
     news_now(here, &p);
     assert_int_equal(news_next(here, &p, 0, &one), NEWS_NONE);
     bring(here, 0, 100);
-    news_add(here, 0, 101, NULL); /* something else */
+    news_add(here, 0, 101, NULL); /* not a state change */
     bring(here, 1, 7);
     expect(here, &p, 0, 100);
     news_place_format(&p, text);
     assert_string_equal(text, "101.7");
 
-    /* The other one read the same in another order, and more. */
+    /* The other gateway read the same records in another order, and some more. */
     for (int64_t i = 90; i < 101; i++)
         bring(there, 0, i);
     bring(there, 1, 6);
@@ -65,7 +65,7 @@ static void a_listener_goes_on_at_another_gateway(void **state)
     news_free(there);
 }
 
-static void what_is_gone_is_said_once(void **state)
+static void reports_a_gap_once(void **state)
 {
     struct news *n = begin(0, 0);
     struct news_place p;
@@ -80,7 +80,7 @@ static void what_is_gone_is_said_once(void **state)
     news_free(n);
 }
 
-static void odd_places_are_none(void **state)
+static void rejects_malformed_positions(void **state)
 {
     static const char *const rows[] = {"", ".", "1.", "1..2", "x", "1.x", "-1", "1 2"};
     struct news_place p;
@@ -93,8 +93,8 @@ static void odd_places_are_none(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(a_listener_goes_on_at_another_gateway),
-                                       cmocka_unit_test(what_is_gone_is_said_once),
-                                       cmocka_unit_test(odd_places_are_none)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(resumes_at_another_gateway),
+                                       cmocka_unit_test(reports_a_gap_once),
+                                       cmocka_unit_test(rejects_malformed_positions)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

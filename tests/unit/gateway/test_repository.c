@@ -1,4 +1,4 @@
-/* A project's repository is recognised however it is written, and no other one is.
+/* Tests that every spelling of a repository matches it, and that other repositories do not.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -8,7 +8,7 @@
 
 #define PAGE "https://github.example/Acme/hello"
 
-static void spellings_are_one_repository(void **state)
+static void matches_all_spellings(void **state)
 {
     static const char *const same[] = {PAGE,
                                        "https://GitHub.example/acme/Hello/",
@@ -26,7 +26,7 @@ static void spellings_are_one_repository(void **state)
     }
 }
 
-static void others_are_not(void **state)
+static void rejects_other_repositories(void **state)
 {
     static const char *const other[] = {"",
                                         "/",
@@ -52,7 +52,7 @@ static void others_are_not(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(spellings_are_one_repository),
-                                       cmocka_unit_test(others_are_not)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(matches_all_spellings),
+                                       cmocka_unit_test(rejects_other_repositories)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* What is accepted fits into every event that carries it: the limits, met to the byte.
+/* Tests, to the byte, that an accepted submission fits into every event that carries it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -51,7 +51,7 @@ static void add(int list, size_t n)
     s.list[list][(*count)++] = kv;
 }
 
-static void what_fits_is_accepted(void **state)
+static void accepts_submission_within_limits(void **state)
 {
     struct sizes_excess e;
     (void)state;
@@ -63,8 +63,8 @@ static void what_fits_is_accepted(void **state)
     assert_true(sizes_fit(&s.m, XML, &e));
 }
 
-/* The largest that is accepted has room in an envelope, and one byte more is refused. */
-static void the_limit_of_all_texts_is_met(void **state)
+/* The largest accepted submission fits into an envelope, and one more byte is rejected. */
+static void enforces_total_text_limit(void **state)
 {
     struct sizes_excess e;
     (void)state;
@@ -84,7 +84,7 @@ static void the_limit_of_all_texts_is_met(void **state)
     assert_in_range(e.limit, 50 * 1024, CS_ENVELOPE_MAX);
 }
 
-static void parameters_go_with_the_configuration(void **state)
+static void counts_parameters_with_the_configuration(void **state)
 {
     struct sizes_excess e;
     (void)state;
@@ -101,7 +101,7 @@ static void parameters_go_with_the_configuration(void **state)
     assert_false(sizes_fit(&s.m, XML, &e));
 }
 
-static void a_hash_has_no_configuration(void **state)
+static void skips_inspection_limit_for_hashes(void **state)
 {
     Cs__Common__HashPayload hash = CS__COMMON__HASH_PAYLOAD__INIT;
     struct sizes_excess e;
@@ -122,7 +122,7 @@ static void a_hash_has_no_configuration(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(what_fits_is_accepted), TEST(the_limit_of_all_texts_is_met),
-        TEST(parameters_go_with_the_configuration), TEST(a_hash_has_no_configuration)};
+        TEST(accepts_submission_within_limits), TEST(enforces_total_text_limit),
+        TEST(counts_parameters_with_the_configuration), TEST(skips_inspection_limit_for_hashes)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

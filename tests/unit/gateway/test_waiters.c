@@ -1,4 +1,4 @@
-/* Who waits is woken by news, by time, and by the end of the process.
+/* Tests that waiting calls wake on an event, on timeout and at shutdown.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -61,7 +61,7 @@ static void join(const pthread_t *t, int n)
         pthread_join(t[i], NULL);
 }
 
-static void the_end_wakes_everybody(void **state)
+static void shutdown_wakes_all_waiters(void **state)
 {
     pthread_t t[CLIENTS];
     (void)state;
@@ -73,12 +73,12 @@ static void the_end_wakes_everybody(void **state)
     assert_true(cs_monotonic_ms() - began < LONG_MS / 4);
     assert_int_equal(atomic_load(&unanswered), CLIENTS);
     assert_true(waiters_ended(w));
-    wait_long(NULL); /* nobody begins to wait any more */
+    wait_long(NULL); /* no new wait starts after shutdown */
     assert_int_equal(atomic_load(&unanswered), CLIENTS + 1);
 }
 
-/* A signature that is being made is still handed over. */
-static void the_patient_hear_news_after_the_end(void **state)
+/* A signature in progress at shutdown is still returned. */
+static void patient_waiter_gets_events_after_shutdown(void **state)
 {
     pthread_t t;
     (void)state;
@@ -89,7 +89,7 @@ static void the_patient_hear_news_after_the_end(void **state)
     assert_int_equal(atomic_load(&unanswered), 0);
 }
 
-static void the_patient_do_not_wait_for_ever(void **state)
+static void patient_waiter_times_out(void **state)
 {
     pthread_t t;
     (void)state;
@@ -101,7 +101,7 @@ static void the_patient_do_not_wait_for_ever(void **state)
     assert_in_range(cs_monotonic_ms() - began, 1000, LONG_MS / 4);
 }
 
-static void news_wake_their_own_key(void **state)
+static void event_wakes_only_its_key(void **state)
 {
     struct waiter *one = waiter_new(w, "one");
     struct waiter *two = waiter_new(w, "two");
@@ -119,7 +119,7 @@ static void news_wake_their_own_key(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(the_end_wakes_everybody), TEST(the_patient_hear_news_after_the_end),
-        TEST(the_patient_do_not_wait_for_ever), TEST(news_wake_their_own_key)};
+        TEST(shutdown_wakes_all_waiters), TEST(patient_waiter_gets_events_after_shutdown),
+        TEST(patient_waiter_times_out), TEST(event_wakes_only_its_key)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

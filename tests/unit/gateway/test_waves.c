@@ -1,4 +1,4 @@
-/* Hash requests gather while many are under way, and at no other time.
+/* Tests that hash requests are batched only while many are in progress.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -14,7 +14,7 @@ struct rider {
     struct shore *shore;
     pthread_t thread;
     unsigned sent;
-    size_t with; /* how many its wave had */
+    size_t with; /* the size of its batch */
 };
 
 static void send_all(void *const *riders, size_t n)
@@ -52,7 +52,7 @@ static void ride_at_once(struct rider *all, size_t n)
         pthread_join(all[i].thread, NULL);
 }
 
-static void nobody_waits_for_the_crowd_of_another_policy(void **state)
+static void ignores_load_of_another_policy(void **state)
 {
     struct rider few[WAVE_FEW];
     struct rider others[MANY];
@@ -71,7 +71,7 @@ static void nobody_waits_for_the_crowd_of_another_policy(void **state)
     waves_free(w);
 }
 
-static void a_third_of_many_go_together(void **state)
+static void batches_a_third_of_the_requests(void **state)
 {
     struct rider all[MANY];
     struct waves *w = waves_new(LONG_MS);
@@ -84,7 +84,7 @@ static void a_third_of_many_go_together(void **state)
     waves_free(w);
 }
 
-static void nobody_waits_for_ever(void **state)
+static void sends_after_the_gather_timeout(void **state)
 {
     struct rider all[MANY];
     struct waves *w = waves_new(20);
@@ -96,7 +96,7 @@ static void nobody_waits_for_ever(void **state)
     waves_free(w);
 }
 
-static void each_of_a_crowd_is_sent_once(void **state)
+static void sends_each_request_once(void **state)
 {
     struct rider all[CROWD];
     struct waves *w = waves_new(20);
@@ -113,9 +113,9 @@ static void each_of_a_crowd_is_sent_once(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(nobody_waits_for_the_crowd_of_another_policy),
-        cmocka_unit_test(a_third_of_many_go_together), cmocka_unit_test(nobody_waits_for_ever),
-        cmocka_unit_test(each_of_a_crowd_is_sent_once)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(ignores_load_of_another_policy),
+                                       cmocka_unit_test(batches_a_third_of_the_requests),
+                                       cmocka_unit_test(sends_after_the_gather_timeout),
+                                       cmocka_unit_test(sends_each_request_once)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
