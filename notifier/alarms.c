@@ -1,5 +1,6 @@
-/* Looks through cs.quarantine; see alarms.h. Every service may write there, so that only what the
- * auditor signed is told. SPDX-License-Identifier: Apache-2.0 */
+/* Scans cs.quarantine for alarms; see alarms.h. Every service may write to that topic, so only
+ * alarms that the auditor signed are mailed.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "alarms.h"
 
 #include "base/clock.h"
@@ -19,11 +20,11 @@
 #include <string.h>
 
 enum { ARENA = 16 << 20 };
-#define OLD_MS INT64_C(604800000) /* whoever sends an old one again tells nobody anything */
+#define OLD_MS INT64_C(604800000) /* 7 days; replaying an older alarm causes no mail */
 
 struct alarms {
     struct reader r;
-    bool off; /* the ACLs are older */
+    bool off; /* the missing permission has been logged */
 };
 
 struct alarms *alarms_new(struct notifier *n)
@@ -60,8 +61,8 @@ enum cs_rc alarm_open(const struct notifier *n, struct cs_bytes note, struct cs_
     return cs_alarm_parse(text, out, err);
 }
 
-/* Whatever is no alarm is somebody else's to look at. */
-static enum cs_rc take(void *ctx, const struct cs_record *rec, struct cs_err *err)
+/* Handles one quarantine record. Records that are not alarms are left to the operators. */
+static enum cs_rc handle_record(void *ctx, const struct cs_record *rec, struct cs_err *err)
 {
     struct alarms *a = ctx;
     ProtobufCMessage *m = NULL;
@@ -82,25 +83,26 @@ static enum cs_rc take(void *ctx, const struct cs_record *rec, struct cs_err *er
     return alarm.at_ms < cs_now_ms() - OLD_MS ? CS_OK : notice_alarm(&a->r, &alarm, note, err);
 }
 
-/* What was there before the first look is no news. */
+/* Finds the unread range of a partition. Records that predate the first scan are skipped. */
 static enum cs_rc find_range(const struct alarms *a, struct cs_kafka_stretch *s, struct cs_err *err)
 {
     int64_t known = 0;
     int64_t first = 0;
     CS_TRY(cs_kafka_producer_range(a->r.n->producer, s->topic, s->partition, &first, &s->end, err));
     CS_TRY(marks_get(a->r.db, a->r.a, MARK_ALARMS, s->partition, &known, err));
-    s->next = known < 0 ? s->end : known < first ? first : known; /* its records expire */
+    /* The topic deletes old records. */
+    s->next = known < 0 ? s->end : known < first ? first : known;
     return known < 0 ? marks_begin(a->r.db, MARK_ALARMS, s->partition, s->end, err) : CS_OK;
 }
 
-static enum cs_rc look(struct alarms *a, struct cs_err *err)
+static enum cs_rc scan_quarantine(struct alarms *a, struct cs_err *err)
 {
     struct cs_kafka_stretch news[NOTIFIER_PARTITIONS];
     int64_t ends[NOTIFIER_PARTITIONS] = {0};
     int n = 0;
     const struct cs_bus_producer *bus = cs_kafka_producer_port(a->r.n->producer);
     const struct cs_kafka_options k = cs_link_kafka(a->r.n->options, "countersign-notifier");
-    const struct cs_kafka_taker taker = {.take = take, .ctx = a, .stop = &a->r.n->stop};
+    const struct cs_kafka_taker taker = {.take = handle_record, .ctx = a, .stop = &a->r.n->stop};
     CS_TRY(bus->partitions(bus->self, "cs.quarantine", &n, err));
     n = n < NOTIFIER_PARTITIONS ? n : NOTIFIER_PARTITIONS;
     for (int i = 0; i < n; i++) {
@@ -116,7 +118,7 @@ enum cs_rc alarms_look(struct alarms *a, struct cs_db *db, struct cs_err *err)
 {
     cs_arena_reset(a->r.a);
     a->r.db = db;
-    const enum cs_rc rc = look(a, err);
+    const enum cs_rc rc = scan_quarantine(a, err);
     if (rc != CS_DENIED)
         return rc;
     if (!a->off)

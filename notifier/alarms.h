@@ -1,4 +1,5 @@
-/* The auditor's alarms, out of cs.quarantine. Of the thread that watches.
+/* Reads the auditor's alarms from cs.quarantine and queues mails about them. The reader belongs
+ * to the thread in watch.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "notifier.h"
@@ -6,14 +7,16 @@
 struct alarms;
 struct cs_alarm;
 
-/* NULL without memory. */
+/* Creates an alarm reader. Returns NULL if memory runs out. */
 struct alarms *alarms_new(struct notifier *n);
+/* Frees the reader. Accepts NULL. */
 void alarms_free(struct alarms *a);
 
-/* Asks for the mails of what is new. CS_OK as well where the broker's ACLs are older: said once. */
+/* Reads the new records of cs.quarantine and queues a mail for each valid alarm. If Kafka's ACLs
+ * or the database grants are outdated, logs that once and returns CS_OK. */
 enum cs_rc alarms_look(struct alarms *a, struct cs_db *db, struct cs_err *err) CS_MUST_CHECK;
 
-/* What a note says, if an auditor's key of the registry in force signed it. CS_DENIED, CS_INVALID.
- */
+/* Parses the signed note of an alarm into *out. Returns CS_DENIED or CS_INVALID unless the note
+ * is well-formed and signed by an auditor key in the current trust registry. */
 enum cs_rc alarm_open(const struct notifier *n, struct cs_bytes note, struct cs_alarm *out,
                       struct cs_err *err) CS_MUST_CHECK;

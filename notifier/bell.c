@@ -1,4 +1,4 @@
-/* A condition that remembers; see bell.h.
+/* Implements the wakeup signal as a condition variable with a flag; see bell.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "bell.h"
 #include "base/clock.h"

@@ -1,4 +1,5 @@
-/* Wakes a thread that waits for work. SPDX-License-Identifier: Apache-2.0 */
+/* Provides a signal that wakes a thread waiting for work.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <pthread.h>
 #include <stdbool.h>
@@ -9,9 +10,13 @@ struct bell {
     bool rung;
 };
 
+/* Initializes the signal as not pending. */
 void bell_init(struct bell *b);
+/* Destroys the signal. No thread may be waiting on it. */
 void bell_done(struct bell *b);
-/* Any thread. Whoever does not wait yet hears it when he does. */
+/* Wakes the waiting thread. If no thread is waiting, the next wait returns immediately. Any
+ * thread may call this. */
 void bell_ring(struct bell *b);
-/* One thread: until it rings, at most timeout_ms. */
+/* Waits until the signal is pending or timeout_ms has passed, then clears it. Only one thread
+ * may wait. */
 void bell_wait(struct bell *b, int timeout_ms);

@@ -1,5 +1,6 @@
-/* Before the first mail: what became of those that the database may not know, from cs.notices; and
- * the wait for schedulers that bring a restored database up to date. See progress.h.
+/* Catches up before the first mail is sent; see progress.h. Reads the delivery reports on
+ * cs.notices that the database may lack, then waits for the schedulers to bring a restored
+ * database up to date.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/guard.h"
 #include "base/log.h"
@@ -21,13 +22,13 @@ struct catchup {
     struct cs_db *db;
     struct cs_opener *opener;
     struct cs_arena *a;
-    int partitions;                                    /* of cs.notices */
-    struct cs_kafka_stretch news[NOTIFIER_PARTITIONS]; /* of each */
-    int64_t told;                                      /* mails that the database held for unsent */
+    int partitions;                                    /* partition count of cs.notices */
+    struct cs_kafka_stretch news[NOTIFIER_PARTITIONS]; /* unread range per partition */
+    int64_t told;                                      /* finished mails that the database lacked */
 };
 
-/* From where to where cs.notices is to be read. Without a mark (an older version wrote none) there
- * is nothing to go by: it begins now. */
+/* Finds the unread range of a cs.notices partition. Older versions stored no offset; in that
+ * case reading starts at the current end. */
 static enum cs_rc find_range(struct catchup *c, int partition, struct cs_err *err)
 {
     int64_t known = 0;
@@ -39,7 +40,7 @@ static enum cs_rc find_range(struct catchup *c, int partition, struct cs_err *er
     return known < 0 ? marks_begin(c->db, MARK_NOTICES, partition, s->end, err) : CS_OK;
 }
 
-static enum cs_rc take(void *ctx, const struct cs_record *r, struct cs_err *err)
+static enum cs_rc apply_report(void *ctx, const struct cs_record *r, struct cs_err *err)
 {
     struct catchup *c = ctx;
     struct cs_event e;
@@ -60,13 +61,13 @@ static enum cs_rc take(void *ctx, const struct cs_record *r, struct cs_err *err)
     return CS_OK;
 }
 
-/* What became of mails since the database was as it is. */
-static enum cs_rc learn_reports(struct catchup *c, struct cs_err *err)
+/* Records the deliveries that were reported after the offset stored in the database. */
+static enum cs_rc read_reports(struct catchup *c, struct cs_err *err)
 {
     int64_t ends[NOTIFIER_PARTITIONS] = {0};
     const struct cs_bus_producer *bus = cs_kafka_producer_port(c->n->producer);
     const struct cs_kafka_options k = cs_link_kafka(c->n->options, "countersign-notifier");
-    const struct cs_kafka_taker taker = {.take = take, .ctx = c, .stop = &c->n->stop};
+    const struct cs_kafka_taker taker = {.take = apply_report, .ctx = c, .stop = &c->n->stop};
     CS_TRY(bus->partitions(bus->self, "cs.notices", &c->partitions, err));
     if (c->partitions > NOTIFIER_PARTITIONS)
         c->partitions = NOTIFIER_PARTITIONS;
@@ -82,7 +83,8 @@ static enum cs_rc learn_reports(struct catchup *c, struct cs_err *err)
     return rc == CS_DENIED ? CS_OK : rc;
 }
 
-/* Whether the group has read further than the database knows. */
+/* Checks whether the consumer group has read further in cs.events than the database has
+ * recorded. */
 static enum cs_rc is_behind(struct catchup *c, int partitions, bool *out, struct cs_err *err)
 {
     *out = false;
@@ -98,8 +100,8 @@ static enum cs_rc is_behind(struct catchup *c, int partitions, bool *out, struct
     return CS_OK;
 }
 
-/* A mail tells what the request's record says: that is as old as the backup until a scheduler has
- * caught up. */
+/* Returns CS_RETRY until the schedulers have caught up with a restored database. Mails are
+ * written from the request's record, which is as old as the backup until then. */
 static enum cs_rc await_schedulers(struct catchup *c, struct cs_err *err)
 {
     const struct cs_bus_producer *bus = cs_kafka_producer_port(c->n->producer);
@@ -108,7 +110,7 @@ static enum cs_rc await_schedulers(struct catchup *c, struct cs_err *err)
     CS_TRY(bus->partitions(bus->self, "cs.events", &partitions, err));
     CS_TRY(is_behind(c, partitions, &behind, err));
     for (int i = 0; behind && i < partitions && i < NOTIFIER_PARTITIONS; i++) {
-        int64_t *end = &c->n->progress.wanted[i]; /* as it was when we began */
+        int64_t *end = &c->n->progress.wanted[i]; /* end offset at the first attempt */
         int64_t known = 0;
         if (*end == 0)
             CS_TRY(cs_kafka_producer_end(c->n->producer, "cs.events", i, end, err));
@@ -133,8 +135,8 @@ static enum cs_rc catch_up(struct notifier *n, struct cs_err *err)
     enum cs_rc rc = c->opener == NULL || c->a == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
                                                       : notifier_open_db(n, &c->db, err);
     if (rc == CS_OK)
-        rc = learn_reports(c, err);
-    if (rc == CS_DENIED) { /* the broker's ACLs are older */
+        rc = read_reports(c, err);
+    if (rc == CS_DENIED) { /* Kafka's ACLs are outdated */
         cs_log_error("mails.unknown", CS_KERR(err),
                      CS_KS("note",
                            "the notifier may not read cs.notices: until 'countersign-topics "

@@ -1,5 +1,6 @@
-/* People's choices out of the database; see choices.h. It may keep a mail back, and nothing more: a
- * mail that leaves goes where the sender finds it may. SPDX-License-Identifier: Apache-2.0 */
+/* Reads notification preferences from the database; see choices.h. A preference can only
+ * suppress a mail. The sender alone determines the address that a mail may go to.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "choices.h"
 
 #include "base/clock.h"
@@ -20,7 +21,7 @@ enum cs_rc choices_read(struct cs_db *db, const char *user_id, struct cs_arena *
     *out = NULL;
     const enum cs_rc rc =
         cs_db_query(db, "SELECT value FROM settings WHERE user_id=?", v, 1, a, &rows, err);
-    if (rc == CS_INVALID || rc == CS_DENIED) /* without 008_settings.sql, or its grants */
+    if (rc == CS_INVALID || rc == CS_DENIED) /* 008_settings.sql or its grants are missing */
         return CS_OK;
     CS_TRY(rc);
     if (rows.rows == 1 && cs_message_unpack(&cs__store__settings__descriptor, cs_cell(&rows, 0, 0),
@@ -29,14 +30,14 @@ enum cs_rc choices_read(struct cs_db *db, const char *user_id, struct cs_arena *
     return CS_OK;
 }
 
-/* Who is asked, or is about to be. */
+/* Returns true if the invitation is open or has not been created yet. */
 static bool is_asked(const Cs__Store__Invitation *inv)
 {
     return inv->open || inv->envelope.len == 0;
 }
 
-static enum cs_rc read_asked(const struct choices *c, struct wisher **out, size_t *n,
-                             struct cs_err *err)
+static enum cs_rc read_approvers(const struct choices *c, struct wisher **out, size_t *n,
+                                 struct cs_err *err)
 {
     const Cs__Store__RequestRecord *r = c->r;
     struct wisher *all = cs_arena_alloc(c->a, (r->n_invitations + 1) * sizeof(*all));
@@ -54,8 +55,8 @@ static enum cs_rc read_asked(const struct choices *c, struct wisher **out, size_
     return CS_OK;
 }
 
-/* How many approvals are still to come. */
-static size_t missing(const Cs__Store__RequestRecord *r)
+/* Returns the number of approvals that the request still needs. */
+static size_t approvals_needed(const Cs__Store__RequestRecord *r)
 {
     size_t given = 0;
     for (size_t i = 0; i < r->n_votes; i++)
@@ -63,6 +64,7 @@ static size_t missing(const Cs__Store__RequestRecord *r)
     return given < r->quorum ? r->quorum - given : 0;
 }
 
+/* Returns true if the policy requires the code from the mail, or if it cannot be read. */
 static bool wants_code(const Cs__Store__RequestRecord *r, struct cs_arena *a)
 {
     ProtobufCMessage *m = NULL;
@@ -76,7 +78,7 @@ static bool wants_code(const Cs__Store__RequestRecord *r, struct cs_arena *a)
            CS__TRUST__ASSURANCE__ASSURANCE_EMAIL_TOKEN;
 }
 
-static size_t place_of(const struct wisher *all, size_t n, const char *user_id)
+static size_t index_of(const struct wisher *all, size_t n, const char *user_id)
 {
     size_t i = 0;
     while (i < n && strcmp(all[i].user_id, user_id) != 0)
@@ -97,16 +99,16 @@ enum cs_rc choices_ask(const struct choices *c, enum mail_kind kind, bool *out, 
     CS_TRY(choices_read(c->db, c->approver_id, c->a, &own, err));
     if (own == NULL)
         return CS_OK;
-    CS_TRY(read_asked(c, &all, &n, err));
-    const size_t who = place_of(all, n, c->approver_id);
-    if (who < n && wishes_covered(all, n, who, missing(c->r), cs_now_ms())) {
+    CS_TRY(read_approvers(c, &all, &n, err));
+    const size_t who = index_of(all, n, c->approver_id);
+    if (who < n && wishes_covered(all, n, who, approvals_needed(c->r), cs_now_ms())) {
         *out = false;
         return CS_OK;
     }
     if (wishes_want(own, &w))
         return CS_OK;
     CS_TRY(choices_absent(c, &absent, &until_ms, err));
-    *out = absent != NULL; /* whoever stands in is asked, whatever they chose */
+    *out = absent != NULL; /* a substitute is asked regardless of preferences */
     return CS_OK;
 }
 
@@ -116,9 +118,9 @@ enum cs_rc choices_absent(const struct choices *c, const char **out, int64_t *un
     struct wisher *all = NULL;
     size_t n = 0;
     *out = NULL;
-    CS_TRY(read_asked(c, &all, &n, err));
+    CS_TRY(read_approvers(c, &all, &n, err));
     for (size_t i = 0; i < n; i++) {
-        if (!wishes_covered(all, n, i, missing(c->r), cs_now_ms()) ||
+        if (!wishes_covered(all, n, i, approvals_needed(c->r), cs_now_ms()) ||
             strcmp(all[i].settings->substitute_id, c->approver_id) != 0)
             continue;
         *out = all[i].user_id;

@@ -1,4 +1,5 @@
-/* Freezes and thaws; see freezes.h. The rows only say which envelopes to open.
+/* Replays the revisions of freezes; see freezes.h. Database rows are not trusted: they only
+ * locate the signed envelopes.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "freezes.h"
 
@@ -35,23 +36,23 @@ static enum cs_rc open_revision(struct reader *r, struct cs_bytes envelope,
     return cs_message_unpack(d, cs_field_bytes(&out->m->body), a, &out->body, err);
 }
 
-/* --- what a thaw takes ---------------------------------------------------------------------------
- */
+/* --- Signatures needed for a thaw ------------------------------------------------------------ */
 
-/* Where signing policies lead to, for the rule. Their revisions may be many: page by page. */
-struct walk {
+/* State for collecting the keys that signing policies have used. There can be many policy
+ * revisions, so they are read in pages. */
+struct policy_scan {
     struct reader *r;
     const struct cs_trust *trust;
     const Cs__Config__Freeze *f;
     struct cs_arena *a;
     struct reach *reach;
-    char after[CS_UUID_TEXT]; /* the last one: policy, revision */
+    char after[CS_UUID_TEXT]; /* cursor: the last policy id and revision read */
     int64_t revision;
     bool over;
 };
 
-/* A revision that cannot be opened binds nobody. */
-static enum cs_rc add_policy(struct walk *w, struct cs_bytes envelope, struct cs_err *err)
+/* Adds one policy revision. A revision that fails verification has no effect and is skipped. */
+static enum cs_rc add_policy(struct policy_scan *w, struct cs_bytes envelope, struct cs_err *err)
 {
     struct revision v;
     struct cs_err why = {0};
@@ -64,7 +65,7 @@ static enum cs_rc add_policy(struct walk *w, struct cs_bytes envelope, struct cs
                                    (const Cs__Config__SigningPolicy *)v.body, err);
 }
 
-static enum cs_rc walk_page(struct walk *w, struct cs_err *err)
+static enum cs_rc scan_page(struct policy_scan *w, struct cs_err *err)
 {
     struct cs_rows rows;
     const bool one = strcmp(w->f->kind, "policy") == 0;
@@ -93,27 +94,28 @@ static enum cs_rc walk_page(struct walk *w, struct cs_err *err)
     return CS_OK;
 }
 
-/* As soon as one protected key is found, the rest changes nothing. */
-static enum cs_rc walk(struct walk *w, struct cs_err *err)
+/* Stops at the first protected key, because further revisions cannot change the result. */
+static enum cs_rc scan_policies(struct policy_scan *w, struct cs_err *err)
 {
     while (!w->over && cs_freeze_signatures(w->trust, w->reach, w->f) == 0)
-        CS_TRY(walk_page(w, err));
+        CS_TRY(scan_page(w, err));
     return CS_OK;
 }
 
-/* What is known of signing policies as far as it matters for this freeze; of a key's or a token's
- * nothing does. The caller frees *out. */
-static enum cs_rc read_reach(struct reader *r, const struct cs_trust *trust,
-                             const Cs__Config__Freeze *f, struct reach **out, struct cs_err *err)
+/* Collects the policy history that matters for this freeze. None is needed for the freeze of a
+ * key or an API token. The caller frees *out. */
+static enum cs_rc read_thaw_scope(struct reader *r, const struct cs_trust *trust,
+                                  const Cs__Config__Freeze *f, struct reach **out,
+                                  struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(PAGE_ARENA);
-    struct walk w = {.r = r, .trust = trust, .f = f, .a = a};
+    struct policy_scan w = {.r = r, .trust = trust, .f = f, .a = a};
     *out = NULL;
     if (strcmp(f->kind, "key") == 0 || strcmp(f->kind, "token") == 0)
         return CS_OK;
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    const enum cs_rc rc = walk(&w, err);
+    const enum cs_rc rc = scan_policies(&w, err);
     if (rc == CS_OK)
         *out = w.reach;
     else
@@ -135,17 +137,17 @@ enum cs_rc freeze_signatures(struct reader *r, const Cs__Config__Freeze *f, unsi
 {
     struct reach *reach = NULL;
     CS_AUTO(cs_trust) trust = cs_live_trust(r->n->live);
-    CS_TRY(read_reach(r, trust, f, &reach, err));
+    CS_TRY(read_thaw_scope(r, trust, f, &reach, err));
     *out = cs_freeze_signatures(trust, reach, f);
     reach_free(reach);
     return CS_OK;
 }
 
-/* --- whether a revision counts -------------------------------------------------------------------
- */
+/* --- Validation of revisions ----------------------------------------------------------------- */
 
-/* Thaws are judged again for each mail about what they cover, and policies may be many. */
-static bool is_known(struct known_thaws *k, unsigned generation, const uint8_t sha256[32])
+/* Looks up a thaw in the cache of valid thaws. Without the cache, every mail about something
+ * that a thaw covers would reread all policies. A new registry generation clears the cache. */
+static bool is_cached(struct known_thaws *k, unsigned generation, const uint8_t sha256[32])
 {
     if (k->generation != generation)
         *k = (struct known_thaws){.generation = generation};
@@ -156,49 +158,52 @@ static bool is_known(struct known_thaws *k, unsigned generation, const uint8_t s
     return false;
 }
 
-static void remember(struct known_thaws *k, const uint8_t sha256[32])
+static void cache_thaw(struct known_thaws *k, const uint8_t sha256[32])
 {
     memcpy(k->sha256[k->next], sha256, sizeof(k->sha256[0]));
     k->next = (k->next + 1) % KNOWN_THAWS;
 }
 
-static enum cs_rc judge_thaw(struct reader *r, const struct freeze_revision *v, struct cs_err *err)
+static enum cs_rc validate_thaw(struct reader *r, const struct freeze_revision *v,
+                                struct cs_err *err)
 {
     uint8_t sha256[CS_SHA256_SIZE];
     struct reach *reach = NULL;
     const unsigned generation = cs_live_generation(r->n->live);
     cs_sha256(v->envelope.ptr, v->envelope.len, sha256);
-    if (is_known(&r->thaws, generation, sha256))
+    if (is_cached(&r->thaws, generation, sha256))
         return CS_OK;
     CS_AUTO(cs_trust) trust = cs_live_trust(r->n->live);
-    CS_TRY(read_reach(r, trust, v->f, &reach, err));
+    CS_TRY(read_thaw_scope(r, trust, v->f, &reach, err));
     const enum cs_rc rc = cs_freeze_judge(trust, reach, v->m, v->f, true, err);
     reach_free(reach);
     if (rc == CS_OK)
-        remember(&r->thaws, sha256);
+        cache_thaw(&r->thaws, sha256);
     return rc;
 }
 
-/* CS_DENIED, CS_INVALID, CS_EXISTS: it changes nothing. */
-static enum cs_rc judge(struct reader *r, const struct freeze_revision *v, bool frozen,
-                        struct cs_err *err)
+/* Validates a revision. CS_DENIED, CS_INVALID and CS_EXISTS mean that the revision has no
+ * effect. */
+static enum cs_rc validate_revision(struct reader *r, const struct freeze_revision *v, bool frozen,
+                                    struct cs_err *err)
 {
     if (v->f->thawed && frozen)
-        return judge_thaw(r, v, err);
+        return validate_thaw(r, v, err);
     CS_AUTO(cs_trust) trust = cs_live_trust(r->n->live);
     return cs_freeze_judge(trust, NULL, v->m, v->f, frozen, err);
 }
 
-static enum cs_rc apply(struct reader *r, const struct freeze_revision *v, struct freeze_state *s,
-                        struct cs_err *err)
+static enum cs_rc apply_revision(struct reader *r, const struct freeze_revision *v,
+                                 struct freeze_state *s, struct cs_err *err)
 {
     struct cs_err why = {0};
-    const enum cs_rc rc = judge(r, v, s->frozen, &why);
+    const enum cs_rc rc = validate_revision(r, v, s->frozen, &why);
     if (rc == CS_NOMEM || rc == CS_RETRY)
         return cs_err_set(err, rc, "%s", why.msg);
     if (rc != CS_OK && CS_GUARD("notifier-thaw-judged"))
         return CS_OK;
-    if (s->frozen == v->f->thawed) /* what is frozen may be frozen again: that turns nothing */
+    /* Freezing something that is already frozen is not a change of state. */
+    if (s->frozen == v->f->thawed)
         s->turned = *v;
     s->frozen = !v->f->thawed;
     if (s->frozen)
@@ -228,16 +233,15 @@ enum cs_rc freeze_read(struct reader *r, const char *id, int64_t revision, struc
         if (rc == CS_NOMEM)
             return cs_err_set(err, CS_NOMEM, "%s", why.msg);
         if (rc == CS_OK && strcmp(one.m->entity_id, id) == 0)
-            CS_TRY(apply(r, &one, out, err));
+            CS_TRY(apply_revision(r, &one, out, err));
     }
     return CS_OK;
 }
 
-/* --- requests ------------------------------------------------------------------------------------
- */
+/* --- Freezes that affect a request ----------------------------------------------------------- */
 
-static enum cs_rc of_target(struct reader *r, const struct story *s, const char *kind,
-                            const char *target, struct freeze_revision *out, struct cs_err *err)
+static enum cs_rc find_freeze(struct reader *r, const struct story *s, const char *kind,
+                              const char *target, struct freeze_revision *out, struct cs_err *err)
 {
     char id[CS_UUID_TEXT];
     struct freeze_state state;
@@ -267,6 +271,6 @@ enum cs_rc freeze_of_request(struct reader *r, const struct story *s, struct fre
                 {"token", p == NULL ? NULL : p->token_id}};
     *out = (struct freeze_revision){.f = NULL};
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]) && out->f == NULL; i++)
-        CS_TRY(of_target(r, s, rows[i].kind, rows[i].target, out, err));
+        CS_TRY(find_freeze(r, s, rows[i].kind, rows[i].target, out, err));
     return CS_OK;
 }

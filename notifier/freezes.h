@@ -1,30 +1,34 @@
-/* What is frozen, out of config_revisions: each revision is opened, and judged by the rule that the
- * scheduler issues leases by. SPDX-License-Identifier: Apache-2.0 */
+/* Computes the state of freezes from config_revisions. Each revision's signature is verified,
+ * and the revision is validated by the same rule that the scheduler uses to issue leases.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "story.h"
 
-/* A revision of a freeze. In the reader's arena. */
+/* One revision of a freeze, allocated in the reader's arena. */
 struct freeze_revision {
     const Cs__Config__ConfigChanged *m;
     const Cs__Config__Freeze *f;
     struct cs_bytes envelope;
 };
 
-/* How a freeze stands after one of its revisions. */
+/* The state of a freeze after one of its revisions. */
 struct freeze_state {
     bool frozen;
-    struct freeze_revision turned; /* since which it is so; 'f' NULL: it was never frozen */
-    struct freeze_revision froze;  /* the newest one that says by whom and why it is, or was */
+    /* The revision that last changed 'frozen'. Its 'f' is NULL if it was never frozen. */
+    struct freeze_revision turned;
+    /* The newest revision that froze; it gives the actor and the reason. */
+    struct freeze_revision froze;
 };
 
-/* After 'revision' of the freeze with this id; INT64_MAX: now. */
+/* Computes the state of the freeze 'id' as of 'revision'. Pass INT64_MAX for the current state. */
 enum cs_rc freeze_read(struct reader *r, const char *id, int64_t revision, struct freeze_state *out,
                        struct cs_err *err) CS_MUST_CHECK;
-/* What holds a request, or would once it is approved; out->f NULL: nothing does. */
+/* Finds a freeze that blocks the request, or will block it once it is approved. Sets out->f to
+ * NULL if there is none. */
 enum cs_rc freeze_of_request(struct reader *r, const struct story *s, struct freeze_revision *out,
                              struct cs_err *err) CS_MUST_CHECK;
-/* Whether that key is the target of a freeze: its digest in hexadecimal digits. */
+/* Returns true if 'target', the target of a freeze, is this key digest in hexadecimal. */
 bool freeze_is_key(const ProtobufCBinaryData *spki_sha256, const char *target);
-/* How many administrators' own keys a thaw of it takes. */
+/* Sets *out to the number of administrator signatures needed to thaw the freeze. */
 enum cs_rc freeze_signatures(struct reader *r, const Cs__Config__Freeze *f, unsigned *out,
                              struct cs_err *err) CS_MUST_CHECK;

@@ -1,5 +1,7 @@
-/* Requests that a freeze holds; see held.h. What is signed, or inspected, at this moment is not
- * held yet: it comes back if it is. SPDX-License-Identifier: Apache-2.0 */
+/* Queries the requests that a freeze blocks; see held.h. A request that is being inspected or
+ * signed is not included. If the freeze blocks it, it returns to a waiting state and is found
+ * later.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "held.h"
 
 #include "base/uuid.h"
@@ -16,13 +18,13 @@
 
 enum { PAGE = 50, PAGES = 20, PAGE_ARENA = 64 << 20 };
 
-/* A request's record, and what its submitter sent. */
+/* A request's record and its original submission. */
 struct waiting {
     const Cs__Store__RequestRecord *r;
     const Cs__Commands__RequestSubmitted *q;
 };
 
-/* False for one that cannot be read: it keeps nobody from hearing of the others. */
+/* Returns false for an unreadable record, so that it does not prevent mails about the others. */
 static bool open_record(struct cs_bytes record, struct cs_arena *a, struct waiting *out)
 {
     ProtobufCMessage *m = NULL;
@@ -41,7 +43,7 @@ static bool has_token(const struct waiting *w, const char *token_id)
     return w->q->submitter != NULL && strcmp(w->q->submitter->token_id, token_id) == 0;
 }
 
-/* The key is that of the revision which the request is decided by. */
+/* Compares with the key in the policy revision that governs the request. */
 static bool has_key(const struct waiting *w, const char *spki, struct cs_arena *a)
 {
     ProtobufCMessage *m = NULL;
@@ -54,15 +56,15 @@ static bool has_key(const struct waiting *w, const char *spki, struct cs_arena *
     return freeze_is_key(&((const Cs__Config__SigningPolicy *)m)->key_spki_sha256, spki);
 }
 
-/* Where the count of a token's requests is. */
-struct counting {
+/* State for counting the requests of one API token, page by page. */
+struct token_scan {
     const char *token_id;
     struct cs_arena *a;
-    char after[CS_UUID_TEXT]; /* the last one that was looked at */
+    char after[CS_UUID_TEXT]; /* cursor: the last request id read */
     bool over;
 };
 
-static enum cs_rc count_page(struct reader *r, struct counting *c, struct held *h,
+static enum cs_rc count_page(struct reader *r, struct token_scan *c, struct held *h,
                              struct cs_err *err)
 {
     struct cs_rows rows;
@@ -91,7 +93,7 @@ static enum cs_rc count_of_token(struct reader *r, const char *token_id, size_t 
                                  struct held *h, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(PAGE_ARENA);
-    struct counting c = {.token_id = token_id, .a = a};
+    struct token_scan c = {.token_id = token_id, .a = a};
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     h->n = h->files = 0;
@@ -100,14 +102,15 @@ static enum cs_rc count_of_token(struct reader *r, const char *token_id, size_t 
     return CS_OK;
 }
 
-/* What all requests of one submitter under one revision have in common. */
+/* The fields shared by all requests of one submitter under one policy revision. */
 struct group {
     struct held h;
     const char *project_id;
-    const char *request_id; /* any of them */
+    const char *request_id; /* any one request of the group */
 };
 
-/* Whether it may hold any of them: most are sorted out without a look at a record. */
+/* Returns false if the freeze cannot cover the group. This excludes most groups without reading
+ * a record. */
 static bool may_cover(const Cs__Config__Freeze *f, const char *user_id, const struct group *g)
 {
     if (strcmp(f->kind, "project") == 0)
@@ -119,10 +122,10 @@ static bool may_cover(const Cs__Config__Freeze *f, const char *user_id, const st
     return true;
 }
 
-/* One of them says for all who hears of them. It may be over by now: then the others are asked at
- * the next look. */
-static enum cs_rc judge(struct reader *r, const Cs__Config__Freeze *f, size_t enough,
-                        struct group *g, struct cs_err *err)
+/* Reads one request of the group to find the requester, and corrects the counts for key and
+ * token freezes. If that request can no longer be read, the next poll handles the others. */
+static enum cs_rc resolve_group(struct reader *r, const Cs__Config__Freeze *f, size_t enough,
+                                struct group *g, struct cs_err *err)
 {
     struct cs_rows rows;
     struct waiting w;
@@ -144,7 +147,7 @@ static enum cs_rc judge(struct reader *r, const Cs__Config__Freeze *f, size_t en
     return CS_OK;
 }
 
-/* Whose token it is; "" where it is none. */
+/* Sets *out to the owner of the frozen API token, or to "" if the target is not a token. */
 static enum cs_rc owner_of(struct reader *r, const Cs__Config__Freeze *f, const char **out,
                            struct cs_err *err)
 {
@@ -186,7 +189,7 @@ enum cs_rc held_read(struct reader *r, const Cs__Config__Freeze *f, size_t enoug
                           .request_id = cs_cell_text(&rows, i, 4)};
         if (!may_cover(f, user_id, &g))
             continue;
-        CS_TRY(judge(r, f, enough, &g, err));
+        CS_TRY(resolve_group(r, f, enough, &g, err));
         if (g.h.n > 0)
             all[(*n)++] = g.h;
     }
@@ -206,8 +209,7 @@ enum cs_rc held_is_wanted(struct reader *r, const struct held *h, bool *out, str
     return CS_OK;
 }
 
-/* --- files ---------------------------------------------------------------------------------------
- */
+/* --- File lists ------------------------------------------------------------------------------ */
 
 static const char *policy_name(struct reader *r, const struct waiting *w)
 {
@@ -218,7 +220,8 @@ static const char *policy_name(struct reader *r, const struct waiting *w)
     return both == NULL ? "" : both;
 }
 
-static struct mail_held describe(struct reader *r, const struct waiting *w, const struct held *h)
+static struct mail_held describe_file(struct reader *r, const struct waiting *w,
+                                      const struct held *h)
 {
     struct mail_held f = {.request_id = w->r->request_id,
                           .file = w->q->artifact == NULL ? "" : w->q->artifact->file_name,
@@ -246,7 +249,7 @@ enum cs_rc held_list(struct reader *r, const Cs__Config__Freeze *f, const struct
         struct waiting w;
         if (open_record(cs_cell(&rows, i, 0), r->a, &w) &&
             (strcmp(f->kind, "token") != 0 || has_token(&w, f->target)))
-            out->at[out->n++] = describe(r, &w, h);
+            out->at[out->n++] = describe_file(r, &w, h);
     }
     return CS_OK;
 }

@@ -1,4 +1,4 @@
-/* SQL of webhooks' deliveries; see hook_queue.h.
+/* Contains the SQL for the queue of webhook deliveries; see hook_queue.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "hook_queue.h"
 
@@ -13,8 +13,8 @@ enum {
     CLAIM_MS = 60000,
     HOUR_MS = 3600000,
     TRIED_HOURS = 24,
-    KEPT_DAYS = 7, /* of requests that ended earlier nobody waits to hear */
-    FORGOTTEN = 500,
+    KEPT_DAYS = 7, /* requests that ended earlier get no delivery */
+    PURGE_BATCH = 500,
     DETAIL = 400
 };
 
@@ -32,7 +32,7 @@ enum cs_rc hook_add(struct cs_db *db, const struct hook_delivery *d, int64_t end
                                  CS_VI(ended_ms)};
     if (ended_ms < now - (int64_t)KEPT_DAYS * 24 * HOUR_MS)
         return CS_OK;
-    /* Of one that was only reported, this says how the request ended. */
+    /* A row that hook_reported() created has no status yet, so the update fills it in. */
     return cs_db_exec(db,
                       "INSERT INTO webhook_deliveries(delivery_id, webhook_id, organization_id, "
                       "request_id, status, state, due_at_ms, until_ms, at_ms) "
@@ -73,7 +73,7 @@ static void read_row(const struct cs_rows *rows, size_t i, struct hook_delivery 
     cs_str_cut(out->status, sizeof(out->status), cs_cell_text(rows, i, 4));
 }
 
-/* From the claim that was seen to one of ours. */
+/* Claims a delivery by compare-and-set on the claim time that was read. */
 static enum cs_rc try_claim(struct cs_db *db, struct hook_delivery *d, bool *mine,
                             struct cs_err *err)
 {
@@ -90,7 +90,7 @@ static enum cs_rc try_claim(struct cs_db *db, struct hook_delivery *d, bool *min
     return CS_OK;
 }
 
-/* In one transaction: the database writes to its disk once for all of them. */
+/* Claims all rows in one transaction, so that the database syncs its disk only once. */
 static enum cs_rc claim_rows(struct cs_db *db, const struct cs_rows *rows, struct hook_claims *out,
                              struct cs_err *err)
 {
@@ -144,7 +144,7 @@ enum cs_rc hook_over(struct cs_db *db, const struct hook_delivery *d, bool sent,
                       v, 5, NULL, err);
 }
 
-/* Only while it is ours: somebody else may have had it meanwhile. */
+/* Updates the row only if our claim still stands. Another notifier may have taken it over. */
 enum cs_rc hook_again(struct cs_db *db, const struct hook_delivery *d, int64_t due_at_ms,
                       const struct hook_result *r, struct cs_err *err)
 {
@@ -221,7 +221,7 @@ enum cs_rc hook_reported(struct cs_db *db, const Cs__Notices__DeliveryReported *
                    "detail=? WHERE delivery_id=? AND state='due'",
                    due, 4, &affected, err);
     *news = affected > 0;
-    if (*news || rc == CS_INVALID || rc == CS_DENIED) /* mails do not wait for a migration */
+    if (*news || rc == CS_INVALID || rc == CS_DENIED) /* mails must not wait for a migration */
         return CS_OK;
     CS_TRY(rc);
     const struct cs_value v[] = {
@@ -237,11 +237,12 @@ enum cs_rc hook_reported(struct cs_db *db, const Cs__Notices__DeliveryReported *
     return CS_OK;
 }
 
-/* Whoever reads their events again finds them too old. */
+/* Rows outlive KEPT_DAYS, so an event that is read again after the purge is too old for
+ * hook_add(). */
 enum cs_rc hooks_forget(struct cs_db *db, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VI(cs_now_ms() - (int64_t)(KEPT_DAYS + 2) * 24 * HOUR_MS),
-                                 CS_VI(FORGOTTEN)};
+                                 CS_VI(PURGE_BATCH)};
     return cs_db_exec(db,
                       "DELETE FROM webhook_deliveries WHERE at_ms<? AND state IN ('done', "
                       "'failed') LIMIT ?",

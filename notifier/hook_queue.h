@@ -1,14 +1,17 @@
-/* The table of webhooks' deliveries: sent by any notifier, with backoff, for 24 hours. Its states
- * are those of mails (deliveries.h). SPDX-License-Identifier: Apache-2.0 */
+/* Stores the queue of webhook deliveries in MariaDB. Any notifier may send a delivery, and
+ * failures are retried with backoff for 24 hours. The states are the same as for mails
+ * (deliveries.h).
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/mariadb/mariadb.h"
 #include "base/uuid.h"
 
 struct Cs__Notices__DeliveryReported;
 
-/* DeliveryReported.kind */
+/* The value of DeliveryReported.kind for a webhook. */
 #define HOOK_KIND "webhook"
 
+/* One queued call of a webhook. */
 struct hook_delivery {
     char id[CS_UUID_TEXT];
     char webhook_id[CS_UUID_TEXT];
@@ -16,61 +19,67 @@ struct hook_delivery {
     char request_id[CS_UUID_TEXT];
     char status[11];
     unsigned attempts;
-    int64_t until_ms; /* then it is given up */
+    int64_t until_ms; /* the delivery is abandoned after this time */
     int64_t claimed_until_ms;
 };
 
-/* What an attempt came to. */
+/* The result of one attempt. */
 struct hook_result {
     int64_t at_ms;
-    unsigned answer; /* HTTP status; 0: none came */
+    unsigned answer; /* HTTP status, or 0 if there was no response */
     const char *detail;
 };
 
+/* The most rows that hook_due_webhooks(), hook_claim() and hooks_unreported() return. */
 enum { HOOK_TURNS = 64, HOOK_CLAIMS = 8, HOOK_REPORTS = 50 };
 
-/* Ignores one that is there already, and one of a request that ended more than a week ago: it may
- * have been there, and was forgotten. CS_INVALID, CS_DENIED: the database, or its grants, are
- * older. */
+/* Queues a delivery unless it exists already. Also ignores it if the request ended more than a
+ * week ago, because its row may have existed and been deleted. Returns CS_INVALID or CS_DENIED
+ * if the schema or the grants are outdated. */
 enum cs_rc hook_add(struct cs_db *db, const struct hook_delivery *d, int64_t ended_ms,
                     struct cs_err *err) CS_MUST_CHECK;
 
-/* Webhooks that something is due for, whoever waits longest first; *n of them. *next_ms: when the
- * first of the others is due, 0 without any. */
+/* Lists the ids of the *n webhooks that have a due delivery, longest waiting first. Sets
+ * *next_ms to the time when the next other webhook is due, or to 0 if there is none. */
 enum cs_rc hook_turns(struct cs_db *db, struct cs_arena *a, const char *out[HOOK_TURNS], size_t *n,
                       int64_t *next_ms, struct cs_err *err) CS_MUST_CHECK;
+/* The deliveries claimed by one call of hook_claim(). */
 struct hook_claims {
     size_t n;
     struct hook_delivery list[HOOK_CLAIMS];
 };
-/* Up to 'most' that are due for a webhook: nobody else sends them for a minute. */
+/* Claims up to 'most' due deliveries of a webhook. No other notifier sends them for one minute. */
 enum cs_rc hook_claim(struct cs_db *db, const char *webhook_id, size_t most, struct cs_arena *a,
                       struct hook_claims *out, struct cs_err *err) CS_MUST_CHECK;
-/* The receiver took it, or it is given up. */
+/* Records the final result: the receiver accepted the delivery ('sent'), or it was abandoned. */
 enum cs_rc hook_over(struct cs_db *db, const struct hook_delivery *d, bool sent,
                      const struct hook_result *r, struct cs_err *err) CS_MUST_CHECK;
+/* Records a failed attempt, releases the claim and schedules a retry at 'due_at_ms'. */
 enum cs_rc hook_again(struct cs_db *db, const struct hook_delivery *d, int64_t due_at_ms,
                       const struct hook_result *r, struct cs_err *err) CS_MUST_CHECK;
-/* Not tried after all: whoever comes first may have it. */
+/* Releases the claim without counting an attempt, so that any notifier can send the delivery. */
 enum cs_rc hook_release(struct cs_db *db, const struct hook_delivery *d,
                         struct cs_err *err) CS_MUST_CHECK;
+/* Sets *n to the number of unfinished deliveries. */
 enum cs_rc hooks_waiting(struct cs_db *db, struct cs_arena *a, int64_t *n,
                          struct cs_err *err) CS_MUST_CHECK;
 
-/* What became of one, as cs.notices was not told yet. */
+/* The result of a finished delivery that has not been reported on cs.notices yet. */
 struct hook_report {
     struct hook_delivery d;
     bool sent;
     unsigned answer;
     const char *detail; /* in the arena */
 };
+/* Reads up to HOOK_REPORTS finished deliveries that have not been reported, and sets *n. */
 enum cs_rc hooks_untold(struct cs_db *db, struct cs_arena *a, struct hook_report out[HOOK_REPORTS],
                         size_t *n, struct cs_err *err) CS_MUST_CHECK;
+/* Records that Kafka has acknowledged the delivery's report. */
 enum cs_rc hook_told(struct cs_db *db, const struct hook_report *r,
                      struct cs_err *err) CS_MUST_CHECK;
-/* What cs.notices has of one that this database may not know, or holds for unsent: it is not sent
- * again. *news: it was so. */
+/* Applies a report read from cs.notices, so that a restored database does not send the delivery
+ * again. Sets *news to true if the database lacked the delivery or had it as unsent. */
 enum cs_rc hook_reported(struct cs_db *db, const struct Cs__Notices__DeliveryReported *m,
                          int64_t at_ms, bool *news, struct cs_err *err) CS_MUST_CHECK;
-/* Some of those that were told of long ago go. */
+/* Deletes up to 500 reported deliveries that are more than nine days old. */
 enum cs_rc hooks_forget(struct cs_db *db, struct cs_err *err) CS_MUST_CHECK;

@@ -1,5 +1,6 @@
-/* Sends webhooks: many at once, and few to the same receiver, so that one that hangs keeps the
- * others from nothing. SPDX-License-Identifier: Apache-2.0 */
+/* Runs the thread that sends webhooks. Many calls run at once, but only a few per receiver, so
+ * that a receiver that hangs does not delay the others.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "core/hooks.h"
 #include "base/clock.h"
 #include "base/guard.h"
@@ -17,17 +18,17 @@
 enum {
     ARENA = 4 << 20,
     BODY = 400,
-    PARALLEL = 4, /* to one receiver */
+    PARALLEL = 4, /* concurrent calls per receiver */
     IDLE_MS = 1000,
     LOOK_MS = 5000,
-    UNMARKED_MS = 200, /* until the database is asked again to write an answer down */
-    LAST_MS = 5000,    /* a drain waits so long for answers */
+    UNMARKED_MS = 200, /* delay before retrying to store a response */
+    LAST_MS = 5000,    /* how long shutdown waits for responses */
     OFF_MS = 60000
 };
 
-/* One on its way; then its answer, until the database has it. */
-struct sending {
-    enum { FREE, FLYING, ANSWERED } state;
+/* A call in flight, and then its response until that is stored in the database. */
+struct call_slot {
+    enum { FREE, IN_FLIGHT, ANSWERED } state;
     struct hook_delivery d;
     char *url; /* owned while it is FLYING; the response may quote it */
     int64_t began_us;
@@ -35,40 +36,39 @@ struct sending {
     struct cs_webhook_answer answer;
 };
 
-struct work {
+struct webhook_sender {
     struct notifier *n;
     struct cs_db *db;
     struct cs_opener *opener;
     struct cs_arena *a;
-    struct sending all[CS_WEBHOOKS];
-    int64_t looked_ms; /* monotonic */
+    struct call_slot all[CS_WEBHOOKS];
+    int64_t looked_ms; /* last queue maintenance, on the monotonic clock */
 };
 
-static size_t count(const struct work *w, const char *webhook_id, int state)
+static size_t count_slots(const struct webhook_sender *w, const char *webhook_id, int state)
 {
     size_t n = 0;
     for (size_t i = 0; i < CS_WEBHOOKS; i++) {
-        const struct sending *s = &w->all[i];
+        const struct call_slot *s = &w->all[i];
         n += (int)s->state == state &&
              (webhook_id == NULL || strcmp(s->d.webhook_id, webhook_id) == 0);
     }
     return n;
 }
 
-/* --- whom to tell -------------------------------------------------------------------------------
- */
+/* --- Receivers ------------------------------------------------------------------------------- */
 
 struct receiver {
     const Cs__Config__Webhook *config;
-    struct cs_err why; /* there is none */
+    struct cs_err why; /* why 'config' is NULL */
     const char *url;
     const char *authorization;
     const char *secret;
 };
 
-/* The revision as a gateway signed it: nobody who writes the database sends people's secrets
- * elsewhere. */
-static enum cs_rc open_config(struct work *w, const char *id, struct cs_bytes envelope,
+/* Reads the webhook from the revision that a gateway signed, so that write access to the
+ * database is not enough to redirect a webhook and its secrets. */
+static enum cs_rc open_config(struct webhook_sender *w, const char *id, struct cs_bytes envelope,
                               const Cs__Config__Webhook **out, struct cs_err *err)
 {
     struct cs_event e;
@@ -88,8 +88,9 @@ static enum cs_rc open_config(struct work *w, const char *id, struct cs_bytes en
     return CS_OK;
 }
 
-/* Fails when the database does. A webhook that is wrong keeps no other from its turn. */
-static enum cs_rc read_receiver(struct work *w, const char *id, struct receiver *out,
+/* Fails only if the database does. A misconfigured webhook is reported in out->why, so that it
+ * does not block the others. */
+static enum cs_rc read_receiver(struct webhook_sender *w, const char *id, struct receiver *out,
                                 struct cs_err *err)
 {
     struct cs_rows rows;
@@ -102,7 +103,7 @@ static enum cs_rc read_receiver(struct work *w, const char *id, struct receiver 
                        v, 1, w->a, &rows, err));
     if (rows.rows == 1) {
         cs_ignore(open_config(w, id, cs_cell(&rows, 0, 0), &out->config, &out->why),
-                  "its deliveries say so");
+                  "its deliveries report the error");
         out->authorization = cs_cell_text(&rows, 0, 1);
         out->secret = cs_cell_text(&rows, 0, 2);
     } else {
@@ -119,11 +120,10 @@ static enum cs_rc read_receiver(struct work *w, const char *id, struct receiver 
     return rc;
 }
 
-/* --- on its way ---------------------------------------------------------------------------------
- */
+/* --- Sending --------------------------------------------------------------------------------- */
 
-static enum cs_rc begin(struct work *w, const struct receiver *r, struct sending *s,
-                        struct cs_err *err)
+static enum cs_rc start_call(struct webhook_sender *w, const struct receiver *r,
+                             struct call_slot *s, struct cs_err *err)
 {
     CS_AUTO_BUF body = CS_BUF_INIT(BODY);
     char signature[HOOK_SIGNATURE];
@@ -146,47 +146,50 @@ static enum cs_rc begin(struct work *w, const struct receiver *r, struct sending
     return CS_OK;
 }
 
-/* What cannot even begin has its answer at once. */
-static void send(struct work *w, const struct receiver *r, const struct hook_delivery *d)
+/* Starts a call in a free slot. If it cannot be started, the error is stored as its response. */
+static void send_delivery(struct webhook_sender *w, const struct receiver *r,
+                          const struct hook_delivery *d)
 {
-    struct sending *s = w->all;
+    struct call_slot *s = w->all;
     struct cs_err err = {0};
     while (s->state != FREE)
         s++;
-    *s = (struct sending){
-        .state = FLYING, .d = *d, .began_us = cs_monotonic_us(), .at_ms = cs_now_ms()};
-    const enum cs_rc rc = begin(w, r, s, &err);
+    *s = (struct call_slot){
+        .state = IN_FLIGHT, .d = *d, .began_us = cs_monotonic_us(), .at_ms = cs_now_ms()};
+    const enum cs_rc rc = start_call(w, r, s, &err);
     if (rc != CS_OK) {
         s->state = ANSWERED;
         s->answer = (struct cs_webhook_answer){.rc = rc, .why = err};
     }
 }
 
-/* As many as there is room for; *begun counts them. */
-static enum cs_rc serve(struct work *w, const char *webhook_id, size_t *begun, struct cs_err *err)
+/* Starts as many due deliveries of one webhook as the limits allow, and adds their number to
+ * *begun. */
+static enum cs_rc send_due(struct webhook_sender *w, const char *webhook_id, size_t *begun,
+                           struct cs_err *err)
 {
     struct receiver r;
     struct hook_claims due;
-    const size_t flying = count(w, webhook_id, FLYING);
-    const size_t room = count(w, NULL, FREE);
+    const size_t flying = count_slots(w, webhook_id, IN_FLIGHT);
+    const size_t room = count_slots(w, NULL, FREE);
     if (flying >= PARALLEL || room == 0)
         return CS_OK;
     const size_t most = PARALLEL - flying < room ? PARALLEL - flying : room;
     CS_TRY(read_receiver(w, webhook_id, &r, err));
     CS_TRY(hook_claim(w->db, webhook_id, most, w->a, &due, err));
     for (size_t i = 0; i < due.n; i++)
-        send(w, &r, &due.list[i]);
+        send_delivery(w, &r, &due.list[i]);
     *begun += due.n;
     return CS_OK;
 }
 
-/* Those that nothing is on its way to come first. */
-static void order(const struct work *w, const char **turns, size_t n)
+/* Moves the webhooks that have no call in flight to the front. */
+static void idle_receivers_first(const struct webhook_sender *w, const char **turns, size_t n)
 {
     size_t idle = 0;
     for (size_t i = 0; i < n; i++) {
         const char *one = turns[i];
-        if (count(w, one, FLYING) > 0)
+        if (count_slots(w, one, IN_FLIGHT) > 0)
             continue;
         memmove(&turns[idle + 1], &turns[idle], (i - idle) * sizeof(*turns));
         turns[idle++] = one;
@@ -201,38 +204,39 @@ static int until_next(int64_t next_ms)
     return left < 0 ? 0 : (int)left;
 }
 
-static enum cs_rc serve_all(struct work *w, int *wait_ms, struct cs_err *err)
+static enum cs_rc send_all_due(struct webhook_sender *w, int *wait_ms, struct cs_err *err)
 {
     const char *turns[HOOK_TURNS];
     size_t n = 0;
     size_t begun = 0;
     int64_t next_ms = 0;
     CS_TRY(hook_turns(w->db, w->a, turns, &n, &next_ms, err));
-    order(w, turns, n);
+    idle_receivers_first(w, turns, n);
     for (size_t i = 0; i < n; i++)
-        CS_TRY(serve(w, turns[i], &begun, err));
+        CS_TRY(send_due(w, turns[i], &begun, err));
     *wait_ms = begun > 0 ? 0 : until_next(next_ms);
     return CS_OK;
 }
 
-/* --- what came of it ----------------------------------------------------------------------------
- */
+/* --- Responses ------------------------------------------------------------------------------- */
 
-/* The beginning of what came back, as a person may see it; else why nothing did. */
-static void describe(const struct cs_webhook_answer *a, struct cs_buf *out)
+/* Writes the start of the response body in a form that is safe to display, or else the error
+ * message. */
+static void describe_response(const struct cs_webhook_answer *a, struct cs_buf *out)
 {
     const size_t n = cs_utf8_fit(a->text, a->n, sizeof(a->text));
     if (cs_text_show(out, a->text, n, NULL) != CS_OK || out->len == 0)
         cs_ignore(cs_buf_add_str(out, a->why.msg, NULL), "it fits");
 }
 
-static enum cs_rc settle(struct work *w, const struct sending *s, struct cs_err *err)
+static enum cs_rc store_response(struct webhook_sender *w, const struct call_slot *s,
+                                 struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(8192);
     const struct cs_webhook_answer *a = &s->answer;
     const int64_t now = cs_now_ms();
     const bool last = now >= s->d.until_ms || strcmp(a->why.code, "webhook.gone") == 0;
-    describe(a, &text);
+    describe_response(a, &text);
     const struct hook_result r = {
         .at_ms = s->at_ms, .answer = a->status, .detail = cs_buf_cstr(&text)};
     if (a->rc == CS_OK || last) {
@@ -256,37 +260,36 @@ static enum cs_rc settle(struct work *w, const struct sending *s, struct cs_err 
     return CS_OK;
 }
 
-/* An answer that the database cannot take now is kept until it can. */
-static enum cs_rc settle_all(struct work *w, struct cs_err *err)
+/* Stores the responses. A response keeps its slot until the database has accepted it. */
+static enum cs_rc store_responses(struct webhook_sender *w, struct cs_err *err)
 {
     for (size_t i = 0; i < CS_WEBHOOKS; i++) {
         if (w->all[i].state != ANSWERED)
             continue;
-        CS_TRY(settle(w, &w->all[i], err));
+        CS_TRY(store_response(w, &w->all[i], err));
         w->all[i].state = FREE;
     }
     return CS_OK;
 }
 
-static void take(struct work *w, int wait_ms)
+static void collect_responses(struct webhook_sender *w, int wait_ms)
 {
     struct cs_webhook_answer answer;
     while (cs_webhooks_take(w->n->webhooks, wait_ms, &answer)) {
-        struct sending *s = answer.ctx;
+        struct call_slot *s = answer.ctx;
         if (CS_GUARD("notifier-webhook-url-redacted"))
             cs_webhook_url_redact(s->url, answer.text, answer.n);
         cs_free(CS_STEAL(s->url));
         s->state = ANSWERED;
         s->answer = answer;
         cs_metric_since(&notifier_metrics[NOTIFIER_HOOK_SECONDS], CS_NO_LABEL, s->began_us);
-        wait_ms = 0; /* those that came together */
+        wait_ms = 0; /* collect only responses that have already arrived */
     }
 }
 
-/* --- the thread ---------------------------------------------------------------------------------
- */
+/* --- The thread ------------------------------------------------------------------------------ */
 
-static void look_at_queue(struct work *w)
+static void maintain_queue(struct webhook_sender *w)
 {
     int64_t n = 0;
     struct cs_err err = {0};
@@ -299,53 +302,54 @@ static void look_at_queue(struct work *w)
         cs_metric_set(&notifier_metrics[NOTIFIER_HOOKS_WAITING], CS_NO_LABEL, n);
 }
 
-static enum cs_rc once(struct work *w, int *wait_ms, struct cs_err *err)
+static enum cs_rc run_once(struct webhook_sender *w, int *wait_ms, struct cs_err *err)
 {
     cs_arena_reset(w->a);
     if (w->db == NULL)
         CS_TRY(notifier_open_db(w->n, &w->db, err));
-    CS_TRY(settle_all(w, err));
-    CS_TRY(serve_all(w, wait_ms, err));
-    look_at_queue(w);
+    CS_TRY(store_responses(w, err));
+    CS_TRY(send_all_due(w, wait_ms, err));
+    maintain_queue(w);
     return CS_OK;
 }
 
-/* Whoever has no such table yet has no webhooks either. */
-static bool is_older(enum cs_rc rc, const struct cs_err *err)
+/* Detects a database that lacks the webhook tables or their grants. It has no webhooks to send. */
+static bool is_schema_outdated(enum cs_rc rc, const struct cs_err *err)
 {
     return (rc == CS_INVALID || rc == CS_DENIED) && cs_str_starts(err->msg, "database: ");
 }
 
-static void work(struct work *w)
+static void run_loop(struct webhook_sender *w)
 {
     while (!atomic_load(&w->n->stop)) {
         struct cs_err err = {0};
         int wait_ms = IDLE_MS;
-        const enum cs_rc rc = once(w, &wait_ms, &err);
-        const bool older = is_older(rc, &err);
+        const enum cs_rc rc = run_once(w, &wait_ms, &err);
+        const bool older = is_schema_outdated(rc, &err);
         cs_app_check(w->n->app, "webhooks", rc == CS_OK || older, err.msg);
         if (rc != CS_OK) {
             cs_log_warn(older ? "webhooks.off" : "webhooks.wait", CS_KERR(&err));
-            cs_ignore(w->db == NULL ? CS_OK : cs_db_ping(w->db, NULL), "the next try tells");
-            wait_ms = older ? OFF_MS : count(w, NULL, ANSWERED) > 0 ? UNMARKED_MS : IDLE_MS;
+            cs_ignore(w->db == NULL ? CS_OK : cs_db_ping(w->db, NULL),
+                      "the next attempt reports it");
+            wait_ms = older ? OFF_MS : count_slots(w, NULL, ANSWERED) > 0 ? UNMARKED_MS : IDLE_MS;
         }
         cs_metric_set(&notifier_metrics[NOTIFIER_HOOKS_IN_FLIGHT], CS_NO_LABEL,
-                      (int64_t)count(w, NULL, FLYING));
-        take(w, wait_ms);
+                      (int64_t)count_slots(w, NULL, IN_FLIGHT));
+        collect_responses(w, wait_ms);
     }
 }
 
-/* Answers that come soon are waited for; what is left is sent again by whoever comes first, under
- * the same id. */
-static void finish(struct work *w)
+/* At shutdown, waits briefly for outstanding responses. Calls still in flight are released, and
+ * any notifier sends them again with the same delivery id. */
+static void drain(struct webhook_sender *w)
 {
     struct cs_err err = {0};
     const int64_t until = cs_monotonic_ms() + LAST_MS;
-    while (count(w, NULL, FLYING) > 0 && cs_monotonic_ms() < until)
-        take(w, UNMARKED_MS);
-    enum cs_rc rc = w->db == NULL ? CS_OK : settle_all(w, &err);
+    while (count_slots(w, NULL, IN_FLIGHT) > 0 && cs_monotonic_ms() < until)
+        collect_responses(w, UNMARKED_MS);
+    enum cs_rc rc = w->db == NULL ? CS_OK : store_responses(w, &err);
     for (size_t i = 0; i < CS_WEBHOOKS && rc == CS_OK; i++) {
-        if (w->all[i].state == FLYING)
+        if (w->all[i].state == IN_FLIGHT)
             rc = hook_release(w->db, &w->all[i].d, &err);
     }
     if (rc != CS_OK)
@@ -355,14 +359,15 @@ static void finish(struct work *w)
 void *hooks_run(void *arg)
 {
     struct notifier *n = arg;
-    struct work w = {.n = n, .opener = cs_opener_follow(n->live), .a = cs_arena_new(ARENA)};
+    struct webhook_sender w = {
+        .n = n, .opener = cs_opener_follow(n->live), .a = cs_arena_new(ARENA)};
     struct cs_err err = {0};
     if (w.opener == NULL || w.a == NULL) {
         cs_err_set(&err, CS_NOMEM, "no memory");
         cs_app_fail(n->app, &err);
     } else if (notifier_registry(n) && progress_known(n)) {
-        work(&w);
-        finish(&w);
+        run_loop(&w);
+        drain(&w);
     }
     for (size_t i = 0; i < CS_WEBHOOKS; i++)
         cs_free(w.all[i].url);

@@ -1,5 +1,6 @@
-/* From ends of requests to webhooks' deliveries; see hooks_told.h. A build may sign thousands of
- * hashes in a minute: the database is asked once for all that ended since progress was told.
+/* Turns finished requests into webhook deliveries; see hooks_told.h. A build can sign thousands
+ * of hashes per minute, so an organization's webhooks are read only once for all requests that
+ * finished since the offsets were last committed.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "hooks_told.h"
 
@@ -18,8 +19,8 @@
 enum { ARENA = 16 << 20, ENDS = 4096 };
 
 /* A request that has ended. */
-struct ended {
-    const char *status; /* NULL: it is done */
+struct finished_request {
+    const char *status; /* NULL once its deliveries are queued */
     char event_id[CS_UUID_TEXT];
     char organization_id[CS_UUID_TEXT];
     char project_id[CS_UUID_TEXT];
@@ -28,10 +29,10 @@ struct ended {
 };
 
 struct hook_list {
-    struct cs_arena *a; /* of one flush */
-    struct ended ends[ENDS];
+    struct cs_arena *a; /* memory for one flush */
+    struct finished_request ends[ENDS];
     size_t n;
-    bool off; /* the database is older: said once */
+    bool off; /* the outdated database has been logged */
 };
 
 struct hook_list *hook_list_new(void)
@@ -51,9 +52,10 @@ void hook_list_free(struct hook_list *l)
     cs_free(l);
 }
 
-/* The same id however often the event is read. */
-static enum cs_rc add(struct cs_db *db, const Cs__Config__Webhook *w, const struct ended *e,
-                      struct cs_err *err)
+/* Derives the delivery id from the event and the webhook, so that rereading the event adds no
+ * duplicate. */
+static enum cs_rc queue_delivery(struct cs_db *db, const Cs__Config__Webhook *w,
+                                 const struct finished_request *e, struct cs_err *err)
 {
     struct hook_delivery d = {.attempts = 0};
     char cause[2 * CS_UUID_TEXT];
@@ -66,19 +68,19 @@ static enum cs_rc add(struct cs_db *db, const Cs__Config__Webhook *w, const stru
     return hook_add(db, &d, e->at_ms, err);
 }
 
-/* What this webhook wants to hear of one organisation's requests. */
-static enum cs_rc tell_one(struct hook_list *l, struct cs_db *db, const Cs__Config__Webhook *w,
-                           bool *any, struct cs_err *err)
+/* Queues a delivery for each buffered request that this webhook subscribes to. */
+static enum cs_rc queue_for_webhook(struct hook_list *l, struct cs_db *db,
+                                    const Cs__Config__Webhook *w, bool *any, struct cs_err *err)
 {
     for (size_t i = 0; i < l->n; i++) {
-        const struct ended *e = &l->ends[i];
+        const struct finished_request *e = &l->ends[i];
         if (e->status == NULL || !hook_wants(w, e->organization_id, e->project_id, e->status))
             continue;
-        const enum cs_rc rc = add(db, w, e, err);
+        const enum cs_rc rc = queue_delivery(db, w, e, err);
         if (rc != CS_INVALID && rc != CS_DENIED) {
             CS_TRY(rc);
             *any = true;
-        } else if (!l->off) { /* invitations do not wait for that */
+        } else if (!l->off) { /* invitations must not wait for a migration */
             l->off = true;
             cs_log_warn("webhooks.off", CS_KERR(err),
                         CS_KS("note", "'countersign-migrate up' and 'grants' were not run"));
@@ -87,8 +89,8 @@ static enum cs_rc tell_one(struct hook_list *l, struct cs_db *db, const Cs__Conf
     return CS_OK;
 }
 
-static enum cs_rc tell_organization(struct hook_list *l, struct cs_db *db, const char *id,
-                                    bool *any, struct cs_err *err)
+static enum cs_rc queue_for_organization(struct hook_list *l, struct cs_db *db, const char *id,
+                                         bool *any, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(id), CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK)};
@@ -101,7 +103,7 @@ static enum cs_rc tell_organization(struct hook_list *l, struct cs_db *db, const
         ProtobufCMessage *m = NULL;
         if (cs_message_unpack(&cs__config__webhook__descriptor, cs_cell(&rows, i, 0), l->a, &m,
                               NULL) == CS_OK)
-            CS_TRY(tell_one(l, db, (const Cs__Config__Webhook *)m, any, err));
+            CS_TRY(queue_for_webhook(l, db, (const Cs__Config__Webhook *)m, any, err));
     }
     return CS_OK;
 }
@@ -111,10 +113,10 @@ enum cs_rc hooks_flush(struct notifier *n, struct cs_db *db, struct cs_err *err)
     struct hook_list *l = n->hooks;
     bool any = false;
     for (size_t i = 0; i < l->n; i++) {
-        const struct ended *e = &l->ends[i];
+        const struct finished_request *e = &l->ends[i];
         if (e->status == NULL)
             continue;
-        CS_TRY(tell_organization(l, db, e->organization_id, &any, err));
+        CS_TRY(queue_for_organization(l, db, e->organization_id, &any, err));
         for (size_t k = i; k < l->n; k++) {
             if (strcmp(l->ends[k].organization_id, e->organization_id) == 0)
                 l->ends[k].status = NULL;
@@ -135,11 +137,11 @@ enum cs_rc hooks_told(struct notifier *n, struct cs_db *db, const struct cs_even
     if (status == NULL)
         return CS_OK;
     if (l->n > 0 && strcmp(l->ends[l->n - 1].event_id, m->header->event_id) == 0)
-        return CS_OK; /* it is applied once more: its mails could not be written down */
+        return CS_OK; /* the event is being retried because its mails could not be stored */
     if (l->n == ENDS)
         CS_TRY(hooks_flush(n, db, err));
-    struct ended *to = &l->ends[l->n];
-    *to = (struct ended){.status = status, .at_ms = m->header->occurred_at_ms};
+    struct finished_request *to = &l->ends[l->n];
+    *to = (struct finished_request){.status = status, .at_ms = m->header->occurred_at_ms};
     cs_str_cut(to->event_id, sizeof(to->event_id), m->header->event_id);
     cs_str_cut(to->organization_id, sizeof(to->organization_id), m->organization_id);
     cs_str_cut(to->project_id, sizeof(to->project_id), m->project_id);

@@ -1,19 +1,23 @@
-/* Which webhooks hear of an event. SPDX-License-Identifier: Apache-2.0 */
+/* Queues a delivery for each webhook that subscribes to a finished request.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "trust/opener.h"
 
 struct cs_db;
 struct notifier;
 
-/* Requests that ended and were not told yet. */
+/* A buffer of finished requests whose deliveries have not been queued yet. */
 struct hook_list;
+/* Creates an empty buffer. Returns NULL if memory runs out. */
 struct hook_list *hook_list_new(void);
+/* Frees the buffer. Accepts NULL. */
 void hook_list_free(struct hook_list *l);
 
-/* The thread that reads cs.events: a request has ended. It is remembered, at most 4096 of them; the
- * event's offset is told to nobody before hooks_flush. */
+/* Buffers a RequestStateChanged event if its state is final. A full buffer (4096 requests) is
+ * flushed first. Call this from the thread that reads cs.events, and do not store or commit the
+ * event's offset before hooks_flush() has succeeded. */
 enum cs_rc hooks_told(struct notifier *n, struct cs_db *db, const struct cs_event *e,
                       struct cs_err *err) CS_MUST_CHECK;
-/* Each webhook that wants to hear one of them gets a delivery. On an error the rest
- * stays for the next time. */
+/* Queues the deliveries for all buffered requests. After an error, the remaining requests stay
+ * buffered for the next call. */
 enum cs_rc hooks_flush(struct notifier *n, struct cs_db *db, struct cs_err *err) CS_MUST_CHECK;

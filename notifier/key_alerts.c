@@ -1,4 +1,4 @@
-/* Mails about key ownership; see key_alerts.h.
+/* Queues the alerts about key ownership; see key_alerts.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "key_alerts.h"
 

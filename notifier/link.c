@@ -1,4 +1,4 @@
-/* A gateway's event opened, and the link in it; see link.h.
+/* Verifies a gateway's AccountLinkIssued event and decrypts its link; see link.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "link.h"
 

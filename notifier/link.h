@@ -1,19 +1,20 @@
-/* Links to choose a password, as gateways seal them for the notifiers.
+/* Decrypts the links for setting a password, which gateways encrypt for the notifiers.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "story.h"
 
 struct Cs__Events__AccountLinkToMail;
 
-/* In the reader's arena. */
+/* A decrypted link, allocated in the reader's arena. */
 struct link_to_mail {
     const char *url;
-    struct mail_user by; /* who invites */
+    struct mail_user by; /* the user who sent the invitation */
     int64_t expires_at_ms;
 };
 
-/* CS_DENIED: no gateway made it, or for somebody else; CS_CONFLICT: its time is over, or no key of
- * ours opens it any more. */
+/* Verifies and decrypts the link for 'user_id'. Returns CS_DENIED if no gateway signed it or it
+ * is for another user. Returns CS_CONFLICT if it has expired or was not encrypted for this
+ * notifier's current key. */
 enum cs_rc link_open(struct reader *r, const struct Cs__Events__AccountLinkToMail *m,
                      const char *user_id, struct link_to_mail *out,
                      struct cs_err *err) CS_MUST_CHECK;

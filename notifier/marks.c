@@ -1,4 +1,4 @@
-/* SQL of the marks; see marks.h.
+/* Contains the SQL for the notifier's stored offsets; see marks.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "marks.h"
 
@@ -10,7 +10,7 @@ enum cs_rc marks_get(struct cs_db *db, struct cs_arena *a, const char *name, int
     const enum cs_rc rc =
         cs_db_query(db, "SELECT next_offset FROM consumed_offsets WHERE topic=? AND partition_no=?",
                     v, 2, a, &rows, err);
-    if (rc == CS_DENIED) { /* the grants are older */
+    if (rc == CS_DENIED) { /* the grants are outdated */
         *out = -1;
         return CS_OK;
     }

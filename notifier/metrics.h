@@ -1,7 +1,9 @@
-/* What the notifier measures. SPDX-License-Identifier: Apache-2.0 */
+/* Declares the notifier's metrics.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/metric.h"
 
+/* Indexes into notifier_metrics. */
 enum notifier_metric {
     NOTIFIER_MAILS,
     NOTIFIER_AGAIN,
@@ -19,4 +21,5 @@ enum notifier_metric {
     NOTIFIER_HOOKS_WAITING,
     NOTIFIER_HOOKS_IN_FLIGHT
 };
+/* The metric definitions, terminated by an entry without a name. */
 extern struct cs_metric notifier_metrics[];

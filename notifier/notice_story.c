@@ -1,4 +1,4 @@
-/* What the mails for administrators tell; see watch.h.
+/* Loads the template data for administrator alerts; see watch.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "alarms.h"
 #include "base/clock.h"
@@ -69,7 +69,7 @@ enum cs_rc notice_user_before(struct reader *r, const char *user_id, uint64_t re
     return CS_OK;
 }
 
-/* The newest revision of an entity, as a gateway signed it. */
+/* Reads the newest revision of an entity and verifies the gateway's signature on it. */
 static enum cs_rc open_head(struct reader *r, const char *id, const ProtobufCMessageDescriptor *d,
                             const ProtobufCMessage **out, struct cs_err *err)
 {
@@ -92,8 +92,8 @@ static enum cs_rc open_head(struct reader *r, const char *id, const ProtobufCMes
     return CS_OK;
 }
 
-static enum cs_rc expiring(struct reader *r, const struct delivery *d, struct story *out,
-                           struct mail_notice *n, struct cs_err *err)
+static enum cs_rc load_expiring(struct reader *r, const struct delivery *d, struct story *out,
+                                struct mail_notice *n, struct cs_err *err)
 {
     const ProtobufCMessage *m = NULL;
     struct notice_names policies;
@@ -119,8 +119,8 @@ static enum cs_rc expiring(struct reader *r, const struct delivery *d, struct st
     return CS_OK;
 }
 
-static enum cs_rc key_owner(struct reader *r, const struct delivery *d, struct story *out,
-                            struct mail_notice *n, struct cs_err *err)
+static enum cs_rc load_key_owner(struct reader *r, const struct delivery *d, struct story *out,
+                                 struct mail_notice *n, struct cs_err *err)
 {
     const ProtobufCMessage *m = NULL;
     struct notice_names policies;
@@ -137,8 +137,8 @@ static enum cs_rc key_owner(struct reader *r, const struct delivery *d, struct s
     return CS_OK;
 }
 
-static enum cs_rc roles(struct reader *r, const Cs__Config__ConfigChanged *cc, struct story *out,
-                        struct mail_notice *n, struct cs_err *err)
+static enum cs_rc load_roles(struct reader *r, const Cs__Config__ConfigChanged *cc,
+                             struct story *out, struct mail_notice *n, struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
     const Cs__Config__User *before = NULL;
@@ -162,8 +162,8 @@ static enum cs_rc roles(struct reader *r, const Cs__Config__ConfigChanged *cc, s
     return CS_OK;
 }
 
-static enum cs_rc stuck(struct reader *r, const struct delivery *d, struct story *out,
-                        struct mail_notice *n, struct cs_err *err)
+static enum cs_rc load_stuck(struct reader *r, const struct delivery *d, struct story *out,
+                             struct mail_notice *n, struct cs_err *err)
 {
     struct cs_rows rows;
     CS_TRY(story_read(r, d->request_id, out, err));
@@ -181,9 +181,9 @@ static enum cs_rc stuck(struct reader *r, const struct delivery *d, struct story
     return CS_OK;
 }
 
-/* Not what is in the record: it may be another organisation's. */
-static enum cs_rc quarantined(struct reader *r, const struct delivery *d, struct mail_notice *n,
-                              struct cs_err *err)
+/* Leaves out the record's content, because it may belong to another organization. */
+static enum cs_rc load_quarantined(struct reader *r, const struct delivery *d,
+                                   struct mail_notice *n, struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
     CS_TRY(cs_message_unpack(&cs__audit__quarantined__descriptor, d->payload, r->a, &m, err));
@@ -195,9 +195,10 @@ static enum cs_rc quarantined(struct reader *r, const struct delivery *d, struct
     return n->message == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : CS_OK;
 }
 
-/* Names are told in their own organisation only, whatever the database says. */
-static enum cs_rc signins(struct reader *r, const struct delivery *d, struct mail_notice *n,
-                          struct cs_err *err)
+/* Checks the organization in the signed revision, so that a tampered row cannot reveal a user's
+ * name to another organization. */
+static enum cs_rc load_signins(struct reader *r, const struct delivery *d, struct mail_notice *n,
+                               struct cs_err *err)
 {
     struct cs_rows rows;
     const ProtobufCMessage *m = NULL;
@@ -222,9 +223,9 @@ static enum cs_rc signins(struct reader *r, const struct delivery *d, struct mai
     return story_person(r, user_id, &n->person, &address, err);
 }
 
-/* The database says that there was an alarm; the auditor's key says so, too. */
-static enum cs_rc alarm(struct reader *r, const struct delivery *d, struct mail_notice *n,
-                        struct cs_err *err)
+/* Verifies the auditor's signature again, because the database is not trusted. */
+static enum cs_rc load_alarm(struct reader *r, const struct delivery *d, struct mail_notice *n,
+                             struct cs_err *err)
 {
     struct cs_alarm *a = cs_arena_alloc(r->a, sizeof(*a));
     if (a == NULL)
@@ -236,7 +237,7 @@ static enum cs_rc alarm(struct reader *r, const struct delivery *d, struct mail_
     return CS_OK;
 }
 
-/* Whoever lost his role, or left, since the mail was asked for gets none. */
+/* Rejects a recipient who lost the role or was removed after the mail was queued. */
 static enum cs_rc check_recipient(struct reader *r, const struct delivery *d, struct cs_err *err)
 {
     const ProtobufCMessage *m = NULL;
@@ -256,24 +257,24 @@ enum cs_rc notice_read(struct reader *r, const struct delivery *d, const struct 
     n->now_ms = cs_now_ms();
     CS_TRY(check_recipient(r, d, err));
     if (d->kind == MAIL_QUARANTINED)
-        CS_TRY(quarantined(r, d, n, err));
+        CS_TRY(load_quarantined(r, d, n, err));
     else if (d->kind == MAIL_SIGNINS)
-        CS_TRY(signins(r, d, n, err));
+        CS_TRY(load_signins(r, d, n, err));
     else if (d->kind == MAIL_ALARM)
-        CS_TRY(alarm(r, d, n, err));
+        CS_TRY(load_alarm(r, d, n, err));
     else if (d->kind == MAIL_KEY_OWNER)
-        CS_TRY(key_owner(r, d, out, n, err));
+        CS_TRY(load_key_owner(r, d, out, n, err));
     else if (d->kind == MAIL_STUCK)
-        CS_TRY(stuck(r, d, out, n, err));
+        CS_TRY(load_stuck(r, d, out, n, err));
     else if (strcmp(asked->type->name, "cs.config.ConfigChanged") != 0)
         return cs_err_code(err, CS_DENIED, "envelope.other_type", "it is a %s", asked->type->name);
     else if (d->kind == MAIL_EXPIRING)
-        CS_TRY(expiring(r, d, out, n, err));
+        CS_TRY(load_expiring(r, d, out, n, err));
     else if (d->kind == MAIL_FROZEN || d->kind == MAIL_THAWED)
         CS_TRY(
             stop_notice(r, d, (const Cs__Config__ConfigChanged *)asked->message, &out->mail, err));
     else
-        CS_TRY(roles(r, (const Cs__Config__ConfigChanged *)asked->message, out, n, err));
+        CS_TRY(load_roles(r, (const Cs__Config__ConfigChanged *)asked->message, out, n, err));
     out->mail.notice = n;
     out->mail.organization =
         story_entity_name(r, d->organization_id, &cs__config__organization__descriptor);

@@ -1,4 +1,4 @@
-/* Offsets in the database, written before Kafka hears of them; see progress.h.
+/* Writes offsets to the database before committing them to Kafka; see progress.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "progress.h"
 
@@ -13,14 +13,15 @@
 
 enum { TELL_MS = 1000, MARK_MS = 60000, AGAIN_MS = 1000, ARENA = 64 << 10 };
 
-static enum cs_rc open_own(struct notifier *n, struct cs_err *err)
+static enum cs_rc ensure_connection(struct notifier *n, struct cs_err *err)
 {
     struct progress *p = &n->progress;
     return p->db != NULL ? cs_db_ping(p->db, err) : notifier_open_db(n, &p->db, err);
 }
 
-/* Where the database is behind the group, it is a restored backup: it goes on from there. A mark
- * beyond Kafka's end is of another Kafka. */
+/* A database that is behind the consumer group was restored from a backup, so reading resumes at
+ * its offset. An offset beyond the partition's end belongs to another Kafka cluster and is
+ * ignored. */
 static enum cs_rc find_start(struct notifier *n, struct cs_bus_position *p, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
@@ -29,7 +30,7 @@ static enum cs_rc find_start(struct notifier *n, struct cs_bus_position *p, stru
     int64_t end = 0;
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(open_own(n, err));
+    CS_TRY(ensure_connection(n, err));
     CS_TRY(marks_get(n->progress.db, a, MARK_EVENTS, p->partition, &known, err));
     CS_TRY(cs_kafka_consumer_committed(n->consumer, p->topic, p->partition, &committed, err));
     if (!CS_GUARD("notifier-restore") || !marks_lead(known, committed))
@@ -64,7 +65,7 @@ void progress_revoked(void *ctx, const struct cs_bus_position *p, size_t n, bool
     (void)p, (void)n;
     if (!lost)
         progress_tell(me, true);
-    memset(me->progress.applied, 0, sizeof(me->progress.applied)); /* others go on there */
+    memset(me->progress.applied, 0, sizeof(me->progress.applied)); /* other notifiers take over */
 }
 
 void progress_applied(struct notifier *n, int partition, int64_t next)
@@ -73,7 +74,7 @@ void progress_applied(struct notifier *n, int partition, int64_t next)
         n->progress.applied[partition] = next;
 }
 
-static enum cs_rc save(struct notifier *n, struct cs_err *err)
+static enum cs_rc save_offsets(struct notifier *n, struct cs_err *err)
 {
     struct progress *p = &n->progress;
     if (p->off)
@@ -88,14 +89,15 @@ static enum cs_rc save(struct notifier *n, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc tell_database(struct notifier *n, struct cs_err *err)
+static enum cs_rc flush_to_database(struct notifier *n, struct cs_err *err)
 {
-    CS_TRY(open_own(n, err));
+    CS_TRY(ensure_connection(n, err));
     CS_TRY(hooks_flush(n, n->progress.db, err));
-    return save(n, err);
+    return save_offsets(n, err);
 }
 
-/* The database first: it may know more than the group, never less, but for a restored one. */
+/* The database is written first. It can then be ahead of the consumer group, but it is behind
+ * only after a restore. */
 void progress_tell(struct notifier *n, bool now)
 {
     struct progress *p = &n->progress;
@@ -107,7 +109,7 @@ void progress_tell(struct notifier *n, bool now)
     if (!any || (!now && cs_monotonic_ms() - p->told_ms < TELL_MS))
         return;
     p->told_ms = cs_monotonic_ms();
-    if (tell_database(n, &err) != CS_OK) {
+    if (flush_to_database(n, &err) != CS_OK) {
         cs_log_warn("progress.later", CS_KERR(&err));
         return;
     }
@@ -115,12 +117,13 @@ void progress_tell(struct notifier *n, bool now)
     for (int i = 0; i < NOTIFIER_PARTITIONS; i++) {
         if (p->applied[i] > 0)
             cs_ignore(c->commit(c->self, "cs.events", i, p->applied[i], NULL),
-                      "a repeat changes nothing");
+                      "rereading is harmless");
         p->applied[i] = 0;
     }
 }
 
-/* A mail is over in the database before its report is sent: so it is for all that Kafka has now. */
+/* A delivery is finished in the database before its report is published. So the database already
+ * reflects every report that Kafka has now. */
 enum cs_rc progress_reported(struct notifier *n, struct cs_db *db, struct cs_err *err)
 {
     struct progress *p = &n->progress;
@@ -139,7 +142,7 @@ enum cs_rc progress_reported(struct notifier *n, struct cs_db *db, struct cs_err
     }
     const enum cs_rc rc = marks_put(db, MARK_NOTICES, news, NOTIFIER_PARTITIONS, err);
     if (rc == CS_DENIED)
-        return CS_OK; /* progress.off says it */
+        return CS_OK; /* save_offsets() logs the outdated grants */
     for (size_t i = 0; rc == CS_OK && i < NOTIFIER_PARTITIONS; i++)
         p->reported[i] = news[i] > 0 ? news[i] : p->reported[i];
     return rc;

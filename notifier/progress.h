@@ -1,29 +1,32 @@
-/* How far the database knows cs.events and cs.notices. A backup says so of itself, too: what came
- * after it is applied again, and no mail leaves that has left. SPDX-License-Identifier: Apache-2.0
- */
+/* Tracks in the database how far cs.events and cs.notices have been processed. A backup
+ * therefore includes its own offsets. After a restore, later events are applied again, and mails
+ * that were reported as sent are not sent again.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "notifier.h"
 
-/* Each thread's step before it does anything to a mail: the database knows what became of all that
- * were reported, and the requests are as cs.events says. One thread does it, the others wait. False
- * when the notifier stops first. */
+/* Blocks until the database contains all delivery reports and the requests are up to date with
+ * cs.events. Every thread calls this before it handles a mail; one does the work while the
+ * others wait. Returns false if the notifier stops first. */
 bool progress_known(struct notifier *n);
 
-/* --- the thread that reads cs.events ------------------------------------------------------------
- */
+/* --- For the thread that reads cs.events ----------------------------------------------------- */
 
-/* For cs_bus_rebalance, ctx is the notifier: a partition goes on where the database is, if that is
- * before what the group committed. */
+/* The cs_bus_rebalance callback for assigned partitions; 'ctx' is the notifier. A partition
+ * resumes at the database's offset if that is before the consumer group's. */
 void progress_assigned(void *ctx, struct cs_bus_position *p, size_t n);
+/* The callback for revoked partitions. Commits the applied offsets unless the partitions were
+ * lost. */
 void progress_revoked(void *ctx, const struct cs_bus_position *p, size_t n, bool lost);
-/* Everything below 'next' of the partition is applied. */
+/* Records in memory that all events of the partition below 'next' have been applied. */
 void progress_applied(struct notifier *n, int partition, int64_t next);
-/* Says so to the database, then to Kafka: at most some times a second, unless 'now'. */
+/* Writes the applied offsets to the database, then commits them to Kafka. Does so at most once
+ * per second unless 'now' is set. */
 void progress_tell(struct notifier *n, bool now);
 
-/* --- the thread that reports --------------------------------------------------------------------
- */
+/* --- For the thread that publishes delivery reports ------------------------------------------ */
 
-/* Now and again: whatever is reported by now is over in the database. */
+/* Stores the current end offsets of cs.notices, at most once per minute. Every delivery reported
+ * below them is already finished in the database. */
 enum cs_rc progress_reported(struct notifier *n, struct cs_db *db,
                              struct cs_err *err) CS_MUST_CHECK;

@@ -1,5 +1,6 @@
-/* Tells what became of each mail and webhook, until Kafka has it: the table remembers what nobody
- * was told. SPDX-License-Identifier: Apache-2.0 */
+/* Runs the thread that publishes the result of each mail and webhook on cs.notices. A result
+ * stays marked as unreported in its table until Kafka acknowledges it.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/failpoint.h"
 #include "base/log.h"
 #include "codec/field.h"
@@ -19,7 +20,7 @@ enum {
     REPORTS = OUTCOMES + HOOK_REPORTS
 };
 
-/* What became of a mail or a webhook, and how the table learns that Kafka has it. */
+/* The result of a mail or webhook, with the row to update once Kafka has acknowledged it. */
 struct report {
     const char *id;
     const char *request_id;
@@ -28,13 +29,13 @@ struct report {
     const char *kind;
     bool sent;
     const char *detail;
-    const struct outcome *mail; /* one of the two */
+    const struct outcome *mail; /* exactly one of 'mail' and 'hook' is set */
     const struct hook_report *hook;
 };
 
-/* The same event however often it is told. */
-static enum cs_rc begin(struct notifier *n, const struct report *r, struct cs_publishing **out,
-                        struct cs_err *err)
+/* Derives the event id from the delivery id, so that readers recognize a repeated report. */
+static enum cs_rc begin_publish(struct notifier *n, const struct report *r,
+                                struct cs_publishing **out, struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Notices__DeliveryReported m = CS__NOTICES__DELIVERY_REPORTED__INIT;
@@ -55,29 +56,29 @@ static enum cs_rc begin(struct notifier *n, const struct report *r, struct cs_pu
     return cs_publish_begin(n->publisher, &e, out, err);
 }
 
-static enum cs_rc mark_told(struct cs_db *db, const struct report *r, struct cs_err *err)
+static enum cs_rc mark_reported(struct cs_db *db, const struct report *r, struct cs_err *err)
 {
     return r->mail != NULL ? delivery_told(db, r->mail, err) : hook_told(db, r->hook, err);
 }
 
-/* All are on their way before the first one is waited for. Each that Kafka has is told; the first
- * failure is the answer. */
-static enum cs_rc tell(struct notifier *n, struct cs_db *db, const struct report *o, size_t count,
-                       struct cs_err *err)
+/* Publishes all reports before waiting for the first acknowledgement. Marks each acknowledged
+ * report in its table, and returns the first error. */
+static enum cs_rc publish_reports(struct notifier *n, struct cs_db *db, const struct report *o,
+                                  size_t count, struct cs_err *err)
 {
-    struct cs_publishing *on_their_way[REPORTS];
+    struct cs_publishing *pending[REPORTS];
     size_t begun = 0;
     enum cs_rc first = CS_OK;
     while (first == CS_OK && begun < count) {
-        first = begin(n, &o[begun], &on_their_way[begun], err);
+        first = begin_publish(n, &o[begun], &pending[begun], err);
         begun += first == CS_OK;
     }
     for (size_t i = 0; i < begun; i++) {
         struct cs_err why = {0};
-        enum cs_rc rc = cs_publish_end(on_their_way[i], ACK_MS, &why);
+        enum cs_rc rc = cs_publish_end(pending[i], ACK_MS, &why);
         if (rc == CS_OK) {
             CS_FAILPOINT("notifier.mail.reported");
-            rc = mark_told(db, &o[i], &why);
+            rc = mark_reported(db, &o[i], &why);
         }
         if (rc != CS_OK && first == CS_OK) {
             first = rc;
@@ -106,7 +107,8 @@ static enum cs_rc read_mails(struct cs_db *db, struct cs_arena *a, struct report
     return CS_OK;
 }
 
-/* What a receiver wrote stays in the table: the topic is kept for ever. */
+/* Reports only the receiver's HTTP status. Its response body stays in the table, because the
+ * topic is kept forever. */
 static enum cs_rc read_hooks(struct cs_db *db, struct cs_arena *a, struct report *out, size_t *n,
                              struct cs_err *err)
 {
@@ -115,7 +117,7 @@ static enum cs_rc read_hooks(struct cs_db *db, struct cs_arena *a, struct report
     if (h == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     const enum cs_rc rc = hooks_untold(db, a, h, n, err);
-    if (rc == CS_INVALID || rc == CS_DENIED) { /* without 011_webhooks.sql, or its grants */
+    if (rc == CS_INVALID || rc == CS_DENIED) { /* 011_webhooks.sql or its grants are missing */
         *n = 0;
         return CS_OK;
     }
@@ -135,9 +137,9 @@ static enum cs_rc read_hooks(struct cs_db *db, struct cs_arena *a, struct report
     return CS_OK;
 }
 
-/* Some of what is left; *more says whether there is more at once. */
-static enum cs_rc work(struct notifier *n, struct cs_db **db, struct cs_arena *a, bool *more,
-                       struct cs_err *err)
+/* Publishes one batch of reports. Sets *more if another batch may be ready. */
+static enum cs_rc report_batch(struct notifier *n, struct cs_db **db, struct cs_arena *a,
+                               bool *more, struct cs_err *err)
 {
     struct report reports[REPORTS];
     size_t mails = 0;
@@ -148,7 +150,7 @@ static enum cs_rc work(struct notifier *n, struct cs_db **db, struct cs_arena *a
     CS_TRY(read_mails(*db, a, reports, &mails, err));
     CS_TRY(read_hooks(*db, a, reports + mails, &hooks, err));
     cs_metric_set(&notifier_metrics[NOTIFIER_UNTOLD], CS_NO_LABEL, (int64_t)(mails + hooks));
-    CS_TRY(tell(n, *db, reports, mails + hooks, err));
+    CS_TRY(publish_reports(n, *db, reports, mails + hooks, err));
     cs_metric_set(&notifier_metrics[NOTIFIER_UNTOLD], CS_NO_LABEL, 0);
     *more = mails == OUTCOMES || hooks == HOOK_REPORTS;
     return progress_reported(n, *db, err);
@@ -169,11 +171,11 @@ void *reports_run(void *arg)
         return NULL;
     while (!atomic_load(&n->stop)) {
         bool more = false;
-        const enum cs_rc rc = work(n, &db, a, &more, &err);
+        const enum cs_rc rc = report_batch(n, &db, a, &more, &err);
         cs_app_check(n->app, "reports", rc == CS_OK, rc == CS_OK ? "" : err.msg);
         if (rc != CS_OK) {
             cs_log_warn("report.again", CS_KERR(&err));
-            cs_ignore(db == NULL ? CS_OK : cs_db_ping(db, NULL), "the next try tells");
+            cs_ignore(db == NULL ? CS_OK : cs_db_ping(db, NULL), "the next attempt reports it");
             notifier_pause(AGAIN_MS);
         } else if (!more) {
             bell_wait(&n->reports, LOOK_MS);

@@ -1,4 +1,4 @@
-/* What mails about freezes tell; see stops.h.
+/* Loads the template data for mails about freezes; see stops.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
 #include "codec/message.h"
@@ -11,10 +11,9 @@
 
 enum { FILES = 10 };
 
-/* --- names ---------------------------------------------------------------------------------------
- */
+/* --- Name of the frozen object --------------------------------------------------------------- */
 
-/* People know a key by its certificate. */
+/* Names a key after its certificate, which is how users know it. */
 static enum cs_rc name_key(struct reader *r, const Cs__Config__Freeze *f, struct mail_stop *out,
                            struct cs_err *err)
 {
@@ -83,8 +82,8 @@ static void name_token(struct reader *r, const Cs__Config__Freeze *f, struct mai
     out->command = cs_arena_printf(r->a, "token %s/%s", of->slug, t->name);
 }
 
-/* What is gone, or not back yet in a restored database, has its id for a name. */
-static enum cs_rc put_names(struct reader *r, const Cs__Config__Freeze *f, struct mail_stop *out,
+/* Falls back to the id if the object was deleted or is still missing from a restored database. */
+static enum cs_rc set_names(struct reader *r, const Cs__Config__Freeze *f, struct mail_stop *out,
                             struct cs_err *err)
 {
     out->command = cs_arena_printf(r->a, "%s %s", f->kind, f->target);
@@ -107,8 +106,7 @@ static enum cs_rc put_names(struct reader *r, const Cs__Config__Freeze *f, struc
                                                      : CS_OK;
 }
 
-/* --- who, and why --------------------------------------------------------------------------------
- */
+/* --- Actor and reason ------------------------------------------------------------------------ */
 
 static const char *name_of(struct reader *r, const Cs__Config__ConfigChanged *m)
 {
@@ -116,21 +114,20 @@ static const char *name_of(struct reader *r, const Cs__Config__ConfigChanged *m)
     const char *address = "";
     if (m->changed_by != NULL)
         cs_ignore(story_person(r, m->changed_by->user_id, &name, &address, NULL),
-                  "it is told without");
+                  "the name is optional");
     return name;
 }
 
-static void put_reason(const struct freeze_revision *v, struct mail_stop *out)
+static void set_reason(const struct freeze_revision *v, struct mail_stop *out)
 {
     out->by = v->f->by;
     out->reason = v->f->reason;
     out->at_ms = v->m->header->occurred_at_ms;
 }
 
-/* --- to administrators ---------------------------------------------------------------------------
- */
+/* --- Mails to administrators ----------------------------------------------------------------- */
 
-static bool stands_still(const Cs__Config__SigningPolicy *p, const void *ctx)
+static bool is_policy_frozen(const Cs__Config__SigningPolicy *p, const void *ctx)
 {
     const Cs__Config__Freeze *f = ctx;
     if (strcmp(f->kind, "key") == 0)
@@ -142,8 +139,8 @@ static bool stands_still(const Cs__Config__SigningPolicy *p, const void *ctx)
     return strcmp(f->kind, "organization") == 0;
 }
 
-static enum cs_rc put_stopped(struct reader *r, const Cs__Config__Freeze *f, struct mail_stop *out,
-                              struct cs_err *err)
+static enum cs_rc load_affected(struct reader *r, const Cs__Config__Freeze *f,
+                                struct mail_stop *out, struct cs_err *err)
 {
     struct held *all = NULL;
     struct notice_names policies;
@@ -151,16 +148,17 @@ static enum cs_rc put_stopped(struct reader *r, const Cs__Config__Freeze *f, str
     CS_TRY(held_read(r, f, SIZE_MAX, &all, &n, err));
     for (size_t i = 0; i < n; i++)
         out->waiting += all[i].n;
-    CS_TRY(notice_policies(r, f->organization_id, stands_still, f, &policies, err));
+    CS_TRY(notice_policies(r, f->organization_id, is_policy_frozen, f, &policies, err));
     out->policies = policies.at;
     out->n_policies = policies.n;
     return freeze_signatures(r, f, &out->signatures, err);
 }
 
-/* The freeze that a mail is about, unless it was turned again since: then another mail says so. */
-static enum cs_rc read_asked(struct reader *r, const struct delivery *d,
-                             const Cs__Config__ConfigChanged *asked, struct freeze_state *out,
-                             struct cs_err *err)
+/* Reads the freeze that a mail is about. Fails if its state has changed since, because another
+ * mail reports that change. */
+static enum cs_rc read_current_freeze(struct reader *r, const struct delivery *d,
+                                      const Cs__Config__ConfigChanged *asked,
+                                      struct freeze_state *out, struct cs_err *err)
 {
     if (asked->kind != CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE ||
         strcmp(asked->organization_id, d->organization_id) != 0)
@@ -180,12 +178,12 @@ enum cs_rc stop_notice(struct reader *r, const struct delivery *d,
     struct mail_stop *stop = cs_arena_alloc(r->a, sizeof(*stop));
     if (stop == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(read_asked(r, d, asked, &s, err));
-    CS_TRY(put_names(r, s.froze.f, stop, err));
-    put_reason(&s.froze, stop);
+    CS_TRY(read_current_freeze(r, d, asked, &s, err));
+    CS_TRY(set_names(r, s.froze.f, stop, err));
+    set_reason(&s.froze, stop);
     stop->name = name_of(r, s.froze.m);
     if (s.frozen) {
-        CS_TRY(put_stopped(r, s.froze.f, stop, err));
+        CS_TRY(load_affected(r, s.froze.f, stop, err));
     } else {
         stop->thawed_by = s.turned.f->by;
         stop->thawed_name = name_of(r, s.turned.m);
@@ -196,11 +194,10 @@ enum cs_rc stop_notice(struct reader *r, const struct delivery *d,
     return CS_OK;
 }
 
-/* --- to whoever sent what waits ------------------------------------------------------------------
- */
+/* --- Mails to the submitters of waiting requests --------------------------------------------- */
 
-static enum cs_rc put_files(struct reader *r, const struct delivery *d, const Cs__Config__Freeze *f,
-                            struct mail_stop *out, struct cs_err *err)
+static enum cs_rc load_files(struct reader *r, const struct delivery *d,
+                             const Cs__Config__Freeze *f, struct mail_stop *out, struct cs_err *err)
 {
     struct held *all = NULL;
     size_t n = 0;
@@ -235,15 +232,14 @@ enum cs_rc stop_of_files(struct reader *r, const struct delivery *d, const struc
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (strcmp(asked->type->name, "cs.config.ConfigChanged") != 0)
         return cs_err_code(err, CS_DENIED, "envelope.other_type", "it is a %s", asked->type->name);
-    CS_TRY(read_asked(r, d, (const Cs__Config__ConfigChanged *)asked->message, &s, err));
-    put_reason(&s.froze, stop);
-    CS_TRY(put_files(r, d, s.froze.f, stop, err));
+    CS_TRY(read_current_freeze(r, d, (const Cs__Config__ConfigChanged *)asked->message, &s, err));
+    set_reason(&s.froze, stop);
+    CS_TRY(load_files(r, d, s.froze.f, stop, err));
     out->stop = stop;
     return CS_OK;
 }
 
-/* --- to approvers --------------------------------------------------------------------------------
- */
+/* --- Mails to approvers ---------------------------------------------------------------------- */
 
 enum cs_rc stop_of_story(struct reader *r, struct story *out, struct cs_err *err)
 {
@@ -254,7 +250,7 @@ enum cs_rc stop_of_story(struct reader *r, struct story *out, struct cs_err *err
     struct mail_stop *stop = cs_arena_alloc(r->a, sizeof(*stop));
     if (stop == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    put_reason(&v, stop);
+    set_reason(&v, stop);
     out->mail.stop = stop;
     return CS_OK;
 }

@@ -1,7 +1,8 @@
-/* Freezes and thaws that are news; see stops.h. A revision that was looked at has a row in
- * 'notices' for as long as it might be looked at again. Each mail's id is derived from the freeze
- * and the revision that turned it, so that no second look, restart or restored database asks for it
- * twice. SPDX-License-Identifier: Apache-2.0 */
+/* Finds new freezes and thaws; see stops.h. A processed revision keeps a row in 'notices' for as
+ * long as a poll could find it again. Each mail's id is derived from the freeze and the revision
+ * that changed its state, so another poll, a restart or a database restore cannot queue it
+ * twice.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "stops.h"
 
 #include "base/clock.h"
@@ -15,29 +16,27 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define BEGUN "freezes" /* in notices: what is older than since_ms is no news */
+#define BEGUN "freezes" /* row in 'notices'; older freezes are ignored */
 
 enum { NEWS = 100, FREEZE_ARENA = 64 << 20 };
-#define NEWS_MS                                                                                    \
-    INT64_C(2592000000)               /* thirty days: a notifier that was away for longer has none \
-                                       */
-#define LOOKED_MS INT64_C(2678400000) /* a day more */
+/* 30 days. Older revisions cause no mail, even if no notifier ran in the meantime. */
+#define NEWS_MS INT64_C(2592000000)
+#define LOOKED_MS INT64_C(2678400000) /* one day more than NEWS_MS */
 
-/* Each organisation has few freezes, and its index finds them. */
+/* Joining by organization lets the index find the freezes, which are few per organization. */
 #define FREEZES                                                                                    \
     "FROM (SELECT DISTINCT organization_id FROM config_revisions) o JOIN config_revisions c ON "   \
     "c.organization_id=o.organization_id AND c.kind=? "
 
-/* --- to administrators ---------------------------------------------------------------------------
- */
+/* --- Mails to administrators ----------------------------------------------------------------- */
 
-static enum cs_rc tell_administrators(struct reader *r, const char *id, int64_t revision,
-                                      struct cs_err *err)
+static enum cs_rc alert_administrators(struct reader *r, const char *id, int64_t revision,
+                                       struct cs_err *err)
 {
     struct freeze_state s;
     CS_TRY(freeze_read(r, id, revision, &s, err));
     if (s.turned.f == NULL || s.turned.m->revision != (uint64_t)revision)
-        return CS_OK; /* said again, or it does not count */
+        return CS_OK; /* the revision is a duplicate or invalid */
     const struct subject about = {.kind = s.frozen ? MAIL_FROZEN : MAIL_THAWED,
                                   .organization_id = s.turned.f->organization_id,
                                   .about = id,
@@ -46,8 +45,8 @@ static enum cs_rc tell_administrators(struct reader *r, const char *id, int64_t 
     return about.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : watch_tell(r, &about, err);
 }
 
-static enum cs_rc mark_looked(struct reader *r, const char *event_id, int64_t at_ms,
-                              struct cs_err *err)
+static enum cs_rc mark_processed(struct reader *r, const char *event_id, int64_t at_ms,
+                                 struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(event_id), CS_VI(at_ms), CS_VI(at_ms + LOOKED_MS)};
     return cs_db_exec(r->db,
@@ -55,7 +54,7 @@ static enum cs_rc mark_looked(struct reader *r, const char *event_id, int64_t at
                       3, NULL, err);
 }
 
-static enum cs_rc look_for_news(struct reader *r, int64_t begun_ms, struct cs_err *err)
+static enum cs_rc poll_new_revisions(struct reader *r, int64_t begun_ms, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE), CS_VI(begun_ms),
@@ -67,17 +66,16 @@ static enum cs_rc look_for_news(struct reader *r, int64_t begun_ms, struct cs_er
                        "c.revision LIMIT ?",
                        v, 4, r->a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++) {
-        CS_TRY(tell_administrators(r, cs_cell_text(&rows, i, 0), cs_cell_int(&rows, i, 1), err));
-        CS_TRY(mark_looked(r, cs_cell_text(&rows, i, 2), cs_cell_int(&rows, i, 3), err));
+        CS_TRY(alert_administrators(r, cs_cell_text(&rows, i, 0), cs_cell_int(&rows, i, 1), err));
+        CS_TRY(mark_processed(r, cs_cell_text(&rows, i, 2), cs_cell_int(&rows, i, 3), err));
     }
     return CS_OK;
 }
 
-/* --- to whoever submitted what waits -------------------------------------------------------------
- */
+/* --- Mails to the submitters of waiting requests --------------------------------------------- */
 
-static enum cs_rc tell_requesters(struct reader *r, const struct freeze_state *s,
-                                  struct cs_err *err)
+static enum cs_rc alert_requesters(struct reader *r, const struct freeze_state *s,
+                                   struct cs_err *err)
 {
     struct held *all = NULL;
     size_t n = 0;
@@ -116,13 +114,14 @@ static enum cs_rc check_freeze(struct reader *r, const char *id, struct cs_bytes
         return CS_OK;
     CS_TRY(freeze_read(r, id, INT64_MAX, &s, err));
     if (s.frozen && s.turned.m->header->occurred_at_ms >= begun_ms)
-        return tell_requesters(r, &s, err);
+        return alert_requesters(r, &s, err);
     return CS_OK;
 }
 
-/* Again and again for as long as it is frozen: a file may come after its request was taken. Only
- * organizations with requests that wait for approval (4) or are queued (5) matter. */
-static enum cs_rc look_for_waiting(struct reader *r, int64_t begun_ms, struct cs_err *err)
+/* Runs on every poll while a freeze lasts, because a file can arrive after its request was
+ * accepted. Only organizations with requests that wait for approval (4) or are queued (5)
+ * matter. */
+static enum cs_rc poll_waiting_requests(struct reader *r, int64_t begun_ms, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE), CS_VI(begun_ms)};
@@ -148,6 +147,6 @@ enum cs_rc stops_look(struct reader *r, struct cs_err *err)
 {
     int64_t begun_ms = 0;
     CS_TRY(watch_mark(r, BEGUN, &begun_ms, err));
-    CS_TRY(look_for_news(r, begun_ms, err));
-    return look_for_waiting(r, begun_ms, err);
+    CS_TRY(poll_new_revisions(r, begun_ms, err));
+    return poll_waiting_requests(r, begun_ms, err);
 }

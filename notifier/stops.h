@@ -1,19 +1,21 @@
-/* Who hears that signing is stopped, and that it goes on.
+/* Queues the mails about freezes and thaws, and loads their template data.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "story.h"
 
-/* Looks for freezes and thaws that nobody was told of, and for people whose files have come to wait
- * since. Freezes of before the first look are no news. */
+/* Queues mails for unreported freezes and thaws, and for submitters whose files have become
+ * blocked. Ignores freezes that predate the first poll by any notifier. */
 enum cs_rc stops_look(struct reader *r, struct cs_err *err) CS_MUST_CHECK;
 
-/* stop_story.c: what such a mail tells, read when it is written. 'asked' is the revision that asks
- * for it. CS_CONFLICT "notice.over" when it is not so any more, or nothing waits. */
+/* Loads the template data of a MAIL_FROZEN or MAIL_THAWED mail just before it is sent
+ * (stop_story.c). 'asked' is the revision that caused the mail. Returns CS_CONFLICT
+ * "notice.over" if the freeze has changed state since. */
 enum cs_rc stop_notice(struct reader *r, const struct delivery *d,
                        const struct Cs__Config__ConfigChanged *asked, struct mail_story *out,
                        struct cs_err *err) CS_MUST_CHECK;
-/* The same for MAIL_HELD. */
+/* Like freeze_data_for_admin(), for MAIL_HELD. Also returns CS_CONFLICT "notice.over" if none of
+ * the recipient's files is waiting any more. */
 enum cs_rc stop_of_files(struct reader *r, const struct delivery *d, const struct cs_event *asked,
                          struct mail_story *out, struct cs_err *err) CS_MUST_CHECK;
-/* What holds a request that somebody is asked to decide about: out->stop, if there is one. */
+/* For a mail to an approver, sets out->mail.stop if a freeze blocks the request. */
 enum cs_rc stop_of_story(struct reader *r, struct story *out, struct cs_err *err) CS_MUST_CHECK;

@@ -1,6 +1,7 @@
-/* Looks for what administrators should hear of; see watch.h. Each mail has an id that is derived
- * from what it is about and to whom: however many notifiers look, and however often, it is asked
- * for once. SPDX-License-Identifier: Apache-2.0 */
+/* Runs the thread that polls for administrator alerts; see watch.h. Each mail's id is derived
+ * from its subject and its recipient, so it is queued once no matter how many notifiers poll or
+ * how often.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "watch.h"
 
 #include "alarms.h"
@@ -22,33 +23,33 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define ROLES "roles" /* in notices: changes of users up to since_ms were looked at */
+#define ROLES "roles" /* row in 'notices'; older user changes are processed */
 
 enum {
     ARENA = 64 << 20,
-    LOOK_MS = 20000,
+    POLL_MS = 20000,
     CERTIFICATES_MS = 3600000,
-    LATE_MS = 60000, /* a change may be written down so long after its time */
+    LATE_MS = 60000, /* a revision can be committed this long after its timestamp */
     CHANGES = 500,
     STUCK = 300,
     SIGNINS = 500,
     DAY_MS = 86400000,
-    SIGNINS_MS = 7 * DAY_MS, /* a relay that is away for longer keeps nobody's address */
-    OVER_MS = 300000         /* what was not seen for so long is over */
+    SIGNINS_MS = 7 * DAY_MS, /* longest time to keep a client address if the relay is down */
+    OVER_MS = 300000         /* a condition not seen for this long has ended */
 };
 
-struct watch {
+struct alert_poller {
     struct reader r;
-    int64_t after_ms;        /* notices.after */
-    int64_t certificates_ms; /* looked at; monotonic, 0: never */
+    int64_t after_ms;        /* the option notices.after */
+    int64_t certificates_ms; /* last check, on the monotonic clock; 0 if none */
     struct alarms *alarms;
-    bool off; /* the table of notices is not there: said once */
+    bool off; /* the missing table has been logged */
 };
 
-/* --- to whom ------------------------------------------------------------------------------------
- */
+/* --- Recipients ------------------------------------------------------------------------------ */
 
-/* What happened at one moment: whoever sees it again long afterwards mails nobody again. */
+/* Returns true for alerts about a single moment rather than a lasting condition. Such an event
+ * causes no mail when it is found again much later. */
 static bool is_event(enum mail_kind kind)
 {
     return kind == MAIL_ROLES || kind == MAIL_FROZEN || kind == MAIL_THAWED || kind == MAIL_HELD;
@@ -74,8 +75,8 @@ enum cs_rc watch_ask(struct reader *r, const struct subject *s, const char *user
     return CS_OK;
 }
 
-static enum cs_rc tell_one(struct reader *r, const struct subject *s, const char *user_id,
-                           struct cs_err *err)
+static enum cs_rc queue_if_wanted(struct reader *r, const struct subject *s, const char *user_id,
+                                  struct cs_err *err)
 {
     const Cs__Store__Settings *chosen = NULL;
     const struct wish wish = {.kind = s->kind, .policy_id = "", .own = true, .bad = true};
@@ -98,18 +99,16 @@ enum cs_rc watch_tell(struct reader *r, const struct subject *s, struct cs_err *
             cs_message_unpack(&cs__config__user__descriptor, cs_cell(&rows, i, 0), r->a, &m, err));
         const Cs__Config__User *u = (const Cs__Config__User *)m;
         if (notice_hears(u, s->kind))
-            CS_TRY(tell_one(r, s, u->id, err));
+            CS_TRY(queue_if_wanted(r, s, u->id, err));
     }
     return CS_OK;
 }
 
-/* --- certificates that end
- * ------------------------------------------------------------------------
- */
+/* --- Expiring certificates ------------------------------------------------------------------- */
 
-static enum cs_rc one_certificate(struct watch *w, const char *organization_id,
-                                  struct cs_bytes body, struct cs_bytes envelope,
-                                  struct cs_err *err)
+static enum cs_rc check_certificate(struct alert_poller *w, const char *organization_id,
+                                    struct cs_bytes body, struct cs_bytes envelope,
+                                    struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
     struct cs_certificate_facts f;
@@ -134,7 +133,7 @@ static enum cs_rc one_certificate(struct watch *w, const char *organization_id,
     return s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : watch_tell(&w->r, &s, err);
 }
 
-static enum cs_rc certificates(struct watch *w, struct cs_err *err)
+static enum cs_rc check_certificates(struct alert_poller *w, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE)};
@@ -145,18 +144,17 @@ static enum cs_rc certificates(struct watch *w, struct cs_err *err)
                        "AND kind=? AND NOT deleted",
                        v, 1, w->r.a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++)
-        CS_TRY(one_certificate(w, cs_cell_text(&rows, i, 0), cs_cell(&rows, i, 1),
-                               cs_cell(&rows, i, 2), err));
+        CS_TRY(check_certificate(w, cs_cell_text(&rows, i, 0), cs_cell(&rows, i, 1),
+                                 cs_cell(&rows, i, 2), err));
     CS_TRY(key_alerts_queue(&w->r, err));
     w->certificates_ms = cs_monotonic_ms();
     return CS_OK;
 }
 
-/* --- administrators ------------------------------------------------------------------------------
- */
+/* --- Changes of administrator roles ---------------------------------------------------------- */
 
-static enum cs_rc one_user(struct watch *w, const struct cs_rows *rows, size_t i,
-                           struct cs_err *err)
+static enum cs_rc check_user_revision(struct alert_poller *w, const struct cs_rows *rows, size_t i,
+                                      struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
     const Cs__Config__User *before = NULL;
@@ -176,7 +174,7 @@ static enum cs_rc one_user(struct watch *w, const struct cs_rows *rows, size_t i
     return s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : watch_tell(&w->r, &s, err);
 }
 
-/* The row stays whatever 'requests' forgets. */
+/* seen_ms is INT64_MAX, so that the cleanup in check_blocked_requests() never deletes this row. */
 enum cs_rc watch_mark(struct reader *r, const char *name, int64_t *since_ms, struct cs_err *err)
 {
     struct cs_rows rows;
@@ -192,7 +190,7 @@ enum cs_rc watch_mark(struct reader *r, const char *name, int64_t *since_ms, str
     return CS_OK;
 }
 
-static enum cs_rc users(struct watch *w, struct cs_err *err)
+static enum cs_rc check_role_changes(struct alert_poller *w, struct cs_err *err)
 {
     struct cs_rows rows;
     const int64_t now = cs_now_ms();
@@ -210,7 +208,7 @@ static enum cs_rc users(struct watch *w, struct cs_err *err)
         "created_at_ms LIMIT ?",
         v, 5, w->r.a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++)
-        CS_TRY(one_user(w, &rows, i, err));
+        CS_TRY(check_user_revision(w, &rows, i, err));
     const int64_t next =
         rows.rows == CHANGES ? cs_cell_int(&rows, CHANGES - 1, 6) + 1 : now - LATE_MS;
     const struct cs_value mark[] = {CS_VI(next), CS_VT(ROLES)};
@@ -219,13 +217,11 @@ static enum cs_rc users(struct watch *w, struct cs_err *err)
                       2, NULL, err);
 }
 
-/* --- what waits for somebody
- * ----------------------------------------------------------------------
- */
+/* --- Blocked requests ------------------------------------------------------------------------ */
 
-/* Since when it lasts, as the first notifier that saw it wrote down. */
-static enum cs_rc notice_begun(struct watch *w, const char *id, int64_t *since_ms,
-                               struct cs_err *err)
+/* Records that a condition still lasts, and sets *since_ms to when a notifier first saw it. */
+static enum cs_rc record_condition(struct alert_poller *w, const char *id, int64_t *since_ms,
+                                   struct cs_err *err)
 {
     struct cs_rows rows;
     const int64_t now = cs_now_ms();
@@ -242,8 +238,8 @@ static enum cs_rc notice_begun(struct watch *w, const char *id, int64_t *since_m
     return CS_OK;
 }
 
-static enum cs_rc one_request(struct watch *w, const char *organization_id, struct cs_bytes record,
-                              struct cs_err *err)
+static enum cs_rc check_request(struct alert_poller *w, const char *organization_id,
+                                struct cs_bytes record, struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
     int64_t since_ms = 0;
@@ -253,7 +249,7 @@ static enum cs_rc one_request(struct watch *w, const char *organization_id, stru
     if (r->waits_for[0] == '\0' || !notice_needs_somebody(r->waiting_code) ||
         began_ms > cs_now_ms() - w->after_ms)
         return CS_OK;
-    CS_TRY(notice_begun(w, r->waits_for, &since_ms, err));
+    CS_TRY(record_condition(w, r->waits_for, &since_ms, err));
     const struct subject s = {.kind = MAIL_STUCK,
                               .organization_id = organization_id,
                               .about = r->request_id,
@@ -263,7 +259,7 @@ static enum cs_rc one_request(struct watch *w, const char *organization_id, stru
     return s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : watch_tell(&w->r, &s, err);
 }
 
-static enum cs_rc requests(struct watch *w, struct cs_err *err)
+static enum cs_rc check_blocked_requests(struct alert_poller *w, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(cs_now_ms() - w->after_ms), CS_VI(STUCK)};
@@ -273,16 +269,15 @@ static enum cs_rc requests(struct watch *w, struct cs_err *err)
                     "submitted_at_ms<? AND queued_at_ms IS NULL ORDER BY submitted_at_ms LIMIT ?",
                     v, 2, w->r.a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++)
-        CS_TRY(one_request(w, cs_cell_text(&rows, i, 0), cs_cell(&rows, i, 1), err));
+        CS_TRY(check_request(w, cs_cell_text(&rows, i, 0), cs_cell(&rows, i, 1), err));
     const struct cs_value over[] = {CS_VI(cs_now_ms() - OVER_MS)};
     return cs_db_exec(w->r.db, "DELETE FROM notices WHERE seen_ms<?", over, 1, NULL, err);
 }
 
-/* --- what concerns every organisation
- * -------------------------------------------------------------
- */
+/* --- Alerts for every organization ----------------------------------------------------------- */
 
-static enum cs_rc tell_all(struct reader *r, const struct subject *s, struct cs_err *err)
+static enum cs_rc queue_for_all_organizations(struct reader *r, const struct subject *s,
+                                              struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION)};
@@ -308,7 +303,7 @@ enum cs_rc notice_quarantined(struct reader *r, const char *code, struct cs_byte
     cs_event_id_derive(what, "quarantine", 0, id);
     const struct subject s = {
         .kind = MAIL_QUARANTINED, .about = id, .what = what, .payload = quarantined};
-    return tell_all(r, &s, err);
+    return queue_for_all_organizations(r, &s, err);
 }
 
 enum cs_rc notice_alarm(struct reader *r, const struct cs_alarm *alarm, struct cs_bytes note,
@@ -320,16 +315,14 @@ enum cs_rc notice_alarm(struct reader *r, const struct cs_alarm *alarm, struct c
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_event_id_derive(what, "alarm", 0, id);
     const struct subject s = {.kind = MAIL_ALARM, .about = id, .what = what, .payload = note};
-    return tell_all(r, &s, err);
+    return queue_for_all_organizations(r, &s, err);
 }
 
-/* --- accounts that somebody tried too often
- * -------------------------------------------------------
- */
+/* --- Failed sign-ins ------------------------------------------------------------------------- */
 
-/* The row goes once its mails have left: it says where somebody was. */
-static enum cs_rc one_signin(struct watch *w, const struct cs_rows *rows, size_t i,
-                             struct cs_err *err)
+/* Deletes the row once its mails are sent, because it contains a client's address. */
+static enum cs_rc report_signin(struct alert_poller *w, const struct cs_rows *rows, size_t i,
+                                struct cs_err *err)
 {
     const char *id = cs_cell_text(rows, i, 0);
     const char *organization_id = cs_cell_text(rows, i, 1);
@@ -338,7 +331,8 @@ static enum cs_rc one_signin(struct watch *w, const struct cs_rows *rows, size_t
                               .about = id,
                               .what = id,
                               .payload = cs_bytes_str("")};
-    CS_TRY(organization_id[0] == '\0' ? tell_all(&w->r, &s, err) : watch_tell(&w->r, &s, err));
+    CS_TRY(organization_id[0] == '\0' ? queue_for_all_organizations(&w->r, &s, err)
+                                      : watch_tell(&w->r, &s, err));
     const struct cs_value v[] = {CS_VT(id), CS_VI(cs_now_ms() - SIGNINS_MS), CS_VT(id)};
     return cs_db_exec(w->r.db,
                       "DELETE FROM failed_signins WHERE failure_id=? AND (at_ms<? OR NOT EXISTS("
@@ -346,7 +340,7 @@ static enum cs_rc one_signin(struct watch *w, const struct cs_rows *rows, size_t
                       v, 3, NULL, err);
 }
 
-static enum cs_rc signins(struct watch *w, struct cs_err *err)
+static enum cs_rc check_signins(struct alert_poller *w, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(SIGNINS)};
@@ -355,27 +349,26 @@ static enum cs_rc signins(struct watch *w, struct cs_err *err)
                        "LIMIT ?",
                        v, 1, w->r.a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++)
-        CS_TRY(one_signin(w, &rows, i, err));
+        CS_TRY(report_signin(w, &rows, i, err));
     return CS_OK;
 }
 
-/* --- the thread ---------------------------------------------------------------------------------
- */
+/* --- The thread ------------------------------------------------------------------------------ */
 
-static enum cs_rc look(struct watch *w, struct cs_err *err)
+static enum cs_rc poll_once(struct alert_poller *w, struct cs_err *err)
 {
     cs_arena_reset(w->r.a);
     if (w->r.db == NULL)
         CS_TRY(notifier_open_db(w->r.n, &w->r.db, err));
-    enum cs_rc rc = stops_look(&w->r, err); /* somebody is in a hurry */
+    enum cs_rc rc = stops_look(&w->r, err); /* freezes are the most urgent */
     if (rc == CS_OK)
-        rc = certificates(w, err);
+        rc = check_certificates(w, err);
     if (rc == CS_OK)
-        rc = users(w, err);
+        rc = check_role_changes(w, err);
     if (rc == CS_OK)
-        rc = requests(w, err);
+        rc = check_blocked_requests(w, err);
     if (rc == CS_OK)
-        rc = signins(w, err);
+        rc = check_signins(w, err);
     if (rc == CS_OK)
         rc = alarms_look(w->alarms, w->r.db, err);
     if (rc != CS_INVALID && rc != CS_DENIED)
@@ -387,33 +380,35 @@ static enum cs_rc look(struct watch *w, struct cs_err *err)
     return CS_OK;
 }
 
-static void look_on(struct watch *w)
+static void poll_loop(struct alert_poller *w)
 {
     struct notifier *n = w->r.n;
     while (!atomic_load(&n->stop)) {
         struct cs_err err = {0};
-        const enum cs_rc rc = look(w, &err);
+        const enum cs_rc rc = poll_once(w, &err);
         cs_app_check(n->app, "notices", rc == CS_OK, rc == CS_OK ? "" : err.msg);
         if (rc != CS_OK) {
             cs_log_warn("notices.later", CS_KERR(&err));
-            cs_ignore(w->r.db == NULL ? CS_OK : cs_db_ping(w->r.db, NULL), "the next look tells");
+            cs_ignore(w->r.db == NULL ? CS_OK : cs_db_ping(w->r.db, NULL),
+                      "the next poll reports it");
         }
-        bell_wait(&n->watching, LOOK_MS);
+        bell_wait(&n->watching, POLL_MS);
     }
 }
 
 void *watch_run(void *arg)
 {
     struct notifier *n = arg;
-    struct watch w = {.r = {.n = n, .opener = cs_opener_follow(n->live), .a = cs_arena_new(ARENA)},
-                      .after_ms = cs_option_number(n->options, "notices.after"),
-                      .alarms = alarms_new(n)};
+    struct alert_poller w = {
+        .r = {.n = n, .opener = cs_opener_follow(n->live), .a = cs_arena_new(ARENA)},
+        .after_ms = cs_option_number(n->options, "notices.after"),
+        .alarms = alarms_new(n)};
     struct cs_err err = {0};
     if (w.r.opener == NULL || w.r.a == NULL || w.alarms == NULL) {
         cs_err_set(&err, CS_NOMEM, "no memory");
         cs_app_fail(n->app, &err);
     } else if (notifier_registry(n) && progress_known(n)) {
-        look_on(&w);
+        poll_loop(&w);
     }
     cs_db_close(w.r.db);
     alarms_free(w.alarms);

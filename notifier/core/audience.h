@@ -1,4 +1,4 @@
-/* Who hears of what became of a request. Pure.
+/* Selects the users who are notified of a decision or of the end of a request. Does no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
@@ -7,22 +7,26 @@
 #include "proto/events.pb-c.h"
 #include "proto/store.pb-c.h"
 
-/* User ids, borrowed from what was asked about; nobody twice. The list lives in the arena. */
+/* A list of distinct user ids. The list is in the arena; the ids are borrowed from the
+ * arguments. */
 struct audience {
     const char **ids;
     size_t n;
 };
 
-/* The person who hears of a request: the submitter, or who answers for a CI user; "": nobody. */
+/* Returns the id of the user to notify about a request: the submitter, or the owner if the
+ * submitter is a CI user. Returns "" if there is none. */
 const char *audience_requester(const Cs__Common__Principal *submitter);
-/* Of a decision that counted: 'requester' and who decided before; once it was the last one that is
- * needed, everybody else whose mail still asks for a decision. Not who made it. CS_NOMEM. */
+/* Lists the recipients for an accepted decision: 'requester' and the approvers who decided
+ * earlier. If the decision ended the approval phase, all other invited approvers are added. The
+ * approver who made the decision is not added as an approver. Can fail with CS_NOMEM. */
 enum cs_rc audience_decided(const Cs__Events__DecisionRecorded *m,
                             const Cs__Store__RequestRecord *r, const char *requester,
                             struct cs_arena *a, struct audience *out,
                             struct cs_err *err) CS_MUST_CHECK;
-/* Of a request's end, whatever it is: 'requester' and who decided; when it still waited for
- * approvals, everybody whose mail asks for one. CS_NOMEM. */
+/* Lists the recipients for the end of a request, whatever its outcome: 'requester' and the
+ * approvers who decided. If the request was still pending approval, all invited approvers are
+ * added. Can fail with CS_NOMEM. */
 enum cs_rc audience_ended(const Cs__Events__RequestStateChanged *m,
                           const Cs__Store__RequestRecord *r, const char *requester,
                           struct cs_arena *a, struct audience *out,

@@ -1,4 +1,4 @@
-/* Mails about freezes; see frozen.h.
+/* Composes the mails about freezes; see frozen.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "frozen.h"
 
@@ -14,46 +14,46 @@ static const char *clean(struct document *d, const char *text, size_t max)
     return document_clean(d->arena, text, max);
 }
 
-/* "frozen by ada: the laptop is gone", as pages and the command line say it. */
-static const char *words(struct document *d, const char *verb, const char *by, const char *reason)
+/* Formats "frozen by ada: laptop stolen", in the same form as the web pages and the CLI. */
+static const char *format_reason(struct document *d, const char *verb, const char *by,
+                                 const char *reason)
 {
     const bool why = reason != NULL && reason[0] != '\0';
     return cs_arena_printf(d->arena, "%s by %s%s%s", verb, clean(d, by, 100), why ? ": " : "",
                            why ? clean(d, reason, REASON) : "");
 }
 
-/* "Ada Administrator (ada)" */
-static const char *person(struct document *d, const char *name, const char *slug)
+/* Formats a user as "Ada Administrator (ada)". */
+static const char *format_user(struct document *d, const char *name, const char *slug)
 {
     if (name == NULL || name[0] == '\0')
         return clean(d, slug, 100);
     return cs_arena_printf(d->arena, "%s (%s)", clean(d, name, 100), clean(d, slug, 100));
 }
 
-static void happened(struct document *d, const char *verb, const char *who, int64_t at_ms)
+static void add_actor(struct document *d, const char *verb, const char *who, int64_t at_ms)
 {
     document_add(d, BLOCK_FACT, verb,
                  cs_arena_printf(d->arena, "%s, %s", who, section_moment(d->arena, at_ms)));
 }
 
-static const char *requests(struct document *d, size_t n)
+static const char *format_request_count(struct document *d, size_t n)
 {
     return n == 0 ? "no request yet"
                   : cs_arena_printf(d->arena, "%zu request%s", n, n == 1 ? "" : "s");
 }
 
-static void put_link(struct document *d, const char *words_of_it, const char *link)
+static void add_link(struct document *d, const char *label, const char *link)
 {
     if (link == NULL)
         return;
     document_add(d, BLOCK_SPACE, "", "");
-    document_add(d, BLOCK_LINK, words_of_it, link);
+    document_add(d, BLOCK_LINK, label, link);
 }
 
-/* --- to administrators ---------------------------------------------------------------------------
- */
+/* --- Mails to administrators ----------------------------------------------------------------- */
 
-static void how_to_thaw(struct document *d, const struct mail_stop *s, const char *link)
+static void add_thaw_instructions(struct document *d, const struct mail_stop *s, const char *link)
 {
     const char *command = clean(d, s->command, 250);
     document_add(d, BLOCK_HEADING, "How it goes on", "");
@@ -75,10 +75,10 @@ static void how_to_thaw(struct document *d, const struct mail_stop *s, const cha
     document_add(d, BLOCK_FACT, "One sends it", "countersign thaw submit thaw.json");
 }
 
-static void stands_still(struct document *d, const struct mail_stop *s)
+static void add_affected_policies(struct document *d, const struct mail_stop *s)
 {
     document_add(d, BLOCK_HEADING, "What stands still", "");
-    document_add(d, BLOCK_FACT, "Waiting", requests(d, s->waiting));
+    document_add(d, BLOCK_FACT, "Waiting", format_request_count(d, s->waiting));
     for (size_t i = 0; i < s->n_policies && i < LISTED; i++)
         document_fact(d, "Signing policy", s->policies[i]);
     if (s->n_policies > LISTED)
@@ -89,7 +89,7 @@ static void stands_still(struct document *d, const struct mail_stop *s)
 void stop_frozen(struct document *d, const struct mail_stop *s, const char *link)
 {
     const char *what = clean(d, s->what, 250);
-    const char *why = words(d, "frozen", s->by, s->reason);
+    const char *why = format_reason(d, "frozen", s->by, s->reason);
     d->tone = TONE_BAD;
     d->subject = cs_arena_printf(d->arena, "Frozen: %s", what);
     d->title = cs_arena_printf(d->arena, "Signing is stopped: %s", what);
@@ -99,11 +99,11 @@ void stop_frozen(struct document *d, const struct mail_stop *s, const char *link
                  "Nothing that it covers is signed until it is thawed, and nothing new is taken. "
                  "What waits then goes on by itself, unless its time runs out before.",
                  "");
-    put_link(d, "See what is stopped", link);
-    stands_still(d, s);
-    how_to_thaw(d, s, link);
+    add_link(d, "See what is stopped", link);
+    add_affected_policies(d, s);
+    add_thaw_instructions(d, s, link);
     document_add(d, BLOCK_HEADING, "Who did it", "");
-    happened(d, "Frozen by", person(d, s->name, s->by), s->at_ms);
+    add_actor(d, "Frozen by", format_user(d, s->name, s->by), s->at_ms);
     document_add(d, BLOCK_SMALL,
                  "You hear of each freeze once, and of its thaw. You did not expect this? Ask who "
                  "did it before you thaw it.",
@@ -112,7 +112,7 @@ void stop_frozen(struct document *d, const struct mail_stop *s, const char *link
 
 void stop_thawed(struct document *d, const struct mail_stop *s, const char *link)
 {
-    const char *why = words(d, "thawed", s->thawed_by, s->thawed_reason);
+    const char *why = format_reason(d, "thawed", s->thawed_by, s->thawed_reason);
     d->tone = TONE_GOOD;
     d->subject = cs_arena_printf(d->arena, "Thawed: %s", clean(d, s->what, 250));
     d->title = d->subject;
@@ -122,19 +122,18 @@ void stop_thawed(struct document *d, const struct mail_stop *s, const char *link
                  "What it covers is signed again, and what waited goes on by itself, unless "
                  "something else that holds it is frozen, too.",
                  "");
-    put_link(d, "See how it stands", link);
+    add_link(d, "See how it stands", link);
     document_add(d, BLOCK_HEADING, "Who did it", "");
-    happened(d, "Frozen by", person(d, s->name, s->by), s->at_ms);
+    add_actor(d, "Frozen by", format_user(d, s->name, s->by), s->at_ms);
     document_fact(d, "Because", s->reason);
-    happened(d, "Thawed by", person(d, s->thawed_name, s->thawed_by), s->thawed_ms);
+    add_actor(d, "Thawed by", format_user(d, s->thawed_name, s->thawed_by), s->thawed_ms);
     document_add(d, BLOCK_SMALL,
                  "You did not expect this? Freeze it again, which takes one person, and ask.", "");
 }
 
-/* --- to whoever sent what waits ------------------------------------------------------------------
- */
+/* --- Mails to the submitters of waiting requests --------------------------------------------- */
 
-static void one_file(struct document *d, const struct mail_held *f)
+static void add_file(struct document *d, const struct mail_held *f)
 {
     const char *until =
         f->expires_at_ms == 0
@@ -154,7 +153,7 @@ void stop_held(struct document *d, const struct mail_stop *s, const char *link)
     const bool one = s->waiting == 1;
     const char *many = one ? "A file of yours waits"
                            : cs_arena_printf(d->arena, "%zu files of yours wait", s->waiting);
-    const char *why = words(d, "frozen", s->by, s->reason);
+    const char *why = format_reason(d, "frozen", s->by, s->reason);
     d->tone = TONE_QUIET;
     d->subject = cs_arena_printf(d->arena, "%s: signing is stopped", many);
     d->title = d->subject;
@@ -164,10 +163,10 @@ void stop_held(struct document *d, const struct mail_stop *s, const char *link)
                   "%s signed after the thaw, or %s at the time below. Nobody has to send anything "
                   "again; approvals can be given meanwhile.",
                   one ? "It is" : "They are", one ? "expires" : "expire");
-    put_link(d, one ? "Look at the request" : "Look at your requests", link);
+    add_link(d, one ? "Look at the request" : "Look at your requests", link);
     document_add(d, BLOCK_HEADING, "What waits", "");
     for (size_t i = 0; i < s->n_files; i++)
-        one_file(d, &s->files[i]);
+        add_file(d, &s->files[i]);
     if (s->waiting > s->n_files)
         document_add(d, BLOCK_FACT, "File",
                      cs_arena_printf(d->arena, "and %zu more", s->waiting - s->n_files));
@@ -175,14 +174,13 @@ void stop_held(struct document *d, const struct mail_stop *s, const char *link)
                  "");
 }
 
-/* --- in mails about one request ------------------------------------------------------------------
- */
+/* --- Additions to mails about one request ---------------------------------------------------- */
 
 void stop_note(struct document *d, const struct mail_stop *s, const char *what_now)
 {
     if (s != NULL)
         document_addf(d, BLOCK_NOTICE, "Signing is stopped (%s). %s",
-                      words(d, "frozen", s->by, s->reason), what_now);
+                      format_reason(d, "frozen", s->by, s->reason), what_now);
 }
 
 void stop_revoked(struct document *d, const char *code, const char *policy)
@@ -204,10 +202,10 @@ void stop_revoked(struct document *d, const char *code, const char *policy)
                      "");
 }
 
-/* --- the page ------------------------------------------------------------------------------------
- */
+/* --- The freeze's page ----------------------------------------------------------------------- */
 
-/* Slugs and digests need no escape; whatever else stood there would not lead elsewhere. */
+/* Slugs and digests need no escaping. Any other character is replaced, so that it cannot change
+ * where the link leads. */
 static bool is_plain(char c)
 {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';

@@ -1,23 +1,30 @@
-/* The words of mails about freezes, and about what was revoked before it was signed. Pure.
+/* Composes the text of mails about freezes, and about requests whose policy or API token was
+ * revoked before signing. Does no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "mail.h"
 
 struct document;
 
-/* Everything after the greeting, subject and title too. 'link' leads to the freeze's page, or to
- * what waits; NULL: the recipient cannot sign in. */
+/* Writes the subject, the title and everything after the greeting of the mail that reports a
+ * freeze to administrators. 'link' leads to the freeze's page; it is NULL if the recipient
+ * cannot sign in. */
 void stop_frozen(struct document *d, const struct mail_stop *s, const char *link);
+/* Like freeze_text_frozen(), for the mail that reports a thaw. */
 void stop_thawed(struct document *d, const struct mail_stop *s, const char *link);
+/* Like freeze_text_frozen(), for the mail that tells a submitter which files are waiting for a
+ * thaw. 'link' leads to the waiting requests. */
 void stop_held(struct document *d, const struct mail_stop *s, const char *link);
 
-/* One line in a mail about a request that is held: who stopped signing, and why; then 'what_now'.
- * Nothing when 's' is NULL. */
+/* Adds one line to a mail about a frozen request: who froze signing and why, followed by
+ * 'what_now'. Adds nothing if 's' is NULL. */
 void stop_note(struct document *d, const struct mail_stop *s, const char *what_now);
-/* What happened to a request that failed with this code, and what to do now; nothing when the code
- * is about something else. 'policy' is clean. */
+/* If the failure code means that the policy revision or the API token was revoked, adds a
+ * paragraph that explains this and what to do. Adds nothing for other codes. The caller must
+ * have sanitized 'policy'. */
 void stop_revoked(struct document *d, const char *code, const char *policy);
 
-/* The page of a freeze, behind the public URL: "/stop/policy/hello/release-signing" for "policy
- * hello/release-signing". NULL when the arena is full. */
+/* Returns the path of a freeze's page, relative to the public URL. For example, "policy
+ * hello/release-signing" becomes "/stop/policy/hello/release-signing". Returns NULL if the arena
+ * is full. */
 const char *stop_page(struct cs_arena *a, const char *command);

@@ -1,4 +1,4 @@
-/* Webhooks' rules; see hooks.h.
+/* Builds and signs webhook payloads; see hooks.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "hooks.h"
 
@@ -30,8 +30,8 @@ const char *hook_status(Cs__Events__State state)
     }
 }
 
-/* An empty list means all. */
-static bool among(char *const *list, size_t n, const char *one)
+/* Returns true if 'one' is in the list. An empty list matches everything. */
+static bool filter_matches(char *const *list, size_t n, const char *one)
 {
     for (size_t i = 0; i < n; i++) {
         if (strcmp(list[i], one) == 0)
@@ -44,11 +44,11 @@ bool hook_wants(const Cs__Config__Webhook *w, const char *organization_id, const
                 const char *status)
 {
     return !w->disabled && strcmp(w->organization_id, organization_id) == 0 &&
-           among(w->statuses, w->n_statuses, status) &&
-           among(w->project_ids, w->n_project_ids, project_id);
+           filter_matches(w->statuses, w->n_statuses, status) &&
+           filter_matches(w->project_ids, w->n_project_ids, project_id);
 }
 
-/* Ids and our own words: nothing in them needs an escape. */
+/* The values are UUIDs and fixed strings, so they need no JSON escaping. */
 enum cs_rc hook_body(const char *organization_id, const char *request_id, const char *status,
                      struct cs_buf *out, struct cs_err *err)
 {

@@ -1,4 +1,5 @@
-/* What webhooks are told, and who wants to hear it. Pure.
+/* Defines the payload, the signature, the event filter and the retry delays of webhooks. Does no
+ * I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
@@ -6,22 +7,27 @@
 #include "proto/config.pb-c.h"
 #include "proto/events.pb-c.h"
 
-/* "Completed", "Failed", "Denied", "Canceled"; NULL while a request has not ended. */
+/* Returns the status that webhooks report for a final state: "Completed", "Failed", "Denied" or
+ * "Canceled" (also for an expired request). Returns NULL for any other state. */
 const char *hook_status(Cs__Events__State state);
 
-/* Whether the webhook wants to hear that a request of this organisation and project ended so. */
+/* Returns true if the webhook is enabled and subscribes to this status for this organization and
+ * project. */
 bool hook_wants(const Cs__Config__Webhook *w, const char *organization_id, const char *project_id,
                 const char *status);
 
-/* The JSON that is sent: the same bytes each time. CS_INVALID when an id is none. */
+/* Appends the JSON payload to 'out'. Equal arguments give identical bytes. Returns CS_INVALID if
+ * an id is not a UUID. */
 enum cs_rc hook_body(const char *organization_id, const char *request_id, const char *status,
                      struct cs_buf *out, struct cs_err *err) CS_MUST_CHECK;
 
+/* The size of the buffer for a signature header. */
 enum { HOOK_SIGNATURE = 100 };
-/* "t=1766541600,v1=...": HMAC-SHA-256 under the webhook's secret over the time (seconds since
- * 1970), a dot, and the body. "" without a secret. */
+/* Writes the signature header, such as "t=1766541600,v1=...". v1 is the HMAC-SHA-256, under the
+ * webhook's secret, of the Unix time in seconds, a dot and the body. Writes "" if the secret is
+ * empty. */
 void hook_sign(const char *secret, int64_t now_ms, struct cs_bytes body, char out[HOOK_SIGNATURE]);
 
-/* How long to wait after so many attempts in vain; the receiver may wish for more, up to an hour.
- */
+/* Returns the delay before the next attempt: 1 s, doubled for each earlier failed attempt, up to
+ * 10 minutes. The receiver can ask for a longer delay ('wished_ms'), up to one hour. */
 int64_t hook_pause_ms(unsigned attempts, int64_t wished_ms);

@@ -1,4 +1,4 @@
-/* Notices for administrators; see notices.h.
+/* Implements the rules and the text of administrator alerts; see notices.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "notices.h"
 
@@ -26,14 +26,14 @@ bool notice_needs_somebody(const char *waiting_code)
     return waiting_code[0] != '\0' && strcmp(waiting_code, "keys.rate_limited") != 0;
 }
 
-static bool is_here(const Cs__Config__User *u)
+static bool is_active_person(const Cs__Config__User *u)
 {
     return u != NULL && !u->is_ci && !u->disabled && !u->forgotten;
 }
 
-static bool has(const Cs__Config__User *u, const char *role)
+static bool has_role(const Cs__Config__User *u, const char *role)
 {
-    for (size_t i = 0; is_here(u) && i < u->n_roles; i++) {
+    for (size_t i = 0; is_active_person(u) && i < u->n_roles; i++) {
         if (strcmp(u->roles[i], role) == 0)
             return true;
     }
@@ -42,13 +42,13 @@ static bool has(const Cs__Config__User *u, const char *role)
 
 bool notice_hears(const Cs__Config__User *u, enum mail_kind kind)
 {
-    if (has(u, CS_GLOBAL_ADMINISTRATOR))
+    if (has_role(u, CS_GLOBAL_ADMINISTRATOR))
         return true;
     if (kind == MAIL_SIGNINS)
-        return has(u, CS_USER_ADMINISTRATOR);
+        return has_role(u, CS_USER_ADMINISTRATOR);
     return (kind == MAIL_EXPIRING || kind == MAIL_STUCK || kind == MAIL_FROZEN ||
             kind == MAIL_THAWED || kind == MAIL_KEY_OWNER) &&
-           has(u, CS_CERTIFICATE_ADMINISTRATOR);
+           has_role(u, CS_CERTIFICATE_ADMINISTRATOR);
 }
 
 struct notice_roles notice_roles_changed(const Cs__Config__User *before,
@@ -58,8 +58,8 @@ struct notice_roles notice_roles_changed(const Cs__Config__User *before,
                                       CS_USER_ADMINISTRATOR, CS_PROJECT_ADMINISTRATOR};
     struct notice_roles r = {.n_given = 0};
     for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++) {
-        const bool had = has(before, all[i]);
-        const bool now = has(after, all[i]);
+        const bool had = has_role(before, all[i]);
+        const bool now = has_role(after, all[i]);
         if (now && !had)
             r.given[r.n_given++] = all[i];
         if (had && !now)
@@ -68,15 +68,14 @@ struct notice_roles notice_roles_changed(const Cs__Config__User *before,
     return r;
 }
 
-/* --- words ---------------------------------------------------------------------------------------
- */
+/* --- Mail text ------------------------------------------------------------------------------- */
 
 static const char *clean(struct document *d, const char *text, const char *none)
 {
     return document_clean(d->arena, text == NULL || text[0] == '\0' ? none : text, 100);
 }
 
-static void list(struct document *d, const char *label, const char *const *all, size_t n)
+static void add_list(struct document *d, const char *label, const char *const *all, size_t n)
 {
     for (size_t i = 0; i < n && i < LISTED; i++)
         document_fact(d, label, all[i]);
@@ -108,7 +107,7 @@ void notice_expiring(struct document *d, const struct mail_story *s)
         "or in the certificate's chain (docs/how-to/admin/certificates.md). Then these mails end.",
         "");
     document_add(d, BLOCK_HEADING, "Signing policies that use it", "");
-    list(d, "Policy", s->notice->list, s->notice->n_list);
+    add_list(d, "Policy", s->notice->list, s->notice->n_list);
     section_certificate(d, &s->certificate);
 }
 
@@ -117,7 +116,7 @@ void notice_roles(struct document *d, const struct mail_story *s)
     const struct mail_user user = {.name = s->notice->person, .slug = s->notice->person_slug};
     const char *who = document_user(d->arena, &user, "an unknown user");
     const char *by = document_user(d->arena, &s->actor, "");
-    /* A name never stands at the beginning of a line: it may look like one of ours. */
+    /* A user's name never starts a line, because it could be chosen to look like our own text. */
     const char *what = s->notice->n_gone == 0   ? "Now an administrator"
                        : s->notice->n_list == 0 ? "No longer an administrator"
                                                 : "Other administrator's roles";
@@ -129,8 +128,8 @@ void notice_roles(struct document *d, const struct mail_story *s)
                   by != NULL && by[0] != '\0' ? " by " : "", by == NULL ? "" : by);
     document_add(d, BLOCK_HEADING, "What changed", "");
     document_fact(d, "Organisation", s->organization);
-    list(d, "Is now", s->notice->list, s->notice->n_list);
-    list(d, "Is no longer", s->notice->gone, s->notice->n_gone);
+    add_list(d, "Is now", s->notice->list, s->notice->n_list);
+    add_list(d, "Is no longer", s->notice->gone, s->notice->n_gone);
     if (s->notice->since_ms != 0)
         document_add(d, BLOCK_FACT, "Since", section_moment(d->arena, s->notice->since_ms));
     document_add(d, BLOCK_SMALL,
@@ -263,7 +262,7 @@ void notice_key_owner(struct document *d, const struct mail_story *s)
     document_add(d, BLOCK_HEADING, "Details", "");
     document_fact(d, "Organization", s->organization);
     document_fact(d, "Certificate", s->certificate.name);
-    list(d, "Signing policy", s->notice->list, s->notice->n_list);
+    add_list(d, "Signing policy", s->notice->list, s->notice->n_list);
     document_add(d, BLOCK_SMALL, "This alert repeats every week until the problem is resolved.",
                  "");
 }

@@ -1,5 +1,5 @@
-/* What administrators are told without a request of theirs: certificates that end, what needs
- * somebody, who became one of them. The rules and the words. Pure.
+/* Defines when administrators get an alert, which of them get it, and its text. Alerts cover
+ * matters such as expiring certificates, blocked requests and role changes. Does no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "mail.h"
@@ -8,36 +8,45 @@
 
 struct document;
 
-/* 60, 30, 14, 7 or 1: how many days before the end the notice is that is due now. 0: none is, or it
- * has ended, or was revoked (0: it was not). */
+/* Returns which expiry warning is due, as days before expiry: 60, 30, 14, 7 or 1. Returns 0 if
+ * none is due yet, or if the certificate has expired or is revoked (revoked_ms is not 0). */
 unsigned notice_expiry_days(int64_t not_after_ms, int64_t revoked_ms, int64_t now_ms);
 
-/* Whether requests that wait for this go on only when somebody does something. */
+/* Returns true if requests with this waiting code stay blocked until a person intervenes. */
 bool notice_needs_somebody(const char *waiting_code);
 
-/* Whether they get such a notice: people who are there and have a role that has to do with it. */
+/* Returns true if the user should get alerts of this kind: an active person (not a CI user) with
+ * a relevant administrator role. */
 bool notice_hears(const Cs__Config__User *u, enum mail_kind kind);
 
 enum { NOTICE_ROLES = 8 };
+/* The administrator roles that a user gained ('given') and lost ('taken'). */
 struct notice_roles {
     const char *given[NOTICE_ROLES];
     size_t n_given;
     const char *taken[NOTICE_ROLES];
     size_t n_taken;
 };
-/* Administrators' roles that somebody has now and had not, and the other way round. NULL: there is,
- * or was, no such user. Who is disabled has none. Borrowed from the two. */
+/* Compares the administrator roles in two revisions of a user. Pass NULL if the user did not
+ * exist before or does not exist now. A disabled user has no roles. The caller does not free the
+ * role names. */
 struct notice_roles notice_roles_changed(const Cs__Config__User *before,
                                          const Cs__Config__User *after);
 
-/* The words of each kind: everything after the greeting, subject and title too. */
+/* Writes the alert about an expiring certificate. This and the following functions write the
+ * subject, the title and everything after the greeting. */
 void notice_expiring(struct document *d, const struct mail_story *s);
+/* Writes the alert about changed administrator roles. */
 void notice_roles(struct document *d, const struct mail_story *s);
-/* 'link' leads to the first request; NULL: the recipient cannot sign in. */
+/* Writes the alert about blocked requests. 'link' leads to the first of them; it is NULL if the
+ * recipient cannot sign in. */
 void notice_stuck(struct document *d, const struct mail_story *s, const char *link);
+/* Writes the alert about a quarantined record. */
 void notice_quarantined_record(struct document *d, const struct mail_story *s);
-/* Without a person: nobody's account, or many. */
+/* Writes the alert about failed sign-ins. If s->notice names no person, the attempts were on
+ * unknown accounts or on many accounts. */
 void notice_signins(struct document *d, const struct mail_story *s);
+/* Writes the alert about an alarm that the auditor raised. */
 void notice_alarm_raised(struct document *d, const struct mail_story *s);
 /* Writes the mail about a certificate whose key needs an assignment. */
 void notice_key_owner(struct document *d, const struct mail_story *s);

@@ -1,11 +1,11 @@
-/* Choices of people; see wishes.h.
+/* Implements the rules for notification preferences; see wishes.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "wishes.h"
 
 #include <string.h>
 
-/* Nobody gets further without them. */
-static bool asks(const struct wish *w)
+/* Returns true for the mails that ask for a decision, without which a request cannot proceed. */
+static bool asks_for_decision(const struct wish *w)
 {
     return w->kind == MAIL_APPROVAL || w->kind == MAIL_REMINDER;
 }
@@ -20,8 +20,8 @@ bool wishes_want(const Cs__Store__Settings *settings, const struct wish *w)
             level = settings->policies[i]->mails;
     }
     if (level == CS__STORE__MAILS__MAILS_NEEDED)
-        return asks(w) || (w->own && w->bad);
-    return level != CS__STORE__MAILS__MAILS_NONE || (asks(w) && w->coded);
+        return asks_for_decision(w) || (w->own && w->bad);
+    return level != CS__STORE__MAILS__MAILS_NONE || (asks_for_decision(w) && w->coded);
 }
 
 bool wishes_away(const Cs__Store__Settings *settings, int64_t now_ms)

@@ -1,4 +1,5 @@
-/* Who hears of decisions and ends: nobody waits for something that is over, nobody hears it twice.
+/* Tests the recipients of mails about decisions and finished requests. Approvers learn that they
+ * need not act any more, and no user is listed twice.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -11,7 +12,7 @@
 
 enum { PEOPLE = 4 };
 
-/* Four are invited; the mail to Dan was never made. Alice has voted. */
+/* Four approvers are invited, but Dan's invitation was never created. Alice has decided. */
 struct example {
     Cs__Store__Invitation invitations[PEOPLE];
     Cs__Store__Invitation *invited[PEOPLE];
@@ -40,7 +41,7 @@ static void fill(struct example *e)
     e->r.votes = e->votes;
 }
 
-static void are(const struct audience *who, const char *want)
+static void assert_recipients(const struct audience *who, const char *want)
 {
     char is[200] = "";
     for (size_t i = 0; i < who->n; i++)
@@ -48,7 +49,7 @@ static void are(const struct audience *who, const char *want)
     assert_string_equal(is, want);
 }
 
-static void a_decision_is_told_to_those_whom_it_concerns(void **state)
+static void selects_recipients_for_a_decision(void **state)
 {
     (void)state;
     static const struct {
@@ -72,11 +73,11 @@ static void a_decision_is_told_to_those_whom_it_concerns(void **state)
         m.approver_id = cs_field_text(rows[i].by);
         m.state = rows[i].state;
         assert_ok(audience_decided(&m, &e.r, rows[i].requester, a, &who, &err), &err);
-        are(&who, rows[i].told);
+        assert_recipients(&who, rows[i].told);
     }
 }
 
-static void an_end_is_told_to_all_who_were_still_asked(void **state)
+static void notifies_pending_approvers_when_request_ends(void **state)
 {
     (void)state;
     static const struct {
@@ -94,15 +95,15 @@ static void an_end_is_told_to_all_who_were_still_asked(void **state)
         m.previous = rows[i].before;
         m.state = CS__EVENTS__STATE__STATE_EXPIRED;
         assert_ok(audience_ended(&m, &e.r, "rita", a, &who, &err), &err);
-        are(&who, rows[i].told);
+        assert_recipients(&who, rows[i].told);
     }
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_decision_is_told_to_those_whom_it_concerns),
-        cmocka_unit_test(an_end_is_told_to_all_who_were_still_asked),
+        cmocka_unit_test(selects_recipients_for_a_decision),
+        cmocka_unit_test(notifies_pending_approvers_when_request_ends),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

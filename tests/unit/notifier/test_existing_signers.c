@@ -1,4 +1,4 @@
-/* What a mail says of those who signed the file before.
+/* Tests how a mail describes the existing signatures of a file.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
 #include "harness/harness.h"
@@ -23,7 +23,7 @@ struct row {
     const char *root;
     int64_t timestamp_ms;
     const char *stamped_by;
-    const char *want; /* behind "CN=Old, issued by CN=Old CA, " */
+    const char *want; /* the text after "CN=Old, issued by CN=Old CA, " */
 };
 
 static const struct row rows[] = {
@@ -40,7 +40,7 @@ static const struct row rows[] = {
     {NOT_JUDGED, false, "", 0, "", "NOT valid, no timestamp"},
 };
 
-static const char *said(const struct document *d, const char *label)
+static const char *fact_value(const struct document *d, const char *label)
 {
     for (size_t i = 0; i < d->n; i++) {
         if (strcmp(d->blocks[i].a, label) == 0)
@@ -49,7 +49,7 @@ static const char *said(const struct document *d, const char *label)
     return "";
 }
 
-static void each_signer_has_his_standing(void **state)
+static void describes_trust_of_each_existing_signer(void **state)
 {
     (void)state;
     static const char who[] = "CN=Old, issued by CN=Old CA, ";
@@ -70,17 +70,17 @@ static void each_signer_has_his_standing(void **state)
         item.signers = signers;
         item.n_signers = 1;
         section_contents(&d, &item, NULL);
-        const char *text = said(&d, "Signed already");
+        const char *text = fact_value(&d, "Signed already");
         assert_int_equal(strncmp(text, who, strlen(who)), 0);
         assert_string_equal(text + strlen(who), rows[i].want);
-        assert_string_equal(said(&d, "Note"), "because");
+        assert_string_equal(fact_value(&d, "Note"), "because");
     }
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_signer_has_his_standing),
+        cmocka_unit_test(describes_trust_of_each_existing_signer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

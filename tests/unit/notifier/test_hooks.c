@@ -1,4 +1,4 @@
-/* What webhooks are told, and who hears it.
+/* Tests the payload, signature, event filter and retry delays of webhooks.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -12,7 +12,7 @@
 #define ORG "11111111-1111-4111-8111-111111111111"
 #define REQUEST "22222222-2222-4222-8222-222222222222"
 
-static void ends_have_public_names(void **state)
+static void maps_final_states_to_statuses(void **state)
 {
     static const char *const names[] = {
         [CS__EVENTS__STATE__STATE_COMPLETED] = "Completed",
@@ -31,11 +31,11 @@ static void ends_have_public_names(void **state)
     }
 }
 
-static void each_webhook_hears_what_it_wants(void **state)
+static void filters_by_organization_status_and_project(void **state)
 {
     static const struct {
         const char *organization;
-        const char *status; /* the only one; NULL: all */
+        const char *status; /* the only subscribed status, or NULL for all */
         const char *project;
         bool disabled;
         bool wanted;
@@ -60,8 +60,9 @@ static void each_webhook_hears_what_it_wants(void **state)
     }
 }
 
-/* The signature is of: printf '%s' "1766541600.$body" | openssl dgst -sha256 -hmac "a secret" */
-static void a_receiver_can_check_it(void **state)
+/* The expected signature is the output of:
+ * printf '%s' "1766541600.$body" | openssl dgst -sha256 -hmac "a secret" */
+static void signs_payload_with_hmac(void **state)
 {
     CS_AUTO_BUF body = CS_BUF_INIT(400);
     char signature[HOOK_SIGNATURE];
@@ -79,7 +80,7 @@ static void a_receiver_can_check_it(void **state)
     assert_int_equal(hook_body("x\"y", REQUEST, "Completed", &body, NULL), CS_INVALID);
 }
 
-static void pauses_grow(void **state)
+static void retry_delay_grows_to_a_limit(void **state)
 {
     (void)state;
     assert_int_equal(hook_pause_ms(0, 0), 1000);
@@ -92,8 +93,9 @@ static void pauses_grow(void **state)
     assert_int_equal(hook_pause_ms(0, INT64_C(1) << 40), 3600000);
 }
 
-/* None of these connects to anything: they end before that, or at an address that is refused. */
-static void nothing_else_is_sent(void **state)
+/* None of these calls opens a connection. Each fails earlier, or is stopped by the address
+ * filter. */
+static void rejects_unsafe_urls_and_headers(void **state)
 {
     static const struct cs_webhook wrong[] = {
         {.url = "https://127.0.0.1:1/", .authorization = "x\r\nHost: other"},
@@ -130,10 +132,10 @@ static void nothing_else_is_sent(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(ends_have_public_names),
-                                       cmocka_unit_test(each_webhook_hears_what_it_wants),
-                                       cmocka_unit_test(a_receiver_can_check_it),
-                                       cmocka_unit_test(pauses_grow),
-                                       cmocka_unit_test(nothing_else_is_sent)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(maps_final_states_to_statuses),
+                                       cmocka_unit_test(filters_by_organization_status_and_project),
+                                       cmocka_unit_test(signs_payload_with_hmac),
+                                       cmocka_unit_test(retry_delay_grows_to_a_limit),
+                                       cmocka_unit_test(rejects_unsafe_urls_and_headers)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* Where a partition of cs.events goes on after a restore.
+/* Tests where the notifier resumes a partition of cs.events after a database restore.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -6,19 +6,19 @@
 
 #include <cmocka.h>
 
-static void a_backup_leads_however_old_it_is(void **state)
+static void resumes_at_offset_of_restored_backup(void **state)
 {
     (void)state;
     assert_true(marks_lead(3, 5));
-    assert_true(marks_lead(0, 5)); /* of before the first event */
+    assert_true(marks_lead(0, 5)); /* the backup predates the first event */
     assert_true(marks_lead(3, -1));
 }
 
-static void an_intact_or_older_database_does_not(void **state)
+static void otherwise_resumes_at_group_offset(void **state)
 {
     (void)state;
     assert_false(marks_lead(5, 5));
-    assert_false(marks_lead(6, 5)); /* the notifier died before it told Kafka */
+    assert_false(marks_lead(6, 5)); /* a crash before the commit to Kafka */
     assert_false(marks_lead(-1, 5));
     assert_false(marks_lead(-1, -1));
     assert_false(marks_lead(0, -1)); /* a new installation */
@@ -26,7 +26,7 @@ static void an_intact_or_older_database_does_not(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(a_backup_leads_however_old_it_is),
-                                       cmocka_unit_test(an_intact_or_older_database_does_not)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(resumes_at_offset_of_restored_backup),
+                                       cmocka_unit_test(otherwise_resumes_at_group_offset)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* When administrators hear of something, and who of them.
+/* Tests when administrator alerts are due and who receives them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -10,7 +10,7 @@
 
 enum { HOUR = 3600000, DAY = 24 * HOUR };
 
-static void certificates_are_told_of_in_time(void **state)
+static void warns_before_certificate_expires(void **state)
 {
     static const struct {
         int64_t left_ms;
@@ -27,7 +27,7 @@ static void certificates_are_told_of_in_time(void **state)
     }
 }
 
-static void what_passes_by_itself_is_not_told(void **state)
+static void ignores_waits_that_end_by_themselves(void **state)
 {
     (void)state;
     assert_false(notice_needs_somebody(""));
@@ -45,7 +45,7 @@ static Cs__Config__User user(char **roles, size_t n)
     return u;
 }
 
-static void administrators_who_are_there_hear_it(void **state)
+static void alerts_only_active_administrators(void **state)
 {
     char *global[] = {cs_field_text("operator"), cs_field_text("global-administrator")};
     char *certificates[] = {cs_field_text("certificate-administrator")};
@@ -70,7 +70,7 @@ static void administrators_who_are_there_hear_it(void **state)
     }
 }
 
-static void changes_of_roles_are_found(void **state)
+static void detects_role_changes(void **state)
 {
     char *before[] = {cs_field_text("user-administrator"), cs_field_text("global-reader")};
     char *after[] = {cs_field_text("certificate-administrator"), cs_field_text("operator"),
@@ -98,9 +98,9 @@ static void changes_of_roles_are_found(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(certificates_are_told_of_in_time),
-                                       cmocka_unit_test(what_passes_by_itself_is_not_told),
-                                       cmocka_unit_test(administrators_who_are_there_hear_it),
-                                       cmocka_unit_test(changes_of_roles_are_found)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(warns_before_certificate_expires),
+                                       cmocka_unit_test(ignores_waits_that_end_by_themselves),
+                                       cmocka_unit_test(alerts_only_active_administrators),
+                                       cmocka_unit_test(detects_role_changes)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* Where webhooks may go.
+/* Tests which network addresses a webhook may connect to.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -10,8 +10,8 @@
 #include <string.h>
 #include <sys/un.h>
 
-/* Whether somebody who lists these networks lets it go there. */
-static bool may(const char *networks, bool allow_plain, const char *address, bool plain)
+/* Returns true if the filter allows the address when these networks are configured. */
+static bool is_allowed(const char *networks, bool allow_plain, const char *address, bool plain)
 {
     struct cs_reach r = {.allow_plain = allow_plain};
     struct cs_err err = {0};
@@ -25,7 +25,7 @@ static bool may(const char *networks, bool allow_plain, const char *address, boo
     return cs_reach_refuses(&r, (const struct sockaddr *)&in6, plain) == NULL;
 }
 
-static void only_public_addresses_are_reached(void **state)
+static void allows_only_public_addresses(void **state)
 {
     static const char *const public[] = {
         "1.1.1.1",        "9.255.255.255",   "11.0.0.0",       "100.63.255.255",  "100.128.0.0",
@@ -82,49 +82,49 @@ static void only_public_addresses_are_reached(void **state)
                                          "ff02::1"};
     (void)state;
     for (size_t i = 0; i < sizeof(public) / sizeof(public[0]); i++) {
-        if (!may("", false, public[i], false))
+        if (!is_allowed("", false, public[i], false))
             fail_msg("%s is refused", public[i]);
     }
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-        if (may("", true, others[i], false))
+        if (is_allowed("", true, others[i], false))
             fail_msg("%s is reached", others[i]);
     }
 }
 
-static void listed_networks_are_reached(void **state)
+static void allows_listed_networks(void **state)
 {
     static const char networks[] = "10.1.0.0/16, 192.168.7.5,fd12:3456::/32 127.0.0.0/9";
     (void)state;
-    assert_true(may(networks, false, "10.1.255.255", false));
-    assert_true(may(networks, false, "::ffff:10.1.2.3", false));
-    assert_true(may(networks, false, "64:ff9b::a01:203", false));
-    assert_false(may(networks, false, "10.2.0.0", false));
-    assert_true(may(networks, false, "192.168.7.5", false));
-    assert_false(may(networks, false, "192.168.7.4", false));
-    assert_true(may(networks, false, "fd12:3456:ffff::1", false));
-    assert_false(may(networks, false, "fd12:3457::1", false));
-    assert_true(may(networks, false, "127.127.0.1", false));
-    assert_false(may(networks, false, "127.128.0.1", false));
-    assert_true(may(networks, false, "1.1.1.1", false));
-    assert_true(may("0.0.0.0/0", false, "10.1.2.3", false));
-    assert_false(may("0.0.0.0/0", false, "fd00::1", false));
-    assert_true(may("::/0", false, "fd00::1", false));
-    assert_false(may("::/0", false, "10.1.2.3", false));
+    assert_true(is_allowed(networks, false, "10.1.255.255", false));
+    assert_true(is_allowed(networks, false, "::ffff:10.1.2.3", false));
+    assert_true(is_allowed(networks, false, "64:ff9b::a01:203", false));
+    assert_false(is_allowed(networks, false, "10.2.0.0", false));
+    assert_true(is_allowed(networks, false, "192.168.7.5", false));
+    assert_false(is_allowed(networks, false, "192.168.7.4", false));
+    assert_true(is_allowed(networks, false, "fd12:3456:ffff::1", false));
+    assert_false(is_allowed(networks, false, "fd12:3457::1", false));
+    assert_true(is_allowed(networks, false, "127.127.0.1", false));
+    assert_false(is_allowed(networks, false, "127.128.0.1", false));
+    assert_true(is_allowed(networks, false, "1.1.1.1", false));
+    assert_true(is_allowed("0.0.0.0/0", false, "10.1.2.3", false));
+    assert_false(is_allowed("0.0.0.0/0", false, "fd00::1", false));
+    assert_true(is_allowed("::/0", false, "fd00::1", false));
+    assert_false(is_allowed("::/0", false, "10.1.2.3", false));
 }
 
-static void without_tls_nothing_leaves_the_machine(void **state)
+static void allows_plain_http_only_on_loopback(void **state)
 {
     (void)state;
-    assert_true(may("127.0.0.1, ::1", true, "127.0.0.1", true));
-    assert_true(may("127.0.0.1, ::1", true, "::1", true));
-    assert_false(may("", true, "127.0.0.1", true));
-    assert_false(may("127.0.0.1", false, "127.0.0.1", true));
-    assert_false(may("10.0.0.0/8", true, "10.0.0.1", true));
-    assert_false(may("", true, "1.1.1.1", true));
-    assert_false(may("::/0", true, "2606:4700::1111", true));
+    assert_true(is_allowed("127.0.0.1, ::1", true, "127.0.0.1", true));
+    assert_true(is_allowed("127.0.0.1, ::1", true, "::1", true));
+    assert_false(is_allowed("", true, "127.0.0.1", true));
+    assert_false(is_allowed("127.0.0.1", false, "127.0.0.1", true));
+    assert_false(is_allowed("10.0.0.0/8", true, "10.0.0.1", true));
+    assert_false(is_allowed("", true, "1.1.1.1", true));
+    assert_false(is_allowed("::/0", true, "2606:4700::1111", true));
 }
 
-static void other_families_are_refused(void **state)
+static void rejects_other_address_families(void **state)
 {
     const struct cs_reach r = {.n = 0};
     const struct sockaddr_un un = {.sun_family = AF_UNIX, .sun_path = "/run/x"};
@@ -132,7 +132,7 @@ static void other_families_are_refused(void **state)
     assert_non_null(cs_reach_refuses(&r, (const struct sockaddr *)&un, false));
 }
 
-static void wrong_networks_are_named(void **state)
+static void names_invalid_network_in_error(void **state)
 {
     static const char *const wrong[] = {"10.0.0.0/33", "10.0.0.0/",  "10.0.0/8",    "fd00::/129",
                                         "example.com", "10.0.0.0/x", "10.0.0.0/-1", "10.0.0.0/8/8"};
@@ -148,10 +148,10 @@ static void wrong_networks_are_named(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(only_public_addresses_are_reached),
-                                       cmocka_unit_test(listed_networks_are_reached),
-                                       cmocka_unit_test(without_tls_nothing_leaves_the_machine),
-                                       cmocka_unit_test(other_families_are_refused),
-                                       cmocka_unit_test(wrong_networks_are_named)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(allows_only_public_addresses),
+                                       cmocka_unit_test(allows_listed_networks),
+                                       cmocka_unit_test(allows_plain_http_only_on_loopback),
+                                       cmocka_unit_test(rejects_other_address_families),
+                                       cmocka_unit_test(names_invalid_network_in_error)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

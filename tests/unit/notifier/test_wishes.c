@@ -1,4 +1,4 @@
-/* Which mails people get, and when nobody waits for somebody who is away.
+/* Tests notification preferences and out-of-office substitution.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
@@ -9,7 +9,7 @@
 
 enum { NOW = 1000 };
 
-static void people_get_what_they_chose(void **state)
+static void applies_mail_preferences(void **state)
 {
     static const struct {
         const char *what;
@@ -52,8 +52,8 @@ static void people_get_what_they_chose(void **state)
     }
 }
 
-/* Alice is away, and Bob stands in. */
-static void nobody_waits_for_who_is_away(void **state)
+/* Alice is out of office, and Bob is her substitute. */
+static void skips_absent_approver_with_substitute(void **state)
 {
     Cs__Store__Settings alice = CS__STORE__SETTINGS__INIT;
     Cs__Store__Settings bob = CS__STORE__SETTINGS__INIT;
@@ -63,11 +63,11 @@ static void nobody_waits_for_who_is_away(void **state)
     alice.substitute_id = cs_field_text("bob");
     assert_true(wishes_covered(all, 3, 0, 1, NOW));
     assert_true(wishes_covered(all, 3, 0, 2, NOW));
-    assert_false(wishes_covered(all, 3, 0, 3, NOW));     /* hers is needed */
-    assert_false(wishes_covered(all, 3, 0, 1, NOW + 1)); /* she is back */
-    assert_false(wishes_covered(all, 3, 1, 1, NOW));     /* he is here */
-    assert_false(wishes_covered(&all[0], 1, 0, 1, NOW)); /* he is not asked */
-    bob.away_until_ms = NOW + 1;                         /* both are away: both are asked */
+    assert_false(wishes_covered(all, 3, 0, 3, NOW));     /* Alice's approval is needed */
+    assert_false(wishes_covered(all, 3, 0, 1, NOW + 1)); /* Alice is back */
+    assert_false(wishes_covered(all, 3, 1, 1, NOW));     /* Bob is present */
+    assert_false(wishes_covered(&all[0], 1, 0, 1, NOW)); /* Bob is not an approver */
+    bob.away_until_ms = NOW + 1;                         /* both are absent, so both are asked */
     bob.substitute_id = cs_field_text("alice");
     assert_false(wishes_covered(all, 3, 0, 1, NOW));
     assert_false(wishes_covered(all, 3, 1, 1, NOW));
@@ -75,7 +75,7 @@ static void nobody_waits_for_who_is_away(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(people_get_what_they_chose),
-                                       cmocka_unit_test(nobody_waits_for_who_is_away)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(applies_mail_preferences),
+                                       cmocka_unit_test(skips_absent_approver_with_substitute)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
