@@ -1,4 +1,4 @@
-/* Alarms as records; see alarm.h.
+/* Builds, signs and publishes alarm records; see alarm.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "alarm.h"
 
@@ -13,8 +13,8 @@
 
 #include "proto/audit.pb-c.h"
 
-static enum cs_rc sign(const struct store *s, const Cs__Audit__Quarantined *m, struct cs_buf *note,
-                       struct cs_err *err)
+static enum cs_rc sign_alarm(const struct store *s, const Cs__Audit__Quarantined *m,
+                             struct cs_buf *note, struct cs_err *err)
 {
     struct cs_alarm alarm = {.at_ms = m->at_ms};
     CS_AUTO_BUF text = CS_BUF_INIT(CS_ALARM_CODE + CS_ALARM_REASON + 64);
@@ -39,10 +39,10 @@ void alarm_publish(const struct cs_bus_producer *bus, const struct store *s, con
     m.code = cs_field_text(code);
     m.reason = cs_field_text(reason);
     m.at_ms = cs_now_ms();
-    if (sign(s, &m, &note, &err) == CS_OK)
+    if (sign_alarm(s, &m, &note, &err) == CS_OK)
         m.value = cs_field_data(cs_buf_view(&note));
     else
-        cs_log_error("alarm.sign", CS_KERR(&err)); /* the log has it all the same */
+        cs_log_error("alarm.sign", CS_KERR(&err)); /* the alarm is still published, unsigned */
     if (a == NULL || cs_message_pack(&m.base, a, &record.value, &err) != CS_OK ||
         bus->send(bus->self, &record, NULL, NULL, &err) != CS_OK)
         cs_log_error("alarm.publish", CS_KERR(&err));

@@ -1,10 +1,12 @@
-/* What the auditor itself has to say goes into the log, too.
+/* Publishes the auditor's own alarms so that they become part of the audit log.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "port/bus.h"
 #include "store.h"
 
-/* Onto cs.quarantine, and so into the log: every later audit finds it. Speaks of no record: that is
- * the point. The log signs it, so that the notifier may believe it (tlog/alarm.h). */
+/* Publishes an alarm on cs.quarantine, from where it enters the log and is found by every later
+ * audit. The alarm names 'topic' but no record: its partition and offset are -1. It carries a
+ * note signed with the log's key, so that the notifier can trust it (tlog/alarm.h). Failures are
+ * only logged. */
 void alarm_publish(const struct cs_bus_producer *bus, const struct store *s, const char *topic,
                    const char *key, const char *code, const char *reason);

@@ -1,17 +1,18 @@
-/* A consumer of cs.audit; see audit_topic.h.
+/* Opens a Kafka consumer on cs.audit; see audit_topic.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_topic.h"
 
 static const char topic[] = "cs.audit";
 
-static enum cs_rc end_of(void *ctx, int64_t *out, struct cs_err *err)
+static enum cs_rc end_offset(void *ctx, int64_t *out, struct cs_err *err)
 {
     const struct audit_topic *t = ctx;
     return cs_kafka_producer_end(t->producer, topic, 0, out, err);
 }
 
-/* What was deleted at the topic's beginning is not there to be read; the reader finds that out. */
-static bool go_on(void *ctx, const struct cs_kafka_lost *what)
+/* Continues at the first record that still exists. The reader notices by itself that the start
+ * of the topic was deleted. */
+static bool skip_lost_records(void *ctx, const struct cs_kafka_lost *what)
 {
     (void)ctx;
     (void)what;
@@ -25,13 +26,13 @@ static enum cs_rc open_at(void *ctx, int64_t from, const struct cs_bus_consumer 
     struct cs_kafka_options k = *t->kafka;
     const struct cs_bus_position p = {
         .topic = topic, .partition = 0, .start = CS_BUS_OFFSET, .offset = from};
-    k.lost = go_on;
+    k.lost = skip_lost_records;
     CS_TRY(cs_kafka_consumer_assign(&k, &p, 1, &t->consumer, err));
     *out = cs_kafka_consumer_port(t->consumer);
     return CS_OK;
 }
 
-static void close_it(void *ctx, const struct cs_bus_consumer *c)
+static void close_consumer(void *ctx, const struct cs_bus_consumer *c)
 {
     struct audit_topic *t = ctx;
     (void)c;
@@ -40,5 +41,6 @@ static void close_it(void *ctx, const struct cs_bus_consumer *c)
 
 struct leaves_bus audit_topic_bus(struct audit_topic *t)
 {
-    return (struct leaves_bus){.ctx = t, .end = end_of, .open = open_at, .close = close_it};
+    return (struct leaves_bus){
+        .ctx = t, .end = end_offset, .open = open_at, .close = close_consumer};
 }

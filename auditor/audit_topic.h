@@ -1,14 +1,15 @@
-/* cs.audit of a real Kafka, for those who read it back.
+/* Implements struct leaves_bus on the cs.audit topic of a real Kafka cluster.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/kafka/kafka.h"
 #include "leaves.h"
 
+/* The Kafka clients that are used to read cs.audit. The caller sets 'kafka' and 'producer'. */
 struct audit_topic {
     const struct cs_kafka_options *kafka;
-    struct cs_kafka_producer *producer; /* that is asked for the end */
-    struct cs_kafka_consumer *consumer; /* one at a time */
+    struct cs_kafka_producer *producer; /* used to query the end offset */
+    struct cs_kafka_consumer *consumer; /* at most one is open at a time */
 };
 
-/* 't' must outlive it. */
+/* Returns a bus that reads through 't', which must outlive it. */
 struct leaves_bus audit_topic_bus(struct audit_topic *t);

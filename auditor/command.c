@@ -1,4 +1,4 @@
-/* Making the log anew; see command.h.
+/* Rebuilds the log directory, its evidence and its indexes; see command.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "command.h"
 
@@ -23,12 +23,12 @@
 #include <string.h>
 #include <unistd.h>
 
-/* WANTED: of the evidence that is missing, what the auditor goes on asking for: its state, which it
- * writes with every commit, has room for no more. */
+/* WANTED is the most missing blobs that the auditor keeps retrying. They are listed in the state
+ * file, which is written on every commit and has no room for more. */
 enum { TEXT_MAX = 40 << 10, ACK_MS = 30000, WANTED = 10000 };
 
-/* What a command works with. */
-struct tools {
+/* The resources that the command uses. */
+struct rebuild_context {
     const struct cs_options *options;
     const char *directory;
     char origin[CS_NOTE_NAME];
@@ -39,12 +39,13 @@ struct tools {
     struct cs_kafka_producer *producer;
     struct cs_blobs *blobs;
     struct store *store;
-    uint64_t copied; /* blobs that the log has */
+    uint64_t copied; /* blobs that are in the log directory */
     char (*missing)[STATE_BLOB];
     size_t n_missing;
 };
 
-static enum cs_rc open_tools(struct tools *t, const struct cs_options *o, struct cs_err *err)
+static enum cs_rc open_context(struct rebuild_context *t, const struct cs_options *o,
+                               struct cs_err *err)
 {
     const struct cs_live_options live = {.root_path = cs_option_text(o, "trust.root"),
                                          .registry_path = cs_option_text(o, "trust.registry"),
@@ -61,7 +62,7 @@ static enum cs_rc open_tools(struct tools *t, const struct cs_options *o, struct
     return cs_kafka_producer_open(&t->kafka, &t->producer, err);
 }
 
-static void close_tools(struct tools *t)
+static void close_context(struct rebuild_context *t)
 {
     cs_free(t->missing);
     store_close(t->store);
@@ -71,14 +72,14 @@ static void close_tools(struct tools *t)
     cs_live_close(t->live);
 }
 
-static enum cs_rc take_blob(void *self, const char *name, struct cs_err *err)
+static enum cs_rc copy_blob(void *self, const char *name, struct cs_err *err)
 {
-    struct tools *t = self;
+    struct rebuild_context *t = self;
     if (blobs_copy(t->blobs, t->store, name, NULL) == CS_OK) {
         t->copied++;
         return CS_OK;
     }
-    if ((t->n_missing & (t->n_missing + 1)) == 0) { /* 0, 1, 3, 7, ...: full */
+    if ((t->n_missing & (t->n_missing + 1)) == 0) { /* the array is full at 0, 1, 3, 7, ... */
         char(*grown)[STATE_BLOB] = cs_realloc(t->missing, 2 * t->n_missing + 1, sizeof(*grown));
         if (grown == NULL)
             return cs_err_set(err, CS_NOMEM, "no memory for the names of what is missing");
@@ -87,28 +88,30 @@ static enum cs_rc take_blob(void *self, const char *name, struct cs_err *err)
     return cs_strf(t->missing[t->n_missing++], STATE_BLOB, err, "%s", name);
 }
 
-static int compare(const void *a, const void *b)
+static int compare_names(const void *a, const void *b)
 {
     return strcmp(a, b);
 }
 
-/* Each once. The artifact store may get it back: the auditor goes on asking for a day. */
-/* A job that stands behind its use in the log has brought its evidence meanwhile. */
-static bool came_later(const struct tools *t, const char *name)
+/* Returns true if the blob has reached the log directory after all. A job that is logged after
+ * its signing operation brings its evidence with it. */
+static bool arrived_later(const struct rebuild_context *t, const char *name)
 {
     char target[STATE_BLOB];
     return cs_strf(target, sizeof(target), NULL, "bundles%s", strchr(name, '/')) == CS_OK &&
            store_has(t->store, target);
 }
 
-static enum cs_rc want_missing(struct tools *t, struct cs_err *err)
+/* Prints each missing blob once and adds it to the state. The artifact store may get the blob
+ * back, so the auditor retries it for a day. */
+static enum cs_rc want_missing(struct rebuild_context *t, struct cs_err *err)
 {
     size_t n = 0;
     if (t->n_missing > 0)
-        qsort(t->missing, t->n_missing, sizeof(*t->missing), compare);
+        qsort(t->missing, t->n_missing, sizeof(*t->missing), compare_names);
     for (size_t i = 0; i < t->n_missing; i++) {
         if ((n > 0 && strcmp(t->missing[n - 1], t->missing[i]) == 0) ||
-            came_later(t, t->missing[i]))
+            arrived_later(t, t->missing[i]))
             continue;
         memmove(t->missing[n], t->missing[i], STATE_BLOB);
         printf("missing: %s\n", t->missing[n]);
@@ -119,9 +122,10 @@ static enum cs_rc want_missing(struct tools *t, struct cs_err *err)
     return CS_OK;
 }
 
-/* What is lost is a part of the log, under the auditor's key: every audit names it, and it is no
- * finding. Should it come back, it is evidence again. */
-static enum cs_rc declare(const struct tools *t, struct cs_buf *text, size_t n, struct cs_err *err)
+/* Publishes a signed declaration of lost evidence, which becomes part of the log. Every audit
+ * then lists the loss, but not as a finding. A blob that reappears is valid evidence again. */
+static enum cs_rc publish_declaration(const struct rebuild_context *t, struct cs_buf *text,
+                                      size_t n, struct cs_err *err)
 {
     char reason[200];
     Cs__Audit__Quarantined m = CS__AUDIT__QUARANTINED__INIT;
@@ -148,7 +152,7 @@ static enum cs_rc declare(const struct tools *t, struct cs_buf *text, size_t n, 
     return bus->flush(bus->self, ACK_MS, err);
 }
 
-static enum cs_rc declare_missing(const struct tools *t, struct cs_err *err)
+static enum cs_rc declare_missing(const struct rebuild_context *t, struct cs_err *err)
 {
     size_t n = 0;
     CS_AUTO_BUF text = CS_BUF_INIT(TEXT_MAX);
@@ -159,16 +163,16 @@ static enum cs_rc declare_missing(const struct tools *t, struct cs_err *err)
         CS_TRY(cs_missing_add(&text, &m, err));
         n++;
         if (text.len + sizeof(m) > TEXT_MAX || i + 1 == t->n_missing) {
-            CS_TRY(declare(t, &text, n, err));
+            CS_TRY(publish_declaration(t, &text, n, err));
             n = 0;
         }
     }
     return CS_OK;
 }
 
-/* What lies beside the log and is made from it: the ends of requests again from the first leaf on,
- * and the version of the newest registry that is in the log. */
-static enum cs_rc make_index(struct tools *t, struct cs_err *err)
+/* Recomputes the data that is derived from the log: the index of final states, from the first
+ * leaf, and the version of the newest trust registry in the log. */
+static enum cs_rc make_index(struct rebuild_context *t, struct cs_err *err)
 {
     char path[FILES_PATH];
     struct index *x = NULL;
@@ -185,7 +189,7 @@ static enum cs_rc make_index(struct tools *t, struct cs_err *err)
     return rc;
 }
 
-static void tell(const struct tools *t, const struct rebuilt *b)
+static void print_summary(const struct rebuild_context *t, const struct rebuilt *b)
 {
     printf("%s: %" PRIu64 " leaves, %" PRIu64 " of them from cs.audit\n", t->origin, b->size,
            b->from_audit);
@@ -211,9 +215,10 @@ static enum cs_rc no_end(void *ctx, int64_t *out, struct cs_err *err)
     return CS_OK;
 }
 
-/* Another Kafka says nothing of this log: a copy is then made whole from itself alone, and stays
- * the former one's until countersign-recover has filled the new one. */
-static enum cs_rc choose_source(const struct tools *t, const struct store_claims *claims,
+/* A different Kafka cluster holds nothing of this log. In that case the directory is repaired
+ * from its own files, and stays tied to the old cluster until countersign-recover has filled the
+ * new one. */
+static enum cs_rc choose_source(const struct rebuild_context *t, const struct store_claims *claims,
                                 struct leaves_bus *bus, struct cs_err *err)
 {
     struct state *s = store_state(t->store);
@@ -227,7 +232,7 @@ static enum cs_rc choose_source(const struct tools *t, const struct store_claims
     return cs_strf(s->kafka, sizeof(s->kafka), err, "%s", other ? claims->kafka : t->cluster);
 }
 
-static enum cs_rc rebuild_log(struct tools *t, struct cs_err *err)
+static enum cs_rc rebuild_log(struct rebuild_context *t, struct cs_err *err)
 {
     struct rebuilt done;
     struct store_claims claims;
@@ -243,27 +248,27 @@ static enum cs_rc rebuild_log(struct tools *t, struct cs_err *err)
                               .claims = &claims,
                               .trust = trust,
                               .self = t,
-                              .blob = take_blob};
+                              .blob = copy_blob};
     CS_TRY(rebuild(&r, &done, err));
     CS_TRY(want_missing(t, err));
     CS_TRY(make_index(t, err));
     CS_TRY(store_save_state(t->store, err));
-    tell(t, &done);
+    print_summary(t, &done);
     return bus.end == no_end ? CS_OK : declare_missing(t, err);
 }
 
 int auditor_command(const struct cs_options *o, const char *const *words, size_t n)
 {
     struct cs_err err = {0};
-    struct tools t = {0};
+    struct rebuild_context t = {0};
     if (n != 1 || strcmp(words[0], "rebuild") != 0) {
         fprintf(stderr, "usage: countersign-auditor [OPTION...] [rebuild]\n");
         return 2;
     }
-    enum cs_rc rc = open_tools(&t, o, &err);
+    enum cs_rc rc = open_context(&t, o, &err);
     if (rc == CS_OK)
         rc = rebuild_log(&t, &err);
-    close_tools(&t);
+    close_context(&t);
     if (rc != CS_OK)
         fprintf(stderr, "countersign-auditor rebuild: %s%s%s\n", err.code,
                 err.code[0] == '\0' ? "" : ": ", err.msg);

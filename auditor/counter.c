@@ -1,4 +1,4 @@
-/* Running the program that knows; see counter.h.
+/* Runs the program that reads the HSM's usage counters; see counter.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "counter.h"
 
@@ -21,11 +21,11 @@
 enum { ARGS = 16, TIMEOUT_MS = 10000, TEXT = 8192 };
 
 struct counter {
-    char *words; /* cut in place */
+    char *words; /* the command line, split in place into argv */
     char *argv[ARGS + 1];
     pthread_t thread;
     bool started;
-    pthread_mutex_t lock; /* all below */
+    pthread_mutex_t lock; /* guards all members below */
     pthread_cond_t changed;
     bool stop;
     enum counter_state state;
@@ -62,8 +62,8 @@ enum cs_rc counter_parse(const char *text, struct counter_line lines[COUNTER_LIN
                   : cs_err_code(err, CS_INVALID, "counter.output", "the program printed nothing");
 }
 
-/* Reads what the child says until it ends, or its time is up. */
-static enum cs_rc listen_to(int fd, struct cs_buf *out, struct cs_err *err)
+/* Reads the child's output until end of file or the timeout. */
+static enum cs_rc read_output(int fd, struct cs_buf *out, struct cs_err *err)
 {
     const int64_t end = cs_monotonic_ms() + TIMEOUT_MS;
     for (;;) {
@@ -100,7 +100,7 @@ static enum cs_rc spawn(struct counter *c, int out, pid_t *pid, struct cs_err *e
     return rc == 0 ? CS_OK : cs_err_set(err, CS_INVALID, "%s: %s", c->argv[0], strerror(rc));
 }
 
-static enum cs_rc ask(struct counter *c, struct cs_buf *out, struct cs_err *err)
+static enum cs_rc run_program(struct counter *c, struct cs_buf *out, struct cs_err *err)
 {
     int pipes[2];
     int status = 0;
@@ -110,7 +110,7 @@ static enum cs_rc ask(struct counter *c, struct cs_buf *out, struct cs_err *err)
     enum cs_rc rc = spawn(c, pipes[1], &pid, err);
     close(pipes[1]);
     if (rc == CS_OK) {
-        rc = listen_to(pipes[0], out, err);
+        rc = read_output(pipes[0], out, err);
         if (rc != CS_OK)
             kill(pid, SIGKILL);
         if (waitpid(pid, &status, 0) != pid || (rc == CS_OK && status != 0))
@@ -135,10 +135,10 @@ static void *counter_run(void *arg)
         if (c->stop)
             break;
         pthread_mutex_unlock(&c->lock);
-        enum cs_rc rc = ask(c, &text, &err);
-        const char *said = cs_buf_cstr(&text);
+        enum cs_rc rc = run_program(c, &text, &err);
+        const char *printed = cs_buf_cstr(&text);
         if (rc == CS_OK)
-            rc = counter_parse(said == NULL ? "" : said, lines, &n, &err);
+            rc = counter_parse(printed == NULL ? "" : printed, lines, &n, &err);
         pthread_mutex_lock(&c->lock);
         memcpy(c->lines, lines, n * sizeof(lines[0]));
         c->n = n;

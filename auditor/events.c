@@ -1,4 +1,4 @@
-/* Opening what the auditor understands; see events.h.
+/* Decodes the events that the auditor interprets; see events.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "events.h"
 
@@ -43,8 +43,8 @@ static enum cs_rc use_registry(struct events *e, struct cs_bytes envelope, bool 
     return CS_OK;
 }
 
-static enum cs_rc fill(struct events *e, const char *root_path, const char *registry_path,
-                       struct cs_err *err)
+static enum cs_rc load_trust(struct events *e, const char *root_path, const char *registry_path,
+                             struct cs_err *err)
 {
     CS_AUTO_BUF registry = CS_BUF_INIT(CS_ENVELOPE_MAX);
     if (e->arena == NULL)
@@ -62,7 +62,7 @@ enum cs_rc events_open(const char *root_path, const char *registry_path, struct 
         return cs_err_set(err, CS_NOMEM, "no memory");
     e->root = CS_BUF_INIT(4096);
     e->arena = cs_arena_new(ARENA);
-    const enum cs_rc rc = fill(e, root_path, registry_path, err);
+    const enum cs_rc rc = load_trust(e, root_path, registry_path, err);
     if (rc != CS_OK)
         events_close(e);
     else
@@ -86,7 +86,7 @@ uint64_t events_registry(const struct events *e)
     return e->published;
 }
 
-static void learn(struct events *e, struct cs_bytes payload)
+static void learn_registry(struct events *e, struct cs_bytes payload)
 {
     ProtobufCMessage *m = NULL;
     struct cs_err err = {0};
@@ -118,7 +118,7 @@ bool events_take(struct events *e, const struct cs_record *r, struct cs_event *o
             return false;
     }
     if (config && strcmp(raw.type, "cs.config.RegistryPublished") == 0)
-        learn(e, raw.bytes);
+        learn_registry(e, raw.bytes);
     const bool wanted = (states && strcmp(raw.type, "cs.events.RequestStateChanged") == 0) ||
                         (results && (strcmp(raw.type, "cs.results.SigningStarted") == 0 ||
                                      strcmp(raw.type, "cs.results.SignatureMade") == 0 ||

@@ -1,19 +1,24 @@
-/* The few events that the auditor itself understands: ends of requests, uses of keys, registries.
- * What it appends does not depend on them. SPDX-License-Identifier: Apache-2.0 */
+/* Verifies and decodes the few events that the auditor interprets: state changes of requests,
+ * signing operations and trust registries. What the auditor appends to the log does not depend
+ * on them.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "port/bus.h"
 #include "trust/opener.h"
 
 struct events;
 
-/* Reads root file and registry; newer registries are learned from the records. CS_DENIED,
- * CS_INVALID, CS_NOT_FOUND. */
+/* Creates a decoder from the trust root and the trust registry. Newer registries are picked up
+ * from the records. Can fail with CS_DENIED, CS_INVALID or CS_NOT_FOUND. */
 enum cs_rc events_open(const char *root_path, const char *registry_path, struct events **out,
                        struct cs_err *err) CS_MUST_CHECK;
+/* Frees the decoder. Accepts NULL. */
 void events_close(struct events *e);
-/* The highest version of a registry that the root key signed and that was a record; 0: none yet. */
+/* Returns the highest version among the root-signed registries seen in records, or 0 if there
+ * was none. */
 uint64_t events_registry(const struct events *e);
 
-/* True when the record is a cs.events.RequestStateChanged, cs.results.SigningStarted or
- * SignatureMade that may be believed; *out lives until the next call. */
+/* Returns true and fills *out if the record is a verified RequestStateChanged, SigningStarted,
+ * SignatureMade, KeyMaking or KeyMade event. A SignatureMade inside a SigningCompleted is also
+ * returned. *out is valid until the next call. */
 bool events_take(struct events *e, const struct cs_record *r, struct cs_event *out);

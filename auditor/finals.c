@@ -1,4 +1,5 @@
-/* The index of ends; see finals.h. SPDX-License-Identifier: Apache-2.0 */
+/* Stores the index of final states; see finals.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "finals.h"
 
 #include "base/file.h"
@@ -18,7 +19,7 @@
 static const char magic[8] = "CSFINAL1";
 enum { HEAD = 16, AT_ONCE = 1024 };
 
-/* As in the file: 24 bytes, this machine's byte order (the file never travels). */
+/* An entry as stored: 24 bytes in host byte order, because the file never leaves this machine. */
 struct entry {
     uint8_t request[16];
     uint64_t leaf;
@@ -32,7 +33,7 @@ struct finals {
     size_t n_fresh;
 };
 
-/* A file of another kind, or cut, is begun anew: the log has everything. */
+/* Resets a file that is truncated or has another format. It can be derived from the log again. */
 static enum cs_rc read_head(struct finals *f, uint64_t leaves, struct cs_err *err)
 {
     uint8_t head[HEAD] = {0};
@@ -85,7 +86,7 @@ uint64_t finals_through(const struct finals *f)
     return f->through;
 }
 
-/* The digits of a UUID without its dashes. */
+/* Converts a UUID from text to 16 bytes. */
 static bool pack_id(const char *text, uint8_t out[16])
 {
     char canonical[CS_UUID_TEXT];
@@ -133,7 +134,7 @@ enum cs_rc finals_commit(struct finals *f, uint64_t through, struct cs_err *err)
     return CS_OK;
 }
 
-/* Newest first: receipts are asked for when a request has just ended. */
+/* Searches newest first, because receipts are usually requested just after a request ends. */
 bool finals_find(const struct finals *f, const char *request_id, uint64_t *leaf)
 {
     struct entry some[AT_ONCE];

@@ -1,24 +1,29 @@
-/* Where in the log the end of each request is: one file beside the log, made from it, so that a
- * receipt can be had without reading the log. SPDX-License-Identifier: Apache-2.0 */
+/* Indexes the leaf that holds each request's final state, so that a receipt can be served
+ * without reading the log. The index is one file beside the log and is derived from it.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "trust/opener.h"
 
 struct finals;
 
-/* Opens or begins directory/finals. One that speaks of more than the log's 'size' leaves is begun
- * anew: the log may have grown otherwise since. */
+/* Opens or creates the file 'finals' in the directory. 'size' is the log's leaf count. A file
+ * that covers more leaves is reset, because the log may have grown differently since. */
 enum cs_rc finals_open(const char *directory, uint64_t size, struct finals **out,
                        struct cs_err *err) CS_MUST_CHECK;
+/* Closes the index. Accepts NULL. */
 void finals_close(struct finals *f);
 
-/* Leaves below it are in the file for certain; what is above may be noted again. */
+/* Returns the number of leaves that the file is certain to cover. Later leaves may be added
+ * again. */
 uint64_t finals_through(const struct finals *f);
-/* Notes the leaf when the event is a request's end. */
+/* Buffers an entry for the leaf if the event is a request's final state. */
 enum cs_rc finals_note(struct finals *f, const struct cs_event *e, uint64_t leaf,
                        struct cs_err *err) CS_MUST_CHECK;
-/* Everything below 'through' was noted. Not fsynced: what a power cut takes is made again. CS_RETRY
- * (I/O). */
+/* Writes the buffered entries and records that all leaves below 'through' are covered. Does not
+ * call fsync, because entries lost in a power failure are derived again. Returns CS_RETRY on an
+ * I/O error. */
 enum cs_rc finals_commit(struct finals *f, uint64_t through, struct cs_err *err) CS_MUST_CHECK;
 
-/* The leaf that holds the end of that request (a UUID). Any thread. */
+/* Finds the leaf with the final state of the request (a UUID). Returns false if there is none.
+ * Any thread may call this. */
 bool finals_find(const struct finals *f, const char *request_id, uint64_t *leaf);

@@ -1,4 +1,4 @@
-/* Ends of requests, places of keys and uses of keys, out of the log; see index.h.
+/* Feeds the log's records to the final states, the key index and the usage counts; see index.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "index.h"
 
@@ -27,7 +27,7 @@ enum cs_rc index_take(struct index *x, const struct cs_record *r, uint64_t leaf,
 {
     struct cs_event e;
     CS_TRY(places_note(x->places, r, leaf, err));
-    /* Only the places were lost, or are not from here yet: the rest knows this leaf. */
+    /* Only the key index lacks this leaf, because it was lost or does not reach this far. */
     if (leaf < finals_through(x->finals) && leaf < x->uses.through)
         return CS_OK;
     if (!events_take(x->events, r, &e))
@@ -51,8 +51,8 @@ enum cs_rc index_save(struct index *x, struct cs_err *err)
     return cs_file_write_atomic(x->uses_path, text.ptr, text.len, 0644, err);
 }
 
-static enum cs_rc take_entry(struct index *x, struct cs_bytes entry, uint64_t leaf,
-                             struct cs_arena *a, struct cs_err *err)
+static enum cs_rc add_entry(struct index *x, struct cs_bytes entry, uint64_t leaf,
+                            struct cs_arena *a, struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
     cs_arena_reset(a);
@@ -66,15 +66,15 @@ static enum cs_rc take_entry(struct index *x, struct cs_bytes entry, uint64_t le
     return index_take(x, &r, leaf, err);
 }
 
-static enum cs_rc take_bundle(struct index *x, struct store *store, uint64_t from,
-                              struct cs_buf *bytes, struct cs_arena *a, struct cs_err *err)
+static enum cs_rc add_bundle(struct index *x, struct store *store, uint64_t from,
+                             struct cs_buf *bytes, struct cs_arena *a, struct cs_err *err)
 {
     struct cs_bytes entries[CS_TLOG_TILE];
     const uint64_t bundle = from / CS_TLOG_TILE;
     size_t n = 0;
     CS_TRY(store_read_bundle(store, bundle, bytes, entries, &n, err));
     for (size_t i = from % CS_TLOG_TILE; i < n; i++)
-        CS_TRY(take_entry(x, entries[i], bundle * CS_TLOG_TILE + i, a, err));
+        CS_TRY(add_entry(x, entries[i], bundle * CS_TLOG_TILE + i, a, err));
     return CS_OK;
 }
 
@@ -90,14 +90,14 @@ static enum cs_rc catch_up(struct index *x, struct store *store, struct cs_err *
     for (size_t i = 0; i < sizeof(done) / sizeof(done[0]); i++)
         from = done[i] < from ? done[i] : from;
     while (from < size) {
-        CS_TRY(take_bundle(x, store, from, &bytes, a, err));
+        CS_TRY(add_bundle(x, store, from, &bytes, a, err));
         from = (from / CS_TLOG_TILE + 1) * CS_TLOG_TILE;
     }
     return index_commit(x, size, err);
 }
 
-/* A file that is not whole is made again; what the token's counters were compared with is then
- * lost, and said so. */
+/* A damaged file is derived from the log again. The baselines of the HSM's counters are then
+ * lost, which is logged. */
 static enum cs_rc load_uses(struct index *x, uint64_t size, struct cs_err *err)
 {
     struct cs_err why = {0};
@@ -113,14 +113,14 @@ static enum cs_rc load_uses(struct index *x, uint64_t size, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc fill(struct index *x, const struct index_options *o, struct store *store,
-                       struct cs_err *err)
+static enum cs_rc open_indexes(struct index *x, const struct index_options *o, struct store *store,
+                               struct cs_err *err)
 {
     CS_TRY(cs_strf(x->uses_path, sizeof(x->uses_path), err, "%s/uses", o->directory));
     CS_TRY(events_open(o->root, o->registry, &x->events, err));
     CS_TRY(finals_open(o->directory, store_size(store), &x->finals, err));
-    /* Without ends the log was made anew (rebuild removes them), or another one: places of the
-     * former one would hide records. */
+    /* An empty index of final states means that the log was rebuilt (which deletes that file) or
+     * replaced. The old key index would then hide records, so it is reset too. */
     const uint64_t known = finals_through(x->finals) == 0 ? 0 : store_size(store);
     CS_TRY(places_open(o->directory, known, &x->places, err));
     CS_TRY(load_uses(x, store_size(store), err));
@@ -133,7 +133,7 @@ enum cs_rc index_open(const struct index_options *o, struct store *store, struct
     struct index *x = cs_calloc(1, sizeof(*x));
     if (x == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    const enum cs_rc rc = fill(x, o, store, err);
+    const enum cs_rc rc = open_indexes(x, o, store, err);
     if (rc != CS_OK)
         index_close(x);
     else

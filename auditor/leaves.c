@@ -1,4 +1,4 @@
-/* Reading cs.audit; see leaves.h.
+/* Polls cs.audit and parses its leaves; see leaves.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "leaves.h"
 
@@ -11,7 +11,7 @@
 
 enum { POLL = 1024, POLL_MS = 500, QUIET_MS = 15000, ARENA = 1 << 20 };
 
-static bool parse(const struct cs_record *r, struct cs_arena *a, struct leaf *out)
+static bool parse_leaf(const struct cs_record *r, struct cs_arena *a, struct leaf *out)
 {
     ProtobufCMessage *m = NULL;
     struct cs_err why = {0};
@@ -28,11 +28,11 @@ static bool parse(const struct cs_record *r, struct cs_arena *a, struct leaf *ou
     return true;
 }
 
-static enum cs_rc read_on(const struct cs_bus_consumer *c, int64_t end, struct cs_arena *a,
-                          leaf_taken *take, void *self, struct cs_err *err)
+static enum cs_rc read_until(const struct cs_bus_consumer *c, int64_t end, struct cs_arena *a,
+                             leaf_taken *take, void *self, struct cs_err *err)
 {
     static _Thread_local struct cs_record records[POLL];
-    int64_t heard_ms = cs_monotonic_ms();
+    int64_t last_record_ms = cs_monotonic_ms();
     int64_t next = 0;
     while (next < end) {
         size_t n = 0;
@@ -40,12 +40,12 @@ static enum cs_rc read_on(const struct cs_bus_consumer *c, int64_t end, struct c
         for (size_t i = 0; i < n; i++) {
             struct leaf l;
             next = records[i].offset + 1;
-            if (records[i].offset < end && parse(&records[i], a, &l))
+            if (records[i].offset < end && parse_leaf(&records[i], a, &l))
                 CS_TRY(take(self, &l, err));
         }
         if (n > 0)
-            heard_ms = cs_monotonic_ms();
-        else if (cs_monotonic_ms() - heard_ms > QUIET_MS)
+            last_record_ms = cs_monotonic_ms();
+        else if (cs_monotonic_ms() - last_record_ms > QUIET_MS)
             return cs_err_set(err, CS_RETRY,
                               "cs.audit ends at offset %lld, Kafka gave none after %lld",
                               (long long)end, (long long)next - 1);
@@ -63,7 +63,7 @@ enum cs_rc leaves_read(const struct leaves_bus *bus, int64_t from, int64_t end, 
     if (from >= end)
         return CS_OK;
     CS_TRY(bus->open(bus->ctx, from, &c, err));
-    const enum cs_rc rc = read_on(c, end, a, take, self, err);
+    const enum cs_rc rc = read_until(c, end, a, take, self, err);
     bus->close(bus->ctx, c);
     return rc;
 }

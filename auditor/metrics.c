@@ -1,4 +1,4 @@
-/* The tables; docs/reference/metrics.md is printed from them.
+/* Defines the auditor's metrics. docs/reference/metrics.md is generated from this table.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "metrics.h"
 

@@ -1,7 +1,9 @@
-/* What the auditor measures. SPDX-License-Identifier: Apache-2.0 */
+/* Declares the auditor's metrics.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/metric.h"
 
+/* Indexes into auditor_metrics. */
 enum auditor_metric {
     AUDITOR_LEAVES,
     AUDITOR_DELAY,
@@ -15,4 +17,5 @@ enum auditor_metric {
     AUDITOR_COSIGNATURES,
     AUDITOR_AWAY
 };
+/* The metric definitions, terminated by an entry without a name. */
 extern struct cs_metric auditor_metrics[];

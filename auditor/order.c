@@ -1,13 +1,13 @@
-/* Sorts what was read; see order.h.
+/* Sorts a batch of records by timestamp; see order.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "order.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* A record, and the time that it counts with: none is older than the one before it in its
- * partition. */
-struct placed {
+/* A record and its sort time. That time is never earlier than that of the previous record of the
+ * same partition. */
+struct timed_record {
     struct cs_record r;
     int64_t at_ms;
     size_t i;
@@ -15,18 +15,18 @@ struct placed {
 
 static int compare(const void *a, const void *b)
 {
-    const struct placed *x = a;
-    const struct placed *y = b;
+    const struct timed_record *x = a;
+    const struct timed_record *y = b;
     if (x->at_ms != y->at_ms)
         return x->at_ms < y->at_ms ? -1 : 1;
     return x->i < y->i ? -1 : 1;
 }
 
-/* The one before it in its partition, which was read just before it as a rule. */
-static const struct placed *before(const struct placed *all, size_t i)
+/* Returns the previous record of the same partition, or NULL. It is usually the adjacent one. */
+static const struct timed_record *previous_in_partition(const struct timed_record *all, size_t i)
 {
     for (size_t k = i; k > 0; k--) {
-        const struct placed *p = &all[k - 1];
+        const struct timed_record *p = &all[k - 1];
         if (p->r.partition == all[i].r.partition && strcmp(p->r.topic, all[i].r.topic) == 0)
             return p;
     }
@@ -35,12 +35,12 @@ static const struct placed *before(const struct placed *all, size_t i)
 
 void order_by_time(struct cs_record *records, size_t n)
 {
-    static struct placed all[ORDER_MOST]; /* one thread */
+    static struct timed_record all[ORDER_MOST]; /* only one thread calls this */
     if (n > ORDER_MOST)
         return;
     for (size_t i = 0; i < n; i++) {
-        all[i] = (struct placed){.r = records[i], .at_ms = records[i].timestamp_ms, .i = i};
-        const struct placed *p = before(all, i);
+        all[i] = (struct timed_record){.r = records[i], .at_ms = records[i].timestamp_ms, .i = i};
+        const struct timed_record *p = previous_in_partition(all, i);
         if (p != NULL && p->at_ms > all[i].at_ms)
             all[i].at_ms = p->at_ms;
     }

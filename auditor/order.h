@@ -1,9 +1,12 @@
-/* Records that were read together, in the order of their times: what the log tells of a request
- * reads as it happened. SPDX-License-Identifier: Apache-2.0 */
+/* Sorts a batch of records by timestamp, so that the log shows a request's events in the order
+ * in which they happened.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "port/bus.h"
 
+/* The largest batch that is sorted. */
 enum { ORDER_MOST = 2048 };
 
-/* Records of one partition stay in their order, whatever their producers' clocks said. */
+/* Sorts the records in place. Records of one partition keep their order, whatever their
+ * timestamps are. A batch larger than ORDER_MOST is left unchanged. Not thread-safe. */
 void order_by_time(struct cs_record *records, size_t n);

@@ -1,4 +1,5 @@
-/* The index of keys; see places.h. SPDX-License-Identifier: Apache-2.0 */
+/* Stores the index from Kafka keys to bundles; see places.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "places.h"
 
 #include "base/arena.h"
@@ -20,8 +21,8 @@ enum { FRESH_MAX = 64 << 20, ARENA = 1 << 20 };
 
 struct places {
     int fd;
-    atomic_ullong bytes; /* whole blocks, with the head */
-    uint64_t bundles;    /* in the file, and in 'fresh' */
+    atomic_ullong bytes; /* size of the header and all complete blocks */
+    uint64_t bundles;    /* bundles in the file plus those in 'fresh' */
     struct cs_places_marks marks;
     uint64_t last_at;    /* where the last block in 'fresh' will start in the file */
     struct cs_buf fresh; /* blocks that are not in the file yet */
@@ -32,14 +33,15 @@ struct places {
     struct cs_places_block synced;
 };
 
-/* The file as it is now; it only grows while we run. */
-static enum cs_rc view(const struct places *p, size_t bytes, struct cs_window *w,
-                       struct cs_err *err)
+/* Maps the first 'bytes' bytes of the file. This is safe because the file only grows while it is
+ * open. */
+static enum cs_rc map_file(const struct places *p, size_t bytes, struct cs_window *w,
+                           struct cs_err *err)
 {
     return bytes == 0 ? CS_OK : cs_window_move(w, p->fd, 0, bytes, err);
 }
 
-static enum cs_rc begin_anew(struct places *p, struct cs_err *err)
+static enum cs_rc reset_file(struct places *p, struct cs_err *err)
 {
     p->bundles = 0;
     p->synced = (struct cs_places_block){0};
@@ -59,7 +61,8 @@ static void read_synced(struct places *p)
         memcpy(&p->synced, b.ptr, b.len);
 }
 
-/* Another log was here, or this one when it was longer: it may have grown otherwise since. */
+/* Resets a file that covers more than the log has. It belongs to another log, or to this one
+ * before it lost leaves, and the log may have grown differently since. */
 static enum cs_rc read_file(struct places *p, uint64_t size, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
@@ -67,11 +70,11 @@ static enum cs_rc read_file(struct places *p, uint64_t size, struct cs_err *err)
     size_t bytes = 0;
     if (all < 0)
         return cs_file_failed("places", "places", err);
-    CS_TRY(view(p, (size_t)all, &w, err));
+    CS_TRY(map_file(p, (size_t)all, &w, err));
     read_synced(p);
     p->bundles = cs_places_whole_from(cs_bytes(w.p, w.n), p->synced, &bytes);
     if (bytes == 0 || p->bundles > size / CS_TLOG_TILE)
-        return begin_anew(p, err);
+        return reset_file(p, err);
     atomic_store(&p->bytes, bytes);
     return ftruncate(p->fd, (off_t)bytes) == 0 ? CS_OK : cs_file_failed("places", "places", err);
 }
@@ -113,8 +116,9 @@ uint64_t places_through(const struct places *p)
     return p->bundles * CS_TLOG_TILE;
 }
 
-/* The configuration can be asked for as a whole, and its registries. */
-static void note_configuration(struct places *p, const struct cs_record *r)
+/* Also indexes configuration records under the topic's name, and registries under their type, so
+ * that a client can find all of them. */
+static void index_configuration(struct places *p, const struct cs_record *r)
 {
     struct cs_raw_envelope raw;
     cs_places_note(&p->marks, cs_bytes_str(r->topic));
@@ -124,9 +128,10 @@ static void note_configuration(struct places *p, const struct cs_record *r)
         cs_places_note(&p->marks, cs_bytes_str(raw.type));
 }
 
-/* Uses of several requests stand under the key of the first. The others are noted as long as that
- * leaves room for every record's own key. */
-static void note_uses(struct places *p, const struct cs_record *r)
+/* A record with the signing operations of several requests has the first request's id as its
+ * key. The other ids are indexed too, as long as room remains for the key of every record in the
+ * bundle. */
+static void index_operations(struct places *p, const struct cs_record *r)
 {
     enum { ROOM = CS_PLACES_MARKS - CS_TLOG_TILE - CS_PLACES_NAMES };
     struct cs_use use;
@@ -146,9 +151,9 @@ enum cs_rc places_note(struct places *p, const struct cs_record *r, uint64_t lea
     if (strcmp(r->topic, "cs.quarantine") != 0)
         cs_places_note(&p->marks, r->key);
     if (strcmp(r->topic, "cs.config") == 0)
-        note_configuration(p, r);
+        index_configuration(p, r);
     if (strcmp(r->topic, "cs.results") == 0)
-        note_uses(p, r);
+        index_operations(p, r);
     if (leaf % CS_TLOG_TILE != CS_TLOG_TILE - 1)
         return CS_OK;
     p->last_at = atomic_load(&p->bytes) + p->fresh.len;
@@ -179,14 +184,14 @@ enum cs_rc places_commit(struct places *p, struct cs_err *err)
     return CS_OK;
 }
 
-struct finding {
+struct search_result {
     struct cs_buf *out;
     struct cs_err err;
 };
 
-static void found(void *self, uint64_t bundle)
+static void add_match(void *self, uint64_t bundle)
 {
-    struct finding *f = self;
+    struct search_result *f = self;
     if (f->err.rc == CS_OK)
         f->err.rc = cs_buf_addf(f->out, &f->err, "%llu\n", (unsigned long long)bundle);
 }
@@ -196,9 +201,9 @@ enum cs_rc places_find(const struct places *p, const char *key, struct cs_buf *o
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     CS_AUTO_BUF bundles = CS_BUF_INIT(out->max);
-    struct finding f = {.out = &bundles};
-    CS_TRY(view(p, atomic_load(&p->bytes), &w, err));
-    const uint64_t n = cs_places_find(cs_bytes(w.p, w.n), cs_bytes_str(key), found, &f);
+    struct search_result f = {.out = &bundles};
+    CS_TRY(map_file(p, atomic_load(&p->bytes), &w, err));
+    const uint64_t n = cs_places_find(cs_bytes(w.p, w.n), cs_bytes_str(key), add_match, &f);
     if (f.err.rc != CS_OK) {
         *err = f.err;
         return f.err.rc;

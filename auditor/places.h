@@ -1,6 +1,7 @@
-/* Where in the log the records of each key are: an index beside the log, made from it, so that the
- * story of one request can be told without reading everything. SPDX-License-Identifier: Apache-2.0
- */
+/* Indexes which bundles of the log contain records with a given Kafka key, so that the history
+ * of one request can be read without reading the whole log. The index is a file beside the log
+ * and is derived from it.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "port/bus.h"
 
@@ -9,22 +10,27 @@ struct places;
 /* The file is synced after this many bundles. A start checks only what was written since then. */
 enum { PLACES_SYNC_BUNDLES = 256 };
 
-/* Opens or begins directory/places. What is cut, or speaks of more than the log's 'size' leaves, is
- * left out: it is made again. */
+/* Opens or creates the file 'places' in the directory. 'size' is the log's leaf count. A
+ * truncated last block is dropped, and a file that covers more leaves than the log has is reset.
+ * The caller adds the missing leaves again. */
 enum cs_rc places_open(const char *directory, uint64_t size, struct places **out,
                        struct cs_err *err) CS_MUST_CHECK;
+/* Closes the index. Accepts NULL. */
 void places_close(struct places *p);
 
-/* Leaves below it are in the file; the next one is to be noted. Full bundles only. */
+/* Returns the number of leaves that are indexed. Only full bundles are counted. */
 uint64_t places_through(const struct places *p);
-/* A record that is that leaf; every one from places_through on, in order. */
+/* Adds the record that is leaf number 'leaf'. The caller must add every leaf from
+ * key_index_through() on, in order. */
 enum cs_rc places_note(struct places *p, const struct cs_record *r, uint64_t leaf,
                        struct cs_err *err) CS_MUST_CHECK;
-/* What was noted is in the log for good. Rarely fsynced: what a power cut takes is made again.
- * CS_RETRY (I/O). */
+/* Writes the pending blocks. Call this once their leaves are committed to the log. It rarely
+ * calls fsync, because blocks lost in a power failure are derived again. Returns CS_RETRY on an
+ * I/O error. */
 enum cs_rc places_commit(struct places *p, struct cs_err *err) CS_MUST_CHECK;
 
-/* Appends, as lines: how many leaves the index speaks of, then the bundles that may hold records of
- * the key. Whoever asks reads what is behind those leaves himself. Any thread. CS_LIMIT. */
+/* Appends lines of text to 'out': first the number of leaves that the index covers, then the
+ * number of each bundle that may contain the key. The client must search later leaves itself.
+ * Any thread may call this. Returns CS_LIMIT if 'out' is too small. */
 enum cs_rc places_find(const struct places *p, const char *key, struct cs_buf *out,
                        struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,4 @@
-/* Two readings of cs.audit; see rebuild.h.
+/* Rebuilds the log in two passes over cs.audit; see rebuild.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "rebuild.h"
 
@@ -17,33 +17,33 @@
 
 enum { BUNDLE_BYTES = 17 << 20, LEAF_ARENA = 4 << 20 };
 
-/* The first reading. */
-struct survey {
+/* The state of the first pass, which only verifies. */
+struct verify_pass {
     const struct rebuild *r;
     struct cs_tlog_edge edge;
-    uint64_t *prints; /* of the leaves, to know a repeat by */
+    uint64_t *prints; /* hash prefix of each leaf, to check duplicates */
     size_t cap;
     uint64_t signed_size;
-    uint64_t parted;    /* the first leaf that the directory has differently; UINT64_MAX: none */
-    uint64_t looked_at; /* which bundle of the directory 'theirs' holds, and one */
+    uint64_t parted;    /* first leaf that differs in the directory, or UINT64_MAX */
+    uint64_t looked_at; /* number of the bundle in 'theirs', plus one */
     struct store_bundle theirs;
 };
 
 static const char differs[] = "the directory published another one than cs.audit has";
 
-static bool same(const struct cs_hash *a, const struct cs_hash *b)
+static bool same_hash(const struct cs_hash *a, const struct cs_hash *b)
 {
     return memcmp(a->b, b->b, sizeof(a->b)) == 0;
 }
 
-static enum cs_rc forked(struct cs_err *err, uint64_t leaf, const char *what)
+static enum cs_rc fork_error(struct cs_err *err, uint64_t leaf, const char *what)
 {
     return cs_err_code(err, CS_FATAL, "auditor.forked", "leaf %" PRIu64 ": %s. Nothing was written",
                        leaf, what);
 }
 
-/* The directory's entries around that leaf, as far as it has them. */
-static void look_at(struct survey *s, uint64_t index)
+/* Loads the directory's bundle that contains the leaf, as far as the directory has it. */
+static void load_bundle(struct verify_pass *s, uint64_t index)
 {
     const struct store_claims *c = s->r->claims;
     const uint64_t bundle = index / CS_TLOG_TILE;
@@ -59,17 +59,18 @@ static void look_at(struct survey *s, uint64_t index)
     }
 }
 
-static void compare_entry(struct survey *s, uint64_t index, struct cs_bytes entry)
+static void compare_entry(struct verify_pass *s, uint64_t index, struct cs_bytes entry)
 {
     if (s->parted != UINT64_MAX)
         return;
-    look_at(s, index);
+    load_bundle(s, index);
     const size_t at = index % CS_TLOG_TILE;
     if (at < s->theirs.n && !cs_bytes_eq(s->theirs.entries[at], entry))
         s->parted = index;
 }
 
-static enum cs_rc note_print(struct survey *s, const struct cs_hash *leaf, struct cs_err *err)
+static enum cs_rc save_fingerprint(struct verify_pass *s, const struct cs_hash *leaf,
+                                   struct cs_err *err)
 {
     if (s->edge.size == s->cap) {
         const size_t cap = s->cap == 0 ? 4096 : 2 * s->cap;
@@ -83,22 +84,23 @@ static enum cs_rc note_print(struct survey *s, const struct cs_hash *leaf, struc
     return CS_OK;
 }
 
-static enum cs_rc append(struct survey *s, struct cs_bytes entry, struct cs_err *err)
+static enum cs_rc append(struct verify_pass *s, struct cs_bytes entry, struct cs_err *err)
 {
     const struct cs_hash leaf = cs_tlog_leaf(entry);
     const struct cs_tlog_head *published = &s->r->claims->published;
-    CS_TRY(note_print(s, &leaf, err));
+    CS_TRY(save_fingerprint(s, &leaf, err));
     CS_TRY(cs_tlog_edge_append(&s->edge, &leaf, NULL, err));
     if (published->size != s->edge.size)
         return CS_OK;
     const struct cs_hash root = cs_tlog_edge_root(&s->edge);
-    if (same(&root, &published->root) || !CS_GUARD("audit-rebuild-published"))
+    if (same_hash(&root, &published->root) || !CS_GUARD("audit-rebuild-published"))
         return CS_OK;
-    return forked(err, s->parted != UINT64_MAX ? s->parted : published->size - 1, differs);
+    return fork_error(err, s->parted != UINT64_MAX ? s->parted : published->size - 1, differs);
 }
 
-/* Who could write on cs.audit could put any leaf there, but not a checkpoint over it. */
-static enum cs_rc judge_checkpoint(struct survey *s, const struct leaf *l, struct cs_err *err)
+/* Checks the leaves against a signed checkpoint. An attacker with write access to cs.audit can
+ * add any leaf, but cannot sign a checkpoint that covers it. */
+static enum cs_rc check_checkpoint(struct verify_pass *s, const struct leaf *l, struct cs_err *err)
 {
     struct cs_checkpoint c;
     if (l->checkpoint.len == 0 ||
@@ -106,16 +108,16 @@ static enum cs_rc judge_checkpoint(struct survey *s, const struct leaf *l, struc
         c.head.size != s->edge.size || strcmp(c.origin, store_state(s->r->store)->origin) != 0)
         return CS_OK;
     const struct cs_hash root = cs_tlog_edge_root(&s->edge);
-    if (!same(&root, &c.head.root) && CS_GUARD("audit-rebuild-signed"))
-        return forked(err, l->index,
-                      "the leaves on cs.audit up to it are not those that the auditor signed");
+    if (!same_hash(&root, &c.head.root) && CS_GUARD("audit-rebuild-signed"))
+        return fork_error(err, l->index,
+                          "the leaves on cs.audit up to it are not those that the auditor signed");
     s->signed_size = c.head.size;
     return CS_OK;
 }
 
-static enum cs_rc survey_leaf(void *self, const struct leaf *l, struct cs_err *err)
+static enum cs_rc verify_leaf(void *self, const struct leaf *l, struct cs_err *err)
 {
-    struct survey *s = self;
+    struct verify_pass *s = self;
     const struct cs_hash leaf = cs_tlog_leaf(l->entry);
     if (l->index > s->edge.size)
         return cs_err_code(err, CS_FATAL, "auditor.lost",
@@ -127,19 +129,20 @@ static enum cs_rc survey_leaf(void *self, const struct leaf *l, struct cs_err *e
         return memcmp(&s->prints[l->index], leaf.b, sizeof(s->prints[0])) == 0 ||
                        !CS_GUARD("audit-rebuild-repeat")
                    ? CS_OK
-                   : forked(err, l->index, "cs.audit has two of that index");
+                   : fork_error(err, l->index, "cs.audit has two of that index");
     compare_entry(s, l->index, l->entry);
     CS_TRY(append(s, l->entry, err));
-    return judge_checkpoint(s, l, err);
+    return check_checkpoint(s, l, err);
 }
 
-/* Where cs.audit ends the directory may go on: Kafka was made anew, or took nothing for a while.
- * Whether it does up to that head. */
-static enum cs_rc reaches(struct survey *s, const struct cs_tlog_head *head, struct cs_err *err)
+/* Extends the tree up to 'head' with the directory's own entries, and checks the root. The
+ * directory can be ahead of cs.audit if Kafka was replaced or was unavailable for a while. */
+static enum cs_rc extend_from_directory(struct verify_pass *s, const struct cs_tlog_head *head,
+                                        struct cs_err *err)
 {
     const struct store_bundle *b = &s->theirs;
     if (s->parted != UINT64_MAX)
-        return forked(err, s->parted, differs);
+        return fork_error(err, s->parted, differs);
     while (s->edge.size < head->size) {
         const uint64_t bundle = s->edge.size / CS_TLOG_TILE;
         if (store_claimed(s->r->store, head->size, bundle, &s->theirs, err) != CS_OK)
@@ -153,40 +156,41 @@ static enum cs_rc reaches(struct survey *s, const struct cs_tlog_head *head, str
         }
     }
     const struct cs_hash root = cs_tlog_edge_root(&s->edge);
-    return same(&root, &head->root)
+    return same_hash(&root, &head->root)
                ? CS_OK
-               : forked(err, head->size - 1,
-                        "the directory's entries do not lead to the checkpoint that it published");
+               : fork_error(
+                     err, head->size - 1,
+                     "the directory's entries do not lead to the checkpoint that it published");
 }
 
-/* How far the log goes: as far as anybody ever saw it, and further when the directory is good for
- * it. */
-static enum cs_rc find_end(struct survey *s, struct rebuilt *out, struct cs_err *err)
+/* Determines the size of the rebuilt log. It must include every published leaf. It also includes
+ * the directory's unpublished leaves if they are consistent. */
+static enum cs_rc find_end(struct verify_pass *s, struct rebuilt *out, struct cs_err *err)
 {
     const struct store_claims *c = s->r->claims;
     out->from_audit = s->edge.size;
     if (c->published.size > s->edge.size)
-        CS_TRY(reaches(s, &c->published, err));
+        CS_TRY(extend_from_directory(s, &c->published, err));
     out->size = s->edge.size;
     if (s->parted < c->kept.size)
         out->dropped = c->kept.size - s->parted;
     if (c->kept.size <= out->size || out->dropped > 0)
         return CS_OK;
     struct cs_err why = {0};
-    if (reaches(s, &c->kept, &why) == CS_OK)
+    if (extend_from_directory(s, &c->kept, &why) == CS_OK)
         out->size = c->kept.size;
     else
         out->dropped = c->kept.size - out->size;
     return CS_OK;
 }
 
-/* The second reading. */
-struct writing {
+/* The state of the second pass, which writes. */
+struct write_pass {
     const struct rebuild *r;
     struct cs_arena *arena;
 };
 
-static enum cs_rc write_leaf(struct writing *w, struct cs_bytes entry, struct cs_err *err)
+static enum cs_rc write_leaf(struct write_pass *w, struct cs_bytes entry, struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
     struct state_offset *o = NULL;
@@ -206,11 +210,11 @@ static enum cs_rc write_leaf(struct writing *w, struct cs_bytes entry, struct cs
 
 static enum cs_rc write_from_audit(void *self, const struct leaf *l, struct cs_err *err)
 {
-    struct writing *w = self;
+    struct write_pass *w = self;
     return l->index == store_size(w->r->store) ? write_leaf(w, l->entry, err) : CS_OK;
 }
 
-static enum cs_rc write_from_directory(struct writing *w, uint64_t size, struct cs_err *err)
+static enum cs_rc write_from_directory(struct write_pass *w, uint64_t size, struct cs_err *err)
 {
     struct store_bundle b = {.bytes = CS_BUF_INIT(BUNDLE_BYTES)};
     enum cs_rc rc = CS_OK;
@@ -228,7 +232,7 @@ static enum cs_rc write_all(const struct rebuild *r, const struct rebuilt *found
                             struct cs_err *err)
 {
     CS_AUTO(cs_arena) arena = cs_arena_new(LEAF_ARENA);
-    struct writing w = {.r = r, .arena = arena};
+    struct write_pass w = {.r = r, .arena = arena};
     if (arena == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(leaves_read(r->bus, 0, end, write_from_audit, &w, err));
@@ -237,9 +241,10 @@ static enum cs_rc write_all(const struct rebuild *r, const struct rebuilt *found
     return store_commit(r->store, err);
 }
 
-static enum cs_rc look(struct survey *s, int64_t end, struct rebuilt *out, struct cs_err *err)
+static enum cs_rc verify_all(struct verify_pass *s, int64_t end, struct rebuilt *out,
+                             struct cs_err *err)
 {
-    CS_TRY(leaves_read(s->r->bus, 0, end, survey_leaf, s, err));
+    CS_TRY(leaves_read(s->r->bus, 0, end, verify_leaf, s, err));
     out->signed_size = s->signed_size;
     return find_end(s, out, err);
 }
@@ -249,13 +254,13 @@ enum cs_rc rebuild(const struct rebuild *r, struct rebuilt *out, struct cs_err *
     int64_t end = 0;
     *out = (struct rebuilt){0};
     CS_TRY(r->bus->end(r->bus->ctx, &end, err));
-    struct survey *s = cs_calloc(1, sizeof(*s));
+    struct verify_pass *s = cs_calloc(1, sizeof(*s));
     if (s == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     s->r = r;
     s->parted = UINT64_MAX;
     s->theirs.bytes = CS_BUF_INIT(BUNDLE_BYTES);
-    const enum cs_rc rc = look(s, end, out, err);
+    const enum cs_rc rc = verify_all(s, end, out, err);
     cs_buf_done(&s->theirs.bytes);
     cs_free(s->prints);
     cs_free(s);

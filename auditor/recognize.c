@@ -1,4 +1,4 @@
-/* Directory against cs.audit; see recognize.h.
+/* Compares the log directory with cs.audit; see recognize.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "recognize.h"
 
@@ -9,7 +9,8 @@
 
 #include <string.h>
 
-/* More than an auditor sends again after a death, several times over: the newest index is there. */
+/* The number of records read from the end of cs.audit. It is several times what an auditor sends
+ * again after a crash, so these records include the highest index. */
 enum { TAIL = 16384 };
 
 static const char remedy[] = "stop here, and run 'countersign-auditor rebuild' with this auditor's "
@@ -17,10 +18,10 @@ static const char remedy[] = "stop here, and run 'countersign-auditor rebuild' w
 
 struct tail {
     struct store *store;
-    uint64_t end;   /* the highest index, and one */
-    uint64_t next;  /* every leaf below it is on cs.audit */
-    uint64_t other; /* the lowest one that the directory has differently; UINT64_MAX: none */
-    struct cs_tlog_head head; /* of the newest checkpoint there that the directory covers */
+    uint64_t end;             /* the highest index seen, plus one */
+    uint64_t next;            /* every leaf below it is on cs.audit */
+    uint64_t other;           /* first leaf that differs in the directory, or UINT64_MAX */
+    struct cs_tlog_head head; /* newest checkpoint seen that the directory covers */
 };
 
 static void note_checkpoint(struct tail *t, const struct leaf *l)
@@ -31,7 +32,7 @@ static void note_checkpoint(struct tail *t, const struct leaf *l)
         t->head = c.head;
 }
 
-static enum cs_rc take(void *self, const struct leaf *l, struct cs_err *err)
+static enum cs_rc compare_leaf(void *self, const struct leaf *l, struct cs_err *err)
 {
     struct tail *t = self;
     struct cs_hash mine;
@@ -49,7 +50,7 @@ static enum cs_rc take(void *self, const struct leaf *l, struct cs_err *err)
     return CS_OK;
 }
 
-/* It says something of every leaf below, also of those that were not read here. */
+/* The checkpoint's root also covers the earlier leaves, which were not read here. */
 static enum cs_rc compare_root(struct tail *t, struct cs_err *err)
 {
     if (t->other != UINT64_MAX)
@@ -68,7 +69,7 @@ enum cs_rc recognize(const struct leaves_bus *bus, struct store *store, uint64_t
     struct state *s = store_state(store);
     struct tail t = {.store = store, .next = s->republished, .other = UINT64_MAX};
     CS_TRY(bus->end(bus->ctx, &end, err));
-    CS_TRY(leaves_read(bus, end > TAIL ? end - TAIL : 0, end, take, &t, err));
+    CS_TRY(leaves_read(bus, end > TAIL ? end - TAIL : 0, end, compare_leaf, &t, err));
     if (CS_GUARD("audit-older-directory") && t.end > s->size)
         return cs_err_code(err, CS_FATAL, "auditor.behind",
                            "the log directory ends at leaf %llu, cs.audit has %llu: it is lost, or "
@@ -82,7 +83,7 @@ enum cs_rc recognize(const struct leaves_bus *bus, struct store *store, uint64_t
                            (unsigned long long)t.other, remedy);
     if (audited != NULL)
         *audited = t.end;
-    /* A Kafka that was made anew has less than this log sent to the former one. */
+    /* A replaced Kafka has fewer leaves than this log sent to the old one. */
     s->republished = t.next < t.end ? t.next : t.end;
     return CS_OK;
 }
@@ -97,7 +98,8 @@ enum cs_rc recognize_cluster(const struct state *s, const char *cluster, struct 
                        cluster, s->kafka);
 }
 
-/* A partition that ends before the log would give its next records offsets that the log has. */
+/* Checks that a new cluster was filled from this log. A partition that ends before the log's
+ * offset would give new records offsets that the log has already used. */
 static enum cs_rc is_filled(const struct leaves_bus *bus, partition_end *end_of, void *ctx,
                             struct store *store, bool *filled, struct cs_err *err)
 {

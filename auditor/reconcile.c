@@ -1,4 +1,4 @@
-/* Reading, catching up, comparing; see reconcile.h.
+/* Reads the HSM's counter, waits for the log to catch up, and compares the two; see reconcile.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "reconcile.h"
 
@@ -16,8 +16,9 @@
 static const char results[] = "cs.results";
 static const char check_name[] = "use_counter";
 
-/* Signatures that the log had before the counter was read are certainly in the counter. */
-static enum cs_rc copy_known(struct reconcile *r, struct cs_err *err)
+/* Copies the log's counts before the reading starts. The counter is certain to include these
+ * signatures. */
+static enum cs_rc snapshot_counts(struct reconcile *r, struct cs_err *err)
 {
     const struct uses *u = index_uses(r->index);
     uses_done(&r->known);
@@ -28,9 +29,10 @@ static enum cs_rc copy_known(struct reconcile *r, struct cs_err *err)
     return r->known.series != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-/* What was announced before the reading ended lies below these offsets. */
-static enum cs_rc note_ends(struct reconcile *r, const struct cs_bus_consumer *consumer,
-                            struct cs_err *err)
+/* Saves the end offsets of cs.results. Every operation announced before the reading finished is
+ * below them. */
+static enum cs_rc save_end_offsets(struct reconcile *r, const struct cs_bus_consumer *consumer,
+                                   struct cs_err *err)
 {
     int n = 0;
     CS_TRY(r->bus->partitions(r->bus->self, results, &n, err));
@@ -55,7 +57,7 @@ static bool caught_up(const struct reconcile *r)
     return true;
 }
 
-/* Each use is told once; when more follow, it is an alarm again. */
+/* Reports each discrepancy once. A new alarm is raised only if the discrepancy grows. */
 static void raise_alarm(struct reconcile *r, struct uses_base *b, int64_t beyond)
 {
     char reason[300];
@@ -80,7 +82,7 @@ static void raise_alarm(struct reconcile *r, struct uses_base *b, int64_t beyond
     alarm_publish(r->bus, r->store, results, b->key, "audit.unlogged_use", reason);
 }
 
-static void compare(struct reconcile *r, size_t i, bool *good, struct cs_err *err)
+static void compare_counter(struct reconcile *r, size_t i, bool *good, struct cs_err *err)
 {
     const struct counter_line *l = &r->lines[i];
     struct uses *u = index_uses(r->index);
@@ -90,7 +92,7 @@ static void compare(struct reconcile *r, size_t i, bool *good, struct cs_err *er
         struct uses_base first = {
             .counter = l->uses, .announced = after.announced, .made = r->before[i].made};
         cs_ignore(cs_strf(first.key, sizeof(first.key), NULL, "%s", l->key), "it fits");
-        cs_ignore(uses_base_add(u, &first, err), "the next reading will be the first");
+        cs_ignore(uses_base_add(u, &first, err), "the next reading sets the baseline");
         cs_log_info("use_counter.first", CS_KS("key", l->key), CS_KI("counter", (int64_t)l->uses));
         return;
     }
@@ -102,19 +104,19 @@ static void compare(struct reconcile *r, size_t i, bool *good, struct cs_err *er
     raise_alarm(r, b, beyond);
 }
 
-static void judge(struct reconcile *r)
+static void compare_all(struct reconcile *r)
 {
     struct cs_err err = {0};
     bool good = true;
     for (size_t i = 0; i < r->n; i++)
-        compare(r, i, &good, &err);
+        compare_counter(r, i, &good, &err);
     cs_app_check(r->app, check_name, good,
                  "the token's counter and the log do not agree; see 'alarm' in the log file");
     if (index_save(r->index, &err) != CS_OK)
         cs_log_error("uses.save", CS_KERR(&err));
 }
 
-static void take_answer(struct reconcile *r, const struct cs_bus_consumer *consumer)
+static void collect_reading(struct reconcile *r, const struct cs_bus_consumer *consumer)
 {
     char why[256];
     struct cs_err err = {0};
@@ -122,7 +124,7 @@ static void take_answer(struct reconcile *r, const struct cs_bus_consumer *consu
     if (s == COUNTER_BUSY)
         return;
     r->phase = RECONCILE_IDLE;
-    if (s != COUNTER_READ || note_ends(r, consumer, &err) != CS_OK) {
+    if (s != COUNTER_READ || save_end_offsets(r, consumer, &err) != CS_OK) {
         cs_app_check(r->app, check_name, false, s == COUNTER_READ ? err.msg : why);
         return;
     }
@@ -136,16 +138,16 @@ void reconcile_step(struct reconcile *r, const struct cs_bus_consumer *consumer,
     struct cs_err err = {0};
     if (r->counter == NULL || consumer == NULL)
         return;
-    if (r->phase == RECONCILE_IDLE && now_ms >= r->next_ms && copy_known(r, &err) == CS_OK) {
+    if (r->phase == RECONCILE_IDLE && now_ms >= r->next_ms && snapshot_counts(r, &err) == CS_OK) {
         r->next_ms = now_ms + r->interval_ms;
         r->phase = RECONCILE_ASKED;
         counter_ask(r->counter);
     } else if (r->phase == RECONCILE_ASKED) {
-        take_answer(r, consumer);
+        collect_reading(r, consumer);
     }
     if (r->phase == RECONCILE_CATCHING_UP && caught_up(r)) {
         r->phase = RECONCILE_IDLE;
-        judge(r);
+        compare_all(r);
     }
 }
 

@@ -1,4 +1,4 @@
-/* Spans of the leaves of one commit; see spans.h.
+/* Keeps the trace spans for the leaves of one commit; see spans.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "spans.h"
 
@@ -12,10 +12,11 @@
 
 enum { SPANS = 256 };
 
-static struct cs_span spans[SPANS]; /* of the auditor's one thread */
+static struct cs_span spans[SPANS]; /* used only by the auditor's main thread */
 static size_t n_spans;
 
-/* The header of an event, whoever signed it: a trace is no evidence. NULL: it has none. */
+/* Returns the event's header, or NULL. The signature is not verified, because a trace is not
+ * evidence. */
 static const Cs__Common__Header *header_of(const struct cs_record *r, struct cs_arena *a)
 {
     struct cs_raw_envelope raw;
@@ -39,7 +40,7 @@ void spans_note(const struct cs_record *r, uint64_t leaf, struct cs_arena *a)
     *s = cs_span_begin(CS_SPAN_CONSUMER, "leaf", h->traceparent);
     s->number = (int64_t)leaf;
     cs_ignore(cs_strf(s->about, sizeof(s->about), NULL, "%s", h->aggregate_id),
-              "a longer id is none of a request");
+              "a longer id is not a request id");
 }
 
 void spans_end(void)

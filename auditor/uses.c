@@ -1,4 +1,5 @@
-/* Counting uses; see uses.h. SPDX-License-Identifier: Apache-2.0 */
+/* Counts key usage and stores the counts; see uses.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "uses.h"
 
 #include "base/guard.h"
@@ -17,7 +18,7 @@
 #include <string.h>
 
 static const char head[] = "countersign-auditor-uses v1";
-static const char folded[] = "-"; /* boots that are long over, together */
+static const char folded[] = "-"; /* run id of a series that merges old keyd runs */
 enum { FOLD_AT = 2048, FOLD = 1024, TEXT_MAX = 8 << 20, WORDS = 8 };
 
 void uses_done(struct uses *u)
@@ -27,8 +28,8 @@ void uses_done(struct uses *u)
     *u = (struct uses){0};
 }
 
-static struct uses_series *find(const struct uses *u, const char *key, const char *boot,
-                                int partition)
+static struct uses_series *find_series(const struct uses *u, const char *key, const char *boot,
+                                       int partition)
 {
     for (size_t i = u->n_series; i-- > 0;) {
         struct uses_series *s = &u->series[i];
@@ -38,8 +39,8 @@ static struct uses_series *find(const struct uses *u, const char *key, const cha
     return NULL;
 }
 
-static enum cs_rc add(struct uses *u, const struct uses_series *fresh, struct uses_series **out,
-                      struct cs_err *err)
+static enum cs_rc add_series(struct uses *u, const struct uses_series *fresh,
+                             struct uses_series **out, struct cs_err *err)
 {
     struct uses_series *grown = cs_realloc(u->series, u->n_series + 1, sizeof(*grown));
     if (grown == NULL)
@@ -50,8 +51,9 @@ static enum cs_rc add(struct uses *u, const struct uses_series *fresh, struct us
     return CS_OK;
 }
 
-/* The first of its boot: the one that speaks for all its partitions. */
-static bool speaks(const struct uses *u, size_t i)
+/* Returns true for the first series of a key and keyd run. keyd numbers operations across
+ * partitions, so each run is counted only once. */
+static bool is_first_of_run(const struct uses *u, size_t i)
 {
     for (size_t k = 0; k < i; k++) {
         if (strcmp(u->series[k].boot, u->series[i].boot) == 0 &&
@@ -80,14 +82,14 @@ struct uses_totals uses_total(const struct uses *u, const char *key)
         if (strcmp(key, "*") != 0 && strcmp(key, u->series[i].key) != 0)
             continue;
         t.made += u->series[i].made;
-        if (speaks(u, i))
+        if (is_first_of_run(u, i))
             t.announced += announced_by(u, i);
     }
     return t;
 }
 
-/* Boots that are over grow without end: the oldest become one line for each key. */
-static enum cs_rc fold(struct uses *u, struct cs_err *err)
+/* Merges the oldest series into one per key. Otherwise the list would grow with every keyd run. */
+static enum cs_rc merge_old_series(struct uses *u, struct cs_err *err)
 {
     struct uses old = {.series = u->series, .n_series = FOLD};
     for (size_t i = 0; i < FOLD; i++) {
@@ -103,7 +105,7 @@ static enum cs_rc fold(struct uses *u, struct cs_err *err)
         struct uses_series *out = NULL;
         CS_TRY(cs_strf(line.key, sizeof(line.key), err, "%s", key));
         CS_TRY(cs_strf(line.boot, sizeof(line.boot), err, "%s", folded));
-        CS_TRY(add(u, &line, &out, err));
+        CS_TRY(add_series(u, &line, &out, err));
         old.series = u->series;
     }
     memmove(u->series, u->series + FOLD, (u->n_series - FOLD) * sizeof(u->series[0]));
@@ -111,8 +113,8 @@ static enum cs_rc fold(struct uses *u, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc get(struct uses *u, struct cs_bytes spki, const char *boot, int partition,
-                      struct uses_series **out, struct cs_err *err)
+static enum cs_rc find_or_add_series(struct uses *u, struct cs_bytes spki, const char *boot,
+                                     int partition, struct uses_series **out, struct cs_err *err)
 {
     struct uses_series fresh = {.partition = partition};
     if (spki.len != CS_SHA256_SIZE)
@@ -121,22 +123,23 @@ static enum cs_rc get(struct uses *u, struct cs_bytes spki, const char *boot, in
     CS_TRY(cs_strf(fresh.boot, sizeof(fresh.boot), err, "%.39s", boot));
     if (fresh.boot[0] == '\0' || strcspn(fresh.boot, " \n") != strlen(fresh.boot))
         return CS_OK;
-    *out = find(u, fresh.key, fresh.boot, partition);
+    *out = find_series(u, fresh.key, fresh.boot, partition);
     if (*out != NULL)
         return CS_OK;
     if (u->n_series >= FOLD_AT)
-        CS_TRY(fold(u, err));
-    return add(u, &fresh, out, err);
+        CS_TRY(merge_old_series(u, err));
+    return add_series(u, &fresh, out, err);
 }
 
-/* keyd's events reach a partition in the order of their numbers: a lower one is a repeat. */
+/* keyd's events reach a partition in the order of their numbers, so a lower number is a
+ * duplicate. */
 enum cs_rc uses_note(struct uses *u, const struct cs_event *e, struct cs_err *err)
 {
     const bool started = cs_uses_announces(e->message);
     struct cs_use use;
     for (struct cs_uses at = {0}; cs_uses_next(e->message, &at, &use);) {
         struct uses_series *s = NULL;
-        CS_TRY(get(u, use.key_spki_sha256, use.boot, e->header->partition, &s, err));
+        CS_TRY(find_or_add_series(u, use.key_spki_sha256, use.boot, e->header->partition, &s, err));
         if (s == NULL)
             continue;
         if (started && use.number > s->announced)
@@ -168,8 +171,8 @@ enum cs_rc uses_base_add(struct uses *u, const struct uses_base *b, struct cs_er
     return CS_OK;
 }
 
-/* At the first reading some uses may have been announced and not made: each of them may be counted
- * before or after it. */
+/* At the baseline, some operations may have been announced but not yet made. The HSM may have
+ * counted each of them before or after that reading, so the bounds allow for both. */
 int64_t uses_beyond(const struct uses_base *b, uint64_t counter, const struct uses_totals *before,
                     const struct uses_totals *after)
 {
@@ -236,7 +239,7 @@ static enum cs_rc read_series(struct uses *u, char *const w[WORDS], struct cs_er
         s.partition = (int)partition;
     CS_TRY(cs_strf(s.key, sizeof(s.key), err, "%s", w[1]));
     CS_TRY(cs_strf(s.boot, sizeof(s.boot), err, "%s", w[2]));
-    return add(u, &s, &out, err);
+    return add_series(u, &s, &out, err);
 }
 
 static enum cs_rc read_base(struct uses *u, char *const w[WORDS], struct cs_err *err)

@@ -1,4 +1,5 @@
-/* Rounds of cosigning; see witness.h. SPDX-License-Identifier: Apache-2.0 */
+/* Runs the rounds in which witnesses cosign a checkpoint; see witness.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "witness.h"
 
 #include "adapter/logsource/tiles.h"
@@ -21,7 +22,7 @@
 
 enum {
     TIMEOUT_MS = 10000,
-    ROUND_MS = 5000, /* then the next round begins without those who did not answer */
+    ROUND_MS = 5000, /* after this, the next round does not wait for slow witnesses */
     STALE_MS = 60000,
     BACKOFF_MS = 1000,
     BACKOFF_MAX_MS = 60000,
@@ -37,24 +38,24 @@ struct witness {
     struct cs_log_source *source;
     pthread_t thread;
     bool started;
-    uint64_t seen; /* size that it cosigned last, as far as we know */
+    uint64_t seen; /* last tree size that it is known to have cosigned */
     unsigned failures;
-    /* Under the lock. */
+    /* The members below are guarded by all->lock. */
     uint64_t done; /* number of the last round it took part in */
     bool away;
     struct cs_buf line; /* its cosignature in the current round */
 };
 
 struct witnesses {
-    pthread_mutex_t lock; /* everything below, and the fields that say so above */
+    pthread_mutex_t lock; /* guards the members below and those marked in struct witness */
     pthread_cond_t changed;
     bool stop;
     int interval_ms;
     struct witness list[WITNESSES_MAX];
     size_t n;
-    struct cs_buf latest; /* offered last */
-    uint64_t round;       /* its number; 0: none yet */
-    struct cs_buf note;   /* of the round */
+    struct cs_buf latest; /* the last checkpoint offered */
+    uint64_t round;       /* number of the current round, or 0 */
+    struct cs_buf note;   /* the current round's checkpoint */
     int64_t began_ms;
     bool fresh; /* a cosignature arrived since the last collection */
     size_t best;
@@ -97,8 +98,9 @@ static bool read_size(struct cs_bytes text, uint64_t *out)
     return true;
 }
 
-/* What only happens when the log, or somebody's memory of it, was changed. */
-static enum cs_rc contradict(struct witness *w, struct cs_err *err, const char *what)
+/* Raises an alarm. A contradiction occurs only if the log or the witness's record of it was
+ * changed. */
+static enum cs_rc report_contradiction(struct witness *w, struct cs_err *err, const char *what)
 {
     struct witnesses *all = w->all;
     pthread_mutex_lock(&all->lock);
@@ -110,21 +112,22 @@ static enum cs_rc contradict(struct witness *w, struct cs_err *err, const char *
     return cs_err_code(err, CS_DENIED, "witness.contradicts", "%s", what);
 }
 
-static enum cs_rc conflict(struct witness *w, const struct cs_checkpoint *c, struct cs_bytes answer,
-                           struct cs_err *err)
+static enum cs_rc handle_conflict(struct witness *w, const struct cs_checkpoint *c,
+                                  struct cs_bytes answer, struct cs_err *err)
 {
     uint64_t size = 0;
     if (!read_size(answer, &size))
         return cs_err_code(err, CS_RETRY, "witness.answer", "409 without a tree size");
     w->seen = size;
     if (size > c->head.size)
-        return contradict(w, err,
-                          "it has cosigned a larger tree than this log has: was a backup "
-                          "restored, or does another auditor write under this origin?");
-    return CS_CONFLICT; /* again, from the size that it said */
+        return report_contradiction(w, err,
+                                    "it has cosigned a larger tree than this log has: was a backup "
+                                    "restored, or does another auditor write under this origin?");
+    return CS_CONFLICT; /* retry from the size that the witness returned */
 }
 
-/* CS_OK: its cosignature is in *line. CS_CONFLICT: ask again. */
+/* Submits a checkpoint once. Returns CS_OK with the cosignature in *line, or CS_CONFLICT if the
+ * caller should retry. */
 static enum cs_rc submit(struct witness *w, const struct cs_checkpoint *c, struct cs_bytes note,
                          struct cs_buf *line, struct cs_err *err)
 {
@@ -136,11 +139,11 @@ static enum cs_rc submit(struct witness *w, const struct cs_checkpoint *c, struc
     CS_TRY(make_body(w, c, note, &body, err));
     CS_TRY(cs_witness_add_checkpoint(w->http, cs_buf_view(&body), &status, &answer, err));
     if (status == 409)
-        return conflict(w, c, cs_buf_view(&answer), err);
+        return handle_conflict(w, c, cs_buf_view(&answer), err);
     if (status == 422)
-        return contradict(w, err,
-                          "it refuses the consistency proof: the log that it knows is "
-                          "another one");
+        return report_contradiction(w, err,
+                                    "it refuses the consistency proof: the log that it knows is "
+                                    "another one");
     if (status != 200)
         return cs_err_code(err, CS_RETRY, "witness.refuses", "it answers %ld: %.*s", status,
                            (int)(answer.len < 120 ? answer.len : 120),
@@ -165,7 +168,8 @@ static enum cs_rc cosign(struct witness *w, struct cs_bytes note, struct cs_buf 
 
 /* --- the threads ------------------------------------------------------------------------------ */
 
-/* Waits, under the lock, for a round that this witness has not seen; false: the end. */
+/* Waits for a round that this witness has not handled. The caller holds the lock. Returns false
+ * at shutdown. */
 static bool next_round(struct witness *w, struct cs_buf *note, uint64_t *round)
 {
     struct witnesses *all = w->all;
@@ -269,8 +273,8 @@ void witnesses_offer(struct witnesses *w, struct cs_bytes note)
     pthread_mutex_unlock(&w->lock);
 }
 
-/* More cosignatures are better than newer ones, but not for ever. */
-static bool worth_it(struct witnesses *w, size_t n)
+/* Prefers a checkpoint with more cosignatures to a newer one with fewer, but only for STALE_MS. */
+static bool should_publish(struct witnesses *w, size_t n)
 {
     const int64_t now = cs_monotonic_ms();
     if (n == 0 || (n < w->best && now - w->best_ms < STALE_MS))
@@ -295,7 +299,7 @@ bool witnesses_collect(struct witnesses *w, struct cs_buf *note, size_t *n)
             *n += w->list[i].line.len > 0 ? 1 : 0;
             good = cs_buf_add(note, w->list[i].line.ptr, w->list[i].line.len, NULL) == CS_OK;
         }
-        good = good && worth_it(w, *n);
+        good = good && should_publish(w, *n);
     }
     size_t away = 0;
     for (size_t i = 0; i < w->n; i++)
@@ -316,10 +320,10 @@ bool witnesses_content(struct witnesses *w, char *why, size_t size)
     return *why == '\0';
 }
 
-/* --- beginning and end ------------------------------------------------------------------------ */
+/* --- Startup and shutdown -------------------------------------------------------------------- */
 
-static enum cs_rc add(struct witnesses *w, const struct witnesses_options *o, const char *entry,
-                      struct cs_err *err)
+static enum cs_rc add_witness(struct witnesses *w, const struct witnesses_options *o,
+                              const char *entry, struct cs_err *err)
 {
     char key[512];
     struct witness *x = &w->list[w->n];
@@ -352,7 +356,7 @@ static enum cs_rc start_all(struct witnesses *w, const struct witnesses_options 
     for (char *e = strtok_r(list, ",", &rest); e != NULL; e = strtok_r(NULL, ",", &rest)) {
         for (char *end = e + strlen(e); end > e && strchr(" \t\r\n", end[-1]) != NULL; end--)
             end[-1] = '\0';
-        CS_TRY(add(w, o, e, err));
+        CS_TRY(add_witness(w, o, e, err));
     }
     for (size_t i = 0; i < w->n; i++) {
         if (pthread_create(&w->list[i].thread, NULL, witness_run, &w->list[i]) != 0)

@@ -1,32 +1,37 @@
-/* Witnesses: others who see each checkpoint, check that the log has only grown, and cosign it (C2SP
- * tlog-witness, tlog-cosignature). One that is away delays nothing.
+/* Submits checkpoints to witnesses: third parties that check that the log has only grown, and
+ * cosign it (C2SP tlog-witness and tlog-cosignature). An unavailable witness does not delay the
+ * log.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
+/* The most witnesses that can be configured. */
 enum { WITNESSES_MAX = 16 };
 
 struct witnesses;
 
+/* The settings for witnesses_start(). */
 struct witnesses_options {
-    const char *list;      /* "VERIFIER-KEY URL, VERIFIER-KEY URL"; "": none */
-    const char *ca_file;   /* for https; "": the system's */
-    const char *directory; /* the log's, for consistency proofs */
-    int interval_ms;       /* at least so long between two checkpoints that are submitted */
+    const char *list;      /* "VERIFIER-KEY URL, VERIFIER-KEY URL", or "" */
+    const char *ca_file;   /* CA file for HTTPS, or "" for the system's */
+    const char *directory; /* the log directory, for consistency proofs */
+    int interval_ms;       /* minimum time between two submitted checkpoints */
 };
 
-/* A thread for each witness. CS_INVALID names the entry that is wrong; CS_FATAL. With an empty list
- * *out is NULL, which every function here takes. */
+/* Starts one thread per witness. Returns CS_INVALID, naming the entry, if the list is malformed,
+ * and CS_FATAL if a thread cannot start. An empty list sets *out to NULL, which all functions
+ * here accept. */
 enum cs_rc witnesses_start(const struct witnesses_options *o, struct witnesses **out,
                            struct cs_err *err) CS_MUST_CHECK;
+/* Stops the threads and frees 'w'. */
 void witnesses_stop(struct witnesses *w);
 
-/* The checkpoint that was published last, as the log signed it (copied). A new round begins with it
- * when the round before is over: all have answered, or had their time. */
+/* Offers the latest published checkpoint, as signed by the log; the note is copied. It starts a
+ * new round if the previous one is over, that is, all witnesses have responded or timed out. */
 void witnesses_offer(struct witnesses *w, struct cs_bytes note);
-/* True when *note was filled: a checkpoint with all cosignatures that it has so far, worth being
- * published in place of the one with fewer; *n says how many. */
+/* Returns true if a newly cosigned checkpoint should replace the published one. In that case
+ * 'note' holds the checkpoint with all its cosignatures so far, and *n is their number. */
 bool witnesses_collect(struct witnesses *w, struct cs_buf *note, size_t *n);
-/* False when a witness contradicts this log: it has seen a larger one, or refuses the proof. *why
- * (a copy, size bytes) tells. */
+/* Returns false if a witness contradicts this log: it has seen a larger tree or rejects the
+ * consistency proof. The reason is copied to 'why', which has 'size' bytes. */
 bool witnesses_content(struct witnesses *w, char *why, size_t size);

@@ -1,4 +1,4 @@
-/* Alarms as the auditor publishes them: a record for the log, and a note that proves whose it is.
+/* Tests that the auditor publishes an alarm as a record with a note signed by the log's key.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "alarm.h"
 #include "story.h"
@@ -15,7 +15,7 @@
 #include <cmocka.h>
 #include <stdio.h>
 
-static void the_log_signs_its_alarms(void **state)
+static void signs_alarms_with_the_log_key(void **state)
 {
     CS_AUTO(story) s = story_new(0);
     CS_AUTO(cs_trust) trust = NULL;
@@ -55,6 +55,6 @@ static void the_log_signs_its_alarms(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(the_log_signs_its_alarms)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(signs_alarms_with_the_log_key)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,16 +1,17 @@
-/* The order in which what was read together is logged. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the order in which a batch of records is appended to the log.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
 #include "order.h"
 
 #include <cmocka.h>
 
-static void records_stand_by_time_and_partitions_stay_whole(void **state)
+static void sorts_by_time_and_keeps_partition_order(void **state)
 {
     (void)state;
     struct cs_record r[] = {
         {.topic = "cs.events", .partition = 1, .offset = 7, .timestamp_ms = 30},
-        {.topic = "cs.events", .partition = 1, .offset = 8, .timestamp_ms = 10}, /* another clock */
+        {.topic = "cs.events", .partition = 1, .offset = 8, .timestamp_ms = 10}, /* clock skew */
         {.topic = "cs.events", .partition = 1, .offset = 9, .timestamp_ms = 60},
         {.topic = "cs.commands", .partition = 1, .offset = 3, .timestamp_ms = 20},
         {.topic = "cs.commands", .partition = 1, .offset = 4, .timestamp_ms = 30},
@@ -23,7 +24,6 @@ static void records_stand_by_time_and_partitions_stay_whole(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(records_stand_by_time_and_partitions_stay_whole)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(sorts_by_time_and_keeps_partition_order)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

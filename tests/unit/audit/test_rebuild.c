@@ -1,5 +1,6 @@
-/* A log directory that is lost, old, a hot copy, or of another Kafka: it is never continued into a
- * fork, and cs.audit makes the same files again. SPDX-License-Identifier: Apache-2.0 */
+/* Tests log directories that are lost, outdated, copied while in use, or tied to another Kafka.
+ * The auditor must never fork the log, and a rebuild from cs.audit must produce identical files.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "fake/bus_fake.h"
 #include "rebuild.h"
 #include "recognize.h"
@@ -24,8 +25,8 @@
 
 #define ORIGIN "countersign/test"
 
-/* A Kafka that has cs.audit, and the directory of the auditor that wrote it. */
-struct world {
+/* A fake Kafka with cs.audit, and the directory of the auditor that wrote it. */
+struct fixture {
     struct story *s;
     struct bus_fake kafka;
     struct leaves_bus bus;
@@ -53,36 +54,36 @@ static enum cs_rc open_at(void *ctx, int64_t from, const struct cs_bus_consumer 
     return CS_OK;
 }
 
-static void close_it(void *ctx, const struct cs_bus_consumer *c)
+static void close_consumer(void *ctx, const struct cs_bus_consumer *c)
 {
     (void)ctx;
     bus_fake_close(c);
 }
 
-static void new_kafka(struct world *w)
+static void new_kafka(struct fixture *w)
 {
     bus_fake_init(&w->kafka);
     bus_fake_topic(&w->kafka, "cs.audit", 1);
-    w->bus =
-        (struct leaves_bus){.ctx = &w->kafka, .end = end_of, .open = open_at, .close = close_it};
+    w->bus = (struct leaves_bus){
+        .ctx = &w->kafka, .end = end_of, .open = open_at, .close = close_consumer};
 }
 
-static void path_in(const struct world *w, const char *name, char out[300])
+static void path_in(const struct fixture *w, const char *name, char out[300])
 {
     assert_ok(cs_strf(out, 300, NULL, "%s/%s", w->dir, name), &(struct cs_err){0});
 }
 
-static void begin(struct world *w)
+static void begin(struct fixture *w)
 {
     struct cs_err err = {0};
-    *w = (struct world){.s = story_new(1)};
+    *w = (struct fixture){.s = story_new(1)};
     new_kafka(w);
     harness_tmpdir(w->dir, sizeof(w->dir));
     path_in(w, "log", w->log);
     assert_ok(cs_trust_parse(cs_bytes_str(w->s->root_text), w->s->registry, &w->trust, &err), &err);
 }
 
-static void end(struct world *w)
+static void end(struct fixture *w)
 {
     bus_fake_done(&w->kafka);
     cs_trust_free(w->trust);
@@ -90,7 +91,7 @@ static void end(struct world *w)
     harness_tmpdir_remove(w->dir);
 }
 
-static struct store *open_log(const struct world *w, const char *directory)
+static struct store *open_log(const struct fixture *w, const char *directory)
 {
     struct store *s = NULL;
     struct cs_err err = {0};
@@ -98,8 +99,9 @@ static struct store *open_log(const struct world *w, const char *directory)
     return s;
 }
 
-/* Leaves 'from' to 'to' as the auditor takes them: into the log, onto cs.audit, published. */
-static void append(struct world *w, struct store *s, size_t from, size_t to)
+/* Appends leaves 'from' to 'to' as the auditor does: to the log, to cs.audit, then as a
+ * checkpoint. */
+static void append(struct fixture *w, struct store *s, size_t from, size_t to)
 {
     struct cs_err err = {0};
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
@@ -129,8 +131,8 @@ static void append(struct world *w, struct store *s, size_t from, size_t to)
     assert_ok(store_save_state(s, &err), &err);
 }
 
-/* A log of 'n' leaves in commits of 'step'. */
-static void fill(struct world *w, size_t n, size_t step)
+/* Writes a log of 'n' leaves, committing after every 'step'. */
+static void fill(struct fixture *w, size_t n, size_t step)
 {
     CS_AUTO(store) s = open_log(w, w->log);
     for (size_t i = 0; i < n; i += step)
@@ -157,8 +159,8 @@ static enum cs_rc no_blob(void *self, const char *name, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc make_anew(const struct world *w, const char *directory, struct rebuilt *out,
-                            struct cs_err *err)
+static enum cs_rc rebuild_into(const struct fixture *w, const char *directory, struct rebuilt *out,
+                               struct cs_err *err)
 {
     CS_AUTO(store) s = NULL;
     struct store_claims claims;
@@ -168,8 +170,8 @@ static enum cs_rc make_anew(const struct world *w, const char *directory, struct
     return rebuild(&r, out, err);
 }
 
-/* Every file that the checkpoint covers, and the state. */
-static void assert_same_log(const struct world *w, const char *directory)
+/* Compares the checkpoint, the state and all full tiles. */
+static void assert_same_log(const struct fixture *w, const char *directory)
 {
     static const char *const files[] = {"checkpoint", "state", "tile"};
     for (size_t i = 0; i < 3; i++) {
@@ -181,30 +183,30 @@ static void assert_same_log(const struct world *w, const char *directory)
     }
 }
 
-static void the_same_files_come_out_of_cs_audit(void **state)
+static void rebuilds_identical_files_from_cs_audit(void **state)
 {
-    struct world w;
+    struct fixture w;
     struct rebuilt done;
-    char anew[300];
+    char target[300];
     struct cs_err err = {0};
     (void)state;
     begin(&w);
     fill(&w, 700, 90);
-    path_in(&w, "anew", anew);
-    assert_ok(make_anew(&w, anew, &done, &err), &err);
+    path_in(&w, "anew", target);
+    assert_ok(rebuild_into(&w, target, &done, &err), &err);
     assert_int_equal(done.size, 700);
     assert_int_equal(done.signed_size, 700);
-    assert_same_log(&w, anew);
-    /* And it goes on from there. */
-    CS_AUTO(store) s = open_log(&w, anew);
+    assert_same_log(&w, target);
+    /* The rebuilt log can be continued. */
+    CS_AUTO(store) s = open_log(&w, target);
     assert_ok(recognize(&w.bus, s, NULL, &err), &err);
     append(&w, s, 700, 800);
     end(&w);
 }
 
-static void an_older_copy_is_refused_and_then_completed(void **state)
+static void rejects_outdated_copy_until_rebuilt(void **state)
 {
-    struct world w;
+    struct fixture w;
     struct rebuilt done;
     char old[300];
     struct cs_err err = {0};
@@ -221,15 +223,16 @@ static void an_older_copy_is_refused_and_then_completed(void **state)
     assert_string_equal(err.code, "auditor.behind");
     assert_non_null(strstr(err.msg, "countersign-auditor rebuild"));
     store_freep(&s);
-    assert_ok(make_anew(&w, old, &done, &err), &err);
+    assert_ok(rebuild_into(&w, old, &done, &err), &err);
     assert_same_log(&w, old);
     end(&w);
 }
 
-/* An auditor of an older build went on from an old copy: the same records, in another order. */
-static void a_fork_is_refused_by_both(void **state)
+/* An older auditor continued from an outdated copy and logged the same records in a different
+ * order. */
+static void startup_and_rebuild_reject_a_fork(void **state)
 {
-    struct world w;
+    struct fixture w;
     struct rebuilt done;
     char old[300];
     struct cs_err err = {0};
@@ -242,14 +245,14 @@ static void a_fork_is_refused_by_both(void **state)
     append(&w, s, 300, 400);
     store_freep(&s);
     s = open_log(&w, old);
-    struct world elsewhere = {.s = w.s};
+    struct fixture elsewhere = {.s = w.s};
     new_kafka(&elsewhere);
     append(&elsewhere, s, 301, 420);
     bus_fake_done(&elsewhere.kafka);
     assert_rc(CS_FATAL, recognize(&w.bus, s, NULL, &err));
     assert_string_equal(err.code, "auditor.forked");
     store_freep(&s);
-    assert_rc(CS_FATAL, make_anew(&w, old, &done, &err));
+    assert_rc(CS_FATAL, rebuild_into(&w, old, &done, &err));
     assert_string_equal(err.code, "auditor.forked");
     assert_non_null(strstr(err.msg, "leaf 300:"));
     end(&w);
@@ -257,7 +260,7 @@ static void a_fork_is_refused_by_both(void **state)
 
 static void published_leaves_are_not_replaced(void **state)
 {
-    struct world w;
+    struct fixture w;
     struct rebuilt done;
     char old[300];
     struct cs_err err = {0};
@@ -267,20 +270,20 @@ static void published_leaves_are_not_replaced(void **state)
     path_in(&w, "old", old);
     copy(w.log, old);
     CS_AUTO(store) s = open_log(&w, old);
-    struct world elsewhere = {.s = w.s};
+    struct fixture elsewhere = {.s = w.s};
     new_kafka(&elsewhere);
     append(&elsewhere, s, 301, 350);
     bus_fake_done(&elsewhere.kafka);
     store_freep(&s);
     s = open_log(&w, w.log);
     append(&w, s, 300, 400);
-    assert_rc(CS_FATAL, make_anew(&w, old, &done, &err));
+    assert_rc(CS_FATAL, rebuild_into(&w, old, &done, &err));
     assert_string_equal(err.code, "auditor.forked");
     assert_non_null(strstr(err.msg, "leaf 300:"));
     end(&w);
 }
 
-static void put_leaf(struct world *w, uint64_t index, const char *text)
+static void put_leaf(struct fixture *w, uint64_t index, const char *text)
 {
     struct cs_err err = {0};
     Cs__Audit__Leaf m = CS__AUDIT__LEAF__INIT;
@@ -292,7 +295,7 @@ static void put_leaf(struct world *w, uint64_t index, const char *text)
     assert_ok(w->kafka.port.send(&w->kafka, &r, NULL, NULL, &err), &err);
 }
 
-static void a_topic_that_contradicts_itself_is_refused(void **state)
+static void rejects_conflicting_or_missing_leaves(void **state)
 {
     static const struct {
         uint64_t index;
@@ -301,27 +304,27 @@ static void a_topic_that_contradicts_itself_is_refused(void **state)
     } rows[] = {{17, "auditor.forked", "leaf 17:"}, {102, "auditor.lost", "lacks leaf 100"}};
     (void)state;
     for (size_t i = 0; i < 2; i++) {
-        struct world w;
+        struct fixture w;
         struct rebuilt done;
-        char anew[300];
+        char target[300];
         struct cs_err err = {0};
         begin(&w);
         fill(&w, 100, 100);
         put_leaf(&w, rows[i].index, "another");
-        path_in(&w, "anew", anew);
-        assert_rc(CS_FATAL, make_anew(&w, anew, &done, &err));
+        path_in(&w, "anew", target);
+        assert_rc(CS_FATAL, rebuild_into(&w, target, &done, &err));
         assert_string_equal(err.code, rows[i].code);
         assert_non_null(strstr(err.msg, rows[i].where));
         end(&w);
     }
 }
 
-/* Somebody put a leaf of his own in the place of the auditor's: its checkpoint tells. */
-static void leaves_that_nobody_signed_are_refused(void **state)
+/* An attacker replaced one of the auditor's leaves. The signed checkpoint reveals it. */
+static void rejects_leaves_that_contradict_a_checkpoint(void **state)
 {
-    struct world w;
+    struct fixture w;
     struct rebuilt done;
-    char anew[300];
+    char target[300];
     struct cs_err err = {0};
     (void)state;
     begin(&w);
@@ -334,14 +337,14 @@ static void leaves_that_nobody_signed_are_refused(void **state)
         assert_ok(w.kafka.port.send(&w.kafka, &r, NULL, NULL, &err), &err);
     }
     bus_fake_done(&honest);
-    path_in(&w, "anew", anew);
-    assert_rc(CS_FATAL, make_anew(&w, anew, &done, &err));
+    path_in(&w, "anew", target);
+    assert_rc(CS_FATAL, rebuild_into(&w, target, &done, &err));
     assert_string_equal(err.code, "auditor.forked");
     end(&w);
 }
 
-/* As countersign-recover fills it, and as older builds wrote it: leaves alone. */
-static void republish_all(struct world *w, uint64_t n)
+/* Publishes leaves without checkpoints, as countersign-recover and older versions do. */
+static void republish_all(struct fixture *w, uint64_t n)
 {
     struct cs_err err = {0};
     struct cs_bytes entries[CS_TLOG_TILE];
@@ -371,9 +374,9 @@ static enum cs_rc partition_ends(void *ctx, const char *topic, int partition, in
     return CS_OK;
 }
 
-static void another_kafka_is_taken_over_once_it_is_filled(void **state)
+static void accepts_new_cluster_only_when_filled(void **state)
 {
-    struct world w;
+    struct fixture w;
     int64_t ends = 0;
     struct cs_err err = {0};
     (void)state;
@@ -405,9 +408,9 @@ static void another_kafka_is_taken_over_once_it_is_filled(void **state)
     end(&w);
 }
 
-static void what_cs_audit_lacks_is_sent_again(void **state)
+static void republishes_leaves_missing_from_cs_audit(void **state)
 {
-    struct world w;
+    struct fixture w;
     struct cs_err err = {0};
     (void)state;
     begin(&w);
@@ -421,10 +424,10 @@ static void what_cs_audit_lacks_is_sent_again(void **state)
     end(&w);
 }
 
-/* From a backup, with the Kafka lost: the directory has all that there is. */
-static void a_hot_copy_is_made_whole_from_itself(void **state)
+/* The directory comes from a backup and Kafka is lost, so the directory is the only source. */
+static void repairs_hot_copy_without_kafka(void **state)
 {
-    struct world w;
+    struct fixture w;
     struct store *s = NULL;
     struct rebuilt done;
     char hot[300];
@@ -444,7 +447,7 @@ static void a_hot_copy_is_made_whole_from_itself(void **state)
         assert_rc(CS_FATAL, store_open(hot, ORIGIN, w.s->keys[STORY_AUDITOR], &s, &err));
         assert_string_equal(err.code, "auditor.damaged");
         assert_non_null(strstr(err.msg, "countersign-auditor rebuild"));
-        assert_ok(make_anew(&w, hot, &done, &err), &err);
+        assert_ok(rebuild_into(&w, hot, &done, &err), &err);
         assert_int_equal(done.size, 700);
         assert_int_equal(done.from_audit, 0);
         s = open_log(&w, hot);
@@ -457,15 +460,15 @@ static void a_hot_copy_is_made_whole_from_itself(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(the_same_files_come_out_of_cs_audit),
-        cmocka_unit_test(an_older_copy_is_refused_and_then_completed),
-        cmocka_unit_test(a_fork_is_refused_by_both),
+        cmocka_unit_test(rebuilds_identical_files_from_cs_audit),
+        cmocka_unit_test(rejects_outdated_copy_until_rebuilt),
+        cmocka_unit_test(startup_and_rebuild_reject_a_fork),
         cmocka_unit_test(published_leaves_are_not_replaced),
-        cmocka_unit_test(a_topic_that_contradicts_itself_is_refused),
-        cmocka_unit_test(leaves_that_nobody_signed_are_refused),
-        cmocka_unit_test(another_kafka_is_taken_over_once_it_is_filled),
-        cmocka_unit_test(what_cs_audit_lacks_is_sent_again),
-        cmocka_unit_test(a_hot_copy_is_made_whole_from_itself),
+        cmocka_unit_test(rejects_conflicting_or_missing_leaves),
+        cmocka_unit_test(rejects_leaves_that_contradict_a_checkpoint),
+        cmocka_unit_test(accepts_new_cluster_only_when_filled),
+        cmocka_unit_test(republishes_leaves_missing_from_cs_audit),
+        cmocka_unit_test(repairs_hot_copy_without_kafka),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

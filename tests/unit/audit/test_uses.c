@@ -1,5 +1,6 @@
-/* What the auditor makes out of its log: where requests end, how often keys were used, and whether
- * the token's counter agrees. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the data that the auditor derives from its log: final states, key usage counts, and the
+ * comparison with the HSM's counter.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "counter.h"
 #include "index.h"
 #include "inspected.h"
@@ -60,7 +61,7 @@ static void assert_uses(const struct opened *o, uint64_t announced, uint64_t mad
     assert_int_equal(t.made, made);
 }
 
-static void the_index_is_made_from_the_log(void **state)
+static void builds_index_from_the_log(void **state)
 {
     CS_AUTO(story) s = story_new(0);
     struct opened o;
@@ -79,7 +80,7 @@ static void the_index_is_made_from_the_log(void **state)
     assert_false(finals_find(index_finals(o.index), "../../etc/passwd", &leaf));
     assert_ok(index_save(o.index, &err), &err);
     close_index(&o);
-    /* The log grew while nobody made the index. */
+    /* The log grows while the index is closed. */
     story_sign(s, &(struct story_request){.id = ID("4")});
     story_write(s, o.directory, 0);
     open_index(&o, s);
@@ -91,9 +92,9 @@ static void the_index_is_made_from_the_log(void **state)
     harness_tmpdir_remove(o.directory);
 }
 
-/* An auditor must not start with an older one. Nobody but the root key makes its version higher,
- * and the file beside the log is none that was published. */
-static void the_log_tells_which_registry_was_published(void **state)
+/* An auditor must not start with a registry older than the published one. Only a root-signed
+ * registry in the log raises that version; the local registry file does not. */
+static void finds_published_registry_version(void **state)
 {
     CS_AUTO(story) s = story_new(0);
     CS_AUTO(cs_trust) trust = NULL;
@@ -103,7 +104,7 @@ static void the_log_tells_which_registry_was_published(void **state)
     story_new_registry(s);
     const uint64_t published = s->registry_version;
     story_rotate_unpublished(s, STORY_NOTIFIER, false);
-    story_publish_false_registry(s); /* a higher one still */
+    story_publish_false_registry(s); /* an even higher version */
     begin(&o, s);
     open_index(&o, s);
     assert_int_equal(index_registry(o.index), published);
@@ -116,8 +117,8 @@ static void the_log_tells_which_registry_was_published(void **state)
     assert_string_equal(err.code, "trust.older");
 }
 
-/* What was counted and not written down is counted again, not twice. */
-static void a_death_neither_loses_nor_repeats_uses(void **state)
+/* Counts that were not saved are recomputed without being counted twice. */
+static void crash_neither_loses_nor_repeats_counts(void **state)
 {
     CS_AUTO(story) s = story_new(0);
     struct opened o;
@@ -132,8 +133,8 @@ static void a_death_neither_loses_nor_repeats_uses(void **state)
     harness_tmpdir_remove(o.directory);
 }
 
-/* One event tells of many uses, of several requests even; a repeat of it of none. */
-static void the_uses_of_archives_are_counted(void **state)
+/* One event can report many operations, even for several requests. A duplicate of it adds none. */
+static void counts_operations_of_archives(void **state)
 {
     struct story_request r[] = {{.id = ID("1")}, {.id = ID("2")}};
     CS_AUTO(story) s = story_new(0);
@@ -154,7 +155,7 @@ static void the_uses_of_archives_are_counted(void **state)
     harness_tmpdir_remove(o.directory);
 }
 
-/* The token counts them like any other. */
+/* The HSM counts the signature on a CSR like any other. */
 static void certificate_requests_are_counted(void **state)
 {
     CS_AUTO(story) s = story_new(0);
@@ -170,7 +171,7 @@ static void certificate_requests_are_counted(void **state)
     harness_tmpdir_remove(o.directory);
 }
 
-static void records_of_others_do_not_count(void **state)
+static void ignores_forged_records(void **state)
 {
     CS_AUTO(story) s = story_new(0);
     struct opened o;
@@ -178,7 +179,7 @@ static void records_of_others_do_not_count(void **state)
     story_sign(s, &(struct story_request){.id = ID("1")});
     const size_t i = story_find(s, "cs.results.SigningStarted", 0);
     uint8_t *forged = cs_arena_memdup(s->a, s->records[i].value.ptr, s->records[i].value.len);
-    forged[s->records[i].value.len - 1] ^= 1; /* its signature */
+    forged[s->records[i].value.len - 1] ^= 1; /* corrupts the signature */
     s->records[i].value.ptr = forged;
     begin(&o, s);
     open_index(&o, s);
@@ -187,7 +188,7 @@ static void records_of_others_do_not_count(void **state)
     harness_tmpdir_remove(o.directory);
 }
 
-static void the_counter_lies_within_the_bounds(void **state)
+static void compares_counter_with_log_bounds(void **state)
 {
     static const struct {
         struct uses_base base;
@@ -197,10 +198,10 @@ static void the_counter_lies_within_the_bounds(void **state)
         int64_t beyond;
     } rows[] = {
         {{.counter = 0}, 5, {5, 5}, {5, 5}, 0},
-        {{.counter = 0}, 5, {5, 3}, {7, 3}, 0},  /* killed in between: announced, used or not */
-        {{.counter = 0}, 6, {5, 5}, {5, 5}, 1},  /* a use that no event tells of */
+        {{.counter = 0}, 5, {5, 3}, {7, 3}, 0},  /* crash after the announcement */
+        {{.counter = 0}, 6, {5, 5}, {5, 5}, 1},  /* an unlogged use */
         {{.counter = 0}, 9, {7, 7}, {8, 7}, 1},  /* the eighth was announced meanwhile */
-        {{.counter = 0}, 4, {5, 5}, {5, 5}, -1}, /* a signature that the token did not make */
+        {{.counter = 0}, 4, {5, 5}, {5, 5}, -1}, /* a signature that the HSM did not make */
         {{.counter = 100, .announced = 7, .made = 7}, 103, {10, 10}, {10, 10}, 0},
         {{.counter = 100, .announced = 7, .made = 6}, 104, {10, 10}, {10, 10}, 0},
         {{.counter = 100, .announced = 7, .made = 6}, 105, {10, 10}, {10, 10}, 1},
@@ -214,7 +215,7 @@ static void the_counter_lies_within_the_bounds(void **state)
     }
 }
 
-static void counts_survive_as_text(void **state)
+static void counts_round_trip_as_text(void **state)
 {
     CS_AUTO(story) s = story_new(0);
     struct opened o;
@@ -242,7 +243,7 @@ static void counts_survive_as_text(void **state)
     harness_tmpdir_remove(o.directory);
 }
 
-static void what_programs_may_print(void **state)
+static void parses_counter_output(void **state)
 {
     static const char key[] = "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff";
     struct counter_line lines[COUNTER_LINES];
@@ -264,7 +265,7 @@ static void what_programs_may_print(void **state)
         assert_int_equal(counter_parse(bad[i], lines, &n, &err), CS_INVALID);
 }
 
-static void programs_are_asked(void **state)
+static void runs_counter_program(void **state)
 {
     static const struct {
         const char *program;
@@ -297,16 +298,16 @@ static void programs_are_asked(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(the_index_is_made_from_the_log),
-        cmocka_unit_test(the_log_tells_which_registry_was_published),
-        cmocka_unit_test(a_death_neither_loses_nor_repeats_uses),
-        cmocka_unit_test(the_uses_of_archives_are_counted),
+        cmocka_unit_test(builds_index_from_the_log),
+        cmocka_unit_test(finds_published_registry_version),
+        cmocka_unit_test(crash_neither_loses_nor_repeats_counts),
+        cmocka_unit_test(counts_operations_of_archives),
         cmocka_unit_test(certificate_requests_are_counted),
-        cmocka_unit_test(records_of_others_do_not_count),
-        cmocka_unit_test(the_counter_lies_within_the_bounds),
-        cmocka_unit_test(counts_survive_as_text),
-        cmocka_unit_test(what_programs_may_print),
-        cmocka_unit_test(programs_are_asked),
+        cmocka_unit_test(ignores_forged_records),
+        cmocka_unit_test(compares_counter_with_log_bounds),
+        cmocka_unit_test(counts_round_trip_as_text),
+        cmocka_unit_test(parses_counter_output),
+        cmocka_unit_test(runs_counter_program),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
