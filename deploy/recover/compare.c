@@ -1,4 +1,5 @@
-/* What the cluster has already: left by an interrupted run, or moved here with everything in it.
+/* Compares the log with the records that the cluster already has. They come from an interrupted
+ * run, or the cluster was moved with its data.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/guard.h"
 #include "base/mem.h"
@@ -18,14 +19,15 @@ static bool is_audit(const struct place *p)
     return strcmp(p->topic, "cs.audit") == 0;
 }
 
-/* Of cs.audit only the end is looked at: it repeats the leaves, and readers drop repeats. */
+/* Reads only the end of cs.audit. That topic merely repeats the leaves, and its readers drop
+ * duplicates. */
 static int64_t begin_at(const struct place *p)
 {
     return is_audit(p) && p->high - TAIL > p->low ? p->high - TAIL : p->low;
 }
 
-static enum cs_rc ask_offsets(struct recovery *r, const struct cs_bus_consumer *port,
-                              struct cs_err *err)
+static enum cs_rc read_watermarks(struct recovery *r, const struct cs_bus_consumer *port,
+                                  struct cs_err *err)
 {
     for (size_t i = 0; i < r->places.n; i++) {
         struct place *p = r->places.all[i];
@@ -36,7 +38,7 @@ static enum cs_rc ask_offsets(struct recovery *r, const struct cs_bus_consumer *
     return CS_OK;
 }
 
-static enum cs_rc differs(const struct cs_record *rec, struct cs_err *err)
+static enum cs_rc mismatch_error(const struct cs_record *rec, struct cs_err *err)
 {
     return cs_err_code(err, CS_CONFLICT, "recover.differs",
                        "%s/%d has another record at offset %lld than the audit log: this Kafka was "
@@ -54,7 +56,7 @@ static void note_audited(struct recovery *r, const struct cs_record *rec)
         r->audited = next;
 }
 
-/* What Kafka has beyond the log. */
+/* Notes a record that Kafka has beyond the end of the log. */
 static enum cs_rc note_newer(struct recovery *r, const struct cs_record *rec, struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
@@ -67,7 +69,7 @@ static enum cs_rc note_newer(struct recovery *r, const struct cs_record *rec, st
     return CS_OK;
 }
 
-static enum cs_rc judge(void *ctx, const struct cs_record *rec, struct cs_err *err)
+static enum cs_rc compare_record(void *ctx, const struct cs_record *rec, struct cs_err *err)
 {
     struct recovery *r = ctx;
     struct place *p = places_find(&r->places, rec->topic, rec->partition);
@@ -89,7 +91,7 @@ static enum cs_rc judge(void *ctx, const struct cs_record *rec, struct cs_err *e
     if (cs_is_padding(rec->key, rec->value) && (want == MARK_NONE || (want & MARK_DIGEST) != 0))
         return CS_OK;
     if (CS_GUARD("recover-same-records") && want != MARK_NONE)
-        return differs(rec, err);
+        return mismatch_error(rec, err);
     place_has(p, rec->offset);
     return rec->offset >= p->next ? note_newer(r, rec, err) : CS_OK;
 }
@@ -99,13 +101,13 @@ static enum cs_rc find_ends(struct recovery *r, struct cs_err *err)
     const struct cs_bus_position any = {.topic = "cs.audit", .start = CS_BUS_BEGINNING};
     CS_AUTO(cs_kafka_consumer) c = NULL;
     CS_TRY(cs_kafka_consumer_assign(&r->kafka, &any, 1, &c, err));
-    return ask_offsets(r, cs_kafka_consumer_port(c), err);
+    return read_watermarks(r, cs_kafka_consumer_port(c), err);
 }
 
 enum cs_rc compare_run(struct recovery *r, struct cs_err *err)
 {
     static const atomic_bool never;
-    const struct cs_kafka_taker judged = {.take = judge, .ctx = r, .stop = &never};
+    const struct cs_kafka_taker handler = {.take = compare_record, .ctx = r, .stop = &never};
     size_t n = 0;
     CS_TRY(find_ends(r, err));
     struct cs_kafka_stretch *all = cs_calloc(r->places.n + 1, sizeof(*all));
@@ -119,7 +121,7 @@ enum cs_rc compare_run(struct recovery *r, struct cs_err *err)
     }
     if (n > 0)
         fprintf(stderr, "countersign-recover: comparing what this Kafka has already\n");
-    const enum cs_rc rc = cs_kafka_read(&r->kafka, all, n, &judged, err);
+    const enum cs_rc rc = cs_kafka_read(&r->kafka, all, n, &handler, err);
     cs_free(all);
     return rc;
 }

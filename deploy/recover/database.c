@@ -1,4 +1,4 @@
-/* What MariaDB knows of the lost Kafka, and what it has to know of the new one.
+/* Reads the lost cluster's offsets from MariaDB, and switches the database to the new cluster.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/guard.h"
 #include "base/log.h"
@@ -26,7 +26,7 @@ enum cs_rc database_ends(struct recovery *r, struct cs_err *err)
                        0, a, &rows, err));
     for (size_t i = 0; i < rows.rows && CS_GUARD("recover-database-ends"); i++) {
         struct place *p = NULL;
-        const char *name = cs_cell_text(&rows, i, 0); /* "cs.events", "notifier:cs.events" */
+        const char *name = cs_cell_text(&rows, i, 0); /* "cs.events" or "notifier:cs.events" */
         const char *colon = strchr(name, ':');
         const int64_t next = cs_cell_int(&rows, i, 2);
         CS_TRY(places_get(&r->places, colon == NULL ? name : colon + 1,
@@ -39,14 +39,14 @@ enum cs_rc database_ends(struct recovery *r, struct cs_err *err)
     return CS_OK;
 }
 
-/* Nothing is believed here: whether the event is there is all that is asked. */
+/* The signature is not verified, because only the event's presence matters. */
 enum cs_rc database_note(struct recovery *r, struct cs_bytes envelope, struct cs_err *err)
 {
     struct config_event e;
     const Cs__Common__Header *h = cs_envelope_header(envelope, r->scratch);
     if (h == NULL || cs_strf(e.id, sizeof(e.id), NULL, "%s", h->event_id) != CS_OK)
-        return CS_OK;                             /* it changed nothing either */
-    if ((r->n_config & (r->n_config + 1)) == 0) { /* 0, 1, 3, 7, ...: full */
+        return CS_OK;                             /* an unreadable event changed nothing */
+    if ((r->n_config & (r->n_config + 1)) == 0) { /* the array is full at 0, 1, 3, 7, ... */
         struct config_event *grown = cs_realloc(r->config, 2 * r->n_config + 1, sizeof(*grown));
         if (grown == NULL)
             return cs_err_set(err, CS_NOMEM, "no memory for the configuration's events");
@@ -61,8 +61,8 @@ static int compare(const void *a, const void *b)
     return strcmp(((const struct config_event *)a)->id, ((const struct config_event *)b)->id);
 }
 
-/* Changes of the configuration that cs.config has lost are brought there again, first of all
- * freezes and revocations: by the next gateway, like every change. */
+/* Puts the configuration changes that cs.config has lost into the outbox, from where the next
+ * gateway publishes them as usual. This matters most for freezes and revocations. */
 static enum cs_rc send_configuration(struct recovery *r, size_t *sent, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
@@ -93,7 +93,7 @@ static enum cs_rc send_configuration(struct recovery *r, size_t *sent, struct cs
     return CS_OK;
 }
 
-/* scheduler/restore.c: whoever owns the partition next sends its unanswered jobs again. */
+/* Makes the next owner of each partition send its unanswered jobs again (scheduler/restore.c). */
 static enum cs_rc mark_jobs(struct recovery *r, struct cs_err *err)
 {
     for (size_t i = 0; i < r->places.n; i++) {

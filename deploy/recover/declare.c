@@ -1,4 +1,5 @@
-/* What the disaster took is said once, under the auditor's key, where it becomes a part of the log.
+/* Declares the lost offsets once, in a note signed with the auditor's key that becomes part of
+ * the log.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/str.h"
@@ -12,7 +13,8 @@
 
 enum { TEXT_MAX = 40 << 10, ACK_MS = 30000 };
 
-/* One record: a declaration that would be too long goes on in the next one. */
+/* The record that is being assembled. A declaration that is too long continues in the next
+ * record. */
 struct declaration {
     struct recovery *r;
     const struct cs_bus_producer *bus;
@@ -50,8 +52,8 @@ static enum cs_rc publish(struct declaration *d, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc add(struct declaration *d, const struct place *p, int64_t first, int64_t end,
-                      struct cs_err *err)
+static enum cs_rc add_range(struct declaration *d, const struct place *p, int64_t first,
+                            int64_t end, struct cs_err *err)
 {
     struct cs_recovered range = {.partition = p->partition, .first = first, .last = end - 1};
     CS_TRY(cs_strf(range.topic, sizeof(range.topic), err, "%s", p->topic));
@@ -63,14 +65,14 @@ static enum cs_rc add(struct declaration *d, const struct place *p, int64_t firs
     return cs_recovered_add(&d->text, &range, err);
 }
 
-static enum cs_rc add_place(struct declaration *d, const struct place *p, struct cs_err *err)
+static enum cs_rc add_partition(struct declaration *d, const struct place *p, struct cs_err *err)
 {
     for (int64_t at = p->first < 0 ? 0 : p->first; at < p->to; at++) {
         const int64_t first = at;
         while (at < p->to && place_lost(p, at))
             at++;
         if (at > first)
-            CS_TRY(add(d, p, first, at, err));
+            CS_TRY(add_range(d, p, first, at, err));
     }
     return CS_OK;
 }
@@ -80,7 +82,7 @@ static enum cs_rc declare(struct declaration *d, struct cs_err *err)
     for (size_t i = 0; i < d->r->places.n; i++) {
         const struct place *p = d->r->places.all[i];
         if (p->there && !p->orders && p != places_find(&d->r->places, "cs.audit", 0))
-            CS_TRY(add_place(d, p, err));
+            CS_TRY(add_partition(d, p, err));
     }
     CS_TRY(publish(d, err));
     return d->bus->flush(d->bus->self, ACK_MS, err);

@@ -1,4 +1,4 @@
-/* From the log into the cluster: each record at its own offset.
+/* Writes the log's records to the new cluster, each at its original offset.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/mem.h"
 #include "base/str.h"
@@ -10,22 +10,27 @@
 #include <pthread.h>
 #include <string.h>
 
-/* What may be on its way; then everything has to have arrived. */
-enum { WAVE_RECORDS = 50000, WAVE_BYTES = 64 << 20, FLUSH_MS = 60000, PATIENCE_MS = 300000 };
+/* After this many records or bytes, all of them must be acknowledged before more are sent. */
+enum {
+    BATCH_RECORDS = 50000,
+    BATCH_BYTES = 64 << 20,
+    FLUSH_MS = 60000,
+    MESSAGE_TIMEOUT_MS = 300000
+};
 enum { RECENT_MS = 3600000 };
 
 struct fill {
     struct recovery *r;
     struct cs_kafka_producer *producer;
     const struct cs_bus_producer *bus;
-    size_t records; /* of this wave */
+    size_t records; /* sent since the last flush */
     size_t bytes;
-    struct place *audit; /* cs.audit; NULL: it has none */
+    struct place *audit; /* cs.audit, or NULL if there is none */
     pthread_mutex_t lock;
-    struct cs_err failed; /* the first; rc CS_OK: none */
+    struct cs_err failed; /* the first error; its rc is CS_OK if there was none */
 };
 
-/* The one of this process: acknowledgements say only which partition they are of. */
+/* This is a global because the acknowledgement callback receives only the partition. */
 static struct fill fill = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
 static void fail(const struct place *p, enum cs_rc rc, const char *what, int64_t offset)
@@ -47,7 +52,8 @@ static enum cs_rc failed(struct cs_err *err)
     return rc;
 }
 
-/* In the order of sending, partition by partition. */
+/* Acknowledgements arrive in sending order within a partition, so a counter gives the expected
+ * offset. */
 static void acknowledged(void *ctx, enum cs_rc rc, int64_t offset, const char *detail)
 {
     struct place *p = ctx;
@@ -68,7 +74,7 @@ static enum cs_rc wait_for_all(struct cs_err *err)
 
 static enum cs_rc send_one(struct place *p, const struct cs_record *rec, struct cs_err *err)
 {
-    if (fill.records >= WAVE_RECORDS || fill.bytes >= WAVE_BYTES)
+    if (fill.records >= BATCH_RECORDS || fill.bytes >= BATCH_BYTES)
         CS_TRY(wait_for_all(err));
     CS_TRY(fill.bus->send(fill.bus->self, rec, acknowledged, p, err));
     fill.records++;
@@ -98,7 +104,7 @@ static enum cs_rc audit_leaf(const struct leaf *l, struct cs_err *err)
     return send_one(fill.audit, &rec, err);
 }
 
-/* Of an offset that the log has twice only the later record was Kafka's in the end. */
+/* If the log has an offset twice, only the later record is the one that Kafka last held. */
 static bool is_last(const struct place *p, const struct leaf *l)
 {
     const Cs__Audit__LogEntry *e = l->record;
@@ -125,9 +131,9 @@ static enum cs_rc fill_leaf(struct recovery *r, const struct leaf *l, struct cs_
     return send_one(p, &rec, err);
 }
 
-/* Jobs to be done again are sent again by their scheduler; of what was before the log nothing is
- * left to be read. */
-static enum cs_rc empty(struct recovery *r, struct cs_err *err)
+/* Deletes the records that must not be read: all jobs, because the schedulers send unanswered
+ * ones again, and the padding before the log's first record. */
+static enum cs_rc delete_unneeded(struct recovery *r, struct cs_err *err)
 {
     size_t n = 0;
     struct cs_bus_position *below = cs_calloc(r->places.n + 1, sizeof(*below));
@@ -160,12 +166,12 @@ static enum cs_rc fill_all(struct recovery *r, struct cs_err *err)
 enum cs_rc fill_run(struct recovery *r, struct cs_err *err)
 {
     struct cs_kafka_options k = r->kafka;
-    k.message_timeout_ms = PATIENCE_MS;
+    k.message_timeout_ms = MESSAGE_TIMEOUT_MS;
     fill.r = r;
     fill.audit = places_find(&r->places, "cs.audit", 0);
     CS_TRY(cs_kafka_producer_open(&k, &fill.producer, err));
     fill.bus = cs_kafka_producer_port(fill.producer);
     const enum cs_rc rc = fill_all(r, err);
     cs_kafka_producer_freep(&fill.producer);
-    return rc == CS_OK ? empty(r, err) : rc;
+    return rc == CS_OK ? delete_unneeded(r, err) : rc;
 }

@@ -1,4 +1,4 @@
-/* The auditor's log directory, read leaf by leaf while no auditor may write.
+/* Reads the auditor's log directory leaf by leaf, holding its lock so that no auditor can write.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/logsource/tiles.h"
 #include "base/clock.h"
@@ -21,7 +21,7 @@
 #include <string.h>
 #include <sys/file.h>
 
-enum { STATE_MAX = 8 << 20, BUNDLE = CS_TLOG_TILE * (CS_TLOG_ENTRY_MAX + 2), SAY_MS = 2000 };
+enum { STATE_MAX = 8 << 20, BUNDLE = CS_TLOG_TILE * (CS_TLOG_ENTRY_MAX + 2), PROGRESS_MS = 2000 };
 
 struct log {
     int lock_fd;
@@ -49,7 +49,7 @@ static enum cs_rc lock(struct log *l, const char *directory, struct cs_err *err)
     return CS_OK;
 }
 
-/* The state's line 'name VALUE'; "" when there is none. */
+/* Copies the value of the state file's line "name VALUE". Fails if there is no such line. */
 static enum cs_rc line_of(const char *state, const char *name, char *out, size_t size,
                           struct cs_err *err)
 {
@@ -62,7 +62,8 @@ static enum cs_rc line_of(const char *state, const char *name, char *out, size_t
     return cs_strf(out, size, err, "%.*s", (int)strcspn(at, "\n"), at);
 }
 
-/* What the auditor will go on from. The checkpoint may be one commit behind it. */
+/* Reads the state file, from which the auditor will resume. The checkpoint may be one commit
+ * behind it. */
 static enum cs_rc read_state(struct log *l, struct cs_err *err)
 {
     char number[32];
@@ -122,14 +123,15 @@ static enum cs_rc ignore_tile(void *self, unsigned level, uint64_t index,
     return CS_OK;
 }
 
-/* One reading of the log. */
+/* The state of one pass over the log. */
 struct walk {
     struct recovery *r;
     take_leaf *take;
-    struct cs_tlog_edge *edge; /* NULL: the log was verified before */
+    struct cs_tlog_edge *edge; /* NULL if the log is already verified */
 };
 
-static enum cs_rc give(struct walk *w, uint64_t index, struct cs_bytes entry, struct cs_err *err)
+static enum cs_rc visit_entry(struct walk *w, uint64_t index, struct cs_bytes entry,
+                              struct cs_err *err)
 {
     static const struct cs_tlog_sink nowhere = {.full = ignore_tile};
     struct leaf l = {.index = index, .bytes = entry};
@@ -146,8 +148,8 @@ static enum cs_rc give(struct walk *w, uint64_t index, struct cs_bytes entry, st
     return w->take(w->r, &l, err);
 }
 
-static enum cs_rc give_bundle(struct walk *w, uint64_t bundle, struct cs_buf *bytes,
-                              struct cs_err *err)
+static enum cs_rc visit_bundle(struct walk *w, uint64_t bundle, struct cs_buf *bytes,
+                               struct cs_err *err)
 {
     struct cs_bytes entries[CS_TLOG_TILE];
     const uint64_t size = w->r->log->head.size;
@@ -158,7 +160,7 @@ static enum cs_rc give_bundle(struct walk *w, uint64_t bundle, struct cs_buf *by
     if (cs_tlog_bundle_read(cs_buf_view(bytes), width, entries, err) != CS_OK)
         return damaged(err, err->msg);
     for (unsigned i = 0; i < width; i++)
-        CS_TRY(give(w, bundle * CS_TLOG_TILE + i, entries[i], err));
+        CS_TRY(visit_entry(w, bundle * CS_TLOG_TILE + i, entries[i], err));
     return CS_OK;
 }
 
@@ -166,15 +168,15 @@ static enum cs_rc walk_all(struct walk *w, const char *what, struct cs_err *err)
 {
     CS_AUTO_BUF bytes = CS_BUF_INIT(BUNDLE);
     const uint64_t size = w->r->log->head.size;
-    int64_t said = cs_monotonic_ms();
+    int64_t reported_ms = cs_monotonic_ms();
     for (uint64_t at = 0; at < size; at += CS_TLOG_TILE) {
         const int64_t now = cs_monotonic_ms();
-        if (now - said >= SAY_MS) {
+        if (now - reported_ms >= PROGRESS_MS) {
             fprintf(stderr, "countersign-recover: %s: %" PRIu64 " of %" PRIu64 " records\n", what,
                     at, size);
-            said = now;
+            reported_ms = now;
         }
-        CS_TRY(give_bundle(w, at / CS_TLOG_TILE, &bytes, err));
+        CS_TRY(visit_bundle(w, at / CS_TLOG_TILE, &bytes, err));
     }
     return CS_OK;
 }

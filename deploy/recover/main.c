@@ -1,5 +1,5 @@
-/* countersign-recover: makes a lost Kafka again from the audit log, with the same offsets, while
- * all daemons are stopped.
+/* Implements countersign-recover, which restores a lost Kafka cluster from the audit log with
+ * the original offsets. All daemons must be stopped.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/mem.h"
 #include "codec/field.h"
@@ -20,8 +20,8 @@ static const struct cs_option own[] = {
      "The auditor's log directory. service.key is the auditor's key: what is lost is declared "
      "under it."},
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
-/* It reads the auditor's file, which says nearly everything: what else stands there is not for us.
- */
+/* The program reads the auditor's configuration file, which has nearly all that it needs. This
+ * table accepts and ignores the auditor's other options. */
 static struct cs_option others[MOST_OTHERS];
 static const struct cs_option *const tables[] = {own,
                                                  cs_options_kafka,
@@ -64,10 +64,9 @@ static void close_all(struct recovery *r)
     cs_arena_free(r->scratch);
 }
 
-/* --- what has to be there ----------------------------------------------------------------------
- */
+/* --- Expected content ------------------------------------------------------------------------ */
 
-static enum cs_rc learn(struct recovery *r, const struct leaf *l, struct cs_err *err)
+static enum cs_rc scan_leaf(struct recovery *r, const struct leaf *l, struct cs_err *err)
 {
     const Cs__Audit__LogEntry *e = l->record;
     struct place *p = NULL;
@@ -79,10 +78,10 @@ static enum cs_rc learn(struct recovery *r, const struct leaf *l, struct cs_err 
                                               : CS_OK;
 }
 
-static enum cs_rc learn_all(struct recovery *r, struct cs_err *err)
+static enum cs_rc scan_log(struct recovery *r, struct cs_err *err)
 {
     struct place *audit = NULL;
-    CS_TRY(log_walk(r, true, "verifying the audit log", learn, err));
+    CS_TRY(log_walk(r, true, "verifying the audit log", scan_leaf, err));
     CS_TRY(places_get(&r->places, "cs.audit", 0, &audit, err));
     CS_TRY(database_ends(r, err));
     for (size_t i = 0; i < r->places.n; i++) {
@@ -93,10 +92,9 @@ static enum cs_rc learn_all(struct recovery *r, struct cs_err *err)
     return CS_OK;
 }
 
-/* --- topics -------------------------------------------------------------------------------------
- */
+/* --- Topics ---------------------------------------------------------------------------------- */
 
-static void found(void *ctx, const char *topic, int partitions)
+static void mark_existing(void *ctx, const char *topic, int partitions)
 {
     struct places *all = ctx;
     for (size_t i = 0; i < all->n; i++) {
@@ -119,7 +117,7 @@ static enum cs_rc make_topics(struct recovery *r, struct cs_err *err)
             fprintf(stderr, "countersign-recover: %s: %s\n", list.topics[i].name, said);
         CS_TRY(rc);
     }
-    CS_TRY(cs_kafka_topics(&r->kafka, "cs.", found, &r->places, err));
+    CS_TRY(cs_kafka_topics(&r->kafka, "cs.", mark_existing, &r->places, err));
     for (size_t i = 0; i < r->places.n; i++) {
         const struct place *p = r->places.all[i];
         if (!p->there && !p->orders)
@@ -131,12 +129,12 @@ static enum cs_rc make_topics(struct recovery *r, struct cs_err *err)
     return CS_OK;
 }
 
-/* --- readers ------------------------------------------------------------------------------------
- */
+/* --- Consumer offsets ------------------------------------------------------------------------ */
 
-/* The others know their places, or have nothing old to read. What the notifier reads twice makes
- * the same deliveries, and so no second mail. */
-static enum cs_rc place_readers(struct recovery *r, struct cs_err *err)
+/* Sets the offsets of the notifier's consumer group. The other readers keep their own offsets or
+ * need no old records. Events that the notifier reads twice produce the same deliveries, so no
+ * mail is duplicated. */
+static enum cs_rc set_consumer_offsets(struct recovery *r, struct cs_err *err)
 {
     size_t n = 0;
     struct cs_bus_position *at = cs_calloc(r->places.n + 1, sizeof(*at));
@@ -158,12 +156,12 @@ static enum cs_rc place_readers(struct recovery *r, struct cs_err *err)
 static enum cs_rc recover(struct recovery *r, struct cs_err *err)
 {
     CS_TRY(open_all(r, err));
-    CS_TRY(learn_all(r, err));
+    CS_TRY(scan_log(r, err));
     CS_TRY(make_topics(r, err));
     CS_TRY(compare_run(r, err));
     CS_TRY(fill_run(r, err));
     CS_TRY(declare_run(r, err));
-    CS_TRY(place_readers(r, err));
+    CS_TRY(set_consumer_offsets(r, err));
     return database_finish(r, err);
 }
 

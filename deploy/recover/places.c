@@ -1,4 +1,4 @@
-/* Partitions; see places.h.
+/* Tracks the expected record at each offset of each partition; see places.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "places.h"
 
@@ -19,17 +19,17 @@ void places_done(struct places *p)
     *p = (struct places){0};
 }
 
-static bool is(const struct place *p, const char *topic, int partition)
+static bool is_partition(const struct place *p, const char *topic, int partition)
 {
     return p->partition == partition && strcmp(p->topic, topic) == 0;
 }
 
 struct place *places_find(struct places *p, const char *topic, int partition)
 {
-    if (p->last < p->n && is(p->all[p->last], topic, partition))
+    if (p->last < p->n && is_partition(p->all[p->last], topic, partition))
         return p->all[p->last];
     for (size_t i = 0; i < p->n; i++) {
-        if (is(p->all[i], topic, partition)) {
+        if (is_partition(p->all[i], topic, partition)) {
             p->last = i;
             return p->all[i];
         }
@@ -85,7 +85,7 @@ static enum cs_rc reserve(struct place *p, size_t n, struct cs_err *err)
 
 enum cs_rc place_note(struct place *p, int64_t offset, uint64_t mark, struct cs_err *err)
 {
-    if (p->first >= 0 && offset < p->next) { /* Kafka was once replaced without being recovered */
+    if (p->first >= 0 && offset < p->next) { /* Kafka was once replaced without a recovery */
         const int64_t kept = offset > p->first ? offset - p->first : 0;
         memset(p->marks + kept, 0, (p->room - (size_t)kept) * sizeof(p->marks[0]));
         p->began_anew = true;
@@ -121,7 +121,7 @@ void place_has(struct place *p, int64_t offset)
 bool place_lost(const struct place *p, int64_t offset)
 {
     if (p->first >= 0 && offset < p->first)
-        return false; /* from before the log */
+        return false; /* it predates the log */
     if (offset >= p->next)
         return offset >= p->real;
     return place_at(p, offset) == MARK_NONE || (place_at(p, offset) & MARK_DIGEST) != 0;

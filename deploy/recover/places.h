@@ -1,55 +1,62 @@
-/* Every partition that log or database know, and what has to be at each of its offsets.
+/* Tracks every partition that the log or the database knows, and which record belongs at each of
+ * its offsets.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 
 #include <stdatomic.h>
 
+/* The recovery state of one partition. */
 struct place {
     char topic[128];
     int partition;
-    bool orders;     /* jobs and inspections: none is ever to be read again */
-    bool there;      /* in this cluster */
-    bool began_anew; /* the log has some offsets twice: the later ones count */
-    int64_t first;   /* where the log begins; -1: it has nothing */
-    int64_t next;    /* behind its last record */
-    int64_t end;     /* where Kafka has to end: MariaDB may be further than the log */
-    uint64_t *marks; /* of 'first' and on: see places_mark */
-    size_t room;
-    int64_t low; /* in Kafka, before anything was sent */
+    bool orders;     /* holds jobs or inspections, which must never be read again */
+    bool there;      /* exists in the new cluster */
+    bool began_anew; /* the log has some offsets twice; the later records apply */
+    int64_t first;   /* first offset in the log, or -1 if it has none */
+    int64_t next;    /* offset after the log's last record */
+    int64_t end;     /* required end offset; MariaDB may be ahead of the log */
+    uint64_t *marks; /* one per offset from 'first'; see partition_mark() */
+    size_t room;     /* capacity of 'marks' */
+    int64_t low;     /* Kafka's low and high watermarks before the recovery */
     int64_t high;
-    int64_t real;     /* behind the last record of its own that Kafka had beyond the log */
-    bool older;       /* Kafka has records from before the log began */
-    int64_t to;       /* sent up to here */
-    int64_t recent;   /* where the log's last hour begins */
-    int64_t notified; /* where the notifier goes on; -1: the database does not say */
-    _Atomic int64_t acknowledged;
+    int64_t real;                 /* offset after Kafka's last real record beyond the log */
+    bool older;                   /* Kafka has records from before 'first' */
+    int64_t to;                   /* next offset to send */
+    int64_t recent;               /* first offset of the log's last hour */
+    int64_t notified;             /* the notifier's offset in the database, or -1 */
+    _Atomic int64_t acknowledged; /* next offset to be acknowledged */
 };
 
+/* All partitions. Zero-initialize it. */
 struct places {
     struct place **all;
     size_t n;
-    size_t last; /* found last: the next one is often the same */
+    size_t last; /* index of the last match, which is often needed again */
 };
 
-/* What an offset of the log has: nothing, a record (a part of its leaf's hash), or only a record's
- * digest. */
+/* Special values of a mark. MARK_NONE: the log has no record at the offset. MARK_DIGEST: a flag
+ * bit for a record of which the log has only the digest. MARK_THERE: Kafka already has the
+ * record. Larger values are a prefix of the leaf's hash. */
 enum { MARK_NONE = 0, MARK_DIGEST = 1, MARK_THERE = 2 };
 
+/* Frees all partitions. */
 void places_done(struct places *p);
+/* Returns the partition, or NULL if it is unknown. */
 struct place *places_find(struct places *p, const char *topic, int partition);
-/* The same, added when it is missing. */
+/* Sets *out to the partition, adding it if it is unknown. */
 enum cs_rc places_get(struct places *p, const char *topic, int partition, struct place **out,
                       struct cs_err *err) CS_MUST_CHECK;
 
-/* The mark of a leaf by its hash; bit 0: the leaf has only a digest. */
+/* Computes a leaf's mark from its hash. Bit 0 is set if the leaf holds only the record's digest. */
 uint64_t place_mark(const uint8_t hash[32], bool digest);
-/* The log has this at that offset. CS_LIMIT for a hole that nobody could fill. */
+/* Stores the mark of the log's record at this offset. Returns CS_LIMIT if the gap before it is
+ * too large to pad. */
 enum cs_rc place_note(struct place *p, int64_t offset, uint64_t mark,
                       struct cs_err *err) CS_MUST_CHECK;
-/* 0: the log has nothing there. */
+/* Returns the mark at this offset, or MARK_NONE. */
 uint64_t place_at(const struct place *p, int64_t offset);
-/* Kafka has the record that the log lacks. */
+/* Notes that Kafka already has a real record at this offset. */
 void place_has(struct place *p, int64_t offset);
-/* Whether the offset holds padding: neither log nor Kafka has its record. */
+/* Returns true if neither the log nor Kafka has the offset's record, so that it holds padding. */
 bool place_lost(const struct place *p, int64_t offset);
