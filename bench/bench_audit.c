@@ -1,9 +1,12 @@
-/* Logs for the audit benchmark, and for trying the audit commands: bench-audit DIRECTORY EVENTS
- * [MORE [TOGETHER [HOST:PORT]]] appends whole lives of requests, TOGETHER of them at a time (1),
- * whose events are signed as batches, as a busy installation's are; 1 is every event alone, the
- * dearest case. The checkpoint at EVENTS is kept as DIRECTORY/before, then MORE (0) follow. The
- * auditor's index is made, too, and the log served at HOST:PORT until the program is stopped.
+/* Generates audit logs for the audit benchmark and for trying out the audit commands.
  * SPDX-License-Identifier: Apache-2.0 */
+
+/* Usage: bench-audit DIRECTORY EVENTS [MORE [TOGETHER [HOST:PORT]]]. The program appends the
+ * events of complete requests until the log has EVENTS leaves. It runs TOGETHER requests at a
+ * time (default 1) and signs their events in batches, as a busy installation does; 1 signs each
+ * event alone, which is the most expensive case. It saves the checkpoint at that point as
+ * DIRECTORY/before, and appends MORE events (default 0). It also builds the auditor's index, and
+ * serves the log at HOST:PORT until it is stopped. */
 #include "index.h"
 #include "serve.h"
 #include "store.h"
@@ -29,89 +32,91 @@
 
 enum { SCRATCH = 64 << 20, COMMIT_EVERY = 4096, TOGETHER = 64, STACK = 256 << 10, EXAMPLES = 5 };
 
-/* One request that is told; it pauses whenever something has to be signed. */
-struct voice {
+/* A coroutine that generates one request's events. It yields whenever an event must be signed. */
+struct coroutine {
     ucontext_t context;
     void *stack;
     char id[CS_UUID_TEXT];
-    const struct cs_signing_key *key; /* NULL: it has ended */
+    const struct cs_signing_key *key; /* NULL once the request has finished */
     struct cs_payload payload;
     struct cs_bytes sealed;
 };
 
-struct choir {
+struct request_batch {
     struct story *s;
     ucontext_t conductor;
-    struct voice voices[TOGETHER];
+    struct coroutine voices[TOGETHER];
     size_t n;
     size_t now;
 };
 
-static struct choir choir;
+static struct request_batch batch;
 static const char *directory;
 static uint64_t wanted;
 static uint64_t more;
-static const char *listen_at;                 /* NULL: nobody reads it here */
-static char examples[EXAMPLES][CS_UUID_TEXT]; /* requests from all parts of the log */
+static const char *listen_at;                 /* NULL if the log is not served */
+static char examples[EXAMPLES][CS_UUID_TEXT]; /* request ids from across the log */
 
-/* Called by the story for each event. */
+/* The story calls this for each event. It yields until the event is signed with those of the
+ * other requests. */
 static struct cs_bytes wait_for_others(const struct cs_signing_key *key, const char *type,
                                        struct cs_bytes payload)
 {
-    struct voice *v = &choir.voices[choir.now];
+    struct coroutine *v = &batch.voices[batch.now];
     v->key = key;
     v->payload = (struct cs_payload){.type = type, .bytes = payload};
-    swapcontext(&v->context, &choir.conductor);
+    swapcontext(&v->context, &batch.conductor);
     return v->sealed;
 }
 
-static void tell(void)
+static void generate_request(void)
 {
-    struct voice *v = &choir.voices[choir.now];
-    story_sign(choir.s, &(struct story_request){.id = v->id, .approvals = 1});
+    struct coroutine *v = &batch.voices[batch.now];
+    story_sign(batch.s, &(struct story_request){.id = v->id, .approvals = 1});
     v->key = NULL;
 }
 
-/* All of them are at the same event. */
+/* Signs the pending events as one batch. All coroutines have reached the same event. */
 static void seal_together(void)
 {
     struct cs_payload payloads[TOGETHER];
     struct cs_bytes sealed[TOGETHER];
     struct cs_err err = {0};
-    for (size_t i = 0; i < choir.n; i++)
-        payloads[i] = choir.voices[i].payload;
-    assert_ok(cs_envelope_seal(choir.voices[0].key, payloads, choir.n, choir.s->a, sealed, &err),
+    for (size_t i = 0; i < batch.n; i++)
+        payloads[i] = batch.voices[i].payload;
+    assert_ok(cs_envelope_seal(batch.voices[0].key, payloads, batch.n, batch.s->a, sealed, &err),
               &err);
-    for (size_t i = 0; i < choir.n; i++)
-        choir.voices[i].sealed = sealed[i];
+    for (size_t i = 0; i < batch.n; i++)
+        batch.voices[i].sealed = sealed[i];
 }
 
-/* A function of its own: getcontext may return twice, which a loop's counter would not survive. */
-static void stand_up(struct voice *v)
+/* This is a separate function because getcontext() may return twice, which could clobber the
+ * caller's loop counter. */
+static void start_coroutine(struct coroutine *v)
 {
     cs_uuid_random(v->id);
     assert_int_equal(getcontext(&v->context), 0);
     v->context.uc_stack.ss_sp = v->stack;
     v->context.uc_stack.ss_size = STACK;
-    v->context.uc_link = &choir.conductor;
-    makecontext(&v->context, tell, 0);
+    v->context.uc_link = &batch.conductor;
+    makecontext(&v->context, generate_request, 0);
 }
 
-static void sing(void)
+static void run_batch(void)
 {
-    for (size_t i = 0; i < choir.n; i++)
-        stand_up(&choir.voices[i]);
-    choir.s->seal = wait_for_others;
+    for (size_t i = 0; i < batch.n; i++)
+        start_coroutine(&batch.voices[i]);
+    batch.s->seal = wait_for_others;
     do {
-        for (choir.now = 0; choir.now < choir.n; choir.now++)
-            swapcontext(&choir.conductor, &choir.voices[choir.now].context);
-        if (choir.voices[0].key != NULL)
+        for (batch.now = 0; batch.now < batch.n; batch.now++)
+            swapcontext(&batch.conductor, &batch.voices[batch.now].context);
+        if (batch.voices[0].key != NULL)
             seal_together();
-    } while (choir.voices[0].key != NULL);
-    choir.s->seal = NULL;
+    } while (batch.voices[0].key != NULL);
+    batch.s->seal = NULL;
 }
 
-/* What the auditor does with a batch of records; how long that took. */
+/* Appends a batch of records as the auditor does, and returns the elapsed milliseconds. */
 static int64_t append(struct store *store, struct story *s, size_t *uncommitted)
 {
     struct cs_err err = {0};
@@ -133,10 +138,10 @@ static int64_t append(struct store *store, struct story *s, size_t *uncommitted)
     return cs_monotonic_ms() - began;
 }
 
-/* Milliseconds of appending alone. */
+/* Grows the log to 'size' leaves. Returns the milliseconds spent on appending alone. */
 static int64_t grow(struct store *store, uint64_t size)
 {
-    struct story *s = choir.s;
+    struct story *s = batch.s;
     struct cs_err err = {0};
     size_t uncommitted = 0;
     int64_t spent_ms = 0;
@@ -145,8 +150,8 @@ static int64_t grow(struct store *store, uint64_t size)
     s->a = cs_arena_new(SCRATCH);
     while (store_size(store) < size) {
         const uint64_t at = store_size(store) * EXAMPLES / size;
-        sing();
-        memcpy(examples[at], choir.voices[0].id, CS_UUID_TEXT);
+        run_batch();
+        memcpy(examples[at], batch.voices[0].id, CS_UUID_TEXT);
         spent_ms += append(store, s, &uncommitted);
         cs_arena_reset(s->a);
     }
@@ -179,7 +184,7 @@ static void keep_checkpoint(void)
     save("before", cs_buf_view(&note));
 }
 
-/* What the auditor does at its first start with this log, and how large its index gets. */
+/* Builds the index as the auditor does at its first start, and prints the time and the size. */
 static struct index *make_index(struct store *store, const char *log)
 {
     char root[300];
@@ -219,13 +224,13 @@ static void generate(void **state)
     struct cs_err err = {0};
     struct store *store = NULL;
     (void)state;
-    choir.s = story_new(1);
-    for (size_t i = 0; i < choir.n; i++)
-        choir.voices[i].stack = cs_calloc(1, STACK);
-    save("root.pub", cs_bytes_str(choir.s->root_text));
-    save("registry.bin", choir.s->registry);
+    batch.s = story_new(1);
+    for (size_t i = 0; i < batch.n; i++)
+        batch.voices[i].stack = cs_calloc(1, STACK);
+    save("root.pub", cs_bytes_str(batch.s->root_text));
+    save("registry.bin", batch.s->registry);
     assert_ok(store_open(path_of("log", log), "countersign/audit-test",
-                         choir.s->keys[STORY_AUDITOR], &store, &err),
+                         batch.s->keys[STORY_AUDITOR], &store, &err),
               &err);
     const int64_t append_ms = grow(store, wanted);
     const uint64_t before = store_size(store);
@@ -243,9 +248,9 @@ static void generate(void **state)
         serve_log(store, x, log);
     index_close(x);
     store_close(store);
-    for (size_t i = 0; i < choir.n; i++)
-        cs_free(choir.voices[i].stack);
-    story_free(choir.s);
+    for (size_t i = 0; i < batch.n; i++)
+        cs_free(batch.voices[i].stack);
+    story_free(batch.s);
 }
 
 int main(int argc, char **argv)
@@ -256,9 +261,9 @@ int main(int argc, char **argv)
     directory = argv[1];
     wanted = strtoull(argv[2], NULL, 10);
     more = argc > 3 ? strtoull(argv[3], NULL, 10) : 0;
-    choir.n = argc > 4 ? strtoul(argv[4], NULL, 10) : 1;
+    batch.n = argc > 4 ? strtoul(argv[4], NULL, 10) : 1;
     listen_at = argc > 5 ? argv[5] : NULL;
-    if (wanted == 0 || choir.n < 1 || choir.n > TOGETHER)
+    if (wanted == 0 || batch.n < 1 || batch.n > TOGETHER)
         return 64;
     return cmocka_run_group_tests(making, NULL, NULL);
 }

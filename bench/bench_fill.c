@@ -1,7 +1,9 @@
-/* A grown installation: bench-fill SOCKET REQUESTS writes that many requests straight into the
- * tables of a migrated, empty database, as the daemons would have left them after a year: most are
- * over, some wait, policies and submitters have very different shares, and many were submitted in
- * the same millisecond. The same number makes the same rows. SPDX-License-Identifier: Apache-2.0 */
+/* Fills an empty, migrated database with the rows of an installation that has run for a year.
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Usage: bench-fill SOCKET REQUESTS. The requests are written directly to the tables. Most are
+ * finished and some are waiting. Policies and submitters have very unequal shares, and many
+ * requests have the same submission time. The same number of requests produces the same rows. */
 #include "bench_fill.h"
 
 #include "adapter/mariadb/mariadb.h"
@@ -24,18 +26,19 @@
 
 enum {
     WRITERS = 2,
-    ROWS = 32, /* of one statement */
+    ROWS = 32, /* rows per INSERT statement */
     VALUES = 17,
     COMMIT_ROWS = 1024,
     ARENA = 8 << 20,
     TEXT = 64,
     DAY_MS = 86400000,
     YEAR_MS_DAYS = 365,
-    OPEN_DAYS = 1, /* what is younger may wait for something */
+    OPEN_DAYS = 1, /* younger requests may still be unfinished */
     BATCH_LEAVES = 8
 };
 
-/* Sizes of what a small PE file with one approval leaves in a record, beside ids and times. */
+/* Sizes of the parts of a request record for a small PE file with one approval, excluding ids
+ * and times. */
 enum { INSPECTION = 530, CERTIFICATE = 2950, AUTHORIZATION = 950, INVITATION = 850, VOTE = 900 };
 
 static uint64_t mix(uint64_t x)
@@ -46,8 +49,7 @@ static uint64_t mix(uint64_t x)
     return x ^ (x >> 31);
 }
 
-/* --- one request --------------------------------------------------------------------------------
- */
+/* --- Request attributes ---------------------------------------------------------------------- */
 
 struct row {
     char id[CS_UUID_TEXT];
@@ -57,8 +59,8 @@ struct row {
     uint8_t sha256[32];
     Cs__Events__State state;
     int64_t submitted_ms;
-    int64_t finished_ms; /* 0: it is not over */
-    unsigned days;       /* that its artifacts are kept; 0: the installation's */
+    int64_t finished_ms; /* 0 if unfinished */
+    unsigned days;       /* artifact retention; 0 for the installation's default */
 };
 
 struct fill {
@@ -92,8 +94,9 @@ static Cs__Events__State state_of(uint64_t dice, bool young)
     return over[i].state;
 }
 
-/* Requests in the order of their ids, which is the table's; their times are in another one. */
-static void describe(const struct fill *f, uint64_t i, struct row *r)
+/* Generates request 'i'. Ids ascend with 'i', which is the table's order; submission times are
+ * in a different order. */
+static void generate_row(const struct fill *f, uint64_t i, struct row *r)
 {
     const uint64_t a = mix(i);
     const uint64_t b = mix(a);
@@ -110,7 +113,8 @@ static void describe(const struct fill *f, uint64_t i, struct row *r)
     fill_id('s', policy, r->policy);
     fill_id('u', c % 50023 == 7 ? FILL_RARE_USER : policy / 2, r->submitter);
     for (size_t k = 0; k < 4; k++) {
-        const uint64_t part = c % 100 == 0 ? k : mix(c + k); /* one file comes again and again */
+        /* 1% of requests submit the same file. */
+        const uint64_t part = c % 100 == 0 ? k : mix(c + k);
         memcpy(r->sha256 + 8 * k, &part, 8);
     }
     r->submitted_ms = f->now_ms - (int64_t)(a % slots * YEAR_MS_DAYS * DAY_MS / slots);
@@ -121,11 +125,10 @@ static void describe(const struct fill *f, uint64_t i, struct row *r)
     r->days = policy % 10 == 3 ? 3650 : 0;
 }
 
-/* --- its record ---------------------------------------------------------------------------------
- */
+/* --- Request records ------------------------------------------------------------------------- */
 
-/* What nobody can compress: signatures, digests. */
-static ProtobufCBinaryData noise(struct cs_arena *a, size_t n, uint64_t seed)
+/* Returns incompressible bytes that stand in for signatures and digests. */
+static ProtobufCBinaryData random_bytes(struct cs_arena *a, size_t n, uint64_t seed)
 {
     uint64_t *p = cs_arena_alloc(a, n + 8);
     for (size_t i = 0; p != NULL && i <= n / 8; i++)
@@ -139,13 +142,14 @@ static enum cs_rc seal(const ProtobufCMessage *m, const char *type, struct cs_ar
     Cs__Envelope__Envelope e = CS__ENVELOPE__ENVELOPE__INIT;
     Cs__Envelope__Signature sig = CS__ENVELOPE__SIGNATURE__INIT;
     Cs__Envelope__Signature *all[] = {&sig};
-    ProtobufCBinaryData proof[] = {noise(a, 32, 1), noise(a, 32, 2), noise(a, 32, 3)};
+    ProtobufCBinaryData proof[] = {random_bytes(a, 32, 1), random_bytes(a, 32, 2),
+                                   random_bytes(a, 32, 3)};
     struct cs_bytes bytes;
     CS_TRY(cs_message_pack(m, a, &bytes, err));
     e.payload = cs_field_data(bytes);
     e.payload_type = cs_field_text(type);
     sig.key_id = cs_field_text("0123456789abcdef");
-    sig.sig = noise(a, 64, 4);
+    sig.sig = random_bytes(a, 64, 4);
     sig.tree_size = BATCH_LEAVES;
     sig.proof = proof;
     sig.n_proof = 3;
@@ -193,7 +197,7 @@ static enum cs_rc submission(struct row *r, struct cs_arena *a, ProtobufCBinaryD
     m.policy_id = r->policy;
     m.submitter = &p;
     m.artifact = &file;
-    m.fingerprint = noise(a, 32, 5);
+    m.fingerprint = random_bytes(a, 32, 5);
     return seal(&m.base, "cs.commands.RequestSubmitted", a, out, err);
 }
 
@@ -208,7 +212,7 @@ static enum cs_rc policy(struct row *r, struct cs_arena *a, ProtobufCBinaryData 
     p.project_id = r->project;
     p.slug = cs_field_text("release-signing");
     p.retention_days = r->days;
-    p.certificate_sha256 = p.key_spki_sha256 = noise(a, 32, 6);
+    p.certificate_sha256 = p.key_spki_sha256 = random_bytes(a, 32, 6);
     p.timestamp_policy = cs_field_text("required");
     CS_TRY(cs_message_pack(&p.base, a, &body, err));
     m.header = &h;
@@ -243,15 +247,15 @@ static enum cs_rc make_record(struct row *r, struct cs_arena *a, struct cs_bytes
     m.pool = cs_field_text("default");
     CS_TRY(submission(r, a, &m.request_envelope, err));
     CS_TRY(policy(r, a, &m.policy_envelope, err));
-    m.certificate_envelope = noise(a, CERTIFICATE, 8);
-    m.authorization_body = noise(a, AUTHORIZATION / 2, 9);
+    m.certificate_envelope = random_bytes(a, CERTIFICATE, 8);
+    m.authorization_body = random_bytes(a, AUTHORIZATION / 2, 9);
     if (r->finished_ms == 0) {
-        m.inspection_envelope = noise(a, INSPECTION, 7);
-        m.authorization_envelope = noise(a, AUTHORIZATION, 12);
-        vote.envelope = noise(a, VOTE, 11);
+        m.inspection_envelope = random_bytes(a, INSPECTION, 7);
+        m.authorization_envelope = random_bytes(a, AUTHORIZATION, 12);
+        vote.envelope = random_bytes(a, VOTE, 11);
     }
-    if (r->sha256[9] % 4 == 0) { /* somebody approved it */
-        invitation.envelope = noise(a, INVITATION, 10);
+    if (r->sha256[9] % 4 == 0) { /* a request with an approval */
+        invitation.envelope = random_bytes(a, INVITATION, 10);
         m.invitations = invitations;
         m.votes = votes;
         m.n_invitations = m.n_votes = 1;
@@ -260,14 +264,13 @@ static enum cs_rc make_record(struct row *r, struct cs_arena *a, struct cs_bytes
         name_blob(r, blob);
         memcpy(blob + strlen(blob) - 6, "signed", 6);
         signed_file.blob = blob;
-        signed_file.sha256 = noise(a, 32, 13);
+        signed_file.sha256 = random_bytes(a, 32, 13);
         m.signed_artifact = &signed_file;
     }
     return cs_message_pack(&m.base, a, out, err);
 }
 
-/* --- the tables ---------------------------------------------------------------------------------
- */
+/* --- Tables ---------------------------------------------------------------------------------- */
 
 #define ROW17 "(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)"
 #define FOUR(x) x "," x "," x "," x
@@ -333,7 +336,7 @@ static enum cs_rc write_some(struct fill *f, struct cs_db *db, struct cs_arena *
             CS_TRY(cs_db_begin(db, err));
         }
         for (; n < ROWS && at < f->to; n++, at++)
-            describe(f, at, &rows[n]);
+            generate_row(f, at, &rows[n]);
         cs_arena_reset(a);
         CS_TRY(insert(db, rows, n, a, err));
     }
@@ -362,7 +365,7 @@ static void *write_requests(void *arg)
     return NULL;
 }
 
-/* What the requests left elsewhere follows from them; each is read out of an index alone. */
+/* Derives the rows of the other tables from the requests. Each statement reads only an index. */
 static enum cs_rc write_rest(const struct fill *f, struct cs_err *err)
 {
     static const char *const all[] = {

@@ -1,6 +1,8 @@
-/* How long records took from Kafka's timestamp until a checkpoint covered their leaves:
- * bench-follow LOG LEAVES watches the log's directory until it has so many, and prints
- * milliseconds, one line a leaf. SPDX-License-Identifier: Apache-2.0 */
+/* Measures the delay from a record's Kafka timestamp until a checkpoint covers its leaf.
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Usage: bench-follow LOG LEAVES. The program watches the log directory until it has LEAVES
+ * leaves, and prints one delay in milliseconds per leaf. */
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/str.h"
@@ -45,7 +47,8 @@ static void print_bundle(uint64_t index, uint64_t size, uint64_t from, int64_t n
         .entries = true, .index = index, .width = cs_tlog_width(size, 0, index)};
     assert_ok(cs_tlog_path(&t, tile, &err), &err);
     assert_ok(cs_strf(path, sizeof(path), &err, "%s/%s", directory, tile), &err);
-    if (cs_file_read(path, &bytes, NULL) != CS_OK) { /* gave way to the full one */
+    /* The full tile has replaced the partial one. */
+    if (cs_file_read(path, &bytes, NULL) != CS_OK) {
         t.width = CS_TLOG_TILE;
         assert_ok(cs_tlog_path(&t, tile, &err), &err);
         assert_ok(cs_strf(path, sizeof(path), &err, "%s/%s", directory, tile), &err);

@@ -1,6 +1,8 @@
-/* The format module alone, for bench/run: FORMAT, then
- * format FILE | inspect FILE | digest FILE | sign IN OUT.
+/* Runs one operation of a format module in isolation, for bench/run.
  * SPDX-License-Identifier: Apache-2.0 */
+
+/* Usage: bench-format FORMAT OPERATION, where OPERATION is "format FILE", "inspect FILE",
+ * "digest FILE" or "sign IN OUT". */
 #include "base/file.h"
 #include "digest/digest.h"
 #include "format/format.h"
@@ -12,7 +14,7 @@
 /* As large as a real signature with its timestamp; the bytes do not matter here. */
 static const uint8_t signature[8192] = {0x30, 0x82, 0x1f, 0xfc};
 
-/* Stands for the key: its time is not the format's. */
+/* Returns a dummy signature, so that the time of the key operation is not measured. */
 static enum cs_rc sign(void *ctx, const struct cs_format_digest *digest, struct cs_buf *out,
                        struct cs_err *err)
 {

@@ -1,7 +1,9 @@
-/* How long the database takes for pages of the list and for each step of what goes after a time, on
- * what bench-fill left: bench-lists SOCKET DIRECTORY. Each page is asked for between two lookups of
- * 100 rows by their keys, which are the yardstick. The last line on stdout is JSON.
+/* Measures the database time for pages of the request list and for each retention step.
  * SPDX-License-Identifier: Apache-2.0 */
+
+/* Usage: bench-lists SOCKET DIRECTORY, on a database that bench-fill has filled. Page queries
+ * alternate with a lookup of 100 rows by primary key, which serves as the baseline
+ * ("yardstick"). The last line of standard output is JSON. */
 #include "bench_fill.h"
 #include "deliveries.h"
 #include "forget.h"
@@ -30,7 +32,7 @@ struct bench {
     double yardstick[4096]; /* milliseconds */
     size_t n_yardstick;
     double slowest;
-    double typical[256]; /* of each page */
+    double typical[256]; /* median time of each page */
     size_t n_typical;
 };
 
@@ -52,8 +54,8 @@ static double since(int64_t began_us)
     return (double)(cs_monotonic_us() - began_us) / 1000;
 }
 
-/* 100 rows by their keys, other ones each time. */
-static enum cs_rc look_up(struct bench *b, struct cs_err *err)
+/* Times the baseline: reading 100 rows by primary key, from a random position. */
+static enum cs_rc measure_baseline(struct bench *b, struct cs_err *err)
 {
     struct cs_rows rows;
     char from[CS_UUID_TEXT];
@@ -76,10 +78,10 @@ static enum cs_rc measure_page(struct bench *b, struct pages_query *q, int64_t a
     double ms[ROUNDS];
     for (size_t i = 0; i < ROUNDS; i++) {
         struct cs_rows rows;
-        /* But for the first page, no rows that were read before. */
+        /* Except for the first page, each round reads rows that have not been read before. */
         const int64_t hours = (int64_t)(b->n_typical * ROUNDS + i);
         q->before.at_ms = at_ms == INT64_MAX ? at_ms : at_ms + hours * 3600000;
-        CS_TRY(look_up(b, err));
+        CS_TRY(measure_baseline(b, err));
         cs_arena_reset(b->a);
         const int64_t began = cs_monotonic_us();
         CS_TRY(pages_read(b->db, q, b->a, &rows, err));
@@ -158,8 +160,7 @@ static enum cs_rc measure_lists(struct bench *b, struct cs_err *err)
     return CS_OK;
 }
 
-/* --- steps --------------------------------------------------------------------------------------
- */
+/* --- Retention steps ------------------------------------------------------------------------- */
 
 typedef enum cs_rc stepper(struct bench *b, bool *more, struct cs_err *err);
 
@@ -223,8 +224,9 @@ static enum cs_rc measure_steps(struct bench *b, struct cs_err *err)
     return CS_OK;
 }
 
-/* One that every file has, one that 20 have, and one of the oldest twentieth. */
-static enum cs_rc make_words(struct bench *b, struct cs_err *err)
+/* Indexes three search terms: one for all requests, one for about 20, and one for the oldest
+ * twentieth. */
+static enum cs_rc add_search_terms(struct bench *b, struct cs_err *err)
 {
     char rare[CS_UUID_TEXT];
     fill_id('s', FILL_RARE_POLICY, rare);
@@ -280,7 +282,7 @@ static enum cs_rc run(struct bench *b, const char *socket, const char *directory
                                       .a = b->a,
                                       .artifacts_ms = (int64_t)90 * 86400000,
                                       .now_ms = cs_now_ms()};
-    CS_TRY(make_words(b, err));
+    CS_TRY(add_search_terms(b, err));
     printf("{\"pages_ms\": {");
     CS_TRY(measure_lists(b, err));
     printf("}, \"steps_ms\": {");

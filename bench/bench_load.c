@@ -1,8 +1,11 @@
-/* Many hash requests in flight over kept connections, for bench/run end-to-end and fairness.
- *   bench-load URL TOKEN-FILE BODY IN-FLIGHT SECONDS
- * BODY is the JSON of one request with HASH where 32 random bytes in Base64 come. Prints one JSON
- * object: how many were signed, by when, their latencies, what else was answered.
+/* Keeps many hash requests in flight over persistent connections, for bench/run end-to-end and
+ * fairness.
  * SPDX-License-Identifier: Apache-2.0 */
+
+/* Usage: bench-load URL TOKEN-FILE BODY IN-FLIGHT SECONDS. BODY is the JSON of one request, in
+ * which the word HASH is replaced by 32 random bytes in Base64. The program prints one JSON
+ * object with the number of signatures, the elapsed time, the latencies and the counts of other
+ * responses. */
 #include "base/file.h"
 
 #include <curl/curl.h>
@@ -27,13 +30,13 @@ struct load {
     int epoll;
     struct curl_slist *headers;
     const char *url;
-    const char *template; /* of a body */
+    const char *template; /* request body with the HASH placeholder */
     struct slot slots[MAX_IN_FLIGHT];
-    double *samples; /* ms of each signed one */
+    double *samples; /* latency of each signed request, in ms */
     size_t signed_;
-    size_t retried; /* 429 and 503 */
+    size_t retried; /* responses with status 429 or 503 */
     size_t failed;
-    long last_bad; /* status, or 0 */
+    long last_bad; /* HTTP status of the last failure, or 0 */
 };
 
 static double now_s(void)
@@ -50,7 +53,7 @@ static size_t discard(char *ptr, size_t size, size_t n, void *ctx)
     return size * n;
 }
 
-static void fill(struct load *l, struct slot *s)
+static void make_body(struct load *l, struct slot *s)
 {
     unsigned char hash[32];
     unsigned char text[64];
@@ -61,9 +64,9 @@ static void fill(struct load *l, struct slot *s)
              (const char *)text, at + strlen("HASH"));
 }
 
-static void begin(struct load *l, struct slot *s)
+static void start_request(struct load *l, struct slot *s)
 {
-    fill(l, s);
+    make_body(l, s);
     s->began = now_s();
     curl_easy_setopt(s->curl, CURLOPT_POSTFIELDS, s->body);
     curl_multi_add_handle(l->multi, s->curl);
@@ -86,7 +89,7 @@ static bool set_up(struct load *l, size_t n)
     return true;
 }
 
-static void count(struct load *l, const struct slot *s, CURLcode code)
+static void count_response(struct load *l, const struct slot *s, CURLcode code)
 {
     long status = 0;
     curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, &status);
@@ -100,9 +103,9 @@ static void count(struct load *l, const struct slot *s, CURLcode code)
     }
 }
 
-/* The load shares its processors with what it measures: it looks at no connection that has nothing
- * to say. */
-static int watch(CURL *curl, curl_socket_t fd, int what, void *load, void *of_socket)
+/* Registers curl's sockets with epoll. The load generator shares its processors with the system
+ * under test, so it must not scan idle connections. */
+static int on_socket(CURL *curl, curl_socket_t fd, int what, void *load, void *of_socket)
 {
     const struct load *l = load;
     struct epoll_event e = {.events = ((what & CURL_POLL_IN) != 0 ? EPOLLIN : 0U) |
@@ -129,7 +132,7 @@ static void step(struct load *l, int *running)
         curl_multi_socket_action(l->multi, CURL_SOCKET_TIMEOUT, 0, running);
 }
 
-/* Until 'end' each that is answered makes room for the next one. */
+/* Starts a new request for each response until the time 'end', then waits for the rest. */
 static void run(struct load *l, double end)
 {
     int running = 1;
@@ -142,10 +145,10 @@ static void run(struct load *l, double end)
             CURL *curl = m->easy_handle;
             const CURLcode code = m->data.result;
             curl_easy_getinfo(curl, CURLINFO_PRIVATE, (char **)&s);
-            count(l, s, code);
+            count_response(l, s, code);
             curl_multi_remove_handle(l->multi, curl);
             if (now_s() < end) {
-                begin(l, s);
+                start_request(l, s);
                 running++;
             }
         }
@@ -199,11 +202,11 @@ int main(int argc, char **argv)
         return 1;
     curl_multi_setopt(l.multi, CURLMOPT_MAXCONNECTS, (long)n);
     l.epoll = epoll_create1(EPOLL_CLOEXEC);
-    curl_multi_setopt(l.multi, CURLMOPT_SOCKETFUNCTION, watch);
+    curl_multi_setopt(l.multi, CURLMOPT_SOCKETFUNCTION, on_socket);
     curl_multi_setopt(l.multi, CURLMOPT_SOCKETDATA, (void *)&l);
     const double began = now_s();
     for (size_t i = 0; i < n; i++)
-        begin(&l, &l.slots[i]);
+        start_request(&l, &l.slots[i]);
     run(&l, began + seconds);
     const double took = now_s() - began;
     qsort(l.samples, l.signed_, sizeof(*l.samples), by_size);

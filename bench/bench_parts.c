@@ -1,7 +1,12 @@
-/* The parts of one signature alone, for bench/run latency: each verb prints the milliseconds of N
- * runs. sign MODULE TOKEN PINFILE LABEL N     C_SignInit and C_Sign on a kept session kafka
- * BOOTSTRAP TOPIC N               a record sent and read back, one at a time commit SOCKET N one
- * small durable transaction SPDX-License-Identifier: Apache-2.0 */
+/* Times the individual steps of a signature, for bench/run latency. Each command prints the
+ * milliseconds of N runs.
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* "sign MODULE TOKEN PINFILE LABEL N" times C_SignInit and C_Sign on an open session.
+ *
+ * "kafka BOOTSTRAP TOPIC N" sends a record and reads it back, one at a time.
+ *
+ * "commit SOCKET N" times one small durable transaction. */
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
 #include "base/file.h"
@@ -20,7 +25,7 @@ static double now_ms(void)
     return (double)t.tv_sec * 1000 + (double)t.tv_nsec / 1000000;
 }
 
-static void one(double began)
+static void print_elapsed(double began)
 {
     printf("%.4f\n", now_ms() - began);
 }
@@ -97,12 +102,12 @@ static enum cs_rc sign(char **v, long n, struct cs_err *err)
             t.f->C_Sign(t.session, is_rsa ? in : in + 19, is_rsa ? sizeof(in) : 32, out,
                         &out_len) != CKR_OK)
             return cs_err_set(err, CS_INVALID, "C_Sign failed");
-        one(began);
+        print_elapsed(began);
     }
     return CS_OK;
 }
 
-/* One record on its way and back; a reader that waits at the end. */
+/* Sends one record and waits until the consumer at the end of the topic receives it. */
 static enum cs_rc round_trip(const struct cs_bus_producer *out, const struct cs_bus_consumer *in,
                              const char *topic, struct cs_err *err)
 {
@@ -134,12 +139,12 @@ static enum cs_rc kafka(char **v, long n, struct cs_err *err)
     CS_TRY(cs_kafka_consumer_assign(&o, &p, 1, &consumer, err));
     const struct cs_bus_producer *out = cs_kafka_producer_port(producer);
     const struct cs_bus_consumer *in = cs_kafka_consumer_port(consumer);
-    CS_TRY(in->poll(in->self, got, 4, 2000, &some, err)); /* it stands at the end now */
-    for (long i = -5; i < n; i++) {                       /* the first ones warm up */
+    CS_TRY(in->poll(in->self, got, 4, 2000, &some, err)); /* moves the consumer to the end */
+    for (long i = -5; i < n; i++) {                       /* five warm-up runs */
         const double began = now_ms();
         CS_TRY(round_trip(out, in, v[1], err));
         if (i >= 0)
-            one(began);
+            print_elapsed(began);
     }
     return CS_OK;
 }
@@ -159,7 +164,7 @@ static enum cs_rc commit(char **v, long n, struct cs_err *err)
         CS_TRY(cs_db_begin(db, err));
         CS_TRY(cs_db_exec(db, "INSERT INTO bench.commits VALUES(?,?)", row, 2, NULL, err));
         CS_TRY(cs_db_commit(db, err));
-        one(began);
+        print_elapsed(began);
     }
     return cs_db_exec_once(db, "DROP DATABASE bench", err);
 }

@@ -1,6 +1,8 @@
-/* What the parser child does with an archive, for bench/run: bench-zip IN.zip OUT.zip ROOM inspects
- * it, then writes it again with a signature in every library of its folder "bin".
+/* Runs the parser child's work on a ZIP archive, for bench/run.
  * SPDX-License-Identifier: Apache-2.0 */
+
+/* Usage: bench-zip IN.zip OUT.zip ROOM. The program inspects the archive, then rewrites it with
+ * a signature in every DLL in its folder "bin". ROOM is a scratch file. */
 #include "base/file.h"
 #include "base/mem.h"
 #include "codec/field.h"
@@ -65,7 +67,7 @@ static enum cs_rc run(char **argv, struct cs_err *err)
 int main(int argc, char **argv)
 {
     struct cs_err err = {0};
-    cs_mem_keep(); /* as the child does */
+    cs_mem_keep(); /* as in the parser child */
     if (argc == 4 && run(argv, &err) == CS_OK)
         return 0;
     fprintf(stderr, "bench-zip: %s\n", argc == 4 ? err.msg : "IN OUT ROOM");
