@@ -1,4 +1,4 @@
-/* One row; see cluster.h.
+/* Keeps the Kafka cluster id and the lost-jobs flags in the table 'installation'; see cluster.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/cluster.h"
 
@@ -50,9 +50,8 @@ enum cs_rc cs_cluster_set(struct cs_db *db, const char *id, struct cs_err *err)
                       err);
 }
 
-/* An empty storage may have been given the id of the former one: whoever sets the id by hand does
- * so.
- */
+/* Detects an emptied cluster. Where operators set the cluster id by hand, new storage gets the
+ * same id as the old. */
 static enum cs_rc check_emptied(struct cs_db *db, const struct cs_kafka_options *kafka,
                                 struct cs_err *err)
 {
@@ -63,7 +62,8 @@ static enum cs_rc check_emptied(struct cs_db *db, const struct cs_kafka_options 
         return cs_err_set(err, CS_NOMEM, "no memory");
     const enum cs_rc rc = cs_db_query(
         db, "SELECT 1 FROM consumed_offsets WHERE next_offset>0 LIMIT 1", NULL, 0, a, &rows, err);
-    if (rc == CS_DENIED || (rc == CS_OK && rows.rows == 0)) /* older grants; a new installation */
+    /* Outdated grants, or a new installation. */
+    if (rc == CS_DENIED || (rc == CS_OK && rows.rows == 0))
         return CS_OK;
     CS_TRY(rc);
     CS_TRY(cs_kafka_is_empty(kafka, &empty, err));

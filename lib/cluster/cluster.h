@@ -1,25 +1,29 @@
-/* Which Kafka the offsets in MariaDB are of. The first daemon that asks writes its cluster's id
- * down; another cluster is worked with only after countersign-recover made it the same.
+/* Records which Kafka cluster the offsets in MariaDB belong to. The first daemon that checks
+ * stores its cluster's id. Daemons refuse any other cluster until countersign-recover has
+ * restored its content.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
 
-/* CS_CONFLICT "kafka.replaced" when the database knows another cluster than 'id'. A database that
- * was not migrated yet knows none. CS_RETRY as cs_db_query. */
+/* Stores 'id' if the database has no cluster id yet. Returns CS_CONFLICT "kafka.replaced" if it
+ * has a different one. A database that has not been migrated passes the check. Returns CS_RETRY
+ * as cs_db_query() does. */
 enum cs_rc cs_cluster_check(struct cs_db *db, const char *id, struct cs_err *err) CS_MUST_CHECK;
-/* The same of the Kafka that answers now, and for one that was emptied. CS_RETRY also while none
- * does. */
+/* Like cs_cluster_check(), with the id of the cluster that 'kafka' connects to. Also returns
+ * "kafka.replaced" if the cluster is empty although the database has offsets. Returns CS_RETRY
+ * while Kafka is unavailable. */
 enum cs_rc cs_cluster_same(struct cs_db *db, const struct cs_kafka_options *kafka,
                            struct cs_err *err) CS_MUST_CHECK;
-/* From now on it is this one. */
+/* Replaces the stored cluster id. */
 enum cs_rc cs_cluster_set(struct cs_db *db, const char *id, struct cs_err *err) CS_MUST_CHECK;
 
-/* A lost Kafka took the jobs of all partitions with it: the owner of each sends those that nobody
- * has answered again, and says so in the same transaction. */
+/* Sets *out to true if the partition's jobs were lost with a Kafka cluster. The scheduler that
+ * owns the partition must then send the unanswered jobs again. */
 enum cs_rc cs_cluster_jobs_lost(struct cs_db *db, int partition, bool *out,
                                 struct cs_err *err) CS_MUST_CHECK;
+/* Clears the partition's lost-jobs flag. Call this in the transaction that sends the jobs again. */
 enum cs_rc cs_cluster_jobs_repeated(struct cs_db *db, int partition,
                                     struct cs_err *err) CS_MUST_CHECK;
-/* For countersign-recover. */
+/* Sets the partition's lost-jobs flag. countersign-recover calls this. */
 enum cs_rc cs_cluster_lose_jobs(struct cs_db *db, int partition, struct cs_err *err) CS_MUST_CHECK;

@@ -1,4 +1,5 @@
-/* Whose own keys signed a change, and whether that is enough to bind.
+/* Counts the administrators' signatures on a revision, and decides whether they suffice for it
+ * to take effect.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/guard.h"
@@ -12,12 +13,14 @@
 
 #include <string.h>
 
-enum { MOST = 8 };
+enum { MAX_SIGNERS = 8 };
 
-/* One that counts: found, valid then, of this organisation, over these very bytes. */
-static bool counts(const struct cs_trust *trust, const char *kind,
-                   const Cs__Config__ConfigChanged *cc, int64_t at_ms,
-                   const Cs__Config__AdministratorSignature *s, struct cs_trust_key *key)
+/* Returns true if the signature covers exactly this body, and its key is registered, was valid
+ * at 'at_ms' and may sign for this organization. */
+static bool is_valid_signature(const struct cs_trust *trust, const char *kind,
+                               const Cs__Config__ConfigChanged *cc, int64_t at_ms,
+                               const Cs__Config__AdministratorSignature *s,
+                               struct cs_trust_key *key)
 {
     if (cs_trust_administrator_key(trust, s->key_id, at_ms, key, NULL) != CS_OK)
         return false;
@@ -52,17 +55,17 @@ unsigned cs_evidence_administrators(const struct cs_trust *trust, const char *ki
                                     const Cs__Config__ConfigChanged *cc, int64_t at_ms,
                                     char names[CS_ADMINISTRATOR_NAMES])
 {
-    struct cs_trust_key seen[MOST];
+    struct cs_trust_key seen[MAX_SIGNERS];
     unsigned n = 0;
     if (cc->header != NULL)
         at_ms = cc->header->occurred_at_ms;
-    for (size_t i = 0; i < cc->n_signatures && n < MOST; i++) {
-        bool again = false;
-        if (!counts(trust, kind, cc, at_ms, cc->signatures[i], &seen[n]))
+    for (size_t i = 0; i < cc->n_signatures && n < MAX_SIGNERS; i++) {
+        bool duplicate = false;
+        if (!is_valid_signature(trust, kind, cc, at_ms, cc->signatures[i], &seen[n]))
             continue;
         for (unsigned k = 0; k < n && CS_GUARD("administrator-distinct"); k++)
-            again = again || same_person(&seen[k], &seen[n]);
-        n += again ? 0 : 1;
+            duplicate = duplicate || same_person(&seen[k], &seen[n]);
+        n += duplicate ? 0 : 1;
     }
     if (names != NULL)
         list_names(seen, n, names);
@@ -98,8 +101,8 @@ bool cs_evidence_late(const Cs__Config__ConfigChanged *cc, const Cs__Config__Sig
     return p->not_after_ms > 0 && at_ms > p->not_after_ms;
 }
 
-static enum cs_rc late(const Cs__Config__ConfigChanged *cc, const Cs__Config__SigningPolicy *p,
-                       struct cs_err *err)
+static enum cs_rc late_error(const Cs__Config__ConfigChanged *cc,
+                             const Cs__Config__SigningPolicy *p, struct cs_err *err)
 {
     char day[CS_TIME_TEXT];
     cs_time_format(p->not_after_ms, day);
@@ -119,7 +122,7 @@ enum cs_rc cs_evidence_binds(const struct cs_trust *trust, const Cs__Config__Con
                        &floor, NULL) != CS_OK)
         return CS_OK;
     if (CS_GUARD("evidence-policy-late") && cs_evidence_late(cc, p, at_ms))
-        return late(cc, p, err);
+        return late_error(cc, p, err);
     const unsigned wanted = cs_evidence_wanted(&floor);
     const unsigned have =
         wanted == 0 ? 0 : cs_evidence_administrators(trust, "SigningPolicy", cc, at_ms, names);

@@ -1,4 +1,4 @@
-/* The rule for thaws; see freeze.h.
+/* Validates freezes and thaws; see freeze.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "evidence/freeze.h"
 
@@ -65,9 +65,10 @@ unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct reach *
     return cs_thaw_signatures(trust, f->organization_id, &key, 1);
 }
 
-/* One target has one freeze: a revision that has another one's id would take its place. */
-static bool is_its_own(const struct cs_trust *trust, const Cs__Config__ConfigChanged *m,
-                       const Cs__Config__Freeze *f)
+/* Checks that the id is the one derived from the target. Each target has one freeze, so a
+ * revision with another target's id would replace that target's freeze. */
+static bool has_matching_id(const struct cs_trust *trust, const Cs__Config__ConfigChanged *m,
+                            const Cs__Config__Freeze *f)
 {
     char id[CS_UUID_TEXT];
     if (!cs_freeze_well_formed(f) || strcmp(f->id, m->entity_id) != 0 ||
@@ -77,8 +78,8 @@ static bool is_its_own(const struct cs_trust *trust, const Cs__Config__ConfigCha
     return !CS_GUARD("freeze-id") || strcmp(id, f->id) == 0;
 }
 
-/* Whoever has a key that was revoked can name any earlier time: it sets nothing free, whatever time
- * the thaw says. */
+/* A revoked key cannot sign a thaw, whatever the thaw's timestamp is, because the holder of the
+ * key could backdate it. */
 static bool is_revoked(const struct cs_trust *trust, const char *key_id)
 {
     struct cs_trust_key key;
@@ -87,7 +88,7 @@ static bool is_revoked(const struct cs_trust *trust, const char *key_id)
            strcmp(why.code, "trust.revoked_key") == 0;
 }
 
-static unsigned signatures(const struct cs_trust *trust, const Cs__Config__ConfigChanged *m)
+static unsigned count_signatures(const struct cs_trust *trust, const Cs__Config__ConfigChanged *m)
 {
     enum { MOST = 8 };
     Cs__Config__AdministratorSignature *good[MOST];
@@ -105,7 +106,7 @@ enum cs_rc cs_freeze_judge(const struct cs_trust *trust, const struct reach *rea
                            const Cs__Config__ConfigChanged *m, const Cs__Config__Freeze *f,
                            bool frozen, struct cs_err *err)
 {
-    if (!is_its_own(trust, m, f))
+    if (!has_matching_id(trust, m, f))
         return cs_err_code(err, CS_INVALID, "freeze.malformed",
                            "a freeze that says nothing, or has another one's id");
     if (!f->thawed)
@@ -114,7 +115,7 @@ enum cs_rc cs_freeze_judge(const struct cs_trust *trust, const struct reach *rea
         return cs_err_code(err, CS_EXISTS, "freeze.early",
                            "a thaw of a %s that is not frozen changes nothing", f->kind);
     const unsigned need = cs_freeze_signatures(trust, reach, f);
-    const unsigned have = signatures(trust, m);
+    const unsigned have = count_signatures(trust, m);
     if (frozen && have < need && CS_GUARD("freeze-signatures"))
         return cs_err_code(err, CS_DENIED, "freeze.signatures",
                            "the %s stays frozen: its key is protected, and a thaw needs the "

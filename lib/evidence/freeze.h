@@ -1,5 +1,6 @@
-/* Who may take back a freeze. One rule for the gateway that is asked and for the scheduler that
- * issues leases. design.md, trust. SPDX-License-Identifier: Apache-2.0 */
+/* Defines who may lift a freeze. The gateway, which receives the thaw, and the scheduler, which
+ * issues leases, apply this same rule.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "trust/trust.h"
 
@@ -7,33 +8,40 @@ struct Cs__Config__ConfigChanged;
 struct Cs__Config__Freeze;
 struct reach;
 
+/* The number of administrators who must sign the thaw of a protected key. */
 enum { CS_THAW_SIGNATURES = 2 };
 
-/* A signing key that a freeze covers. Borrowed. */
+/* A signing key that a freeze covers. The members are borrowed. */
 struct cs_frozen_key {
     struct cs_bytes spki_sha256;
-    const char *pool; /* "" when nobody says: only a floor of the key's own counts then */
+    const char *pool; /* "" if unknown; then only the key's own minimum policy applies */
 };
 
-/* Whether the key's floor is above what the gateway may vouch for: an assurance above a session, or
- * administrators' signatures. A key that the registry does not know is protected. */
+/* Returns true if the key's minimum policy requires more than the gateway alone can attest: an
+ * assurance level above a session, or administrators' signatures. A key without a minimum policy
+ * in the trust registry is also protected. */
 bool cs_key_protected(const struct cs_trust *trust, const char *organization_id,
                       const struct cs_frozen_key *key);
-/* How many different administrators' own keys must have signed a thaw that sets these keys free:
- * two when one of them is protected, else none. */
+/* Returns how many different administrators must sign a thaw that releases these keys: two if
+ * any key is protected, otherwise none. */
 unsigned cs_thaw_signatures(const struct cs_trust *trust, const char *organization_id,
                             const struct cs_frozen_key *keys, size_t n);
 
-/* kind is one of key, policy, project, organization, token, and target fits it. */
+/* Returns true if the freeze's kind is key, policy, project, organization or token, and its
+ * target has the right form for that kind. */
 bool cs_freeze_well_formed(const struct Cs__Config__Freeze *f);
 
-/* How many signatures take back this freeze. */
+/* Returns how many administrators must sign to lift this freeze. 'reach' lists the keys that
+ * signing policies have used (reach.h). */
 unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct reach *reach,
                               const struct Cs__Config__Freeze *f);
-/* Whether a revision of a freeze counts, newer than the last one that did; 'frozen' says whether
- * that one holds. CS_INVALID ("freeze.malformed"): it says nothing, or has the id of another
- * target's. CS_EXISTS ("freeze.early"): a thaw of what is not frozen, which would take the number
- * of a freeze that somebody needs later. CS_DENIED ("freeze.signatures"). */
+/* Validates a revision of a freeze that is newer than the last valid one. 'frozen' is the state
+ * after that last one.
+ *
+ * Returns CS_INVALID ("freeze.malformed") if the revision is malformed or has the id of another
+ * target's freeze. Returns CS_EXISTS ("freeze.early") for a thaw of something that is not
+ * frozen, because it would use up the revision number of a later freeze. Returns CS_DENIED
+ * ("freeze.signatures") if a thaw has too few signatures. */
 enum cs_rc cs_freeze_judge(const struct cs_trust *trust, const struct reach *reach,
                            const struct Cs__Config__ConfigChanged *m,
                            const struct Cs__Config__Freeze *f, bool frozen,

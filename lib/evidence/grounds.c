@@ -1,5 +1,5 @@
-/* What holds the links together: that the authorization rests on exactly these envelopes, that
- * their times can be true, and that nobody spoke with a key that was taken away.
+/* Checks what ties the evidence chain together: the authorization rests on exactly these
+ * envelopes, their timestamps are plausible, and none was signed with a revoked key.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/guard.h"
 #include "chain.h"
@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-enum { SKEW_MS = 5 * 60 * 1000 }; /* that clocks of different hosts may differ */
+enum { SKEW_MS = 5 * 60 * 1000 }; /* allowed clock difference between hosts */
 
 enum cs_rc cs_evidence_grounds(const Cs__Evidence__EvidenceBundle *bundle, struct cs_arena *a,
                                uint8_t out[32], struct cs_err *err)
@@ -67,7 +67,7 @@ enum cs_rc chain_grounds(struct chain *c, struct cs_err *err)
     return CS_OK;
 }
 
-/* When an event of the request says that it happened. */
+/* Widens the range of the request's event times to include 'at_ms'. */
 void chain_note_time(struct chain *c, int64_t at_ms)
 {
     if (c->latest_ms == 0 || at_ms < c->earliest_ms)
@@ -111,7 +111,8 @@ enum cs_rc chain_speaker(const struct chain *c, const struct cs_event *ev, struc
 {
     struct cs_trust_key key;
     struct cs_err why = {0};
-    /* A policy outlives the key that carried it; the audit judges by the log's order. */
+    /* A policy stays valid after the key that signed its envelope is revoked. The audit (no
+     * pool) decides by the order of the log instead. */
     if (c->q->pool == NULL || strcmp(ev->type->name, "cs.config.ConfigChanged") == 0)
         return CS_OK;
     if (CS_GUARD("evidence-revoked") &&

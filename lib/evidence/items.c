@@ -1,5 +1,5 @@
-/* What a manifest has signed: whether it can be, in which order, and which uses of the key one
- * signature serves.
+/* Validates the items of a manifest, lists those to be signed with their order, and finds the
+ * items that can share one signature.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "chain.h"
 
@@ -10,15 +10,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { RULES = 2 /* the newest that this code knows */, LEVELS = 32 };
+enum { RULES = 2 /* newest manifest rules supported */, LEVELS = 32 };
 
 typedef Cs__Evidence__ManifestItem Item;
 typedef Cs__Evidence__Manifest Manifest;
 
-/* --- what may stand in a manifest --------------------------------------------------------------
- */
+/* --- Validation of items --------------------------------------------------------------------- */
 
-/* Ids by which items name each other, sorted. */
+/* A sorted index of the ids by which items refer to each other. */
 struct ids {
     struct id {
         const char *id;
@@ -44,8 +43,8 @@ static enum cs_rc read_ids(const Manifest *m, struct cs_arena *a, struct ids *ou
     return CS_OK;
 }
 
-/* SIZE_MAX: nobody has it. */
-static size_t find(const struct ids *ids, const char *id)
+/* Returns the position of the item with this id, or SIZE_MAX. */
+static size_t find_item(const struct ids *ids, const char *id)
 {
     const struct id key = {.id = id};
     const struct id *found =
@@ -61,9 +60,10 @@ static size_t digests_of(const Item *it, const char *algorithm)
     return found;
 }
 
-/* One digest of the algorithm (none of what changes before it is signed), the policy's certificate,
- * and a directive that keyd knows. */
-static bool signable(const struct chain *c, const Item *it)
+/* Requires a directive that keyd supports, the policy's certificate, and exactly one digest of
+ * the chosen algorithm. A file that changes before it is signed (level above 0) must have no
+ * such digest. */
+static bool is_signable(const struct chain *c, const Item *it)
 {
     const struct cs_directive_kind *d = cs_directive_find(it->signing->directive);
     if (d == NULL || d->makes == CS_DIRECTIVE_CHECKS ||
@@ -74,12 +74,13 @@ static bool signable(const struct chain *c, const Item *it)
            (output || digests_of(it, it->signing->hash_algorithm) == (it->level == 0));
 }
 
-/* Items stand behind what they are in or made of; a signature comes after those of its file. */
-static bool in_its_place(const Manifest *m, const struct ids *ids, size_t i)
+/* Checks an item's position. An item follows its container, and a detached signature follows its
+ * file. If that file is signed too, the detached signature has a higher level. */
+static bool has_valid_position(const Manifest *m, const struct ids *ids, size_t i)
 {
     const Item *it = m->items[i];
-    const size_t container = find(ids, it->container);
-    const size_t of = find(ids, it->output_of);
+    const size_t container = find_item(ids, it->container);
+    const size_t of = find_item(ids, it->output_of);
     if (it->level >= LEVELS || (it->container[0] == '\0') != (i == 0) ||
         (i > 0 && (container >= i || it->name.len == 0)))
         return false;
@@ -92,13 +93,13 @@ static bool in_its_place(const Manifest *m, const struct ids *ids, size_t i)
            (m->items[of]->signing == NULL || m->items[of]->level < it->level);
 }
 
-static bool right(const struct chain *c, const struct ids *ids, size_t i)
+static bool is_valid_item(const struct chain *c, const struct ids *ids, size_t i)
 {
     const Manifest *m = c->manifest;
     const Item *it = m->items[i];
     const bool unique = i == 0 || strcmp(ids->of[i - 1].id, ids->of[i].id) != 0;
-    return unique && (it->signing == NULL || signable(c, it)) &&
-           (m->rules == 0 ? m->n_items == 1 : in_its_place(m, ids, i));
+    return unique && (it->signing == NULL || is_signable(c, it)) &&
+           (m->rules == 0 ? m->n_items == 1 : has_valid_position(m, ids, i));
 }
 
 enum cs_rc chain_items(const struct chain *c, const Cs__Results__InspectionCompleted *ic,
@@ -114,7 +115,7 @@ enum cs_rc chain_items(const struct chain *c, const Cs__Results__InspectionCompl
     CS_TRY(read_ids(m, c->arena, &ids, err));
     for (size_t i = 0; i < m->n_items; i++) {
         n += m->items[i]->signing != NULL;
-        if (CS_GUARD("evidence-items") && !right(c, &ids, i))
+        if (CS_GUARD("evidence-items") && !is_valid_item(c, &ids, i))
             return cs_err_code(err, CS_DENIED, "evidence.manifest",
                                "item '%.20s' comes twice, lacks its digest, names another "
                                "certificate, stands in no container or is to be signed in an "
@@ -132,10 +133,9 @@ enum cs_rc chain_items(const struct chain *c, const Cs__Results__InspectionCompl
     return CS_OK;
 }
 
-/* --- what the key is used for ------------------------------------------------------------------
- */
+/* --- Items to be signed ---------------------------------------------------------------------- */
 
-/* It says how its file is called in the container. */
+/* Returns the file name of a detached signature in its container, or NULL for other items. */
 static const char *output_name(const struct chain *c, const Item *it)
 {
     return it->output_of[0] == '\0'
@@ -171,13 +171,14 @@ static void fill_item(const struct chain *c, size_t i, size_t file, struct cs_au
     }
 }
 
-/* Whatever goes into a signature. */
-struct sameness {
+/* A digest of all inputs to an item's signature, and the item's position. */
+struct signature_inputs {
     uint8_t key[CS_SHA256_SIZE];
     size_t at;
 };
 
-static void describe(const struct cs_authorized_item *it, size_t at, struct sameness *out)
+static void hash_inputs(const struct cs_authorized_item *it, size_t at,
+                        struct signature_inputs *out)
 {
     const struct cs_bytes zero = cs_bytes("", 1);
     const char append = it->append ? 1 : 0;
@@ -199,29 +200,29 @@ static void describe(const struct cs_authorized_item *it, size_t at, struct same
     out->at = at;
 }
 
-static int by_sameness(const void *a, const void *b)
+static int by_inputs(const void *a, const void *b)
 {
-    const struct sameness *x = a;
-    const struct sameness *y = b;
+    const struct signature_inputs *x = a;
+    const struct signature_inputs *y = b;
     const int order = memcmp(x->key, y->key, sizeof(x->key));
     return order != 0 ? order : (x->at > y->at) - (x->at < y->at);
 }
 
-/* The same file with the same options gets the same signature. Above level 0 the file is not known
- * yet. */
-static enum cs_rc share(const struct chain *c, struct cs_authorized_item *items, size_t n,
-                        struct cs_err *err)
+/* Lets identical files with identical options share one signature. Items above level 0 never
+ * share, because their final content is not known yet. */
+static enum cs_rc share_signatures(const struct chain *c, struct cs_authorized_item *items,
+                                   size_t n, struct cs_err *err)
 {
-    struct sameness *all = cs_arena_alloc(c->arena, (n + 1) * sizeof(*all));
+    struct signature_inputs *all = cs_arena_alloc(c->arena, (n + 1) * sizeof(*all));
     size_t count = 0;
     if (all == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory for %zu items", n);
     for (size_t i = 0; i < n; i++) {
         items[i].same_as = i;
         if (items[i].level == 0)
-            describe(&items[i], i, &all[count++]);
+            hash_inputs(&items[i], i, &all[count++]);
     }
-    qsort(all, count, sizeof(*all), by_sameness);
+    qsort(all, count, sizeof(*all), by_inputs);
     for (size_t i = 1; i < count; i++) {
         if (memcmp(all[i - 1].key, all[i].key, sizeof(all[i].key)) == 0)
             items[all[i].at].same_as = items[all[i - 1].at].same_as;
@@ -255,8 +256,8 @@ enum cs_rc cs_manifest_link(const Manifest *m, struct cs_arena *a, struct cs_man
     CS_TRY(read_ids(m, a, &ids, err));
     for (size_t i = 0; i < m->n_items; i++) {
         const Item *it = m->items[i];
-        l.container[i] = it->container[0] == '\0' ? 0 : find(&ids, it->container);
-        l.file[i] = it->output_of[0] == '\0' ? i : find(&ids, it->output_of);
+        l.container[i] = it->container[0] == '\0' ? 0 : find_item(&ids, it->container);
+        l.file[i] = it->output_of[0] == '\0' ? i : find_item(&ids, it->output_of);
         if ((i > 0 && l.container[i] >= i) || l.file[i] > i)
             return cs_err_code(err, CS_INVALID, "evidence.manifest",
                                "item '%.20s' names one that does not stand before it", it->item_id);
@@ -281,5 +282,5 @@ enum cs_rc chain_fill_items(const struct chain *c, struct chain_items *out, stru
         if (m->items[i]->signing != NULL)
             fill_item(c, i, out->links.file[i], &out->at[out->n++]);
     }
-    return share(c, out->at, out->n, err);
+    return share_signatures(c, out->at, out->n, err);
 }

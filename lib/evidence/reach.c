@@ -1,4 +1,4 @@
-/* What a thaw of a policy, project or organisation sets free; see reach.h.
+/* Collects the keys that a thaw of a policy, project or organization releases; see reach.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "evidence/reach.h"
 
@@ -28,8 +28,8 @@ struct reach {
     void *index; /* a tsearch tree of the same entries, which finds duplicates */
 };
 
-static enum cs_rc describe(const Cs__Config__ConfigChanged *m, const Cs__Config__SigningPolicy *p,
-                           struct policy_key *out, struct cs_err *err)
+static enum cs_rc fill_entry(const Cs__Config__ConfigChanged *m, const Cs__Config__SigningPolicy *p,
+                             struct policy_key *out, struct cs_err *err)
 {
     CS_TRY(cs_strf(out->policy, sizeof(out->policy), err, "%s", m->entity_id));
     CS_TRY(cs_strf(out->project, sizeof(out->project), err, "%s", p->project_id));
@@ -54,8 +54,9 @@ static int compare(const void *left, const void *right)
     return order != 0 ? order : memcmp(a->spki_sha256, b->spki_sha256, sizeof(a->spki_sha256));
 }
 
-/* Without the guard only the newest revision counts. */
-static void forget(struct reach *list, const char *policy)
+/* Removes a policy's entries. This runs only when a test disables the guard, so that only the
+ * newest revision is considered. */
+static void remove_policy(struct reach *list, const char *policy)
 {
     struct policy_key **at = &list->first;
     while (*at != NULL) {
@@ -93,9 +94,9 @@ enum cs_rc reach_add(struct reach **list, const struct cs_trust *trust,
     struct policy_key fresh = {0};
     if (cs_evidence_binds(trust, m, policy, 0, NULL) != CS_OK)
         return CS_OK;
-    CS_TRY(describe(m, policy, &fresh, err));
+    CS_TRY(fill_entry(m, policy, &fresh, err));
     if (!CS_GUARD("thaw-reach") && *list != NULL)
-        forget(*list, m->entity_id);
+        remove_policy(*list, m->entity_id);
     return insert(list, &fresh, err);
 }
 

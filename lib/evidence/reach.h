@@ -1,24 +1,31 @@
-/* What a thaw sets free, for the gateway that is asked and the scheduler that issues leases. Which
- * keys, projects and organisations each signing policy ever led to. What was authorized under
- * an older revision may still be signed, so whoever sets a policy free sets all of them free; the
- * gateway alone may write a revision that leads elsewhere, and it must gain nothing by that.
+/* Tracks which keys a thaw would release, for the gateway and the scheduler.
  * SPDX-License-Identifier: Apache-2.0 */
+
+/* The scope lists every key, project and organization that each signing policy has ever had. A
+ * request authorized under an older revision can still be signed, so thawing a policy releases
+ * all of its keys. The gateway can write a revision with a different key on its own, and that
+ * must not lower the number of signatures that a thaw needs. */
 #pragma once
 #include "trust/trust.h"
 
 #include "proto/config.pb-c.h"
 
+/* A set of policy keys. NULL is the empty set. */
 struct reach;
 
-/* Adds where this revision leads to, unless that is known, or the revision does not bind: nothing
- * is signed under such a one, so it protects nothing either. CS_NOMEM. */
+/* Adds the key of a policy revision to *list, and creates the set if needed. Skips duplicates.
+ * Also skips a revision that never took effect, because nothing is signed under it. Can fail
+ * with CS_NOMEM. */
 enum cs_rc reach_add(struct reach **list, const struct cs_trust *trust,
                      const Cs__Config__ConfigChanged *m, const Cs__Config__SigningPolicy *policy,
                      struct cs_err *err) CS_MUST_CHECK;
+/* Frees the set. Accepts NULL. */
 void reach_free(struct reach *list);
-/* The list as bytes, for the same program when it goes on later; CS_INVALID: they are no list. */
+/* Appends the set to 'out' in a form that only the same program can read back. */
 enum cs_rc reach_keep(const struct reach *list, struct cs_buf *out,
                       struct cs_err *err) CS_MUST_CHECK;
+/* Adds the entries saved by cs_thaw_scope_save() to *list. Returns CS_INVALID if their length is
+ * wrong. */
 enum cs_rc reach_restore(struct cs_bytes kept, struct reach **list,
                          struct cs_err *err) CS_MUST_CHECK;
 

@@ -1,4 +1,4 @@
-/* Key ownership records in MariaDB; see key_owners.h.
+/* Loads and caches key ownership records from MariaDB; see key_owners.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "registry/key_owners.h"
 

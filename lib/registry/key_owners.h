@@ -1,5 +1,6 @@
-/* Reads key ownership records from MariaDB and applies the rule of trust/ownership.h to them. A row
- * counts only if the envelope in it verifies. SPDX-License-Identifier: Apache-2.0 */
+/* Reads key ownership records from MariaDB and applies the rule of trust/ownership.h to them. A
+ * row is used only if the envelope in it verifies.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/mariadb/mariadb.h"
 #include "trust/ownership.h"

@@ -1,4 +1,4 @@
-/* One query; see registry.h.
+/* Queries the published trust registry; see registry.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "registry/registry.h"
 
@@ -31,10 +31,10 @@ enum cs_rc cs_registry_published(struct cs_db *db, const char *environment, uint
     return CS_OK;
 }
 
-/* The published registry: its own word whether daemons that have an older one may go on, and
- * whether this one may follow it. */
-static enum cs_rc hold_against(struct cs_db *db, const struct cs_trust *trust, struct cs_arena *a,
-                               struct cs_err *err)
+/* The published registry itself determines whether daemons with an older one may run, and
+ * whether 'trust' may succeed it. */
+static enum cs_rc check_against_published(struct cs_db *db, const struct cs_trust *trust,
+                                          struct cs_arena *a, struct cs_err *err)
 {
     CS_AUTO(cs_trust) published = NULL;
     char id[CS_UUID_TEXT];
@@ -53,12 +53,13 @@ static enum cs_rc hold_against(struct cs_db *db, const struct cs_trust *trust, s
     CS_TRY(cs_trust_not_older(trust, r->whole_evidence_from_ms == 0 ? 0 : r->version, err));
     if (r->version >= cs_trust_version(trust) ||
         cs_trust_parse_other(trust, cs_cell(&rows, 0, 0), &published, NULL) != CS_OK)
-        return CS_OK; /* nobody's word */
+        return CS_OK; /* not an authentic predecessor, so it imposes nothing */
     return cs_trust_follows(published, trust, err);
 }
 
 enum cs_rc cs_registry_not_older(struct cs_db *db, const struct cs_trust *trust, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(BODY_ARENA);
-    return a == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : hold_against(db, trust, a, err);
+    return a == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
+                     : check_against_published(db, trust, a, err);
 }

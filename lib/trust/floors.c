@@ -1,5 +1,6 @@
-/* Floors that administrators guard: whoever has the root key alone lowers none of them; see
- * trust.h. SPDX-License-Identifier: Apache-2.0 */
+/* Protects minimum key policies (floors) that require two or more administrators. The root key
+ * alone cannot lower such a floor; see trust.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "trust/floors.h"
 
 #include "base/guard.h"
@@ -10,7 +11,7 @@
 
 #include <string.h>
 
-enum { GUARDED = 2, MOST = 8, ARENA = 1 << 20 };
+enum { GUARDED = 2, MAX_SIGNERS = 8, ARENA = 1 << 20 };
 
 enum cs_rc cs_floor_body(const Cs__Trust__FloorChange *c, struct cs_arena *a, struct cs_bytes *out,
                          struct cs_err *err)
@@ -42,18 +43,17 @@ enum cs_rc cs_floor_change_set_key(Cs__Trust__FloorChange *c, const Cs__Trust__R
     return CS_OK;
 }
 
-/* --- who signed it ------------------------------------------------------------------------------
- */
+/* --- Signatures on a change ------------------------------------------------------------------ */
 
-/* Two registries that follow each other. */
-struct step {
+/* Two consecutive trust registries: 'then' is the older and 'now' the newer. */
+struct registry_pair {
     const struct cs_trust *before;
     const Cs__Trust__Registry *then;
     const Cs__Trust__Registry *now;
     struct cs_arena *a;
 };
 
-static bool again(const struct cs_trust_key *seen, unsigned n)
+static bool is_duplicate(const struct cs_trust_key *seen, unsigned n)
 {
     for (unsigned i = 0; i < n; i++) {
         if (memcmp(seen[i].public_key, seen[n].public_key, CS_ED25519_PUBLIC) == 0 ||
@@ -63,32 +63,32 @@ static bool again(const struct cs_trust_key *seen, unsigned n)
     return false;
 }
 
-/* Different administrators of whom the registry before knew, and whom this organisation has (NULL:
- * any of them). */
-static unsigned signers(const struct step *s, const Cs__Trust__FloorChange *c,
-                        const char *organization)
+/* Counts the different administrators who signed the change. They must be in the older registry
+ * and be allowed to sign for 'organization' (NULL accepts any). */
+static unsigned count_signers(const struct registry_pair *s, const Cs__Trust__FloorChange *c,
+                              const char *organization)
 {
-    struct cs_trust_key seen[MOST];
+    struct cs_trust_key seen[MAX_SIGNERS];
     struct cs_bytes body;
     unsigned n = 0;
     const Cs__Trust__Floor *f = c->floor;
     if (f == NULL || f->changed_in <= s->then->version || f->changed_in > s->now->version ||
         cs_floor_body(c, s->a, &body, NULL) != CS_OK)
         return 0;
-    for (size_t i = 0; i < f->n_signatures && n < MOST; i++) {
+    for (size_t i = 0; i < f->n_signatures && n < MAX_SIGNERS; i++) {
         const Cs__Trust__FloorSignature *one = f->signatures[i];
         if (cs_trust_administrator_key(s->before, one->key_id, s->now->created_at_ms, &seen[n],
                                        NULL) == CS_OK &&
             (organization == NULL || seen[n].organization[0] == '\0' ||
              strcmp(seen[n].organization, organization) == 0) &&
             cs_revision_check(seen[n].public_key, CS_FLOOR_KIND, body, cs_field_bytes(&one->sig)) &&
-            !again(seen, n))
+            !is_duplicate(seen, n))
             n++;
     }
     return n;
 }
 
-static Cs__Trust__FloorChange change(const struct step *s, Cs__Trust__Floor *floor)
+static Cs__Trust__FloorChange new_change(const struct registry_pair *s, Cs__Trust__Floor *floor)
 {
     Cs__Trust__FloorChange c = CS__TRUST__FLOOR_CHANGE__INIT;
     c.environment = s->now->environment;
@@ -96,10 +96,9 @@ static Cs__Trust__FloorChange change(const struct step *s, Cs__Trust__Floor *flo
     return c;
 }
 
-/* --- what is lower ------------------------------------------------------------------------------
- */
+/* --- Comparison of floors -------------------------------------------------------------------- */
 
-static bool lower(const struct cs_floor *now, const struct cs_floor *then)
+static bool is_lower(const struct cs_floor *now, const struct cs_floor *then)
 {
     return now->min_quorum < then->min_quorum || now->min_assurance < then->min_assurance ||
            (now->hash_signing_allowed && !then->hash_signing_allowed) ||
@@ -108,8 +107,8 @@ static bool lower(const struct cs_floor *now, const struct cs_floor *then)
             (now->uses_per_hour == 0 || now->uses_per_hour > then->uses_per_hour));
 }
 
-static enum cs_rc refuse(const struct step *s, const char *what, unsigned wanted, unsigned have,
-                         struct cs_err *err)
+static enum cs_rc refuse(const struct registry_pair *s, const char *what, unsigned wanted,
+                         unsigned have, struct cs_err *err)
 {
     return cs_err_code(err, CS_DENIED, "trust.floor_signatures",
                        "version %llu of the registry lowers the floor of %.200s, which asks for %u "
@@ -118,7 +117,7 @@ static enum cs_rc refuse(const struct step *s, const char *what, unsigned wanted
                        (unsigned long long)s->now->version, what, wanted, have);
 }
 
-static enum cs_rc check_pool(const struct step *s, const Cs__Trust__PoolFloor *then,
+static enum cs_rc check_pool(const struct registry_pair *s, const Cs__Trust__PoolFloor *then,
                              struct cs_err *err)
 {
     const struct cs_floor before = cs_floor_of(then->floor);
@@ -127,13 +126,14 @@ static enum cs_rc check_pool(const struct step *s, const Cs__Trust__PoolFloor *t
         if (strcmp(s->now->pool_floors[i]->pool, then->pool) == 0)
             is = s->now->pool_floors[i];
     }
-    if (before.administrator_signatures < GUARDED || is == NULL) /* no floor: nothing is signed */
+    /* A pool without a floor cannot sign. */
+    if (before.administrator_signatures < GUARDED || is == NULL)
         return CS_OK;
     const struct cs_floor now = cs_floor_of(is->floor);
-    Cs__Trust__FloorChange c = change(s, is->floor);
+    Cs__Trust__FloorChange c = new_change(s, is->floor);
     c.pool = is->pool;
-    const unsigned have = signers(s, &c, NULL);
-    return !lower(&now, &before) || have >= before.administrator_signatures
+    const unsigned have = count_signers(s, &c, NULL);
+    return !is_lower(&now, &before) || have >= before.administrator_signatures
                ? CS_OK
                : refuse(s, then->pool, before.administrator_signatures, have, err);
 }
@@ -149,9 +149,9 @@ static const Cs__Trust__KeyFloor *find_key(const Cs__Trust__Registry *r,
     return NULL;
 }
 
-/* Without a floor of its own a key has its pool's, which nobody names here: the one that asks for
- * most of those that are guarded. */
-static struct cs_floor of_pools(const Cs__Trust__Registry *r)
+/* A key without its own floor uses its pool's, but the pool is not known here. Returns the
+ * guarded pool floor that requires the most administrators. */
+static struct cs_floor strictest_pool_floor(const Cs__Trust__Registry *r)
 {
     struct cs_floor most = {0};
     for (size_t i = 0; i < r->n_pool_floors; i++) {
@@ -164,7 +164,7 @@ static struct cs_floor of_pools(const Cs__Trust__Registry *r)
 }
 
 /* Sharing a guarded key lets another organization's administrators write its policies. */
-static bool gains_owner(const struct step *s, const Cs__Trust__FloorChange *c)
+static bool gains_owner(const struct registry_pair *s, const Cs__Trust__FloorChange *c)
 {
     const struct cs_bytes key = cs_field_bytes(&c->spki_sha256);
     for (size_t i = 0; i < c->n_shared_with; i++) {
@@ -174,28 +174,29 @@ static bool gains_owner(const struct step *s, const Cs__Trust__FloorChange *c)
     return false;
 }
 
-static enum cs_rc check_key(const struct step *s, const Cs__Trust__KeyFloor *now,
+static enum cs_rc check_key(const struct registry_pair *s, const Cs__Trust__KeyFloor *now,
                             struct cs_err *err)
 {
     const Cs__Trust__KeyFloor *then = find_key(s->then, &now->spki_sha256);
-    const struct cs_floor before = then == NULL ? of_pools(s->then) : cs_floor_of(then->floor);
+    const struct cs_floor before =
+        then == NULL ? strictest_pool_floor(s->then) : cs_floor_of(then->floor);
     const struct cs_floor after = cs_floor_of(now->floor);
     const bool moved = then != NULL && strcmp(then->organization_id, now->organization_id) != 0;
-    Cs__Trust__FloorChange c = change(s, now->floor);
+    Cs__Trust__FloorChange c = new_change(s, now->floor);
     CS_TRY(cs_floor_change_set_key(&c, s->now, now, s->a, err));
     if (before.administrator_signatures < GUARDED ||
-        (!moved && !gains_owner(s, &c) && !lower(&after, &before)))
+        (!moved && !gains_owner(s, &c) && !is_lower(&after, &before)))
         return CS_OK;
     const unsigned have =
-        signers(s, &c, then == NULL ? now->organization_id : then->organization_id);
+        count_signers(s, &c, then == NULL ? now->organization_id : then->organization_id);
     return have >= before.administrator_signatures
                ? CS_OK
                : refuse(s, now->label, before.administrator_signatures, have, err);
 }
 
-/* Its pool's would hold. */
-static enum cs_rc check_gone(const struct step *s, const Cs__Trust__KeyFloor *then,
-                             struct cs_err *err)
+/* Rejects the removal of a guarded key floor, because the pool's floor would apply instead. */
+static enum cs_rc check_removed(const struct registry_pair *s, const Cs__Trust__KeyFloor *then,
+                                struct cs_err *err)
 {
     const struct cs_floor before = cs_floor_of(then->floor);
     return before.administrator_signatures < GUARDED || find_key(s->now, &then->spki_sha256) != NULL
@@ -207,10 +208,10 @@ enum cs_rc cs_trust_follows(const struct cs_trust *before, const struct cs_trust
                             struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
-    const struct step s = {.before = before,
-                           .then = cs_trust_registry(before),
-                           .now = cs_trust_registry(next),
-                           .a = a};
+    const struct registry_pair s = {.before = before,
+                                    .then = cs_trust_registry(before),
+                                    .now = cs_trust_registry(next),
+                                    .a = a};
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (!s.then->guards_floors || !CS_GUARD("trust-floor-signatures"))
@@ -223,7 +224,7 @@ enum cs_rc cs_trust_follows(const struct cs_trust *before, const struct cs_trust
     for (size_t i = 0; i < s.then->n_pool_floors; i++)
         CS_TRY(check_pool(&s, s.then->pool_floors[i], err));
     for (size_t i = 0; i < s.then->n_key_floors; i++)
-        CS_TRY(check_gone(&s, s.then->key_floors[i], err));
+        CS_TRY(check_removed(&s, s.then->key_floors[i], err));
     for (size_t i = 0; i < s.now->n_key_floors; i++)
         CS_TRY(check_key(&s, s.now->key_floors[i], err));
     return CS_OK;

@@ -1,4 +1,5 @@
-/* What administrators sign of a floor: one function for who signs and who verifies.
+/* Builds the bytes that administrators sign to change a minimum key policy (floor). Signing and
+ * verification share this code.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
@@ -6,7 +7,7 @@
 
 #include "proto/trust.pb-c.h"
 
-/* The kind of revision that cs_revision_sign signs it as. */
+/* The revision kind to pass to cs_revision_sign(). */
 #define CS_FLOOR_KIND "FloorChange"
 
 /* Fills in the key of a change from its floor entry in the registry, together with the other
@@ -15,7 +16,7 @@ enum cs_rc cs_floor_change_set_key(Cs__Trust__FloorChange *c, const Cs__Trust__R
                                    const Cs__Trust__KeyFloor *key, struct cs_arena *a,
                                    struct cs_err *err) CS_MUST_CHECK;
 
-/* The bytes that they sign: the change with its floor, but for the floor's signatures. In the
- * arena. CS_NOMEM. */
+/* Serializes the bytes to be signed into the arena: the change and its floor, without the
+ * floor's signatures. Can fail with CS_NOMEM. */
 enum cs_rc cs_floor_body(const Cs__Trust__FloorChange *c, struct cs_arena *a, struct cs_bytes *out,
                          struct cs_err *err) CS_MUST_CHECK;

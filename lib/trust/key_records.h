@@ -41,6 +41,7 @@ struct cs_key_records {
     size_t capacity;
 };
 
+/* Frees the list and zeroes 'r'. */
 void cs_key_records_done(struct cs_key_records *r);
 #define CS_AUTO_KEY_RECORDS CS_CLEANUP(cs_key_records_done) struct cs_key_records
 

@@ -1,4 +1,4 @@
-/* Follows the registry and the own key; see live.h.
+/* Reloads the trust registry and the service's key; see live.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "trust/live.h"
 
@@ -14,10 +14,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-enum { LOOK_MS = 1000 };
+enum { POLL_MS = 1000 };
 
-/* Which file it was: a file is exchanged by a rename, so one of these differs. */
-struct stamp {
+/* Identifies a version of a file. Files are replaced by rename, so at least one member changes. */
+struct file_stamp {
     dev_t device;
     ino_t inode;
     struct timespec modified;
@@ -35,25 +35,25 @@ struct cs_live {
     atomic_llong next_look_ms; /* monotonic */
     pthread_mutex_t lock;      /* guards everything below */
     struct cs_trust *trust;
-    struct stamp registry_stamp; /* of the file that was taken, or refused for good */
+    struct file_stamp registry_stamp; /* the file last accepted or permanently rejected */
     struct cs_signing_key *key;
-    struct stamp key_stamp;
-    struct stamp complained; /* of the own key's file: said once why it is not taken */
-    bool told_invalid;       /* that the own key is not valid any more */
+    struct file_stamp key_stamp;
+    struct file_stamp complained; /* the key file whose rejection has been logged */
+    bool told_invalid;            /* the current key's invalidity has been logged */
 };
 
-static bool stamp_of(const char *path, struct stamp *out)
+static bool stamp_of(const char *path, struct file_stamp *out)
 {
     struct stat st;
     memset(out, 0, sizeof(*out));
     if (stat(path, &st) != 0)
         return false;
-    *out = (struct stamp){
+    *out = (struct file_stamp){
         .device = st.st_dev, .inode = st.st_ino, .modified = st.st_mtim, .size = st.st_size};
     return true;
 }
 
-static bool same(const struct stamp *a, const struct stamp *b)
+static bool same_stamp(const struct file_stamp *a, const struct file_stamp *b)
 {
     return a->device == b->device && a->inode == b->inode && a->size == b->size &&
            a->modified.tv_sec == b->modified.tv_sec && a->modified.tv_nsec == b->modified.tv_nsec;
@@ -68,7 +68,8 @@ static enum cs_rc load_registry(const struct cs_live *l, struct cs_trust **out, 
     return CS_OK;
 }
 
-/* A thief of an old key would like the registry back that still knew it. */
+/* Rejects a rollback. An attacker who stole an old key would want to restore a registry that
+ * still lists it. */
 static enum cs_rc check_newer(const struct cs_live *l, const struct cs_trust *fresh,
                               struct cs_err *err)
 {
@@ -88,12 +89,12 @@ static enum cs_rc check_newer(const struct cs_live *l, const struct cs_trust *fr
     return CS_OK;
 }
 
-static void look_at_registry(struct cs_live *l)
+static void reload_registry(struct cs_live *l)
 {
     CS_AUTO(cs_trust) fresh = NULL;
     struct cs_err err = {0};
-    struct stamp now;
-    if (!stamp_of(l->registry_path, &now) || same(&now, &l->registry_stamp))
+    struct file_stamp now;
+    if (!stamp_of(l->registry_path, &now) || same_stamp(&now, &l->registry_stamp))
         return;
     enum cs_rc rc = load_registry(l, &fresh, &err);
     if (rc == CS_OK)
@@ -107,7 +108,7 @@ static void look_at_registry(struct cs_live *l)
         return;
     }
     if (cs_trust_version(fresh) == cs_trust_version(l->trust))
-        return; /* the same bytes again */
+        return; /* the file was rewritten with the same content */
     cs_trust_free(l->trust);
     l->trust = CS_STEAL(fresh);
     l->told_invalid = false;
@@ -115,9 +116,9 @@ static void look_at_registry(struct cs_live *l)
     cs_log_info("trust.changed", CS_KI("version", cs_trust_version(l->trust)));
 }
 
-/* What the registry in force says of an own key. */
-static enum cs_rc check_own(const struct cs_live *l, const struct cs_signing_key *key,
-                            struct cs_err *err)
+/* Checks that the current registry lists the key as valid for this service's role and pool. */
+static enum cs_rc check_service_key(const struct cs_live *l, const struct cs_signing_key *key,
+                                    struct cs_err *err)
 {
     struct cs_trust_key known;
     if (cs_trust_service_key(l->trust, cs_signing_key_id(key), cs_now_ms(), &known, err) != CS_OK)
@@ -133,18 +134,18 @@ static enum cs_rc check_own(const struct cs_live *l, const struct cs_signing_key
     return CS_OK;
 }
 
-static void look_at_key(struct cs_live *l)
+static void reload_key(struct cs_live *l)
 {
     CS_AUTO(cs_signing_key) fresh = NULL;
     struct cs_err err = {0};
-    struct stamp now;
-    if (!stamp_of(l->key_path, &now) || same(&now, &l->key_stamp))
+    struct file_stamp now;
+    if (!stamp_of(l->key_path, &now) || same_stamp(&now, &l->key_stamp))
         return;
     enum cs_rc rc = cs_signing_key_load(l->key_path, NULL, &fresh, &err);
     if (rc == CS_OK)
-        rc = check_own(l, fresh, &err);
-    if (rc != CS_OK) { /* tried again: the registry that knows it may be on its way */
-        if (!same(&now, &l->complained))
+        rc = check_service_key(l, fresh, &err);
+    if (rc != CS_OK) { /* retried later: a registry that lists it may still arrive */
+        if (!same_stamp(&now, &l->complained))
             cs_log_warn("trust.key_waits", CS_KS("code", err.code), CS_KERR(&err));
         l->complained = now;
         return;
@@ -158,10 +159,10 @@ static void look_at_key(struct cs_live *l)
         cs_log_info("trust.key_changed", CS_KS("key", cs_signing_key_id(l->key)));
 }
 
-static void tell_invalid(struct cs_live *l)
+static void log_if_key_invalid(struct cs_live *l)
 {
     struct cs_err err = {0};
-    if (l->told_invalid || check_own(l, l->key, &err) == CS_OK)
+    if (l->told_invalid || check_service_key(l, l->key, &err) == CS_OK)
         return;
     l->told_invalid = true;
     cs_log_error("trust.key_invalid", CS_KS("code", err.code), CS_KERR(&err),
@@ -172,9 +173,9 @@ static void tell_invalid(struct cs_live *l)
 void cs_live_look_now(struct cs_live *l)
 {
     pthread_mutex_lock(&l->lock);
-    look_at_registry(l);
-    look_at_key(l);
-    tell_invalid(l);
+    reload_registry(l);
+    reload_key(l);
+    log_if_key_invalid(l);
     pthread_mutex_unlock(&l->lock);
 }
 
@@ -182,7 +183,7 @@ void cs_live_look(struct cs_live *l)
 {
     const long long now = cs_monotonic_ms();
     long long due = atomic_load(&l->next_look_ms);
-    if (now >= due && atomic_compare_exchange_strong(&l->next_look_ms, &due, now + LOOK_MS))
+    if (now >= due && atomic_compare_exchange_strong(&l->next_look_ms, &due, now + POLL_MS))
         cs_live_look_now(l);
 }
 
@@ -221,7 +222,7 @@ static enum cs_rc load_first(struct cs_live *l, const char *root_path, struct cs
     CS_TRY(load_registry(l, &l->trust, err));
     stamp_of(l->key_path, &l->key_stamp);
     CS_TRY(cs_signing_key_load(l->key_path, NULL, &l->key, err));
-    CS_TRY(check_own(l, l->key, err));
+    CS_TRY(check_service_key(l, l->key, err));
     l->environment = cs_strdup(cs_trust_environment(l->trust));
     return l->environment != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }

@@ -1,42 +1,50 @@
-/* What a service trusts and who it is, as its files say now: registry and own key are exchanged
- * while it runs, so that keys rotate without a restart. Thread-safe; no thread of its own: whoever
- * asks looks at the files, at most once a second. SPDX-License-Identifier: Apache-2.0 */
+/* Reloads the trust registry and the service's own key when their files change, so that keys can
+ * be rotated without a restart. All functions are thread-safe. There is no background thread:
+ * callers check the files, at most once per second.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "trust/trust.h"
 
 struct cs_live;
 
-/* Copied. */
+/* The settings for cs_reloader_open(), which copies them. */
 struct cs_live_options {
-    const char *root_path; /* read once: the root stays the same as long as the process lives */
+    const char *root_path; /* read once; the root never changes while the process runs */
     const char *registry_path;
     const char *key_path; /* the service's own key */
-    enum cs_role role;    /* what the registry must say of that key */
-    const char *pool;     /* "" where the role has none */
+    enum cs_role role;    /* the role that the registry must give that key */
+    const char *pool;     /* the key's pool, or "" if the role has none */
 };
 
-/* CS_DENIED ("trust.bad_signature", "trust.unknown_key", "trust.revoked_key", "trust.expired_key",
- * "trust.wrong_role"), CS_INVALID, CS_NOT_FOUND: says which file, and what to do. */
+/* Loads the trust root, the registry and the service's key. Can fail with CS_INVALID,
+ * CS_NOT_FOUND or CS_DENIED ("trust.bad_signature", "trust.unknown_key", "trust.revoked_key",
+ * "trust.expired_key", "trust.wrong_role"). The message names the file and the remedy. */
 enum cs_rc cs_live_open(const struct cs_live_options *o, struct cs_live **out,
                         struct cs_err *err) CS_MUST_CHECK;
+/* Frees the reloader. Accepts NULL. */
 void cs_live_close(struct cs_live *l);
+/* Frees *l and sets it to NULL, for CS_AUTO. */
 void cs_live_freep(struct cs_live **l);
 
-/* Never changes. Borrowed until the close. */
+/* Returns the environment's name. It never changes and is valid until the reloader is closed. */
 const char *cs_live_environment(const struct cs_live *l);
-/* The registry in force, and the key to sign with: what is returned is the caller's to free.
+/* Returns a reference to the current registry, which the caller must free.
  *
- * A registry is taken when the root key signed it for this environment and its version is higher
- * than the one in force; whatever else lies there is refused, logged once, and the former stays. A
- * new own key is taken once the registry in force knows it as valid for this role and pool, so the
- * order in which the two files arrive does not matter. */
+ * A new registry is accepted if the root key signed it for this environment, its version is
+ * higher than the current one, and cs_trust_follows() allows it. Any other file is rejected and
+ * logged once, and the current registry stays. */
 struct cs_trust *cs_live_trust(struct cs_live *l);
+/* Returns a reference to the service's current signing key, which the caller must free.
+ *
+ * A new key is accepted once the current registry lists it as valid for this role and pool, so
+ * the two files may arrive in either order. */
 struct cs_signing_key *cs_live_key(struct cs_live *l);
 
-/* Looks at the files unless that was done within the last second. Never fails: trouble is logged.
- */
+/* Checks the files for changes, unless that was done within the last second. Errors are logged,
+ * not returned. */
 void cs_live_look(struct cs_live *l);
-/* The same at once: before a key is refused as unknown. Costs a stat as long as nothing changed. */
+/* Checks the files immediately. Call this before rejecting a key as unknown. If nothing has
+ * changed, it costs one stat() per file. */
 void cs_live_look_now(struct cs_live *l);
-/* Another number whenever the registry in force is another one. */
+/* Returns a number that changes whenever a new registry is accepted. */
 unsigned cs_live_generation(const struct cs_live *l);

@@ -1,4 +1,4 @@
-/* The key ownership rule; see ownership.h.
+/* Implements the key ownership rule; see ownership.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "trust/ownership.h"
 

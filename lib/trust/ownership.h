@@ -28,8 +28,10 @@ struct cs_key_access {
     int64_t at_ms;              /* the time of a past use; 0: now */
 };
 
+/* The source that determined a key's owner. */
 enum cs_key_basis { CS_KEY_UNOWNED, CS_KEY_BY_REGISTRY, CS_KEY_BY_CREATION, CS_KEY_BY_CERTIFICATE };
 
+/* Details of the result of cs_key_check(). */
 struct cs_key_status {
     enum cs_key_basis basis;
     char request_id[CS_UUID_TEXT]; /* BY_CREATION: the key request that created the key */
@@ -56,6 +58,7 @@ enum cs_rc cs_pool_check(const struct Cs__Trust__Registry *registry, const char 
 /* Returns whether a second organization had been created by that time (0: now). */
 bool cs_several_organizations(const struct cs_key_records *records, int64_t at_ms);
 
+/* The results of cs_key_registered(). */
 enum cs_key_registered { CS_KEY_UNREGISTERED, CS_KEY_REGISTERED_OWN, CS_KEY_REGISTERED_FOREIGN };
 /* Returns whether the registry names owners for the key, and whether the organization is one. */
 enum cs_key_registered cs_key_registered(const struct Cs__Trust__Registry *registry,

@@ -1,4 +1,4 @@
-/* A cache of SHA-256(key, root, signature), in sets of four; see seen.h.
+/* Stores SHA-256(key, root, signature) in sets of four entries; see seen.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "trust/seen.h"
 
@@ -11,12 +11,12 @@
 enum { WAYS = 4, LOCKS = 16 };
 
 struct set {
-    uint8_t digests[WAYS][CS_SHA256_SIZE]; /* the newest first; zeros: none */
+    uint8_t digests[WAYS][CS_SHA256_SIZE]; /* newest first; all zeros if unused */
 };
 
 struct cs_seen {
     pthread_mutex_t locks[LOCKS]; /* each one guards every 16th set */
-    size_t n;                     /* a power of two */
+    size_t n;                     /* number of sets, a power of two */
     struct set *sets;
 };
 

@@ -1,5 +1,6 @@
-/* What a manifest of an archive has signed: each way in which it can be wrong, and which uses of
- * the key belong together. SPDX-License-Identifier: Apache-2.0 */
+/* Tests the validation of an archive's manifest, and which of its items share a signature or an
+ * announcement.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "unit/audit/inspected.h"
 #include "unit/audit/story.h"
@@ -15,7 +16,7 @@
 
 typedef Cs__Evidence__Manifest Manifest;
 
-/* The evidence of a request for that archive is judged. */
+/* Verifies the evidence of a request with this manifest. */
 static enum cs_rc verify(struct story *s, Manifest *m, struct cs_authorized **out,
                          struct cs_err *err)
 {
@@ -34,13 +35,12 @@ static enum cs_rc verify(struct story *s, Manifest *m, struct cs_authorized **ou
     return cs_evidence_verify(opener, trust, &q, out, err);
 }
 
-/* --- what is refused ----------------------------------------------------------------------------
- */
+/* --- Invalid manifests ----------------------------------------------------------------------- */
 
-/* Of inspected_suite(3). */
-enum { ARCHIVE, README, FIRST, SECOND, AGAIN, MORE, PLUGIN, BESIDE };
+/* The positions of the items in inspected_suite(3). */
+enum { ARCHIVE, README, FIRST, SECOND, DUPLICATE, MORE, PLUGIN, DETACHED };
 
-static void as_it_is(Manifest *m)
+static void unchanged(Manifest *m)
 {
     (void)m;
 }
@@ -50,7 +50,7 @@ static void newer_rules(Manifest *m)
 }
 static void first_rules(Manifest *m)
 {
-    m->rules = 0; /* they know no more than one item */
+    m->rules = 0; /* these rules allow only one item */
 }
 static void container_behind(Manifest *m)
 {
@@ -117,49 +117,49 @@ static void certificate_of_another(Manifest *m)
 }
 static void output_without_a_file(Manifest *m)
 {
-    m->items[BESIDE]->output_of = cs_field_text("99");
+    m->items[DETACHED]->output_of = cs_field_text("99");
 }
 static void output_in_no_file_of_its_own(Manifest *m)
 {
-    m->items[BESIDE]->output_of = cs_field_text("");
+    m->items[DETACHED]->output_of = cs_field_text("");
 }
 static void output_of_itself(Manifest *m)
 {
-    m->items[BESIDE]->output_of = m->items[BESIDE]->item_id;
+    m->items[DETACHED]->output_of = m->items[DETACHED]->item_id;
 }
 static void output_elsewhere(Manifest *m)
 {
-    m->items[BESIDE]->container = m->items[ARCHIVE]->item_id;
+    m->items[DETACHED]->container = m->items[ARCHIVE]->item_id;
 }
 static void output_too_early(Manifest *m)
 {
-    m->items[BESIDE]->level = m->items[PLUGIN]->level;
+    m->items[DETACHED]->level = m->items[PLUGIN]->level;
 }
 static void output_that_is_not_signed(Manifest *m)
 {
-    m->items[BESIDE]->signing = NULL;
+    m->items[DETACHED]->signing = NULL;
 }
 static void signature_in_the_file_as_output(Manifest *m)
 {
-    m->items[BESIDE]->signing->directive = cs_field_text("authenticode-sign");
+    m->items[DETACHED]->signing->directive = cs_field_text("authenticode-sign");
 }
 static void level_too_high(Manifest *m)
 {
-    m->items[BESIDE]->level = 32;
+    m->items[DETACHED]->level = 32;
 }
 static void nothing_to_sign(Manifest *m)
 {
     for (size_t i = 0; i < m->n_items; i++)
         m->items[i]->signing = NULL;
-    m->n_items = BESIDE;
+    m->n_items = DETACHED;
 }
 
 static const struct {
     const char *name;
     void (*change)(Manifest *m);
-    const char *code; /* NULL: it must pass */
+    const char *code; /* NULL if the manifest is valid */
 } cases[] = {
-    {"an archive", as_it_is, NULL},
+    {"an archive", unchanged, NULL},
     {"newer rules", newer_rules, "evidence.rules"},
     {"the first rules", first_rules, "evidence.manifest"},
     {"a container behind its content", container_behind, "evidence.manifest"},
@@ -188,7 +188,7 @@ static const struct {
     {"too many levels", level_too_high, "evidence.manifest"},
     {"nothing to be signed", nothing_to_sign, "evidence.manifest"}};
 
-static void each_way_to_be_wrong_is_refused(void **state)
+static void rejects_invalid_manifests(void **state)
 {
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -206,10 +206,9 @@ static void each_way_to_be_wrong_is_refused(void **state)
     }
 }
 
-/* --- what is allowed ----------------------------------------------------------------------------
- */
+/* --- Valid manifests ------------------------------------------------------------------------- */
 
-static void the_uses_of_an_archive_are_in_its_manifest(void **state)
+static void lists_items_to_sign_from_manifest(void **state)
 {
     const struct cs_authorized_item *items = NULL;
     CS_AUTO(story) s = story_new(1);
@@ -224,13 +223,13 @@ static void the_uses_of_an_archive_are_in_its_manifest(void **state)
     for (size_t i = 0; i < 5; i++) {
         const Cs__Evidence__ManifestItem *it = m->items[items[i].at];
         assert_string_equal(items[i].item_id, it->item_id);
-        assert_int_equal(items[i].file, items[i].at == BESIDE ? PLUGIN : items[i].at);
+        assert_int_equal(items[i].file, items[i].at == DETACHED ? PLUGIN : items[i].at);
         assert_true(
             cs_bytes_eq(items[i].file_sha256, cs_field_bytes(&m->items[items[i].file]->sha256)));
         assert_true(cs_bytes_eq(items[i].content_sha256,
                                 cs_field_bytes(&m->items[items[i].file]->content_sha256)));
         assert_int_equal(items[i].level, it->level);
-        assert_int_equal(items[i].same_as, items[i].at == AGAIN ? 0 : i);
+        assert_int_equal(items[i].same_as, items[i].at == DUPLICATE ? 0 : i);
     }
     assert_string_equal(items[1].description, "Second");
     assert_string_equal(items[4].output, "plugin.dll.p7s");
@@ -238,8 +237,8 @@ static void the_uses_of_an_archive_are_in_its_manifest(void **state)
     assert_null(items[3].output);
 }
 
-/* What makes the signature another one. */
-static void only_the_same_file_with_the_same_options_gets_the_same_signature(void **state)
+/* Each variation changes one input of the signature. */
+static void shares_signature_only_for_identical_inputs(void **state)
 {
     (void)state;
     for (int i = 0; i < 5; i++) {
@@ -248,7 +247,7 @@ static void only_the_same_file_with_the_same_options_gets_the_same_signature(voi
         CS_AUTO(cs_authorized) a = NULL;
         struct cs_err err = {0};
         Manifest *m = inspected_suite(s->a, 3);
-        Cs__Evidence__ManifestItem *it = m->items[AGAIN];
+        Cs__Evidence__ManifestItem *it = m->items[DUPLICATE];
         if (i == 1)
             it->signing->description = cs_field_text("x");
         if (i == 2)
@@ -256,15 +255,15 @@ static void only_the_same_file_with_the_same_options_gets_the_same_signature(voi
         if (i == 3)
             it->signing->append = 1;
         if (i == 4)
-            it->sha256 = m->items[README]->sha256; /* the digest of a signed program is the same */
+            it->sha256 = m->items[README]->sha256; /* a signed copy has the same format digest */
         assert_ok(verify(s, m, &a, &err), &err);
         cs_authorized_items(a, &items);
         assert_int_equal(items[2].same_as, i == 0 ? 0 : 2);
     }
 }
 
-/* 150 programs, every third one the same as the first. */
-static void uses_are_announced_in_groups(void **state)
+/* The archive has 150 programs, and every third one is identical to the first. */
+static void announces_operations_in_groups(void **state)
 {
     enum { PROGRAMS = 150 };
     static const size_t groups[] = {64, 37, 0};
@@ -297,10 +296,10 @@ static void uses_are_announced_in_groups(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_way_to_be_wrong_is_refused),
-        cmocka_unit_test(the_uses_of_an_archive_are_in_its_manifest),
-        cmocka_unit_test(only_the_same_file_with_the_same_options_gets_the_same_signature),
-        cmocka_unit_test(uses_are_announced_in_groups),
+        cmocka_unit_test(rejects_invalid_manifests),
+        cmocka_unit_test(lists_items_to_sign_from_manifest),
+        cmocka_unit_test(shares_signature_only_for_identical_inputs),
+        cmocka_unit_test(announces_operations_in_groups),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
-/* See registry.h. SPDX-License-Identifier: Apache-2.0 */
+/* Builds trust registries for tests; see registry.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "registry.h"
 
 #include "codec/field.h"

@@ -1,5 +1,6 @@
-/* Whose signatures count on a revision: administrators' own, valid, of this organisation, each
- * once. SPDX-License-Identifier: Apache-2.0 */
+/* Tests which signatures on a revision are counted: those of valid administrator keys of the
+ * organization, once per person.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
 #include "harness/harness.h"
 #include "registry.h"
@@ -98,7 +99,7 @@ static unsigned count(struct set *s, char names[CS_ADMINISTRATOR_NAMES])
     return cs_evidence_administrators(trust(s), "SigningPolicy", &s->cc, cs_now_ms(), names);
 }
 
-static void two_people_are_two(void **state)
+static void counts_two_administrators(void **state)
 {
     (void)state;
     char names[CS_ADMINISTRATOR_NAMES];
@@ -112,32 +113,32 @@ static void two_people_are_two(void **state)
     end(s);
 }
 
-static void one_person_is_one(void **state)
+static void counts_each_person_once(void **state)
 {
     (void)state;
     struct set *s = begin();
     sign_as(s, ADA, "SigningPolicy");
     sign_as(s, ADA, "SigningPolicy");
     assert_int_equal(count(s, NULL), 1);
-    sign_as(s, SECOND_OF_ADA, "SigningPolicy"); /* another key of hers makes nobody else of her */
+    sign_as(s, SECOND_OF_ADA, "SigningPolicy"); /* her second key is still one person */
     assert_int_equal(count(s, NULL), 1);
     end(s);
 }
 
-static void others_do_not_count(void **state)
+static void ignores_foreign_and_invalid_signatures(void **state)
 {
     (void)state;
     struct set *s = begin();
     sign_as(s, ELSEWHERE, "SigningPolicy");
     sign_as(s, STRANGER, "SigningPolicy");
-    sign_as(s, GRACE, "Freeze"); /* a signature for something else */
+    sign_as(s, GRACE, "Freeze"); /* signs another kind of revision */
     sign_as(s, ADA, "SigningPolicy");
     s->bytes[3][5] ^= 1;
     assert_int_equal(count(s, NULL), 0);
     end(s);
 }
 
-static void a_revoked_key_does_not_count(void **state)
+static void ignores_revoked_key(void **state)
 {
     (void)state;
     struct set *s = begin();
@@ -146,14 +147,14 @@ static void a_revoked_key_does_not_count(void **state)
     sign_as(s, ADA, "SigningPolicy");
     sign_as(s, GRACE, "SigningPolicy");
     s->ada->revoked_at_ms = 5000;
-    s->header.occurred_at_ms = 4999; /* what she signed before stays */
+    s->header.occurred_at_ms = 4999; /* earlier signatures stay valid */
     assert_int_equal(count(s, NULL), 2);
     s->header.occurred_at_ms = 5000;
     assert_int_equal(count(s, NULL), 1);
     end(s);
 }
 
-static void a_revision_binds_with_enough_signatures(void **state)
+static void revision_needs_enough_signatures(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -161,7 +162,7 @@ static void a_revision_binds_with_enough_signatures(void **state)
     sign_as(s, ADA, "SigningPolicy");
     assert_rc(CS_DENIED, cs_evidence_binds(trust(s), &s->cc, &s->policy, cs_now_ms(), &err));
     assert_string_equal(err.code, "evidence.administrator_signatures");
-    /* Whoever made it can read what is missing. */
+    /* The message tells the author what is missing. */
     assert_non_null(strstr(err.msg, "revision 4 of signing policy 'release-signing'"));
     assert_non_null(strstr(err.msg, "abcd010203040506"));
     assert_non_null(strstr(err.msg, "wants 2 administrators' own signatures, it has 1 (ada)"));
@@ -170,7 +171,7 @@ static void a_revision_binds_with_enough_signatures(void **state)
     end(s);
 }
 
-static void a_revision_binds_in_time_only(void **state)
+static void rejects_revision_after_its_deadline(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -186,12 +187,12 @@ static void a_revision_binds_in_time_only(void **state)
     assert_rc(CS_DENIED, cs_evidence_binds(trust(s), &s->cc, &s->policy, 0, &err));
     assert_string_equal(err.code, "evidence.policy_late");
     assert_non_null(strstr(err.msg, "was to take effect by 1970-01-01"));
-    s->policy.not_after_ms = 0; /* made before there was a last day */
+    s->policy.not_after_ms = 0; /* an older policy without a deadline */
     assert_ok(cs_evidence_binds(trust(s), &s->cc, &s->policy, 0, &err), &err);
     end(s);
 }
 
-static void a_floor_above_session_wants_one(void **state)
+static void floor_above_session_needs_one_signature(void **state)
 {
     (void)state;
     struct cs_floor f = {.min_assurance = CS__TRUST__ASSURANCE__ASSURANCE_SESSION};
@@ -205,13 +206,13 @@ static void a_floor_above_session_wants_one(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(two_people_are_two),
-        cmocka_unit_test(one_person_is_one),
-        cmocka_unit_test(others_do_not_count),
-        cmocka_unit_test(a_revoked_key_does_not_count),
-        cmocka_unit_test(a_revision_binds_with_enough_signatures),
-        cmocka_unit_test(a_revision_binds_in_time_only),
-        cmocka_unit_test(a_floor_above_session_wants_one),
+        cmocka_unit_test(counts_two_administrators),
+        cmocka_unit_test(counts_each_person_once),
+        cmocka_unit_test(ignores_foreign_and_invalid_signatures),
+        cmocka_unit_test(ignores_revoked_key),
+        cmocka_unit_test(revision_needs_enough_signatures),
+        cmocka_unit_test(rejects_revision_after_its_deadline),
+        cmocka_unit_test(floor_above_session_needs_one_signature),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

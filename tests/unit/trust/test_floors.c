@@ -1,4 +1,5 @@
-/* A floor that asks for two administrators is lowered by nobody else, whoever has the root key.
+/* Tests that a minimum key policy (floor) that requires two administrators cannot be lowered
+ * without them, even with the root key.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "registry.h"
@@ -13,13 +14,14 @@
 
 enum { ADA, GRACE, STRANGER, ELSEWHERE, PEOPLE, NOBODY };
 
-/* The registry after one of version 1, whose key "release" and pool "hsm" ask for two. */
+/* The successor of a version 1 registry in which the key "release" and the pool "hsm" require
+ * two administrators. */
 struct next {
     struct registry *t;
     struct cs_signing_key *people[PEOPLE];
     struct cs_trust *before;
     Cs__Trust__KeyFloor key;
-    Cs__Trust__KeyFloor other; /* of a key that had none */
+    Cs__Trust__KeyFloor other; /* for a key that had no floor */
     Cs__Trust__PoolFloor pool;
     Cs__Trust__KeyFloor *keys[2];
     Cs__Trust__Floor strict;
@@ -83,7 +85,7 @@ static void end(struct next *n)
     registry_free(n->t);
 }
 
-/* The floor of the key, signed by these two for that version. */
+/* Has these two people sign the key's floor for that registry version. */
 static void sign(struct next *n, uint64_t version, int first, int second)
 {
     const int who[] = {first, second};
@@ -119,7 +121,7 @@ static void follows(struct next *n, bool wanted, const char *what)
     end(n);
 }
 
-static void two_administrators_lower_a_floor(void **state)
+static void lowering_needs_two_administrators(void **state)
 {
     static const struct {
         const char *what;
@@ -144,7 +146,7 @@ static void two_administrators_lower_a_floor(void **state)
     }
 }
 
-static void what_they_signed_is_that_floor(void **state)
+static void rejects_floor_changed_after_signing(void **state)
 {
     (void)state;
     struct next *n = begin(true);
@@ -154,7 +156,7 @@ static void what_they_signed_is_that_floor(void **state)
     follows(n, false, "another floor than they signed");
 }
 
-static void no_way_around_it(void **state)
+static void rejects_indirect_lowering(void **state)
 {
     (void)state;
     struct next *n = begin(true);
@@ -195,7 +197,7 @@ static void sharing_a_guarded_key_needs_its_administrators(void **state)
     }
 }
 
-static void everything_else_is_the_root_keys(void **state)
+static void root_key_suffices_for_other_changes(void **state)
 {
     (void)state;
     struct next *n = begin(true);
@@ -212,11 +214,11 @@ static void everything_else_is_the_root_keys(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(two_administrators_lower_a_floor),
-        cmocka_unit_test(what_they_signed_is_that_floor),
-        cmocka_unit_test(no_way_around_it),
+        cmocka_unit_test(lowering_needs_two_administrators),
+        cmocka_unit_test(rejects_floor_changed_after_signing),
+        cmocka_unit_test(rejects_indirect_lowering),
         cmocka_unit_test(sharing_a_guarded_key_needs_its_administrators),
-        cmocka_unit_test(everything_else_is_the_root_keys),
+        cmocka_unit_test(root_key_suffices_for_other_changes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

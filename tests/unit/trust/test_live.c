@@ -1,4 +1,5 @@
-/* Registry and own key are exchanged while a service runs: nothing fails, nothing goes back.
+/* Tests that the trust registry and the service's key can be replaced while a service runs,
+ * without failures or rollbacks.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "registry.h"
@@ -16,7 +17,7 @@
 
 struct service {
     struct registry *t;
-    struct cs_signing_key *key; /* the first one */
+    struct cs_signing_key *key; /* the initial key */
     char key_path[300];
     struct cs_live *live;
 };
@@ -75,7 +76,7 @@ static void assert_key(struct service *s, const struct cs_signing_key *want)
     assert_string_equal(cs_signing_key_id(want), cs_signing_key_id(k));
 }
 
-/* Whoever has the root key alone; tests/unit/trust/test_floors.c has the rule. */
+/* The root key alone cannot lower the floor; test_floors.c tests the rule itself. */
 static void keeps_a_floor_of_two_administrators(void **state)
 {
     struct service *s = prepare();
@@ -99,7 +100,7 @@ static void keeps_a_floor_of_two_administrators(void **state)
     end(s);
 }
 
-static void takes_a_new_registry_and_a_new_key(void **state)
+static void loads_new_registry_and_key(void **state)
 {
     (void)state;
     struct service *s = begin();
@@ -114,15 +115,16 @@ static void takes_a_new_registry_and_a_new_key(void **state)
     assert_int_equal(version_of(s), 2);
     assert_true(cs_live_generation(s->live) != generation);
     assert_key(s, fresh);
-    /* What somebody still holds stays whole. */
+    /* References obtained earlier stay valid. */
     assert_string_equal(cs_signing_key_id(held), cs_signing_key_id(s->key));
     assert_int_equal(cs_trust_version(before), 1);
     assert_string_equal(cs_live_environment(s->live), "unit");
     end(s);
 }
 
-/* One that the root key signed before anybody compared versions: others may be older still. */
-static void a_former_registry_is_nobodys_least(void **state)
+/* A registry signed before daemons compared versions sets no minimum version, because other
+ * daemons may have even older ones. */
+static void legacy_registry_sets_no_minimum_version(void **state)
 {
     (void)state;
     struct service *s = begin();
@@ -152,7 +154,7 @@ static void waits_for_the_registry_that_knows_the_key(void **state)
     end(s);
 }
 
-static void takes_no_key_of_another_role(void **state)
+static void rejects_key_of_another_role(void **state)
 {
     (void)state;
     struct service *s = begin();
@@ -166,7 +168,7 @@ static void takes_no_key_of_another_role(void **state)
     end(s);
 }
 
-static void never_goes_back(void **state)
+static void rejects_rollback(void **state)
 {
     (void)state;
     struct service *s = begin();
@@ -175,10 +177,10 @@ static void never_goes_back(void **state)
     registry_write(s->t);
     cs_live_look_now(s->live);
     assert_int_equal(version_of(s), 2);
-    registry_put(s->t, first); /* the one in which the stolen key still counted */
+    registry_put(s->t, first); /* this version still accepts the stolen key */
     cs_live_look_now(s->live);
     assert_int_equal(version_of(s), 2);
-    /* Another registry of the same version is no better. */
+    /* A different registry with the same version is rejected too. */
     s->t->services[0]->revoked_at_ms = 0;
     registry_put(s->t, registry_seal(s->t, NULL));
     cs_live_look_now(s->live);
@@ -188,7 +190,7 @@ static void never_goes_back(void **state)
     end(s);
 }
 
-static void believes_its_first_root_only(void **state)
+static void ignores_replaced_root(void **state)
 {
     (void)state;
     struct service *s = begin();
@@ -214,7 +216,7 @@ static enum cs_rc open_event(struct service *s, struct cs_opener *o, struct cs_b
     return cs_open(o, envelope, "cs.config", 0, s->t->a, &e, err);
 }
 
-static void looks_again_before_it_refuses_a_key(void **state)
+static void reloads_before_rejecting_unknown_key(void **state)
 {
     (void)state;
     struct service *s = begin();
@@ -222,7 +224,7 @@ static void looks_again_before_it_refuses_a_key(void **state)
     CS_AUTO(cs_signing_key) fresh = cs_signing_key_generate();
     CS_AUTO(cs_opener) o = cs_opener_follow(s->live);
     const struct cs_bytes known = registry_event(s->t, s->key, cs_now_ms());
-    assert_ok(open_event(s, o, known, &err), &err); /* the files were just looked at */
+    assert_ok(open_event(s, o, known, &err), &err); /* the files were just checked */
     const struct cs_bytes early = registry_event(s->t, fresh, cs_now_ms());
     assert_rc(CS_DENIED, open_event(s, o, early, &err));
     assert_string_equal(err.code, "trust.unknown_key");
@@ -232,8 +234,8 @@ static void looks_again_before_it_refuses_a_key(void **state)
     end(s);
 }
 
-/* A revocation reaches an opener that has seen the key's signature before. */
-static void forgets_what_a_revoked_key_signed(void **state)
+/* A revocation applies even if the opener has already verified the signature. */
+static void revocation_overrides_signature_cache(void **state)
 {
     (void)state;
     struct service *s = begin();
@@ -253,7 +255,7 @@ static void forgets_what_a_revoked_key_signed(void **state)
     end(s);
 }
 
-static void begins_only_with_a_key_that_counts(void **state)
+static void opens_only_with_valid_key(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -268,7 +270,7 @@ static void begins_only_with_a_key_that_counts(void **state)
     assert_rc(CS_DENIED, open_live(s, &err));
     assert_string_equal(err.code, "trust.expired_key");
     s->t->services[0]->not_after_ms = 0;
-    s->t->services[0]->role = s->t->services[0]->pool; /* none */
+    s->t->services[0]->role = s->t->services[0]->pool; /* an empty role */
     registry_write(s->t);
     assert_rc(CS_INVALID, open_live(s, &err));
     end(s);
@@ -282,13 +284,13 @@ struct reader {
     unsigned before;
 };
 
-static bool has_gone_on(void *ctx)
+static bool has_progressed(void *ctx)
 {
     struct reader *r = ctx;
     return atomic_load(&r->opened) > r->before;
 }
 
-static void *read_on(void *arg)
+static void *reader_loop(void *arg)
 {
     struct reader *r = arg;
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
@@ -313,14 +315,14 @@ static void *read_on(void *arg)
     return NULL;
 }
 
-static void changes_under_the_eyes_of_threads(void **state)
+static void reloads_while_threads_read(void **state)
 {
     (void)state;
     struct service *s = begin();
     struct reader r = {.s = s};
     pthread_t threads[4];
     for (size_t i = 0; i < 4; i++)
-        assert_int_equal(pthread_create(&threads[i], NULL, read_on, &r), 0);
+        assert_int_equal(pthread_create(&threads[i], NULL, reader_loop, &r), 0);
     for (unsigned i = 0; i < 12; i++) {
         CS_AUTO(cs_signing_key) fresh = cs_signing_key_generate();
         registry_service(s->t, fresh, "gateway", "");
@@ -328,8 +330,8 @@ static void changes_under_the_eyes_of_threads(void **state)
         save_key(s, fresh);
         cs_live_look_now(s->live);
         assert_key(s, fresh);
-        r.before = atomic_load(&r.opened) + 8; /* each thread has seen it */
-        assert_true(harness_wait(has_gone_on, &r, 60000));
+        r.before = atomic_load(&r.opened) + 8; /* lets the threads use the new key */
+        assert_true(harness_wait(has_progressed, &r, 60000));
     }
     atomic_store(&r.stop, true);
     for (size_t i = 0; i < 4; i++)
@@ -341,17 +343,17 @@ static void changes_under_the_eyes_of_threads(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(takes_a_new_registry_and_a_new_key),
+        cmocka_unit_test(loads_new_registry_and_key),
         cmocka_unit_test(keeps_a_floor_of_two_administrators),
-        cmocka_unit_test(a_former_registry_is_nobodys_least),
+        cmocka_unit_test(legacy_registry_sets_no_minimum_version),
         cmocka_unit_test(waits_for_the_registry_that_knows_the_key),
-        cmocka_unit_test(takes_no_key_of_another_role),
-        cmocka_unit_test(never_goes_back),
-        cmocka_unit_test(believes_its_first_root_only),
-        cmocka_unit_test(looks_again_before_it_refuses_a_key),
-        cmocka_unit_test(forgets_what_a_revoked_key_signed),
-        cmocka_unit_test(begins_only_with_a_key_that_counts),
-        cmocka_unit_test(changes_under_the_eyes_of_threads),
+        cmocka_unit_test(rejects_key_of_another_role),
+        cmocka_unit_test(rejects_rollback),
+        cmocka_unit_test(ignores_replaced_root),
+        cmocka_unit_test(reloads_before_rejecting_unknown_key),
+        cmocka_unit_test(revocation_overrides_signature_cache),
+        cmocka_unit_test(opens_only_with_valid_key),
+        cmocka_unit_test(reloads_while_threads_read),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

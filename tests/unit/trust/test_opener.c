@@ -1,5 +1,6 @@
-/* Events of types that only a newer build has: what must be understood is held, by whoever may say
- * so. SPDX-License-Identifier: Apache-2.0 */
+/* Tests events whose type only a newer version knows. An event that requires a newer reader
+ * makes the reader wait, but only if an authorized service signed it.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "registry.h"
 
@@ -53,9 +54,10 @@ static int end(void **state)
     return 0;
 }
 
-/* An event as a newer gateway makes it: a header, and a field that nobody here knows. */
-static struct cs_bytes next_thing(struct world *w, const struct cs_signing_key *key,
-                                  unsigned min_reader, const char *topic, const char *environment)
+/* Builds an event as a newer gateway would: a header and a field that this version does not
+ * know. */
+static struct cs_bytes newer_event(struct world *w, const struct cs_signing_key *key,
+                                   unsigned min_reader, const char *topic, const char *environment)
 {
     static uint8_t more[] = {4, 'n', 'e', 'x', 't'};
     struct cs_err err = {0};
@@ -90,41 +92,42 @@ static void expect(struct world *w, struct cs_bytes envelope, const char *topic,
     assert_string_equal(err.code, code);
 }
 
-static void a_newer_event_that_must_be_understood_is_held(void **state)
+static void holds_event_that_needs_newer_reader(void **state)
 {
     struct world *w = *state;
-    const struct cs_bytes e = next_thing(w, w->gateway, CS_SCHEMA_VERSION + 1, "cs.config", "unit");
+    const struct cs_bytes e =
+        newer_event(w, w->gateway, CS_SCHEMA_VERSION + 1, "cs.config", "unit");
     expect(w, e, "cs.config", CS_UNSUPPORTED, "envelope.too_new");
-    expect(w, e, "cs.config", CS_UNSUPPORTED, "envelope.too_new"); /* however often */
+    expect(w, e, "cs.config", CS_UNSUPPORTED, "envelope.too_new"); /* also on a retry */
 }
 
-static void one_that_asks_for_no_newer_reader_is_put_aside(void **state)
+static void quarantines_other_unknown_event(void **state)
 {
     struct world *w = *state;
-    expect(w, next_thing(w, w->gateway, 1, "cs.config", "unit"), "cs.config", CS_INVALID,
+    expect(w, newer_event(w, w->gateway, 1, "cs.config", "unit"), "cs.config", CS_INVALID,
            "envelope.unknown_type");
 }
 
-/* Or anybody with any key could stop every reader. */
-static void nobody_else_can_make_a_reader_wait(void **state)
+/* Otherwise the holder of any key could stop every reader. */
+static void unauthorized_event_cannot_block_reader(void **state)
 {
     static const char code[] = "envelope.unknown_type";
     struct world *w = *state;
     const struct cs_bytes good =
-        next_thing(w, w->gateway, CS_SCHEMA_VERSION + 1, "cs.config", "unit");
+        newer_event(w, w->gateway, CS_SCHEMA_VERSION + 1, "cs.config", "unit");
     struct cs_raw_envelope raw;
     uint8_t *bytes = cs_arena_memdup(w->t->a, good.ptr, good.len);
     const struct cs_bytes changed = cs_bytes(bytes, good.len);
     assert_int_equal(cs_envelope_parse(changed, 0, w->t->a, &raw, NULL), CS_OK);
-    expect(w, next_thing(w, w->stranger, CS_SCHEMA_VERSION + 1, "cs.config", "unit"), "cs.config",
+    expect(w, newer_event(w, w->stranger, CS_SCHEMA_VERSION + 1, "cs.config", "unit"), "cs.config",
            CS_INVALID, code);
-    expect(w, next_thing(w, w->notifier, CS_SCHEMA_VERSION + 1, "cs.config", "unit"), "cs.config",
+    expect(w, newer_event(w, w->notifier, CS_SCHEMA_VERSION + 1, "cs.config", "unit"), "cs.config",
            CS_INVALID, code);
-    expect(w, next_thing(w, w->gateway, CS_SCHEMA_VERSION + 1, "cs.config", "other"), "cs.config",
+    expect(w, newer_event(w, w->gateway, CS_SCHEMA_VERSION + 1, "cs.config", "other"), "cs.config",
            CS_INVALID, code);
-    expect(w, next_thing(w, w->gateway, CS_SCHEMA_VERSION + 1, "cs.config", "unit"), "cs.commands",
+    expect(w, newer_event(w, w->gateway, CS_SCHEMA_VERSION + 1, "cs.config", "unit"), "cs.commands",
            CS_INVALID, code);
-    expect(w, next_thing(w, w->gateway, CS_SCHEMA_VERSION + 1, "cs.config", "unit"), NULL,
+    expect(w, newer_event(w, w->gateway, CS_SCHEMA_VERSION + 1, "cs.config", "unit"), NULL,
            CS_INVALID, code);
     for (size_t i = 0; i + raw.sig.len <= good.len; i++) {
         if (memcmp(bytes + i, raw.sig.ptr, raw.sig.len) == 0)
@@ -136,8 +139,8 @@ static void nobody_else_can_make_a_reader_wait(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(a_newer_event_that_must_be_understood_is_held, begin, end),
-        cmocka_unit_test_setup_teardown(one_that_asks_for_no_newer_reader_is_put_aside, begin, end),
-        cmocka_unit_test_setup_teardown(nobody_else_can_make_a_reader_wait, begin, end)};
+        cmocka_unit_test_setup_teardown(holds_event_that_needs_newer_reader, begin, end),
+        cmocka_unit_test_setup_teardown(quarantines_other_unknown_event, begin, end),
+        cmocka_unit_test_setup_teardown(unauthorized_event_cannot_block_reader, begin, end)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

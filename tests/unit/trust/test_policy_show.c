@@ -1,5 +1,6 @@
-/* What an administrator reads before signing: everything, old and new, and no address that the
- * revision does not freeze. SPDX-License-Identifier: Apache-2.0 */
+/* Tests what an administrator sees before signing a policy: every old and new value, and only
+ * e-mail addresses that match the revision's hashes.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
 #include "harness/harness.h"
 
@@ -98,7 +99,7 @@ static void every_change_is_marked(void **state)
     end(s);
 }
 
-static void a_place_is_told_and_is_no_change(void **state)
+static void shows_predecessor_and_deadline_as_unchanged(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -114,19 +115,19 @@ static void a_place_is_told_and_is_no_change(void **state)
     end(s);
 }
 
-static void an_address_that_is_not_frozen_is_not_shown(void **state)
+static void hides_address_with_wrong_hash(void **state)
 {
     (void)state;
     struct cs_err err = {0};
     struct shown *s = begin();
-    s->hash[0] ^= 1; /* the revision freezes another one than the file tells */
+    s->hash[0] ^= 1; /* the file's address no longer matches the revision */
     assert_ok(show(s, &err), &err);
     assert_null(strstr(s->out, "Alice@example.com"));
     assert_shows(s, "alice (an address that the file does not tell, hash ");
     end(s);
 }
 
-static void a_field_of_a_newer_version_is_not_passed_over(void **state)
+static void rejects_unknown_field(void **state)
 {
     (void)state;
     static const uint8_t more[] = {0xd8, 0x3e, 0x01}; /* field 1003: 1 */
@@ -149,7 +150,7 @@ static void a_field_of_a_newer_version_is_not_passed_over(void **state)
     end(s);
 }
 
-static void the_terminal_is_not_the_files(void **state)
+static void strips_terminal_control_characters(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -166,7 +167,7 @@ static const char good[] =
     "\"changes\":[{\"kind\":7,\"id\":\"" ALICE "\",\"revision\":1,\"body\":\"AAEC\"}],"
     "\"people\":[]}";
 
-static void a_signature_replaces_the_same_keys(void **state)
+static void replaces_signature_of_same_key(void **state)
 {
     (void)state;
     struct cs_err err = {0};
@@ -186,7 +187,7 @@ static void a_signature_replaces_the_same_keys(void **state)
     json_decref(j);
 }
 
-static void other_files_are_refused(void **state)
+static void rejects_malformed_change_files(void **state)
 {
     (void)state;
     static const char *const bad[] = {
@@ -208,7 +209,7 @@ static void other_files_are_refused(void **state)
     }
 }
 
-static void every_word_of_a_trust_rule_is_shown(void **state)
+static void shows_every_field_of_a_trust_rule(void **state)
 {
     struct shown *s = begin();
     Cs__Config__TrustedBuild rule = CS__CONFIG__TRUSTED_BUILD__INIT;
@@ -245,13 +246,13 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_change_is_marked),
-        cmocka_unit_test(a_place_is_told_and_is_no_change),
-        cmocka_unit_test(an_address_that_is_not_frozen_is_not_shown),
-        cmocka_unit_test(a_field_of_a_newer_version_is_not_passed_over),
-        cmocka_unit_test(every_word_of_a_trust_rule_is_shown),
-        cmocka_unit_test(the_terminal_is_not_the_files),
-        cmocka_unit_test(a_signature_replaces_the_same_keys),
-        cmocka_unit_test(other_files_are_refused),
+        cmocka_unit_test(shows_predecessor_and_deadline_as_unchanged),
+        cmocka_unit_test(hides_address_with_wrong_hash),
+        cmocka_unit_test(rejects_unknown_field),
+        cmocka_unit_test(shows_every_field_of_a_trust_rule),
+        cmocka_unit_test(strips_terminal_control_characters),
+        cmocka_unit_test(replaces_signature_of_same_key),
+        cmocka_unit_test(rejects_malformed_change_files),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
