@@ -1,8 +1,8 @@
 /* Publishes the auditor's own alarms so that they become part of the audit log.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "log/store.h"
 #include "port/bus.h"
-#include "store.h"
 
 /* Publishes an alarm on cs.quarantine, from where it enters the log and is found by every later
  * audit. The alarm names 'topic' but no record: its partition and offset are -1. It carries a

@@ -3,14 +3,14 @@
 #pragma once
 #include "adapter/fsblob/fsblob.h"
 #include "adapter/kafka/kafka.h"
-#include "reconcile.h"
-#include "republish.h"
+#include "log/republish.h"
+#include "log/store.h"
 #include "serve.h"
 #include "service/service.h"
-#include "store.h"
 #include "topics/watch.h"
 #include "trust/live.h"
 #include "trust/trust.h"
+#include "usage/reconcile.h"
 #include "witness.h"
 
 #include <pthread.h>

@@ -1,12 +1,12 @@
 /* The auditor's thread: finds the topics, reads every partition from its own offsets, commits each
  * batch to the log, republishes. SPDX-License-Identifier: Apache-2.0 */
 #include "alarm.h"
-#include "audit_topic.h"
 #include "auditor.h"
-#include "blobs.h"
-#include "leaf.h"
+#include "log/blobs.h"
+#include "log/leaf.h"
 #include "order.h"
-#include "recognize.h"
+#include "restore/audit_topic.h"
+#include "restore/recognize.h"
 
 #include "base/clock.h"
 #include "base/failpoint.h"

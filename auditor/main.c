@@ -2,9 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/kafka/kafka.h"
 #include "auditor.h"
-#include "command.h"
 #include "metrics.h"
 #include "options.h"
+#include "restore/command.h"
 
 static struct cs_metric *const metrics[] = {auditor_metrics, cs_kafka_metrics, NULL};
 

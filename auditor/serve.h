@@ -1,9 +1,9 @@
 /* The log over HTTP, read-only: checkpoint, tiles, bundles of evidence (C2SP tlog-tiles).
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "finals.h"
-#include "places.h"
-#include "store.h"
+#include "index/finals.h"
+#include "index/places.h"
+#include "log/store.h"
 
 #include "adapter/http/certificates.h"
 

@@ -7,10 +7,10 @@
  * event alone, which is the most expensive case. It saves the checkpoint at that point as
  * DIRECTORY/before, and appends MORE events (default 0). It also builds the auditor's index, and
  * serves the log at HOST:PORT until it is stopped. */
-#include "index.h"
+#include "index/index.h"
+#include "log/store.h"
+#include "mail/story.h"
 #include "serve.h"
-#include "store.h"
-#include "story.h"
 
 #include "base/clock.h"
 #include "base/file.h"

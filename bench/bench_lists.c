@@ -5,10 +5,10 @@
  * alternate with a lookup of 100 rows by primary key, which serves as the baseline
  * ("yardstick"). The last line of standard output is JSON. */
 #include "bench_fill.h"
-#include "deliveries.h"
-#include "forget.h"
-#include "pages.h"
-#include "retention.h"
+#include "mail/deliveries.h"
+#include "requests/pages.h"
+#include "storage/retention.h"
+#include "txn/forget.h"
 
 #include "base/clock.h"
 #include "base/mem.h"

@@ -5,10 +5,10 @@
  * a signature in every DLL in its folder "bin". ROOM is a scratch file. */
 #include "base/file.h"
 #include "base/mem.h"
+#include "child/rebuild.h"
 #include "codec/field.h"
 #include "codec/message.h"
 #include "plan/plan.h"
-#include "rebuild.h"
 
 #include <fcntl.h>
 #include <stdio.h>

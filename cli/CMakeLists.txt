@@ -1,11 +1,11 @@
 # countersign is small: it needs the gateway's API and nothing of the servers. It hands the other commands to countersign-admin.
 cs_library(cli_report SOURCES args.c report.c DEPS cs_base PACKAGES PkgConfig::JANSSON)
-cs_library(cli_build SOURCES build_key.c origin.c teamcity.c DEPS cs_base cs_crypto)
+cs_library(cli_build SOURCES ci/build_key.c ci/origin.c ci/teamcity.c DEPS cs_base cs_crypto)
 # What both programs have.
 cs_library(cli_client
   SOURCES commands.c completion.c handover.c help.c manual.c
-          login.c browser.c profile.c prompt.c session.c state.c people.c keys.c
-          http.c base_url.c identity.c usable.c requests.c submission.c download.c waiting.c receipt.c progress.c
+          client/login.c client/browser.c client/profile.c prompt.c client/session.c client/state.c client/people.c client/keys.c
+          client/http.c client/base_url.c ci/identity.c client/usable.c client/requests.c client/submission.c client/download.c client/waiting.c client/receipt.c progress.c
   DEPS cli_build cli_report cs_base cs_crypto cs_curl
   PACKAGES PkgConfig::CURL PkgConfig::JANSSON)
 set(tables audit certificates compare config configuration convert_script events freeze policy resign top trust)
@@ -28,32 +28,29 @@ if(CS_CLI_ONLY)
   return()
 endif()
 
-# The audit's own code: a library, so that tests can call it.
+# The reports that the audit commands print. It is a library so that tests can call it.
 cs_library(cli_audit
-  SOURCES audit_verify.c audit_open.c audit_log.c audit_ahead.c audit_trust.c audit_order.c audit_uses.c
-          audit_backdate.c audit_chain.c audit_ownership.c audit_policies.c audit_frozen.c audit_released.c audit_refused.c audit_recovered.c audit_wait.c audit_replay.c audit_tell.c audit_show.c
-          audit_list.c audit_pick.c audit_numbers.c audit_kept.c audit_config.c audit_changes.c audit_filter.c audit_csv.c
-          audit_witness.c audit_ledger.c audit_state.c audit_memory.c audit_prove.c audit_check.c audit_report.c audit_table.c
-  DEPS cs_base cs_codec cs_codec_json cs_entity cs_trust cs_tlog cs_evidence cs_signature cs_logsource cs_crypto cs_proof cli_words
+  SOURCES reports/audit_show.c reports/audit_list.c reports/audit_changes.c reports/audit_filter.c reports/audit_csv.c
+  DEPS cs_audit cli_words
   PACKAGES PkgConfig::JANSSON PkgConfig::SODIUM)
 # Values of the configuration as people read them.
-cs_library(cli_words SOURCES policy_show.c DEPS cs_base cs_codec_json cs_crypto cs_proto PACKAGES PkgConfig::JANSSON)
+cs_library(cli_words SOURCES admin/policy_show.c DEPS cs_base cs_codec_json cs_crypto cs_proto PACKAGES PkgConfig::JANSSON)
 # Keys of people and the trust directory: a library for the same reason.
 cs_library(cli_keys
-  SOURCES changes.c signer.c trust_store.c
+  SOURCES admin/changes.c admin/signer.c admin/trust_store.c
   DEPS cli_words cs_base cs_codec cs_codec_json cs_proto cs_trust cs_crypto cs_pkcs11
   PACKAGES PkgConfig::JANSSON)
-cs_library(cli_scrape SOURCES scrape.c DEPS cs_base PACKAGES PkgConfig::CURL)
+cs_library(cli_scrape SOURCES ops/scrape.c DEPS cs_base PACKAGES PkgConfig::CURL)
 target_link_libraries(cli_scrape PUBLIC m)
-cs_library(cli_contents SOURCES contents.c DEPS cs_base cs_proto PACKAGES PkgConfig::JANSSON)
+cs_library(cli_contents SOURCES artifact/contents.c DEPS cs_base cs_proto PACKAGES PkgConfig::JANSSON)
 # Signing again: what is chosen, and where it was interrupted.
 cs_library(cli_resign
-  SOURCES resign_ids.c resign_journal.c resign_plan.c
+  SOURCES resign/resign_ids.c resign/resign_journal.c resign/resign_plan.c
   DEPS cli_report cs_base cs_crypto
   PACKAGES PkgConfig::JANSSON)
 cs_program(countersign-admin
-  SOURCES main.c ${tables} trust.c trust_assign.c trust_keys.c trust_people.c policy.c policy_check.c kafka.c config.c pending.c config_changes.c config_words.c configuration.c roots.c
-          certificates.c events.c audit.c freeze.c resign.c resign_ask.c resign_choose.c resign_run.c top.c compare.c convert_script.c script_text.c
+  SOURCES main.c ${tables} admin/trust.c admin/trust_assign.c admin/trust_keys.c admin/trust_people.c admin/policy.c admin/policy_check.c ops/kafka.c admin/config.c admin/pending.c admin/config_changes.c admin/config_words.c artifact/configuration.c artifact/roots.c
+          admin/certificates.c ops/events.c reports/audit.c admin/freeze.c resign/resign.c resign/resign_ask.c resign/resign_choose.c resign/resign_run.c ops/top.c artifact/compare.c artifact/convert_script.c artifact/script_text.c
   DEPS cli_client cs_digest cli_audit cli_contents cli_keys cli_report cli_resign cli_scrape cs_base cs_codec cs_trust cs_crypto cs_model cs_address cs_organization cs_build cs_codec_json cs_kafka cs_curl cs_plan cs_format
   PACKAGES PkgConfig::CRYPTO PkgConfig::CURL PkgConfig::JANSSON
   COMPONENT admin)

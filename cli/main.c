@@ -1,12 +1,12 @@
 /* countersign: the command line for CI jobs, administrators and auditors. With CLI_ADMIN it is
  * countersign-admin, which also has the commands that need the servers' libraries.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "client/profile.h"
 #include "commands.h"
 #include "completion.h"
 #include "handover.h"
 #include "help.h"
 #include "manual.h"
-#include "profile.h"
 #include "report.h"
 #include "tables/admin.h"
 

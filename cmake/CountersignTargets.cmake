@@ -19,6 +19,11 @@ function(cs_library name)
   cmake_parse_arguments(A "" "" "SOURCES;DEPS;PACKAGES" ${ARGN})
   add_library(${name} STATIC ${A_SOURCES})
   cs_common(${name})
+  # A program's folder is an include root for its own libraries. Code in lib/ has only lib/ as its root.
+  cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${CMAKE_SOURCE_DIR} OUTPUT_VARIABLE folder)
+  if(NOT folder MATCHES "^(lib|tests)/")
+    target_include_directories(${name} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
+  endif()
   target_link_libraries(${name} PUBLIC ${A_DEPS} PRIVATE ${A_PACKAGES})
 endfunction()
 

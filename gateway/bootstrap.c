@@ -1,17 +1,17 @@
 /* countersign-gateway bootstrap: the organisation, its first administrator and a token for it.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "admin/config_writer.h"
+#include "admin/outbox.h"
+#include "auth/links.h"
 #include "base/file.h"
 #include "base/guard.h"
 #include "base/str.h"
 #include "config/build.h"
-#include "config_writer.h"
 #include "gateway.h"
-#include "links.h"
 #include "model/address.h"
 #include "model/ids.h"
 #include "model/roles.h"
-#include "outbox.h"
-#include "purge.h"
+#include "storage/purge.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -3,8 +3,8 @@
 #include "clock_check.h"
 
 #include "base/clock.h"
-#include "cluster/database_clock.h"
 #include "gateway.h"
+#include "store/database_clock.h"
 
 enum { EVERY_MS = 2000, READING_VALID_MS = 60000 };
 

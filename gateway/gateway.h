@@ -1,24 +1,24 @@
 /* What the gateway's files share: connections, the configuration in memory, the waiters.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "access.h"
 #include "adapter/fsblob/fsblob.h"
 #include "adapter/http/http.h"
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
 #include "adapter/redis/redis.h"
+#include "admin/config_view.h"
 #include "base/trace.h"
 #include "codec/field.h"
-#include "config_view.h"
 #include "core/route.h"
 #include "crypto/chain.h"
-#include "dbpool.h"
+#include "http/access.h"
 #include "publish/publish.h"
-#include "registry/key_owners.h"
+#include "requests/waiters.h"
 #include "service/service.h"
+#include "storage/dbpool.h"
+#include "store/key_owners.h"
 #include "topics/watch.h"
 #include "trust/opener.h"
-#include "waiters.h"
 
 #include "proto/common.pb-c.h"
 

@@ -1,9 +1,9 @@
 /* Implements 'countersign-gateway invite', which prints an invitation link when mail is not an
  * option. It needs no permission other than read access to the gateway's files.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "auth/links.h"
 #include "base/str.h"
 #include "codec/message.h"
-#include "links.h"
 
 #include "proto/config.pb-c.h"
 

@@ -1,7 +1,7 @@
 /* countersign-gateway: the HTTP API; authenticates, takes uploads, carries decisions.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "admin/permits.h"
 #include "gateway.h"
-#include "permits.h"
 
 #include "metrics.h"
 #include <string.h>

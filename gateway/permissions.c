@@ -1,7 +1,7 @@
 /* Generates docs/reference/permissions.md from the table that the gateway enforces.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "admin/permits.h"
 #include "core/authorize.h"
-#include "permits.h"
 
 #include <stdio.h>
 

@@ -2,21 +2,21 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "notifier.h"
 
+#include "alerts/watch.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/str.h"
-#include "cluster/cluster.h"
 #include "codec/message.h"
+#include "connections/links.h"
 #include "crypto/hash.h"
-#include "hooks_told.h"
-#include "links/links.h"
 #include "metrics.h"
-#include "progress.h"
-#include "registry/registry.h"
-#include "watch.h"
+#include "restore/progress.h"
+#include "store/cluster.h"
+#include "store/registry.h"
+#include "webhook/hooks_told.h"
 
 #include "proto/audit.pb-c.h"
 

@@ -6,7 +6,7 @@
 #include "adapter/mariadb/mariadb.h"
 #include "adapter/smtp/smtp.h"
 #include "adapter/webhook/webhook.h"
-#include "bell.h"
+#include "base/bell.h"
 #include "core/mail.h"
 #include "core/secrets.h"
 #include "publish/publish.h"

@@ -5,10 +5,10 @@
 #include "base/log.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "deliveries.h"
-#include "hook_queue.h"
+#include "mail/deliveries.h"
 #include "metrics.h"
-#include "progress.h"
+#include "restore/progress.h"
+#include "webhook/hook_queue.h"
 
 #include "proto/notices.pb-c.h"
 

@@ -3,8 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/guard.h"
-#include "batch.h"
-#include "store.h"
+#include "txn/batch.h"
+#include "txn/store.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -4,8 +4,8 @@
 #include "base/failpoint.h"
 #include "base/guard.h"
 #include "base/log.h"
-#include "lease.h"
-#include "relay.h"
+#include "lease/lease.h"
+#include "txn/relay.h"
 
 #include <string.h>
 #include <time.h>

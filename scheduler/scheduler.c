@@ -2,21 +2,21 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "scheduler.h"
 
-#include "apply.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/uuid.h"
-#include "cluster/cluster.h"
 #include "codec/envelope.h"
+#include "connections/links.h"
 #include "core/trouble.h"
 #include "gauges.h"
-#include "lease.h"
-#include "links/links.h"
+#include "lease/lease.h"
 #include "metrics.h"
-#include "registry/registry.h"
-#include "relay.h"
+#include "store/cluster.h"
+#include "store/registry.h"
+#include "txn/apply.h"
+#include "txn/relay.h"
 
 #include <errno.h>
 #include <string.h>

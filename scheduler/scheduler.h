@@ -9,11 +9,11 @@
 #include "crypto/chain.h"
 #include "crypto/hash.h"
 #include "crypto/sign.h"
-#include "hold.h"
-#include "registry/key_owners.h"
 #include "service/service.h"
+#include "store/key_owners.h"
 #include "topics/watch.h"
 #include "trust/opener.h"
+#include "txn/hold.h"
 
 #include <pthread.h>
 #include <stdatomic.h>

@@ -1,11 +1,11 @@
 /* countersign-signer: inspects artifacts, has keyd sign, timestamps, assembles, verifies.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/kafka/kafka.h"
-#include "keyd_client.h"
 #include "metrics.h"
 #include "options.h"
 #include "publish/publish.h"
-#include "worker.h"
+#include "worker/keyd_client.h"
+#include "worker/worker.h"
 
 static struct cs_metric *const metrics[] = {signer_metrics, keyd_client_metrics, cs_publish_metrics,
                                             cs_kafka_metrics, NULL};

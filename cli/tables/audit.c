@@ -1,7 +1,7 @@
 /* Defines the commands and options of ../audit.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli.h"
-#include "kafka.h"
+#include "ops/kafka.h"
 #include "tables/admin.h"
 
 #define KEY_PROSE                                                                                  \

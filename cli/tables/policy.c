@@ -1,7 +1,7 @@
 /* Defines the commands and options of ../policy.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli.h"
-#include "http.h"
+#include "client/http.h"
 #include "tables/admin.h"
 
 #define KEY_FLAG                                                                                   \

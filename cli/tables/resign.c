@@ -1,7 +1,7 @@
 /* Defines the commands and options of ../resign.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli.h"
-#include "http.h"
+#include "client/http.h"
 #include "tables/admin.h"
 
 static const struct cli_flag resign_flags[] = {

@@ -3,3 +3,5 @@ cs_library(cs_base
   PACKAGES PkgConfig::UUID)
 # A library of its own: only who compares names of files links libunistring.
 cs_library(cs_fold SOURCES fold.c DEPS cs_base PACKAGES unistring)
+# Background threads of the daemons.
+cs_library(cs_threads SOURCES bell.c ticker.c DEPS cs_base PACKAGES Threads::Threads)

@@ -6,7 +6,7 @@ add_custom_command(
   DEPENDS artifact.xsd
   VERBATIM)
 cs_library(cs_config
-  SOURCES artifact.c attribute.c document.c inline.c pattern.c resolve.c schema.c ${CMAKE_CURRENT_BINARY_DIR}/artifact_xsd.h
+  SOURCES artifact/artifact.c artifact/attribute.c artifact/document.c artifact/inline.c artifact/pattern.c artifact/resolve.c artifact/schema.c ${CMAKE_CURRENT_BINARY_DIR}/artifact_xsd.h
   DEPS cs_base cs_fold cs_model
   PACKAGES PkgConfig::XML2)
 target_include_directories(cs_config PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

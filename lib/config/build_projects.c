@@ -4,8 +4,8 @@
 
 #include "base/clock.h"
 #include "codec/field.h"
-#include "config/artifact.h"
-#include "config/inline.h"
+#include "config/artifact/artifact.h"
+#include "config/artifact/inline.h"
 #include "crypto/hash.h"
 #include "crypto/person.h"
 

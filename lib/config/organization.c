@@ -5,8 +5,8 @@
 #include "base/clock.h"
 #include "base/nearest.h"
 #include "base/str.h"
+#include "config/artifact/inline.h"
 #include "config/fields.h"
-#include "config/inline.h"
 #include "yaml/reader.h"
 
 #include <ctype.h>

@@ -1,4 +1,4 @@
 cs_library(cs_digest
-  SOURCES apart.c list.c walk.c sort.c cab.c catalog.c pe.c pe_list.c zip.c zip_content.c unpack.c verify.c signed.c stamp.c pe_signature.c beside.c openpgp.c armor.c compare.c compare_signed.c compare_inside.c one.c script.c msix.c msix_inside.c msix_signature.c cab_inside.c lzx.c compound.c msi.c unused.c msi_inside.c
+  SOURCES apart.c list.c walk.c sort.c formats/cab.c formats/catalog.c formats/pe.c formats/pe_list.c formats/zip.c formats/zip_content.c unpack.c verify.c signed.c stamp.c formats/pe_signature.c formats/beside.c formats/openpgp.c formats/armor.c compare/compare.c compare/compare_signed.c compare/compare_inside.c one.c formats/script.c formats/msix.c formats/msix_inside.c formats/msix_signature.c formats/cab_inside.c formats/lzx.c formats/compound.c formats/msi.c formats/unused.c formats/msi_inside.c
   DEPS cs_base
   PACKAGES PkgConfig::CRYPTO PkgConfig::ZLIB)

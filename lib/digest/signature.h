@@ -2,7 +2,7 @@
  * signature value, certificate and timestamp. Internal to lib/digest.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "pe.h"
+#include "digest/formats/pe.h"
 
 #include <openssl/asn1.h>
 #include <openssl/pkcs7.h>

@@ -1,6 +1,6 @@
 /* Extracts one file from a ZIP archive, never beyond its declared size; see zip.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "zip.h"
+#include "digest/formats/zip.h"
 
 #include "base/guard.h"
 #include "base/mem.h"

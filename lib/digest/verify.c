@@ -1,6 +1,6 @@
 /* Holds a signed file against the one that was submitted: only the listed signatures are new.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "msi.h"
+#include "digest/formats/msi.h"
 #include "signature.h"
 
 #include "base/guard.h"

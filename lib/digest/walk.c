@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/str.h"
-#include "msi.h"
+#include "digest/formats/msi.h"
 
 #include <string.h>
 

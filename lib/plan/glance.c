@@ -3,7 +3,7 @@
 #include "glance.h"
 
 #include "base/str.h"
-#include "config/artifact.h"
+#include "config/artifact/artifact.h"
 #include "format/format.h"
 #include "nomem.h"
 

@@ -4,7 +4,7 @@
 #include "group.h"
 
 #include "base/str.h"
-#include "config/artifact.h"
+#include "config/artifact/artifact.h"
 #include "nomem.h"
 
 #include <string.h>

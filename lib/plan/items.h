@@ -1,7 +1,7 @@
 /* Builds a manifest one item at a time. Private to lib/plan.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "config/artifact.h"
+#include "config/artifact/artifact.h"
 
 #include "proto/evidence.pb-c.h"
 #include "proto/jobs.pb-c.h"

@@ -2,7 +2,7 @@
  * lib/plan.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "config/artifact.h"
+#include "config/artifact/artifact.h"
 #include "names.h"
 
 /* The element and pattern that matched one entry. Both are NULL if none did; the entry is then left

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "names.h"
 
-#include "config/artifact.h"
+#include "config/artifact/artifact.h"
 #include "nomem.h"
 
 #include <stdlib.h>

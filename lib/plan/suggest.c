@@ -3,7 +3,7 @@
 #include "suggest.h"
 
 #include "base/str.h"
-#include "config/artifact.h"
+#include "config/artifact/artifact.h"
 #include "group.h"
 
 #include <string.h>

@@ -2,7 +2,7 @@
  * then tries what the artifact says ("EVIL name argument") and tells how far it came. Any other
  * artifact goes to the real parser beside it (countersign-parser.real).
  * SPDX-License-Identifier: Apache-2.0 */
-#include "child_io.h"
+#include "child/child_io.h"
 
 #include "proto/jobs.pb-c.h"
 #include "proto/signer_internal.pb-c.h"

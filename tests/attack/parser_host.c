@@ -5,10 +5,10 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"
-#include "children.h"
 #include "codec/field.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
+#include "inspect/children.h"
 
 #include "proto/evidence.pb-c.h"
 #include "proto/jobs.pb-c.h"

@@ -1,9 +1,9 @@
 /* Sixteen ways to tamper with the log, most of them by an insider who holds the auditor's key. Each
  * must be found by `audit verify`: its exit status, its code, and the leaf where it is.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "audit_verify.h"
-#include "index.h"
-#include "story.h"
+#include "audit/audit_verify.h"
+#include "index/index.h"
+#include "mail/story.h"
 
 #include "base/file.h"
 #include "base/str.h"

@@ -19,7 +19,7 @@ SKIPPED = 77
 
 def command():
     """How PowerShell is started; without one the test ends as skipped."""
-    found = subprocess.run([f"{ROOT}/tests/pwsh"], stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
+    found = subprocess.run([f"{ROOT}/tests/tools/pwsh"], stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
     if not found:
         print("neither pwsh nor micromamba is on PATH: the PowerShell module was not run")
         sys.exit(SKIPPED)

@@ -198,7 +198,7 @@ inline append_job(j)
     n_j++
 }
 
-/* --- gateway/submission.c, and the client that tries again --- */
+/* --- gateway/submit/submission.c, and the client that tries again --- */
 proctype Gateway()
 {
 again:

@@ -9,11 +9,11 @@
 
 #include "adapter/softkeys/softkeys.h"
 #include "base/file.h"
+#include "child/rebuild.h"
 #include "codec/field.h"
 #include "codec/message.h"
 #include "codec/uses.h"
 #include "crypto/hash.h"
-#include "rebuild.h"
 #include "signature/signature.h"
 
 #include "proto/envelope.pb-c.h"

@@ -7,7 +7,7 @@
 
 #include "base/file.h"
 #include "codec/field.h"
-#include "contents.h"
+#include "worker/contents.h"
 
 #include <cmocka.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 #include "fake/bus_fake.h"
 #include "unit/audit/story.h"
 
-#include "keyd_client.h"
+#include "worker/keyd_client.h"
 
 #include "proto/leases.pb-c.h"
 

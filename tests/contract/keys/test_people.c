@@ -3,10 +3,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
+#include "admin/trust_store.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "trust/trust.h"
-#include "trust_store.h"
 
 #include <cmocka.h>
 #include <openssl/evp.h>

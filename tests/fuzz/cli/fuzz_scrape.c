@@ -1,7 +1,7 @@
 /* Pages of metrics from hostile bytes: whatever is told from two of them is told within bounds.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "fuzz/fuzz.h"
-#include "scrape.h"
+#include "ops/scrape.h"
 
 #include <assert.h>
 #include <math.h>

@@ -1,10 +1,10 @@
 /* Scripts from any bytes; the first says which kind, the second in which code page it is said to
  * be: what is made of one can be signed, but for what no conversion gives it, and stays as it is
  * when it is converted again. SPDX-License-Identifier: Apache-2.0 */
+#include "artifact/script_text.h"
 #include "base/file.h"
 #include "format/format.h"
 #include "fuzz/fuzz.h"
-#include "script_text.h"
 
 #include <assert.h>
 #include <sys/mman.h>

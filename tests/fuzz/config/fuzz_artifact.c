@@ -1,6 +1,6 @@
 /* Artifact configurations from hostile bytes.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "config/artifact.h"
+#include "config/artifact/artifact.h"
 #include "model/directive.h"
 
 #include <assert.h>

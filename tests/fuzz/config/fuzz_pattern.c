@@ -1,7 +1,7 @@
 /* Patterns and paths from hostile bytes, a line each: short ones are matched as the language
  * defines it, too, by trying everything. SPDX-License-Identifier: Apache-2.0 */
 #include "base/fold.h"
-#include "config/artifact.h"
+#include "config/artifact/artifact.h"
 #include "fuzz/fuzz.h"
 
 #include <assert.h>

@@ -1,6 +1,6 @@
 /* Artifact configurations from hostile bytes against the schema: what it takes can be read.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "config/schema.h"
+#include "config/artifact/schema.h"
 #include "fuzz/fuzz.h"
 
 #include <assert.h>

@@ -1,7 +1,7 @@
 /* Two hostile files side by side: two bytes say how long the first one is. A file is the same as
  * itself, and nothing is left of what was unpacked. SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
-#include "digest/compare.h"
+#include "digest/compare/compare.h"
 #include "fuzz/fuzz.h"
 
 #include <assert.h>

@@ -1,10 +1,10 @@
 /* Fuzzes the JSON of hash requests. Only a hash of a known size and algorithm may be passed on.
- * It runs gateway/hash.c with stubbed dependencies.
+ * It runs gateway/submit/hash.c with stubbed dependencies.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "answer.h"
 #include "base/file.h"
 #include "fuzz/fuzz.h"
-#include "hash_payload.h"
+#include "http/answer.h"
+#include "submit/hash_payload.h"
 
 #include <assert.h>
 #include <sys/mman.h>

@@ -1,8 +1,8 @@
 /* CHANGES.json from hostile bytes: what is accepted can be read and shown whole, then signed.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "changes.h"
+#include "admin/changes.h"
+#include "admin/policy_show.h"
 #include "codec/message.h"
-#include "policy_show.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-add_executable(outbox_on_mariadb test_outbox.c ${CMAKE_SOURCE_DIR}/gateway/outbox.c)
+add_executable(outbox_on_mariadb test_outbox.c ${CMAKE_SOURCE_DIR}/gateway/admin/outbox.c)
 cs_common(outbox_on_mariadb)
 set_target_properties(outbox_on_mariadb PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)
 target_include_directories(outbox_on_mariadb PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests ${CMAKE_SOURCE_DIR}/gateway)

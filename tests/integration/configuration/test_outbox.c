@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "outbox.h"
+#include "admin/outbox.h"
 
 #include <cmocka.h>
 #include <pthread.h>

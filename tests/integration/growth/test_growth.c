@@ -9,9 +9,9 @@
 #include "base/str.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "deliveries.h"
-#include "pages.h"
-#include "retention.h"
+#include "mail/deliveries.h"
+#include "requests/pages.h"
+#include "storage/retention.h"
 
 #include "proto/commands.pb-c.h"
 #include "proto/config.pb-c.h"

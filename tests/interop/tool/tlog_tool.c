@@ -1,6 +1,6 @@
 /* lib/tlog behind a pipe: one command a line in, one answer a line out, so that a program in
  * another language can ask it. SPDX-License-Identifier: Apache-2.0 */
-#include "auditor/store.h"
+#include "auditor/log/store.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"

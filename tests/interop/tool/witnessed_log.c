@@ -2,7 +2,7 @@
  * key, then takes commands, one a line: "add N" appends and publishes ("fork N": other entries);
  * "wait N" waits until the published checkpoint has N cosignatures, or says what is wrong.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "auditor/store.h"
+#include "auditor/log/store.h"
 #include "auditor/witness.h"
 #include "base/clock.h"
 #include "base/mem.h"

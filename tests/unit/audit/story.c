@@ -3,7 +3,7 @@
 #include "story.h"
 
 #include "announced.h"
-#include "auditor/store.h"
+#include "auditor/log/store.h"
 #include "base/file.h"
 #include "base/hex.h"
 #include "base/mem.h"

@@ -1,7 +1,7 @@
 /* Tests the parsing of audit filters and the escaping of CSV cells for spreadsheets.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "audit_csv.h"
-#include "audit_filter.h"
+#include "reports/audit_csv.h"
+#include "reports/audit_filter.h"
 
 #include "base/clock.h"
 #include "base/err.h"

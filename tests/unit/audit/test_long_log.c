@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "places.h"
-#include "store.h"
+#include "index/places.h"
+#include "log/store.h"
 #include "story.h"
 
 #include <cmocka.h>

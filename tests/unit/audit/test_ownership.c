@@ -1,6 +1,6 @@
 /* Tests how `audit verify` reports signatures for an organization that does not own the key.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "audit_verify.h"
+#include "audit/audit_verify.h"
 #include "story.h"
 
 #include "base/str.h"

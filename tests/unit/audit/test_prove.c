@@ -1,6 +1,6 @@
 /* Tests that `audit check` accepts the proof files of `audit prove`, and rejects modified ones.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "audit_prove.h"
+#include "audit/audit_prove.h"
 #include "inspected.h"
 #include "story.h"
 

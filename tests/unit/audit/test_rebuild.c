@@ -2,9 +2,9 @@
  * The auditor must never fork the log, and a rebuild from cs.audit must produce identical files.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "fake/bus_fake.h"
-#include "rebuild.h"
-#include "recognize.h"
-#include "republish.h"
+#include "log/republish.h"
+#include "restore/rebuild.h"
+#include "restore/recognize.h"
 #include "story.h"
 
 #include "base/file.h"

@@ -1,7 +1,7 @@
 /* Tests `audit replay` against a Kafka that disagrees with the log: in cs.audit, in a source
  * topic, or by missing records.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "audit_replay.h"
+#include "audit/audit_replay.h"
 #include "fake/bus_fake.h"
 #include "story.h"
 

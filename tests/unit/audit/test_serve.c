@@ -1,7 +1,7 @@
 /* What readers of the log get over HTTP, asked by curl: the right headers, and nothing that is not
  * under the published checkpoint. SPDX-License-Identifier: Apache-2.0 */
+#include "log/store.h"
 #include "serve.h"
-#include "store.h"
 
 #include "base/mem.h"
 #include "base/str.h"

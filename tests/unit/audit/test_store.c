@@ -1,7 +1,7 @@
 /* The log on disk: sizes across tile borders, and a crash between any two steps of a commit.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "blobs.h"
-#include "store.h"
+#include "log/blobs.h"
+#include "log/store.h"
 #include "story.h"
 
 #include "base/file.h"

@@ -1,11 +1,11 @@
 /* Tests `audit show` and `audit list`. Their output must be the same with and without the log's
  * index, and must include every signature and every configuration change.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "audit_pick.h"
-#include "audit_show.h"
-#include "index.h"
+#include "audit/audit_pick.h"
+#include "index/index.h"
+#include "log/store.h"
+#include "reports/audit_show.h"
 #include "serve.h"
-#include "store.h"
 #include "story.h"
 
 #include "base/clock.h"

@@ -1,10 +1,10 @@
 /* Tests the data that the auditor derives from its log: final states, key usage counts, and the
  * comparison with the HSM's counter.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "counter.h"
-#include "index.h"
+#include "index/index.h"
 #include "inspected.h"
 #include "story.h"
+#include "usage/counter.h"
 
 #include "base/file.h"
 #include "base/str.h"

@@ -1,6 +1,6 @@
 /* Sixteen ways to tamper with a log, and the stories that must pass: each by its exit status, and
  * by the place that is named. SPDX-License-Identifier: Apache-2.0 */
-#include "audit_verify.h"
+#include "audit/audit_verify.h"
 #include "inspected.h"
 #include "story.h"
 

@@ -9,7 +9,7 @@ import unittest
 
 import yaml
 
-sys.path.insert(0, str(pathlib.Path(__file__).parents[3] / "deploy/backup"))
+sys.path.insert(0, str(pathlib.Path(__file__).parents[3] / "deploy/tools/backup"))
 import backup
 
 SECRET = "7391"  # too short to be searched for, so only the option can lead to it

@@ -5,7 +5,7 @@
 #include "unit/format/made_pe.h"
 #include "unit/plan/archive.h"
 
-#include "contents.h"
+#include "artifact/contents.h"
 
 #include <cmocka.h>
 #include <stdio.h>

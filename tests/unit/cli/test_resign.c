@@ -6,9 +6,9 @@
 #include "base/file.h"
 #include "base/str.h"
 #include "report.h"
-#include "resign_ids.h"
-#include "resign_journal.h"
-#include "resign_plan.h"
+#include "resign/resign_ids.h"
+#include "resign/resign_journal.h"
+#include "resign/resign_plan.h"
 
 #include <cmocka.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "scrape.h"
+#include "ops/scrape.h"
 
 #include <cmocka.h>
 #include <string.h>

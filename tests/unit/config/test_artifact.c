@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "config/artifact.h"
-#include "config/schema.h"
+#include "config/artifact/artifact.h"
+#include "config/artifact/schema.h"
 
 #include <cmocka.h>
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #include "base/clock.h"
 #include "base/fold.h"
 #include "base/str.h"
-#include "config/artifact.h"
+#include "config/artifact/artifact.h"
 
 #include <cmocka.h>
 #include <locale.h>

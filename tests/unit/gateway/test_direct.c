@@ -6,8 +6,8 @@
 
 #include "codec/field.h"
 #include "codec/message.h"
-#include "direct.h"
 #include "evidence/evidence.h"
+#include "submit/direct.h"
 #include "trust/trust.h"
 
 #include "proto/events.pb-c.h"

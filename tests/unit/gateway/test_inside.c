@@ -4,8 +4,8 @@
 #include "harness/harness.h"
 
 #include "base/file.h"
-#include "inside.h"
-#include "unit/survey/archive.h"
+#include "requests/inside.h"
+#include "unit/summary/archive.h"
 
 #include <cmocka.h>
 #include <stdio.h>

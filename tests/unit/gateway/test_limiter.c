@@ -4,7 +4,7 @@
 #include "harness/harness.h"
 
 #include "base/clock.h"
-#include "limiter.h"
+#include "http/limiter.h"
 
 #include <cmocka.h>
 

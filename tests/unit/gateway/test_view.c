@@ -1,8 +1,8 @@
 /* Tests that the gateway's configuration view keeps organizations apart.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "admin/config_view.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "config_view.h"
 #include "harness/harness.h"
 
 #include <cmocka.h>

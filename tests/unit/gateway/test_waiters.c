@@ -3,7 +3,7 @@
 #include "harness/harness.h"
 
 #include "base/clock.h"
-#include "waiters.h"
+#include "requests/waiters.h"
 
 #include <cmocka.h>
 #include <pthread.h>

@@ -9,8 +9,8 @@
 #include "mail.h"
 #include "proto/common.pb-c.h"
 #include "proto/evidence.pb-c.h"
-#include "survey/survey.h"
-#include "unit/survey/archive.h"
+#include "summary/survey.h"
+#include "unit/summary/archive.h"
 
 #include <cmocka.h>
 #include <stdio.h>

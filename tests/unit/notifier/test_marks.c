@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "notifier/marks.h"
+#include "notifier/restore/marks.h"
 
 #include <cmocka.h>
 

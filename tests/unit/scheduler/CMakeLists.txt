@@ -6,7 +6,7 @@ cs_test(test_scheduler_spread SOURCES test_spread.c DEPS cs_scheduler_core cs_ha
 target_include_directories(test_scheduler_spread PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
 cs_test(test_scheduler_hold SOURCES test_hold.c DEPS cs_scheduler_core cs_harness cs_base)
 target_include_directories(test_scheduler_hold PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
-cs_test(test_scheduler_leases SOURCES test_leases.c ${CMAKE_SOURCE_DIR}/signer/keyd_lease.c DEPS cs_scheduler_core audit_story)
+cs_test(test_scheduler_leases SOURCES test_leases.c ${CMAKE_SOURCE_DIR}/signer/keyd/keyd_lease.c DEPS cs_scheduler_core audit_story)
 target_include_directories(test_scheduler_leases PRIVATE ${CMAKE_SOURCE_DIR}/scheduler ${CMAKE_SOURCE_DIR}/signer)
 cs_test(test_scheduler_backoff SOURCES test_backoff.c DEPS cs_scheduler_core cs_harness cs_base)
 target_include_directories(test_scheduler_backoff PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)

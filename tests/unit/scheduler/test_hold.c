@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "hold.h"
+#include "txn/hold.h"
 
 #include <cmocka.h>
 

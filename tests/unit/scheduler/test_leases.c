@@ -7,8 +7,8 @@
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "keyd_lease.h"
-#include "lease_contents.h"
+#include "keyd/keyd_lease.h"
+#include "lease/lease_contents.h"
 #include "model/ids.h"
 
 #include <cmocka.h>

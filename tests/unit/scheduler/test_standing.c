@@ -11,7 +11,7 @@
 #include "crypto/hash.h"
 #include "evidence/freeze.h"
 #include "evidence/reach.h"
-#include "lease_contents.h"
+#include "lease/lease_contents.h"
 #include "model/ids.h"
 #include "trust/trust.h"
 

@@ -4,9 +4,9 @@
 #include "harness/harness.h"
 
 #include "base/file.h"
-#include "children.h"
 #include "codec/field.h"
 #include "codec/message.h"
+#include "inspect/children.h"
 
 #include "proto/common.pb-c.h"
 

@@ -4,7 +4,7 @@
 #include "harness/harness.h"
 
 #include "base/clock.h"
-#include "queue.h"
+#include "worker/queue.h"
 
 #include <cmocka.h>
 #include <pthread.h>

@@ -6,9 +6,9 @@
 #include "unit/digest/made.h"
 
 #include "base/file.h"
+#include "child/rebuild.h"
 #include "codec/field.h"
 #include "crypto/hash.h"
-#include "rebuild.h"
 
 #include <cmocka.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "codec/field.h"
 #include "harness/harness.h"
 
-#include "roots.h"
+#include "inspect/roots.h"
 
 #include "base/file.h"
 #include "base/log.h"

@@ -6,11 +6,11 @@
  * KEY is a PEM file and CERT is a DER file.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
+#include "child/rebuild.h"
 #include "codec/field.h"
 #include "codec/message.h"
 #include "digest/digest.h"
 #include "plan/plan.h"
-#include "rebuild.h"
 #include "unit/format/signature_maker.h"
 
 #include "base/str.h"

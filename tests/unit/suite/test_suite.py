@@ -1,4 +1,4 @@
-"""tests/suite: second tries are told, failing twice fails, and nothing that a test started or wrote is left, even after a kill.
+"""tests/tools/suite: second tries are told, failing twice fails, and nothing that a test started or wrote is left, even after a kill.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import subprocess
@@ -8,7 +8,7 @@ import time
 import unittest
 from pathlib import Path
 
-SUITE = Path(__file__).resolve().parents[2] / "suite"
+SUITE = Path(__file__).resolve().parents[2] / "tools/suite"
 ONCE = 'test -e "$HERE/seen" || { touch "$HERE/seen"; exit 1; }'
 LEAVES = 'setsid sleep 600 < /dev/null > "$HERE/log" 2>&1 & echo $! > "$HERE/pid"; mktemp > "$HERE/file"'
 

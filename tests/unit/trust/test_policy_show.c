@@ -4,12 +4,12 @@
 #include "codec/field.h"
 #include "harness/harness.h"
 
+#include "admin/changes.h"
+#include "admin/policy_show.h"
 #include "base/arena.h"
 #include "base/mem.h"
-#include "changes.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
-#include "policy_show.h"
 
 #include <cmocka.h>
 #include <stdlib.h>

@@ -1,0 +1,204 @@
+/* countersign config apply|submit: configuration as code.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/file.h"
+#include "base/hex.h"
+#include "base/mem.h"
+#include "base/str.h"
+#include "changes.h"
+#include "cli.h"
+#include "client/http.h"
+#include "config_changes.h"
+#include "pending.h"
+#include "report.h"
+#include "signer.h"
+#include "tables/admin.h"
+
+#include "proto/config.pb-c.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { ARENA = 64 << 20, MAX_FILE = 1 << 20, MAX_WAIT_S = 86400 };
+
+static const char *from_environment(const char *name)
+{
+    return getenv(name);
+}
+
+static enum cs_rc read_file(const char *path, struct cs_arena *a, struct cs_organization *out,
+                            struct cs_err *err)
+{
+    CS_AUTO_BUF yaml = CS_BUF_INIT(MAX_FILE);
+    CS_AUTO_BUF problems = CS_BUF_INIT(64 * 1024);
+    CS_TRY(cs_file_read(path, &yaml, err));
+    const enum cs_rc rc =
+        cs_organization_parse(cs_buf_view(&yaml), from_environment, a, out, &problems);
+    if (rc == CS_OK)
+        return CS_OK;
+    fprintf(stderr, "%s", problems.len > 0 ? cs_buf_cstr(&problems) : "");
+    return cs_err_set(err, CS_INVALID, "%s: nothing was changed", path);
+}
+
+/* What the file does not name any more. */
+static void prune(struct applying *a, bool remove)
+{
+    for (size_t i = 0; i < a->b.n_heads; i++) {
+        const struct cs_build_head *h = &a->b.heads[i];
+        const bool bootstrap =
+            h->kind == CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN && strcmp(h->slug, "bootstrap") == 0;
+        if (h->named || h->deleted || bootstrap)
+            continue;
+        applying_tell(a, remove ? "removed" : "kept", h->slug, 0,
+                      remove ? "it is not in the file"
+                             : "it is not in the file (--prune removes it)");
+        CS_AUTO_STR body = cs_base64_encode(h->body.ptr, h->body.len);
+        if (remove && body != NULL) {
+            json_array_append_new(a->changes,
+                                  json_pack("{s:i,s:s,s:I,s:s,s:b}", "kind", h->kind, "id", h->id,
+                                            "revision", (json_int_t)h->revision + 1, "body", body,
+                                            "deleted", 1));
+            a->n_changed++;
+        }
+    }
+}
+
+/* They are made when this returns CS_OK. */
+static enum cs_rc send_changes(const struct cli_args *args, json_t *changes, json_t *people,
+                               json_t *webhooks, struct cli_http *h, struct cs_err *err)
+{
+    long seconds = 0;
+    CS_AUTO(json_t) body = json_pack("{s:O,s:O}", "changes", changes, "people", people);
+    CS_AUTO(json_t) answer = NULL;
+    if (json_array_size(webhooks) > 0) /* an older gateway knows none */
+        json_object_set(body, "webhooks", webhooks);
+    const struct cli_request q = {
+        .method = "POST", .path = "/Configuration", .json = body, .out_fd = -1};
+    CS_TRY(cli_seconds(args, "timeout", MAX_WAIT_S, &seconds, err));
+    CS_TRY(cli_http_json(h, &q, &answer, err));
+    return pending_wait(h, answer, seconds, err);
+}
+
+static enum cs_rc directory_of(struct applying *a, const char *path, struct cs_err *err)
+{
+    const char *slash = strrchr(path, '/');
+    a->directory = slash == NULL ? "." : cs_arena_strndup(a->b.a, path, (size_t)(slash - path));
+    return a->directory != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+}
+
+static enum cs_rc finish(const struct cli_args *args, struct applying *a, struct cli_http *h,
+                         struct cs_err *err)
+{
+    const char *export = cli_value(args, "export");
+    if (a->dry_run)
+        return CS_OK;
+    if (export == NULL)
+        return send_changes(args, a->changes, a->people, a->webhooks, h, err);
+    CS_AUTO(json_t) file =
+        changes_new(a->b.environment, a->b.organization_id, a->changes, a->people);
+    return file == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : changes_save(export, file, err);
+}
+
+enum cs_rc config_build(const struct cli_args *args, struct applying *a, const char *path,
+                        struct cli_http **h, struct cs_err *err)
+{
+    struct cs_organization *o = cs_arena_alloc(a->b.a, sizeof(*o));
+    if (o == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    a->path = path;
+    a->file = o;
+    CS_TRY(read_file(path, a->b.a, o, err));
+    CS_TRY(directory_of(a, path, err));
+    CS_TRY(cli_http_open(args, h, err));
+    a->b.organization_id = cli_value(args, "organization-id");
+    CS_TRY(config_read_heads(&a->b, *h, err));
+    CS_TRY(config_add_heads(&a->b, a->upon, err));
+    const enum cs_rc rc = cs_build_organization(&a->b, o, err);
+    if (a->b.n_wrong == 1)
+        *err = a->first;
+    return rc;
+}
+
+static enum cs_rc apply(const struct cli_args *args, struct applying *a, const char *path,
+                        struct cs_err *err)
+{
+    CS_AUTO(cli_http) h = NULL;
+    CS_AUTO(cli_signer) key = NULL;
+    const struct cli_signer_options k = {.where = cli_value(args, "key"),
+                                         .passphrase = "COUNTERSIGN_KEY_PASSPHRASE",
+                                         .what = "your key"};
+    if (k.where != NULL)
+        CS_TRY(cli_signer_open(&k, &key, err));
+    a->key = key == NULL ? NULL : cli_signer_key(key);
+    a->b.signs = key != NULL;
+    a->tokens_directory = cli_value(args, "tokens-directory");
+    a->dry_run = cli_switch(args, "dry-run");
+    a->b.renew_policies = cli_switch(args, "renew-policies");
+    CS_TRY(config_build(args, a, path, &h, err));
+    if (key != NULL)
+        CS_TRY(cli_signer_check(key, err));
+    prune(a, cli_switch(args, "prune"));
+    return finish(args, a, h, err);
+}
+
+static int answer(const struct cli_args *args, struct applying *a, const struct cs_err *err)
+{
+    const char *export = cli_value(args, "export");
+    if (err->rc != CS_OK)
+        return cli_fail(args, err);
+    if (a->report != NULL)
+        cli_answer(json_pack("{s:I,s:b,s:s*,s:O}", "changes", (json_int_t)a->n_changed, "dryRun",
+                             a->dry_run, "export", export, "report", a->report));
+    else if (export != NULL && !a->dry_run)
+        printf("%zu changes in %s, none made yet. Others sign: countersign policy sign %s; then: "
+               "countersign config submit %s\n",
+               a->n_changed, export, export, export);
+    else
+        printf("%zu changes %s\n", a->n_changed, a->dry_run ? "would be made" : "made");
+    return CLI_DONE;
+}
+
+int config_run_apply(const struct cli_args *args)
+{
+    CS_AUTO(cs_arena) arena = cs_arena_new(ARENA);
+    CS_AUTO(json_t) changes = json_array();
+    CS_AUTO(json_t) people = json_array();
+    CS_AUTO(json_t) webhooks = json_array();
+    CS_AUTO(json_t) written = json_object();
+    CS_AUTO(json_t) report = cli_wants_json(args) ? json_array() : NULL;
+    struct applying a = {.b = {.a = arena},
+                         .changes = changes,
+                         .people = people,
+                         .webhooks = webhooks,
+                         .written = written,
+                         .report = report};
+    struct cs_err err = {0};
+    applying_init(&a);
+    err.rc = arena == NULL ? cs_err_set(&err, CS_NOMEM, "no memory")
+                           : apply(args, &a, cli_word(args), &err);
+    return answer(args, &a, &err);
+}
+
+static enum cs_rc submit(const struct cli_args *args, size_t *n, struct cs_err *err)
+{
+    CS_AUTO(cli_http) h = NULL;
+    CS_AUTO(json_t) file = NULL;
+    CS_TRY(changes_load(cli_word(args), &file, err));
+    json_t *changes = json_object_get(file, "changes");
+    *n = json_array_size(changes);
+    CS_TRY(cli_http_open(args, &h, err));
+    return send_changes(args, changes, json_object_get(file, "people"), NULL, h, err);
+}
+
+int config_run_submit(const struct cli_args *args)
+{
+    struct cs_err err = {0};
+    size_t n = 0;
+    if (submit(args, &n, &err) != CS_OK)
+        return cli_fail(args, &err);
+    if (cli_wants_json(args))
+        cli_answer(json_pack("{s:I}", "changes", (json_int_t)n));
+    else
+        printf("%zu changes made\n", n);
+    return CLI_DONE;
+}

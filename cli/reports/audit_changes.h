@@ -1,0 +1,12 @@
+/* Prints the history of the configuration: who changed which field, from which value to which,
+ * and who signed the change.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+#include "audit/audit_config.h"
+#include "audit_show.h"
+
+/* Prints to stdout the changes and freezes of every entity that matches 'what': an id, a slug,
+ * "project/policy" or "registry". If none matches, returns CS_NOT_FOUND ("audit.unknown") and
+ * suggests a similar name. */
+enum cs_rc audit_changes_show(const struct audit_config *c, const char *what, bool json,
+                              struct cs_err *err) CS_MUST_CHECK;

@@ -1,0 +1,101 @@
+/* Handles GET Activity, which lists configuration changes for the organization or for one
+ * entity.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "config/fields.h"
+#include "core/authorize.h"
+#include "core/query.h"
+#include "entity.h"
+#include "history.h"
+#include "http/answer.h"
+
+#include <string.h>
+#include <strings.h>
+
+enum { PAGE = 50, MOST = 100 };
+
+static bool reject_query(struct call *c, const char *field, const char *what)
+{
+    answer_problem(c, 400, "query.value", field, "%s: %s", field, what);
+    return false;
+}
+
+static bool read_author(struct call *c, struct history_query *q)
+{
+    struct view_entity e;
+    const char *slug = http_query(c->http, "user");
+    if (slug == NULL || *slug == '\0')
+        return true;
+    if (view_find(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->route.organization, slug,
+                  c->a, &e, NULL) != CS_OK)
+        return reject_query(c, "user", "there is no such user: a slug is expected");
+    q->user_id = cs_arena_strdup(c->a, e.id);
+    return q->user_id != NULL || reject_query(c, "user", "no memory");
+}
+
+static bool read_kind(struct call *c, struct history_query *q)
+{
+    const char *name = http_query(c->http, "kind");
+    const struct cs_kind *k = name == NULL ? NULL : cs_kind_at(name);
+    if (name == NULL || *name == '\0')
+        return true;
+    q->kind = k != NULL                          ? k->kind
+              : strcasecmp(name, "freezes") == 0 ? CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE
+                                                 : 0;
+    return q->kind != 0 ||
+           reject_query(c, "kind", "a kind as routes name it is expected, such as SigningPolicies");
+}
+
+static bool read_query(struct call *c, struct history_query *q)
+{
+    const char *log = http_query(c->http, "log");
+    int64_t limit = PAGE;
+    if (!query_number(http_query(c->http, "limit"), 1, MOST, PAGE, &limit))
+        return reject_query(c, "limit", "a number from 1 to 100 is expected");
+    if (!query_moment(http_query(c->http, "from"), false, &q->from_ms))
+        return reject_query(
+            c, "from", "a day like 2026-12-31, or a moment like 2026-12-31T23:59:59Z, is expected");
+    if (!query_moment(http_query(c->http, "to"), true, &q->to_ms))
+        return reject_query(
+            c, "to", "a day like 2026-12-31, or a moment like 2026-12-31T23:59:59Z, is expected");
+    q->limit = (size_t)limit;
+    q->cursor = http_query(c->http, "cursor");
+    q->log = log != NULL && strcmp(log, "true") == 0 && q->entity_id != NULL;
+    return read_author(c, q) && read_kind(c, q);
+}
+
+/* Selects one entity or the whole organization. On failure it answers the call and returns
+ * false. */
+static bool read_subject(struct call *c, struct view_entity *e, struct history_query *q)
+{
+    const struct subject nothing = {0};
+    if (c->route.id == ROUTE_CHANGES) {
+        if (authorize(c->who.user, ACTION_READ_CONFIGURATION, &nothing))
+            return true;
+        answer_problem(c, 403, "not_allowed", NULL,
+                       "changes are for administrators and global readers");
+        return false;
+    }
+    if (!entity_find(c, e))
+        return false;
+    q->entity_id = e->id;
+    return true;
+}
+
+void activity_end(struct call *c)
+{
+    struct view_entity e;
+    struct cs_err err = {0};
+    struct history_query q = {.limit = PAGE};
+    json_t *changes = NULL;
+    const char *next = NULL;
+    if (!read_subject(c, &e, &q) || !read_query(c, &q))
+        return;
+    err.rc = history_read(c, &q, &changes, &next, &err);
+    if (err.rc != CS_OK) {
+        answer_error(c, &err);
+        return;
+    }
+    json_t *j = json_pack("{s:o}", "changes", changes);
+    answer_set(j, "next", next);
+    answer_json(c, 200, j);
+}

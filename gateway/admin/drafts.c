@@ -1,0 +1,363 @@
+/* Stores, lists, signs and applies drafts; see drafts.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "drafts.h"
+
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/hex.h"
+#include "base/log.h"
+#include "base/mem.h"
+#include "codec/message.h"
+#include "config/fields.h"
+#include "core/authorize.h"
+#include "history.h"
+#include "http/answer.h"
+#include "users/names.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { KEPT_DAYS = 90, SIGNATURES = 8 };
+#define DAY_MS INT64_C(86400000)
+
+struct draft {
+    const char *id;
+    const char *user_id; /* the author */
+    int64_t version;
+    int64_t at_ms;
+    json_t *document;
+};
+
+/* --- storing ---------------------------------------------------------------------------------- */
+
+static json_t *signatures_json(const Cs__Config__ConfigChanged *m)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < m->n_signatures; i++) {
+        const Cs__Config__AdministratorSignature *s = m->signatures[i];
+        CS_AUTO_STR sig = cs_base64_encode(s->sig.data, s->sig.len);
+        json_array_append_new(list, json_pack("{s:s,s:s*}", "keyId", s->key_id, "sig", sig));
+    }
+    return list;
+}
+
+static json_t *document_of(const struct call *c, const struct changes *ch)
+{
+    json_t *changes = json_array();
+    json_t *people = json_array();
+    json_t *webhooks = json_array();
+    for (size_t i = 0; i < ch->n; i++) {
+        const Cs__Config__ConfigChanged *m = ch->list[i];
+        CS_AUTO_STR body = cs_base64_encode(m->body.data, m->body.len);
+        json_array_append_new(changes, json_pack("{s:i,s:s,s:I,s:s*,s:b,s:o}", "kind", (int)m->kind,
+                                                 "id", m->entity_id, "revision",
+                                                 (json_int_t)m->revision, "body", body, "deleted",
+                                                 m->deleted, "signatures", signatures_json(m)));
+    }
+    for (size_t i = 0; i < ch->n_people; i++)
+        json_array_append_new(people,
+                              json_pack("{s:s,s:s,s:s}", "userId", ch->people[i].user_id, "name",
+                                        ch->people[i].name, "email", ch->people[i].email));
+    for (size_t i = 0; i < ch->n_webhooks; i++)
+        json_array_append_new(webhooks,
+                              json_pack("{s:s,s:s*,s:s*}", "webhookId", ch->webhooks[i].webhook_id,
+                                        "authorization", ch->webhooks[i].authorization, "secret",
+                                        ch->webhooks[i].secret));
+    return json_pack("{s:s,s:s,s:s,s:o,s:o,s:o}", "format", "countersign-changes-v1", "environment",
+                     cs_live_environment(c->g->live), "organizationId", c->route.organization,
+                     "changes", changes, "people", people, "webhooks", webhooks);
+}
+
+static enum cs_rc insert(struct call *c, const char *id, const char *text, struct cs_err *err)
+{
+    const int64_t now = cs_now_ms();
+    const struct cs_value old[] = {CS_VT(c->route.organization), CS_VI(now - KEPT_DAYS * DAY_MS)};
+    const struct cs_value v[] = {CS_VT(id), CS_VT(c->route.organization), CS_VT(c->who.id.user_id),
+                                 CS_VB(cs_bytes_str(text)), CS_VI(now)};
+    CS_TRY(call_take_db(c, err));
+    CS_TRY(cs_db_exec(c->db, "DELETE FROM drafts WHERE organization_id=? AND created_at_ms<?", old,
+                      2, NULL, err));
+    const enum cs_rc rc =
+        cs_db_exec(c->db,
+                   "INSERT INTO drafts(draft_id, organization_id, user_id, version, changes, "
+                   "created_at_ms) VALUES(?,?,?,1,?,?)",
+                   v, 5, NULL, err);
+    return rc == CS_EXISTS ? CS_OK : rc;
+}
+
+enum cs_rc drafts_put(struct call *c, const struct changes *ch, const char *id, struct cs_err *err)
+{
+    json_t *document = document_of(c, ch);
+    char *text = json_dumps(document, JSON_COMPACT);
+    const enum cs_rc rc =
+        text == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : insert(c, id, text, err);
+    free(text);
+    json_decref(document);
+    return rc;
+}
+
+void drafts_keep(struct call *c, const struct changes *ch, unsigned missing)
+{
+    struct cs_err err = {0};
+    char id[CS_UUID_TEXT];
+    cs_uuid_random(id);
+    err.rc = drafts_put(c, ch, id, &err);
+    if (err.rc != CS_OK) {
+        answer_error(c, &err);
+        return;
+    }
+    cs_log_info("draft.kept", CS_KS("draft", id), CS_KS("by", c->who.user->slug),
+                CS_KI("signatures_missing", missing));
+    answer_json(
+        c, 202,
+        json_pack("{s:b,s:s,s:i}", "pending", 1, "draftId", id, "signaturesMissing", (int)missing));
+}
+
+/* --- showing ------------------------------------------------------------------------------------
+ */
+
+static bool read_row(const struct cs_rows *rows, size_t i, struct draft *out)
+{
+    const struct cs_bytes text = cs_cell(rows, i, 3);
+    *out = (struct draft){.id = cs_cell_text(rows, i, 0),
+                          .user_id = cs_cell_text(rows, i, 1),
+                          .version = cs_cell_int(rows, i, 2),
+                          .at_ms = cs_cell_int(rows, i, 4),
+                          .document = json_loadb((const char *)text.ptr, text.len, 0, NULL)};
+    return out->document != NULL;
+}
+
+/* Parses the draft's changes; those that are no longer valid are listed in 'errors'. Returns
+ * NULL after it answered the call. */
+static struct changes *changes_of(struct call *c, const struct draft *d)
+{
+    struct changes *ch = changes_new(c);
+    if (ch != NULL)
+        configuration_read(c, d->document, ch);
+    return ch;
+}
+
+/* A draft is outdated if its deadline has passed, or if a later change has used one of its
+ * revision numbers. */
+static bool is_outdated(struct call *c, const struct changes *ch)
+{
+    if (changes_late(c, ch))
+        return true;
+    for (size_t i = 0; i < ch->n; i++) {
+        const uint64_t known = view_known(c->g->view, ch->list[i]->entity_id);
+        if (known != UINT64_MAX && known >= ch->list[i]->revision)
+            return true;
+    }
+    return false;
+}
+
+static json_t *entities_of(struct call *c, const struct changes *ch)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < ch->n; i++) {
+        const struct cs_kind *k = cs_kind_of((int)ch->list[i]->kind);
+        struct view_entity e = {.kind = ch->list[i]->kind};
+        ProtobufCMessage *body = NULL;
+        if (k == NULL ||
+            cs_message_unpack(view_descriptor(e.kind), cs_field_bytes(&ch->list[i]->body), c->a,
+                              &body, NULL) != CS_OK)
+            continue;
+        e.message = body;
+        json_t *j = json_pack("{s:s,s:s,s:s,s:I}", "kind", k->path, "id", ch->list[i]->entity_id,
+                              "slug", view_slug(&e), "revision", (json_int_t)ch->list[i]->revision);
+        json_array_append_new(list, j);
+        cs_ignore(history_would(c, ch->list[i], j, NULL),
+                  "the entity is listed without its fields");
+    }
+    return list;
+}
+
+static json_t *describe(struct call *c, const struct draft *d)
+{
+    struct changes *ch = changes_of(c, d);
+    if (ch == NULL)
+        return NULL;
+    json_t *j =
+        json_pack("{s:s,s:o,s:o,s:i,s:o,s:b}", "draftId", d->id, "preparedBy",
+                  names_person(c, d->user_id), "preparedAt", answer_time(d->at_ms),
+                  "signaturesMissing", (int)changes_unsigned(c, ch), "entities", entities_of(c, ch),
+                  "outdated", is_outdated(c, ch) || json_object_size(ch->errors) > 0);
+    json_decref(ch->errors);
+    return j;
+}
+
+static enum cs_rc query_drafts(struct call *c, struct cs_rows *rows, struct cs_err *err)
+{
+    const struct cs_value v[] = {CS_VT(c->route.organization), CS_VT(c->route.request)};
+    const bool one = c->route.request[0] != '\0';
+    return cs_db_query(
+        c->db,
+        one ? "SELECT draft_id, user_id, version, changes, created_at_ms FROM drafts "
+              "WHERE organization_id=? AND draft_id=?"
+            : "SELECT draft_id, user_id, version, changes, created_at_ms FROM drafts "
+              "WHERE organization_id=? ORDER BY created_at_ms DESC LIMIT 100",
+        v, one ? 2 : 1, c->a, rows, err);
+}
+
+static void list(struct call *c, const struct cs_rows *rows)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < rows->rows; i++) {
+        struct draft d;
+        json_t *one = read_row(rows, i, &d) ? describe(c, &d) : NULL;
+        if (one != NULL)
+            json_array_append_new(all, one);
+        json_decref(d.document);
+    }
+    answer_json(c, 200, json_pack("{s:o}", "drafts", all));
+}
+
+/* --- signing ------------------------------------------------------------------------------------
+ */
+
+/* Adds an administrator's signature to one change. It replaces an earlier signature by the same
+ * key. */
+static bool add_signature(json_t *document, const json_t *s)
+{
+    const char *id = json_string_value(json_object_get(s, "id"));
+    const char *key = json_string_value(json_object_get(s, "keyId"));
+    const char *sig = json_string_value(json_object_get(s, "sig"));
+    json_t *change = NULL;
+    size_t i = 0;
+    if (id == NULL || key == NULL || sig == NULL)
+        return false;
+    json_array_foreach(json_object_get(document, "changes"), i, change)
+    {
+        json_t *list = json_object_get(change, "signatures");
+        if (strcmp(json_string_value(json_object_get(change, "id")), id) != 0)
+            continue;
+        for (size_t k = json_array_size(list); k > 0; k--) {
+            const json_t *have = json_array_get(list, k - 1);
+            if (strcmp(json_string_value(json_object_get(have, "keyId")), key) == 0)
+                json_array_remove(list, k - 1);
+        }
+        return json_array_size(list) < SIGNATURES &&
+               json_array_append_new(list, json_pack("{s:s,s:s}", "keyId", key, "sig", sig)) == 0;
+    }
+    return false;
+}
+
+static enum cs_rc save(struct call *c, const struct draft *d, struct cs_err *err)
+{
+    uint64_t changed = 0;
+    char *text = json_dumps(d->document, JSON_COMPACT);
+    const struct cs_value v[] = {CS_VB(cs_bytes_str(text == NULL ? "" : text)), CS_VT(d->id),
+                                 CS_VI(d->version)};
+    const enum cs_rc rc =
+        text == NULL
+            ? CS_NOMEM
+            : cs_db_exec(c->db,
+                         "UPDATE drafts SET changes=?, version=version+1 WHERE draft_id=? AND "
+                         "version=?",
+                         v, 3, &changed, err);
+    free(text);
+    if (rc == CS_OK && changed == 0)
+        return cs_err_code(err, CS_CONFLICT, "draft.changed",
+                           "somebody else signs it at this moment: try again");
+    return rc;
+}
+
+static void discard(struct call *c, const char *id)
+{
+    struct cs_err err = {0};
+    const struct cs_value v[] = {CS_VT(id)};
+    if (call_take_db(c, &err) != CS_OK ||
+        cs_db_exec(c->db, "DELETE FROM drafts WHERE draft_id=?", v, 1, NULL, &err) != CS_OK)
+        cs_log_warn("draft.left", CS_KS("draft", id),
+                    CS_KERR(&err)); /* an applied draft that remains shows as outdated */
+}
+
+/* Applies the draft with the last signer's permissions, but records its author as the user who
+ * made the change. */
+static void apply_draft(struct call *c, const struct draft *d, struct changes *ch)
+{
+    bool sent = false;
+    Cs__Common__Principal *by = cs_arena_alloc(c->a, sizeof(*by));
+    if (by == NULL) {
+        answer_later(c, "no memory");
+        return;
+    }
+    cs__common__principal__init(by);
+    by->user_id = cs_field_text(d->user_id);
+    for (size_t i = 0; i < ch->n; i++)
+        ch->list[i]->changed_by = by;
+    if (!changes_make(c, ch, &sent))
+        return;
+    discard(c, d->id);
+    cs_log_info("draft.made", CS_KS("draft", d->id), CS_KS("signed_by", c->who.user->slug));
+    answer_json(c, sent ? 200 : 202, json_pack("{s:b}", "pending", !sent));
+}
+
+static void sign_draft(struct call *c, const struct draft *d)
+{
+    struct cs_err err = {0};
+    const json_t *s = NULL;
+    size_t i = 0;
+    const json_t *signatures = json_object_get(c->json, "signatures");
+    json_array_foreach(signatures, i, s)
+    {
+        if (!add_signature(d->document, s)) {
+            answer_problem(c, 400, "draft.signature", "signatures",
+                           "each needs id, keyId and sig, and belongs to a change of this draft");
+            return;
+        }
+    }
+    struct changes *ch = changes_of(c, d);
+    if (ch == NULL)
+        return;
+    if (json_object_size(ch->errors) > 0 || is_outdated(c, ch))
+        answer_problem(c, 409, "draft.outdated", NULL,
+                       "somebody changed the same since this was prepared, or its last day has "
+                       "passed: prepare it anew, and discard this one");
+    else if ((err.rc = save(c, d, &err)) != CS_OK)
+        answer_error(c, &err);
+    else if (changes_unsigned(c, ch) > 0 && CS_GUARD("gateway-draft-signatures"))
+        answer_json(c, 202,
+                    json_pack("{s:b,s:s,s:i}", "pending", 1, "draftId", d->id, "signaturesMissing",
+                              (int)changes_unsigned(c, ch)));
+    else
+        apply_draft(c, d, ch);
+    json_decref(ch->errors);
+}
+
+static void one(struct call *c, const struct draft *d)
+{
+    const char *method = http_method(c->http);
+    if (strcmp(method, "PUT") == 0) {
+        sign_draft(c, d);
+    } else if (strcmp(method, "DELETE") == 0) {
+        discard(c, d->id);
+        answer_json(c, 200, json_object());
+    } else {
+        answer_json(c, 200, json_incref(d->document));
+    }
+}
+
+void drafts_end(struct call *c)
+{
+    const struct subject nothing = {0};
+    struct cs_err err = {0};
+    struct cs_rows rows;
+    struct draft d = {.document = NULL};
+    const bool lists = c->route.request[0] == '\0';
+    if (!authorize(c->who.user, lists ? ACTION_READ_CONFIGURATION : ACTION_CHANGE_POLICIES,
+                   &nothing)) {
+        answer_forbidden(c);
+        return;
+    }
+    err.rc = query_drafts(c, &rows, &err);
+    if (err.rc != CS_OK)
+        answer_error(c, &err);
+    else if (lists)
+        list(c, &rows);
+    else if (rows.rows == 0 || !read_row(&rows, 0, &d))
+        answer_forbidden(c);
+    else
+        one(c, &d);
+    json_decref(d.document);
+}

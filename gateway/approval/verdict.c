@@ -1,0 +1,150 @@
+/* Decisions and their verdicts; see verdict.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "verdict.h"
+
+#include "base/guard.h"
+#include "codec/message.h"
+#include "http/answer.h"
+#include "http/limiter.h"
+#include "metrics.h"
+#include "users/personal.h"
+
+#include "proto/events.pb-c.h"
+
+#include <string.h>
+
+enum { VERDICT_MS = 5000, MAX_COMMENT = 16 * 1024 };
+
+Cs__Common__SealedText *verdict_seal(struct call *c, struct cs_db *db, const char *person_id,
+                                     const char *text)
+{
+    struct cs_err err = {0};
+    Cs__Common__SealedText *out = NULL;
+    const bool is_caller = c->known && strcmp(c->who.user->id, person_id) == 0;
+    const struct person who = {
+        .id = person_id, .slug = is_caller ? c->who.user->slug : NULL, .text = text};
+    const char *field = c->route.id == ROUTE_CANCEL ? "reason" : "comment";
+    if (text != NULL && strlen(text) > MAX_COMMENT) {
+        answer_problem(c, 400, "comment.too_long", field, "%s: it has %zu bytes; the limit is %d",
+                       field, strlen(text), MAX_COMMENT);
+        return NULL;
+    }
+    err.rc = person_seal(c->g->keys, db, &who, c->a, &out, &err);
+    if (err.rc != CS_OK)
+        answer_error(c, &err);
+    return out;
+}
+
+static const struct {
+    const char *code;
+    unsigned status;
+    const char *text;
+} refusals[] = {
+    {"decision.own_request", 403, "nobody decides on a request that is their own"},
+    {"decision.not_an_approver", 403, "only the policy's approvers decide"},
+    {"decision.assurance", 403,
+     "the policy asks for more: the code of the mail, or being signed in with an "
+     "authenticator beside it"},
+    {"decision.voided", 409,
+     "this mail is not valid any more, after too many wrong codes: a newer one has come"},
+    {"decision.used", 409, "this invitation was used already"},
+    {"decision.voted", 409, "you have decided already"},
+    {"decision.superseded", 409, "the request or its policy changed: a newer mail asks anew"},
+    {"decision.late", 409, "the request does not wait for a decision any more"},
+    {"decision.expired", 410, "the time to decide is over"},
+    {"decision.malformed", 400, "the decision cannot be understood"}};
+
+void verdict_refusal(struct call *c, const char *code)
+{
+    for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
+        if (strcmp(refusals[i].code, code) == 0) {
+            answer_problem(c, refusals[i].status, refusals[i].code, NULL, "%s", refusals[i].text);
+            return;
+        }
+    }
+    answer_problem(c, 409, code, NULL, "the decision does not count");
+}
+
+static void answer_refusal(struct call *c, const Cs__Events__DecisionRecorded *e)
+{
+    if (strcmp(e->refusal_code, "decision.wrong_code") == 0)
+        answer_problem_with(c, 403, e->refusal_code, "triesLeft", json_integer(e->tries_left),
+                            "this code is not the right one");
+    else
+        verdict_refusal(c, e->refusal_code);
+}
+
+bool verdict_record(struct call *c, const struct refused *r)
+{
+    struct cs_err err = {0};
+    int64_t wait_s = 0;
+    Cs__Common__Header h = CS__COMMON__HEADER__INIT;
+    Cs__Commands__DecisionRefused m = CS__COMMANDS__DECISION_REFUSED__INIT;
+    const char *whose = r->invitation_id != NULL ? r->invitation_id : c->who.key;
+    if (!limiter_allows(c->g->refusals, whose, &wait_s) && CS_GUARD("gateway-refusal-limit")) {
+        cs_metric_add(&gateway_metrics[GATEWAY_UNRECORDED], CS_NO_LABEL, 1);
+        return true;
+    }
+    m.header = &h;
+    m.organization_id = cs_field_text(r->organization_id);
+    m.request_id = cs_field_text(r->request_id);
+    m.approver_id = cs_field_text(r->approver_id);
+    m.invitation_id = cs_field_text(r->invitation_id == NULL ? "" : r->invitation_id);
+    m.decision = r->decision;
+    m.refusal_code = cs_field_text(r->code);
+    err.rc = request_command(c->g, r->request_id, &m.base, &err);
+    if (err.rc != CS_OK)
+        answer_error(c, &err);
+    return err.rc == CS_OK;
+}
+
+void verdict_refuse(struct call *c, const struct refused *r)
+{
+    if (verdict_record(c, r))
+        verdict_refusal(c, r->code);
+}
+
+static void answer_verdict(struct call *c, const Cs__Events__DecisionRecorded *e)
+{
+    if (!e->accepted) {
+        answer_refusal(c, e);
+        return;
+    }
+    answer_json(c, 200,
+                json_pack("{s:s,s:s,s:s}", "signingRequestId", e->request_id, "decision",
+                          e->decision == CS__COMMANDS__DECISION__DECISION_DENY ? "deny" : "approve",
+                          "status", request_status(e->state)));
+}
+
+static void wait_for(struct call *c, struct waiter *me)
+{
+    ProtobufCMessage *m = NULL;
+    if (me == NULL || !waiter_wait(c->g->waiters, me, VERDICT_MS)) {
+        answer_json(c, 202, json_pack("{s:b}", "recorded", 1));
+        return;
+    }
+    const struct cs_bytes last = waiter_last(me);
+    const void *copy = cs_arena_memdup(c->a, last.ptr, last.len);
+    if (cs_message_unpack(&cs__events__decision_recorded__descriptor, cs_bytes(copy, last.len),
+                          c->a, &m, NULL) != CS_OK)
+        answer_json(c, 202, json_pack("{s:b}", "recorded", 1));
+    else
+        answer_verdict(c, (const Cs__Events__DecisionRecorded *)m);
+}
+
+void verdict_decide(struct call *c, const char *request_id, Cs__Commands__DecisionSubmitted *m)
+{
+    struct cs_err err = {0};
+    Cs__Common__Header h = CS__COMMON__HEADER__INIT;
+    char event_id[CS_UUID_TEXT];
+    cs_uuid_random(event_id);
+    h.event_id = event_id;
+    m->header = &h;
+    struct waiter *me = waiter_new(c->g->waiters, event_id);
+    err.rc = request_command(c->g, request_id, &m->base, &err);
+    if (err.rc == CS_OK)
+        wait_for(c, me);
+    else
+        answer_error(c, &err);
+    waiter_free(c->g->waiters, me);
+}

@@ -1,0 +1,101 @@
+/* Downloads: signed and unsigned artifacts, ranges, HEAD.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "core/range.h"
+#include "http/answer.h"
+#include "requests.h"
+#include "submit/hash_payload.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+static void send_range(struct call *c, const Cs__Common__Artifact *artifact, int fd, uint64_t size)
+{
+    uint64_t first = 0;
+    uint64_t length = size;
+    char etag[80];
+    json_t *hex = answer_hex(&artifact->sha256);
+    snprintf(etag, sizeof(etag), "\"%s\"", json_string_value(hex));
+    json_decref(hex);
+    /* RFC 9110, 13.1.5: a part of another file than the caller began with is of no use. */
+    const char *same = http_header(c->http, "If-Range");
+    const char *range =
+        same == NULL || strcmp(same, etag) == 0 ? http_header(c->http, "Range") : NULL;
+    const enum range_answer r = range_parse(range, size, &first, &length);
+    http_reply_header(c->http, "Accept-Ranges", "bytes");
+    if (r == RANGE_UNSATISFIABLE) {
+        const char *all = cs_arena_printf(c->a, "bytes */%llu", (unsigned long long)size);
+        close(fd);
+        http_reply_header(c->http, "Content-Range", all == NULL ? "" : all);
+        answer_problem(c, 416, "range", NULL,
+                       "the artifact has %llu bytes: ask for a range within them",
+                       (unsigned long long)size);
+        return;
+    }
+    answer_file_name(c, artifact->file_name);
+    http_reply_header(c->http, "ETag", etag);
+    http_reply_header(c->http, "Cache-Control", "private");
+    if (r == RANGE_PART) {
+        const char *part =
+            cs_arena_printf(c->a, "bytes %llu-%llu/%llu", (unsigned long long)first,
+                            (unsigned long long)(first + length - 1), (unsigned long long)size);
+        http_reply_header(c->http, "Content-Range", part == NULL ? "" : part);
+    }
+    http_reply_file(c->http, r == RANGE_PART ? 206 : 200, "application/octet-stream", fd, first,
+                    length);
+}
+
+static void send_artifact(struct call *c, const Cs__Common__Artifact *artifact)
+{
+    struct cs_err err = {0};
+    int fd = -1;
+    uint64_t size = 0;
+    const enum cs_rc rc = cs_blob_open(c->g->blobs, artifact->blob, &fd, &size, &err);
+    if (rc == CS_NOT_FOUND)
+        answer_problem(c, 410, "artifact.purged", NULL,
+                       "the artifact was removed after its retention time: submit the file anew");
+    else if (rc != CS_OK)
+        answer_later(c, err.msg);
+    else
+        send_range(c, artifact, fd, size);
+}
+
+static const Cs__Common__Artifact *artifact_of(enum route_id route, const struct found_request *f)
+{
+    if (route == ROUTE_SIGNED)
+        return f->r->signed_artifact;
+    return route == ROUTE_SETTINGS ? f->request->build_settings : f->request->artifact;
+}
+
+/* Jenkins asks for the file however the request ended: this is all that its log shows. */
+static void answer_none(struct call *c, const struct found_request *f)
+{
+    const Cs__Events__State state = request_state(f);
+    const char *page = request_page(c, NULL, c->route.request);
+    const char *why = f->r == NULL || f->r->failure == NULL ? "" : f->r->failure->message;
+    if (c->route.id == ROUTE_SIGNED && request_final(state))
+        answer_problem(c, 400, "artifact.not_ready", NULL,
+                       "nothing was signed: see why at %s, and submit it again when that is "
+                       "mended; the request is %s%s%s",
+                       page, request_status(state), why[0] == '\0' ? "" : ": ", why);
+    else
+        answer_problem(c, 400, "artifact.not_ready", NULL,
+                       "there is no such artifact (yet); the request is %s%s",
+                       request_status(state),
+                       c->route.id == ROUTE_SIGNED ? ": ask again when it is Completed" : "");
+}
+
+void artifact_end(struct call *c)
+{
+    struct found_request f;
+    if (!request_load(c, &f))
+        return;
+    call_release_db(c);
+    const Cs__Common__Artifact *artifact = f.r == NULL ? NULL : artifact_of(c->route.id, &f);
+    if (artifact != NULL)
+        send_artifact(c, artifact);
+    else if (c->route.id != ROUTE_SETTINGS && hash_payload_has(&f, c->route.id == ROUTE_SIGNED))
+        hash_payload_send(c, &f, c->route.id == ROUTE_SIGNED);
+    else
+        answer_none(c, &f);
+}

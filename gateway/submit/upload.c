@@ -1,0 +1,228 @@
+/* Handles SigningRequests/{id}/UploadUnsignedArtifact, which receives a submission's artifact
+ * later, as a raw body in one or more parts.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "awaited.h"
+#include "base/file.h"
+#include "base/guard.h"
+#include "base/log.h"
+#include "base/mem.h"
+#include "base/str.h"
+#include "core/part.h"
+#include "crypto/hash.h"
+#include "http/answer.h"
+#include "metrics.h"
+#include "quota.h"
+#include "remember.h"
+#include "requests/requests.h"
+
+#include <string.h>
+#include <unistd.h>
+
+enum { PIECE = 1 << 20 };
+
+struct upload_state {
+    Cs__Commands__RequestSubmitted *m;
+    struct cs_blob_draft draft;
+    uint64_t size; /* bytes received so far */
+    uint64_t total;
+    uint64_t limit;
+    struct cs_err err; /* reported when the body ends */
+};
+
+static void upload_cleanup(struct call *c)
+{
+    struct upload_state *u = c->upload;
+    cs_blob_leave(&u->draft);
+}
+
+static void upload_write(struct call *c, struct cs_bytes piece)
+{
+    struct upload_state *u = c->upload;
+    cs_metric_add(&gateway_metrics[GATEWAY_UPLOADED], CS_NO_LABEL, (int64_t)piece.len);
+    if (atomic_load(&c->g->cut)) {
+        answer_later(c, "this gateway is being stopped; go on with Content-Range");
+        return;
+    }
+    if (u->err.rc != CS_OK || u->m == NULL)
+        return;
+    u->size += piece.len;
+    if (u->size > u->limit || u->size > u->total) {
+        answer_problem(
+            c, 413, "artifact.too_large", NULL, "the file is larger than %s",
+            u->size > u->limit
+                ? "what is accepted: make it smaller, or ask an administrator for a higher limit"
+                : "it was said to be: correct Content-Range");
+        return;
+    }
+    u->err.rc = cs_blob_add(&u->draft, piece, u->size, &u->err);
+}
+
+/* Reports the received bytes in a header such as "Range: bytes=0-99". */
+static void set_range_header(struct call *c, const struct upload_state *u)
+{
+    const char *there =
+        u->size == 0 ? NULL
+                     : cs_arena_printf(c->a, "bytes=0-%llu", (unsigned long long)(u->size - 1));
+    if (there != NULL)
+        http_reply_header(c->http, "Range", there);
+}
+
+/* Seeks to the start of this part. Without Content-Range the body is the whole file. Returns
+ * false after it answered the call. */
+static bool seek_to_part(struct call *c, struct upload_state *u)
+{
+    struct part p = {.total = PART_UNKNOWN};
+    const char *header = http_header(c->http, "Content-Range");
+    if (header != NULL && !part_parse(header, &p)) {
+        answer_problem(c, 400, "upload.range", NULL,
+                       "Content-Range: something like 'bytes 0-99/200' is expected");
+        return false;
+    }
+    if (p.first > u->size) {
+        set_range_header(c, u);
+        answer_problem(c, 416, "upload.range", NULL,
+                       "%llu bytes are there: go on with the next one",
+                       (unsigned long long)u->size);
+        return false;
+    }
+    u->total = header == NULL ? PART_UNKNOWN : p.total;
+    u->size = p.first;
+    if (ftruncate(u->draft.fd, (off_t)p.first) == 0 &&
+        lseek(u->draft.fd, (off_t)p.first, SEEK_SET) >= 0)
+        return true;
+    answer_later(c, "the artifact store cannot be written");
+    return false;
+}
+
+static bool was_submitted(struct call *c)
+{
+    struct cs_rows rows;
+    struct found_request f;
+    const struct cs_value v[] = {CS_VT(c->route.request), CS_VT(c->route.organization)};
+    if (cs_db_query(c->db, "SELECT 1 FROM submissions WHERE request_id=? AND organization_id=?", v,
+                    2, c->a, &rows, NULL) == CS_OK &&
+        rows.rows > 0)
+        return true;
+    return request_read(c->db, c->route.request, c->route.organization, c->a, &f, NULL) == CS_OK;
+}
+
+/* The submitter may repeat an upload whose response was lost. Anyone else gets the response that
+ * an unknown id gets. Only the scheduler's record names the submitter, so request_find waits for
+ * it. */
+static void check_repeated_upload(struct call *c)
+{
+    struct found_request f;
+    if (!was_submitted(c) || (request_find(c, &f) && !awaited_is_submitter(c, f.request)))
+        answer_forbidden(c);
+}
+
+void upload_begin(struct call *c)
+{
+    static const struct body_sink sink = {.body = upload_write, .gone = upload_cleanup};
+    struct upload_state *u = cs_arena_alloc(c->a, sizeof(*u));
+    struct cs_err err = {0};
+    if (u == NULL) {
+        answer_later(c, "no memory");
+        return;
+    }
+    u->draft.fd = -1;
+    u->limit = quota_file(c);
+    c->upload = u;
+    c->sink = &sink;
+    err.rc = call_take_db(c, &err);
+    if (err.rc == CS_OK)
+        err.rc = awaited_get_own(c, c->route.request, &u->m, &err);
+    if (err.rc == CS_NOT_FOUND)
+        check_repeated_upload(c);
+    call_release_db(c); /* an upload can take a long time */
+    if (err.rc == CS_NOT_FOUND)
+        return; /* a repeated upload is read and discarded */
+    if (err.rc == CS_OK)
+        err.rc = cs_blob_continue(c->g->blobs, c->route.request, &u->draft, &u->size, &err);
+    if (err.rc == CS_DENIED && cs_str_starts(err.code, "upload."))
+        answer_problem(c, 410, err.code, NULL, "%s", err.msg);
+    else if (err.rc != CS_OK)
+        answer_error(c, &err);
+    else if (strcmp(http_method(c->http), "POST") == 0)
+        seek_to_part(c, u);
+}
+
+static enum cs_rc check_digest(const struct upload_state *u, struct cs_err *err)
+{
+    uint8_t sha256[CS_SHA256_SIZE];
+    CS_AUTO(cs_sha256_stream) s = cs_sha256_stream_new();
+    CS_AUTO_STR piece = cs_calloc(1, PIECE);
+    size_t got = PIECE;
+    if (s == NULL || piece == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    if (lseek(u->draft.fd, 0, SEEK_SET) != 0)
+        return cs_file_failed("blob.store", "the upload", err);
+    while (got == PIECE) {
+        CS_TRY(cs_fd_read_full(u->draft.fd, piece, PIECE, &got, err));
+        cs_sha256_stream_add(s, piece, got);
+    }
+    cs_sha256_stream_final(s, sha256);
+    if (cs_bytes_eq(cs_bytes(sha256, sizeof(sha256)), cs_field_bytes(&u->m->artifact->sha256)) ||
+        !CS_GUARD("gateway-upload-digest"))
+        return CS_OK;
+    return cs_err_code(err, CS_INVALID, "artifact.sha256",
+                       "this is not the file that was announced: its SHA-256 is another one; let "
+                       "nothing change it between hashing and sending");
+}
+
+/* As in submission.c, the folder stays marked as unclaimed until Kafka has the event. */
+static enum cs_rc commit_and_publish(struct call *c, struct upload_state *u, struct cs_err *err)
+{
+    Cs__Common__Header h = CS__COMMON__HEADER__INIT;
+    char traceparent[CS_TRACEPARENT];
+    const char *folder = cs_arena_printf(c->a, "%s/%s", c->route.organization, c->route.request);
+    if (folder == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    cs_span_traceparent(&c->span, traceparent);
+    h.traceparent = traceparent;
+    u->m->header = &h;
+    u->m->artifact->size = u->size;
+    CS_TRY(cs_folder_mark(c->g->blobs, folder, err));
+    CS_TRY(cs_blob_commit(c->g->blobs, &u->draft, u->m->artifact->blob, NULL, err));
+    CS_TRY(request_command(c->g, c->route.request, &u->m->base, err));
+    cs_folder_unmark(c->g->blobs, folder);
+    remember_sent(c->g->remember, c->route.request);
+    if (call_take_db(c, NULL) == CS_OK)
+        cs_ignore(awaited_end(c->db, c->route.request, NULL), "the row expires anyway");
+    cs_log_info("request.accepted", CS_KS("request", c->route.request), CS_KI("size", u->size));
+    cs_metric_add(&gateway_metrics[GATEWAY_SUBMISSIONS], CS_NO_LABEL, 1);
+    return CS_OK;
+}
+
+static void answer_received(struct call *c, const struct upload_state *u, unsigned status,
+                            bool complete)
+{
+    set_range_header(c, u);
+    answer_json(c, status,
+                json_pack("{s:I,s:b}", "received", (json_int_t)u->size, "complete", complete));
+}
+
+void upload_end(struct call *c)
+{
+    struct upload_state *u = c->upload;
+    struct cs_err err = u->err;
+    const bool is_query = strcmp(http_method(c->http), "POST") != 0;
+    if (u->m == NULL || is_query) {
+        answer_received(c, u, is_query ? 200 : 202, u->m == NULL);
+        return;
+    }
+    if (err.rc == CS_OK && u->total != PART_UNKNOWN && u->size < u->total) {
+        answer_received(c, u, 202, false);
+        return;
+    }
+    if (err.rc == CS_OK)
+        err.rc = check_digest(u, &err);
+    if (err.rc == CS_INVALID)
+        cs_blob_abort(&u->draft);
+    if (err.rc == CS_OK)
+        err.rc = commit_and_publish(c, u, &err);
+    if (err.rc != CS_OK)
+        answer_error(c, &err);
+    else
+        answer_received(c, u, 202, true);
+}

@@ -1,0 +1,25 @@
+/* Checks that the users in a signing policy are different people, and erases personal data. The
+ * check compares normalized e-mail addresses, which only the gateway has in plaintext.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+#include "admin/config_writer.h"
+#include "gateway.h"
+
+/* The changes and personal data of one call, which are not in the database yet. */
+struct persons {
+    Cs__Config__ConfigChanged *const *changes;
+    size_t n_changes;
+    const struct config_person *people;
+    size_t n_people;
+};
+
+/* Checks all signing policies among the changes. Returns CS_INVALID "policy.one_person" if an
+ * approver shares a mailbox with another approver, a submitter, or the owner of a submitting CI
+ * user. Returns CS_INVALID "policy.person_hash" if an approver's hash does not match their
+ * address. */
+enum cs_rc persons_check(struct call *c, struct cs_db *db, const struct persons *p,
+                         struct cs_err *err) CS_MUST_CHECK;
+/* If 'body' is a user marked as forgotten, deletes their name, address, key, settings and
+ * credentials. Their personal texts become unreadable. Runs in the caller's transaction. */
+enum cs_rc persons_forget(struct cs_db *db, const ProtobufCMessage *body,
+                          struct cs_err *err) CS_MUST_CHECK;

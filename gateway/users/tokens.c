@@ -1,0 +1,246 @@
+/* Creates, lists, rotates and revokes API tokens. A secret is shown only once.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "admin/building.h"
+#include "admin/entity.h"
+#include "auth/uses.h"
+#include "base/clock.h"
+#include "base/str.h"
+#include "core/authorize.h"
+#include "http/answer.h"
+#include "http/fields.h"
+
+#include <string.h>
+
+enum { MOST_HOURS = 24 * 90 };
+#define HOUR_MS INT64_C(3600000)
+
+static json_t *texts(char *const *list, size_t n)
+{
+    json_t *j = json_array();
+    for (size_t i = 0; i < n; i++)
+        json_array_append_new(j, json_string(list[i]));
+    return j;
+}
+
+/* Returns the token's policies as "project/policy", the form used to create it. */
+static json_t *policies_of(struct call *c, const Cs__Config__Token *t)
+{
+    json_t *j = json_array();
+    for (size_t i = 0; i < t->n_policy_ids; i++) {
+        struct view_entity e;
+        if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, t->policy_ids[i],
+                     true, c->a, &e, NULL) != CS_OK)
+            continue;
+        const char *project = entity_project(c, &e);
+        const char *name = cs_arena_printf(c->a, "%s/%s", project == NULL ? "" : project, e.slug);
+        json_array_append_new(j, json_string(name == NULL ? "" : name));
+    }
+    return j;
+}
+
+static json_t *describe(struct call *c, const Cs__Config__Token *t, const json_t *last_uses)
+{
+    const int64_t used = json_integer_value(json_object_get(last_uses, t->id));
+    json_t *j = json_pack("{s:s,s:s,s:s,s:b}", "tokenId", t->id, "name", t->name, "userId",
+                          t->user_id, "revoked", t->revoked);
+    if (t->expires_at_ms != 0)
+        json_object_set_new(j, "expiresAt", answer_time(t->expires_at_ms));
+    if (used != 0)
+        json_object_set_new(j, "lastUsedAt", answer_time(used));
+    if (t->former_until_ms > cs_now_ms())
+        json_object_set_new(j, "formerUntil", answer_time(t->former_until_ms));
+    if (t->n_policy_ids > 0)
+        json_object_set_new(j, "policies", policies_of(c, t));
+    if (t->n_networks > 0)
+        json_object_set_new(j, "networks", texts(t->networks, t->n_networks));
+    return j;
+}
+
+/* Lists the caller's own tokens, or all tokens if the caller may read or manage users. */
+static void list(struct call *c)
+{
+    const struct subject nothing = {0};
+    struct cs_err err = {0};
+    struct view_entity *all = NULL;
+    size_t n = 0;
+    const bool sees_all = authorize(c->who.user, ACTION_CHANGE_PEOPLE, &nothing) ||
+                          authorize(c->who.user, ACTION_READ_PEOPLE, &nothing);
+    json_t *tokens = json_array();
+    json_t *last_uses = call_take_db(c, NULL) == CS_OK ? uses_last(c) : NULL;
+    err.rc = view_list(c->g->view, c->route.organization, CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN,
+                       c->a, &all, &n, &err);
+    for (size_t i = 0; i < n && err.rc == CS_OK; i++) {
+        const Cs__Config__Token *t = (const Cs__Config__Token *)all[i].message;
+        if (!all[i].deleted && (sees_all || strcmp(t->user_id, c->who.user->id) == 0))
+            json_array_append_new(tokens, describe(c, t, last_uses));
+    }
+    json_decref(last_uses);
+    if (err.rc == CS_OK) {
+        answer_json(c, 200, json_pack("{s:o}", "tokens", tokens));
+        return;
+    }
+    json_decref(tokens);
+    answer_error(c, &err);
+}
+
+/* Builds and applies the token's definition. A new secret is left in 'b'. Returns false after it
+ * answered the call. */
+static bool apply_definition(struct call *c, const struct cs_org_token *definition,
+                             int64_t renews_until_ms, struct building *b, bool *sent)
+{
+    struct cs_err err = {0};
+    struct changes *ch = changes_new(c);
+    if (ch == NULL)
+        return false;
+    err.rc = building_begin(c, ch, b, &err);
+    b->b.renews_token_until_ms = renews_until_ms;
+    if (err.rc == CS_OK)
+        err.rc = cs_build_entity(&b->b, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN),
+                                 c->route.organization, definition, &err);
+    if (err.rc != CS_OK)
+        entity_refused(c, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN), definition, b->b.at,
+                       &err);
+    const bool made = err.rc == CS_OK && changes_make(c, ch, sent);
+    json_decref(ch->errors);
+    return made;
+}
+
+static const char *owner_of(struct call *c, const char *user_id)
+{
+    struct view_entity e;
+    if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, user_id, false, c->a, &e,
+                 NULL) != CS_OK ||
+        strcmp(e.organization, c->route.organization) != 0)
+        return NULL;
+    return ((const Cs__Config__User *)e.message)->slug;
+}
+
+static void read_texts(struct fields *f, const char *name, struct cs_org_texts *out)
+{
+    bool present = false;
+    size_t n = 0;
+    char **list = fields_texts(f, name, CS_ORG_MAX, &n, &present);
+    for (size_t i = 0; present && i < n; i++)
+        out->list[out->n++] = list[i];
+}
+
+static void answer_secret(struct call *c, const struct building *b, const char *name,
+                          const char *user_id, bool sent)
+{
+    answer_json(c, sent ? 201 : 202,
+                json_pack("{s:s,s:s,s:s,s:s,s:b}", "tokenId", b->changes->list[0]->entity_id,
+                          "name", name, "userId", user_id, "token",
+                          b->secret == NULL ? "" : b->secret, "pending", !sent));
+}
+
+static void create_token(struct call *c)
+{
+    struct fields f = {.c = c};
+    struct building b;
+    struct view_entity e;
+    bool sent = false;
+    char until[CS_TIME_TEXT];
+    const char *name = fields_text(&f, "name", 100, true);
+    const char *user_id = fields_id(&f, "userId", false);
+    const int64_t expires = fields_time(&f, "expiresAt");
+    if (user_id == NULL)
+        user_id = c->who.user->id;
+    struct cs_org_token *definition = cs_arena_alloc(c->a, sizeof(*definition));
+    if (definition == NULL) {
+        answer_later(c, "no memory");
+        return;
+    }
+    definition->user = owner_of(c, user_id);
+    definition->name = name;
+    if (expires != 0) {
+        cs_time_format(expires, until);
+        definition->expires = until;
+    }
+    if (definition->user == NULL)
+        fields_wrong(&f, "userId", "there is no such user");
+    if (name != NULL && !cs_slug_valid(name))
+        fields_wrong(&f, "name", "1 to 100 of a-z 0-9 . _ - are expected");
+    if (expires != 0 && expires <= cs_now_ms())
+        fields_wrong(&f, "expiresAt", "this is over already");
+    if (name != NULL && view_find(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN, user_id, name,
+                                  c->a, &e, NULL) == CS_OK)
+        fields_wrong(&f, "name",
+                     ((const Cs__Config__Token *)e.message)->revoked
+                         ? "a token that was ended had the name '%s': take another, so that "
+                           "records stay clear"
+                         : "there is a token '%s' already: take another name",
+                     name);
+    read_texts(&f, "policies", &definition->policies);
+    read_texts(&f, "networks", &definition->networks);
+    if (fields_good(&f) && apply_definition(c, definition, 0, &b, &sent))
+        answer_secret(c, &b, name, user_id, sent);
+}
+
+/* Loads the token that the route names, and its definition. Returns false after it answered the
+ * call. */
+static bool load_token(struct call *c, struct view_entity *e, struct cs_org_token *definition)
+{
+    struct cs_err err = {0};
+    struct building b;
+    if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN, c->route.request, false, c->a,
+                 e, NULL) != CS_OK ||
+        strcmp(e->organization, c->route.organization) != 0) {
+        answer_forbidden(c);
+        return false;
+    }
+    const struct cs_build_head head = {.kind = (int)e->kind, .id = e->id, .body = e->body};
+    err.rc = definition == NULL ? CS_NOMEM : building_begin(c, NULL, &b, &err);
+    if (err.rc == CS_OK)
+        err.rc = cs_build_words(&b.b, &head, definition, &err);
+    if (err.rc != CS_OK)
+        answer_error(c, &err);
+    return err.rc == CS_OK;
+}
+
+/* Rotates the secret. The old one stays valid for overlapHours, so that clients can switch. */
+static void rotate_token(struct call *c)
+{
+    struct fields f = {.c = c};
+    struct building b;
+    struct view_entity e;
+    bool sent = false;
+    struct cs_org_token *definition = cs_arena_alloc(c->a, sizeof(*definition));
+    const int64_t hours = fields_number(&f, "overlapHours", 0, MOST_HOURS, 24);
+    if (!fields_good(&f) || !load_token(c, &e, definition))
+        return;
+    const Cs__Config__Token *t = (const Cs__Config__Token *)e.message;
+    if (t->revoked)
+        answer_problem(c, 409, "token.revoked", NULL, "it was ended: make another one");
+    else if (apply_definition(c, definition, cs_now_ms() + hours * HOUR_MS, &b, &sent))
+        answer_secret(c, &b, t->name, t->user_id, sent);
+}
+
+static void revoke(struct call *c)
+{
+    struct building b;
+    struct view_entity e;
+    bool sent = false;
+    struct cs_org_token *definition = cs_arena_alloc(c->a, sizeof(*definition));
+    if (!load_token(c, &e, definition))
+        return;
+    if (definition->revoked) {
+        answer_json(c, 200, json_object());
+        return;
+    }
+    definition->revoked = true;
+    if (apply_definition(c, definition, 0, &b, &sent))
+        answer_json(c, sent ? 200 : 202, json_object());
+}
+
+void tokens_end(struct call *c)
+{
+    const char *method = http_method(c->http);
+    if (c->route.id == ROUTE_TOKEN_RENEW)
+        rotate_token(c);
+    else if (strcmp(method, "POST") == 0)
+        create_token(c);
+    else if (strcmp(method, "DELETE") == 0)
+        revoke(c);
+    else
+        list(c);
+}

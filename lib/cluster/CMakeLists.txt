@@ -1,1 +1,0 @@
-cs_library(cs_cluster SOURCES cluster.c database_clock.c DEPS cs_base cs_kafka cs_mariadb)

@@ -1,0 +1,361 @@
+/* Sends waiting requests to the signers, as the meter allows.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/failpoint.h"
+#include "base/guard.h"
+#include "base/uuid.h"
+#include "codec/message.h"
+#include "codec/uses.h"
+#include "core/meter.h"
+#include "core/trouble.h"
+#include "evidence.h"
+#include "evidence/evidence.h"
+#include "restore/restore.h"
+#include "waits.h"
+
+#include "proto/jobs.pb-c.h"
+
+#include <string.h>
+
+/* Of one batch; MAX_LOADS has room for those that are out and those that wait. */
+enum { MAX_LOADS = 4096, MAX_WAITING = 500 };
+/* More files of one project than a signer works on at once; for how long that count holds. */
+enum { CROWD = 6, CROWDED_MS = 500 };
+enum { SEVERAL_ITEMS = 2 /* the first version whose signers know such artifacts */ };
+
+/* NULL without memory. */
+static const char *topic_of(struct batch *b, const Cs__Store__RequestRecord *r)
+{
+    return cs_arena_printf(b->a, "cs.jobs.%s.%s", r->pool, r->lane);
+}
+
+static enum cs_rc send_job(struct batch *b, struct request *q, const struct carried *evidence,
+                           struct cs_err *err)
+{
+    Cs__Common__Header h = CS__COMMON__HEADER__INIT;
+    Cs__Jobs__SigningJob m = CS__JOBS__SIGNING_JOB__INIT;
+    Cs__Store__RequestRecord *r = q->r;
+    char *job_id = cs_arena_alloc(b->a, CS_UUID_TEXT);
+    const char *topic = topic_of(b, r);
+    if (job_id == NULL || topic == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    cs_evidence_job_id(r->request_id, r->round, job_id);
+    r->job_id = job_id;
+    r->attempt++;
+    m.header = &h;
+    m.job_id = job_id;
+    m.organization_id = r->organization_id;
+    m.request_id = r->request_id;
+    m.artifact = q->submitted->artifact;
+    m.evidence_sha256 = r->evidence_sha256;
+    m.authorization_sha256 = r->authorization_sha256;
+    m.pool = r->pool;
+    m.lane = r->lane;
+    m.signing_time_ms = r->signing_time_ms;
+    m.deadline_ms = r->deadline_ms;
+    m.attempt = r->attempt;
+    m.returnable = waits_ready(b);
+    m.evidence = cs_field_data(evidence->own);
+    m.shared_evidence_sha256 = cs_field_data(evidence->shared_sha256);
+    if (r->manifest_rules > 0) /* an older signer holds it */
+        h.min_reader_version = SEVERAL_ITEMS;
+    if (evidence->own.len > 0)
+        h.min_reader_version = CS_CARRIED_VERSION;
+    const struct about about = {.topic = topic,
+                                .id = r->request_id,
+                                .version = r->version,
+                                .traceparent = q->submitted->header->traceparent,
+                                .owner = q->partition,
+                                .place = r->returns == 0 ? r->job_place : 0};
+    return batch_emit_about(b, &about, &m.base, &h, NULL, err);
+}
+
+uint64_t dispatch_number(const Cs__Store__RequestRecord *r)
+{
+    return r->round + ((uint64_t)r->returns << 32);
+}
+
+static bool is_waited_for(const struct request *q)
+{
+    return q->r->is_hash && q->submitted->fast;
+}
+
+enum cs_rc dispatch_one(struct batch *b, struct request *q, struct cs_err *err)
+{
+    bool stands = false;
+    struct carried evidence;
+    char *cause = cs_arena_alloc(b->a, CS_UUID_TEXT);
+    if (cause == NULL || q->r->state != CS__EVENTS__STATE__STATE_QUEUED)
+        return cs_err_set(err, CS_CONFLICT, "request %s is not queued", q->r->request_id);
+    cs_event_id_derive(q->r->request_id, "dispatch", dispatch_number(q->r), cause);
+    b->cause = cause;
+    CS_TRY(approval_stands(b, q, &stands, err));
+    if (!stands)
+        return CS_OK;
+    CS_FAILPOINT("scheduler.evidence.before_stored");
+    CS_TRY(evidence_store(b, q, &evidence, err));
+    CS_FAILPOINT("scheduler.evidence.stored");
+    CS_TRY(batch_transition(b, q, EV_DISPATCH, err));
+    q->r->answering = is_waited_for(q) && q->r->returns == 0;
+    return send_job(b, q, &evidence, err);
+}
+
+enum cs_rc dispatch_repeat(struct batch *b, struct request *q, struct cs_err *err)
+{
+    struct carried evidence;
+    char *cause = cs_arena_alloc(b->a, CS_UUID_TEXT);
+    if (cause == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    cs_event_id_derive(q->r->request_id, "dispatch", dispatch_number(q->r), cause);
+    b->cause = cause;
+    CS_TRY(evidence_store(b, q, &evidence, err)); /* the store may be a restored one, too */
+    return send_job(b, q, &evidence, err);
+}
+
+/* For hashes of one project in one pool. */
+struct places {
+    struct places *next;
+    const Cs__Store__RequestRecord *like;
+    int64_t free;
+    const char *topic;
+    int partitions;
+};
+
+/* None while others wait for one. */
+static enum cs_rc count_places(struct batch *b, struct places *p, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const unsigned all = meter_places(b->s->meter, p->like->lane);
+    const struct cs_value v[] = {CS_VI(CS__EVENTS__STATE__STATE_QUEUED),
+                                 CS_VI(CS__EVENTS__STATE__STATE_SIGNING), CS_VT(p->like->pool),
+                                 CS_VT(p->like->lane), CS_VT(p->like->project_id)};
+    CS_TRY(
+        cs_db_query(b->s->db,
+                    "SELECT COUNT(*), MIN(state) FROM requests FORCE INDEX (by_queue) WHERE state "
+                    "IN (?,?) AND pool=? AND lane=? AND project_id=? AND queued_at_ms IS NOT NULL",
+                    v, 5, b->a, &rows, err));
+    if (cs_cell_int(&rows, 0, 1) != CS__EVENTS__STATE__STATE_QUEUED)
+        p->free = all - cs_cell_int(&rows, 0, 0);
+    return CS_OK;
+}
+
+static enum cs_rc take_place(struct batch *b, Cs__Store__RequestRecord *r, struct cs_err *err)
+{
+    struct places *p = b->places;
+    while (p != NULL &&
+           (strcmp(p->like->project_id, r->project_id) != 0 || strcmp(p->like->pool, r->pool) != 0))
+        p = p->next;
+    if (p == NULL) {
+        if ((p = cs_arena_alloc(b->a, sizeof(*p))) == NULL)
+            return cs_err_set(err, CS_NOMEM, "no memory");
+        *p = (struct places){.next = b->places, .like = r, .topic = topic_of(b, r)};
+        b->places = p;
+        if (p->topic != NULL &&
+            b->s->bus->partitions(b->s->bus->self, p->topic, &p->partitions, err) == CS_OK)
+            CS_TRY(count_places(b, p, err));
+    }
+    if (p->free-- > 0)
+        r->job_place = 1 + (unsigned)spread_send(&b->s->spread, r->request_id, p->topic,
+                                                 p->partitions, b->now_ms);
+    return CS_OK;
+}
+
+enum cs_rc dispatch_at_once(struct batch *b, struct request *q, struct cs_err *err)
+{
+    Cs__Store__RequestRecord *r = q->r;
+    if (b->restoring)
+        r->job_place = restore_job_place(b, r->request_id);
+    else if (is_waited_for(q) && evidence_is_ready(b, q))
+        CS_TRY(take_place(b, r, err));
+    q->begun = r->job_place > 0;
+    if (!q->begun)
+        return CS_OK;
+    r->state = machine_next(machine_next(r->state, EV_AUTHORIZE), EV_DISPATCH);
+    r->version++;
+    r->answering = true;
+    return CS_OK;
+}
+
+enum cs_rc dispatch_begun(struct batch *b, struct cs_err *err)
+{
+    for (const struct emission *e = b->emissions; e != NULL; e = e->next) {
+        struct request *q = NULL;
+        if (e->kept != NULL) /* an authorization: they stand in the order in which requests came */
+            CS_TRY(batch_request(b, e->key, &q, err));
+        if (q == NULL || !q->begun)
+            continue;
+        q->begun = false;
+        CS_TRY(batch_step(b, e->key, dispatch_repeat, err));
+    }
+    return CS_OK;
+}
+
+/* What may go, before the meter has chosen. */
+struct choice {
+    struct meter_load *loads;
+    size_t n_loads;
+    struct meter_waiting *waiting;
+    size_t n;
+    bool more; /* others wait, too */
+};
+
+static enum cs_rc load_loads(struct batch *b, struct choice *c, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value v[] = {CS_VI(CS__EVENTS__STATE__STATE_SIGNING)};
+    CS_TRY(cs_db_query(b->s->db,
+                       "SELECT project_id, lane, pool, COUNT(*) FROM requests WHERE state=? "
+                       "GROUP BY project_id, lane, pool LIMIT 2048",
+                       v, 1, b->a, &rows, err));
+    for (size_t i = 0; i < rows.rows && c->n_loads < MAX_LOADS; i++) {
+        c->loads[c->n_loads++] =
+            (struct meter_load){cs_cell_text(&rows, i, 0), cs_cell_text(&rows, i, 1),
+                                cs_cell_text(&rows, i, 2), (unsigned)cs_cell_int(&rows, i, 3)};
+        if (cs_cell_int(&rows, i, 3) >= CROWD && strcmp(cs_cell_text(&rows, i, 1), "fast") != 0)
+            b->s->crowded_until_ms = b->now_ms + CROWDED_MS;
+    }
+    return CS_OK;
+}
+
+/* The oldest of one project in one lane, as many as there are free places. Those without a time
+ * wait for something else than a place (waits.c). */
+static enum cs_rc load_group(struct batch *b, const struct meter_load *group, struct choice *c,
+                             struct cs_err *err)
+{
+    struct cs_rows rows;
+    unsigned outstanding = 0;
+    for (size_t i = 0; i < c->n_loads; i++) {
+        const struct meter_load *l = &c->loads[i];
+        if (strcmp(l->project_id, group->project_id) == 0 && strcmp(l->lane, group->lane) == 0 &&
+            strcmp(l->pool, group->pool) == 0)
+            outstanding = l->outstanding;
+    }
+    const unsigned places = meter_places(b->s->meter, group->lane);
+    size_t room = outstanding < places ? places - outstanding : 0;
+    if (room > MAX_WAITING - c->n)
+        room = MAX_WAITING - c->n;
+    if (room == 0) {
+        c->more = true;
+        return CS_OK;
+    }
+    const struct cs_value v[] = {CS_VI(CS__EVENTS__STATE__STATE_QUEUED),
+                                 CS_VT(group->pool),
+                                 CS_VT(group->lane),
+                                 CS_VT(group->project_id),
+                                 CS_VI(sched_owned(b->s)),
+                                 CS_VI(room)};
+    CS_TRY(cs_db_query(b->s->db,
+                       "SELECT request_id FROM requests WHERE state=? AND pool=? AND lane=? AND "
+                       "project_id=? AND queued_at_ms IS NOT NULL AND "
+                       "((? >> partition_no) & 1) = 1 "
+                       "ORDER BY queued_at_ms, request_id LIMIT ?",
+                       v, 6, b->a, &rows, err));
+    for (size_t i = 0; i < rows.rows; i++)
+        c->waiting[c->n++] = (struct meter_waiting){cs_cell_text(&rows, i, 0), group->project_id,
+                                                    group->lane, group->pool, false};
+    c->more = c->more || rows.rows == room;
+    return CS_OK;
+}
+
+/* Each project and lane for itself: however many wait in one, the others' oldest are looked at. All
+ * columns are the index's first ones, so that it is asked once for each group and not read. The
+ * first one is another one each time, so that no order of ids is a rank. */
+static enum cs_rc load_waiting(struct batch *b, struct choice *c, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value v[] = {CS_VI(CS__EVENTS__STATE__STATE_QUEUED)};
+    CS_TRY(cs_db_query(b->s->db,
+                       "SELECT DISTINCT state, pool, lane, project_id FROM requests FORCE INDEX "
+                       "(by_queue) WHERE state=?",
+                       v, 1, b->a, &rows, err));
+    if (rows.rows == 0)
+        return CS_OK;
+    CS_TRY(load_loads(b, c, err));
+    const size_t first = b->s->turn++ % rows.rows;
+    for (size_t i = 0; i < rows.rows; i++) {
+        const size_t at = (first + i) % rows.rows;
+        const struct meter_load group = {cs_cell_text(&rows, at, 3), cs_cell_text(&rows, at, 2),
+                                         cs_cell_text(&rows, at, 1), 0};
+        CS_TRY(load_group(b, &group, c, err));
+    }
+    return CS_OK;
+}
+
+/* A store that takes no evidence holds up who is to be signed, and nobody else: false. */
+static bool is_stored(struct batch *b, enum cs_rc rc, const struct cs_err *err)
+{
+    const char *part = rc == CS_RETRY && CS_GUARD("scheduler-store-alone") ? trouble_part(err) : "";
+    if (part == NULL || strcmp(part, "artifacts") != 0)
+        return true;
+    b->s->unsent = *err;
+    b->s->backlog = true;
+    b->about = NULL;
+    return false;
+}
+
+static enum cs_rc send_chosen(struct batch *b, const struct choice *c, struct cs_err *err)
+{
+    for (size_t i = 0; i < c->n; i++) {
+        if (!c->waiting[i].chosen)
+            continue;
+        const enum cs_rc rc = batch_step(b, c->waiting[i].request_id, dispatch_one, err);
+        if (!is_stored(b, rc, err))
+            return CS_OK;
+        CS_TRY(rc);
+    }
+    return CS_OK;
+}
+
+static enum cs_rc choice_new(struct batch *b, struct choice *c, struct cs_err *err)
+{
+    b->s->unsent = (struct cs_err){0};
+    *c = (struct choice){.loads = cs_arena_alloc(b->a, MAX_LOADS * sizeof(*c->loads)),
+                         .waiting = cs_arena_alloc(b->a, MAX_WAITING * sizeof(*c->waiting))};
+    return c->loads != NULL && c->waiting != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+}
+
+/* Those that this batch has put into the queue, the first one first. False: more than there is room
+ * for. */
+static bool load_new(struct batch *b, struct choice *c)
+{
+    size_t n = 0;
+    for (const struct request *q = b->requests; q != NULL; q = q->next)
+        n += q->r->state == CS__EVENTS__STATE__STATE_QUEUED && q->r->waits_for[0] == '\0';
+    c->n = n;
+    if (n > MAX_WAITING)
+        return false;
+    for (const struct request *q = b->requests; q != NULL; q = q->next) {
+        const Cs__Store__RequestRecord *r = q->r;
+        if (r->state == CS__EVENTS__STATE__STATE_QUEUED && r->waits_for[0] == '\0')
+            c->waiting[--n] =
+                (struct meter_waiting){r->request_id, r->project_id, r->lane, r->pool, false};
+    }
+    return true;
+}
+
+enum cs_rc dispatch_new(struct batch *b, struct cs_err *err)
+{
+    struct choice c;
+    if (b->s->backlog || !b->dispatch_due)
+        return CS_OK;
+    CS_TRY(choice_new(b, &c, err));
+    if (!load_new(b, &c) || (c.n > 0 && b->places != NULL)) /* places that are not written yet */
+        return CS_OK;
+    b->dispatch_due = false;
+    if (c.n == 0)
+        return CS_OK;
+    CS_TRY(load_loads(b, &c, err));
+    const size_t chosen = meter_choose(c.loads, &c.n_loads, MAX_LOADS, c.waiting, c.n, b->s->meter);
+    CS_TRY(send_chosen(b, &c, err));
+    b->dispatch_due = chosen < c.n || b->s->backlog;
+    return CS_OK;
+}
+
+enum cs_rc dispatch_run(struct batch *b, struct cs_err *err)
+{
+    struct choice c;
+    CS_TRY(choice_new(b, &c, err));
+    CS_TRY(load_waiting(b, &c, err));
+    const size_t chosen = meter_choose(c.loads, &c.n_loads, MAX_LOADS, c.waiting, c.n, b->s->meter);
+    b->s->backlog = c.more || chosen < c.n;
+    return send_chosen(b, &c, err);
+}

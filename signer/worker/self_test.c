@@ -1,0 +1,232 @@
+/* Tests the artifact store and the sandbox; see self_test.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "self_test.h"
+
+#include "adapter/fsblob/store_check.h"
+#include "base/clock.h"
+#include "base/file.h"
+#include "base/guard.h"
+#include "base/log.h"
+#include "base/mem.h"
+#include "base/str.h"
+#include "base/wait.h"
+#include "codec/field.h"
+#include "crypto/hash.h"
+#include "inspect/children.h"
+#include "trust/installation.h"
+
+#include "proto/signer_internal.pb-c.h"
+
+#include <string.h>
+#include <sys/mman.h>
+
+enum { RETRY_MS = 1000, CHILD_TIMEOUT_MS = 20000, ARENA = 1 << 20 };
+enum part { STORE, SANDBOX, PARTS };
+
+struct result {
+    bool passed;
+    int64_t tested_ms;  /* monotonic; 0: never */
+    int64_t failing_ms; /* monotonic: the last time at which the part was considered failing */
+    struct cs_err why;  /* of the last failure */
+};
+
+struct self_test {
+    struct worker *w;
+    char installation[CS_INSTALLATION_ID_TEXT];
+    pthread_mutex_t lock; /* guards results and stop */
+    pthread_cond_t changed;
+    struct result results[PARTS];
+    bool stop;
+    pthread_t thread;
+    bool running;
+};
+
+static enum cs_rc test_store(const struct self_test *t, struct cs_err *err)
+{
+    return cs_blobs_check(t->w->blobs, t->installation, err);
+}
+
+/* Uses a new fork server, as a job does after a child has crashed. */
+static enum cs_rc run_child(const char *path, struct cs_err *err)
+{
+    static const char input[] = "Countersign self-test";
+    const Cs__Signer__DigestRequest request = CS__SIGNER__DIGEST_REQUEST__INIT;
+    struct ProtobufCMessage *answer = NULL;
+    uint8_t sha256[CS_SHA256_SIZE];
+    CS_CLEANUP(cs_nursery_end) struct cs_nursery nursery = {0};
+    CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
+    CS_AUTO_FD in = memfd_create("self-test", MFD_CLOEXEC);
+    if (a == NULL || in < 0)
+        return cs_file_failed("sandbox.unavailable", "creating the test input", err);
+    CS_TRY(cs_fd_write_all(in, input, sizeof(input), err));
+    const struct child_question q = {.path = path,
+                                     .nursery = &nursery,
+                                     .verb = "self-test",
+                                     .in = in,
+                                     .out = -1,
+                                     .message = &request.base,
+                                     .answer = &cs__signer__digested_item__descriptor,
+                                     .timeout_ms = CHILD_TIMEOUT_MS};
+    CS_TRY(child_ask(&q, a, &answer, err));
+    cs_sha256(input, sizeof(input), sha256);
+    if (!cs_bytes_eq(cs_bytes(sha256, sizeof(sha256)),
+                     cs_field_bytes(&((const Cs__Signer__DigestedItem *)answer)->sha256)))
+        return cs_err_set(err, CS_RETRY, "it returned a wrong digest");
+    return CS_OK;
+}
+
+static enum cs_rc test_sandbox(const struct self_test *t, struct cs_err *err)
+{
+    const char *const paths[] = {t->w->parser_path, t->w->digest_path};
+    for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
+        struct cs_err why = {0};
+        if (run_child(paths[i], &why) != CS_OK)
+            return cs_err_code(err, CS_RETRY, "sandbox.unavailable",
+                               "%s fails the signer's self-test: %.150s. Check that it is "
+                               "installed, and that the service may call seccomp, "
+                               "landlock_create_ruleset and landlock_restrict_self",
+                               paths[i], why.msg);
+    }
+    return CS_OK;
+}
+
+static const struct {
+    const char *check; /* its name in /readyz */
+    int64_t every_ms;  /* while it passes */
+    enum cs_rc (*test)(const struct self_test *t, struct cs_err *err);
+} parts[PARTS] = {
+    [STORE] = {"artifacts", 10000, test_store}, [SANDBOX] = {"sandbox", 300000, test_sandbox}};
+
+/* Runs one test, publishes the result and returns it. Only changes are logged. */
+static struct result run_test(struct self_test *t, enum part part)
+{
+    struct cs_err why = {0};
+    const bool passed = parts[part].test(t, &why) == CS_OK;
+    pthread_mutex_lock(&t->lock);
+    struct result *r = &t->results[part];
+    const bool was_failing = r->tested_ms != 0 && !r->passed;
+    if (passed && was_failing)
+        cs_log_info("self_test.recovered", CS_KS("check", parts[part].check));
+    if (!passed && (!was_failing || strcmp(r->why.msg, why.msg) != 0))
+        cs_log_error("self_test.failed", CS_KS("check", parts[part].check), CS_KS("code", why.code),
+                     CS_KERR(&why));
+    r->passed = passed;
+    r->tested_ms = cs_monotonic_ms();
+    if (!passed || was_failing)
+        r->failing_ms = r->tested_ms;
+    if (!passed)
+        r->why = why;
+    cs_app_check(t->w->app, parts[part].check, passed, passed ? "" : why.msg);
+    const struct result copy = *r;
+    pthread_cond_broadcast(&t->changed);
+    pthread_mutex_unlock(&t->lock);
+    return copy;
+}
+
+/* Returns when the part's next test is due. The caller holds the lock. */
+static int64_t due_ms(const struct self_test *t, enum part part)
+{
+    const struct result *r = &t->results[part];
+    return r->tested_ms == 0 ? 0 : r->tested_ms + (r->passed ? parts[part].every_ms : RETRY_MS);
+}
+
+static void *test_thread(void *arg)
+{
+    struct self_test *t = arg;
+    pthread_mutex_lock(&t->lock);
+    while (!t->stop) {
+        const enum part next = due_ms(t, STORE) <= due_ms(t, SANDBOX) ? STORE : SANDBOX;
+        if (cs_monotonic_ms() < due_ms(t, next)) {
+            cs_cond_wait(&t->changed, &t->lock, due_ms(t, next));
+            continue;
+        }
+        pthread_mutex_unlock(&t->lock);
+        run_test(t, next);
+        pthread_mutex_lock(&t->lock);
+    }
+    pthread_mutex_unlock(&t->lock);
+    return NULL;
+}
+
+static bool all_passed(const struct self_test *t)
+{
+    return t->results[STORE].passed && t->results[SANDBOX].passed;
+}
+
+bool self_test_wait(struct self_test *t, int64_t timeout_ms)
+{
+    const int64_t until = cs_monotonic_ms() + timeout_ms;
+    pthread_mutex_lock(&t->lock);
+    while (!all_passed(t) && cs_cond_wait(&t->changed, &t->lock, until))
+        continue;
+    const bool passed = all_passed(t);
+    pthread_mutex_unlock(&t->lock);
+    return passed || !CS_GUARD("signer-self-test-first");
+}
+
+/* A part that recovered while the job ran may still have caused its error. */
+static bool part_explains(struct self_test *t, enum part part, int64_t started_ms,
+                          struct cs_err *err)
+{
+    const struct result r = run_test(t, part);
+    if (r.passed && r.failing_ms < started_ms)
+        return false;
+    *err = r.why;
+    err->rc = CS_RETRY;
+    return true;
+}
+
+/* A gateway that starts without its volume marks the empty mount point too. A store that lost
+ * one upload still has its directories; a store without them is not mounted or not restored. */
+static bool is_empty_store(const struct self_test *t, struct cs_err *err)
+{
+    if ((strcmp(err->code, "artifact.lost") != 0 && strcmp(err->code, "evidence.missing") != 0) ||
+        cs_blobs_have_requests(t->w->blobs))
+        return false;
+    cs_err_code(err, CS_RETRY, "blob.not_mounted",
+                "the artifact store %s holds no requests on the signer. Mount or restore it",
+                cs_option_text(t->w->options, "blob.directory"));
+    return true;
+}
+
+bool self_test_explains(struct self_test *t, int64_t started_ms, struct cs_err *err)
+{
+    if (!CS_GUARD("signer-self-test-on-error"))
+        return false;
+    return part_explains(t, STORE, started_ms, err) || is_empty_store(t, err) ||
+           (cs_str_starts(err->code, "parser.") && part_explains(t, SANDBOX, started_ms, err));
+}
+
+enum cs_rc self_test_start(struct worker *w, struct self_test **out, struct cs_err *err)
+{
+    struct self_test *t = cs_calloc(1, sizeof(*t));
+    if (t == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    *out = t;
+    t->w = w;
+    pthread_mutex_init(&t->lock, NULL);
+    cs_cond_init(&t->changed);
+    CS_TRY(cs_installation_id(cs_option_text(w->options, "trust.root"), t->installation, err));
+    for (size_t i = 0; i < PARTS; i++)
+        cs_app_check(w->app, parts[i].check, false, "the self-test has not finished yet");
+    const int rc = pthread_create(&t->thread, NULL, test_thread, t);
+    if (rc != 0)
+        return cs_err_set(err, CS_FATAL, "no thread: %s", strerror(rc));
+    t->running = true;
+    return CS_OK;
+}
+
+void self_test_stop(struct self_test *t)
+{
+    if (t == NULL)
+        return;
+    pthread_mutex_lock(&t->lock);
+    t->stop = true;
+    pthread_cond_broadcast(&t->changed);
+    pthread_mutex_unlock(&t->lock);
+    if (t->running)
+        pthread_join(t->thread, NULL);
+    pthread_cond_destroy(&t->changed);
+    pthread_mutex_destroy(&t->lock);
+    cs_free(t);
+}
