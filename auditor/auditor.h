@@ -8,7 +8,7 @@
 #include "serve.h"
 #include "service/service.h"
 #include "topics/watch.h"
-#include "trust/live.h"
+#include "trust/reload.h"
 #include "trust/trust.h"
 #include "usage/reconcile.h"
 #include "witness.h"

@@ -4,9 +4,9 @@
 #include "auditor.h"
 #include "log/blobs.h"
 #include "log/leaf.h"
-#include "order.h"
 #include "restore/audit_topic.h"
-#include "restore/recognize.h"
+#include "restore/fork_check.h"
+#include "time_order.h"
 
 #include "base/clock.h"
 #include "base/failpoint.h"

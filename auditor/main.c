@@ -4,7 +4,7 @@
 #include "auditor.h"
 #include "metrics.h"
 #include "options.h"
-#include "restore/command.h"
+#include "restore/rebuild_command.h"
 
 static struct cs_metric *const metrics[] = {auditor_metrics, cs_kafka_metrics, NULL};
 

@@ -1,8 +1,8 @@
 /* The log over HTTP, read-only: checkpoint, tiles, bundles of evidence (C2SP tlog-tiles).
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "index/finals.h"
-#include "index/places.h"
+#include "index/final_states.h"
+#include "index/key_index.h"
 #include "log/store.h"
 
 #include "adapter/http/certificates.h"

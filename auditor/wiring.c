@@ -7,7 +7,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/str.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 #include "metrics.h"
 
 #include <errno.h>

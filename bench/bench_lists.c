@@ -6,9 +6,9 @@
  * ("yardstick"). The last line of standard output is JSON. */
 #include "bench_fill.h"
 #include "mail/deliveries.h"
-#include "requests/pages.h"
+#include "requests/list_query.h"
 #include "storage/retention.h"
-#include "txn/forget.h"
+#include "txn/retention.h"
 
 #include "base/clock.h"
 #include "base/mem.h"

@@ -1,11 +1,11 @@
 # countersign is small: it needs the gateway's API and nothing of the servers. It hands the other commands to countersign-admin.
-cs_library(cli_report SOURCES args.c report.c DEPS cs_base PACKAGES PkgConfig::JANSSON)
-cs_library(cli_build SOURCES ci/build_key.c ci/origin.c ci/teamcity.c DEPS cs_base cs_crypto)
+cs_library(cli_report SOURCES args.c output.c DEPS cs_base PACKAGES PkgConfig::JANSSON)
+cs_library(cli_build SOURCES ci/idempotency_key.c ci/origin.c ci/teamcity.c DEPS cs_base cs_crypto)
 # What both programs have.
 cs_library(cli_client
-  SOURCES commands.c completion.c handover.c help.c manual.c
-          client/login.c client/browser.c client/profile.c prompt.c client/session.c client/state.c client/people.c client/keys.c
-          client/http.c client/base_url.c ci/identity.c client/usable.c client/requests.c client/submission.c client/download.c client/waiting.c client/receipt.c progress.c
+  SOURCES commands.c completion.c exec_admin.c help.c man_pages.c
+          client/login.c client/browser_login.c client/profile.c prompt.c client/session.c client/state_file.c client/users.c client/pin_resume.c
+          client/http.c client/base_url.c ci/oidc_token.c client/preflight.c client/requests.c client/submission.c client/download.c client/waiting.c client/receipt.c progress.c
   DEPS cli_build cli_report cs_base cs_crypto cs_curl
   PACKAGES PkgConfig::CURL PkgConfig::JANSSON)
 set(tables audit certificates compare config configuration convert_script events freeze policy resign top trust)
@@ -37,7 +37,7 @@ cs_library(cli_audit
 cs_library(cli_words SOURCES admin/policy_show.c DEPS cs_base cs_codec_json cs_crypto cs_proto PACKAGES PkgConfig::JANSSON)
 # Keys of people and the trust directory: a library for the same reason.
 cs_library(cli_keys
-  SOURCES admin/changes.c admin/signer.c admin/trust_store.c
+  SOURCES admin/change_file.c admin/admin_key.c admin/trust_store.c
   DEPS cli_words cs_base cs_codec cs_codec_json cs_proto cs_trust cs_crypto cs_pkcs11
   PACKAGES PkgConfig::JANSSON)
 cs_library(cli_scrape SOURCES ops/scrape.c DEPS cs_base PACKAGES PkgConfig::CURL)
@@ -49,8 +49,8 @@ cs_library(cli_resign
   DEPS cli_report cs_base cs_crypto
   PACKAGES PkgConfig::JANSSON)
 cs_program(countersign-admin
-  SOURCES main.c ${tables} admin/trust.c admin/trust_assign.c admin/trust_keys.c admin/trust_people.c admin/policy.c admin/policy_check.c ops/kafka.c admin/config.c admin/pending.c admin/config_changes.c admin/config_words.c artifact/configuration.c artifact/roots.c
-          admin/certificates.c ops/events.c reports/audit.c admin/freeze.c resign/resign.c resign/resign_ask.c resign/resign_choose.c resign/resign_run.c ops/top.c artifact/compare.c artifact/convert_script.c artifact/script_text.c
+  SOURCES main.c ${tables} admin/trust.c admin/trust_assign.c admin/trust_keys.c admin/trust_admins.c admin/policy.c admin/policy_check.c ops/kafka.c admin/config.c admin/config_pending.c admin/config_changes.c admin/config_export.c artifact/artifact_config.c artifact/roots.c
+          admin/certificates.c ops/events.c reports/audit.c admin/freeze.c resign/resign.c resign/resign_retry.c resign/resign_select.c resign/resign_run.c ops/top.c artifact/compare.c artifact/convert_script.c artifact/script_text.c
   DEPS cli_client cs_digest cli_audit cli_contents cli_keys cli_report cli_resign cli_scrape cs_base cs_codec cs_trust cs_crypto cs_model cs_address cs_organization cs_build cs_codec_json cs_kafka cs_curl cs_plan cs_format
   PACKAGES PkgConfig::CRYPTO PkgConfig::CURL PkgConfig::JANSSON
   COMPONENT admin)

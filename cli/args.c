@@ -3,7 +3,7 @@
 #include "args.h"
 
 #include "base/mem.h"
-#include "report.h"
+#include "output.h"
 
 #include <errno.h>
 #include <stdio.h>

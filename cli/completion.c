@@ -3,9 +3,9 @@
 #include "completion.h"
 
 #include "base/str.h"
-#include "client/state.h"
+#include "client/state_file.h"
 #include "commands.h"
-#include "report.h"
+#include "output.h"
 
 #include <stdio.h>
 #include <string.h>

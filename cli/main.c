@@ -4,10 +4,10 @@
 #include "client/profile.h"
 #include "commands.h"
 #include "completion.h"
-#include "handover.h"
+#include "exec_admin.h"
 #include "help.h"
-#include "manual.h"
-#include "report.h"
+#include "man_pages.h"
+#include "output.h"
 #include "tables/admin.h"
 
 #include <stdio.h>

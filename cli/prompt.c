@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "prompt.h"
 
-#include "report.h"
+#include "output.h"
 
 #include <stdio.h>
 #include <string.h>

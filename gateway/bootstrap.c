@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "admin/config_writer.h"
 #include "admin/outbox.h"
-#include "auth/links.h"
+#include "auth/password_links.h"
 #include "base/file.h"
 #include "base/guard.h"
 #include "base/str.h"

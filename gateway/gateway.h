@@ -11,7 +11,7 @@
 #include "codec/field.h"
 #include "core/route.h"
 #include "crypto/chain.h"
-#include "http/access.h"
+#include "http/access_log.h"
 #include "publish/publish.h"
 #include "requests/waiters.h"
 #include "service/service.h"
@@ -81,7 +81,7 @@ struct gateway {
     struct relay *relay; /* of the daemon, as the next one; a command has neither */
     struct revocations *revocations;
     pthread_mutex_t returning; /* guards 'returned' */
-    bool returned;             /* returned.h */
+    bool returned;             /* config_restore.h */
     struct http_server *http;
     struct access access;
     struct http_service service;
@@ -90,7 +90,7 @@ struct gateway {
     atomic_int partitions; /* that requests are spread over; 0: not known yet */
     atomic_bool stop;
     atomic_bool same_kafka; /* as the database knows */
-    atomic_bool grown;      /* the database has the indexes of the lists (pages.h) */
+    atomic_bool grown;      /* the database has the indexes of the lists (list_query.h) */
     atomic_bool cut;        /* it ends: uploads are not waited for any longer */
 };
 
@@ -106,8 +106,8 @@ enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o,
                        struct cs_err *err) CS_MUST_CHECK;
 void wiring_close(struct gateway *g);
 /* The registry in force onto cs.config, if it is new; what is left in the outbox. First the
- * database gets what only cs.config has (returned.h). CS_DENIED "trust.older": cs.config has a
- * newer registry. */
+ * database gets what only cs.config has (config_restore.h). CS_DENIED "trust.older": cs.config has
+ * a newer registry. */
 enum cs_rc wiring_publish_registry(struct gateway *g, struct cs_err *err) CS_MUST_CHECK;
 /* Before anything of the database goes to Kafka. CS_DENIED "kafka.replaced": it is another one than
  * the database knows, and the process ends. */
@@ -154,7 +154,7 @@ struct call {
     /* Opened for the handlers whose row in dispatch.c says so. */
     struct json_t *json; /* the body: an object */
     struct cs_db *db;    /* given back early before a long wait: call_release_db */
-    struct named *names; /* names.c */
+    struct named *names; /* user_names.c */
 };
 
 /* dispatch.c */

@@ -1,6 +1,6 @@
 /* countersign-gateway: the HTTP API; authenticates, takes uploads, carries decisions.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "admin/permits.h"
+#include "admin/change_permissions.h"
 #include "gateway.h"
 
 #include "metrics.h"

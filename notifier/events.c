@@ -7,10 +7,10 @@
 #include "codec/message.h"
 #include "core/audience.h"
 #include "crypto/hash.h"
-#include "mail/choices.h"
 #include "mail/deliveries.h"
+#include "mail/preferences.h"
 #include "store/database_clock.h"
-#include "webhook/hooks_told.h"
+#include "webhook/subscribers.h"
 
 #include "proto/commands.pb-c.h"
 #include "proto/events.pb-c.h"

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "notifier.h"
 
-#include "alerts/watch.h"
+#include "alerts/admin_alerts.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/guard.h"
@@ -10,13 +10,13 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "codec/message.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 #include "crypto/hash.h"
 #include "metrics.h"
-#include "restore/progress.h"
+#include "restore/applied_offsets.h"
 #include "store/cluster.h"
 #include "store/registry.h"
-#include "webhook/hooks_told.h"
+#include "webhook/subscribers.h"
 
 #include "proto/audit.pb-c.h"
 

@@ -6,7 +6,7 @@
 #include "adapter/mariadb/mariadb.h"
 #include "adapter/smtp/smtp.h"
 #include "adapter/webhook/webhook.h"
-#include "base/bell.h"
+#include "base/wakeup.h"
 #include "core/mail.h"
 #include "core/secrets.h"
 #include "publish/publish.h"
@@ -19,7 +19,7 @@
 
 enum { NOTIFIER_PARTITIONS = 256 }; /* of cs.events and cs.notices */
 
-/* See progress.h. */
+/* See applied_offsets.h. */
 struct progress {
     pthread_mutex_t lock; /* guards 'known' */
     bool known;
@@ -81,9 +81,9 @@ enum cs_rc events_apply(struct notifier *n, struct cs_db *db, const struct cs_ev
 
 /* sender.c: thread that sends due deliveries. */
 void *sender_run(void *arg);
-/* hooks.c: thread that sends webhooks. */
+/* sender.c: thread that sends webhooks. */
 void *hooks_run(void *arg);
-/* reports.c: thread that tells what became of them. */
+/* delivery_reports.c: thread that tells what became of them. */
 void *reports_run(void *arg);
 
 /* events.c: whether an envelope says that it holds what nobody is told of. If that is a lie, nobody

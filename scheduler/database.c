@@ -1,6 +1,6 @@
 /* Opens the scheduler's connections to MariaDB.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "connections/links.h"
+#include "connections/connections.h"
 #include "scheduler.h"
 
 enum cs_rc sched_open_database(const struct sched *s, struct cs_db **out, struct cs_err *err)

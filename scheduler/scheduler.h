@@ -5,7 +5,7 @@
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
 #include "base/uuid.h"
-#include "core/spread.h"
+#include "core/pick_partition.h"
 #include "crypto/chain.h"
 #include "crypto/hash.h"
 #include "crypto/sign.h"
@@ -13,7 +13,7 @@
 #include "store/key_owners.h"
 #include "topics/watch.h"
 #include "trust/opener.h"
-#include "txn/hold.h"
+#include "txn/result_buffer.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -39,13 +39,13 @@ struct sequence {
 struct leases;
 struct relay;
 
-/* When this host's clock was last seen to agree with the database's (clock.c). */
+/* When this host's clock was last seen to agree with the database's (clock_check.c). */
 struct clock_check {
     int64_t now_ms;
     int64_t monotonic_ms;
 };
 
-/* A revision of a signing policy that follows the one before it (succession.c). */
+/* A revision of a signing policy that follows the one before it (revision_order.c). */
 struct placed {
     char policy[CS_UUID_TEXT];
     uint64_t revision;
@@ -85,22 +85,22 @@ struct sched {
     int64_t next_tick_ms;          /* monotonic */
     int64_t rest_until_ms;         /* nothing is due before; 0: nobody knows */
     int64_t next_sweep_ms;         /* monotonic */
-    int64_t revoked_look_ms;       /* monotonic: looked again for what was revoked (revoked.c) */
-    bool backlog;                  /* requests wait in QUEUED */
-    struct cs_err unsent;          /* why those that are due were not sent; rc CS_OK: they were */
-    size_t turn;                   /* whose oldest is looked at first (dispatch.c) */
-    bool relay_due;                /* rows wait in the outbox */
-    bool freeing;                  /* more are free than one transaction takes (waits.c) */
-    bool configured;               /* the database has what cs.config has (behind.c) */
-    bool has_waits;                /* the database has what waits.c needs */
-    int64_t waits_look_ms;         /* monotonic: looked for again then */
-    bool lacks_words;              /* the database is older than 007_uploads.sql */
-    bool has_keys;                 /* the database has what keys.c needs */
-    int64_t keys_look_ms;          /* monotonic: looked for again then */
-    int64_t keys_deadline_ms;      /* keys.deadline */
-    atomic_bool corrected;         /* cs.config brought something: who waits tries again */
-    bool revoked_wait;             /* requests still wait for a certificate that was revoked */
-    char unbinding[40];            /* policy, and its revision, that was last said not to bind */
+    int64_t revoked_look_ms;  /* monotonic: looked again for what was revoked (revoked_policy.c) */
+    bool backlog;             /* requests wait in QUEUED */
+    struct cs_err unsent;     /* why those that are due were not sent; rc CS_OK: they were */
+    size_t turn;              /* whose oldest is looked at first (dispatch.c) */
+    bool relay_due;           /* rows wait in the outbox */
+    bool freeing;             /* more are free than one transaction takes (deferred_jobs.c) */
+    bool configured;          /* the database has what cs.config has (config_lag.c) */
+    bool has_waits;           /* the database has what deferred_jobs.c needs */
+    int64_t waits_look_ms;    /* monotonic: looked for again then */
+    bool lacks_words;         /* the database is older than 007_uploads.sql */
+    bool has_keys;            /* the database has what keygen_jobs.c needs */
+    int64_t keys_look_ms;     /* monotonic: looked for again then */
+    int64_t keys_deadline_ms; /* keys.deadline */
+    atomic_bool corrected;    /* cs.config brought something: who waits tries again */
+    bool revoked_wait;        /* requests still wait for a certificate that was revoked */
+    char unbinding[40];       /* policy, and its revision, that was last said not to bind */
     uint64_t unbinding_logged;
     struct placed placed[PLACES]; /* policies' revisions that follow the one before */
     size_t next_placed;

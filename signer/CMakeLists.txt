@@ -5,7 +5,7 @@ cs_library(cs_keyd_client
   PACKAGES Threads::Threads)
 target_include_directories(cs_keyd_client PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 cs_program(countersign-signer
-  SOURCES main.c options.c metrics.c worker/worker.c worker/queue.c worker/jobs.c worker/inspect.c worker/contents.c worker/key.c worker/sign.c worker/made.c worker/together.c worker/hashes.c worker/assemble.c second.c worker/results.c worker/lease.c worker/recall.c worker/recent.c worker/missing.c worker/self_test.c
+  SOURCES main.c options.c metrics.c worker/worker.c worker/queue.c worker/jobs.c worker/inspect.c worker/content_digests.c worker/keygen_job.c worker/sign.c worker/sign_level.c worker/sign_batch.c worker/hash_batch.c worker/assemble.c digest_request.c worker/results.c worker/lease_feed.c worker/result_replay.c worker/recent_ids.c worker/readiness.c worker/self_test.c
   DEPS cs_keyd_client cs_children cs_base cs_codec cs_trust cs_evidence cs_publish cs_service cs_links cs_topics cs_kafka cs_fsblob cs_tsa
        cs_sandbox cs_signature cs_model cs_crypto
   PACKAGES Threads::Threads PkgConfig::CRYPTO)
@@ -16,7 +16,7 @@ cs_program(countersign-digest
   SOURCES child/digest_main.c child/child_io.c
   DEPS cs_base cs_codec cs_digest cs_sandbox)
 cs_program(countersign-keyd
-  SOURCES keyd/keyd_main.c keyd/keyd.c keyd/keyd_use.c keyd/keyd_make.c keyd/keyd_label.c keyd/keyd_pin.c keyd/keyd_digest.c keyd/keyd_files.c keyd/keyd_lease.c keyd/keyd_limit.c keyd/keyd_tell.c module_environment.c second.c
+  SOURCES keyd/keyd_main.c keyd/keyd.c keyd/keyd_use.c keyd/keyd_keygen.c keyd/keyd_label.c keyd/keyd_pin.c keyd/keyd_digest.c keyd/keyd_snapshot.c keyd/keyd_lease.c keyd/keyd_limit.c keyd/keyd_events.c module_environment.c digest_request.c
   DEPS cs_children cs_base cs_codec cs_trust cs_evidence cs_signature cs_pkcs11 cs_softkeys cs_sandbox cs_crypto
   PACKAGES PkgConfig::CRYPTO)
 cs_program(countersign-keys

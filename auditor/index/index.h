@@ -3,11 +3,11 @@
  * log and not in it.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "events.h"
-#include "finals.h"
+#include "event_decode.h"
+#include "final_states.h"
+#include "key_index.h"
 #include "log/store.h"
-#include "places.h"
-#include "usage/uses.h"
+#include "usage/key_usage.h"
 
 struct index;
 

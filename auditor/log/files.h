@@ -33,7 +33,7 @@ void files_done(struct files *f);
 enum cs_rc files_get(const struct files *f, const char *name, struct cs_buf *out,
                      struct cs_err *err) CS_MUST_CHECK;
 /* What a process that died, or a copy of a log in use, left of files that were being written
- * (base/output.h). */
+ * (base/atomic_output.h). */
 void files_remove_drafts(const struct files *f);
 bool files_exists(const struct files *f, const char *name);
 /* Removes the directory root/name and the files in it, as far as possible. */

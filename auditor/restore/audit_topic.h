@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/kafka/kafka.h"
-#include "leaves.h"
+#include "topic_leaves.h"
 
 /* The Kafka clients that are used to read cs.audit. The caller sets 'kafka' and 'producer'. */
 struct audit_topic {

@@ -2,8 +2,8 @@
  * a copy whose files are inconsistent.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "leaves.h"
 #include "log/store.h"
+#include "topic_leaves.h"
 #include "trust/trust.h"
 
 /* The inputs of a rebuild. */

@@ -2,7 +2,7 @@
  * no event accounts for.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "counter.h"
+#include "hsm_counter.h"
 #include "index/index.h"
 #include "port/bus.h"
 

@@ -13,7 +13,7 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "crypto/request.h"
-#include "report.h"
+#include "output.h"
 #include "tables/admin.h"
 #include "trust/opener.h"
 

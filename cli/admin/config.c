@@ -1,16 +1,16 @@
 /* countersign config apply|submit: configuration as code.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "admin_key.h"
 #include "base/file.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"
-#include "changes.h"
+#include "change_file.h"
 #include "cli.h"
 #include "client/http.h"
 #include "config_changes.h"
-#include "pending.h"
-#include "report.h"
-#include "signer.h"
+#include "config_pending.h"
+#include "output.h"
 #include "tables/admin.h"
 
 #include "proto/config.pb-c.h"

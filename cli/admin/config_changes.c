@@ -6,13 +6,13 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"
-#include "changes.h"
+#include "change_file.h"
 #include "client/http.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "config/entity.h"
 #include "crypto/hash.h"
-#include "report.h"
+#include "output.h"
 
 #include "proto/config.pb-c.h"
 

@@ -1,6 +1,7 @@
 /* Implements `countersign freeze`, `freezes` and `thaw`, which suspend and resume signing for a
  * key, signing policy, project, organization or API token.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "admin_key.h"
 #include "base/arena.h"
 #include "base/file.h"
 #include "base/hex.h"
@@ -11,8 +12,7 @@
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "report.h"
-#include "signer.h"
+#include "output.h"
 #include "tables/admin.h"
 
 #include "proto/config.pb-c.h"

@@ -1,19 +1,19 @@
 /* Implements `countersign policy key`, `sign` and `drafts`, with which administrators review
  * signing policy revisions and sign them with their own keys.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "admin_key.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "base/uuid.h"
-#include "changes.h"
+#include "change_file.h"
 #include "cli.h"
 #include "client/http.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "config_changes.h"
+#include "output.h"
 #include "policy_check.h"
 #include "policy_show.h"
-#include "report.h"
-#include "signer.h"
 #include "tables/admin.h"
 
 #include <stdio.h>

@@ -5,15 +5,15 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/mem.h"
-#include "changes.h"
+#include "change_file.h"
 #include "client/http.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "config/show.h"
-#include "config/succession.h"
+#include "config/print.h"
+#include "config/revision_order.h"
 #include "config_changes.h"
 #include "crypto/certificate.h"
-#include "report.h"
+#include "output.h"
 
 #include <string.h>
 

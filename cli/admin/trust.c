@@ -11,7 +11,7 @@
 #include "crypto/chain.h"
 #include "crypto/hash.h"
 #include "model/ids.h"
-#include "report.h"
+#include "output.h"
 #include "trust/ownership.h"
 #include "trust_store.h"
 

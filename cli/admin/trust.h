@@ -45,7 +45,7 @@ enum cs_rc trust_revoked_from(const struct cli_args *args, int64_t *out,
 /* Prints that 'what' is revoked as of 'at_ms', and that the registry must be distributed. */
 void trust_tell_revoked(const struct cli_args *args, const struct trust_store *s, const char *what,
                         int64_t at_ms);
-/* Returns whether the key belongs to an administrator. Defined in trust_people.c, as is the
+/* Returns whether the key belongs to an administrator. Defined in trust_admins.c, as is the
  * next. */
 bool trust_is_administrator(const struct trust_store *s, const char *key_id);
 /* Warns on stderr about each minimum key policy for which too few administrators remain. */

@@ -6,7 +6,7 @@
 #include "codec/field.h"
 #include "crypto/certificate.h"
 #include "model/ids.h"
-#include "report.h"
+#include "output.h"
 #include "trust.h"
 #include "trust/ownership.h"
 

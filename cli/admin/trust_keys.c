@@ -1,12 +1,12 @@
 /* Implements `countersign trust add`, `revoke` and `rotate` for the keys of services and
  * administrators.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/atomic_output.h"
 #include "base/clock.h"
 #include "base/file.h"
-#include "base/output.h"
 #include "base/str.h"
 #include "codec/types.h"
-#include "report.h"
+#include "output.h"
 #include "trust.h"
 
 #include <errno.h>

@@ -1,9 +1,9 @@
 /* A trust directory: root key, registry, the services' keys. Every change signs a new version of
  * the registry. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "admin_key.h"
 #include "base/arena.h"
 #include "crypto/sign.h"
-#include "signer.h"
 
 #include "proto/trust.pb-c.h"
 

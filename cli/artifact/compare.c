@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "cli.h"
-#include "report.h"
+#include "output.h"
 #include "tables/admin.h"
 
 #include <dirent.h>

@@ -1,10 +1,10 @@
 /* Implements `countersign convert-script`, which converts a script offline so that it can be
  * signed.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "base/output.h"
+#include "base/atomic_output.h"
 #include "cli.h"
 #include "format/format.h"
-#include "report.h"
+#include "output.h"
 #include "script_text.h"
 #include "tables/admin.h"
 

@@ -3,7 +3,7 @@
 #include "script_text.h"
 
 #include "base/str.h"
-#include "report.h"
+#include "output.h"
 
 #include <errno.h>
 #include <iconv.h>

@@ -3,7 +3,7 @@
 #include "base_url.h"
 
 #include "base/str.h"
-#include "report.h"
+#include "output.h"
 
 #include <ctype.h>
 #include <curl/curl.h>

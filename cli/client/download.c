@@ -2,10 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "download.h"
 
+#include "base/atomic_output.h"
 #include "base/file.h"
 #include "base/guard.h"
 #include "base/hex.h"
-#include "base/output.h"
 #include "base/str.h"
 #include "crypto/hash.h"
 #include "progress.h"

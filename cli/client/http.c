@@ -9,8 +9,8 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "base_url.h"
-#include "ci/identity.h"
-#include "report.h"
+#include "ci/oidc_token.h"
+#include "output.h"
 #include "session.h"
 
 #include <curl/curl.h>

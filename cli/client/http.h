@@ -35,8 +35,8 @@
 
 struct cli_http;
 /* The token comes from --token, else --token-file, else COUNTERSIGN_TOKEN, else
- * COUNTERSIGN_TOKEN_FILE; without any, the job's identity (identity.h), else who is signed in asks
- * (countersign login). CS_INVALID, usage, when something is missing. */
+ * COUNTERSIGN_TOKEN_FILE; without any, the job's identity (oidc_token.h), else who is signed in
+ * asks (countersign login). CS_INVALID, usage, when something is missing. */
 enum cs_rc cli_http_open(const struct cli_args *a, struct cli_http **out,
                          struct cs_err *err) CS_MUST_CHECK;
 /* The same for a command with --timeout: a gateway that cannot be reached, or is silent, is given

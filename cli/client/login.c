@@ -2,12 +2,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/mem.h"
 #include "base/str.h"
-#include "browser.h"
+#include "browser_login.h"
 #include "cli.h"
 #include "http.h"
+#include "output.h"
 #include "profile.h"
 #include "prompt.h"
-#include "report.h"
 #include "session.h"
 
 #include <stdio.h>

@@ -4,10 +4,10 @@
 
 #include "base/guard.h"
 #include "base/str.h"
-#include "ci/identity.h"
+#include "ci/oidc_token.h"
 #include "cli.h"
-#include "report.h"
-#include "state.h"
+#include "output.h"
+#include "state_file.h"
 
 #include <limits.h>
 #include <stdio.h>

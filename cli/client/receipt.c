@@ -5,7 +5,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/str.h"
-#include "report.h"
+#include "output.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -7,10 +7,10 @@
 #include "cli.h"
 #include "download.h"
 #include "http.h"
+#include "output.h"
+#include "preflight.h"
 #include "receipt.h"
-#include "report.h"
 #include "submission.h"
-#include "usable.h"
 #include "waiting.h"
 
 #include <errno.h>

@@ -3,9 +3,9 @@
 #include "session.h"
 
 #include "base/str.h"
+#include "output.h"
 #include "profile.h"
-#include "report.h"
-#include "state.h"
+#include "state_file.h"
 
 enum cs_rc cli_session_load(const struct cli_args *a, const char *url, struct cli_session *out,
                             struct cs_err *err)

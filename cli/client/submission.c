@@ -8,12 +8,12 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "base/uuid.h"
-#include "ci/build_key.h"
+#include "ci/idempotency_key.h"
 #include "ci/origin.h"
 #include "crypto/hash.h"
+#include "output.h"
+#include "preflight.h"
 #include "progress.h"
-#include "report.h"
-#include "usable.h"
 
 #include <curl/curl.h>
 #include <errno.h>

@@ -4,8 +4,8 @@
 
 #include "base/clock.h"
 #include "base/str.h"
+#include "output.h"
 #include "progress.h"
-#include "report.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -9,7 +9,7 @@
 #include "codec/message.h"
 #include "codec/uses.h"
 #include "kafka.h"
-#include "report.h"
+#include "output.h"
 #include "tables/admin.h"
 #include "trust/opener.h"
 

@@ -3,7 +3,7 @@
 #include "base/clock.h"
 #include "base/str.h"
 #include "cli.h"
-#include "report.h"
+#include "output.h"
 #include "scrape.h"
 #include "tables/admin.h"
 

@@ -10,8 +10,8 @@
 #include "base/str.h"
 #include "cli.h"
 #include "ops/kafka.h"
+#include "output.h"
 #include "proof/proof.h"
-#include "report.h"
 #include "tables/admin.h"
 
 #include <stdio.h>

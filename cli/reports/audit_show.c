@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_show.h"
 
-#include "audit/audit_numbers.h"
+#include "audit/audit_sequence.h"
 #include "audit/audit_tell.h"
 #include "audit_changes.h"
 #include "base/clock.h"

@@ -6,13 +6,13 @@
 #include "base/str.h"
 #include "cli.h"
 #include "crypto/hash.h"
-#include "report.h"
+#include "output.h"
 #include "reports/audit_filter.h"
-#include "resign_choose.h"
 #include "resign_ids.h"
 #include "resign_journal.h"
 #include "resign_plan.h"
 #include "resign_run.h"
+#include "resign_select.h"
 #include "tables/admin.h"
 
 #include <stdio.h>

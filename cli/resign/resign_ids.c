@@ -4,7 +4,7 @@
 
 #include "base/str.h"
 #include "base/uuid.h"
-#include "report.h"
+#include "output.h"
 
 #include <string.h>
 

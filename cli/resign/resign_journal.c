@@ -7,7 +7,7 @@
 #include "base/guard.h"
 #include "base/mem.h"
 #include "base/str.h"
-#include "report.h"
+#include "output.h"
 
 #include <errno.h>
 #include <fcntl.h>

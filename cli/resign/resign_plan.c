@@ -7,7 +7,7 @@
 #include "base/hex.h"
 #include "base/str.h"
 #include "crypto/hash.h"
-#include "report.h"
+#include "output.h"
 
 #include <ctype.h>
 #include <string.h>

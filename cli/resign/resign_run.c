@@ -7,7 +7,7 @@
 #include "base/str.h"
 #include "client/download.h"
 #include "client/waiting.h"
-#include "report.h"
+#include "output.h"
 #include "resign_plan.h"
 
 #include <stdio.h>

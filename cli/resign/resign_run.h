@@ -2,8 +2,8 @@
  * files.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "resign_ask.h"
 #include "resign_journal.h"
+#include "resign_retry.h"
 
 /* Everything needed to carry out a plan. */
 struct resign_job {

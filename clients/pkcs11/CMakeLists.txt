@@ -1,7 +1,7 @@
 # countersign-pkcs11.so; see docs/how-to/ci/pkcs11.md.
 add_library(countersign-pkcs11 MODULE
   call.c entry_digest.c entry_find.c entry_module.c entry_session.c entry_sign.c entry_slot.c entry_unsupported.c
-  link.c mechanism.c objects.c operation.c request.c say.c state.c)
+  settings.c mechanism.c objects.c operation.c request.c diag.c state.c)
 cs_common(countersign-pkcs11)
 target_compile_definitions(countersign-pkcs11 PRIVATE
   VERSION_MAJOR=${PROJECT_VERSION_MAJOR} VERSION_MINOR=${PROJECT_VERSION_MINOR} VERSION_TEXT="${PROJECT_VERSION}")

@@ -2,7 +2,7 @@
  * may call these functions.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "link.h"
+#include "settings.h"
 
 #include <jansson.h>
 

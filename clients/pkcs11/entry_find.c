@@ -1,6 +1,6 @@
 /* Implements object search and attribute reading (PKCS #11 2.40, section 5.7).
  * SPDX-License-Identifier: Apache-2.0 */
-#include "say.h"
+#include "diag.h"
 #include "state.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 /* Implements sessions and login (PKCS #11 2.40, section 5.6). The PIN is an API token.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/mem.h"
-#include "say.h"
+#include "diag.h"
 #include "state.h"
 
 CK_RV C_OpenSession(CK_SLOT_ID slot_id, CK_FLAGS flags, void *application, CK_NOTIFY notify,

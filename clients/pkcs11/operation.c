@@ -4,9 +4,9 @@
 
 #include "base/guard.h"
 #include "base/mem.h"
+#include "diag.h"
 #include "mechanism.h"
 #include "request.h"
-#include "say.h"
 
 #include <openssl/ec.h>
 #include <openssl/err.h>

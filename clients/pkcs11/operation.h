@@ -2,8 +2,8 @@
  * for a rejection is printed to stderr.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "link.h"
 #include "objects.h"
+#include "settings.h"
 
 /* An operation in progress. It owns all its data, so it can outlive its session and the objects.
  * Only one thread may use it at a time. */

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "call.h"
-#include "say.h"
+#include "diag.h"
 
 #include <limits.h>
 #include <openssl/evp.h>

@@ -2,7 +2,7 @@
  * functions, without holding the lock.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "link.h"
+#include "settings.h"
 
 #include <jansson.h>
 

@@ -4,8 +4,8 @@
 
 #include "base/guard.h"
 #include "base/mem.h"
+#include "diag.h"
 #include "request.h"
-#include "say.h"
 
 #include <pthread.h>
 

@@ -2,9 +2,9 @@
  * held during a call to the gateway.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "link.h"
 #include "objects.h"
 #include "operation.h"
+#include "settings.h"
 
 #include <openssl/evp.h>
 

@@ -1,11 +1,11 @@
 /* Handles GET Activity, which lists configuration changes for the organization or for one
  * entity.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "change_diff.h"
 #include "config/fields.h"
 #include "core/authorize.h"
 #include "core/query.h"
-#include "entity.h"
-#include "history.h"
+#include "entity_json.h"
 #include "http/answer.h"
 
 #include <string.h>

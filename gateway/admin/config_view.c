@@ -11,7 +11,7 @@
 #include "config/entity.h"
 #include "evidence/evidence.h"
 #include "evidence/freeze.h"
-#include "evidence/reach.h"
+#include "evidence/thaw_scope.h"
 
 #include <pthread.h>
 #include <string.h>

@@ -10,12 +10,12 @@
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "config/succession.h"
+#include "config/revision_order.h"
 #include "config_view.h"
 #include "crypto/hash.h"
 #include "store/database_clock.h"
 #include "store/registry.h"
-#include "users/persons.h"
+#include "users/distinct_people.h"
 
 #include <pthread.h>
 #include <stdio.h>

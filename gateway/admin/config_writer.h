@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/mariadb/mariadb.h"
-#include "trust/live.h"
+#include "trust/reload.h"
 
 #include "proto/config.pb-c.h"
 

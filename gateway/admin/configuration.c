@@ -1,13 +1,13 @@
 /* GET and POST Configuration: configuration as code for administrators.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "admin_signatures.h"
 #include "auth/revocations.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"
-#include "bodies.h"
-#include "changes.h"
+#include "change_apply.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "config_writer.h"
@@ -18,8 +18,8 @@
 #include "model/address.h"
 #include "relay.h"
 #include "requests/requests.h"
-#include "signatures.h"
-#include "users/persons.h"
+#include "revision_check.h"
+#include "users/distinct_people.h"
 #include "webhook_urls.h"
 
 #include <string.h>

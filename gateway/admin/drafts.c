@@ -7,12 +7,12 @@
 #include "base/hex.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "change_diff.h"
 #include "codec/message.h"
 #include "config/fields.h"
 #include "core/authorize.h"
-#include "history.h"
 #include "http/answer.h"
-#include "users/names.h"
+#include "users/user_names.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,15 +4,15 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/hex.h"
-#include "bodies.h"
-#include "building.h"
+#include "change_diff.h"
 #include "codec/message.h"
 #include "config/certificate.h"
 #include "crypto/certificate.h"
-#include "entity.h"
-#include "history.h"
+#include "entity_build.h"
+#include "entity_json.h"
 #include "http/answer.h"
 #include "keys/key_ownership.h"
+#include "revision_check.h"
 #include "webhook_urls.h"
 
 #include <stdlib.h>

@@ -5,11 +5,11 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "codec/envelope.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 #include "gateway.h"
 #include "relay.h"
-#include "requests/news.h"
-#include "submit/direct.h"
+#include "requests/event_buffer.h"
+#include "submit/hash_result.h"
 
 #include "proto/events.pb-c.h"
 

@@ -1,13 +1,13 @@
 /* Handles GET Projects and GET SigningPolicies, limited to what the caller may see.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "auth/identify.h"
+#include "auth/authenticate.h"
 #include "config/artifact/artifact.h"
 #include "core/authorize.h"
 #include "http/answer.h"
 #include "keys/freeze.h"
 #include "requests/status.h"
 #include "submit/quota.h"
-#include "users/names.h"
+#include "users/user_names.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,12 +6,12 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "base/ticker.h"
+#include "base/periodic.h"
 #include "base/wait.h"
+#include "config_restore.h"
 #include "gateway.h"
 #include "metrics.h"
 #include "outbox.h"
-#include "returned.h"
 
 #include <pthread.h>
 #include <time.h>

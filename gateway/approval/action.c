@@ -1,11 +1,11 @@
 /* Approve, deny, cancel and resend with a person's own token.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "auth/identify.h"
+#include "auth/authenticate.h"
 #include "core/authorize.h"
 #include "crypto/hash.h"
 #include "http/answer.h"
 #include "invitation.h"
-#include "submit/awaited.h"
+#include "submit/deferred_upload.h"
 #include "verdict.h"
 
 #include "proto/accounts.pb-c.h"

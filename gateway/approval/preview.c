@@ -5,7 +5,7 @@
 #include "invitation.h"
 #include "requests/contents.h"
 #include "requests/status.h"
-#include "users/names.h"
+#include "users/user_names.h"
 #include "verdict.h"
 
 #include <string.h>

@@ -5,9 +5,9 @@
 #include "base/guard.h"
 #include "codec/message.h"
 #include "http/answer.h"
-#include "http/limiter.h"
+#include "http/rate_limit.h"
 #include "metrics.h"
-#include "users/personal.h"
+#include "users/personal_text.h"
 
 #include "proto/events.pb-c.h"
 

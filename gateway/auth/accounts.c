@@ -4,8 +4,8 @@
 
 #include "base/guard.h"
 #include "crypto/hash.h"
-#include "crypto/person.h"
-#include "vault.h"
+#include "crypto/mail_identity.h"
+#include "sealing_keys.h"
 
 #include <string.h>
 

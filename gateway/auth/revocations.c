@@ -5,7 +5,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "base/ticker.h"
+#include "base/periodic.h"
 #include "codec/message.h"
 #include "gateway.h"
 

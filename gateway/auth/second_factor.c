@@ -9,14 +9,14 @@
 #include "base/str.h"
 #include "crypto/hash.h"
 #include "crypto/password.h"
-#include "guesses.h"
 #include "http/answer.h"
-#include "http/fields.h"
+#include "http/json_fields.h"
+#include "login_throttle.h"
 #include "model/factors.h"
 #include "port/cache.h"
+#include "sealing_keys.h"
 #include "sessions.h"
 #include "users/me.h"
-#include "vault.h"
 
 #include <string.h>
 

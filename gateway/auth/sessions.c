@@ -10,7 +10,7 @@
 #include "crypto/hash.h"
 #include "http/cookies.h"
 #include "port/sessions.h"
-#include "vault.h"
+#include "sealing_keys.h"
 
 #include <string.h>
 

@@ -27,7 +27,7 @@ enum route_id {
     ROUTE_KEYS_RESUME, /* .../Keys/{pool}/Resume */
     ROUTE_POLICIES,    /* .../Cryptoki/MySigningPolicies */
     ROUTE_CONFIGURATION,
-    ROUTE_ENTITIES,   /* .../{Kind}: what fields.h knows, unless it has a route of its own */
+    ROUTE_ENTITIES,   /* .../{Kind}: what json_fields.h knows, unless it has a route of its own */
     ROUTE_ENTITY,     /* .../{Kind}/{id} */
     ROUTE_KEYS,       /* .../Keys, .../Keys/{id}: made in a pool's token */
     ROUTE_DELIVERIES, /* .../Webhooks/{id}/Deliveries */

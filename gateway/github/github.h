@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "requests/requests.h"
-#include "submit/retrieval.h"
+#include "submit/url_download.h"
 
 /* The action's request. It is untrusted, and only determines what the gateway asks GitHub. */
 struct github_order {

@@ -8,10 +8,10 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "base/uuid.h"
-#include "core/caller.h"
 #include "core/disposition.h"
 #include "core/github_fixes.h"
-#include "core/page.h"
+#include "core/log_redact.h"
+#include "core/web_routes.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* From a call to its handler: route, token, organisation; small bodies are collected here.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
-#include "auth/identify.h"
+#include "auth/authenticate.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
@@ -10,8 +10,8 @@
 #include "crypto/hash.h"
 #include "github/github.h"
 #include "keys/freeze.h"
-#include "limiter.h"
 #include "metrics.h"
+#include "rate_limit.h"
 
 #include <string.h>
 #include <strings.h>

@@ -2,7 +2,7 @@
  * API. SPDX-License-Identifier: Apache-2.0 */
 #include "answer.h"
 #include "base/str.h"
-#include "core/page.h"
+#include "core/web_routes.h"
 #include "openapi_yaml.h"
 
 #include <fcntl.h>

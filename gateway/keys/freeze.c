@@ -3,9 +3,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "freeze.h"
 
+#include "admin/admin_signatures.h"
 #include "admin/config_writer.h"
 #include "admin/relay.h"
-#include "admin/signatures.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/hex.h"

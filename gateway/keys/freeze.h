@@ -7,7 +7,8 @@
 
 #include <jansson.h>
 
-/* --- frozen.c: the effects of an active freeze ------------------------------------------------ */
+/* --- freeze_check.c: the effects of an active freeze
+ * ------------------------------------------------ */
 
 /* Returns the active freeze of exactly this target in the call's arena, or NULL. */
 const Cs__Config__Freeze *freeze_of(struct call *c, const char *kind, const char *target);

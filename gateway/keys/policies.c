@@ -1,6 +1,6 @@
 /* GET Cryptoki/MySigningPolicies: what a client that signs hashes may use.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "auth/identify.h"
+#include "auth/authenticate.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "core/authorize.h"

@@ -5,14 +5,14 @@
 
 #include "base/guard.h"
 #include "base/hex.h"
-#include "core/words.h"
+#include "core/search_terms.h"
 #include "crypto/certificate.h"
 #include "crypto/hash.h"
 #include "http/answer.h"
-#include "items.h"
+#include "items_json.h"
 #include "manifest.h"
 #include "status.h"
-#include "users/names.h"
+#include "users/user_names.h"
 
 #include "proto/evidence.pb-c.h"
 

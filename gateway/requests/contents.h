@@ -2,7 +2,7 @@
  * compares the artifact with the previous release, so that approvers see what changed.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "inside.h"
+#include "contents_json.h"
 #include "requests.h"
 
 /* Adds these members to 'j': "items" (empty until the artifact is inspected), "inside",

@@ -1,18 +1,18 @@
 /* Handles GET SigningRequests, with filters and a cursor, newest first. The list contains
  * exactly the requests that the caller could read individually.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "auth/identify.h"
+#include "auth/authenticate.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/hex.h"
 #include "base/str.h"
+#include "by_certificate.h"
 #include "core/authorize.h"
-#include "core/words.h"
+#include "core/search_terms.h"
 #include "http/answer.h"
-#include "pages.h"
+#include "list_query.h"
 #include "pending.h"
 #include "requests.h"
-#include "signed_with.h"
 #include "status.h"
 
 #include <string.h>

@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "manifest.h"
 
+#include "base/file_slice.h"
 #include "base/hex.h"
-#include "base/part.h"
 #include "crypto/hash.h"
 
 #include <unistd.h>

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
-#include "summary/survey.h"
+#include "summary/summary.h"
 
 #include "proto/evidence.pb-c.h"
 

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "requests.h"
 
-#include "auth/identify.h"
+#include "auth/authenticate.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "codec/envelope.h"
@@ -10,7 +10,7 @@
 #include "core/authorize.h"
 #include "http/answer.h"
 #include "model/ids.h"
-#include "submit/awaited.h"
+#include "submit/deferred_upload.h"
 
 #include <string.h>
 
@@ -181,7 +181,8 @@ static enum cs_rc wait_for(struct call *c, struct waiter *me, struct found_reque
     return rc;
 }
 
-/* Its submitter may have the signature already (direct.h), and is not to read that there is none.
+/* Its submitter may have the signature already (hash_result.h), and is not to read that there is
+ * none.
  */
 static enum cs_rc await_end(struct call *c, struct waiter *me, struct found_request *out,
                             struct cs_err *err)

@@ -20,9 +20,9 @@ struct found_request {
 /* RECEIVED when it was not applied yet, FAILED when it is lost. */
 Cs__Events__State request_state(const struct found_request *f);
 
-/* lost.c: whether Kafka acknowledged a submission that it does not have: everything that
- * cs.commands holds was applied, and there is no such request. While nobody can know it is not.
- * Submitted again it is sent again, under the same id. */
+/* lost_submissions.c: whether Kafka acknowledged a submission that it does not have: everything
+ * that cs.commands holds was applied, and there is no such request. While nobody can know it is
+ * not. Submitted again it is sent again, under the same id. */
 bool submission_is_lost(struct gateway *g, struct cs_db *db, const char *request_id,
                         struct cs_arena *a);
 

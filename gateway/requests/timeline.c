@@ -1,15 +1,15 @@
 /* Handles GET SigningRequests/{id}/Timeline, the history of a request in order. Each entry comes
  * from a signed event that the audit log keeps.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "audit_leaves.h"
 #include "base/hex.h"
 #include "base/log.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
 #include "http/answer.h"
-#include "logged.h"
 #include "requests.h"
-#include "users/names.h"
+#include "users/user_names.h"
 
 #include "proto/evidence.pb-c.h"
 

@@ -4,9 +4,9 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "requests/pages.h"
+#include "orphan_sweep.h"
+#include "requests/list_query.h"
 #include "retention.h"
-#include "sweep.h"
 
 #include <stdio.h>
 

@@ -21,7 +21,7 @@ enum {
     DAY_MS = 86400000,
     LATE_MS = 600000,          /* a finished request may reach the table this late */
     SUBMISSION_MS = 7 * DAY_MS /* exceeds the largest idempotency.window, and the grace period of
-                                  orphaned files (sweep.c) */
+                                  orphaned files (orphan_sweep.c) */
 };
 
 /* --- artifacts ----------------------------------------------------------------------------------
@@ -243,7 +243,7 @@ static enum cs_rc delete_submissions(struct retention *r, const struct cs_rows *
     return CS_OK;
 }
 
-/* A submission that the scheduler has applied can be deleted, because repeats.c finds it in the
+/* A submission that the scheduler has applied can be deleted, because idempotency.c finds it in the
  * request's record. One that is in Kafka but not applied yet is kept. */
 enum cs_rc retention_submissions(struct retention *r, bool *more, struct cs_err *err)
 {

@@ -4,10 +4,10 @@
 #include "base/file.h"
 #include "base/hex.h"
 #include "base/mem.h"
-#include "core/hashes.h"
+#include "core/hash_parse.h"
+#include "hash_batch.h"
 #include "hash_payload.h"
 #include "http/answer.h"
-#include "waves.h"
 
 #include "proto/events.pb-c.h"
 

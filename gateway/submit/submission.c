@@ -1,34 +1,34 @@
 /* Accepts a submission: names to entities, permission, idempotency, blob, event, acknowledgement.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "auth/builds.h"
-#include "auth/identify.h"
-#include "awaited.h"
+#include "auth/authenticate.h"
+#include "auth/ci_identity.h"
 #include "base/clock.h"
 #include "base/failpoint.h"
 #include "base/guard.h"
 #include "base/hex.h"
 #include "base/log.h"
 #include "base/str.h"
-#include "certificates.h"
+#include "certificate_check.h"
 #include "clock_check.h"
 #include "codec/message.h"
 #include "core/authorize.h"
+#include "core/event_size.h"
 #include "core/fingerprint.h"
 #include "core/query.h"
-#include "core/sizes.h"
 #include "crypto/hash.h"
 #include "crypto/sealed.h"
-#include "direct.h"
+#include "deferred_upload.h"
+#include "hash_batch.h"
+#include "hash_batch_submit.h"
+#include "hash_result.h"
 #include "http/answer.h"
+#include "idempotency_writer.h"
 #include "keys/freeze.h"
 #include "metrics.h"
+#include "origin_verify.h"
 #include "quota.h"
-#include "remember.h"
 #include "requests/requests.h"
-#include "together.h"
-#include "users/personal.h"
-#include "vouch.h"
-#include "waves.h"
+#include "users/personal_text.h"
 
 #include "proto/events.pb-c.h"
 
@@ -406,7 +406,7 @@ static void without_database(struct call *c, struct cs_db **db, const struct cs_
 
 static enum cs_rc sent_or_too_long(enum cs_rc rc, struct cs_err *err)
 {
-    if (rc == CS_LIMIT) /* core/sizes.c knows to a few bytes what a publisher adds */
+    if (rc == CS_LIMIT) /* core/event_size.c knows to a few bytes what a publisher adds */
         return cs_err_code(err, CS_INVALID, "fields.too_long",
                            "the texts of this submission are a few bytes longer than one event "
                            "takes: shorten them");

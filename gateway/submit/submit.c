@@ -11,10 +11,10 @@
 #include "hash_payload.h"
 #include "http/answer.h"
 #include "keys/freeze.h"
-#include "linked.h"
 #include "metrics.h"
 #include "quota.h"
 #include "requests/requests.h"
+#include "submit_url.h"
 
 #include "proto/events.pb-c.h"
 
@@ -24,7 +24,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-/* One text; what all of them may have together, core/sizes.c says. */
+/* One text; what all of them may have together, core/event_size.c says. */
 enum { MAX_TEXT = 16 * 1024, MAX_FIELD_NAME = 256, MAX_PAIRS = 64 };
 enum { MAX_SETTINGS = SUBMISSION_OVERHEAD - (1 << 20) };
 static const char settings_field[] = "Origin.BuildData.BuildSettingsFile";

@@ -1,18 +1,18 @@
 /* Handles SigningRequests/{id}/UploadUnsignedArtifact, which receives a submission's artifact
  * later, as a raw body in one or more parts.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "awaited.h"
 #include "base/file.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/str.h"
-#include "core/part.h"
+#include "core/content_range.h"
 #include "crypto/hash.h"
+#include "deferred_upload.h"
 #include "http/answer.h"
+#include "idempotency_writer.h"
 #include "metrics.h"
 #include "quota.h"
-#include "remember.h"
 #include "requests/requests.h"
 
 #include <string.h>

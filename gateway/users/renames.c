@@ -4,7 +4,7 @@
 
 #include "base/guard.h"
 #include "codec/field.h"
-#include "personal.h"
+#include "personal_text.h"
 
 #include <string.h>
 

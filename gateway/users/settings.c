@@ -6,7 +6,7 @@
 #include "base/guard.h"
 #include "codec/message.h"
 #include "http/answer.h"
-#include "http/fields.h"
+#include "http/json_fields.h"
 #include "me.h"
 #include "renames.h"
 

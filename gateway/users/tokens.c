@@ -1,13 +1,13 @@
 /* Creates, lists, rotates and revokes API tokens. A secret is shown only once.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "admin/building.h"
-#include "admin/entity.h"
-#include "auth/uses.h"
+#include "admin/entity_build.h"
+#include "admin/entity_json.h"
+#include "auth/token_usage.h"
 #include "base/clock.h"
 #include "base/str.h"
 #include "core/authorize.h"
 #include "http/answer.h"
-#include "http/fields.h"
+#include "http/json_fields.h"
 
 #include <string.h>
 

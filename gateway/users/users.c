@@ -1,18 +1,18 @@
 /* Lists, creates, changes, invites, disables and erases users.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "admin/building.h"
-#include "admin/entity.h"
-#include "admin/history.h"
-#include "admin/permits.h"
+#include "admin/change_diff.h"
+#include "admin/change_permissions.h"
+#include "admin/entity_build.h"
+#include "admin/entity_json.h"
 #include "auth/accounts.h"
-#include "auth/links.h"
+#include "auth/password_links.h"
 #include "auth/sessions.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/str.h"
 #include "core/authorize.h"
 #include "http/answer.h"
-#include "http/fields.h"
+#include "http/json_fields.h"
 
 #include <string.h>
 

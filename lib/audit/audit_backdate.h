@@ -6,7 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "audit_report.h"
-#include "audit_state.h"
+#include "audit_resume_file.h"
 #include "audit_trust.h"
 
 /* The state of the check. The caller sets 'report' and 'trust', which are borrowed. */

@@ -1,12 +1,12 @@
 /* Was every use of a key allowed? Its evidence, verified as keyd verified it, and each event of
  * that evidence found in the log. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_ahead.h"
+#include "audit_declared_loss.h"
+#include "audit_disk_sort.h"
 #include "audit_frozen.h"
-#include "audit_ledger.h"
 #include "audit_ownership.h"
 #include "audit_policies.h"
-#include "audit_recovered.h"
+#include "audit_prefetch.h"
 #include "audit_report.h"
 #include "audit_trust.h"
 

@@ -8,7 +8,7 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "evidence/freeze.h"
-#include "evidence/reach.h"
+#include "evidence/thaw_scope.h"
 
 #include "proto/config.pb-c.h"
 

@@ -5,9 +5,9 @@
  * because the thaw that allowed it may reach the log up to a minute after it.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_recovered.h"
+#include "audit_declared_loss.h"
 #include "audit_report.h"
-#include "audit_state.h"
+#include "audit_resume_file.h"
 #include "audit_table.h"
 #include "audit_trust.h"
 #include "base/uuid.h"

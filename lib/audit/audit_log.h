@@ -1,7 +1,7 @@
 /* Reads a log in order, recomputing every tile and the root; memory does not grow with it.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_ahead.h"
+#include "audit_prefetch.h"
 #include "tlog/checkpoint.h"
 #include "tlog/edge.h"
 

@@ -1,9 +1,9 @@
 /* Is anything missing? Offsets of every partition, numbers of every boot, each event once.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_recovered.h"
+#include "audit_declared_loss.h"
 #include "audit_report.h"
-#include "audit_state.h"
+#include "audit_resume_file.h"
 #include "audit_table.h"
 #include "trust/opener.h"
 

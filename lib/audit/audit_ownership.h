@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "audit_report.h"
-#include "audit_state.h"
+#include "audit_resume_file.h"
 #include "audit_trust.h"
 #include "trust/ownership.h"
 

@@ -6,8 +6,8 @@
 #include "base/str.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "tlog/missing.h"
-#include "tlog/recovered.h"
+#include "tlog/declared_loss.h"
+#include "tlog/lost_evidence.h"
 
 #include "proto/audit.pb-c.h"
 

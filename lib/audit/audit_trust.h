@@ -2,7 +2,7 @@
  * key. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "trust/opener.h"
-#include "trust/seen.h"
+#include "trust/signature_cache.h"
 
 enum { AUDIT_VERSIONS = 256 };
 

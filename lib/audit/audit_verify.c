@@ -4,10 +4,10 @@
 
 #include "audit_backdate.h"
 #include "audit_chain.h"
-#include "audit_memory.h"
 #include "audit_open.h"
 #include "audit_order.h"
 #include "audit_refused.h"
+#include "audit_resume.h"
 #include "audit_uses.h"
 #include "audit_wait.h"
 #include "base/clock.h"

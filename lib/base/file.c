@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 
+#include "base/atomic_output.h"
 #include "base/mem.h"
-#include "base/output.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -10,7 +10,7 @@
 enum cs_rc cs_file_read(const char *path, struct cs_buf *out, struct cs_err *err) CS_MUST_CHECK;
 
 /* The old content of a regular file survives a failure or a crash at any point; a device, pipe or
- * socket is written into (base/output.h). */
+ * socket is written into (base/atomic_output.h). */
 enum cs_rc cs_file_write_atomic(const char *path, const void *p, size_t n, mode_t mode,
                                 struct cs_err *err) CS_MUST_CHECK;
 

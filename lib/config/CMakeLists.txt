@@ -11,10 +11,10 @@ cs_library(cs_config
   PACKAGES PkgConfig::XML2)
 target_include_directories(cs_config PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 cs_library(cs_fields SOURCES fields.c DEPS cs_base cs_proto)
-cs_library(cs_organization SOURCES organization.c show.c DEPS cs_base cs_config cs_fields cs_yaml)
+cs_library(cs_organization SOURCES organization.c print.c DEPS cs_base cs_config cs_fields cs_yaml)
 cs_library(cs_certificate SOURCES certificate.c DEPS cs_base cs_codec cs_crypto cs_proto)
 cs_library(cs_entity SOURCES entity.c DEPS cs_proto)
-cs_library(cs_succession SOURCES succession.c DEPS cs_base cs_codec cs_crypto cs_proto)
-cs_library(cs_build SOURCES build.c build_entity.c build_people.c build_certificates.c build_projects.c build_trust.c build_webhooks.c token.c words.c
+cs_library(cs_succession SOURCES revision_order.c DEPS cs_base cs_codec cs_crypto cs_proto)
+cs_library(cs_build SOURCES build.c build_entity.c build_people.c build_certificates.c build_projects.c build_trust.c build_webhooks.c api_token.c export.c
   DEPS cs_base cs_codec cs_crypto cs_model cs_address cs_config cs_certificate cs_entity cs_fields cs_succession cs_proto)
 cs_library(cs_webhook_url SOURCES webhook_url.c DEPS cs_base cs_codec cs_crypto cs_proto)

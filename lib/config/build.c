@@ -1,12 +1,12 @@
 /* Builds an organization's entities in dependency order, and compares each with its previous
  * revision; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "config/building.h"
+#include "config/build_internal.h"
 
 #include "base/nearest.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "config/succession.h"
+#include "config/revision_order.h"
 #include "crypto/hash.h"
 #include "model/ids.h"
 

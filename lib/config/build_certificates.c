@@ -1,7 +1,7 @@
 /* Builds certificate revisions: reads each chain, validates it and compares it with the other
  * certificates; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "config/building.h"
+#include "config/build_internal.h"
 
 #include "base/clock.h"
 #include "codec/field.h"

@@ -1,7 +1,7 @@
 /* Builds a single entity against the existing ones, and rebuilds the entities that embed its data;
  * see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "config/building.h"
+#include "config/build_internal.h"
 
 #include "codec/field.h"
 #include "codec/message.h"

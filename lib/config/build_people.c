@@ -1,14 +1,14 @@
 /* Builds the revisions of users, groups and API tokens; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "config/building.h"
+#include "config/build_internal.h"
 
 #include "base/clock.h"
 #include "base/nearest.h"
 #include "base/network.h"
 #include "codec/field.h"
-#include "config/token.h"
+#include "config/api_token.h"
 #include "crypto/hash.h"
-#include "crypto/person.h"
+#include "crypto/mail_identity.h"
 #include "model/address.h"
 #include "model/roles.h"
 

@@ -1,13 +1,13 @@
 /* Builds the revisions of projects, artifact configurations and signing policies; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "config/building.h"
+#include "config/build_internal.h"
 
 #include "base/clock.h"
 #include "codec/field.h"
 #include "config/artifact/artifact.h"
 #include "config/artifact/inline.h"
 #include "crypto/hash.h"
-#include "crypto/person.h"
+#include "crypto/mail_identity.h"
 
 #include <string.h>
 

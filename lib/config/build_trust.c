@@ -1,7 +1,7 @@
 /* Parses and formats a signing policy's trusted-build rules, and resolves its build systems; see
- * building.h.
+ * build_internal.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "config/building.h"
+#include "config/build_internal.h"
 
 #include "base/guard.h"
 #include "base/str.h"

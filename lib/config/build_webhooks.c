@@ -1,6 +1,6 @@
 /* Builds the revisions of webhooks; see build.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "config/building.h"
+#include "config/build_internal.h"
 
 #include "base/nearest.h"
 #include "base/str.h"

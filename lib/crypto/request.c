@@ -1,6 +1,6 @@
 /* Builds PKCS #10 requests around a foreign signature; see request.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "elsewhere.h"
+#include "external_sign.h"
 
 #include "base/mem.h"
 #include "base/str.h"

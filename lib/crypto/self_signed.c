@@ -1,6 +1,6 @@
 /* Creates self-signed certificates whose signature comes from an external key; see request.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "elsewhere.h"
+#include "external_sign.h"
 
 #include <openssl/err.h>
 #include <openssl/pem.h>

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "x509.h"
 
-#include "base/recent.h"
+#include "base/memo.h"
 #include "hash.h"
 
 #include <openssl/err.h>

@@ -3,7 +3,7 @@
  * keyd's digest child, the check of every output and `countersign compare` use it. RULES.md is its
  * specification. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "base/part.h"
+#include "base/file_slice.h"
 
 /* What of an artifact matters: [0] is the file itself, then containers on the way to something that
  * is signed, and what is signed. An entry of which several digests are wanted is listed as often,

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "list.h"
 
-#include "apart.h"
+#include "signed_data_split.h"
 
 #include <openssl/err.h>
 #include <openssl/pkcs7.h>

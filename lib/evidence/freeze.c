@@ -7,7 +7,7 @@
 #include "base/uuid.h"
 #include "crypto/hash.h"
 #include "evidence/evidence.h"
-#include "evidence/reach.h"
+#include "evidence/thaw_scope.h"
 #include "model/ids.h"
 
 #include "proto/config.pb-c.h"

@@ -32,7 +32,7 @@ unsigned cs_thaw_signatures(const struct cs_trust *trust, const char *organizati
 bool cs_freeze_well_formed(const struct Cs__Config__Freeze *f);
 
 /* Returns how many administrators must sign to lift this freeze. 'reach' lists the keys that
- * signing policies have used (reach.h). */
+ * signing policies have used (thaw_scope.h). */
 unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct reach *reach,
                               const struct Cs__Config__Freeze *f);
 /* Validates a revision of a freeze that is newer than the last valid one. 'frozen' is the state

@@ -6,7 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
-#include "base/part.h"
+#include "base/file_slice.h"
 
 /* The unpacking limits that all containers of one artifact share. Listing a container subtracts
  * from 'entries' and 'bytes'. */

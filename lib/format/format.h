@@ -5,7 +5,7 @@
 #pragma once
 #include "base/arena.h"
 #include "base/buf.h"
-#include "base/part.h"
+#include "base/file_slice.h"
 #include "model/signers.h"
 
 enum { CS_MAX_DIGESTS = 4, CS_MAX_VERSION_VALUES = 16, CS_MAX_SIGNERS = 32 };

@@ -3,7 +3,7 @@
 #pragma once
 #include "base/arena.h"
 #include "base/buf.h"
-#include "sandbox/nursery.h"
+#include "sandbox/fork_server.h"
 
 struct ProtobufCMessage;
 struct ProtobufCMessageDescriptor;

@@ -1,7 +1,7 @@
 /* Finds a small set of path patterns that covers many files. Private to lib/plan.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "glance.h"
+#include "detect.h"
 
 /* One pattern. 'note' is the note of the first file that it matches. */
 struct group {

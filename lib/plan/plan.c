@@ -10,7 +10,7 @@
 #include "codec/field.h"
 #include "crypto/hash.h"
 #include "format/format.h"
-#include "look.h"
+#include "inspect_file.h"
 #include "model/directive.h"
 #include "nomem.h"
 #include "outputs.h"

@@ -7,7 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
-#include "base/part.h"
+#include "base/file_slice.h"
 #include "format/container.h"
 
 #include "proto/jobs.pb-c.h"

@@ -5,7 +5,7 @@
 #include "codec/types.h"
 #include "crypto/sign.h"
 #include "port/bus.h"
-#include "trust/live.h"
+#include "trust/reload.h"
 
 struct ProtobufCMessage;
 struct cs_publisher;

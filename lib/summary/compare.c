@@ -1,4 +1,4 @@
-/* Determines what changed in an artifact since the previous release; see survey.h.
+/* Determines what changed in an artifact since the previous release; see summary.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/str.h"
 #include "summary/internal.h"

@@ -1,4 +1,4 @@
-/* Sorts a summary's items by importance and filters them; see survey.h.
+/* Sorts a summary's items by importance and filters them; see summary.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "summary/internal.h"
 

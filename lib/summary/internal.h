@@ -1,7 +1,7 @@
 /* Declares the helpers that the source files of this library share.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "summary/survey.h"
+#include "summary/summary.h"
 
 /* Points *item at the next serialized item in the manifest bytes *rest, and advances *rest. *item
  * is empty at the end. Returns CS_INVALID "message.malformed" for bad input. */

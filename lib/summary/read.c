@@ -1,5 +1,5 @@
 /* Builds a summary from a manifest: it groups the files by what signing does to them and marks
- * unusual ones; see survey.h.
+ * unusual ones; see summary.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/message.h"
 #include "model/directive.h"

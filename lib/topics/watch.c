@@ -8,7 +8,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/wait.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 
 #include <errno.h>
 #include <pthread.h>

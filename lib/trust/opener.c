@@ -7,7 +7,7 @@
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "trust/seen.h"
+#include "trust/signature_cache.h"
 
 #include "proto/common.pb-c.h"
 #include "proto/results.pb-c.h"

@@ -3,7 +3,7 @@
  * belongs to one thread, others to any number of them. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
-#include "trust/live.h"
+#include "trust/reload.h"
 #include "trust/trust.h"
 
 struct ProtobufCMessage;

@@ -1,6 +1,6 @@
 /* The trust root and the registry it signs: which key may say what, and the floors of signing keys.
  * design.md, trust; proto/trust.proto. A loaded cs_trust is immutable and may be shared by threads;
- * live.h follows the files as they change. SPDX-License-Identifier: Apache-2.0 */
+ * reload.h follows the files as they change. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 #include "codec/types.h"

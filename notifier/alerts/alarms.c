@@ -3,17 +3,17 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "alarms.h"
 
+#include "admin_alerts.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/mem.h"
 #include "codec/field.h"
 #include "codec/message.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 #include "proof/proof.h"
-#include "restore/marks.h"
+#include "restore/offset_rows.h"
 #include "tlog/alarm.h"
-#include "watch.h"
 
 #include "proto/audit.pb-c.h"
 

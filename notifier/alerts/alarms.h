@@ -1,5 +1,5 @@
 /* Reads the auditor's alarms from cs.quarantine and queues mails about them. The reader belongs
- * to the thread in watch.c.
+ * to the thread in admin_alerts.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "notifier.h"

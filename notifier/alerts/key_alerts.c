@@ -2,11 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "key_alerts.h"
 
+#include "admin_alerts.h"
 #include "base/clock.h"
 #include "codec/field.h"
 #include "codec/message.h"
 #include "store/key_owners.h"
-#include "watch.h"
 
 #include <inttypes.h>
 

@@ -2,9 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "mail.h"
 
+#include "alert_text.h"
 #include "document.h"
-#include "frozen.h"
-#include "notices.h"
+#include "freeze_text.h"
 #include "sections.h"
 
 #include "base/clock.h"

@@ -21,12 +21,12 @@ enum mail_kind {
     MAIL_CANCELED,
     MAIL_INVITED, /* to sign in: about no request */
     MAIL_RESET,   /* a password was forgotten */
-    MAIL_HELD,    /* to whoever submitted what a freeze holds (frozen.h) */
-    /* For administrators (notices.h): */
+    MAIL_HELD,    /* to whoever submitted what a freeze holds (freeze_text.h) */
+    /* For administrators (alert_text.h): */
     MAIL_EXPIRING, /* a certificate */
     MAIL_ROLES,    /* of somebody */
     MAIL_STUCK,    /* requests wait for somebody to do something */
-    MAIL_FROZEN,   /* signing is stopped (frozen.h) */
+    MAIL_FROZEN,   /* signing is stopped (freeze_text.h) */
     MAIL_THAWED,
     MAIL_QUARANTINED, /* a record that nobody can take */
     MAIL_SIGNINS,     /* somebody guesses passwords */

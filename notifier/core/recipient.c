@@ -7,7 +7,7 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
-#include "crypto/person.h"
+#include "crypto/mail_identity.h"
 
 #include "proto/evidence.pb-c.h"
 

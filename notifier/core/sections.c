@@ -6,7 +6,7 @@
 #include "base/hex.h"
 #include "proto/common.pb-c.h"
 #include "proto/evidence.pb-c.h"
-#include "summary/survey.h"
+#include "summary/summary.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -8,7 +8,7 @@
 #include "crypto/certificate.h"
 #include "crypto/hash.h"
 #include "crypto/sealed.h"
-#include "summary/survey.h"
+#include "summary/summary.h"
 
 #include "proto/commands.pb-c.h"
 #include "proto/evidence.pb-c.h"

@@ -15,7 +15,7 @@ struct story {
     struct cs_err unread; /* why there is no mail.file */
 };
 
-/* Thaws that were found to count, under one registry (freezes.c). */
+/* Thaws that were found to count, under one registry (freeze_state.c). */
 enum { KNOWN_THAWS = 16 };
 struct known_thaws {
     unsigned generation;

@@ -1,15 +1,15 @@
-/* Catches up before the first mail is sent; see progress.h. Reads the delivery reports on
+/* Catches up before the first mail is sent; see applied_offsets.h. Reads the delivery reports on
  * cs.notices that the database may lack, then waits for the schedulers to bring a restored
  * database up to date.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "applied_offsets.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/mem.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 #include "mail/deliveries.h"
-#include "marks.h"
-#include "progress.h"
-#include "webhook/hook_queue.h"
+#include "offset_rows.h"
+#include "webhook/queue.h"
 
 #include "proto/notices.pb-c.h"
 

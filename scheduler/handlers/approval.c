@@ -6,11 +6,11 @@
 #include "codec/sizes.h"
 #include "config/certificate.h"
 #include "crypto/hash.h"
+#include "deferred_jobs.h"
 #include "evidence.h"
 #include "evidence/evidence.h"
 #include "key_ownership.h"
 #include "restore/restore.h"
-#include "waits.h"
 
 #include "proto/jobs.pb-c.h"
 

@@ -4,8 +4,8 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "base/uuid.h"
-#include "keys.h"
-#include "waits.h"
+#include "deferred_jobs.h"
+#include "keygen_jobs.h"
 
 #include "proto/leases.pb-c.h"
 

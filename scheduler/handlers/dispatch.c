@@ -6,11 +6,11 @@
 #include "codec/message.h"
 #include "codec/uses.h"
 #include "core/meter.h"
-#include "core/trouble.h"
+#include "core/readiness_cause.h"
+#include "deferred_jobs.h"
 #include "evidence.h"
 #include "evidence/evidence.h"
 #include "restore/restore.h"
-#include "waits.h"
 
 #include "proto/jobs.pb-c.h"
 
@@ -217,7 +217,7 @@ static enum cs_rc load_loads(struct batch *b, struct choice *c, struct cs_err *e
 }
 
 /* The oldest of one project in one lane, as many as there are free places. Those without a time
- * wait for something else than a place (waits.c). */
+ * wait for something else than a place (deferred_jobs.c). */
 static enum cs_rc load_group(struct batch *b, const struct meter_load *group, struct choice *c,
                              struct cs_err *err)
 {

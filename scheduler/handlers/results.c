@@ -4,8 +4,8 @@
 #include "base/log.h"
 #include "codec/message.h"
 #include "codec/uses.h"
-#include "keys.h"
-#include "waits.h"
+#include "deferred_jobs.h"
+#include "keygen_jobs.h"
 
 #include "proto/results.pb-c.h"
 

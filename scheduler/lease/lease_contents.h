@@ -4,7 +4,7 @@
  * other scope. It does no I/O and no locking. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
-#include "standing.h"
+#include "deny_list.h"
 
 #include "proto/leases.pb-c.h"
 

@@ -14,8 +14,8 @@
 #include "base/str.h"
 #include "base/uuid.h"
 #include "codec/message.h"
-#include "handlers/waits.h"
-#include "settle.h"
+#include "handlers/deferred_jobs.h"
+#include "restore_finish.h"
 #include "store/cluster.h"
 
 #include "proto/events.pb-c.h"

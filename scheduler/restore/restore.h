@@ -23,7 +23,7 @@ uint64_t restore_policy_revision(struct batch *b, const char *policy_id);
 
 /* Returns CS_RETRY "restore.configuration" while the database lacks a revision of a signing
  * policy, certificate or artifact configuration that is on cs.config. A gateway copies those
- * back. Defined in behind.c. */
+ * back. Defined in config_lag.c. */
 enum cs_rc behind_configuration(struct sched *s, struct cs_err *err) CS_MUST_CHECK;
 
 /* Applies one record in the batch, as normal processing does. Defined in apply.c. */

@@ -9,13 +9,13 @@
 #include "base/str.h"
 #include "base/trace.h"
 #include "codec/uses.h"
-#include "forget.h"
-#include "handlers/certificates.h"
-#include "handlers/keys.h"
-#include "handlers/waits.h"
+#include "handlers/deferred_jobs.h"
+#include "handlers/keygen_jobs.h"
+#include "handlers/revoked_certificate.h"
 #include "metrics.h"
 #include "relay.h"
 #include "restore/restore.h"
+#include "retention.h"
 
 #include <string.h>
 

@@ -7,7 +7,7 @@
 #include "base/log.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
-#include "handlers/waits.h"
+#include "handlers/deferred_jobs.h"
 #include "model/ids.h"
 #include "restore/restore.h"
 

@@ -168,8 +168,8 @@ enum cs_rc timers_apply(struct batch *b, struct request *q, struct cs_err *err) 
 /* This deadline, or the earlier one that the submitter set (CancellationTimeoutInSeconds). */
 int64_t timers_deadline(const struct request *q, int64_t deadline_ms);
 
-/* revoked.c: ends it with "keys.policy_revoked" when it was authorized, is not signed, and a newer
- * revision of its policy revokes that; then all that nobody else tells so. */
+/* revoked_policy.c: ends it with "keys.policy_revoked" when it was authorized, is not signed, and a
+ * newer revision of its policy revokes that; then all that nobody else tells so. */
 enum cs_rc revoked_end(struct batch *b, struct request *q, bool *ended,
                        struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc revoked_run(struct batch *b, struct cs_err *err) CS_MUST_CHECK;

@@ -139,7 +139,7 @@ static struct cs_value text_or_null(bool present, int64_t v)
     return present ? CS_VI(v) : CS_VNULL;
 }
 
-/* Its place in the queue; who waits for something else than a signer has none (waits.c). */
+/* Its place in the queue; who waits for something else than a signer has none (deferred_jobs.c). */
 static struct cs_value queued_at(const Cs__Store__RequestRecord *r)
 {
     const bool aside = r->state == CS__EVENTS__STATE__STATE_QUEUED && r->waits_for[0] != '\0';

@@ -2,10 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "child_io.h"
 
+#include "base/file_slice.h"
 #include "base/mem.h"
-#include "base/part.h"
 #include "codec/message.h"
-#include "sandbox/nursery.h"
+#include "sandbox/fork_server.h"
 
 #include "proto/signer_internal.pb-c.h"
 

@@ -2,7 +2,7 @@
  * written first, then the archives that contain them. This code runs in the parser child.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "base/part.h"
+#include "base/file_slice.h"
 
 #include "proto/evidence.pb-c.h"
 

@@ -10,7 +10,7 @@
 #include "keyd_limit.h"
 #include "model/signers.h"
 #include "port/keys.h"
-#include "sandbox/nursery.h"
+#include "sandbox/fork_server.h"
 
 #include "proto/signer_internal.pb-c.h"
 
@@ -128,7 +128,7 @@ struct keyd_about {
     uint64_t use_number;
     int64_t at_ms; /* the event's time; 0: now */
 };
-/* keyd_tell.c: SigningStarted and SignatureMade for what is pending. */
+/* keyd_events.c: SigningStarted and SignatureMade for what is pending. */
 enum cs_rc keyd_tell_started(struct keyd *k, const struct keyd_pending *p, struct cs_arena *a,
                              Cs__Signer__KeydAnswer *answer, struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc keyd_tell_made(struct keyd *k, const struct keyd_pending *p, struct cs_arena *a,
@@ -147,8 +147,8 @@ enum cs_rc keyd_seal(struct keyd *k, const struct keyd_about *about, ProtobufCMe
                      struct cs_arena *a, ProtobufCBinaryData *out,
                      struct cs_err *err) CS_MUST_CHECK;
 
-/* keyd_make.c: has the key that q->key_request asks for in the token, and announces its certificate
- * request; keyd_certify signs that. CS_DENIED "keyd.request", "keyd.pool", "keyd.old",
+/* keyd_keygen.c: has the key that q->key_request asks for in the token, and announces its
+ * certificate request; keyd_certify signs that. CS_DENIED "keyd.request", "keyd.pool", "keyd.old",
  * "envelope...", "trust..."; CS_EXISTS "keys.exists", CS_NOT_FOUND "keys.missing", CS_INVALID
  * "keys.protected", "csr.subject"; what the token says. */
 enum cs_rc keyd_make(struct keyd *k, const Cs__Signer__KeydRequest *q, struct cs_arena *a,
@@ -157,7 +157,7 @@ enum cs_rc keyd_make(struct keyd *k, const Cs__Signer__KeydRequest *q, struct cs
 enum cs_rc keyd_certify(struct keyd *k, const Cs__Signer__KeydRequest *q, struct cs_arena *a,
                         Cs__Signer__KeydAnswer *answer, struct cs_err *err) CS_MUST_CHECK;
 
-/* keyd_files.c: a file of keyd's own, and a copy of another one. */
+/* keyd_snapshot.c: a file of keyd's own, and a copy of another one. */
 struct keyd_copy {
     int fd; /* owned; -1: none */
     uint64_t size;

@@ -5,9 +5,9 @@
 #include "codec/field.h"
 #include "codec/uses.h"
 #include "crypto/hash.h"
+#include "digest_request.h"
 #include "inspect/children.h"
 #include "keyd.h"
-#include "second.h"
 #include "signature/signature.h"
 
 #include "proto/evidence.pb-c.h"

@@ -3,16 +3,16 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/failpoint.h"
 #include "base/file.h"
+#include "base/file_slice.h"
 #include "base/guard.h"
 #include "base/hex.h"
 #include "base/mem.h"
-#include "base/part.h"
 #include "base/str.h"
 #include "codec/failure.h"
 #include "codec/field.h"
 #include "crypto/hash.h"
+#include "digest_request.h"
 #include "inspect/children.h"
-#include "second.h"
 #include "sign.h"
 #include "signature/signature.h"
 

@@ -7,11 +7,11 @@
 #include "base/str.h"
 #include "codec/failure.h"
 #include "codec/message.h"
-#include "contents.h"
+#include "content_digests.h"
 #include "crypto/hash.h"
 #include "inspect/children.h"
 #include "inspect/roots.h"
-#include "missing.h"
+#include "readiness.h"
 #include "results.h"
 
 #include "proto/evidence.pb-c.h"

@@ -7,10 +7,10 @@
 #include "base/str.h"
 #include "base/trace.h"
 #include "codec/message.h"
-#include "lease.h"
+#include "lease_feed.h"
 #include "metrics.h"
-#include "recall.h"
-#include "recent.h"
+#include "recent_ids.h"
+#include "result_replay.h"
 #include "results.h"
 #include "self_test.h"
 

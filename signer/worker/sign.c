@@ -1,4 +1,4 @@
-/* Signing: evidence, then level by level what made.c and assemble.c do.
+/* Signing: evidence, then level by level what sign_level.c and assemble.c do.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sign.h"
 
@@ -11,8 +11,8 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
-#include "lease.h"
-#include "missing.h"
+#include "lease_feed.h"
+#include "readiness.h"
 
 #include "proto/signer_internal.pb-c.h"
 

@@ -16,7 +16,7 @@ struct signed_item {
 
 /* Everything borrowed from the hand's arena, but what 'owned' says. */
 struct signing {
-    pthread_mutex_t lock; /* while made.c has threads: of everything here, and of the hand */
+    pthread_mutex_t lock; /* while sign_level.c has threads: of everything here, and of the hand */
     struct hand *h;
     const Cs__Jobs__SigningJob *job;
     struct result_of of;
@@ -44,7 +44,8 @@ size_t sign_carried(const Cs__Jobs__SigningJob *job);
 enum cs_rc sign_evidence(struct hand *h, const Cs__Jobs__SigningJob *job, struct cs_bytes *shared,
                          struct cs_bytes *out, struct cs_err *err) CS_MUST_CHECK;
 
-/* made.c: signs and timestamps the items of a level, or finds what was made of them before. */
+/* sign_level.c: signs and timestamps the items of a level, or finds what was made of them before.
+ */
 enum cs_rc made_level(struct signing *s, unsigned level, struct cs_err *err) CS_MUST_CHECK;
 
 /* assemble.c: writes the artifact with the signatures of a level in it; s->current is the new one.

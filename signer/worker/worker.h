@@ -8,7 +8,7 @@
 #include "keyd_client.h"
 #include "publish/publish.h"
 #include "queue.h"
-#include "sandbox/nursery.h"
+#include "sandbox/fork_server.h"
 #include "service/service.h"
 #include "topics/watch.h"
 #include "trust/opener.h"
@@ -83,7 +83,7 @@ void jobs_run(struct hand *h, struct job *j);
 
 bool jobs_was_canceled(const struct worker *w, const char *job_id);
 /* Whether this job of a hash request was answered, here lately or by whoever had its partition
- * (recall.h): a scheduler that died or was restored sends some twice, and no blob keeps its
+ * (result_replay.h): a scheduler that died or was restored sends some twice, and no blob keeps its
  * signature. */
 bool jobs_was_answered(const struct worker *w, const struct cs_event *e);
 
@@ -92,8 +92,9 @@ struct result_of;
 void jobs_done(const struct hand *h, struct job *j, const struct cs_event *e,
                const struct result_of *of, int64_t started_us);
 
-/* hashes.c: signs hash requests that wait together, and says to the queue that they are done. How
- * many were not, for whatever reason: those stand first then, and jobs_run finds out about each. */
+/* hash_batch.c: signs hash requests that wait together, and says to the queue that they are done.
+ * How many were not, for whatever reason: those stand first then, and jobs_run finds out about
+ * each. */
 enum { HASHES_TOGETHER = 22 /* whose evidence one announcement has room for, as a rule */ };
 /* As many as the token signs within a moment: a slow one keeps nobody waiting for a whole list, and
  * several key daemons have some each. */
@@ -102,7 +103,7 @@ size_t hashes_run(struct hand *h, struct job **jobs, size_t n);
 
 /* inspect.c */
 enum cs_rc inspect_run(struct hand *h, const struct cs_event *e, struct cs_err *err) CS_MUST_CHECK;
-/* key.c */
+/* keygen_job.c */
 enum cs_rc key_run(struct hand *h, const struct cs_event *e, struct cs_err *err) CS_MUST_CHECK;
 /* sign.c */
 enum cs_rc sign_run(struct hand *h, const struct cs_event *e, struct cs_err *err) CS_MUST_CHECK;

@@ -4,7 +4,7 @@
 #include "adapter/mariadb/mariadb.h"
 #include "base/clock.h"
 #include "base/str.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 #include "service/service.h"
 
 #include <stdio.h>

@@ -5,9 +5,9 @@
 #include "base/mem.h"
 #include "codec/message.h"
 #include "recover.h"
+#include "tlog/declared_loss.h"
 #include "tlog/edge.h"
 #include "tlog/record.h"
-#include "tlog/recovered.h"
 
 #include <stdio.h>
 #include <string.h>

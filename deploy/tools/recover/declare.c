@@ -6,8 +6,8 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "recover.h"
+#include "tlog/declared_loss.h"
 #include "tlog/note.h"
-#include "tlog/recovered.h"
 
 #include <stdio.h>
 

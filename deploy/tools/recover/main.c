@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/mem.h"
 #include "codec/field.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 #include "options.h"
 #include "recover.h"
 #include "service/service.h"

@@ -4,10 +4,10 @@
 #pragma once
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
-#include "places.h"
+#include "partitions.h"
 #include "service/options.h"
 #include "tlog/proof.h"
-#include "trust/live.h"
+#include "trust/reload.h"
 
 #include "proto/audit.pb-c.h"
 

@@ -2,7 +2,7 @@
  * acl.yaml), or compares a cluster with them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 #include "service/service.h"
 #include "topics/acl.h"
 #include "topics/make.h"

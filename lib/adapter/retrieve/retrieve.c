@@ -3,7 +3,7 @@
 #include "retrieve.h"
 
 #include "adapter/curl/tls.h"
-#include "adapter/webhook/reach.h"
+#include "adapter/webhook/address_filter.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/mem.h"

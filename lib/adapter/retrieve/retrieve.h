@@ -1,5 +1,5 @@
 /* Downloads a user-supplied URL with HTTP GET (RFC 9110), within size and time limits. It connects
- * only to addresses that pass the same filter as webhooks (adapter/webhook/reach.h).
+ * only to addresses that pass the same filter as webhooks (adapter/webhook/address_filter.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"

@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 #include "base/guard.h"
-#include "crypto/token.h"
+#include "crypto/timestamp_token.h"
 
 #include <openssl/asn1.h>
 #include <openssl/err.h>

@@ -3,11 +3,11 @@
 #include "webhook.h"
 
 #include "adapter/curl/tls.h"
+#include "address_filter.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/mem.h"
 #include "base/str.h"
-#include "reach.h"
 
 #include <curl/curl.h>
 #include <stdatomic.h>

@@ -13,7 +13,7 @@
 struct cs_webhooks;
 
 struct cs_webhooks_options {
-    const char *networks; /* non-public networks that may be reached (reach.h) */
+    const char *networks; /* non-public networks that may be reached (address_filter.h) */
     bool allow_plain;     /* for development: allow http, but only to this machine */
     struct cs_tls tls;    /* ca_file holds CAs in addition to the system's */
     int64_t timeout_ms;   /* for one whole request */
@@ -53,8 +53,8 @@ void cs_webhooks_close(struct cs_webhooks *w);
 void cs_webhooks_freep(struct cs_webhooks **w);
 
 /* Starts the request 'h'. 'ctx' is returned with its result. Redirects are not followed, no
- * proxy is used, and the IP address must pass the filter of reach.h. Returns CS_INVALID for an
- * invalid URL or header, or CS_LIMIT if CS_WEBHOOKS requests are already in progress. */
+ * proxy is used, and the IP address must pass the filter of address_filter.h. Returns CS_INVALID
+ * for an invalid URL or header, or CS_LIMIT if CS_WEBHOOKS requests are already in progress. */
 enum cs_rc cs_webhooks_begin(struct cs_webhooks *w, const struct cs_webhook *h, void *ctx,
                              struct cs_err *err) CS_MUST_CHECK;
 /* Drives all requests until one finishes, then fills *out and returns true. Returns false after

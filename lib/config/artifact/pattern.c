@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "config/artifact/artifact.h"
 
-#include "base/fold.h"
+#include "base/casefold.h"
 #include "base/str.h"
 
 #include <string.h>

@@ -1,6 +1,6 @@
 /* Compares two files, and the entries of two ZIP archives, side by side; see compare.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "comparing.h"
+#include "compare_internal.h"
 
 #include "base/mem.h"
 #include "base/str.h"

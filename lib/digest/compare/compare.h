@@ -2,7 +2,7 @@
  * cs_second_verify(), it needs no list of the expected signatures, only the two files.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "base/part.h"
+#include "base/file_slice.h"
 
 /* The kind of a finding. */
 enum cs_compared_as {

@@ -1,7 +1,7 @@
 /* Verifies the new signatures that a comparison finds, embedded or detached, and identifies their
  * signers.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "comparing.h"
+#include "compare_internal.h"
 
 #include "base/str.h"
 #include "digest/formats/pe.h"

@@ -3,7 +3,7 @@
  * lib/format/catalog.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "format/signed.h"
+#include "format/single_signature.h"
 
 enum { CATALOG_HEAD = 6 /* longest DER tag and length, in bytes */ };
 

@@ -8,7 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "format/container.h"
-#include "format/signed.h"
+#include "format/single_signature.h"
 
 enum {
     MSI_RECORD = 128,     /* size of a directory entry */

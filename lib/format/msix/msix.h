@@ -8,7 +8,7 @@
  * jsign compute them. The block map, AppxBlockMap.xml, holds a hash of each 64 KiB block of each
  * file, so it must be updated when a file changes. */
 #pragma once
-#include "format/signed.h"
+#include "format/single_signature.h"
 #include "format/zip/zip.h"
 
 enum {

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "format/script/kind.h"
-#include "format/signed.h"
+#include "format/single_signature.h"
 
 /* The largest script in bytes, without and with its signature. */
 enum { SCRIPT_MAX = 64 << 20, SCRIPT_SIGNED_MAX = 72 << 20 };

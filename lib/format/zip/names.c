@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "zip.h"
 
-#include "base/fold.h"
+#include "base/casefold.h"
 #include "base/guard.h"
 #include "base/mem.h"
 #include "base/str.h"

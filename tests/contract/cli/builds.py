@@ -69,9 +69,9 @@ g.close()
 
 # The PowerShell module knows a build by the same variables, and the manual names them.
 ROOT = pathlib.Path(__file__).parents[3]
-ours = [re.findall(r"\w+", names) for names in re.findall(r'\{("[A-Z_]+",[^{}]*)\}', (ROOT / "cli/ci/build_key.c").read_text())]
+ours = [re.findall(r"\w+", names) for names in re.findall(r'\{("[A-Z_]+",[^{}]*)\}', (ROOT / "cli/ci/idempotency_key.c").read_text())]
 module = [names.split() for names in re.findall(r"^ +'([A-Z_ ]+)'$", (ROOT / "clients/powershell/Countersign/Private/Build.ps1").read_text(), re.M)]
 table = (ROOT / "docs/how-to/ci/ci-integration.md").read_text().split("| System | Variables |\n")[1].split("\n\n")[0].splitlines()[1:]
-check(len(ours) >= 6 and ours == module, f"cli/ci/build_key.c has {ours}, Build.ps1 has {module}")
-check(sorted(sorted(names[1:]) for names in ours) == sorted(sorted(re.findall(r"`(\w+)`", row)) for row in table), f"cli/ci/build_key.c has {ours}, docs/how-to/ci/ci-integration.md has {table}")
+check(len(ours) >= 6 and ours == module, f"cli/ci/idempotency_key.c has {ours}, Build.ps1 has {module}")
+check(sorted(sorted(names[1:]) for names in ours) == sorted(sorted(re.findall(r"`(\w+)`", row)) for row in table), f"cli/ci/idempotency_key.c has {ours}, docs/how-to/ci/ci-integration.md has {table}")
 print("builds: ok")

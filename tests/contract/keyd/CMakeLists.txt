@@ -7,7 +7,7 @@ target_compile_definitions(keyd_world PRIVATE CS_SOURCE_DIR="${CMAKE_SOURCE_DIR}
 cs_test(contract_keyd SOURCES test_keyd.c DEPS keyd_world LABELS contract)
 cs_test(contract_keyd_archives SOURCES test_archives.c ${CMAKE_SOURCE_DIR}/signer/child/rebuild.c
   DEPS keyd_world cs_format cs_signature cs_evidence PACKAGES PkgConfig::CRYPTO LABELS contract)
-cs_test(contract_contents SOURCES test_contents.c ${CMAKE_SOURCE_DIR}/signer/worker/contents.c ${CMAKE_SOURCE_DIR}/signer/second.c ${CMAKE_SOURCE_DIR}/lib/inspect/children.c
+cs_test(contract_contents SOURCES test_contents.c ${CMAKE_SOURCE_DIR}/signer/worker/content_digests.c ${CMAKE_SOURCE_DIR}/signer/digest_request.c ${CMAKE_SOURCE_DIR}/lib/inspect/children.c
   DEPS keyd_world cs_signature cs_evidence cs_sandbox LABELS contract)
 cs_test(contract_keyd_making SOURCES test_making.c DEPS keyd_world cs_trust cs_crypto LABELS contract)
 foreach(t contract_keyd contract_keyd_archives contract_keyd_making contract_contents)

@@ -7,7 +7,7 @@
 
 #include "base/file.h"
 #include "codec/field.h"
-#include "worker/contents.h"
+#include "worker/content_digests.h"
 
 #include <cmocka.h>
 #include <string.h>

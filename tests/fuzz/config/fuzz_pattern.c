@@ -1,6 +1,6 @@
 /* Patterns and paths from hostile bytes, a line each: short ones are matched as the language
  * defines it, too, by trying everything. SPDX-License-Identifier: Apache-2.0 */
-#include "base/fold.h"
+#include "base/casefold.h"
 #include "config/artifact/artifact.h"
 #include "fuzz/fuzz.h"
 

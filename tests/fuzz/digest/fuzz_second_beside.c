@@ -1,6 +1,6 @@
 /* Signatures in files of their own, from hostile bytes. Signed data is held against what it says of
  * itself, so that all of it is read. SPDX-License-Identifier: Apache-2.0 */
-#include "digest/compare/comparing.h"
+#include "digest/compare/compare_internal.h"
 #include "fuzz/fuzz.h"
 
 #include <assert.h>

@@ -2,7 +2,7 @@
  * each.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/str.h"
-#include "core/caller.h"
+#include "core/log_redact.h"
 #include "core/multipart.h"
 #include "core/range.h"
 #include "core/route.h"

@@ -1,7 +1,7 @@
 /* Manifests from hostile bytes, read item by item: each file that is read is in one group, is found
  * once, and is itself in another release. SPDX-License-Identifier: Apache-2.0 */
 #include "fuzz/fuzz.h"
-#include "summary/survey.h"
+#include "summary/summary.h"
 
 #include "proto/evidence.pb-c.h"
 

@@ -1,7 +1,7 @@
 /* The index of keys: a file from a log's mirror, cut and changed as it may be; and one that was
  * made of the input, in which everything is found again. SPDX-License-Identifier: Apache-2.0 */
 #include "fuzz/fuzz.h"
-#include "tlog/places.h"
+#include "tlog/key_index.h"
 
 #include <assert.h>
 

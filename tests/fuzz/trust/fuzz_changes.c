@@ -1,6 +1,6 @@
 /* CHANGES.json from hostile bytes: what is accepted can be read and shown whole, then signed.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "admin/changes.h"
+#include "admin/change_file.h"
 #include "admin/policy_show.h"
 #include "codec/message.h"
 

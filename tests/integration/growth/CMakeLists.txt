@@ -1,4 +1,4 @@
-add_executable(growth_on_mariadb test_growth.c ${CMAKE_SOURCE_DIR}/gateway/requests/pages.c ${CMAKE_SOURCE_DIR}/gateway/storage/retention.c
+add_executable(growth_on_mariadb test_growth.c ${CMAKE_SOURCE_DIR}/gateway/requests/list_query.c ${CMAKE_SOURCE_DIR}/gateway/storage/retention.c
                ${CMAKE_SOURCE_DIR}/notifier/mail/deliveries.c)
 cs_common(growth_on_mariadb)
 set_target_properties(growth_on_mariadb PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)

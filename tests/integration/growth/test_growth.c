@@ -10,7 +10,7 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "mail/deliveries.h"
-#include "requests/pages.h"
+#include "requests/list_query.h"
 #include "storage/retention.h"
 
 #include "proto/commands.pb-c.h"

@@ -16,7 +16,7 @@
 #include "lease/lease_issue.h"
 #include "model/ids.h"
 #include "restore/restore.h"
-#include "restore/settle.h"
+#include "restore/restore_finish.h"
 #include "store/cluster.h"
 #include "topics/make.h"
 #include "txn/apply.h"

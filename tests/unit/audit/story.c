@@ -16,10 +16,10 @@
 #include "harness/harness.h"
 #include "inspected.h"
 #include "model/ids.h"
-#include "tlog/missing.h"
+#include "tlog/declared_loss.h"
+#include "tlog/lost_evidence.h"
 #include "tlog/note.h"
 #include "tlog/record.h"
-#include "tlog/recovered.h"
 #include "trust/trust.h"
 
 #include "proto/audit.pb-c.h"

@@ -1,7 +1,7 @@
 /* Tests that the disk sort returns every mark once, by key and then by leaf, even when the marks
  * do not fit in memory.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "audit/audit_ledger.h"
+#include "audit/audit_disk_sort.h"
 
 #include "harness/harness.h"
 

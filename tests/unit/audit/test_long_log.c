@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "index/places.h"
+#include "index/key_index.h"
 #include "log/store.h"
 #include "story.h"
 

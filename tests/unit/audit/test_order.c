@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "order.h"
+#include "time_order.h"
 
 #include <cmocka.h>
 

@@ -3,8 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "fake/bus_fake.h"
 #include "log/republish.h"
+#include "restore/fork_check.h"
 #include "restore/rebuild.h"
-#include "restore/recognize.h"
 #include "story.h"
 
 #include "base/file.h"

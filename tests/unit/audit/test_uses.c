@@ -4,7 +4,7 @@
 #include "index/index.h"
 #include "inspected.h"
 #include "story.h"
-#include "usage/counter.h"
+#include "usage/hsm_counter.h"
 
 #include "base/file.h"
 #include "base/str.h"

@@ -3,8 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
+#include "base/atomic_output.h"
 #include "base/file.h"
-#include "base/output.h"
 #include "base/str.h"
 
 #include <cmocka.h>

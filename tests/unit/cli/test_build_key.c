@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "ci/build_key.h"
+#include "ci/idempotency_key.h"
 
 #include <cmocka.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 
 #include "base/file.h"
 #include "base/str.h"
-#include "report.h"
+#include "output.h"
 #include "resign/resign_ids.h"
 #include "resign/resign_journal.h"
 #include "resign/resign_plan.h"

@@ -3,8 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
+#include "base/casefold.h"
 #include "base/clock.h"
-#include "base/fold.h"
 #include "base/str.h"
 #include "config/artifact/artifact.h"
 

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "config/show.h"
+#include "config/print.h"
 
 #include <cmocka.h>
 #include <stdio.h>

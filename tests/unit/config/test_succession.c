@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "codec/field.h"
-#include "config/succession.h"
+#include "config/revision_order.h"
 #include "harness/harness.h"
 
 #include <cmocka.h>

@@ -8,7 +8,7 @@
 #include "adapter/tsa/tsa.h"
 #include "base/log.h"
 #include "base/tls.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 
 #include <cmocka.h>
 #include <fcntl.h>

@@ -5,7 +5,7 @@
 
 #include "base/clock.h"
 #include "base/file.h"
-#include "base/recent.h"
+#include "base/memo.h"
 #include "crypto/certificate.h"
 #include "crypto/chain.h"
 #include "crypto/x509.h"

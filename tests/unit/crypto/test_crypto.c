@@ -4,7 +4,7 @@
 
 #include "base/hex.h"
 #include "crypto/hash.h"
-#include "crypto/person.h"
+#include "crypto/mail_identity.h"
 #include "crypto/sign.h"
 
 #include <cmocka.h>

@@ -16,16 +16,16 @@ cs_test(test_gateway_repository SOURCES test_repository.c DEPS cs_gateway_core c
 target_include_directories(test_gateway_repository PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_view SOURCES test_view.c ${CMAKE_SOURCE_DIR}/gateway/admin/config_view.c DEPS cs_harness cs_base cs_codec cs_entity cs_evidence PACKAGES Threads::Threads)
 target_include_directories(test_gateway_view PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
-cs_test(test_gateway_news SOURCES test_news.c ${CMAKE_SOURCE_DIR}/gateway/requests/news.c DEPS cs_harness cs_base PACKAGES Threads::Threads)
+cs_test(test_gateway_news SOURCES test_news.c ${CMAKE_SOURCE_DIR}/gateway/requests/event_buffer.c DEPS cs_harness cs_base PACKAGES Threads::Threads)
 target_include_directories(test_gateway_news PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
-cs_test(test_gateway_inside SOURCES test_inside.c ${CMAKE_SOURCE_DIR}/gateway/requests/inside.c ${CMAKE_SOURCE_DIR}/gateway/requests/items.c ${CMAKE_SOURCE_DIR}/gateway/http/answer.c
+cs_test(test_gateway_inside SOURCES test_inside.c ${CMAKE_SOURCE_DIR}/gateway/requests/contents_json.c ${CMAKE_SOURCE_DIR}/gateway/requests/items_json.c ${CMAKE_SOURCE_DIR}/gateway/http/answer.c
   DEPS archive_example cs_gateway_core cs_survey cs_http cs_harness cs_base PACKAGES PkgConfig::JANSSON Threads::Threads)
 target_include_directories(test_gateway_inside PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_build SOURCES test_build.c DEPS cs_harness cs_gateway_core)
-cs_test(test_gateway_waves SOURCES test_waves.c ${CMAKE_SOURCE_DIR}/gateway/submit/waves.c DEPS cs_harness cs_base PACKAGES Threads::Threads)
-cs_test(test_gateway_direct SOURCES test_direct.c ${CMAKE_SOURCE_DIR}/gateway/submit/direct.c ${CMAKE_SOURCE_DIR}/gateway/requests/waiters.c
+cs_test(test_gateway_waves SOURCES test_waves.c ${CMAKE_SOURCE_DIR}/gateway/submit/hash_batch.c DEPS cs_harness cs_base PACKAGES Threads::Threads)
+cs_test(test_gateway_direct SOURCES test_direct.c ${CMAKE_SOURCE_DIR}/gateway/submit/hash_result.c ${CMAKE_SOURCE_DIR}/gateway/requests/waiters.c
   DEPS audit_story cs_evidence PACKAGES Threads::Threads)
-cs_test(test_gateway_limiter SOURCES test_limiter.c ${CMAKE_SOURCE_DIR}/gateway/http/limiter.c DEPS fakes cs_harness cs_base PACKAGES Threads::Threads)
+cs_test(test_gateway_limiter SOURCES test_limiter.c ${CMAKE_SOURCE_DIR}/gateway/http/rate_limit.c DEPS fakes cs_harness cs_base PACKAGES Threads::Threads)
 foreach(t test_gateway_waves test_gateway_direct test_gateway_limiter)
   target_include_directories(${t} PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 endforeach()

@@ -3,7 +3,7 @@
 #include "harness/harness.h"
 
 #include "codec/field.h"
-#include "gateway/core/build.h"
+#include "gateway/core/ci_claims.h"
 
 #include <cmocka.h>
 #include <fnmatch.h>

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "core/caller.h"
+#include "core/log_redact.h"
 
 #include <cmocka.h>
 #include <string.h>

@@ -4,14 +4,14 @@
 #include "harness/harness.h"
 
 #include "core/authorize.h"
+#include "core/content_range.h"
 #include "core/multipart.h"
-#include "core/pace.h"
-#include "core/page.h"
-#include "core/part.h"
 #include "core/query.h"
+#include "core/queue_eta.h"
 #include "core/range.h"
 #include "core/route.h"
-#include "core/words.h"
+#include "core/search_terms.h"
+#include "core/web_routes.h"
 
 #include <cmocka.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "evidence/evidence.h"
-#include "submit/direct.h"
+#include "submit/hash_result.h"
 #include "trust/trust.h"
 
 #include "proto/events.pb-c.h"

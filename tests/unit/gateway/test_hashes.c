@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "harness/harness.h"
 
-#include "core/hashes.h"
+#include "core/hash_parse.h"
 
 #include <cmocka.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #include "harness/harness.h"
 
 #include "base/file.h"
-#include "requests/inside.h"
+#include "requests/contents_json.h"
 #include "unit/summary/archive.h"
 
 #include <cmocka.h>

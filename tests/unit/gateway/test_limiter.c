@@ -4,7 +4,7 @@
 #include "harness/harness.h"
 
 #include "base/clock.h"
-#include "http/limiter.h"
+#include "http/rate_limit.h"
 
 #include <cmocka.h>
 

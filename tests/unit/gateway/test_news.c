@@ -1,7 +1,7 @@
 /* Tests that a reader gets each event once at any gateway, or learns that events were dropped.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
-#include "requests/news.h"
+#include "requests/event_buffer.h"
 
 #include <cmocka.h>
 #include <string.h>

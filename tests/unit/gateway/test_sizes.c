@@ -4,7 +4,7 @@
 
 #include "codec/field.h"
 #include "codec/message.h"
-#include "core/sizes.h"
+#include "core/event_size.h"
 
 #include <cmocka.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #include "harness/harness.h"
 
 #include "base/clock.h"
-#include "submit/waves.h"
+#include "submit/hash_batch.h"
 
 #include <cmocka.h>
 #include <pthread.h>

@@ -4,7 +4,7 @@
 #include "harness/harness.h"
 
 #include "adapter/kafka/kafka.h"
-#include "connections/links.h"
+#include "connections/connections.h"
 #include "service/service.h"
 #include "topics/watch.h"
 

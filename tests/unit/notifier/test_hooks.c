@@ -4,7 +4,7 @@
 
 #include "adapter/webhook/webhook.h"
 #include "codec/field.h"
-#include "hooks.h"
+#include "webhook_payload.h"
 
 #include <cmocka.h>
 #include <string.h>

@@ -5,11 +5,11 @@
 
 #include "base/file.h"
 #include "base/str.h"
-#include "frozen.h"
+#include "freeze_text.h"
 #include "mail.h"
 #include "proto/common.pb-c.h"
 #include "proto/evidence.pb-c.h"
-#include "summary/survey.h"
+#include "summary/summary.h"
 #include "unit/summary/archive.h"
 
 #include <cmocka.h>

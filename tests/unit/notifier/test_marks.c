@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "notifier/restore/marks.h"
+#include "notifier/restore/offset_rows.h"
 
 #include <cmocka.h>
 

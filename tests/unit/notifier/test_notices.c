@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
+#include "alert_text.h"
 #include "codec/field.h"
-#include "notices.h"
 
 #include <cmocka.h>
 #include <string.h>

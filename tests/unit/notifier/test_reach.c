@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "adapter/webhook/reach.h"
+#include "adapter/webhook/address_filter.h"
 
 #include <arpa/inet.h>
 #include <cmocka.h>

@@ -3,7 +3,7 @@
 #include "harness/harness.h"
 
 #include "codec/field.h"
-#include "wishes.h"
+#include "preferences.h"
 
 #include <cmocka.h>
 

@@ -3,7 +3,7 @@
 #include "harness/harness.h"
 
 #include "adapter/openid/email_claims.h"
-#include "gateway/auth/providers.h"
+#include "gateway/auth/oidc_providers.h"
 
 #include <cmocka.h>
 

@@ -6,7 +6,7 @@
 #include "core/machine.h"
 #include "core/meter.h"
 #include "core/policy.h"
-#include "core/trouble.h"
+#include "core/readiness_cause.h"
 
 #include <cmocka.h>
 #include <stdio.h>

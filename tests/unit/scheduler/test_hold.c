@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "txn/hold.h"
+#include "txn/result_buffer.h"
 
 #include <cmocka.h>
 

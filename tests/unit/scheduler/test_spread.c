@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "core/spread.h"
+#include "core/pick_partition.h"
 
 #include <cmocka.h>
 #include <stdio.h>

@@ -10,7 +10,7 @@
 #include "codec/message.h"
 #include "crypto/hash.h"
 #include "evidence/freeze.h"
-#include "evidence/reach.h"
+#include "evidence/thaw_scope.h"
 #include "lease/lease_contents.h"
 #include "model/ids.h"
 #include "trust/trust.h"

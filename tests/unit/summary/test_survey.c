@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "archive.h"
 #include "harness/harness.h"
-#include "summary/survey.h"
+#include "summary/summary.h"
 
 #include <cmocka.h>
 #include <string.h>

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 #include "port/bus.h"
-#include "tlog/recovered.h"
+#include "tlog/declared_loss.h"
 
 #include <cmocka.h>
 #include <string.h>

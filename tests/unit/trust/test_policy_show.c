@@ -4,7 +4,7 @@
 #include "codec/field.h"
 #include "harness/harness.h"
 
-#include "admin/changes.h"
+#include "admin/change_file.h"
 #include "admin/policy_show.h"
 #include "base/arena.h"
 #include "base/mem.h"

@@ -1,7 +1,7 @@
 # Identifies the current CI build and finds the signing request that an earlier attempt of it submitted.
 # SPDX-License-Identifier: Apache-2.0
 
-# As in cli/ci/build_key.c: the first variable exists only in this CI system, and the second distinguishes its builds. None of the
+# As in cli/ci/idempotency_key.c: the first variable exists only in this CI system, and the second distinguishes its builds. None of the
 # variables changes between attempts.
 $script:BuildSystems = @(
     'GITHUB_ACTIONS GITHUB_RUN_ID GITHUB_SERVER_URL GITHUB_REPOSITORY GITHUB_JOB'

@@ -1,0 +1,180 @@
+/* Reads an OIDC token from the environment or requests one from GitHub.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "oidc_token.h"
+
+#include "adapter/curl/tls.h"
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/hex.h"
+#include "base/str.h"
+#include "output.h"
+
+#include <curl/curl.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { USUAL_LIFE_S = 300, LONGEST_LIFE_S = 86400, URL_ROOM = 4096, MAX_ANSWER = 1 << 16 };
+
+static const char *variable(const char *name)
+{
+    const char *value = getenv(name);
+    return value != NULL && *value != '\0' ? value : NULL;
+}
+
+/* Copies a token of three base64url parts (RFC 7515). Only whitespace may surround it. */
+static bool parse_token(const char *text, char out[IDENTITY_TOKEN])
+{
+    static const char blanks[] = " \t\r\n";
+    const char *token = text + strspn(text, blanks);
+    const size_t n =
+        strspn(token, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.=");
+    size_t dots = 0;
+    for (size_t i = 0; i < n; i++)
+        dots += token[i] == '.' ? 1 : 0;
+    return dots == 2 && n < IDENTITY_TOKEN && token[n + strspn(token + n, blanks)] == '\0' &&
+           cs_strf(out, IDENTITY_TOKEN, NULL, "%.*s", (int)n, token) == CS_OK;
+}
+
+enum cs_rc identity_find(const char *audience, struct identity *out, struct cs_err *err)
+{
+    const char *given = variable("COUNTERSIGN_ID_TOKEN");
+    const char *url = variable("ACTIONS_ID_TOKEN_REQUEST_URL");
+    const char *secret = variable("ACTIONS_ID_TOKEN_REQUEST_TOKEN");
+    if (given != NULL) {
+        out->audience = audience;
+        return parse_token(given, out->token)
+                   ? CS_OK
+                   : cli_wrong(err,
+                               "COUNTERSIGN_ID_TOKEN is no identity token (three parts with dots "
+                               "between them, less than %d bytes); an API token belongs in "
+                               "COUNTERSIGN_TOKEN",
+                               IDENTITY_TOKEN);
+    }
+    if (url == NULL || secret == NULL)
+        return CS_NOT_FOUND;
+    if (!cs_str_starts(url, "https://") && !cs_url_local(url) && CS_GUARD("cli-identity-plain"))
+        return cli_wrong(err, "ACTIONS_ID_TOKEN_REQUEST_URL is not https://, and the job's secret "
+                              "would go there in clear: leave it as the runner set it");
+    out->audience = audience;
+    out->url = url;
+    out->secret = secret;
+    return CS_OK;
+}
+
+/* Computes the lifetime as exp - iat, because the local clock may differ from the issuer's. */
+static int64_t life_ms(const char *token)
+{
+    CS_AUTO_BUF text = CS_BUF_INIT(IDENTITY_TOKEN);
+    CS_AUTO(json_t) claims = NULL;
+    const char *payload = token + strcspn(token, ".") + 1;
+    if (cs_base64url_decode(payload, strcspn(payload, ".="), &text, NULL) == CS_OK)
+        claims = json_loadb((const char *)text.ptr, text.len, 0, NULL);
+    const double life = json_number_value(json_object_get(claims, "exp")) -
+                        json_number_value(json_object_get(claims, "iat"));
+    return 1000 * (life >= 1 && life <= LONGEST_LIFE_S ? (int64_t)life : USUAL_LIFE_S);
+}
+
+static size_t append_body(char *p, size_t size, size_t n, void *body)
+{
+    return cs_buf_add(body, p, size * n, NULL) == CS_OK ? size * n : 0;
+}
+
+static void easy_freep(CURL **curl)
+{
+    curl_easy_cleanup(*curl);
+}
+
+static enum cs_rc make_url(const struct identity *i, char out[URL_ROOM], struct cs_err *err)
+{
+    char *audience = curl_easy_escape(NULL, i->audience, 0);
+    const enum cs_rc rc = audience == NULL
+                              ? cs_err_set(err, CS_NOMEM, "no memory")
+                              : cs_strf(out, URL_ROOM, err, "%s%caudience=%s", i->url,
+                                        strchr(i->url, '?') == NULL ? '?' : '&', audience);
+    curl_free(audience);
+    return rc;
+}
+
+/* Uses the system's CAs. The gateway's CA and our client certificate do not apply to GitHub. */
+static enum cs_rc request_token(const struct identity *i, int64_t limit_ms, struct cs_buf *body,
+                                struct cs_err *err)
+{
+    static const struct cs_tls systems;
+    CS_CLEANUP(easy_freep) CURL *curl = curl_easy_init();
+    char url[URL_ROOM];
+    char problem[CURL_ERROR_SIZE] = "";
+    long status = 0;
+    if (curl == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    CS_TRY(make_url(i, url, err));
+    curl_easy_setopt(curl, CURLOPT_URL, url);
+    curl_easy_setopt(curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+    curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, i->secret);
+    curl_easy_setopt(curl, CURLOPT_USERAGENT, "countersign");
+    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, append_body);
+    curl_easy_setopt(curl, CURLOPT_WRITEDATA, body);
+    curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)limit_ms);
+    curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, problem);
+    cs_curl_tls(curl, &systems, true);
+    const CURLcode rc = curl_easy_perform(curl);
+    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, NULL);
+    if (cs_curl_refused(rc, problem, "GitHub, for an identity token", CS_DENIED, err))
+        return CS_DENIED;
+    if (rc != CURLE_OK)
+        return cs_err_code(err, CS_RETRY, "identity.unavailable",
+                           "GitHub gave no identity token: %s", curl_easy_strerror(rc));
+    if (status >= 500 || status == 429)
+        return cs_err_code(err, CS_RETRY, "identity.unavailable",
+                           "GitHub gave no identity token: it answered %ld", status);
+    return status == 200 ? CS_OK
+                         : cs_err_code(err, CS_DENIED, "identity.refused",
+                                       "GitHub gave no identity token: it answered %ld; the job "
+                                       "needs 'permissions: id-token: write', and must still run",
+                                       status);
+}
+
+static enum cs_rc fetch(struct identity *i, int64_t limit_ms, struct cs_err *err)
+{
+    CS_AUTO_BUF body = CS_BUF_INIT(MAX_ANSWER);
+    const int64_t asked_ms = cs_monotonic_ms();
+    CS_TRY(request_token(i, limit_ms, &body, err));
+    CS_AUTO(json_t) answer = json_loadb((const char *)body.ptr, body.len, 0, NULL);
+    if (!parse_token(cli_member(answer, "value"), i->token))
+        return cs_err_code(err, CS_RETRY, "identity.unavailable",
+                           "what ACTIONS_ID_TOKEN_REQUEST_URL answered has no identity token");
+    const int64_t life = life_ms(i->token);
+    i->renew_ms = asked_ms + life / 2;
+    i->over_ms = asked_ms + life - life / 10;
+    return CS_OK;
+}
+
+enum cs_rc identity_renew(struct identity *i, int64_t limit_ms, struct cs_err *err)
+{
+    struct cs_err why = {0};
+    if (i->url == NULL || cs_monotonic_ms() < i->renew_ms)
+        return CS_OK;
+    why.rc = fetch(i, limit_ms, &why);
+    if (why.rc == CS_OK || cs_monotonic_ms() < i->over_ms) /* the old token is still valid */
+        return CS_OK;
+    *err = why;
+    return why.rc;
+}
+
+bool identity_drop(struct identity *i)
+{
+    i->renew_ms = i->over_ms = 0;
+    return i->url != NULL;
+}
+
+const char *identity_advice(void)
+{
+    if (variable("GITHUB_ACTIONS") != NULL)
+        return "give the job 'permissions: id-token: write' (pull requests from forks never get "
+               "it)";
+    if (variable("GITLAB_CI") != NULL)
+        return "give the job 'id_tokens: {COUNTERSIGN_ID_TOKEN: {aud: THE GATEWAY'S URL}}'";
+    return NULL;
+}

@@ -1,0 +1,45 @@
+/* Implements `countersign keys resume`, which lets a pool's signers try a corrected HSM PIN.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/str.h"
+#include "cli.h"
+#include "http.h"
+#include "output.h"
+
+#include <stdio.h>
+
+static enum cs_rc resume(const struct cli_args *a, json_t **out, struct cs_err *err)
+{
+    CS_AUTO(cli_http) h = NULL;
+    char url[128];
+    const char *pool = NULL;
+    CS_TRY(cli_need(a, "pool", &pool, err));
+    if (cs_strf(url, sizeof(url), NULL, "/Keys/%s/Resume", pool) != CS_OK)
+        return cli_wrong(err, "--pool %.80s: no pool has such a name", pool);
+    CS_TRY(cli_http_open(a, &h, err));
+    const struct cli_request q = {.method = "POST", .path = url, .out_fd = -1};
+    return cli_http_json(h, &q, out, err);
+}
+
+static int run_resume(const struct cli_args *a)
+{
+    CS_AUTO(json_t) j = NULL;
+    struct cs_err err = {0};
+    err.rc = resume(a, &j, &err);
+    if (err.rc != CS_OK)
+        return cli_fail(a, &err);
+    if (cli_wants_json(a))
+        cli_answer(json_incref(j));
+    else
+        printf("the signers of pool %s will try their PIN once more\n", cli_member(j, "pool"));
+    return CLI_DONE;
+}
+
+static const struct cli_flag resume_flags[] = {
+    CLI_GATEWAY_FLAGS,
+    {"pool", CLI_VALUE, NULL, "default", "The pool whose PIN file was corrected."},
+    CLI_FLAGS_END};
+
+const struct cli_command cli_keys[] = {{"keys resume",
+                                        "Lets the signers of a pool try a corrected PIN once.", "",
+                                        resume_flags, run_resume},
+                                       {NULL, NULL, NULL, NULL, NULL}};

@@ -1,0 +1,266 @@
+/* Handles POST ArtifactConfigurations/Trial. The file goes to the signers' parser, in the same
+ * sandbox (signer/DESIGN.md), and the result is rendered like a request's contents. Nothing is
+ * stored.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "artifact_dry_run.h"
+
+#include "base/file.h"
+#include "base/guard.h"
+#include "base/log.h"
+#include "base/mem.h"
+#include "base/str.h"
+#include "codec/failure.h"
+#include "core/multipart.h"
+#include "http/answer.h"
+#include "inspect/children.h"
+#include "inspect/roots.h"
+#include "requests/contents_json.h"
+#include "submit/quota.h"
+#include "summary/summary.h"
+
+#include "proto/jobs.pb-c.h"
+#include "proto/signer_internal.pb-c.h"
+
+#include <stdatomic.h>
+#include <string.h>
+#include <strings.h>
+
+enum {
+    AT_ONCE = 2, /* each run takes a core and 256 MiB */
+    MAX_TEXT = 1 << 20,
+    MAX_PARAMETERS = 64,
+    ARENA = 256 << 20,
+    TIMEOUT_MS = 120000
+};
+
+struct samples {
+    char parser[512];
+    struct roots *roots;
+    atomic_int busy;
+};
+
+struct samples *samples_open(const char *trusted_roots)
+{
+    struct cs_err err = {0};
+    struct samples *s = cs_calloc(1, sizeof(*s));
+    if (s == NULL)
+        return NULL;
+    if (child_path("countersign-parser", s->parser, sizeof(s->parser), &err) == CS_OK &&
+        roots_open(trusted_roots, "", &s->roots, &err) == CS_OK)
+        return s;
+    cs_log_warn("samples.off", CS_KS("detail", err.msg));
+    samples_close(s);
+    return NULL;
+}
+
+void samples_close(struct samples *s)
+{
+    if (s == NULL)
+        return;
+    roots_close(s->roots);
+    cs_free(s);
+}
+
+/* --- the body -----------------------------------------------------------------------------------
+ */
+
+struct sample {
+    struct call *c;
+    struct multipart mp;
+    char part[MULTIPART_MAX_NAME];
+    bool in_file;
+    struct cs_buf text; /* the current form field */
+    struct cs_blob_draft draft;
+    uint64_t limit;
+    uint64_t received;
+    Cs__Jobs__InspectionJob job;
+    Cs__Common__Artifact artifact;
+    Cs__Common__KeyValue *parameters[MAX_PARAMETERS];
+    struct cs_err err; /* the first error; the rest of the body is discarded */
+};
+
+static enum cs_rc part_begin(void *ctx, const struct multipart_part *p, struct cs_err *err)
+{
+    struct sample *s = ctx;
+    s->in_file = strcasecmp(p->name, "Artifact") == 0;
+    s->text.len = 0;
+    memcpy(s->part, p->name, sizeof(s->part));
+    if (!s->in_file)
+        return CS_OK;
+    if (s->draft.fd >= 0)
+        return cs_err_code(err, CS_INVALID, "artifact.twice", "there are two Artifact parts");
+    s->artifact.file_name =
+        cs_arena_strdup(s->c->a, p->file_name[0] != '\0' ? p->file_name : "artifact");
+    if (s->artifact.file_name == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    s->job.artifact = &s->artifact;
+    return cs_blob_begin(s->c->g->blobs, &s->draft, err);
+}
+
+static enum cs_rc part_data(void *ctx, struct cs_bytes piece, struct cs_err *err)
+{
+    struct sample *s = ctx;
+    if (!s->in_file)
+        return cs_buf_add(&s->text, piece.ptr, piece.len, err);
+    s->artifact.size += piece.len;
+    return cs_fd_write_all(s->draft.fd, piece.ptr, piece.len, err);
+}
+
+static enum cs_rc add_parameter(struct sample *s, const char *name, char *value, struct cs_err *err)
+{
+    Cs__Common__KeyValue *kv = cs_arena_alloc(s->c->a, sizeof(*kv));
+    char *key = cs_arena_strdup(s->c->a, name);
+    if (s->job.n_parameters == MAX_PARAMETERS)
+        return cs_err_code(err, CS_INVALID, "field.too_many", "at most %d parameters are accepted",
+                           MAX_PARAMETERS);
+    if (kv == NULL || key == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    cs__common__key_value__init(kv);
+    kv->key = key;
+    kv->value = value;
+    s->parameters[s->job.n_parameters++] = kv;
+    return CS_OK;
+}
+
+static enum cs_rc part_end(void *ctx, struct cs_err *err)
+{
+    struct sample *s = ctx;
+    if (s->in_file)
+        return CS_OK;
+    char *text = cs_arena_strndup(s->c->a, (const char *)s->text.ptr, s->text.len);
+    if (text == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    if (strcasecmp(s->part, "Xml") == 0) {
+        s->job.configuration_xml = cs_field_data(cs_bytes(text, s->text.len));
+        return CS_OK;
+    }
+    if (strncasecmp(s->part, "Parameters.", 11) == 0)
+        return add_parameter(s, s->part + 11, text, err);
+    return cs_err_code(err, CS_INVALID, "field.unknown",
+                       "%s: there is no such part; there are Xml, Artifact and Parameters.<name>",
+                       s->part);
+}
+
+static void sample_body(struct call *c, struct cs_bytes piece)
+{
+    struct sample *s = c->upload;
+    s->received += piece.len;
+    if (s->received > s->limit + SUBMISSION_OVERHEAD && CS_GUARD("gateway-sample-size"))
+        answer_problem(c, 413, "artifact.too_large", "Artifact",
+                       "the file is larger than the %llu bytes that are accepted",
+                       (unsigned long long)s->limit);
+    else if (s->err.rc == CS_OK)
+        s->err.rc = multipart_feed(&s->mp, piece, &s->err);
+}
+
+static void sample_gone(struct call *c)
+{
+    struct sample *s = c->upload;
+    if (s->draft.fd >= 0)
+        cs_blob_abort(&s->draft);
+    cs_buf_done(&s->text);
+}
+
+static const struct body_sink sample_sink = {.body = sample_body, .gone = sample_gone};
+
+void sample_begin(struct call *c)
+{
+    struct sample *s = cs_arena_alloc(c->a, sizeof(*s));
+    if (s == NULL) {
+        answer_later(c, "no memory");
+        return;
+    }
+    cs__jobs__inspection_job__init(&s->job);
+    cs__common__artifact__init(&s->artifact);
+    s->job.parameters = s->parameters;
+    s->c = c;
+    s->text = CS_BUF_INIT(MAX_TEXT);
+    s->draft.fd = -1;
+    s->limit = quota_file(c);
+    c->upload = s;
+    c->sink = &sample_sink;
+    const struct multipart_sink sink = {
+        .ctx = s, .begin = part_begin, .data = part_data, .end = part_end};
+    if (c->g->samples == NULL)
+        answer_later(c, "this gateway tries no files: its log says why (samples.off)");
+    else if (multipart_init(&s->mp, http_header(c->http, "Content-Type"), &sink, &s->err) != CS_OK)
+        answer_error(c, &s->err);
+}
+
+/* --- the response ----------------------------------------------------------------------------- */
+
+static enum cs_rc run_parser(struct sample *s, struct cs_arena *a, struct cs_bytes *manifest,
+                             struct cs_err *err)
+{
+    struct samples *all = s->c->g->samples;
+    struct cs_blob_draft room = {.fd = -1};
+    struct ProtobufCMessage *m = NULL;
+    CS_AUTO_FD roots = -1;
+    CS_TRY(roots_now(all->roots, &roots, err));
+    CS_TRY(cs_blob_begin(s->c->g->blobs, &room, err));
+    const struct child_question q = {.path = all->parser,
+                                     .verb = "inspect",
+                                     .in = s->draft.fd,
+                                     .out = roots,
+                                     .room = room.fd,
+                                     .message = &s->job.base,
+                                     .answer = &cs__signer__inspect_answer__descriptor,
+                                     .timeout_ms = TIMEOUT_MS};
+    const enum cs_rc rc = child_ask(&q, a, &m, err);
+    cs_blob_abort(&room);
+    CS_TRY(rc);
+    const Cs__Signer__InspectAnswer *answer = (const Cs__Signer__InspectAnswer *)m;
+    if (answer->failure != NULL)
+        return cs_failure_err(answer->failure, CS_INVALID, err);
+    *manifest = cs_bytes(answer->manifest.data, answer->manifest.len);
+    return CS_OK;
+}
+
+static enum cs_rc inspect_to_json(struct sample *s, const struct inside_wish *w, json_t *j,
+                                  struct cs_err *err)
+{
+    CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
+    struct cs_survey survey;
+    struct cs_bytes manifest;
+    if (a == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    CS_TRY(run_parser(s, a, &manifest, err));
+    CS_TRY(cs_survey_read(manifest, NULL, a, &survey, err));
+    return inside_put(s->c, j, &survey, w, err);
+}
+
+static bool finish_body(struct sample *s)
+{
+    if (s->err.rc == CS_OK)
+        s->err.rc = multipart_finish(&s->mp, &s->err);
+    if (s->err.rc != CS_OK)
+        answer_error(s->c, &s->err);
+    else if (s->job.artifact == NULL || s->job.configuration_xml.len == 0)
+        answer_problem(s->c, 400, "field.missing", s->job.artifact == NULL ? "Artifact" : "Xml",
+                       "the file is the part Artifact, the artifact configuration the part Xml");
+    else
+        return true;
+    return false;
+}
+
+void sample_end(struct call *c)
+{
+    struct sample *s = c->upload;
+    struct inside_wish w;
+    struct cs_err err = {0};
+    if (!finish_body(s) || !inside_read(c, &w))
+        return;
+    json_t *j = json_object();
+    if (atomic_fetch_add(&c->g->samples->busy, 1) < AT_ONCE)
+        err.rc = inspect_to_json(s, &w, j, &err);
+    else
+        cs_ignore(cs_err_code(&err, CS_RETRY, "sample.busy", "other files are being tried"),
+                  "the error is reported below");
+    atomic_fetch_sub(&c->g->samples->busy, 1);
+    if (err.rc == CS_OK) {
+        answer_json(c, 200, j);
+        return;
+    }
+    json_decref(j);
+    answer_error(c, &err);
+}

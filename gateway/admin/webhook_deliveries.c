@@ -1,0 +1,118 @@
+/* Lists a webhook's recent deliveries and queues redeliveries. The notifier creates and sends
+ * the deliveries (notifier/webhook/queue.h).
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/clock.h"
+#include "core/authorize.h"
+#include "http/answer.h"
+#include "http/json_fields.h"
+
+#include <string.h>
+
+enum { SHOWN = 100, DAY_MS = 86400000 };
+
+static const char *state_of(const char *state)
+{
+    if (strcmp(state, "due") == 0)
+        return "waiting";
+    return strcmp(state, "sent") == 0 || strcmp(state, "done") == 0 ? "delivered" : "failed";
+}
+
+static json_t *describe(const struct cs_rows *rows, size_t i)
+{
+    const char *state = state_of(cs_cell_text(rows, i, 3));
+    const int64_t answer = cs_cell_int(rows, i, 7);
+    json_t *j = json_pack(
+        "{s:s,s:s,s:s,s:s,s:I,s:o}", "deliveryId", cs_cell_text(rows, i, 0), "signingRequestId",
+        cs_cell_text(rows, i, 1), "status", cs_cell_text(rows, i, 2), "state", state, "attempts",
+        (json_int_t)cs_cell_int(rows, i, 4), "at", answer_time(cs_cell_int(rows, i, 5)));
+    if (strcmp(state, "waiting") == 0)
+        json_object_set_new(j, "nextAt", answer_time(cs_cell_int(rows, i, 6)));
+    if (answer != 0)
+        json_object_set_new(j, "answer", json_integer(answer));
+    answer_set(j, "detail", cs_cell_text(rows, i, 8));
+    return j;
+}
+
+/* Rows without a status are skipped. They were missing from a restored backup, and only their
+ * delivery report was recovered. */
+static void list_deliveries(struct call *c, const char *webhook_id)
+{
+    struct cs_rows rows;
+    struct cs_err err = {0};
+    const struct cs_value v[] = {CS_VT(webhook_id), CS_VI(SHOWN)};
+    json_t *all = json_array();
+    if (cs_db_query(c->db,
+                    "SELECT delivery_id, request_id, status, state, attempts, at_ms, due_at_ms, "
+                    "answer, detail FROM webhook_deliveries WHERE webhook_id=? AND status<>'' "
+                    "ORDER BY at_ms DESC LIMIT ?",
+                    v, 2, c->a, &rows, &err) != CS_OK) {
+        json_decref(all);
+        answer_error(c, &err);
+        return;
+    }
+    for (size_t i = 0; i < rows.rows; i++)
+        json_array_append_new(all, describe(&rows, i));
+    answer_json(c, 200, json_pack("{s:o}", "deliveries", all));
+}
+
+/* A redelivery gets a new id, so that receivers that drop duplicates accept it. */
+static enum cs_rc insert_redelivery(struct call *c, const char *webhook_id, const char *delivery_id,
+                                    uint64_t *added, struct cs_err *err)
+{
+    char id[CS_UUID_TEXT];
+    const int64_t now = cs_now_ms();
+    cs_uuid_random(id);
+    const struct cs_value v[] = {CS_VT(id),  CS_VI(now),         CS_VI(now + DAY_MS),
+                                 CS_VI(now), CS_VT(delivery_id), CS_VT(webhook_id)};
+    return cs_db_exec(c->db,
+                      "INSERT INTO webhook_deliveries(delivery_id, webhook_id, organization_id, "
+                      "request_id, status, state, due_at_ms, until_ms, at_ms) SELECT ?, "
+                      "webhook_id, organization_id, request_id, status, 'due', ?, ?, ? FROM "
+                      "webhook_deliveries WHERE delivery_id=? AND webhook_id=? AND state<>'due' "
+                      "AND status<>''",
+                      v, 6, added, err);
+}
+
+static void redeliver(struct call *c, const char *webhook_id)
+{
+    struct fields f = {.c = c};
+    struct cs_rows rows;
+    struct cs_err err = {0};
+    uint64_t added = 0;
+    const char *delivery_id = fields_id(&f, "deliveryId", true);
+    if (!fields_good(&f))
+        return;
+    const struct cs_value v[] = {CS_VT(delivery_id), CS_VT(webhook_id)};
+    err.rc = insert_redelivery(c, webhook_id, delivery_id, &added, &err);
+    if (err.rc == CS_OK && added == 0)
+        err.rc = cs_db_query(c->db,
+                             "SELECT 1 FROM webhook_deliveries WHERE delivery_id=? AND "
+                             "webhook_id=? AND state='due'",
+                             v, 2, c->a, &rows, &err);
+    if (err.rc != CS_OK)
+        answer_error(c, &err);
+    else if (added > 0)
+        answer_json(c, 202, json_object());
+    else if (rows.rows > 0)
+        answer_problem(c, 409, "webhooks.waiting", "deliveryId",
+                       "it is being sent still: nextAt says when it is tried again");
+    else
+        answer_forbidden(c);
+}
+
+void deliveries_end(struct call *c)
+{
+    const struct subject nothing = {0};
+    struct view_entity e;
+    if (!authorize(c->who.user, ACTION_CHANGE_ORGANIZATION, &nothing) ||
+        view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK, c->route.request, false, c->a,
+                 &e, NULL) != CS_OK ||
+        strcmp(e.organization, c->route.organization) != 0) {
+        answer_forbidden(c);
+        return;
+    }
+    if (strcmp(http_method(c->http), "POST") == 0)
+        redeliver(c, e.id);
+    else
+        list_deliveries(c, e.id);
+}

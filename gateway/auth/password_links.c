@@ -1,0 +1,249 @@
+/* Creates, mails and verifies password links, and changes passwords; see password_links.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "password_links.h"
+
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/log.h"
+#include "crypto/sealed.h"
+#include "http/answer.h"
+#include "http/json_fields.h"
+#include "login_throttle.h"
+#include "passwords.h"
+#include "requests/requests.h"
+#include "requests/status.h"
+#include "sealing_keys.h"
+#include "sessions.h"
+
+#include "proto/commands.pb-c.h"
+
+#include <string.h>
+
+enum { RESET_MS = 60 * 60 * 1000, MOST_KEYS = 8, MAX_LINK = 2048 };
+
+enum cs_rc link_make(struct call *c, const struct link_order *o, const char **out,
+                     int64_t *expires_at_ms, struct cs_err *err)
+{
+    Cs__Accounts__Link m = CS__ACCOUNTS__LINK__INIT;
+    Cs__Accounts__Account *account = NULL;
+    const char *token = NULL;
+    const int64_t time_ms =
+        o->invitation ? cs_option_number(c->g->options, "accounts.invitation_time") : RESET_MS;
+    CS_TRY(account_read(c, o->user->id, &account, err));
+    m.expires_at_s = (cs_now_ms() + time_ms) / 1000;
+    if (o->invitation)
+        CS_TRY(account_invite(c, account, m.expires_at_s, err));
+    m.user_id = o->user->id;
+    m.version = account->version;
+    m.invitation = o->invitation;
+    m.resets_second_factor = o->resets_second_factor;
+    CS_TRY(vault_seal_text(c->g->vault, VAULT_LINK, &m.base, c->a, &token, err));
+    *expires_at_ms = m.expires_at_s * 1000;
+    *out = cs_arena_printf(c->a, "%s/account#%s", c->g->public_url, token);
+    return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+}
+
+/* Encrypts one copy of the link for each currently valid notifier key. */
+static enum cs_rc seal_link(struct call *c, const char *link, Cs__Commands__AccountLinkIssued *m,
+                            struct cs_err *err)
+{
+    CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
+    struct cs_trust_key k;
+    m->links = cs_arena_alloc(c->a, MOST_KEYS * sizeof(*m->links));
+    for (size_t i = 0; cs_trust_service_key_at(trust, i, &k) && m->n_links < MOST_KEYS; i++) {
+        CS_AUTO_BUF sealed = CS_BUF_INIT(MAX_LINK);
+        char id[CS_KEY_ID];
+        Cs__Commands__SealedLink *one = cs_arena_alloc(c->a, sizeof(*one));
+        cs_key_id(k.public_key, id);
+        if (k.role != CS_ROLE_NOTIFIER ||
+            cs_trust_service_key(trust, id, cs_now_ms(), &k, NULL) != CS_OK)
+            continue;
+        CS_TRY(cs_seal_for(k.public_key, cs_bytes_str(link), &sealed, err));
+        const void *copy = cs_arena_memdup(c->a, sealed.ptr, sealed.len);
+        if (m->links == NULL || one == NULL || copy == NULL)
+            return cs_err_set(err, CS_NOMEM, "no memory");
+        cs__commands__sealed_link__init(one);
+        one->key_id = cs_arena_strdup(c->a, id);
+        one->sealed = cs_field_data(cs_bytes(copy, sealed.len));
+        m->links[m->n_links++] = one;
+    }
+    return m->n_links > 0 ? CS_OK
+                          : cs_err_code(err, CS_RETRY, "account.no_notifier",
+                                        "the registry names no notifier that could mail it");
+}
+
+enum cs_rc link_send(struct call *c, const struct link_order *o, int64_t *expires_at_ms,
+                     struct cs_err *err)
+{
+    Cs__Common__Header h = CS__COMMON__HEADER__INIT;
+    Cs__Commands__AccountLinkIssued m = CS__COMMANDS__ACCOUNT_LINK_ISSUED__INIT;
+    const char *link = NULL;
+    CS_TRY(link_make(c, o, &link, expires_at_ms, err));
+    CS_TRY(seal_link(c, link, &m, err));
+    m.header = &h;
+    m.organization_id = o->user->organization_id;
+    m.user_id = o->user->id;
+    m.invitation = o->invitation;
+    m.by = c->known ? &c->who.id : NULL;
+    m.expires_at_ms = *expires_at_ms;
+    call_release_db(c);
+    return request_command(c->g, o->user->id, &m.base, err);
+}
+
+enum cs_rc link_withdraw(struct call *c, const char *user_id, struct cs_err *err)
+{
+    Cs__Accounts__Account *account = NULL;
+    CS_TRY(account_read(c, user_id, &account, err));
+    return account->invited_until_s == 0 ? CS_OK : account_write(c, account, err);
+}
+
+/* --- using a link ----------------------------------------------------------------------------- */
+
+bool link_follow(struct call *c, const char *token, struct link_followed *out)
+{
+    struct cs_err err = {0};
+    ProtobufCMessage *m = NULL;
+    const bool ours = vault_unseal_text(c->g->vault, VAULT_LINK, token, c->a, &m, NULL) == CS_OK;
+    out->link = (const Cs__Accounts__Link *)m;
+    out->user = ours ? account_user(c, out->link->user_id) : NULL;
+    if (out->user != NULL)
+        err.rc = account_read(c, out->user->id, &out->account, &err);
+    if (err.rc != CS_OK) {
+        answer_error(c, &err);
+        return false;
+    }
+    if (out->user != NULL && out->account->version == out->link->version &&
+        (cs_now_ms() < out->link->expires_at_s * 1000 || !CS_GUARD("gateway-link-time")))
+        return true;
+    answer_problem(
+        c, 403, "account.link", NULL,
+        "this link does not work (any more): it works once, and for a while. Ask for a new "
+        "one where you sign in, or an administrator for another invitation");
+    return false;
+}
+
+static void describe(struct call *c, const struct link_followed *l)
+{
+    struct cs_rows rows;
+    const struct cs_value v[] = {CS_VT(l->user->id)};
+    json_t *j = json_pack("{s:b,s:o,s:b}", "invitation", l->link->invitation, "expiresAt",
+                          answer_time(l->link->expires_at_s * 1000), "secondFactor",
+                          l->account->totp_secret.len > 0 && !l->link->resets_second_factor);
+    if (cs_db_query(c->db, "SELECT name, email FROM users_private WHERE user_id=?", v, 1, c->a,
+                    &rows, NULL) == CS_OK &&
+        rows.rows == 1) {
+        answer_set(j, "name", cs_cell_text(&rows, 0, 0));
+        answer_set(j, "address", cs_cell_text(&rows, 0, 1));
+    }
+    answer_json(c, 200, j);
+}
+
+/* Sets the password and revokes all sessions, because an attacker may hold one. */
+static enum cs_rc set_password(struct call *c, struct link_followed *l, const char *password,
+                               struct cs_err *err)
+{
+    Cs__Accounts__Account *m = l->account;
+    CS_TRY(passwords_hash(c, password, &m->password_hash, err));
+    m->password_at_ms = cs_now_ms();
+    m->password_by_mail = !l->link->invitation;
+    if (l->link->resets_second_factor) {
+        m->totp_secret = (ProtobufCBinaryData){0};
+        m->n_recovery_sha256 = 0;
+    }
+    CS_TRY(account_write(c, m, err));
+    return session_close_all(c, m->user_id, NULL, err);
+}
+
+/* Handles {"token"} by describing the link's user. With "password", it also sets their password. */
+void link_end(struct call *c)
+{
+    struct cs_err err = {0};
+    struct fields f = {.c = c};
+    struct link_followed l = {0};
+    const char *token = fields_text(&f, "token", MAX_LINK, true);
+    const char *password = fields_text(&f, "password", 4096, false);
+    if (password != NULL && cs_password_fits(password, &err) != CS_OK)
+        fields_wrong(&f, "password", "%s", err.msg);
+    if (!fields_good(&f) || !link_follow(c, token, &l))
+        return;
+    if (password == NULL) {
+        describe(c, &l);
+        return;
+    }
+    err.rc = set_password(c, &l, password, &err);
+    if (err.rc != CS_OK) {
+        answer_error(c, &err);
+        return;
+    }
+    cs_log_info("account.password", CS_KS("user", l.user->slug),
+                CS_KS("by", l.link->invitation ? "invitation" : "mail"));
+    describe(c, &l);
+}
+
+/* --- forgotten passwords ------------------------------------------------------------------------
+ */
+
+/* The response does not reveal whether the address has an account. */
+void reset_end(struct call *c)
+{
+    struct fields f = {.c = c};
+    struct account_person people[ACCOUNTS_MOST];
+    size_t n = 0;
+    const char *address = fields_text(&f, "address", 254, true);
+    if (!fields_good(&f) || !guesses_allow(c, address))
+        return;
+    guesses_wrong(c, address); /* counted to limit the number of mails */
+    struct cs_err err = {0};
+    err.rc = account_people(c, address, NULL, people, &n, &err);
+    for (size_t i = 0; i < n && err.rc == CS_OK; i++) {
+        const struct link_order o = {.user = people[i].user};
+        Cs__Accounts__Account *m = NULL;
+        int64_t until = 0;
+        err.rc = call_take_db(c, &err);
+        if (err.rc == CS_OK)
+            err.rc = account_read(c, people[i].user_id, &m, &err);
+        if (err.rc == CS_OK && m->password_hash[0] != '\0')
+            err.rc = link_send(c, &o, &until, &err);
+    }
+    if (err.rc != CS_OK)
+        answer_error(c, &err);
+    else
+        answer_json(c, 202, json_object());
+}
+
+/* --- changing a password ---------------------------------------------------------------------- */
+
+/* Handles PUT Me/Password {"password", "newPassword"}, and revokes the user's other sessions. */
+void password_end(struct call *c)
+{
+    struct cs_err err = {0};
+    struct fields f = {.c = c};
+    Cs__Accounts__Account *m = NULL;
+    bool right = false;
+    const char *old = fields_text(&f, "password", 4096, true);
+    const char *new = fields_text(&f, "newPassword", 4096, true);
+    if (new != NULL && cs_password_fits(new, &err) != CS_OK)
+        fields_wrong(&f, "newPassword", "%s", err.msg);
+    if (!fields_good(&f) || !guesses_allow(c, c->who.user->id))
+        return;
+    err.rc = account_read(c, c->who.user->id, &m, &err);
+    if (err.rc == CS_OK)
+        err.rc = passwords_is(c, old, m->password_hash, &right, &err);
+    if (err.rc == CS_OK && !right) {
+        guesses_wrong(c, c->who.user->id);
+        answer_problem(c, 400, "account.password", "password", "this is not your password");
+        return;
+    }
+    if (err.rc == CS_OK)
+        err.rc = passwords_hash(c, new, &m->password_hash, &err);
+    if (err.rc == CS_OK) {
+        m->password_at_ms = cs_now_ms();
+        err.rc = account_write(c, m, &err);
+    }
+    if (err.rc == CS_OK)
+        err.rc = session_close_all(c, c->who.user->id, c->who.session->session_id, &err);
+    if (err.rc != CS_OK)
+        answer_error(c, &err);
+    else
+        answer_json(c, 200, json_object());
+}

@@ -1,0 +1,162 @@
+/* Reads and validates the members of JSON bodies; see json_fields.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "json_fields.h"
+
+#include "answer.h"
+#include "base/clock.h"
+#include "base/nearest.h"
+#include "base/str.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+void fields_wrong(struct fields *f, const char *name, const char *fmt, ...)
+{
+    char text[400];
+    va_list ap;
+    va_start(ap, fmt);
+    const int n = vsnprintf(text, sizeof(text), fmt, ap);
+    va_end(ap);
+    if (f->errors == NULL)
+        f->errors = json_object();
+    if (n < 0)
+        return;
+    cs_utf8_mend(text);
+    json_t *list = json_object_get(f->errors, name);
+    if (list == NULL)
+        json_object_set_new(f->errors, name, json_pack("[s]", text));
+    else
+        json_array_append_new(list, json_string(text));
+}
+
+static json_t *member(struct fields *f, const char *name)
+{
+    json_t *j = json_object_get(f->c->json, name);
+    if (f->n < FIELDS_MOST)
+        f->names[f->n++] = name;
+    return json_is_null(j) ? NULL : j;
+}
+
+const char *fields_text(struct fields *f, const char *name, size_t most, bool needed)
+{
+    const json_t *j = member(f, name);
+    const char *text = json_string_value(j);
+    if (j != NULL && text == NULL)
+        fields_wrong(f, name, "a text is expected");
+    else if (needed && (text == NULL || text[0] == '\0'))
+        fields_wrong(f, name, "it is missing");
+    else if (text != NULL && strlen(text) > most)
+        fields_wrong(f, name, "it has %zu bytes; the limit is %zu", strlen(text), most);
+    else
+        return text != NULL && text[0] != '\0' ? text : NULL;
+    return NULL;
+}
+
+const char *fields_id(struct fields *f, const char *name, bool needed)
+{
+    char *id = cs_arena_alloc(f->c->a, CS_UUID_TEXT);
+    const char *text = fields_text(f, name, CS_UUID_TEXT, needed);
+    if (text == NULL || id == NULL)
+        return NULL;
+    if (cs_uuid_parse(text, id, NULL) == CS_OK)
+        return id;
+    fields_wrong(f, name, "an id like 123e4567-e89b-42d3-a456-426614174000 is expected");
+    return NULL;
+}
+
+int64_t fields_number(struct fields *f, const char *name, int64_t low, int64_t high,
+                      int64_t missing)
+{
+    const json_t *j = member(f, name);
+    const int64_t v = json_integer_value(j);
+    if (j == NULL)
+        return missing;
+    if (json_is_integer(j) && v >= low && v <= high)
+        return v;
+    fields_wrong(f, name, "a number from %lld to %lld is expected", (long long)low,
+                 (long long)high);
+    return missing;
+}
+
+bool fields_boolean(struct fields *f, const char *name, bool missing)
+{
+    const json_t *j = member(f, name);
+    if (j == NULL)
+        return missing;
+    if (!json_is_boolean(j))
+        fields_wrong(f, name, "true or false is expected");
+    return json_is_true(j);
+}
+
+char **fields_texts(struct fields *f, const char *name, size_t most, size_t *n, bool *said)
+{
+    const json_t *j = member(f, name);
+    const json_t *one = NULL;
+    size_t i = 0;
+    char **list = cs_arena_alloc(f->c->a, (json_array_size(j) + 1) * sizeof(*list));
+    *n = 0;
+    *said = j != NULL;
+    if (j != NULL && !json_is_array(j))
+        fields_wrong(f, name, "a list is expected");
+    else if (json_array_size(j) > most)
+        fields_wrong(f, name, "at most %zu entries", most);
+    else
+        json_array_foreach(j, i, one)
+        {
+            if (json_string_value(one) == NULL)
+                fields_wrong(f, name, "texts are expected in this list");
+            else if (list != NULL)
+                list[(*n)++] = cs_field_text(json_string_value(one));
+        }
+    return list;
+}
+
+json_t *fields_object(struct fields *f, const char *name)
+{
+    json_t *j = member(f, name);
+    if (j == NULL || json_is_object(j))
+        return j;
+    fields_wrong(f, name, "an object is expected");
+    return NULL;
+}
+
+int64_t fields_time(struct fields *f, const char *name)
+{
+    int64_t ms = 0;
+    const char *text = fields_text(f, name, CS_TIME_TEXT, false);
+    if (text != NULL && cs_time_parse(text, &ms, NULL) != CS_OK)
+        fields_wrong(f, name, "a moment like 2026-12-31T23:59:59Z is expected");
+    return ms;
+}
+
+/* Unknown members are errors, because a misspelled one would otherwise be silently ignored. */
+static void refuse_unknown(struct fields *f)
+{
+    const char *name = NULL;
+    json_t *value = NULL;
+    json_object_foreach(f->c->json, name, value)
+    {
+        struct cs_nearest near = {.typed = name};
+        bool known = false;
+        for (size_t i = 0; i < f->n; i++) {
+            known = known || strcmp(f->names[i], name) == 0;
+            cs_nearest_try(&near, f->names[i]);
+        }
+        if (!known)
+            fields_wrong(f, name, "nothing is called so here%s%s%s",
+                         near.name == NULL ? "" : ", did you mean '",
+                         near.name == NULL ? "" : near.name, near.name == NULL ? "" : "'?");
+    }
+}
+
+bool fields_good(struct fields *f)
+{
+    refuse_unknown(f);
+    if (f->errors == NULL)
+        return true;
+    answer_problem_with(f->c, 400, "fields.invalid", "errors", f->errors,
+                        "nothing was changed: 'errors' names what is wrong");
+    f->errors = NULL;
+    return false;
+}

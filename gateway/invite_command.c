@@ -1,0 +1,73 @@
+/* Implements 'countersign-gateway invite', which prints an invitation link when mail is not an
+ * option. It needs no permission other than read access to the gateway's files.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "auth/password_links.h"
+#include "base/str.h"
+#include "codec/message.h"
+
+#include "proto/config.pb-c.h"
+
+#include <stdio.h>
+
+static enum cs_rc find_user(struct call *c, const char *slug, const char *organization,
+                            const Cs__Config__User **out, struct cs_err *err)
+{
+    struct cs_rows rows;
+    ProtobufCMessage *m = NULL;
+    const struct cs_value v[] = {CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_USER), CS_VT(slug),
+                                 CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION),
+                                 CS_VT(organization)};
+    CS_TRY(
+        cs_db_query(c->db,
+                    "SELECT u.body FROM config_revisions u JOIN config_revisions o ON "
+                    "o.entity_id=u.organization_id AND o.is_head WHERE u.kind=? AND u.slug=? AND "
+                    "u.is_head AND NOT u.deleted AND o.kind=? AND ? IN ('', o.slug)",
+                    v, 4, c->a, &rows, err));
+    if (rows.rows == 0)
+        return cs_err_set(err, CS_NOT_FOUND, "there is no user '%s'", slug);
+    if (rows.rows > 1)
+        return cs_err_set(err, CS_INVALID,
+                          "there is a user '%s' in %zu organisations: say --organization", slug,
+                          rows.rows);
+    CS_TRY(cs_message_unpack(&cs__config__user__descriptor, cs_cell(&rows, 0, 0), c->a, &m, err));
+    *out = (const Cs__Config__User *)m;
+    return (*out)->is_ci || (*out)->disabled
+               ? cs_err_set(err, CS_INVALID, "'%s' is a CI user, or disabled", slug)
+               : CS_OK;
+}
+
+static enum cs_rc invite(struct gateway *g, struct call *c, const struct cs_options *o,
+                         struct cs_err *err)
+{
+    struct link_order order = {.invitation = true};
+    const char *link = NULL;
+    int64_t until = 0;
+    const char *slug = cs_option_text(o, "user");
+    if (slug[0] == '\0')
+        return cs_err_set(err, CS_INVALID, "say --user");
+    CS_TRY(wiring_open(g, o, err));
+    g->public_url = cs_option_text(o, "public_url");
+    if (g->vault == NULL)
+        return cs_err_set(err, CS_INVALID, "accounts.key is not set: nobody signs in here");
+    CS_TRY(dbpool_take(g->db, &c->db, err));
+    CS_TRY(find_user(c, slug, cs_option_text(o, "organization"), &order.user, err));
+    CS_TRY(link_make(c, &order, &link, &until, err));
+    puts(link);
+    return CS_OK;
+}
+
+int invite_run(const struct cs_options *o)
+{
+    struct gateway g = {0};
+    struct call c = {.g = &g, .a = cs_arena_new(1 << 20)};
+    struct cs_err err = {0};
+    const enum cs_rc rc =
+        c.a == NULL ? cs_err_set(&err, CS_NOMEM, "no memory") : invite(&g, &c, o, &err);
+    if (rc != CS_OK)
+        fprintf(stderr, "countersign-gateway invite: %s\n", err.msg);
+    if (c.db != NULL)
+        dbpool_give(g.db, c.db);
+    wiring_close(&g);
+    cs_arena_free(c.a);
+    return rc == CS_OK ? 0 : 1;
+}

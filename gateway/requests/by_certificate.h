@@ -1,0 +1,11 @@
+/* Finds the signing policy revisions that used a certificate, so that requests can be filtered
+ * by certificate.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+#include "list_query.h"
+#include "requests.h"
+
+/* Lists the revision ranges for the certificate with this slug (ignoring case), in the call's
+ * arena. The list is empty for an unknown slug. Needs c->db. */
+enum cs_rc signed_with(struct call *c, const char *slug, const struct pages_revisions **out,
+                       size_t *n, struct cs_err *err) CS_MUST_CHECK;

@@ -1,0 +1,12 @@
+/* Deletes stored files that belong to no signing request. DESIGN.md, "Orphaned files", has the
+ * rule.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+#include "gateway.h"
+
+/* Runs one sweep and returns the number of files deleted. It keeps files whose status is unknown
+ * because Kafka or MariaDB is unavailable or the scheduler lags. */
+int sweep_once(struct gateway *g);
+/* Runs one sweep and purges old submissions. This is a periodic.h callback; it returns the
+ * milliseconds until the next call. */
+int64_t sweep_now_and_again(void *gateway);

@@ -1,0 +1,115 @@
+/* Validates certificates for configuration changes and submissions; see certificate_check.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "certificate_check.h"
+
+#include "base/clock.h"
+#include "base/guard.h"
+#include "codec/field.h"
+#include "config/certificate.h"
+#include "crypto/certificate.h"
+#include "http/answer.h"
+#include "keys/key_ownership.h"
+
+#include <string.h>
+
+const char *certificate_refused(struct call *c, const Cs__Config__Certificate *m,
+                                struct cs_err *err)
+{
+    struct view_entity e;
+    struct cs_certificate_facts facts;
+    const Cs__Config__Certificate *before = NULL;
+    if (m->n_chain == 0)
+        return "it has no certificate";
+    if (cs_certificate_describe(cs_field_bytes(&m->chain[0]), &facts, err) != CS_OK)
+        return err->msg;
+    if (!cs_bytes_eq(cs_field_bytes(&m->spki_sha256),
+                     cs_bytes(facts.spki_sha256, sizeof(facts.spki_sha256))))
+        return "spkiSha256 is not that of its certificate's key";
+    if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, m->id, false, c->a, &e,
+                 NULL) == CS_OK)
+        before = (const Cs__Config__Certificate *)e.message;
+    if (cs_certificate_revocation(before, m, cs_now_ms(), err) != CS_OK &&
+        CS_GUARD("gateway-certificate-revocation"))
+        return err->msg;
+    if (cs_certificate_same(before, m) || cs_certificate_accept(m, cs_now_ms(), err) == CS_OK ||
+        strcmp(err->code, "certificate.not_yet_valid") == 0) /* it may be added in advance */
+        return NULL;
+    return CS_GUARD("gateway-certificate") ? err->msg : NULL;
+}
+
+/* Returns advice for the submitter when the certificate can no longer sign. */
+static const char *submitter_advice(struct call *c, const Cs__Config__Certificate *m)
+{
+    struct view_entity e;
+    char from[CS_TIME_TEXT];
+    if (m->successor_id[0] == '\0' ||
+        view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, m->successor_id, false,
+                 c->a, &e, NULL) != CS_OK)
+        return "An administrator has to name its successor, or another certificate in the signing "
+               "policy: then submit it again";
+    cs_time_format(m->successor_from_ms, from);
+    const char *text =
+        m->successor_from_ms > cs_now_ms()
+            ? cs_arena_printf(c->a, "Its successor '%s' signs from %s on: submit it again then",
+                              e.slug, from)
+            : cs_arena_printf(c->a,
+                              "Its successor '%s' takes over in a minute, or once administrators "
+                              "have signed that change: submit it again then",
+                              e.slug);
+    return text == NULL ? "Submit it again later" : text;
+}
+
+static enum cs_rc check_chain_cached(struct gateway *g, const Cs__Config__Certificate *m,
+                                     struct cs_err *err)
+{
+    pthread_mutex_lock(&g->chains_lock);
+    const enum cs_rc rc = cs_certificate_check(m, cs_now_ms(), &g->chains, err);
+    pthread_mutex_unlock(&g->chains_lock);
+    return rc;
+}
+
+/* Returns false after it answered that the organization may not use the key. */
+static bool may_use_key(struct call *c, const Cs__Config__Certificate *m, const char *field)
+{
+    struct cs_err err = {0};
+    const char *alert = NULL;
+    if (!CS_GUARD("gateway-submission-owner") ||
+        key_ownership_check_certificate(c, m, &alert, &err) == CS_OK)
+        return true;
+    answer_problem(c, 400, err.code, field, "Certificate '%s' cannot sign. %s", m->slug, err.msg);
+    return false;
+}
+
+bool certificate_signs(struct call *c, const Cs__Config__SigningPolicy *p, bool hash,
+                       const char *field)
+{
+    struct cs_err err = {0};
+    struct cs_floor floor;
+    struct view_entity e;
+    if (!CS_GUARD("gateway-submission-certificate") ||
+        view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, p->certificate_id, false,
+                 c->a, &e, NULL) != CS_OK)
+        return true; /* the scheduler reports the missing certificate */
+    const Cs__Config__Certificate *m = (const Cs__Config__Certificate *)e.message;
+    if (check_chain_cached(c->g, m, &err) != CS_OK && (!hash || cs_certificate_ended(&err))) {
+        if (cs_certificate_standing(m, NULL) != CS_OK) {
+            answer_problem(c, 400, err.code, field,
+                           "nothing new is signed with certificate '%s': %s. %s", m->slug, err.msg,
+                           submitter_advice(c, m));
+            return false;
+        }
+        answer_problem(c, 400, err.code, field,
+                       "nothing signed with certificate '%s' would verify: %s", m->slug, err.msg);
+        return false;
+    }
+    cs_live_look_now(c->g->live); /* the minimum key policy may have just been set */
+    CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
+    if (cs_trust_floor(trust, m->organization_id, m->pool, cs_field_bytes(&m->spki_sha256), &floor,
+                       &err) == CS_OK)
+        return may_use_key(c, m, field);
+    answer_problem(c, 400, err.code, field,
+                   "nothing may be signed with certificate '%s': %s. If it is the right one for "
+                   "the key '%s': countersign trust floor --certificate",
+                   m->slug, err.msg, m->key_label);
+    return false;
+}

@@ -1,0 +1,302 @@
+/* Detects duplicates by fingerprint and by Idempotency-Key; see idempotency.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "idempotency.h"
+
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/hex.h"
+#include "base/str.h"
+#include "crypto/hash.h"
+#include "model/ids.h"
+#include "requests/requests.h"
+
+#include <string.h>
+
+enum { FIRST_FAILED_STATE = 8, HEX = 2 * CS_SHA256_SIZE, CLOCKS_MS = 60000 };
+
+void repeat_begin(struct repeat *r)
+{
+    uint8_t mac[CS_SHA256_SIZE];
+    if (r->idempotency_key == NULL) {
+        cs_uuid_random(r->request_id);
+        return;
+    }
+    const struct cs_bytes parts[] = {cs_bytes_str(r->organization), cs_bytes_str(r->user_id),
+                                     cs_bytes_str(r->idempotency_key)};
+    cs_hmac(cs_bytes_str("countersign"), "countersign/request-id/v1", parts, 3, mac);
+    cs_uuid_from_bytes(mac, r->request_id);
+}
+
+void repeat_begin_beside(struct repeat *r, const char *like, int partitions)
+{
+    const int64_t now_ms = cs_now_ms();
+    uint8_t random[CS_SHA256_SIZE];
+    cs_random(random, sizeof(random));
+    do {
+        cs_sha256(random, sizeof(random), random);
+        cs_uuid_of_time(now_ms, random, r->request_id);
+    } while (like != NULL && partitions > 0 &&
+             cs_partition_of(r->request_id, partitions) != cs_partition_of(like, partitions));
+}
+
+/* --- the database -------------------------------------------------------------------------------
+ */
+
+/* Classifies the submission by comparing it with the stored fingerprint. */
+static enum known compare_fingerprint(const struct repeat *r, struct cs_bytes found)
+{
+    if (cs_bytes_eq(found, cs_bytes(r->fingerprint, CS_SHA256_SIZE)))
+        return KNOWN_DONE;
+    return cs_bytes_eq(found, cs_bytes(r->former, CS_SHA256_SIZE)) ? KNOWN_FORMER : KNOWN_OTHER;
+}
+
+/* An Idempotency-Key stays known as long as its request exists, although the row in
+ * 'submissions' is deleted after some days (retention.c). */
+static enum cs_rc find_in_records(struct cs_db *db, const struct repeat *r, struct cs_arena *a,
+                                  enum known *out, struct cs_err *err)
+{
+    struct found_request f;
+    const enum cs_rc rc = request_read(db, r->request_id, NULL, a, &f, err);
+    if (rc == CS_NOT_FOUND || !CS_GUARD("gateway-idempotency-records"))
+        return CS_OK;
+    CS_TRY(rc);
+    *out = compare_fingerprint(r, cs_field_bytes(&f.request->fingerprint));
+    return CS_OK;
+}
+
+static enum cs_rc find_in_database(struct gateway *g, struct cs_db *db, struct repeat *r,
+                                   struct cs_arena *a, enum known *out, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value by_id[] = {CS_VT(r->request_id)};
+    const struct cs_value by_print[] = {
+        CS_VT(r->organization), CS_VB(cs_bytes(r->fingerprint, CS_SHA256_SIZE)),
+        CS_VI(cs_now_ms() - cs_option_number(g->options, "idempotency.window"))};
+    if (r->idempotency_key != NULL)
+        CS_TRY(cs_db_query(db,
+                           "SELECT request_id, acknowledged, fingerprint FROM submissions "
+                           "WHERE request_id=?",
+                           by_id, 1, a, &rows, err));
+    else
+        CS_TRY(
+            cs_db_query(db,
+                        "SELECT s.request_id, s.acknowledged OR q.state IS NOT NULL, s.fingerprint "
+                        "FROM submissions s LEFT JOIN "
+                        "requests q ON q.request_id=s.request_id WHERE s.organization_id=? AND "
+                        "s.fingerprint=? AND s.created_at_ms>=? AND (q.state IS NULL OR q.state<8) "
+                        "ORDER BY s.created_at_ms LIMIT 1",
+                        by_print, 3, a, &rows, err));
+    if (rows.rows == 0)
+        return r->idempotency_key != NULL ? find_in_records(db, r, a, out, err) : CS_OK;
+    *out = compare_fingerprint(r, cs_cell(&rows, 0, 2));
+    if (*out != KNOWN_DONE)
+        return CS_OK;
+    memcpy(r->request_id, cs_cell_text(&rows, 0, 0), CS_UUID_TEXT - 1);
+    r->request_id[CS_UUID_TEXT - 1] = '\0';
+    *out = cs_cell_int(&rows, 0, 1) != 0 ? KNOWN_DONE : KNOWN_UNSENT;
+    return CS_OK;
+}
+
+/* --- the cache ----------------------------------------------------------------------------------
+ */
+
+/* With an Idempotency-Key, the cache maps the request id to the fingerprint. Without one, it
+ * maps the fingerprint to the request id. */
+struct entry {
+    char key[CS_CACHE_KEY];
+    char value[HEX + 1];
+};
+
+static enum cs_rc entry_of(const struct repeat *r, struct entry *e, struct cs_err *err)
+{
+    char hex[HEX + 1];
+    cs_hex_encode(r->fingerprint, CS_SHA256_SIZE, hex);
+    if (r->idempotency_key != NULL) {
+        CS_TRY(cs_strf(e->key, sizeof(e->key), err, "request:%s", r->request_id));
+        return cs_strf(e->value, sizeof(e->value), err, "%s", hex);
+    }
+    CS_TRY(cs_strf(e->key, sizeof(e->key), err, "repeat:%s:%s", r->organization, hex));
+    return cs_strf(e->value, sizeof(e->value), err, "%s", r->request_id);
+}
+
+/* Classifies the submission by the cached value. */
+static void compare_cached(struct repeat *r, const struct entry *e, const char *cached,
+                           enum known *out)
+{
+    if (r->idempotency_key != NULL) {
+        char former[HEX + 1];
+        cs_hex_encode(r->former, CS_SHA256_SIZE, former);
+        *out = strcmp(cached, e->value) == 0 ? KNOWN_UNSENT
+               : strcmp(cached, former) == 0 ? KNOWN_FORMER
+                                             : KNOWN_OTHER;
+        return;
+    }
+    if (!cs_uuid_valid(cached))
+        return;
+    memcpy(r->request_id, cached, CS_UUID_TEXT);
+    *out = KNOWN_UNSENT;
+}
+
+/* Sets *out if the request failed, expired, or was denied or canceled. Submitting again is then
+ * a new attempt. */
+static enum cs_rc has_failed(struct cs_db *db, const char *request_id, struct cs_arena *a,
+                             bool *out, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value v[] = {CS_VT(request_id)};
+    *out = false;
+    if (db == NULL)
+        return CS_OK;
+    CS_TRY(cs_db_query(db, "SELECT state FROM requests WHERE request_id=?", v, 1, a, &rows, err));
+    *out = rows.rows == 1 && cs_cell_int(&rows, 0, 0) >= FIRST_FAILED_STATE;
+    return CS_OK;
+}
+
+/* Returns CS_EXISTS if another submission already has this cache key. */
+static enum cs_rc claim(const struct cs_cache *cache, const struct repeat *r, const struct entry *e,
+                        int64_t window, struct cs_buf *cached)
+{
+    if (!r->only_look)
+        return cache->claim(cache->self, e->key, cs_bytes_str(e->value), window, cached, NULL);
+    return cache->get(cache->self, e->key, cached, NULL) == CS_OK ? CS_EXISTS : CS_OK;
+}
+
+/* An unavailable or emptied cache is not an error. It just finds nothing. */
+static enum cs_rc find_in_cache(struct gateway *g, struct cs_db *db, struct repeat *r,
+                                struct cs_arena *a, enum known *out, struct cs_err *err)
+{
+    CS_AUTO_BUF cached = CS_BUF_INIT(CS_CACHE_VALUE);
+    struct entry e;
+    bool over = false;
+    char mine[CS_UUID_TEXT];
+    const int64_t window = cs_option_number(g->options, "idempotency.window");
+    if (g->cache == NULL || !CS_GUARD("gateway-repeat-cache"))
+        return CS_OK;
+    CS_TRY(entry_of(r, &e, err));
+    memcpy(mine, r->request_id, sizeof(mine));
+    if (claim(g->cache, r, &e, window, &cached) != CS_EXISTS || cs_buf_cstr(&cached) == NULL)
+        return CS_OK;
+    compare_cached(r, &e, cs_buf_cstr(&cached), out);
+    if (*out != KNOWN_UNSENT)
+        return CS_OK;
+    CS_TRY(has_failed(db, r->request_id, a, &over, err));
+    if (!over || r->idempotency_key != NULL)
+        return CS_OK;
+    memcpy(r->request_id, mine, sizeof(mine));
+    *out = KNOWN_NOT;
+    if (!r->only_look)
+        cs_ignore(g->cache->set(g->cache->self, e.key, cs_bytes_str(e.value), window, NULL),
+                  "the database also detects duplicates");
+    return CS_OK;
+}
+
+enum cs_rc repeat_find(struct gateway *g, struct cs_db *db, struct repeat *r, struct cs_arena *a,
+                       enum known *out, struct cs_err *err)
+{
+    *out = KNOWN_NOT;
+    if (!CS_GUARD("gateway-idempotency"))
+        return CS_OK;
+    if (db != NULL)
+        CS_TRY(find_in_database(g, db, r, a, out, err));
+    if (*out == KNOWN_DONE && submission_is_lost(g, db, r->request_id, a))
+        *out = KNOWN_UNSENT;
+    return *out == KNOWN_NOT ? find_in_cache(g, db, r, a, out, err) : CS_OK;
+}
+
+/* --- batches ---------------------------------------------------------------------------------- */
+
+static enum cs_rc sift_by_database(struct cs_db *db, const struct repeat **list, size_t *n,
+                                   struct cs_arena *a, struct cs_err *err)
+{
+    static const struct cs_db_list sql =
+        CS_DB_IN("SELECT DISTINCT fingerprint FROM submissions FORCE INDEX (by_fingerprint) WHERE "
+                 "organization_id=? AND fingerprint IN");
+    struct cs_value v[1 + CS_DB_LIST] = {CS_VT(list[0]->organization)};
+    struct cs_rows rows;
+    size_t left = 0;
+    for (size_t i = 0; i < *n; i++)
+        v[1 + i] = CS_VB(cs_bytes(list[i]->fingerprint, CS_SHA256_SIZE));
+    CS_TRY(cs_db_query_in(db, &sql, (struct cs_db_values){v, 1, 1 + *n}, a, &rows, err));
+    for (size_t i = 0; i < *n; i++) {
+        bool known = false;
+        for (size_t k = 0; k < rows.rows; k++)
+            known = known || cs_bytes_eq(cs_cell(&rows, k, 0), v[1 + i].bytes);
+        for (size_t k = 0; k < i; k++)
+            known = known || cs_bytes_eq(v[1 + k].bytes, v[1 + i].bytes);
+        if (!known)
+            list[left++] = list[i];
+    }
+    *n = left;
+    return CS_OK;
+}
+
+static enum cs_rc sift_by_cache(struct gateway *g, const struct repeat **list, size_t *n,
+                                struct cs_err *err)
+{
+    struct entry entries[CS_DB_LIST];
+    struct cs_cache_claim claims[CS_DB_LIST];
+    const int64_t window = cs_option_number(g->options, "idempotency.window");
+    size_t left = 0;
+    for (size_t i = 0; i < *n; i++) {
+        CS_TRY(entry_of(list[i], &entries[i], err));
+        claims[i] =
+            (struct cs_cache_claim){.key = entries[i].key, .value = cs_bytes_str(entries[i].value)};
+    }
+    cs_ignore(g->cache->claim_all(g->cache->self, claims, *n, window, NULL),
+              "an unavailable cache finds no duplicates");
+    for (size_t i = 0; i < *n; i++) {
+        if (!claims[i].taken)
+            list[left++] = list[i];
+    }
+    *n = left;
+    return CS_OK;
+}
+
+enum cs_rc repeat_sift(struct gateway *g, struct cs_db *db, const struct repeat **list, size_t *n,
+                       struct cs_arena *a, struct cs_err *err)
+{
+    if (!CS_GUARD("gateway-idempotency"))
+        return CS_OK;
+    CS_TRY(sift_by_database(db, list, n, a, err));
+    return g->cache != NULL && CS_GUARD("gateway-repeat-cache") ? sift_by_cache(g, list, n, err)
+                                                                : CS_OK;
+}
+
+/* --- before the artifact arrives -------------------------------------------------------------- */
+
+/* Without a key, only the artifact identifies a duplicate. But there can be none if the policy
+ * had no recent request, and none of the newest submissions of the organization is still
+ * unapplied. */
+static bool has_no_recent_submission(struct gateway *g, struct cs_db *db, const struct repeat *r,
+                                     const char *policy_id, struct cs_arena *a)
+{
+    struct cs_rows rows;
+    const int64_t from =
+        cs_now_ms() - cs_option_number(g->options, "idempotency.window") - CLOCKS_MS;
+    const struct cs_value v[] = {CS_VT(policy_id), CS_VI(from), CS_VI(from),
+                                 CS_VT(r->organization)};
+    return cs_db_query(db,
+                       "(SELECT 1 FROM requests WHERE policy_id=? AND submitted_at_ms>=? LIMIT 1) "
+                       "UNION ALL (SELECT 1 FROM (SELECT request_id, organization_id FROM "
+                       "submissions WHERE created_at_ms>=? ORDER BY created_at_ms DESC LIMIT 1000) "
+                       "s LEFT JOIN requests q ON q.request_id=s.request_id WHERE "
+                       "q.request_id IS NULL AND s.organization_id=? LIMIT 1)",
+                       v, 4, a, &rows, NULL) == CS_OK &&
+           rows.rows == 0;
+}
+
+bool repeat_may_come(struct gateway *g, struct repeat *r, const char *policy_id, struct cs_arena *a)
+{
+    static const uint8_t none[CS_SHA256_SIZE];
+    struct cs_db *db = NULL;
+    enum known known = KNOWN_NOT;
+    r->only_look = true;
+    r->fingerprint = r->former = none;
+    if (dbpool_take(g->db, &db, NULL) != CS_OK)
+        return true;
+    const bool may = r->idempotency_key == NULL
+                         ? !has_no_recent_submission(g, db, r, policy_id, a)
+                         : repeat_find(g, db, r, a, &known, NULL) != CS_OK || known != KNOWN_NOT;
+    dbpool_give(g->db, db);
+    return may;
+}

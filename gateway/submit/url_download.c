@@ -1,0 +1,97 @@
+/* Downloads files into draft blobs; see url_download.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "url_download.h"
+
+#include "base/mem.h"
+#include "crypto/hash.h"
+#include "quota.h"
+
+struct retrievals {
+    struct cs_retriever *retriever;
+    int most;
+    atomic_int under_way;
+};
+
+enum cs_rc retrievals_open(const struct cs_options *o, struct retrievals **out, struct cs_err *err)
+{
+    const struct cs_retriever_options options = {
+        .networks = cs_option_text(o, "retrieval.networks"),
+        .allow_plain = cs_option_number(o, "retrieval.allow_plain") != 0,
+        .tls = {.on = true, .ca_file = cs_option_text(o, "retrieval.ca_file")},
+        .timeout_ms = cs_option_number(o, "retrieval.timeout")};
+    CS_AUTO(cs_retriever) retriever = NULL;
+    CS_TRY(cs_retriever_open(&options, &retriever, err));
+    struct retrievals *r = cs_calloc(1, sizeof(*r));
+    if (r == NULL)
+        return cs_err_set(err, CS_NOMEM, "no memory");
+    r->retriever = CS_STEAL(retriever);
+    r->most = (int)cs_option_number(o, "retrieval.concurrent");
+    *out = r;
+    return CS_OK;
+}
+
+void retrievals_end(struct retrievals *r)
+{
+    cs_retriever_stop(r->retriever);
+}
+
+void retrievals_close(struct retrievals *r)
+{
+    if (r == NULL)
+        return;
+    cs_retriever_close(r->retriever);
+    cs_free(r);
+}
+
+struct cs_retriever *retrievals_retriever(struct retrievals *r)
+{
+    return r->retriever;
+}
+
+struct download {
+    struct cs_blob_draft *draft;
+    struct cs_sha256_stream *hash;
+    uint64_t size;
+};
+
+static enum cs_rc write_piece(void *ctx, struct cs_bytes piece, struct cs_err *err)
+{
+    struct download *d = ctx;
+    d->size += piece.len;
+    cs_sha256_stream_add(d->hash, piece.ptr, piece.len);
+    return cs_blob_add(d->draft, piece, d->size, err);
+}
+
+static enum cs_rc download(struct call *c, const struct cs_retrieval *what,
+                           struct retrieved_file *out, struct cs_err *err)
+{
+    struct cs_retrieval limited = *what;
+    limited.max_bytes = quota_file(c);
+    CS_TRY(cs_blob_begin(c->g->blobs, &out->draft, err));
+    struct download d = {.draft = &out->draft, .hash = cs_sha256_stream_new()};
+    const enum cs_rc rc = d.hash == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
+                                         : cs_retrieve(c->g->retrievals->retriever, &limited,
+                                                       write_piece, &d, &out->answer, err);
+    if (rc == CS_OK)
+        cs_sha256_stream_final(d.hash, out->sha256);
+    else
+        cs_blob_abort(&out->draft);
+    cs_sha256_stream_free(d.hash);
+    return rc;
+}
+
+enum cs_rc retrieval_fetch(struct call *c, const struct cs_retrieval *what,
+                           struct retrieved_file *out, struct cs_err *err)
+{
+    struct retrievals *r = c->g->retrievals;
+    *out = (struct retrieved_file){.draft = {.fd = -1}};
+    const bool room = atomic_fetch_add(&r->under_way, 1) < r->most;
+    const enum cs_rc rc =
+        room ? download(c, what, out, err)
+             : cs_err_code(err, CS_RETRY, "retrieval.busy",
+                           "this gateway is fetching %d files already (retrieval.concurrent): "
+                           "submit again in a moment",
+                           r->most);
+    atomic_fetch_sub(&r->under_way, 1);
+    return rc;
+}

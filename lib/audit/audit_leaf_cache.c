@@ -1,0 +1,49 @@
+/* Stores copies of leaves in an arena.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "audit_leaf_cache.h"
+
+#include "base/mem.h"
+#include "codec/message.h"
+
+#include "proto/audit.pb-c.h"
+
+enum { ARENA = 1 << 30 };
+
+enum cs_rc audit_kept_init(struct audit_kept *k, struct cs_err *err)
+{
+    *k = (struct audit_kept){.a = cs_arena_new(ARENA)};
+    return k->a != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+}
+
+void audit_kept_done(struct audit_kept *k)
+{
+    cs_arena_free(k->a);
+    cs_free(k->leaves);
+    *k = (struct audit_kept){.a = NULL};
+}
+
+void audit_kept_forget(struct audit_kept *k)
+{
+    k->n = 0;
+    cs_arena_reset(k->a);
+}
+
+enum cs_rc audit_keep(struct audit_kept *k, const struct audit_leaf *l, struct cs_err *err)
+{
+    ProtobufCMessage *m = NULL;
+    const void *copy = cs_arena_memdup(k->a, l->bytes.ptr, l->bytes.len);
+    if (copy == NULL)
+        return cs_err_set(err, CS_LIMIT, "no memory for so many records");
+    CS_TRY(cs_message_unpack(&cs__audit__log_entry__descriptor, cs_bytes(copy, l->bytes.len), k->a,
+                             &m, err));
+    if (k->n == k->room) {
+        struct audit_kept_leaf *grown = cs_realloc(k->leaves, 2 * k->room + 64, sizeof(*grown));
+        if (grown == NULL)
+            return cs_err_set(err, CS_NOMEM, "no memory");
+        k->leaves = grown;
+        k->room = 2 * k->room + 64;
+    }
+    k->leaves[k->n++] =
+        (struct audit_kept_leaf){.index = l->index, .entry = (const Cs__Audit__LogEntry *)m};
+    return CS_OK;
+}

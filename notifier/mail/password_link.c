@@ -1,0 +1,49 @@
+/* Verifies a gateway's AccountLinkIssued event and decrypts its link; see password_link.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "password_link.h"
+
+#include "base/clock.h"
+#include "codec/field.h"
+#include "crypto/sealed.h"
+
+#include "proto/commands.pb-c.h"
+#include "proto/events.pb-c.h"
+
+#include <string.h>
+
+enum { MAX_LINK = 2048 };
+
+static enum cs_rc unseal(struct reader *r, const Cs__Commands__AccountLinkIssued *m,
+                         const char **out, struct cs_err *err)
+{
+    CS_AUTO(cs_signing_key) own = cs_live_key(r->n->live);
+    CS_AUTO_BUF plain = CS_BUF_INIT(MAX_LINK);
+    for (size_t i = 0; i < m->n_links; i++) {
+        if (strcmp(m->links[i]->key_id, cs_signing_key_id(own)) != 0)
+            continue;
+        CS_TRY(cs_unseal_own(own, cs_field_bytes(&m->links[i]->sealed), &plain, err));
+        *out = cs_arena_strndup(r->a, (const char *)plain.ptr, plain.len);
+        return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+    }
+    return cs_err_code(err, CS_CONFLICT, "notifier.link",
+                       "the link was sealed for another key of the notifiers: ask for a new one");
+}
+
+enum cs_rc link_open(struct reader *r, const Cs__Events__AccountLinkToMail *m, const char *user_id,
+                     struct link_to_mail *out, struct cs_err *err)
+{
+    struct cs_event e;
+    CS_TRY(cs_open(r->opener, cs_field_bytes(&m->link_envelope), NULL, -1, r->a, &e, err));
+    if (strcmp(e.type->name, "cs.commands.AccountLinkIssued") != 0)
+        return cs_err_code(err, CS_DENIED, "envelope.other_type", "it is a %s", e.type->name);
+    const Cs__Commands__AccountLinkIssued *issued =
+        (const Cs__Commands__AccountLinkIssued *)e.message;
+    if (strcmp(issued->user_id, user_id) != 0)
+        return cs_err_code(err, CS_DENIED, "notifier.link", "the link is for somebody else");
+    if (cs_now_ms() >= issued->expires_at_ms)
+        return cs_err_code(err, CS_CONFLICT, "notifier.link", "the link's time is over");
+    *out =
+        (struct link_to_mail){.by = story_user(r, issued->by == NULL ? NULL : issued->by->user_id),
+                              .expires_at_ms = issued->expires_at_ms};
+    return unseal(r, issued, &out->url, err);
+}

@@ -1,0 +1,56 @@
+/* Checks that a revision of a signing policy follows the stored revision before it. Database
+ * rows can be forged, so leases repeat the check on cs.config itself (deny_list.c).
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "config/revision_order.h"
+#include "base/guard.h"
+#include "base/str.h"
+#include "codec/field.h"
+#include "scheduler.h"
+#include "txn/batch.h"
+#include "txn/store.h"
+
+#include <string.h>
+
+/* Revisions are immutable, so a successful check is cached. */
+static bool is_cached(const struct sched *s, const Cs__Config__SigningPolicy *p)
+{
+    for (size_t i = 0; i < PLACES; i++) {
+        const struct placed *k = &s->placed[i];
+        if (k->revision == p->revision && strcmp(k->policy, p->id) == 0 &&
+            cs_bytes_eq(cs_field_bytes(&p->previous_sha256),
+                        cs_bytes(k->previous, sizeof(k->previous))))
+            return true;
+    }
+    return false;
+}
+
+static void add_to_cache(struct sched *s, const Cs__Config__SigningPolicy *p)
+{
+    struct placed *k = &s->placed[s->next_placed++ % PLACES];
+    if (p->previous_sha256.len != sizeof(k->previous) ||
+        cs_strf(k->policy, sizeof(k->policy), NULL, "%s", p->id) != CS_OK)
+        return;
+    k->revision = p->revision;
+    memcpy(k->previous, p->previous_sha256.data, sizeof(k->previous));
+}
+
+enum cs_rc succession_check(struct batch *b, const Cs__Config__SigningPolicy *p, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value v[] = {CS_VT(p->id), CS_VI((int64_t)p->revision - 1)};
+    if (p->previous_sha256.len == 0 || is_cached(b->s, p) ||
+        !CS_GUARD("scheduler-policy-succession"))
+        return CS_OK;
+    CS_TRY(cs_db_query(b->s->db,
+                       "SELECT body FROM config_revisions WHERE entity_id=? AND revision=?", v, 2,
+                       b->a, &rows, err));
+    if (rows.rows == 0 && p->revision > 1) /* a restored database may lack it; leases still check */
+        return CS_OK;
+    if (!cs_succession_follows(p, rows.rows == 0 ? cs_bytes(NULL, 0) : cs_cell(&rows, 0, 0)))
+        return cs_err_code(err, CS_DENIED, "policy.misplaced",
+                           "revision %llu of signing policy '%.100s' follows another one than the "
+                           "revision before: let administrators sign it anew",
+                           (unsigned long long)p->revision, p->slug);
+    add_to_cache(b->s, p);
+    return CS_OK;
+}
