@@ -9,5 +9,5 @@ cs_library(auditor_witness SOURCES witness.c
   DEPS auditor_log cs_witness cs_logsource cs_service PACKAGES Threads::Threads)
 cs_program(countersign-auditor
   SOURCES main.c options.c wiring.c consume.c restore/audit_topic.c restore/rebuild_command.c spans.c
-  DEPS auditor_log auditor_serve auditor_blobs auditor_witness auditor_reconcile cs_base cs_codec cs_trust cs_tlog cs_service cs_links cs_topics cs_kafka cs_fsblob cs_crypto
+  DEPS auditor_log auditor_serve auditor_blobs auditor_witness auditor_reconcile cs_base cs_codec cs_trust cs_tlog cs_service cs_connections cs_topics cs_kafka cs_fsblob cs_crypto
   PACKAGES Threads::Threads)

@@ -29,7 +29,7 @@ struct auditor {
     struct cs_app *app;
     struct cs_topics_watch *topics;
     struct cs_kafka_options kafka;
-    struct cs_live *live;
+    struct cs_reloader *live;
     struct cs_signing_key *key; /* of the published checkpoint */
     struct cs_blobs *blobs;
     struct store *store;

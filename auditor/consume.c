@@ -100,7 +100,7 @@ static bool replaced(struct auditor *a)
 {
     char id[CS_KAFKA_CLUSTER];
     return emptied(a) || (cs_kafka_cluster_id(&a->kafka, id, NULL) == CS_OK &&
-                          recognize_cluster(store_state(a->store), id, &a->ended) != CS_OK);
+                          fork_check_cluster(store_state(a->store), id, &a->ended) != CS_OK);
 }
 
 /* Records that Kafka lost before they were logged are a hole, and the log says so. When Kafka was
@@ -210,7 +210,7 @@ static enum cs_rc take(struct auditor *a, const struct cs_record *r, struct cs_e
     }
     cs_arena_reset(a->arena);
     CS_TRY(cs_log_entry_encode(r, a->arena, &entry, err));
-    CS_TRY(index_take(a->index, r, store_size(a->store), err));
+    CS_TRY(index_add(a->index, r, store_size(a->store), err));
     spans_note(r, store_size(a->store), a->arena);
     CS_TRY(store_add(a->store, entry, err));
     o->next = r->offset + 1;
@@ -293,7 +293,7 @@ static void be_witnessed(struct auditor *a)
     if (witnesses_collect(a->witnesses, &note, &n) &&
         store_cosigned(a->store, cs_buf_view(&note), &err) != CS_OK)
         cs_log_error("witness.publish", CS_KERR(&err));
-    const bool content = witnesses_content(a->witnesses, why, sizeof(why));
+    const bool content = witnesses_agree(a->witnesses, why, sizeof(why));
     cs_app_check(a->app, "witnesses", content, why);
 }
 
@@ -336,7 +336,7 @@ static void catch_up(struct auditor *a, bool idle)
 /* A rotated key takes effect between commits. */
 static enum cs_rc renew_key(struct auditor *a, struct cs_err *err)
 {
-    CS_AUTO(cs_signing_key) now = cs_live_key(a->live);
+    CS_AUTO(cs_signing_key) now = cs_reloader_key(a->live);
     if (strcmp(cs_signing_key_id(now), cs_signing_key_id(a->key)) == 0)
         return CS_OK;
     CS_TRY(store_use_key(a->store, now, err));
@@ -374,7 +374,7 @@ static enum cs_rc recognize_log(struct auditor *a, struct cs_err *err)
         *err = a->ended;
         return CS_FATAL;
     }
-    CS_TRY(recognize_kafka(&bus, end_of, a->producer, id, a->store, err));
+    CS_TRY(fork_check_kafka(&bus, end_of, a->producer, id, a->store, err));
     CS_TRY(store_save_state(a->store, err));
     a->state_dirty = false;
     a->recognized = true;

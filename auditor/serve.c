@@ -23,8 +23,8 @@ struct serve {
     struct MHD_Daemon *mhd;
     struct http_tls *tls; /* NULL: plain */
     const struct store *store;
-    const struct finals *finals;
-    const struct places *places;
+    const struct final_states *finals;
+    const struct key_index *places;
     char directory[256];
 };
 
@@ -104,7 +104,7 @@ static enum MHD_Result answer_final(const struct serve *s, struct MHD_Connection
 {
     uint64_t leaf = 0;
     char text[32];
-    if (!finals_find(s->finals, request, &leaf) || leaf >= store_published(s->store))
+    if (!final_states_find(s->finals, request, &leaf) || leaf >= store_published(s->store))
         return answer_text(c, MHD_HTTP_NOT_FOUND, "not here\n");
     snprintf(text, sizeof(text), "%llu\n", (unsigned long long)leaf);
     return answer_text(c, MHD_HTTP_OK, text);
@@ -116,7 +116,7 @@ static enum MHD_Result answer_places(const struct serve *s, struct MHD_Connectio
 {
     struct cs_err err = {0};
     CS_AUTO_BUF text = CS_BUF_INIT(PLACES_MAX);
-    if (s->places == NULL || places_find(s->places, key, &text, &err) != CS_OK ||
+    if (s->places == NULL || key_index_find(s->places, key, &text, &err) != CS_OK ||
         cs_buf_cstr(&text) == NULL)
         return answer_text(c, MHD_HTTP_NOT_FOUND, "not here\n");
     return answer_text(c, MHD_HTTP_OK, cs_buf_cstr(&text));

@@ -11,12 +11,12 @@ struct serve;
 
 /* Texts are borrowed while serve_start() runs; store and finals until serve_stop(). */
 struct serve_options {
-    const char *listen;          /* "host:port"; port 0 serves nothing */
-    const char *directory;       /* of the log */
-    const struct store *store;   /* only what its published checkpoint covers is served */
-    const struct finals *finals; /* answers finals/REQUEST; NULL: none */
-    const struct places *places; /* answers places/KEY; NULL: none */
-    struct http_tls_options tls; /* without files: plain HTTP */
+    const char *listen;                /* "host:port"; port 0 serves nothing */
+    const char *directory;             /* of the log */
+    const struct store *store;         /* only what its published checkpoint covers is served */
+    const struct final_states *finals; /* answers finals/REQUEST; NULL: none */
+    const struct key_index *places;    /* answers places/KEY; NULL: none */
+    struct http_tls_options tls;       /* without files: plain HTTP */
 };
 
 /* CS_INVALID, CS_RETRY (the port is taken). */

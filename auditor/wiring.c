@@ -17,20 +17,20 @@ enum { EVENT_ARENA = 4 << 20 };
 
 static enum cs_rc open_trust(struct auditor *a, const struct cs_options *o, struct cs_err *err)
 {
-    const struct cs_live_options live = {.root_path = cs_option_text(o, "trust.root"),
-                                         .registry_path = cs_option_text(o, "trust.registry"),
-                                         .key_path = cs_option_text(o, "service.key"),
-                                         .role = CS_ROLE_AUDITOR,
-                                         .pool = ""};
-    CS_TRY(cs_live_open(&live, &a->live, err));
-    a->key = cs_live_key(a->live);
+    const struct cs_reloader_options live = {.root_path = cs_option_text(o, "trust.root"),
+                                             .registry_path = cs_option_text(o, "trust.registry"),
+                                             .key_path = cs_option_text(o, "service.key"),
+                                             .role = CS_ROLE_AUDITOR,
+                                             .pool = ""};
+    CS_TRY(cs_reloader_open(&live, &a->live, err));
+    a->key = cs_reloader_key(a->live);
     return cs_blobs_open(cs_option_text(o, "blob.directory"), &a->blobs, err);
 }
 
 /* It would take the word of keys that were taken out since. */
 static enum cs_rc check_registry(const struct auditor *a, struct cs_err *err)
 {
-    CS_AUTO(cs_trust) trust = cs_live_trust(a->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(a->live);
     if (!CS_GUARD("auditor-registry-no-way-back"))
         return CS_OK;
     return cs_trust_not_older(trust, store_state(a->store)->registry, err);
@@ -48,7 +48,7 @@ static enum cs_rc open_log(struct auditor *a, const struct cs_options *o, struct
 {
     char origin[CS_NOTE_NAME];
     const char *directory = cs_option_text(o, "log.directory");
-    CS_TRY(auditor_origin(o, cs_live_environment(a->live), origin, err));
+    CS_TRY(auditor_origin(o, cs_reloader_environment(a->live), origin, err));
     CS_TRY(store_open(directory, origin, a->key, &a->store, err));
     CS_TRY(check_registry(a, err));
     cs_log_info("log.opened", CS_KS("origin", origin), CS_KI("size", store_published(a->store)));
@@ -74,7 +74,7 @@ static enum cs_rc open_log(struct auditor *a, const struct cs_options *o, struct
 
 static enum cs_rc open_bus(struct auditor *a, const struct cs_options *o, struct cs_err *err)
 {
-    a->kafka = cs_link_kafka(o, "countersign-auditor");
+    a->kafka = cs_connection_kafka(o, "countersign-auditor");
     struct cs_kafka_options k = a->kafka;
     k.linger_ms = REPUBLISH_LINGER_MS;
     CS_TRY(cs_kafka_producer_open(&k, &a->producer, err));
@@ -84,7 +84,7 @@ static enum cs_rc open_bus(struct auditor *a, const struct cs_options *o, struct
                            .store = a->store,
                            .bus = cs_kafka_producer_port(a->producer),
                            .interval_ms = (int)cs_option_number(o, "auditor.use_counter_interval")};
-    CS_TRY(counter_start(cs_option_text(o, "auditor.use_counter"), &a->reconcile.counter, err));
+    CS_TRY(hsm_counter_start(cs_option_text(o, "auditor.use_counter"), &a->reconcile.counter, err));
     return republish_open(cs_kafka_producer_port(a->producer), a->store, &a->republish, err);
 }
 
@@ -141,7 +141,7 @@ void auditor_stop(void *state)
     store_close(a->store);
     cs_blobs_close(a->blobs);
     cs_signing_key_free(a->key);
-    cs_live_close(a->live);
+    cs_reloader_close(a->live);
     cs_arena_free(a->arena);
     cs_free(a);
 }

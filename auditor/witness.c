@@ -309,7 +309,7 @@ bool witnesses_collect(struct witnesses *w, struct cs_buf *note, size_t *n)
     return good;
 }
 
-bool witnesses_content(struct witnesses *w, char *why, size_t size)
+bool witnesses_agree(struct witnesses *w, char *why, size_t size)
 {
     *why = '\0';
     if (w == NULL)

@@ -34,4 +34,4 @@ void witnesses_offer(struct witnesses *w, struct cs_bytes note);
 bool witnesses_collect(struct witnesses *w, struct cs_buf *note, size_t *n);
 /* Returns false if a witness contradicts this log: it has seen a larger tree or rejects the
  * consistency proof. The reason is copied to 'why', which has 'size' bytes. */
-bool witnesses_content(struct witnesses *w, char *why, size_t size);
+bool witnesses_agree(struct witnesses *w, char *why, size_t size);

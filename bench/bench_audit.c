@@ -9,8 +9,8 @@
  * serves the log at HOST:PORT until it is stopped. */
 #include "index/index.h"
 #include "log/store.h"
-#include "mail/story.h"
 #include "serve.h"
+#include "story.h"
 
 #include "base/clock.h"
 #include "base/file.h"

@@ -72,7 +72,7 @@ static enum cs_rc measure_baseline(struct bench *b, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc measure_page(struct bench *b, struct pages_query *q, int64_t at_ms,
+static enum cs_rc measure_page(struct bench *b, struct list_query *q, int64_t at_ms,
                                struct cs_err *err)
 {
     double ms[ROUNDS];
@@ -84,7 +84,7 @@ static enum cs_rc measure_page(struct bench *b, struct pages_query *q, int64_t a
         CS_TRY(measure_baseline(b, err));
         cs_arena_reset(b->a);
         const int64_t began = cs_monotonic_us();
-        CS_TRY(pages_read(b->db, q, b->a, &rows, err));
+        CS_TRY(list_query_run(b->db, q, b->a, &rows, err));
         ms[i] = since(began);
         b->slowest = ms[i] > b->slowest ? ms[i] : b->slowest;
     }
@@ -93,7 +93,7 @@ static enum cs_rc measure_page(struct bench *b, struct pages_query *q, int64_t a
     return CS_OK;
 }
 
-static enum cs_rc measure(struct bench *b, const char *name, struct pages_query q,
+static enum cs_rc measure(struct bench *b, const char *name, struct list_query q,
                           struct cs_err *err)
 {
     q.organization = b->organization;
@@ -117,17 +117,17 @@ static enum cs_rc measure_lists(struct bench *b, struct cs_err *err)
     fill_id('u', FILL_RARE_USER, rare);
     for (uint64_t k = 0; k < 4; k++)
         memcpy(file + 8 * k, &k, 8);
-    const struct pages_ids every = {b->policies, FILL_POLICIES};
-    const struct pages_ids many = {b->policies, 64};
-    const struct pages_ids project = {b->policies, FILL_POLICIES_OF_PROJECT};
-    const struct pages_ids one = {b->policies, 1};
-    const struct pages_ids few = {b->policies + FILL_RARE_POLICY, 1};
-    const struct pages_ids quiet = {b->policies + FILL_RARE_POLICY, 200};
-    const struct pages_ids thousand = {b->policies, POLICIES};
+    const struct list_query_ids every = {b->policies, FILL_POLICIES};
+    const struct list_query_ids many = {b->policies, 64};
+    const struct list_query_ids project = {b->policies, FILL_POLICIES_OF_PROJECT};
+    const struct list_query_ids one = {b->policies, 1};
+    const struct list_query_ids few = {b->policies + FILL_RARE_POLICY, 1};
+    const struct list_query_ids quiet = {b->policies + FILL_RARE_POLICY, 200};
+    const struct list_query_ids thousand = {b->policies, POLICIES};
     static const char *const words[] = {"setup", "seldom", "ancient"};
     const struct {
         const char *name;
-        struct pages_query q;
+        struct list_query q;
     } all[] = {
         {"all", {.whole = true}},
         {"completed", {.whole = true, .states = COMPLETED}},
@@ -177,8 +177,8 @@ static enum cs_rc submissions(struct bench *b, bool *more, struct cs_err *err)
 static enum cs_rc inbox(struct bench *b, bool *more, struct cs_err *err)
 {
     uint64_t n = 0;
-    CS_TRY(forget_events(b->db, b->retention.now_ms, -1, &n, err));
-    *more = n == FORGOTTEN;
+    CS_TRY(retention_delete_inbox(b->db, b->retention.now_ms, -1, &n, err));
+    *more = n == RETENTION_STEP_ROWS;
     return CS_OK;
 }
 
@@ -186,8 +186,8 @@ static enum cs_rc invitations(struct bench *b, bool *more, struct cs_err *err)
 {
     uint64_t n = 0;
     cs_arena_reset(b->a);
-    CS_TRY(forget_invitations(b->db, b->retention.now_ms, b->a, &n, err));
-    *more = n == FORGOTTEN;
+    CS_TRY(retention_delete_invitations(b->db, b->retention.now_ms, b->a, &n, err));
+    *more = n == RETENTION_STEP_ROWS;
     return CS_OK;
 }
 

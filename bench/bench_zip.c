@@ -21,7 +21,7 @@ static char configuration[] =
 /* As large as a real signature with its timestamp; the bytes do not matter here. */
 static const uint8_t signature[8192] = {0x30, 0x82, 0x1f, 0xfc};
 
-static enum cs_rc inspect(const struct cs_part *in, struct cs_spool *room, struct cs_arena *a,
+static enum cs_rc inspect(const struct cs_file_slice *in, struct cs_spool *room, struct cs_arena *a,
                           const Cs__Evidence__Manifest **out, struct cs_err *err)
 {
     Cs__Jobs__InspectionJob job = CS__JOBS__INSPECTION_JOB__INIT;
@@ -53,7 +53,7 @@ static enum cs_rc run(char **argv, struct cs_err *err)
     if (a == NULL || in < 0 || out < 0 || unpacked < 0)
         return cs_err_set(err, CS_INVALID, "a file cannot be opened");
     CS_TRY(cs_spool_add(&room, signature, sizeof(signature), err));
-    const struct cs_part made = cs_spool_since(&room, 0);
+    const struct cs_file_slice made = cs_spool_since(&room, 0);
     CS_TRY(inspect(CS_WHOLE(in), &room, a, &m, err));
     struct rebuild_signature *list = cs_arena_alloc(a, m->n_items * sizeof(*list));
     for (size_t i = 0; list != NULL && i < m->n_items; i++) {

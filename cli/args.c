@@ -58,17 +58,17 @@ static enum cs_rc take_flag(struct cli_args *a, int argc, char **argv, int *i, s
     const size_t n = strcspn(text, "=");
     const struct cli_flag *f = find(a->flags, text, n);
     if (f == NULL)
-        return cli_wrong(err, "there is no option --%.*s", (int)n, text);
+        return cli_usage_error(err, "there is no option --%.*s", (int)n, text);
     struct given g = {.flag = f, .value = "true"};
     const bool alone = f->kind == CLI_SWITCH || f->kind == CLI_EITHER;
     if (f->kind == CLI_SWITCH && text[n] == '=')
-        return cli_wrong(err, "--%s takes no value", f->name);
+        return cli_usage_error(err, "--%s takes no value", f->name);
     if (text[n] == '=')
         g.value = text + n + 1;
     else if (!alone && ++*i < argc)
         g.value = argv[*i];
     else if (!alone)
-        return cli_wrong(err, "--%s needs a value", f->name);
+        return cli_usage_error(err, "--%s needs a value", f->name);
     a->given[a->n_given++] = g;
     return CS_OK;
 }
@@ -79,7 +79,7 @@ enum cs_rc cli_args_parse(const struct cli_flag *flags, int argc, char **argv,
     CS_AUTO(cli_args) a = cs_calloc(1, sizeof(*a));
     bool only_words = false;
     if (a == NULL || argc > MAX_ARGS)
-        return cli_wrong(err, "more than %d arguments", MAX_ARGS);
+        return cli_usage_error(err, "more than %d arguments", MAX_ARGS);
     a->flags = flags;
     for (int i = 0; i < argc; i++) {
         const bool dashes = strncmp(argv[i], "--", 2) == 0;
@@ -153,7 +153,7 @@ enum cs_rc cli_either(const struct cli_args *a, const char *name, bool *said, bo
     *yes = text != NULL && (strcmp(text, "true") == 0 || strcmp(text, "yes") == 0);
     if (text == NULL || *yes || strcmp(text, "false") == 0 || strcmp(text, "no") == 0)
         return CS_OK;
-    return cli_wrong(err, "--%s %.40s: true or false is expected", name, text);
+    return cli_usage_error(err, "--%s %.40s: true or false is expected", name, text);
 }
 
 size_t cli_words(const struct cli_args *a, const char *const **words)
@@ -170,8 +170,8 @@ enum cs_rc cli_need(const struct cli_args *a, const char *name, const char **out
     if (*out != NULL && **out != '\0')
         return CS_OK;
     if (f != NULL && f->environment != NULL)
-        return cli_wrong(err, "say --%s, or set %s", name, f->environment);
-    return cli_wrong(err, "say --%s", name);
+        return cli_usage_error(err, "say --%s, or set %s", name, f->environment);
+    return cli_usage_error(err, "say --%s", name);
 }
 
 const char *cli_word(const struct cli_args *a)
@@ -189,8 +189,8 @@ enum cs_rc cli_number(const struct cli_args *a, const char *name, long min, long
     errno = 0;
     const long v = strtol(text, &end, 10);
     if (*text == '\0' || *end != '\0' || errno != 0 || v < min || v > max)
-        return cli_wrong(err, "--%s %.80s: a whole number from %ld to %ld is expected", name, text,
-                         min, max);
+        return cli_usage_error(err, "--%s %.80s: a whole number from %ld to %ld is expected", name,
+                               text, min, max);
     *out = v;
     return CS_OK;
 }
@@ -214,7 +214,8 @@ enum cs_rc cli_seconds(const struct cli_args *a, const char *name, long most, lo
             *out = v > most / units[i].seconds ? most : v * units[i].seconds;
         return CS_OK;
     }
-    return cli_wrong(err, "--%s %.80s: seconds are expected, or 90s, 30m, 24h, 7d", name, text);
+    return cli_usage_error(err, "--%s %.80s: seconds are expected, or 90s, 30m, 24h, 7d", name,
+                           text);
 }
 
 static enum cs_rc too_many(const struct cli_args *a, const char *word, struct cs_err *err)
@@ -222,8 +223,8 @@ static enum cs_rc too_many(const struct cli_args *a, const char *word, struct cs
     const struct cli_flag *end = a->flags;
     while (end->name != NULL)
         end++;
-    return cli_wrong(err, "'%.80s' is not expected here%s%s", word, end->prose == NULL ? "" : ": ",
-                     end->prose == NULL ? "" : end->prose);
+    return cli_usage_error(err, "'%.80s' is not expected here%s%s", word,
+                           end->prose == NULL ? "" : ": ", end->prose == NULL ? "" : end->prose);
 }
 
 enum cs_rc cli_count_words(const struct cli_args *a, const char *expected, struct cs_err *err)
@@ -237,7 +238,7 @@ enum cs_rc cli_count_words(const struct cli_args *a, const char *expected, struc
     for (; *expected != '\0'; n++) {
         const size_t length = strcspn(expected, " ");
         if (n == a->n_words)
-            return cli_wrong(err, "%.*s is missing", (int)length, expected);
+            return cli_usage_error(err, "%.*s is missing", (int)length, expected);
         expected += length + (expected[length] == ' ' ? 1 : 0);
     }
     return a->n_words > n ? too_many(a, a->words[n], err) : CS_OK;

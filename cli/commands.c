@@ -63,7 +63,7 @@ const struct cli_command *commands_find(int argc, char **argv, int *words)
     return best;
 }
 
-const char *commands_words(const struct cli_command *c)
+const char *commands_operands(const struct cli_command *c)
 {
     return strcmp(c->words, CLI_ANY_WORDS) == 0 ? "" : c->words;
 }

@@ -9,4 +9,4 @@ const struct cli_command *commands_at(size_t i);
  * receives the number of words in that name. */
 const struct cli_command *commands_find(int argc, char **argv, int *words);
 /* Returns the operands that follow the command's name in its usage line, or "". */
-const char *commands_words(const struct cli_command *c);
+const char *commands_operands(const struct cli_command *c);

@@ -111,10 +111,10 @@ static size_t offer_commands(int argc, char **argv, const char *typed)
 
 static void offer_profiles(const char *typed, const char *before)
 {
-    CS_CLEANUP(state_done) struct state state = STATE_INIT;
+    CS_CLEANUP(state_file_done) struct state_file state = STATE_FILE_INIT;
     const char *name = NULL;
     const json_t *profile = NULL;
-    if (state_read(&state, NULL) != CS_OK)
+    if (state_file_read(&state, NULL) != CS_OK)
         return;
     json_t *profiles = json_object_get(state.all, "profiles");
     json_object_foreach(profiles, name, profile)
@@ -156,7 +156,7 @@ static void offer_words(const struct cli_command *c, const char *typed)
         puts(":files");
 }
 
-void completion_answer(int argc, char **argv)
+void completion_print_candidates(int argc, char **argv)
 {
     const char *typed = argv[--argc];
     int words = 0;
@@ -187,8 +187,8 @@ static int run(const struct cli_args *a)
             return CLI_DONE;
         }
     }
-    err.rc =
-        cli_wrong(&err, "there is completion for bash, zsh and fish, not for '%.80s'", cli_word(a));
+    err.rc = cli_usage_error(&err, "there is completion for bash, zsh and fish, not for '%.80s'",
+                             cli_word(a));
     return cli_fail(a, &err);
 }
 

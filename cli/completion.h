@@ -5,4 +5,4 @@
 /* Handles `countersign --complete WORD...`. argv holds the words after the program's name; the
  * last is the partial word, which may be empty. Prints "candidate<TAB>description" for each
  * candidate, or ":files" if the shell should complete file names. */
-void completion_answer(int argc, char **argv);
+void completion_print_candidates(int argc, char **argv);

@@ -24,18 +24,20 @@ static bool find_next_to_self(char out[PATH_MAX])
            access(out, F_OK) == 0;
 }
 
-void handover(const char *what, char **argv, struct cs_err *err)
+void exec_admin(const char *what, char **argv, struct cs_err *err)
 {
     char path[PATH_MAX];
     const bool beside = find_next_to_self(path);
     execvp(beside ? path : ADMIN, argv);
     /* execvp also fails with EACCES if a directory on the PATH is not searchable. */
     if (beside || (errno != ENOENT && errno != EACCES))
-        cli_wrong(err, "%.300s cannot be started: %s", beside ? path : ADMIN, strerror(errno));
+        cli_usage_error(err, "%.300s cannot be started: %s", beside ? path : ADMIN,
+                        strerror(errno));
     else
-        cli_wrong(err,
-                  "'%s' needs " ADMIN ", which is neither beside countersign nor on the PATH. "
-                  "Install it from the source: cmake --preset release && cmake --build "
-                  "build/release --target admin && cmake --install build/release --component admin",
-                  what);
+        cli_usage_error(
+            err,
+            "'%s' needs " ADMIN ", which is neither beside countersign nor on the PATH. "
+            "Install it from the source: cmake --preset release && cmake --build "
+            "build/release --target admin && cmake --install build/release --component admin",
+            what);
 }

@@ -6,4 +6,4 @@
 /* Replaces this process with countersign-admin, taken from this program's directory or else from
  * the PATH. Returns only if it is missing or cannot be started. *err then holds a usage error,
  * which names the command 'what' if the program is missing. */
-void handover(const char *what, char **argv, struct cs_err *err);
+void exec_admin(const char *what, char **argv, struct cs_err *err);

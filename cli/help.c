@@ -38,7 +38,7 @@ const char *help_value(const struct cli_flag *f)
 
 void help_one(FILE *to, const struct cli_command *c)
 {
-    const char *words = commands_words(c);
+    const char *words = commands_operands(c);
     fprintf(to, "usage: countersign %s%s%s%s\n%s\n", c->name, blank_before(words), words,
             c->flags->name != NULL ? " [--option value]..." : "", c->summary);
     for (const struct cli_flag *f = c->flags; f->name != NULL; f++) {
@@ -82,7 +82,7 @@ void help_markdown(void)
         printf("| %d | %s |\n", s->status, s->meaning);
     printf("\n%s\n\n%s\n", help_audit_statuses, help_json);
     for (size_t i = 0; (c = commands_at(i)) != NULL; i++) {
-        const char *words = commands_words(c);
+        const char *words = commands_operands(c);
         printf("\n## countersign %s\n\n`countersign %s%s%s`\n\n%s\n", c->name, c->name,
                blank_before(words), words, c->summary);
         if (c->run == NULL)

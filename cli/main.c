@@ -28,7 +28,7 @@ static int run(const struct cli_command *c, int argc, char **argv)
     struct cs_err err = {0};
     if (cli_args_parse(c->flags, argc, argv, &args, &err) != CS_OK ||
         cli_count_words(args, c->words, &err) != CS_OK) {
-        const int status = cli_fail_as(has(argc, argv, "--json"), &err);
+        const int status = cli_fail_early(has(argc, argv, "--json"), &err);
         fprintf(stderr, "Try: countersign %s --help\n", c->name);
         return status;
     }
@@ -40,16 +40,16 @@ static int run(const struct cli_command *c, int argc, char **argv)
 static int run_elsewhere(const char *what, int argc, char **argv)
 {
     struct cs_err err = {0};
-    handover(what, argv, &err);
-    return cli_fail_as(has(argc, argv, "--json"), &err);
+    exec_admin(what, argv, &err);
+    return cli_fail_early(has(argc, argv, "--json"), &err);
 }
 
 static int no_command(int argc, char **argv)
 {
     struct cs_err err = {0};
     if (argc > 1) {
-        err.rc = cli_wrong(&err, "there is no command '%.80s'", argv[1]);
-        cli_fail_as(has(argc, argv, "--json"), &err);
+        err.rc = cli_usage_error(&err, "there is no command '%.80s'", argv[1]);
+        cli_fail_early(has(argc, argv, "--json"), &err);
         fputc('\n', stderr);
     }
     help_all(stderr);
@@ -73,9 +73,9 @@ static int about_itself(int argc, char **argv)
         return run_elsewhere(argv[1], argc, argv);
 #endif
     } else if (strcmp(argv[1], "--write-manual") == 0 && argc == 3) {
-        return manual_write(argv[2], &err) == CS_OK ? CLI_DONE : cli_fail(NULL, &err);
+        return man_pages_write(argv[2], &err) == CS_OK ? CLI_DONE : cli_fail(NULL, &err);
     } else if (strcmp(argv[1], "--complete") == 0 && argc > 2) {
-        completion_answer(argc - 2, argv + 2);
+        completion_print_candidates(argc - 2, argv + 2);
     } else {
         return no_command(argc, argv);
     }

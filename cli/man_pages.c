@@ -83,8 +83,8 @@ static void command_page(FILE *to, const char *page, const struct cli_command *c
 {
     put_header(to, page, c->summary);
     put_line(to, ".SH SYNOPSIS\n.B countersign ", c->name);
-    if (*commands_words(c) != '\0')
-        put_line(to, ".I ", commands_words(c));
+    if (*commands_operands(c) != '\0')
+        put_line(to, ".I ", commands_operands(c));
     if (c->flags->name != NULL)
         fputs(".RI [ OPTION ]...\n", to);
     put_line(to, ".SH DESCRIPTION\n", c->summary);
@@ -152,7 +152,7 @@ static enum cs_rc write_page(const char *directory, const struct cli_command *c,
     return rc;
 }
 
-enum cs_rc manual_write(const char *directory, struct cs_err *err)
+enum cs_rc man_pages_write(const char *directory, struct cs_err *err)
 {
     const struct cli_command *c = NULL;
     if (*directory == '\0')

@@ -33,24 +33,26 @@ static int fail(bool as_json, const struct cs_err *err, const char *request_id)
     const char *code = err->code[0] != '\0' ? err->code : cs_rc_name(err->rc);
     fprintf(stderr, "countersign: %s\n", err->msg);
     if (as_json)
-        cli_answer(json_pack("{s:{s:s,s:s,s:i},s:s*}", "error", "code", code, "message", err->msg,
-                             "exitStatus", (int)status, "signingRequestId", request_id));
+        cli_print_json(json_pack("{s:{s:s,s:s,s:i},s:s*}", "error", "code", code, "message",
+                                 err->msg, "exitStatus", (int)status, "signingRequestId",
+                                 request_id));
     return (int)status;
 }
 
-int cli_fail_as(bool as_json, const struct cs_err *err)
+int cli_fail_early(bool as_json, const struct cs_err *err)
 {
     return fail(as_json, err, NULL);
 }
 
-int cli_fail_of(const struct cli_args *args, const struct cs_err *err, const char *request_id)
+int cli_fail_with_request(const struct cli_args *args, const struct cs_err *err,
+                          const char *request_id)
 {
     return fail(cli_wants_json(args), err, request_id);
 }
 
 int cli_fail(const struct cli_args *args, const struct cs_err *err)
 {
-    return cli_fail_as(args != NULL && cli_wants_json(args), err);
+    return cli_fail_early(args != NULL && cli_wants_json(args), err);
 }
 
 bool cli_wants_json(const struct cli_args *args)
@@ -58,14 +60,14 @@ bool cli_wants_json(const struct cli_args *args)
     return cli_switch(args, "json");
 }
 
-void cli_answer(json_t *document)
+void cli_print_json(json_t *document)
 {
     json_dumpf(document, stdout, JSON_INDENT(2));
     putchar('\n');
     json_decref(document);
 }
 
-json_t *cli_text(const char *text)
+json_t *cli_json_path(const char *text)
 {
     char mended[CS_OUTPUT_PATH];
     cs_str_cut(mended, sizeof(mended), text);
@@ -73,7 +75,7 @@ json_t *cli_text(const char *text)
     return json_string(mended);
 }
 
-void cli_show(const char *text)
+void cli_print_escaped(const char *text)
 {
     CS_AUTO_BUF shown = CS_BUF_INIT(1 << 20);
     cs_ignore(cs_text_show(&shown, text, strlen(text), NULL), "what does not fit is left out");
@@ -96,7 +98,7 @@ const char *cli_user_text(const json_t *user, char out[CLI_USER_TEXT])
     return out;
 }
 
-void cli_say(const struct cli_args *args, const char *fmt, ...)
+void cli_printf(const struct cli_args *args, const char *fmt, ...)
 {
     va_list ap;
     if (cli_wants_json(args))

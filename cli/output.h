@@ -15,7 +15,7 @@ static inline void json_t_freep(json_t **j)
 
 /* Sets a usage error: CS_INVALID with the code "usage", which exits with status 64. */
 #define CLI_USAGE_CODE "usage"
-#define cli_wrong(err, ...) cs_err_code(err, CS_INVALID, CLI_USAGE_CODE, __VA_ARGS__)
+#define cli_usage_error(err, ...) cs_err_code(err, CS_INVALID, CLI_USAGE_CODE, __VA_ARGS__)
 /* The error code of a wait that reached its timeout, which exits with status 4. */
 #define CLI_TIMEOUT_CODE "timeout"
 
@@ -24,24 +24,25 @@ static inline void json_t_freep(json_t **j)
 int cli_fail(const struct cli_args *args, const struct cs_err *err);
 /* Like cli_fail, for a signing request that was created and continues. Adds "signingRequestId"
  * to the JSON unless 'request_id' is NULL. 'args' must not be NULL. */
-int cli_fail_of(const struct cli_args *args, const struct cs_err *err, const char *request_id);
+int cli_fail_with_request(const struct cli_args *args, const struct cs_err *err,
+                          const char *request_id);
 /* Like cli_fail, for errors that occur before the arguments are parsed. */
-int cli_fail_as(bool as_json, const struct cs_err *err);
+int cli_fail_early(bool as_json, const struct cs_err *err);
 
 /* Returns whether --json was given. */
 bool cli_wants_json(const struct cli_args *args);
 /* Prints a command's complete JSON result to stdout and releases 'document'. */
-void cli_answer(json_t *document);
+void cli_print_json(json_t *document);
 /* Returns a string member of 'j', or "" if there is none. The string is borrowed from 'j'. */
 const char *cli_member(const json_t *j, const char *name);
 /* Returns a path as a new JSON string, with '?' in place of bytes that are not UTF-8. */
-json_t *cli_text(const char *text);
+json_t *cli_json_path(const char *text);
 /* Prints untrusted text, such as a file name, to stdout. Escapes anything that could control the
  * terminal, or hide or reorder nearby text. */
-void cli_show(const char *text);
+void cli_print_escaped(const char *text);
 enum { CLI_USER_TEXT = 400 };
 /* Formats a user of an API response as "slug (Name)", with "[CI] " in front for a CI user, and
  * returns 'out'. The name comes last, so it cannot imitate the marker or the slug. */
 const char *cli_user_text(const json_t *user, char out[CLI_USER_TEXT]);
 /* Prints formatted text to stdout, unless --json was given. */
-void cli_say(const struct cli_args *args, const char *fmt, ...) CS_PRINTF(2, 3);
+void cli_printf(const struct cli_args *args, const char *fmt, ...) CS_PRINTF(2, 3);

@@ -104,7 +104,7 @@ static enum cs_rc build(struct gateway *g, struct setup *s, struct cs_org_user *
                         const char *slug, const char *name, struct cs_err *err)
 {
     char id[CS_UUID_TEXT];
-    const char *environment = cs_live_environment(g->live);
+    const char *environment = cs_reloader_environment(g->live);
     struct cs_org_token token = {.user = user->slug, .name = "bootstrap"};
     const struct cs_organization o = {
         .slug = slug, .name = name, .users = user, .n_users = 1, .tokens = &token, .n_tokens = 1};

@@ -27,14 +27,14 @@
 #include <stdatomic.h>
 
 struct config_writer;
-struct limiter;
+struct rate_limit;
 struct person_keys;
 struct relay;
-struct retrievals;
+struct url_downloads;
 struct revocations;
-struct ticker;
-struct uses;
-struct vault;
+struct cs_periodic;
+struct token_usage;
+struct sealing_keys;
 struct Cs__Accounts__Session;
 
 struct gateway {
@@ -42,41 +42,41 @@ struct gateway {
     struct cs_topics_watch *topics;
     const struct cs_options *options;
     const char *public_url;
-    struct cs_live *live;
+    struct cs_reloader *live;
     struct cs_blobs *blobs;
     struct dbpool *db;
-    struct remember *remember; /* of the daemon */
+    struct idempotency_writer *remember; /* of the daemon */
     struct cs_redis *redis;
-    struct waves *waves;
+    struct hash_batcher *waves;
     pthread_mutex_t chains_lock;
     struct cs_chain_memory chains;      /* certificates that were good */
     const struct cs_cache *cache;       /* NULL: there is none */
     const struct cs_sessions *sessions; /* NULL: there are none */
-    struct vault *vault;                /* NULL: nobody signs in here */
-    struct providers *providers;        /* who people may sign in with, too */
+    struct sealing_keys *vault;         /* NULL: nobody signs in here */
+    struct oidc_providers *providers;   /* who people may sign in with, too */
     struct issuers *issuers;            /* whose identity tokens builds may call with */
     sem_t hashing;                      /* passwords that are looked at, each with 64 MiB */
-    struct limiter *limiter;            /* calls per token */
-    struct limiter *refusals;           /* recorded refusals per link or token */
+    struct rate_limit *limiter;         /* calls per token */
+    struct rate_limit *refusals;        /* recorded refusals per link or token */
     pthread_mutex_t permitted_keys_lock;
     struct cs_key_cache permitted_keys;
     struct cs_kafka_producer *producer;
     struct cs_publisher *publisher;
     struct view *view;
     struct waiters *waiters;
-    struct news *news;
+    struct event_buffer *news;
     atomic_int streams; /* listeners to them */
     struct person_keys *keys;
-    struct ticker *sweeper;
-    struct ticker *wording;
-    struct uses *uses; /* of API tokens */
-    struct ticker *noting;
-    struct ticker *succeeding;
-    struct ticker *clock_checker;
+    struct cs_periodic *sweeper;
+    struct cs_periodic *wording;
+    struct token_usage *uses; /* of API tokens */
+    struct cs_periodic *noting;
+    struct cs_periodic *succeeding;
+    struct cs_periodic *clock_checker;
     atomic_llong database_clock_offset_ms; /* the database's time minus the monotonic time */
     atomic_llong database_clock_until_ms;  /* monotonic: when that offset stops being used */
-    struct samples *samples;               /* of the daemon */
-    struct retrievals *retrievals;         /* of the daemon */
+    struct artifact_dry_run *samples;      /* of the daemon */
+    struct url_downloads *retrievals;      /* of the daemon */
     struct config_writer *writer;
     struct relay *relay; /* of the daemon, as the next one; a command has neither */
     struct revocations *revocations;
@@ -127,7 +127,7 @@ struct principal {
 };
 
 struct call;
-struct named;
+struct user_name;
 
 /* Who takes a body in pieces, whatever its size. Each may answer. */
 struct body_sink {
@@ -152,9 +152,9 @@ struct call {
     void *upload;                 /* of the sink */
     struct cs_buf body;           /* of JSON routes */
     /* Opened for the handlers whose row in dispatch.c says so. */
-    struct json_t *json; /* the body: an object */
-    struct cs_db *db;    /* given back early before a long wait: call_release_db */
-    struct named *names; /* user_names.c */
+    struct json_t *json;     /* the body: an object */
+    struct cs_db *db;        /* given back early before a long wait: call_release_db */
+    struct user_name *names; /* user_names.c */
 };
 
 /* dispatch.c */
@@ -173,48 +173,48 @@ enum { SUBMISSION_OVERHEAD = 5 << 20 };
 /* Handlers; each must answer. */
 void submit_begin(struct call *c);
 void submit_end(struct call *c);
-void sample_begin(struct call *c);
-void sample_end(struct call *c);
-void upload_begin(struct call *c);
-void upload_end(struct call *c);
+void begin_artifact_dry_run(struct call *c);
+void handle_artifact_dry_run(struct call *c);
+void begin_upload(struct call *c);
+void handle_upload(struct call *c);
 void hash_end(struct call *c);
-void github_end(struct call *c);
+void handle_github_submit(struct call *c);
 void policies_end(struct call *c);
 void status_end(struct call *c);
-void list_end(struct call *c);
-void contents_end(struct call *c);
-void timeline_end(struct call *c);
-void events_end(struct call *c);
+void handle_request_list(struct call *c);
+void handle_contents(struct call *c);
+void handle_timeline(struct call *c);
+void handle_event_stream(struct call *c);
 void artifact_end(struct call *c);
-void receipt_end(struct call *c);
-void repeat_end(struct call *c);
-void action_end(struct call *c); /* approve, deny, cancel, resend */
-void keys_end(struct call *c);   /* resume */
+void handle_receipt(struct call *c);
+void handle_idempotency_lookup(struct call *c);
+void action_end(struct call *c);        /* approve, deny, cancel, resend */
+void handle_pin_resume(struct call *c); /* resume */
 void decide_end(struct call *c);
 void preview_end(struct call *c);
-void signin_end(struct call *c);
-void sessions_end(struct call *c);
-void me_end(struct call *c);
-void rename_end(struct call *c);
-void settings_end(struct call *c);
-void projects_end(struct call *c);
-void signing_policies_end(struct call *c);
-void users_end(struct call *c);
-void tokens_end(struct call *c);
-void password_end(struct call *c);
-void second_factor_end(struct call *c);
-void providers_end(struct call *c);
-void provider_begin_end(struct call *c);
-void provider_end_end(struct call *c);
-void handover_end(struct call *c);
-void link_end(struct call *c);  /* to choose a password */
-void reset_end(struct call *c); /* a password was forgotten */
+void handle_signin(struct call *c);
+void handle_sessions(struct call *c);
+void handle_me(struct call *c);
+void handle_rename(struct call *c);
+void handle_settings(struct call *c);
+void handle_projects(struct call *c);
+void handle_signing_policies(struct call *c);
+void handle_users(struct call *c);
+void handle_tokens(struct call *c);
+void handle_password_change(struct call *c);
+void handle_second_factor(struct call *c);
+void handle_oidc_providers(struct call *c);
+void handle_oidc_start(struct call *c);
+void handle_oidc_callback(struct call *c);
+void handle_session_redeem(struct call *c);
+void handle_password_link(struct call *c);  /* to choose a password */
+void handle_password_reset(struct call *c); /* a password was forgotten */
 void configuration_end(struct call *c);
-void entities_end(struct call *c);
-void pool_keys_end(struct call *c);  /* made in a pool's token */
-void deliveries_end(struct call *c); /* of webhooks */
-void trial_end(struct call *c);      /* of a changed signing policy */
-void drafts_end(struct call *c);     /* changes that wait for signatures */
-void activity_end(struct call *c);
+void handle_entities(struct call *c);
+void handle_keygen(struct call *c);             /* made in a pool's token */
+void handle_webhook_deliveries(struct call *c); /* of webhooks */
+void handle_policy_dry_run(struct call *c);     /* of a changed signing policy */
+void handle_drafts(struct call *c);             /* changes that wait for signatures */
+void handle_activity(struct call *c);
 void file_end(struct call *c);
 void openapi_end(struct call *c);

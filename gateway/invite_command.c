@@ -39,7 +39,7 @@ static enum cs_rc find_user(struct call *c, const char *slug, const char *organi
 static enum cs_rc invite(struct gateway *g, struct call *c, const struct cs_options *o,
                          struct cs_err *err)
 {
-    struct link_order order = {.invitation = true};
+    struct password_link_options order = {.invitation = true};
     const char *link = NULL;
     int64_t until = 0;
     const char *slug = cs_option_text(o, "user");
@@ -51,7 +51,7 @@ static enum cs_rc invite(struct gateway *g, struct call *c, const struct cs_opti
         return cs_err_set(err, CS_INVALID, "accounts.key is not set: nobody signs in here");
     CS_TRY(dbpool_take(g->db, &c->db, err));
     CS_TRY(find_user(c, slug, cs_option_text(o, "organization"), &order.user, err));
-    CS_TRY(link_make(c, &order, &link, &until, err));
+    CS_TRY(password_link_create(c, &order, &link, &until, err));
     puts(link);
     return CS_OK;
 }

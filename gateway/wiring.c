@@ -47,11 +47,11 @@ enum { HASHING = 4 };
 static enum cs_rc open_publisher(struct gateway *g, struct cs_err *err)
 {
     const struct cs_options *o = g->options;
-    const struct cs_kafka_options k = cs_link_kafka(o, "countersign-gateway");
+    const struct cs_kafka_options k = cs_connection_kafka(o, "countersign-gateway");
     CS_TRY(cs_kafka_producer_open(&k, &g->producer, err));
     const struct cs_publisher_options p = {.bus = cs_kafka_producer_port(g->producer),
                                            .live = g->live,
-                                           .environment = cs_live_environment(g->live),
+                                           .environment = cs_reloader_environment(g->live),
                                            .producer_id = "gateway",
                                            .instance_id = cs_option_text(o, "service.instance")};
     CS_TRY(cs_publisher_open(&p, &g->publisher, err));
@@ -66,9 +66,9 @@ static enum cs_rc open_cache(struct gateway *g, struct cs_err *err)
 {
     const struct cs_options *o = g->options;
     char prefix[128];
-    CS_TRY(cs_strf(prefix, sizeof(prefix), err, "cs:%.100s:", cs_live_environment(g->live)));
+    CS_TRY(cs_strf(prefix, sizeof(prefix), err, "cs:%.100s:", cs_reloader_environment(g->live)));
     struct cs_redis_options r;
-    CS_TRY(cs_link_redis(o, prefix, &r, err));
+    CS_TRY(cs_connection_redis(o, prefix, &r, err));
     if (r.socket[0] != '\0' || r.host[0] != '\0') {
         g->redis = cs_redis_new(&r);
         if (g->redis == NULL)
@@ -76,9 +76,10 @@ static enum cs_rc open_cache(struct gateway *g, struct cs_err *err)
         g->cache = cs_redis_port(g->redis);
         g->sessions = cs_redis_sessions(g->redis);
     }
-    g->limiter = limiter_new(g->cache, "calls", cs_option_number(o, "limits.requests_per_minute"));
+    g->limiter =
+        rate_limit_new(g->cache, "calls", cs_option_number(o, "limits.requests_per_minute"));
     g->refusals =
-        limiter_new(g->cache, "refusals", cs_option_number(o, "limits.refusals_per_minute"));
+        rate_limit_new(g->cache, "refusals", cs_option_number(o, "limits.refusals_per_minute"));
     return g->limiter != NULL && g->refusals != NULL ? CS_OK
                                                      : cs_err_set(err, CS_NOMEM, "no memory");
 }
@@ -96,32 +97,32 @@ static void mark_store(const struct gateway *g)
 
 enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_err *err)
 {
-    const struct cs_db_options db = cs_link_mariadb(o);
+    const struct cs_db_options db = cs_connection_mariadb(o);
     g->options = o;
     pthread_mutex_init(&g->returning, NULL);
     sem_init(&g->hashing, 0, HASHING);
-    const struct cs_live_options live = {.root_path = cs_option_text(o, "trust.root"),
-                                         .registry_path = cs_option_text(o, "trust.registry"),
-                                         .key_path = cs_option_text(o, "service.key"),
-                                         .role = CS_ROLE_GATEWAY,
-                                         .pool = ""};
-    CS_TRY(cs_live_open(&live, &g->live, err));
+    const struct cs_reloader_options live = {.root_path = cs_option_text(o, "trust.root"),
+                                             .registry_path = cs_option_text(o, "trust.registry"),
+                                             .key_path = cs_option_text(o, "service.key"),
+                                             .role = CS_ROLE_GATEWAY,
+                                             .pool = ""};
+    CS_TRY(cs_reloader_open(&live, &g->live, err));
     CS_TRY(cs_blobs_open(cs_option_text(o, "blob.directory"), &g->blobs, err));
     mark_store(g);
     CS_TRY(open_cache(g, err));
     if (cs_option_text(o, "accounts.key")[0] != '\0')
-        CS_TRY(vault_open(cs_option_text(o, "accounts.key"), &g->vault, err));
-    CS_TRY(providers_open(cs_option_text(o, "accounts.providers"), &g->providers, err));
-    CS_TRY(builds_open(o, &g->issuers, err));
+        CS_TRY(sealing_keys_open(cs_option_text(o, "accounts.key"), &g->vault, err));
+    CS_TRY(oidc_providers_open(cs_option_text(o, "accounts.providers"), &g->providers, err));
+    CS_TRY(ci_identity_open(o, &g->issuers, err));
     g->db = dbpool_new(&db);
-    g->remember = g->db == NULL ? NULL : remember_new(g->db);
+    g->remember = g->db == NULL ? NULL : idempotency_writer_new(g->db);
     g->view = view_new();
     g->waiters = waiters_new();
-    g->news = news_new();
-    g->uses = uses_new();
+    g->news = event_buffer_new();
+    g->uses = token_usage_new();
     pthread_mutex_init(&g->chains_lock, NULL);
     pthread_mutex_init(&g->permitted_keys_lock, NULL);
-    g->waves = waves_new((int)cs_option_number(o, "hashes.gather"));
+    g->waves = hash_batch_new((int)cs_option_number(o, "hashes.gather"));
     if (g->remember == NULL || g->view == NULL || g->waiters == NULL || g->news == NULL ||
         g->uses == NULL || g->waves == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -134,27 +135,27 @@ void wiring_close(struct gateway *g)
     cs_publisher_close(g->publisher);
     cs_kafka_producer_close(g->producer);
     waiters_free(g->waiters);
-    news_free(g->news);
-    uses_free(g->uses);
-    waves_free(g->waves);
+    event_buffer_free(g->news);
+    token_usage_free(g->uses);
+    hash_batch_free(g->waves);
     view_free(g->view);
-    remember_free(g->remember);
+    idempotency_writer_free(g->remember);
     dbpool_free(g->db);
-    limiter_free(g->limiter);
-    limiter_free(g->refusals);
+    rate_limit_free(g->limiter);
+    rate_limit_free(g->refusals);
     cs_redis_free(g->redis);
-    vault_free(g->vault);
-    providers_free(g->providers);
-    builds_close(g->issuers);
+    sealing_keys_free(g->vault);
+    oidc_providers_free(g->providers);
+    ci_identity_close(g->issuers);
     cs_blobs_close(g->blobs);
-    cs_live_close(g->live);
+    cs_reloader_close(g->live);
     sem_destroy(&g->hashing);
     pthread_mutex_destroy(&g->returning);
 }
 
 enum cs_rc wiring_same_kafka(struct gateway *g, struct cs_db *db, struct cs_err *err)
 {
-    const struct cs_kafka_options k = cs_link_kafka(g->options, "countersign-gateway");
+    const struct cs_kafka_options k = cs_connection_kafka(g->options, "countersign-gateway");
     if (atomic_load(&g->same_kafka))
         return CS_OK;
     const enum cs_rc rc = cs_cluster_same(db, &k, err);
@@ -173,7 +174,7 @@ enum cs_rc wiring_publish_registry(struct gateway *g, struct cs_err *err)
     if (rc == CS_OK)
         rc = wiring_same_kafka(g, db, err);
     if (rc == CS_OK)
-        rc = returned_all(g, err);
+        rc = config_restore(g, err);
     if (rc == CS_OK)
         rc = config_writer_registry(g->writer, db, err);
     if (rc == CS_OK) /* now, so that a backup has the key of webhooks that are created after it */
@@ -192,7 +193,7 @@ enum cs_rc wiring_publish_registry(struct gateway *g, struct cs_err *err)
 static enum cs_rc check_registry(struct gateway *g, struct cs_err *err)
 {
     struct cs_db *db = NULL;
-    CS_AUTO(cs_trust) trust = cs_live_trust(g->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(g->live);
     enum cs_rc rc = dbpool_take(g->db, &db, err);
     if (CS_GUARD("gateway-registry-no-way-back") && rc == CS_OK)
         rc = cs_registry_not_older(db, trust, err);
@@ -214,7 +215,7 @@ static enum cs_rc open_http(struct gateway *g, struct cs_err *err)
                 .client_ca_file = cs_option_text(o, "tls.client_ca_file"),
                 .crl_file = cs_option_text(o, "tls.client_crl_file"),
                 .client_required = cs_option_number(o, "tls.client_required") != 0},
-        .plain = cs_link_plain(o, "tls.allow_plain")};
+        .plain = cs_connection_plain(o, "tls.allow_plain")};
     g->service = (struct http_service){.ctx = g,
                                        .begin = dispatch_begin,
                                        .body = dispatch_body,
@@ -237,7 +238,7 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
     if (g->public_url[0] == '\0')
         return cs_err_set(err, CS_INVALID, "public_url: how do clients reach the gateway?");
     CS_TRY(access_open(cs_app_options(app), &g->access, err));
-    CS_TRY(retrievals_open(cs_app_options(app), &g->retrievals, err));
+    CS_TRY(url_downloads_open(cs_app_options(app), &g->retrievals, err));
     CS_TRY(github_check(cs_app_options(app), g->retrievals, err));
     CS_TRY(wiring_open(g, cs_app_options(app), err));
     g->keys = person_keys_new(g->db);
@@ -245,17 +246,18 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
         return cs_err_set(err, CS_NOMEM, "no memory or thread for the keys of persons");
     if (check_registry(g, err) == CS_DENIED)
         return CS_DENIED;
-    CS_TRY(ticker_start(clock_check_tick, g, &g->clock_checker, err));
+    CS_TRY(cs_periodic_start(clock_check_tick, g, &g->clock_checker, err));
     CS_TRY(relay_start(g, &g->relay, err));
     CS_TRY(revocations_start(g, &g->revocations, err));
     if (pthread_create(&g->feed_thread, NULL, feed_run, g) != 0)
         return cs_err_set(err, CS_FATAL, "no thread: %s", strerror(errno));
     g->feeding = true;
-    g->samples = samples_open(cs_option_text(cs_app_options(app), "samples.trusted_roots"));
-    CS_TRY(ticker_start(sweep_now_and_again, g, &g->sweeper, err));
-    CS_TRY(ticker_start(words_now_and_again, g, &g->wording, err));
-    CS_TRY(ticker_start(uses_write, g, &g->noting, err));
-    CS_TRY(ticker_start(successors_take_over, g, &g->succeeding, err));
+    g->samples =
+        artifact_dry_run_open(cs_option_text(cs_app_options(app), "samples.trusted_roots"));
+    CS_TRY(cs_periodic_start(orphan_sweep_tick, g, &g->sweeper, err));
+    CS_TRY(cs_periodic_start(search_index_tick, g, &g->wording, err));
+    CS_TRY(cs_periodic_start(token_usage_flush, g, &g->noting, err));
+    CS_TRY(cs_periodic_start(certificate_rollover_tick, g, &g->succeeding, err));
     return open_http(g, err);
 }
 
@@ -283,8 +285,8 @@ void gateway_drain(void *state)
         return;
     http_server_quiesce(g->http);
     waiters_end(g->waiters);
-    news_end(g->news);
-    retrievals_end(g->retrievals);
+    event_buffer_close(g->news);
+    url_downloads_abort(g->retrievals);
     wait_none(g, http_server_unheard, now + HEAR_MS < end ? now + HEAR_MS : end);
     wait_none(g, http_server_active, end - CUT_MS);
     atomic_store(&g->cut, true);
@@ -301,13 +303,13 @@ void gateway_stop(void *state)
     http_server_stop(g->http);
     if (g->feeding)
         pthread_join(g->feed_thread, NULL);
-    ticker_stop(g->sweeper);
-    ticker_stop(g->wording);
-    ticker_stop(g->noting);
-    ticker_stop(g->succeeding);
-    ticker_stop(g->clock_checker);
-    samples_close(g->samples);
-    retrievals_close(g->retrievals);
+    cs_periodic_stop(g->sweeper);
+    cs_periodic_stop(g->wording);
+    cs_periodic_stop(g->noting);
+    cs_periodic_stop(g->succeeding);
+    cs_periodic_stop(g->clock_checker);
+    artifact_dry_run_close(g->samples);
+    url_downloads_close(g->retrievals);
     person_keys_free(g->keys);
     revocations_stop(g->revocations);
     relay_stop(g->relay);

@@ -58,7 +58,7 @@ static enum cs_rc begin_publish(struct notifier *n, const struct report *r,
 
 static enum cs_rc mark_reported(struct cs_db *db, const struct report *r, struct cs_err *err)
 {
-    return r->mail != NULL ? delivery_told(db, r->mail, err) : hook_told(db, r->hook, err);
+    return r->mail != NULL ? delivery_told(db, r->mail, err) : hook_mark_reported(db, r->hook, err);
 }
 
 /* Publishes all reports before waiting for the first acknowledgement. Marks each acknowledged
@@ -116,7 +116,7 @@ static enum cs_rc read_hooks(struct cs_db *db, struct cs_arena *a, struct report
     *n = 0;
     if (h == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    const enum cs_rc rc = hooks_untold(db, a, h, n, err);
+    const enum cs_rc rc = hooks_unreported(db, a, h, n, err);
     if (rc == CS_INVALID || rc == CS_DENIED) { /* 011_webhooks.sql or its grants are missing */
         *n = 0;
         return CS_OK;
@@ -167,7 +167,7 @@ void *reports_run(void *arg)
         cs_app_fail(n->app, &err);
         return NULL;
     }
-    if (!notifier_registry(n) || !progress_known(n))
+    if (!notifier_registry(n) || !progress_await_catchup(n))
         return NULL;
     while (!atomic_load(&n->stop)) {
         bool more = false;
@@ -178,7 +178,7 @@ void *reports_run(void *arg)
             cs_ignore(db == NULL ? CS_OK : cs_db_ping(db, NULL), "the next attempt reports it");
             notifier_pause(AGAIN_MS);
         } else if (!more) {
-            bell_wait(&n->reports, LOOK_MS);
+            cs_wakeup_wait(&n->reports, LOOK_MS);
         }
     }
     return NULL;

@@ -126,7 +126,7 @@ static enum cs_rc add(const struct asked *q, enum mail_kind kind, const char *re
     CS_FAILPOINT("notifier.delivery.before_added");
     CS_TRY(delivery_add(q->db, &d, err));
     CS_FAILPOINT("notifier.delivery.added");
-    bell_ring(&q->n->mails);
+    cs_wakeup_signal(&q->n->mails);
     return CS_OK;
 }
 
@@ -152,8 +152,8 @@ static enum cs_rc ask(const struct asked *q, enum mail_kind kind, const char *ap
     const Cs__Store__RequestRecord *r = NULL;
     bool wanted = true;
     CS_TRY(load_record(q->db, q->request_id, a, &r, err));
-    const struct choices c = {.db = q->db, .a = a, .r = r, .approver_id = approver_id};
-    CS_TRY(choices_ask(&c, kind, &wanted, err));
+    const struct approver_lookup c = {.db = q->db, .a = a, .r = r, .approver_id = approver_id};
+    CS_TRY(preferences_should_mail(&c, kind, &wanted, err));
     if (wanted)
         return add(q, kind, approver_id, err);
     cs_log_info("mail.unwanted", CS_KS("request", q->request_id), CS_KS("user", approver_id));
@@ -173,12 +173,12 @@ static enum cs_rc tell(const struct asked *q, const struct news *what, const str
 {
     for (size_t i = 0; i < to->n; i++) {
         const Cs__Store__Settings *chosen = NULL;
-        const struct wish w = {.kind = what->kind,
-                               .policy_id = what->r->policy_id,
-                               .own = strcmp(to->ids[i], what->requester) == 0,
-                               .bad = what->bad};
-        CS_TRY(choices_read(q->db, to->ids[i], a, &chosen, err));
-        if (wishes_want(chosen, &w))
+        const struct planned_mail w = {.kind = what->kind,
+                                       .policy_id = what->r->policy_id,
+                                       .own = strcmp(to->ids[i], what->requester) == 0,
+                                       .bad = what->bad};
+        CS_TRY(preferences_read(q->db, to->ids[i], a, &chosen, err));
+        if (preferences_allow(chosen, &w))
             CS_TRY(add(q, what->kind, to->ids[i], err));
     }
     return CS_OK;
@@ -303,7 +303,7 @@ enum cs_rc events_apply(struct notifier *n, struct cs_db *db, const struct cs_ev
                          : ask(&q, MAIL_APPROVAL, m->approver_id, a, err);
     }
     if (strcmp(type, "cs.events.RequestStateChanged") == 0) {
-        CS_TRY(hooks_told(n, db, e, err));
+        CS_TRY(hooks_add_event(n, db, e, err));
         return state_changed(n, db, e, a, err);
     }
     if (strcmp(type, "cs.events.DecisionRecorded") == 0)

@@ -35,7 +35,7 @@ enum {
 
 enum cs_rc notifier_open_db(const struct notifier *n, struct cs_db **out, struct cs_err *err)
 {
-    const struct cs_db_options d = cs_link_mariadb(n->options);
+    const struct cs_db_options d = cs_connection_mariadb(n->options);
     return cs_db_open(&d, out, err);
 }
 
@@ -161,11 +161,11 @@ static bool apply_for_sure(struct reading *r, const struct cs_record *rec)
 
 bool notifier_registry(struct notifier *n)
 {
-    const struct cs_kafka_options k = cs_link_kafka(n->options, "countersign-notifier");
+    const struct cs_kafka_options k = cs_connection_kafka(n->options, "countersign-notifier");
     CS_AUTO(cs_db) db = NULL;
     while (!atomic_load(&n->stop)) {
         struct cs_err err = {0};
-        CS_AUTO(cs_trust) trust = cs_live_trust(n->live);
+        CS_AUTO(cs_trust) trust = cs_reloader_trust(n->live);
         enum cs_rc rc = db == NULL ? notifier_open_db(n, &db, &err) : CS_OK;
         if (CS_GUARD("notifier-registry-no-way-back") && rc == CS_OK)
             rc = cs_registry_not_older(db, trust, &err);
@@ -200,9 +200,9 @@ static void read_events(struct reading *r)
         }
         for (size_t i = 0; i < n && apply_for_sure(r, &records[i]); i++)
             progress_applied(r->n, records[i].partition, records[i].offset + 1);
-        progress_tell(r->n, n == 0);
+        progress_commit(r->n, n == 0);
     }
-    progress_tell(r->n, true);
+    progress_commit(r->n, true);
 }
 
 static void *reader_run(void *arg)
@@ -213,7 +213,7 @@ static void *reader_run(void *arg)
     if (r.opener == NULL || r.a == NULL) {
         cs_err_set(&err, CS_NOMEM, "no memory");
         cs_app_fail(n->app, &err);
-    } else if (notifier_registry(n) && progress_known(n)) {
+    } else if (notifier_registry(n) && progress_await_catchup(n)) {
         read_events(&r);
     }
     cs_db_close(r.db);
@@ -253,13 +253,13 @@ static enum cs_rc open_bus(struct notifier *n, struct cs_err *err)
 {
     static const char *const topics[] = {"cs.events"};
     const struct cs_options *o = n->options;
-    struct cs_kafka_options k = cs_link_kafka(o, "countersign-notifier");
+    struct cs_kafka_options k = cs_connection_kafka(o, "countersign-notifier");
     k.group = "notifier";
     k.together_ms = TOGETHER_MS;
     CS_TRY(cs_kafka_producer_open(&k, &n->producer, err));
     const struct cs_publisher_options p = {.bus = cs_kafka_producer_port(n->producer),
                                            .live = n->live,
-                                           .environment = cs_live_environment(n->live),
+                                           .environment = cs_reloader_environment(n->live),
                                            .producer_id = "notifier",
                                            .instance_id = cs_option_text(o, "service.instance")};
     CS_TRY(cs_publisher_open(&p, &n->publisher, err));
@@ -284,7 +284,7 @@ static enum cs_rc open_webhooks(struct notifier *n, struct cs_err *err)
 static enum cs_rc start_threads(struct notifier *n, struct cs_err *err)
 {
     static void *(*const work[])(void *) = {reader_run, sender_run, reports_run, hooks_run,
-                                            watch_run};
+                                            admin_alerts_run};
     for (; n->n_threads < sizeof(work) / sizeof(work[0]); n->n_threads++) {
         const int failed = pthread_create(&n->threads[n->n_threads], NULL, work[n->n_threads], n);
         if (failed != 0)
@@ -302,22 +302,22 @@ enum cs_rc notifier_start(struct cs_app *app, void **state, struct cs_err *err)
     n->app = app;
     n->options = cs_app_options(app);
     n->public_url = cs_option_text(n->options, "public_url");
-    bell_init(&n->mails);
-    bell_init(&n->reports);
-    bell_init(&n->watching);
+    cs_wakeup_init(&n->mails);
+    cs_wakeup_init(&n->reports);
+    cs_wakeup_init(&n->watching);
     pthread_mutex_init(&n->progress.lock, NULL);
     cs_app_check(app, "kafka", false, "not connected yet");
     cs_app_check(app, "registry", false, "not compared with the published one yet");
     CS_TRY(cs_topics_watch_start(app, &n->topics, err));
     CS_TRY(find_host(n, err));
     CS_TRY(read_secret(n, err));
-    const struct cs_live_options live = {.root_path = cs_option_text(n->options, "trust.root"),
-                                         .registry_path =
-                                             cs_option_text(n->options, "trust.registry"),
-                                         .key_path = cs_option_text(n->options, "service.key"),
-                                         .role = CS_ROLE_NOTIFIER,
-                                         .pool = ""};
-    CS_TRY(cs_live_open(&live, &n->live, err));
+    const struct cs_reloader_options live = {.root_path = cs_option_text(n->options, "trust.root"),
+                                             .registry_path =
+                                                 cs_option_text(n->options, "trust.registry"),
+                                             .key_path = cs_option_text(n->options, "service.key"),
+                                             .role = CS_ROLE_NOTIFIER,
+                                             .pool = ""};
+    CS_TRY(cs_reloader_open(&live, &n->live, err));
     CS_TRY(cs_blobs_open(cs_option_text(n->options, "blob.directory"), &n->blobs, err));
     CS_TRY(open_webhooks(n, err));
     CS_TRY(open_bus(n, err));
@@ -328,9 +328,9 @@ void notifier_drain(void *state)
 {
     struct notifier *n = state;
     atomic_store(&n->stop, true);
-    bell_ring(&n->mails);
-    bell_ring(&n->reports);
-    bell_ring(&n->watching);
+    cs_wakeup_signal(&n->mails);
+    cs_wakeup_signal(&n->reports);
+    cs_wakeup_signal(&n->watching);
     if (n->webhooks != NULL)
         cs_webhooks_wake(n->webhooks);
     while (n->n_threads > 0)
@@ -352,10 +352,10 @@ void notifier_stop(void *state)
     cs_publisher_close(n->publisher);
     cs_kafka_producer_close(n->producer);
     cs_blobs_close(n->blobs);
-    cs_live_close(n->live);
+    cs_reloader_close(n->live);
     cs_wipe(n->secret, sizeof(n->secret));
-    bell_done(&n->mails);
-    bell_done(&n->reports);
-    bell_done(&n->watching);
+    cs_wakeup_destroy(&n->mails);
+    cs_wakeup_destroy(&n->reports);
+    cs_wakeup_destroy(&n->watching);
     cs_free(n);
 }

@@ -39,7 +39,7 @@ struct notifier {
     struct cs_topics_watch *topics;
     const struct cs_options *options;
     const char *public_url;
-    struct cs_live *live;
+    struct cs_reloader *live;
     uint8_t secret[SECRETS_KEY];
     struct cs_blobs *blobs;
     struct cs_kafka_producer *producer;
@@ -50,9 +50,9 @@ struct notifier {
     pthread_t threads[5]; /* reader, sender, reporter, webhooks, watch */
     size_t n_threads;
     atomic_bool stop;
-    struct bell mails;   /* deliveries were added */
-    struct bell reports; /* deliveries are over */
-    struct bell watching;
+    struct cs_wakeup mails;   /* deliveries were added */
+    struct cs_wakeup reports; /* deliveries are over */
+    struct cs_wakeup watching;
     struct progress progress;
     struct hook_list *hooks;      /* of the reader */
     struct cs_webhooks *webhooks; /* of their thread; the reader wakes it */

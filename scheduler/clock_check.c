@@ -21,7 +21,7 @@ static bool is_fresh(const struct clock_check *c, int64_t now_ms, int64_t monoto
            llabs((now_ms - c->now_ms) - passed) < STEP_MS;
 }
 
-enum cs_rc clock_agrees(struct batch *b, struct cs_err *err)
+enum cs_rc clock_check_skew(struct batch *b, struct cs_err *err)
 {
     struct clock_check *c = &b->s->clock;
     struct cs_rows rows;

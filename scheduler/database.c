@@ -5,6 +5,6 @@
 
 enum cs_rc sched_open_database(const struct sched *s, struct cs_db **out, struct cs_err *err)
 {
-    const struct cs_db_options d = cs_link_mariadb(s->options);
+    const struct cs_db_options d = cs_connection_mariadb(s->options);
     return cs_db_open(&d, out, err);
 }

@@ -178,7 +178,7 @@ static void drop_all_series(void)
 
 /* The pause grows with the duration of the queries, so they take at most 1% of the thread's time
  * however long the queue is. */
-void gauges_look(struct sched *s)
+void gauges_update(struct sched *s)
 {
     static int64_t next_ms;
     struct cs_err err = {0};

@@ -6,4 +6,4 @@
 /* Recomputes the gauges if they are due, at most every five seconds. Only the scheduler that
  * owns partition 0 exports them. Call it on the main thread between batches, because it resets
  * the scheduler's arena. */
-void gauges_look(struct sched *s);
+void gauges_update(struct sched *s);

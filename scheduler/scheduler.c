@@ -44,7 +44,7 @@ static bool passes(enum cs_rc rc)
 
 static void say_trouble(struct sched *s, const struct cs_err *err)
 {
-    const char *part = trouble_part(err);
+    const char *part = readiness_cause(err);
     cs_metric_add(&scheduler_metrics[SCHEDULER_AGAIN],
                   CS_LABEL(err->code[0] != '\0' ? err->code : cs_rc_name(err->rc)), 1);
     cs_log_warn("batch.again", CS_KS("code", err->code), CS_KERR(err));
@@ -56,7 +56,7 @@ static void say_trouble(struct sched *s, const struct cs_err *err)
 static void say_well(struct sched *s)
 {
     static const char *const parts[] = {"mariadb", "clock", "artifacts", "scheduler"};
-    const char *ill = s->unsent.rc == CS_OK ? NULL : trouble_part(&s->unsent);
+    const char *ill = s->unsent.rc == CS_OK ? NULL : readiness_cause(&s->unsent);
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
         const bool ok = ill == NULL || strcmp(parts[i], ill) != 0;
         cs_app_check(s->app, parts[i], ok, ok ? "" : s->unsent.msg);
@@ -66,11 +66,12 @@ static void say_well(struct sched *s)
 /* Between batches: one batch goes by one registry and is signed with one key. */
 static void renew_trust(struct sched *s)
 {
-    cs_live_look_now(s->live); /* a revision may need an administrator who was added a moment ago */
+    cs_reloader_poll_now(
+        s->live); /* a revision may need an administrator who was added a moment ago */
     cs_trust_free(s->batch_trust);
     cs_signing_key_free(s->batch_key);
-    s->batch_trust = cs_live_trust(s->live);
-    s->batch_key = cs_live_key(s->live);
+    s->batch_trust = cs_reloader_trust(s->live);
+    s->batch_key = cs_reloader_key(s->live);
 }
 
 /* The batch stays in hand until it is applied: nothing is skipped. */
@@ -154,12 +155,12 @@ static void tick(struct sched *s)
 static enum cs_rc open_trust(struct sched *s, struct cs_err *err)
 {
     const struct cs_options *o = s->options;
-    const struct cs_live_options live = {.root_path = cs_option_text(o, "trust.root"),
-                                         .registry_path = cs_option_text(o, "trust.registry"),
-                                         .key_path = cs_option_text(o, "service.key"),
-                                         .role = CS_ROLE_SCHEDULER,
-                                         .pool = ""};
-    CS_TRY(cs_live_open(&live, &s->live, err));
+    const struct cs_reloader_options live = {.root_path = cs_option_text(o, "trust.root"),
+                                             .registry_path = cs_option_text(o, "trust.registry"),
+                                             .key_path = cs_option_text(o, "service.key"),
+                                             .role = CS_ROLE_SCHEDULER,
+                                             .pool = ""};
+    CS_TRY(cs_reloader_open(&live, &s->live, err));
     renew_trust(s);
     CS_TRY(cs_blobs_open(cs_option_text(o, "blob.directory"), &s->blobs, err));
     s->opener = cs_opener_follow(s->live);
@@ -170,7 +171,7 @@ static enum cs_rc open_trust(struct sched *s, struct cs_err *err)
 static enum cs_rc open_bus(struct sched *s, struct cs_err *err)
 {
     static const char *const topics[] = {"cs.commands", "cs.results", "cs.notices"};
-    struct cs_kafka_options k = cs_link_kafka(s->options, "countersign-scheduler");
+    struct cs_kafka_options k = cs_connection_kafka(s->options, "countersign-scheduler");
     k.group = "scheduler";
     const struct cs_bus_rebalance rb = {
         .ctx = s, .assigned = owners_assigned, .revoked = owners_revoked};
@@ -202,7 +203,7 @@ static enum cs_rc open_parts(struct sched *s, struct cs_err *err)
         return CS_OK;
     CS_TRY(check_registry(s, err));
     if (s->consumer == NULL) {
-        const struct cs_kafka_options k = cs_link_kafka(s->options, "countersign-scheduler");
+        const struct cs_kafka_options k = cs_connection_kafka(s->options, "countersign-scheduler");
         CS_TRY(cs_cluster_same(s->db, &k, err));
         CS_TRY(open_bus(s, err));
     }
@@ -233,17 +234,17 @@ static bool wait_for_parts(struct sched *s)
  * files have others to go on with. */
 static bool is_patient(const struct sched *s, const struct cs_record *r)
 {
-    return cs_now_ms() < s->crowded_until_ms || spread_has(&s->spread, r->key);
+    return cs_now_ms() < s->crowded_until_ms || pick_partition_has_job(&s->spread, r->key);
 }
 
 /* When it came, whenever it is applied. */
 static void hear(struct sched *s, const struct cs_record *r)
 {
-    if (!spread_has(&s->spread, r->key))
+    if (!pick_partition_has_job(&s->spread, r->key))
         return;
     cs_arena_reset(s->arena);
     if (strcmp(cs_envelope_peek(r->value, s->arena).type, "cs.results.SigningCompleted") == 0)
-        spread_heard(&s->spread, r->key, cs_now_ms());
+        pick_partition_record_result(&s->spread, r->key, cs_now_ms());
 }
 
 /* What is applied now, in records[]: with results, all that were held before them. Commands go
@@ -251,7 +252,7 @@ static void hear(struct sched *s, const struct cs_record *r)
 static size_t gather(struct sched *s, struct cs_record *records, size_t n)
 {
     const int64_t now = cs_monotonic_ms();
-    const bool due = hold_left_ms(&s->hold, now, 1) == 0;
+    const bool due = result_buffer_left_ms(&s->hold, now, 1) == 0;
     size_t results = 0;
     size_t patient = 0;
     for (size_t i = 0; i < n; i++) {
@@ -261,13 +262,13 @@ static size_t gather(struct sched *s, struct cs_record *records, size_t n)
         results += result;
         patient += result && is_patient(s, &records[i]);
     }
-    const bool may_wait = results < n ? !hold_is_late(&s->hold, now) : !due;
-    if (may_wait && patient == results && s->hold.n + results <= HOLD_RECORDS) {
-        const size_t others = hold_put_last(records, n, "cs.results");
-        if (results == 0 || hold_add(&s->hold, records + others, results, now))
+    const bool may_wait = results < n ? !result_buffer_is_late(&s->hold, now) : !due;
+    if (may_wait && patient == results && s->hold.n + results <= RESULT_BUFFER_RECORDS) {
+        const size_t others = result_buffer_move_last(records, n, "cs.results");
+        if (results == 0 || result_buffer_add(&s->hold, records + others, results, now))
             return others;
     }
-    return hold_release(&s->hold, records, n);
+    return result_buffer_release(&s->hold, records, n);
 }
 
 static void take(struct sched *s, struct cs_record *records, size_t polled)
@@ -291,9 +292,10 @@ static void *run(void *arg)
     while (!atomic_load(&s->stop)) {
         struct cs_err err = {0};
         size_t n = 0;
-        const int ms =
-            hold_left_ms(&s->hold, cs_monotonic_ms(), s->relay != NULL ? RELAYING_MS : POLL_MS);
-        const enum cs_rc rc = c->poll(c->self, records, SCHED_RECORDS - HOLD_RECORDS, ms, &n, &err);
+        const int ms = result_buffer_left_ms(&s->hold, cs_monotonic_ms(),
+                                             s->relay != NULL ? RELAYING_MS : POLL_MS);
+        const enum cs_rc rc =
+            c->poll(c->self, records, SCHED_RECORDS - RESULT_BUFFER_RECORDS, ms, &n, &err);
         cs_app_check(s->app, "kafka", rc == CS_OK, rc == CS_OK ? "" : err.msg);
         renew_trust(s);
         if (rc == CS_FATAL) {
@@ -302,7 +304,7 @@ static void *run(void *arg)
         }
         take(s, records, n);
         tick(s);
-        gauges_look(s);
+        gauges_update(s);
         if (!cs_db_connected(s->db))
             relay_stop(s);
     }
@@ -320,7 +322,7 @@ enum cs_rc scheduler_start(struct cs_app *app, void **state, struct cs_err *err)
     s->instance = cs_option_text(s->options, "service.instance");
     s->meter = (unsigned)cs_option_number(s->options, "meter.per_project_and_lane");
     s->keys_deadline_ms = cs_option_number(s->options, "keys.deadline");
-    if ((s->hold.a = cs_arena_new(HOLD_ARENA)) == NULL)
+    if ((s->hold.a = cs_arena_new(RESULT_BUFFER_ARENA)) == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_uuid_random(s->boot_id);
     cs_app_check(app, "kafka", false, "not connected yet");
@@ -366,7 +368,7 @@ void scheduler_stop(void *state)
     cs_opener_free(s->opener);
     cs_trust_free(s->batch_trust);
     cs_signing_key_free(s->batch_key);
-    cs_live_close(s->live);
+    cs_reloader_close(s->live);
     cs_blobs_close(s->blobs);
     cs_arena_free(s->arena);
     cs_arena_free(s->hold.a);

@@ -56,7 +56,7 @@ struct sched {
     struct cs_app *app;
     struct cs_topics_watch *topics;
     const struct cs_options *options;
-    struct cs_live *live;
+    struct cs_reloader *live;
     struct cs_opener *opener;
     struct cs_trust *batch_trust;     /* what the batch in hand goes by; of the one thread: */
     struct cs_signing_key *batch_key; /* another asks 'live' for its own */
@@ -74,8 +74,8 @@ struct sched {
     uint64_t current[SCHED_PARTITIONS]; /* the epoch in which all that was there was applied */
     struct leases *leases;
     struct relay *relay; /* what is on its way; NULL before the first row */
-    struct spread spread;
-    struct hold hold;
+    struct partition_picker spread;
+    struct result_buffer hold;
     int64_t crowded_until_ms; /* signers have more files than they work on, by the last count */
     struct sequence sequences[SCHED_LANES];
     size_t n_sequences;

@@ -6,7 +6,7 @@ cs_library(cs_keyd_client
 target_include_directories(cs_keyd_client PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 cs_program(countersign-signer
   SOURCES main.c options.c metrics.c worker/worker.c worker/queue.c worker/jobs.c worker/inspect.c worker/content_digests.c worker/keygen_job.c worker/sign.c worker/sign_level.c worker/sign_batch.c worker/hash_batch.c worker/assemble.c digest_request.c worker/results.c worker/lease_feed.c worker/result_replay.c worker/recent_ids.c worker/readiness.c worker/self_test.c
-  DEPS cs_keyd_client cs_children cs_base cs_codec cs_trust cs_evidence cs_publish cs_service cs_links cs_topics cs_kafka cs_fsblob cs_tsa
+  DEPS cs_keyd_client cs_children cs_base cs_codec cs_trust cs_evidence cs_publish cs_service cs_connections cs_topics cs_kafka cs_fsblob cs_tsa
        cs_sandbox cs_signature cs_model cs_crypto
   PACKAGES Threads::Threads PkgConfig::CRYPTO)
 cs_program(countersign-parser

@@ -30,7 +30,7 @@ static void mark_needed_items(const Cs__Evidence__Manifest *m,
 }
 
 static enum cs_rc add_item(const Cs__Evidence__Manifest *m, const struct cs_manifest_links *links,
-                           size_t i, struct second_items *out, struct cs_arena *arena)
+                           size_t i, struct digest_items *out, struct cs_arena *arena)
 {
     const Cs__Evidence__ManifestItem *it = m->items[i];
     Cs__Signer__DigestItem *d = cs_arena_alloc(arena, sizeof(*d));
@@ -45,11 +45,12 @@ static enum cs_rc add_item(const Cs__Evidence__Manifest *m, const struct cs_mani
     return CS_OK;
 }
 
-enum cs_rc second_items_of(const Cs__Evidence__Manifest *m, const struct cs_manifest_links *links,
-                           struct cs_arena *arena, struct second_items *out, struct cs_err *err)
+enum cs_rc digest_request_items(const Cs__Evidence__Manifest *m,
+                                const struct cs_manifest_links *links, struct cs_arena *arena,
+                                struct digest_items *out, struct cs_err *err)
 {
     const size_t n = m->n_items;
-    *out = (struct second_items){.items = cs_arena_alloc(arena, (n + 1) * sizeof(*out->items)),
+    *out = (struct digest_items){.items = cs_arena_alloc(arena, (n + 1) * sizeof(*out->items)),
                                  .place = cs_arena_alloc(arena, (n + 1) * sizeof(*out->place))};
     if (out->items == NULL || out->place == NULL)
         return nomem(err);
@@ -63,8 +64,8 @@ enum cs_rc second_items_of(const Cs__Evidence__Manifest *m, const struct cs_mani
 
 static Cs__Signer__DigestSignature *signature_of(const struct cs_authorized *a,
                                                  const struct cs_authorized_item *it,
-                                                 const struct second_made *made,
-                                                 const struct second_items *items,
+                                                 const struct digest_signature *made,
+                                                 const struct digest_items *items,
                                                  struct cs_arena *arena)
 {
     Cs__Signer__DigestSignature *s = cs_arena_alloc(arena, sizeof(*s));
@@ -84,9 +85,9 @@ static Cs__Signer__DigestSignature *signature_of(const struct cs_authorized *a,
     return s;
 }
 
-enum cs_rc second_question(const struct cs_authorized *a, const struct second_items *items,
-                           const struct second_made *made, struct cs_arena *arena,
-                           Cs__Signer__DigestRequest *out, struct cs_err *err)
+enum cs_rc digest_request_verify(const struct cs_authorized *a, const struct digest_items *items,
+                                 const struct digest_signature *made, struct cs_arena *arena,
+                                 Cs__Signer__DigestRequest *out, struct cs_err *err)
 {
     const struct cs_authorized_item *all = NULL;
     const struct cs_bytes *chain = NULL;
@@ -105,7 +106,7 @@ enum cs_rc second_question(const struct cs_authorized *a, const struct second_it
     if (out->signatures == NULL)
         return nomem(err);
     for (size_t i = 0; i < n; i++) {
-        const struct second_made *of = &made[all[i].same_as];
+        const struct digest_signature *of = &made[all[i].same_as];
         if (of->value_sha256.len == 0)
             continue;
         Cs__Signer__DigestSignature *s = signature_of(a, &all[i], of, items, arena);

@@ -16,7 +16,7 @@
 
 enum { ARENA = 8 << 20 };
 
-struct events {
+struct event_decoder {
     struct cs_buf root;
     struct cs_trust *trust;
     struct cs_opener *opener;
@@ -24,7 +24,7 @@ struct events {
     uint64_t published;
 };
 
-static enum cs_rc use_registry(struct events *e, struct cs_bytes envelope, bool published,
+static enum cs_rc use_registry(struct event_decoder *e, struct cs_bytes envelope, bool published,
                                struct cs_err *err)
 {
     CS_AUTO(cs_trust) trust = NULL;
@@ -43,8 +43,8 @@ static enum cs_rc use_registry(struct events *e, struct cs_bytes envelope, bool 
     return CS_OK;
 }
 
-static enum cs_rc load_trust(struct events *e, const char *root_path, const char *registry_path,
-                             struct cs_err *err)
+static enum cs_rc load_trust(struct event_decoder *e, const char *root_path,
+                             const char *registry_path, struct cs_err *err)
 {
     CS_AUTO_BUF registry = CS_BUF_INIT(CS_ENVELOPE_MAX);
     if (e->arena == NULL)
@@ -54,23 +54,23 @@ static enum cs_rc load_trust(struct events *e, const char *root_path, const char
     return use_registry(e, cs_buf_view(&registry), false, err);
 }
 
-enum cs_rc events_open(const char *root_path, const char *registry_path, struct events **out,
-                       struct cs_err *err)
+enum cs_rc event_decoder_open(const char *root_path, const char *registry_path,
+                              struct event_decoder **out, struct cs_err *err)
 {
-    struct events *e = cs_calloc(1, sizeof(*e));
+    struct event_decoder *e = cs_calloc(1, sizeof(*e));
     if (e == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     e->root = CS_BUF_INIT(4096);
     e->arena = cs_arena_new(ARENA);
     const enum cs_rc rc = load_trust(e, root_path, registry_path, err);
     if (rc != CS_OK)
-        events_close(e);
+        event_decoder_close(e);
     else
         *out = e;
     return rc;
 }
 
-void events_close(struct events *e)
+void event_decoder_close(struct event_decoder *e)
 {
     if (e == NULL)
         return;
@@ -81,12 +81,12 @@ void events_close(struct events *e)
     cs_free(e);
 }
 
-uint64_t events_registry(const struct events *e)
+uint64_t event_decoder_registry(const struct event_decoder *e)
 {
     return e->published;
 }
 
-static void learn_registry(struct events *e, struct cs_bytes payload)
+static void learn_registry(struct event_decoder *e, struct cs_bytes payload)
 {
     ProtobufCMessage *m = NULL;
     struct cs_err err = {0};
@@ -99,7 +99,7 @@ static void learn_registry(struct events *e, struct cs_bytes payload)
         cs_log_warn("registry.refused", CS_KERR(&err));
 }
 
-bool events_take(struct events *e, const struct cs_record *r, struct cs_event *out)
+bool event_decoder_decode(struct event_decoder *e, const struct cs_record *r, struct cs_event *out)
 {
     struct cs_bytes envelope = r->value;
     const bool results = strcmp(r->topic, "cs.results") == 0;

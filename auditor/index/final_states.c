@@ -25,7 +25,7 @@ struct entry {
     uint64_t leaf;
 };
 
-struct finals {
+struct final_states {
     int fd;
     uint64_t through;
     atomic_ullong n; /* entries in the file */
@@ -34,7 +34,7 @@ struct finals {
 };
 
 /* Resets a file that is truncated or has another format. It can be derived from the log again. */
-static enum cs_rc read_head(struct finals *f, uint64_t leaves, struct cs_err *err)
+static enum cs_rc read_head(struct final_states *f, uint64_t leaves, struct cs_err *err)
 {
     uint8_t head[HEAD] = {0};
     uint64_t through = 0;
@@ -54,25 +54,25 @@ static enum cs_rc read_head(struct finals *f, uint64_t leaves, struct cs_err *er
     return CS_OK;
 }
 
-enum cs_rc finals_open(const char *directory, uint64_t size, struct finals **out,
-                       struct cs_err *err)
+enum cs_rc final_states_open(const char *directory, uint64_t size, struct final_states **out,
+                             struct cs_err *err)
 {
     char path[512];
     CS_TRY(cs_strf(path, sizeof(path), err, "%s/finals", directory));
-    struct finals *f = cs_calloc(1, sizeof(*f));
+    struct final_states *f = cs_calloc(1, sizeof(*f));
     if (f == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     f->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
     const enum cs_rc rc = f->fd < 0 ? cs_err_set(err, CS_RETRY, "%s: %s", path, strerror(errno))
                                     : read_head(f, size, err);
     if (rc != CS_OK)
-        finals_close(f);
+        final_states_close(f);
     else
         *out = f;
     return rc;
 }
 
-void finals_close(struct finals *f)
+void final_states_close(struct final_states *f)
 {
     if (f == NULL)
         return;
@@ -81,7 +81,7 @@ void finals_close(struct finals *f)
     cs_free(f);
 }
 
-uint64_t finals_through(const struct finals *f)
+uint64_t final_states_through(const struct final_states *f)
 {
     return f->through;
 }
@@ -102,8 +102,8 @@ static bool pack_id(const char *text, uint8_t out[16])
     return n == 32 && cs_hex_decode(digits, out, 16, NULL) == CS_OK;
 }
 
-enum cs_rc finals_note(struct finals *f, const struct cs_event *e, uint64_t leaf,
-                       struct cs_err *err)
+enum cs_rc final_states_add(struct final_states *f, const struct cs_event *e, uint64_t leaf,
+                            struct cs_err *err)
 {
     struct entry fresh = {.leaf = leaf};
     if (strcmp(e->type->name, "cs.events.RequestStateChanged") != 0)
@@ -119,7 +119,7 @@ enum cs_rc finals_note(struct finals *f, const struct cs_event *e, uint64_t leaf
     return CS_OK;
 }
 
-enum cs_rc finals_commit(struct finals *f, uint64_t through, struct cs_err *err)
+enum cs_rc final_states_commit(struct final_states *f, uint64_t through, struct cs_err *err)
 {
     const size_t bytes = f->n_fresh * sizeof(struct entry);
     const uint64_t n = atomic_load(&f->n);
@@ -135,7 +135,7 @@ enum cs_rc finals_commit(struct finals *f, uint64_t through, struct cs_err *err)
 }
 
 /* Searches newest first, because receipts are usually requested just after a request ends. */
-bool finals_find(const struct finals *f, const char *request_id, uint64_t *leaf)
+bool final_states_find(const struct final_states *f, const char *request_id, uint64_t *leaf)
 {
     struct entry some[AT_ONCE];
     uint8_t wanted[16];

@@ -16,38 +16,38 @@
 enum { USES_MAX = 8 << 20, BUNDLE_MAX = CS_TLOG_TILE * (CS_TLOG_ENTRY_MAX + 2), ARENA = 4 << 20 };
 
 struct index {
-    struct events *events;
-    struct finals *finals;
-    struct places *places;
-    struct uses uses;
+    struct event_decoder *events;
+    struct final_states *finals;
+    struct key_index *places;
+    struct key_usage uses;
     char uses_path[512];
 };
 
-enum cs_rc index_take(struct index *x, const struct cs_record *r, uint64_t leaf, struct cs_err *err)
+enum cs_rc index_add(struct index *x, const struct cs_record *r, uint64_t leaf, struct cs_err *err)
 {
     struct cs_event e;
-    CS_TRY(places_note(x->places, r, leaf, err));
+    CS_TRY(key_index_add(x->places, r, leaf, err));
     /* Only the key index lacks this leaf, because it was lost or does not reach this far. */
-    if (leaf < finals_through(x->finals) && leaf < x->uses.through)
+    if (leaf < final_states_through(x->finals) && leaf < x->uses.through)
         return CS_OK;
-    if (!events_take(x->events, r, &e))
+    if (!event_decoder_decode(x->events, r, &e))
         return CS_OK;
-    if (leaf >= finals_through(x->finals))
-        CS_TRY(finals_note(x->finals, &e, leaf, err));
-    return leaf >= x->uses.through ? uses_note(&x->uses, &e, err) : CS_OK;
+    if (leaf >= final_states_through(x->finals))
+        CS_TRY(final_states_add(x->finals, &e, leaf, err));
+    return leaf >= x->uses.through ? key_usage_add(&x->uses, &e, err) : CS_OK;
 }
 
 enum cs_rc index_commit(struct index *x, uint64_t size, struct cs_err *err)
 {
     x->uses.through = size;
-    CS_TRY(places_commit(x->places, err));
-    return finals_commit(x->finals, size, err);
+    CS_TRY(key_index_commit(x->places, err));
+    return final_states_commit(x->finals, size, err);
 }
 
 enum cs_rc index_save(struct index *x, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(USES_MAX);
-    CS_TRY(uses_format(&x->uses, &text, err));
+    CS_TRY(key_usage_format(&x->uses, &text, err));
     return cs_file_write_atomic(x->uses_path, text.ptr, text.len, 0644, err);
 }
 
@@ -63,7 +63,7 @@ static enum cs_rc add_entry(struct index *x, struct cs_bytes entry, uint64_t lea
                                 .offset = l->offset,
                                 .key = cs_bytes(l->key.data, l->key.len),
                                 .value = cs_bytes(l->value.data, l->value.len)};
-    return index_take(x, &r, leaf, err);
+    return index_add(x, &r, leaf, err);
 }
 
 static enum cs_rc add_bundle(struct index *x, struct store *store, uint64_t from,
@@ -83,7 +83,8 @@ static enum cs_rc catch_up(struct index *x, struct store *store, struct cs_err *
     CS_AUTO_BUF bytes = CS_BUF_INIT(BUNDLE_MAX);
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     const uint64_t size = store_size(store);
-    const uint64_t done[] = {finals_through(x->finals), x->uses.through, places_through(x->places)};
+    const uint64_t done[] = {final_states_through(x->finals), x->uses.through,
+                             key_index_through(x->places)};
     uint64_t from = size;
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -106,9 +107,9 @@ static enum cs_rc load_uses(struct index *x, uint64_t size, struct cs_err *err)
     if (rc == CS_NOT_FOUND)
         return CS_OK;
     CS_TRY(rc);
-    if (uses_parse(cs_buf_view(&text), &x->uses, &why) == CS_OK && x->uses.through <= size)
+    if (key_usage_parse(cs_buf_view(&text), &x->uses, &why) == CS_OK && x->uses.through <= size)
         return CS_OK;
-    uses_done(&x->uses);
+    key_usage_done(&x->uses);
     cs_log_error("uses.lost", CS_KS("file", x->uses_path), CS_KERR(&why));
     return CS_OK;
 }
@@ -117,12 +118,12 @@ static enum cs_rc open_indexes(struct index *x, const struct index_options *o, s
                                struct cs_err *err)
 {
     CS_TRY(cs_strf(x->uses_path, sizeof(x->uses_path), err, "%s/uses", o->directory));
-    CS_TRY(events_open(o->root, o->registry, &x->events, err));
-    CS_TRY(finals_open(o->directory, store_size(store), &x->finals, err));
+    CS_TRY(event_decoder_open(o->root, o->registry, &x->events, err));
+    CS_TRY(final_states_open(o->directory, store_size(store), &x->finals, err));
     /* An empty index of final states means that the log was rebuilt (which deletes that file) or
      * replaced. The old key index would then hide records, so it is reset too. */
-    const uint64_t known = finals_through(x->finals) == 0 ? 0 : store_size(store);
-    CS_TRY(places_open(o->directory, known, &x->places, err));
+    const uint64_t known = final_states_through(x->finals) == 0 ? 0 : store_size(store);
+    CS_TRY(key_index_open(o->directory, known, &x->places, err));
     CS_TRY(load_uses(x, store_size(store), err));
     return catch_up(x, store, err);
 }
@@ -145,29 +146,29 @@ void index_close(struct index *x)
 {
     if (x == NULL)
         return;
-    events_close(x->events);
-    finals_close(x->finals);
-    places_close(x->places);
-    uses_done(&x->uses);
+    event_decoder_close(x->events);
+    final_states_close(x->finals);
+    key_index_close(x->places);
+    key_usage_done(&x->uses);
     cs_free(x);
 }
 
 uint64_t index_registry(const struct index *x)
 {
-    return events_registry(x->events);
+    return event_decoder_registry(x->events);
 }
 
-const struct finals *index_finals(const struct index *x)
+const struct final_states *index_finals(const struct index *x)
 {
     return x->finals;
 }
 
-const struct places *index_places(const struct index *x)
+const struct key_index *index_places(const struct index *x)
 {
     return x->places;
 }
 
-struct uses *index_uses(struct index *x)
+struct key_usage *index_uses(struct index *x)
 {
     return &x->uses;
 }

@@ -25,8 +25,8 @@ enum cs_rc index_open(const struct index_options *o, struct store *store, struct
 void index_close(struct index *x);
 
 /* Adds a record that becomes leaf number 'leaf' to the indexes. */
-enum cs_rc index_take(struct index *x, const struct cs_record *r, uint64_t leaf,
-                      struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc index_add(struct index *x, const struct cs_record *r, uint64_t leaf,
+                     struct cs_err *err) CS_MUST_CHECK;
 /* Writes the pending index entries. Call this once all leaves below 'size' are committed. */
 enum cs_rc index_commit(struct index *x, uint64_t size, struct cs_err *err) CS_MUST_CHECK;
 /* Saves the usage counts. Counts that were not saved are recomputed at the next start. */
@@ -37,8 +37,8 @@ enum cs_rc index_save(struct index *x, struct cs_err *err) CS_MUST_CHECK;
 uint64_t index_registry(const struct index *x);
 
 /* Returns the index of final states, which 'x' owns. */
-const struct finals *index_finals(const struct index *x);
+const struct final_states *index_finals(const struct index *x);
 /* Returns the key index, which 'x' owns. */
-const struct places *index_places(const struct index *x);
+const struct key_index *index_places(const struct index *x);
 /* Returns the key usage counts, which 'x' owns. */
-struct uses *index_uses(struct index *x);
+struct key_usage *index_uses(struct index *x);

@@ -62,14 +62,14 @@ static enum cs_rc compare_root(struct tail *t, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc recognize(const struct leaves_bus *bus, struct store *store, uint64_t *audited,
-                     struct cs_err *err)
+enum cs_rc fork_check(const struct leaves_bus *bus, struct store *store, uint64_t *audited,
+                      struct cs_err *err)
 {
     int64_t end = 0;
     struct state *s = store_state(store);
     struct tail t = {.store = store, .next = s->republished, .other = UINT64_MAX};
     CS_TRY(bus->end(bus->ctx, &end, err));
-    CS_TRY(leaves_read(bus, end > TAIL ? end - TAIL : 0, end, compare_leaf, &t, err));
+    CS_TRY(topic_leaves_read(bus, end > TAIL ? end - TAIL : 0, end, compare_leaf, &t, err));
     if (CS_GUARD("audit-older-directory") && t.end > s->size)
         return cs_err_code(err, CS_FATAL, "auditor.behind",
                            "the log directory ends at leaf %llu, cs.audit has %llu: it is lost, or "
@@ -88,7 +88,7 @@ enum cs_rc recognize(const struct leaves_bus *bus, struct store *store, uint64_t
     return CS_OK;
 }
 
-enum cs_rc recognize_cluster(const struct state *s, const char *cluster, struct cs_err *err)
+enum cs_rc fork_check_cluster(const struct state *s, const char *cluster, struct cs_err *err)
 {
     if (s->kafka[0] == '\0' || strcmp(s->kafka, cluster) == 0 || !CS_GUARD("audit-kafka-replaced"))
         return CS_OK;
@@ -105,7 +105,7 @@ static enum cs_rc is_filled(const struct leaves_bus *bus, partition_end *end_of,
 {
     uint64_t audited = 0;
     const struct state *s = store_state(store);
-    const enum cs_rc rc = recognize(bus, store, &audited, err);
+    const enum cs_rc rc = fork_check(bus, store, &audited, err);
     *filled = rc == CS_OK && audited == s->size;
     for (size_t i = 0; i < s->n_offsets && *filled; i++) {
         int64_t end = 0;
@@ -116,19 +116,19 @@ static enum cs_rc is_filled(const struct leaves_bus *bus, partition_end *end_of,
     return rc == CS_FATAL ? CS_OK : rc;
 }
 
-enum cs_rc recognize_kafka(const struct leaves_bus *bus, partition_end *end, void *ctx,
-                           const char *cluster, struct store *store, struct cs_err *err)
+enum cs_rc fork_check_kafka(const struct leaves_bus *bus, partition_end *end, void *ctx,
+                            const char *cluster, struct store *store, struct cs_err *err)
 {
     struct state *s = store_state(store);
     bool filled = false;
-    if (recognize_cluster(s, cluster, NULL) == CS_OK) {
-        CS_TRY(recognize(bus, store, NULL, err));
+    if (fork_check_cluster(s, cluster, NULL) == CS_OK) {
+        CS_TRY(fork_check(bus, store, NULL, err));
     } else {
         const uint64_t republished = s->republished;
         CS_TRY(is_filled(bus, end, ctx, store, &filled, err));
         if (!filled) {
             s->republished = republished;
-            return recognize_cluster(s, cluster, err);
+            return fork_check_cluster(s, cluster, err);
         }
         cs_log_info("kafka.taken_over", CS_KS("from", s->kafka), CS_KS("to", cluster));
     }

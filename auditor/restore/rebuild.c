@@ -165,7 +165,7 @@ static enum cs_rc extend_from_directory(struct verify_pass *s, const struct cs_t
 
 /* Determines the size of the rebuilt log. It must include every published leaf. It also includes
  * the directory's unpublished leaves if they are consistent. */
-static enum cs_rc find_end(struct verify_pass *s, struct rebuilt *out, struct cs_err *err)
+static enum cs_rc find_end(struct verify_pass *s, struct rebuild_result *out, struct cs_err *err)
 {
     const struct store_claims *c = s->r->claims;
     out->from_audit = s->edge.size;
@@ -228,31 +228,31 @@ static enum cs_rc write_from_directory(struct write_pass *w, uint64_t size, stru
     return rc;
 }
 
-static enum cs_rc write_all(const struct rebuild *r, const struct rebuilt *found, int64_t end,
-                            struct cs_err *err)
+static enum cs_rc write_all(const struct rebuild *r, const struct rebuild_result *found,
+                            int64_t end, struct cs_err *err)
 {
     CS_AUTO(cs_arena) arena = cs_arena_new(LEAF_ARENA);
     struct write_pass w = {.r = r, .arena = arena};
     if (arena == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(leaves_read(r->bus, 0, end, write_from_audit, &w, err));
+    CS_TRY(topic_leaves_read(r->bus, 0, end, write_from_audit, &w, err));
     CS_TRY(write_from_directory(&w, found->size, err));
     store_state(r->store)->republished = found->from_audit;
     return store_commit(r->store, err);
 }
 
-static enum cs_rc verify_all(struct verify_pass *s, int64_t end, struct rebuilt *out,
+static enum cs_rc verify_all(struct verify_pass *s, int64_t end, struct rebuild_result *out,
                              struct cs_err *err)
 {
-    CS_TRY(leaves_read(s->r->bus, 0, end, verify_leaf, s, err));
+    CS_TRY(topic_leaves_read(s->r->bus, 0, end, verify_leaf, s, err));
     out->signed_size = s->signed_size;
     return find_end(s, out, err);
 }
 
-enum cs_rc rebuild(const struct rebuild *r, struct rebuilt *out, struct cs_err *err)
+enum cs_rc rebuild(const struct rebuild *r, struct rebuild_result *out, struct cs_err *err)
 {
     int64_t end = 0;
-    *out = (struct rebuilt){0};
+    *out = (struct rebuild_result){0};
     CS_TRY(r->bus->end(r->bus->ctx, &end, err));
     struct verify_pass *s = cs_calloc(1, sizeof(*s));
     if (s == NULL)

@@ -18,7 +18,7 @@ struct rebuild {
 };
 
 /* The result of a rebuild. */
-struct rebuilt {
+struct rebuild_result {
     uint64_t size;        /* leaves in the rebuilt log */
     uint64_t from_audit;  /* leaves from cs.audit; the rest came from the directory */
     uint64_t signed_size; /* size of the newest verified checkpoint, or 0 */
@@ -29,4 +29,5 @@ struct rebuilt {
  * directory's checkpoints agree; the second writes. Returns CS_FATAL without writing anything if
  * they diverge ("auditor.forked") or a leaf is missing everywhere ("auditor.lost"); the message
  * names the leaf. Returns CS_RETRY if Kafka is unavailable. */
-enum cs_rc rebuild(const struct rebuild *r, struct rebuilt *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc rebuild(const struct rebuild *r, struct rebuild_result *out,
+                   struct cs_err *err) CS_MUST_CHECK;

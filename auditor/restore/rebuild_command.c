@@ -33,7 +33,7 @@ struct rebuild_context {
     const char *directory;
     char origin[CS_NOTE_NAME];
     char cluster[CS_KAFKA_CLUSTER];
-    struct cs_live *live;
+    struct cs_reloader *live;
     struct cs_signing_key *key;
     struct cs_kafka_options kafka;
     struct cs_kafka_producer *producer;
@@ -47,17 +47,17 @@ struct rebuild_context {
 static enum cs_rc open_context(struct rebuild_context *t, const struct cs_options *o,
                                struct cs_err *err)
 {
-    const struct cs_live_options live = {.root_path = cs_option_text(o, "trust.root"),
-                                         .registry_path = cs_option_text(o, "trust.registry"),
-                                         .key_path = cs_option_text(o, "service.key"),
-                                         .role = CS_ROLE_AUDITOR,
-                                         .pool = ""};
+    const struct cs_reloader_options live = {.root_path = cs_option_text(o, "trust.root"),
+                                             .registry_path = cs_option_text(o, "trust.registry"),
+                                             .key_path = cs_option_text(o, "service.key"),
+                                             .role = CS_ROLE_AUDITOR,
+                                             .pool = ""};
     t->options = o;
     t->directory = cs_option_text(o, "log.directory");
-    t->kafka = cs_link_kafka(o, "countersign-auditor");
-    CS_TRY(cs_live_open(&live, &t->live, err));
-    t->key = cs_live_key(t->live);
-    CS_TRY(auditor_origin(o, cs_live_environment(t->live), t->origin, err));
+    t->kafka = cs_connection_kafka(o, "countersign-auditor");
+    CS_TRY(cs_reloader_open(&live, &t->live, err));
+    t->key = cs_reloader_key(t->live);
+    CS_TRY(auditor_origin(o, cs_reloader_environment(t->live), t->origin, err));
     CS_TRY(cs_kafka_cluster_id(&t->kafka, t->cluster, err));
     return cs_kafka_producer_open(&t->kafka, &t->producer, err);
 }
@@ -69,7 +69,7 @@ static void close_context(struct rebuild_context *t)
     cs_blobs_close(t->blobs);
     cs_kafka_producer_close(t->producer);
     cs_signing_key_free(t->key);
-    cs_live_close(t->live);
+    cs_reloader_close(t->live);
 }
 
 static enum cs_rc copy_blob(void *self, const char *name, struct cs_err *err)
@@ -142,7 +142,7 @@ static enum cs_rc publish_declaration(const struct rebuild_context *t, struct cs
     m.partition = -1;
     m.offset = -1;
     m.reader = cs_field_text("auditor");
-    m.code = cs_field_text(CS_MISSING);
+    m.code = cs_field_text(CS_LOST_EVIDENCE);
     m.reason = cs_field_text(reason);
     m.at_ms = cs_now_ms();
     m.value = cs_field_data(cs_buf_view(&note));
@@ -157,10 +157,10 @@ static enum cs_rc declare_missing(const struct rebuild_context *t, struct cs_err
     size_t n = 0;
     CS_AUTO_BUF text = CS_BUF_INIT(TEXT_MAX);
     for (size_t i = 0; i < t->n_missing; i++) {
-        struct cs_missing m;
+        struct cs_lost_evidence m;
         const char *slash = strchr(t->missing[i], '/');
         CS_TRY(cs_strf(m.sha256, sizeof(m.sha256), err, "%s", slash == NULL ? "" : slash + 1));
-        CS_TRY(cs_missing_add(&text, &m, err));
+        CS_TRY(cs_lost_evidence_add(&text, &m, err));
         n++;
         if (text.len + sizeof(m) > TEXT_MAX || i + 1 == t->n_missing) {
             CS_TRY(publish_declaration(t, &text, n, err));
@@ -189,7 +189,7 @@ static enum cs_rc make_index(struct rebuild_context *t, struct cs_err *err)
     return rc;
 }
 
-static void print_summary(const struct rebuild_context *t, const struct rebuilt *b)
+static void print_summary(const struct rebuild_context *t, const struct rebuild_result *b)
 {
     printf("%s: %" PRIu64 " leaves, %" PRIu64 " of them from cs.audit\n", t->origin, b->size,
            b->from_audit);
@@ -234,11 +234,11 @@ static enum cs_rc choose_source(const struct rebuild_context *t, const struct st
 
 static enum cs_rc rebuild_log(struct rebuild_context *t, struct cs_err *err)
 {
-    struct rebuilt done;
+    struct rebuild_result done;
     struct store_claims claims;
     struct audit_topic topic = {.kafka = &t->kafka, .producer = t->producer};
     struct leaves_bus bus = audit_topic_bus(&topic);
-    CS_AUTO(cs_trust) trust = cs_live_trust(t->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(t->live);
     CS_TRY(cs_blobs_open(cs_option_text(t->options, "blob.directory"), &t->blobs, err));
     CS_TRY(store_open_anew(t->directory, t->origin, t->key, &t->store, &claims, err));
     CS_TRY(choose_source(t, &claims, &bus, err));

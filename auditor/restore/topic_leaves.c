@@ -29,7 +29,7 @@ static bool parse_leaf(const struct cs_record *r, struct cs_arena *a, struct lea
 }
 
 static enum cs_rc read_until(const struct cs_bus_consumer *c, int64_t end, struct cs_arena *a,
-                             leaf_taken *take, void *self, struct cs_err *err)
+                             leaf_callback *take, void *self, struct cs_err *err)
 {
     static _Thread_local struct cs_record records[POLL];
     int64_t last_record_ms = cs_monotonic_ms();
@@ -53,8 +53,8 @@ static enum cs_rc read_until(const struct cs_bus_consumer *c, int64_t end, struc
     return CS_OK;
 }
 
-enum cs_rc leaves_read(const struct leaves_bus *bus, int64_t from, int64_t end, leaf_taken *take,
-                       void *self, struct cs_err *err)
+enum cs_rc topic_leaves_read(const struct leaves_bus *bus, int64_t from, int64_t end,
+                             leaf_callback *take, void *self, struct cs_err *err)
 {
     const struct cs_bus_consumer *c = NULL;
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);

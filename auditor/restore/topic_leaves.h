@@ -24,10 +24,10 @@ struct leaves_bus {
 };
 
 /* Receives one leaf. Any result other than CS_OK stops the reading. */
-typedef enum cs_rc leaf_taken(void *self, const struct leaf *l, struct cs_err *err);
+typedef enum cs_rc leaf_callback(void *self, const struct leaf *l, struct cs_err *err);
 
 /* Passes each leaf with an offset from 'from' up to, but excluding, 'end' to the callback, in
  * topic order and including duplicates. Skips records that are not leaves, with a warning.
  * Returns CS_RETRY if Kafka delivers nothing for 15 s, or else the callback's error. */
-enum cs_rc leaves_read(const struct leaves_bus *bus, int64_t from, int64_t end, leaf_taken *take,
-                       void *self, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc topic_leaves_read(const struct leaves_bus *bus, int64_t from, int64_t end,
+                             leaf_callback *take, void *self, struct cs_err *err) CS_MUST_CHECK;

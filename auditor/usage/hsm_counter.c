@@ -20,7 +20,7 @@
 
 enum { ARGS = 16, TIMEOUT_MS = 10000, TEXT = 8192 };
 
-struct counter {
+struct hsm_counter {
     char *words; /* the command line, split in place into argv */
     char *argv[ARGS + 1];
     pthread_t thread;
@@ -28,19 +28,19 @@ struct counter {
     pthread_mutex_t lock; /* guards all members below */
     pthread_cond_t changed;
     bool stop;
-    enum counter_state state;
-    struct counter_line lines[COUNTER_LINES];
+    enum hsm_counter_state state;
+    struct hsm_counter_line lines[COUNTER_LINES];
     size_t n;
     char why[256];
 };
 
-enum cs_rc counter_parse(const char *text, struct counter_line lines[COUNTER_LINES], size_t *n,
-                         struct cs_err *err)
+enum cs_rc hsm_counter_parse(const char *text, struct hsm_counter_line lines[COUNTER_LINES],
+                             size_t *n, struct cs_err *err)
 {
     const char *p = text;
     *n = 0;
     for (; *p != '\0'; p += strcspn(p, "\n"), p += *p == '\n' ? 1 : 0) {
-        struct counter_line l = {.key = "*"};
+        struct hsm_counter_line l = {.key = "*"};
         char line[128];
         const size_t len = strcspn(p, "\n");
         snprintf(line, sizeof(line), "%.*s", (int)(len < sizeof(line) ? len : sizeof(line)), p);
@@ -51,7 +51,7 @@ enum cs_rc counter_parse(const char *text, struct counter_line lines[COUNTER_LIN
             l.key[USES_KEY - 1] = '\0';
             number = line + USES_KEY;
         }
-        if (len >= sizeof(line) || !uses_number(number, &l.uses) || *n == COUNTER_LINES)
+        if (len >= sizeof(line) || !key_usage_parse_number(number, &l.uses) || *n == COUNTER_LINES)
             return cs_err_code(err, CS_INVALID, "counter.output",
                                "a number, or lines with a key's digest and a number are expected, "
                                "not '%.60s'",
@@ -81,7 +81,7 @@ static enum cs_rc read_output(int fd, struct cs_buf *out, struct cs_err *err)
     }
 }
 
-static enum cs_rc spawn(struct counter *c, int out, pid_t *pid, struct cs_err *err)
+static enum cs_rc spawn(struct hsm_counter *c, int out, pid_t *pid, struct cs_err *err)
 {
     static char path[] = "PATH=/usr/local/bin:/usr/bin:/bin";
     char *env[] = {path, NULL};
@@ -100,7 +100,7 @@ static enum cs_rc spawn(struct counter *c, int out, pid_t *pid, struct cs_err *e
     return rc == 0 ? CS_OK : cs_err_set(err, CS_INVALID, "%s: %s", c->argv[0], strerror(rc));
 }
 
-static enum cs_rc run_program(struct counter *c, struct cs_buf *out, struct cs_err *err)
+static enum cs_rc run_program(struct hsm_counter *c, struct cs_buf *out, struct cs_err *err)
 {
     int pipes[2];
     int status = 0;
@@ -123,11 +123,11 @@ static enum cs_rc run_program(struct counter *c, struct cs_buf *out, struct cs_e
 
 static void *counter_run(void *arg)
 {
-    struct counter *c = arg;
+    struct hsm_counter *c = arg;
     pthread_mutex_lock(&c->lock);
     for (;;) {
         struct cs_err err = {0};
-        struct counter_line lines[COUNTER_LINES];
+        struct hsm_counter_line lines[COUNTER_LINES];
         size_t n = 0;
         CS_AUTO_BUF text = CS_BUF_INIT(TEXT);
         while (!c->stop && c->state != COUNTER_BUSY)
@@ -138,7 +138,7 @@ static void *counter_run(void *arg)
         enum cs_rc rc = run_program(c, &text, &err);
         const char *printed = cs_buf_cstr(&text);
         if (rc == CS_OK)
-            rc = counter_parse(printed == NULL ? "" : printed, lines, &n, &err);
+            rc = hsm_counter_parse(printed == NULL ? "" : printed, lines, &n, &err);
         pthread_mutex_lock(&c->lock);
         memcpy(c->lines, lines, n * sizeof(lines[0]));
         c->n = n;
@@ -149,14 +149,14 @@ static void *counter_run(void *arg)
     return NULL;
 }
 
-enum cs_rc counter_start(const char *program, struct counter **out, struct cs_err *err)
+enum cs_rc hsm_counter_start(const char *program, struct hsm_counter **out, struct cs_err *err)
 {
     char *rest = NULL;
     size_t n = 0;
     *out = NULL;
     if (program[strspn(program, " \t")] == '\0')
         return CS_OK;
-    struct counter *c = cs_calloc(1, sizeof(*c));
+    struct hsm_counter *c = cs_calloc(1, sizeof(*c));
     if (c == NULL || (c->words = cs_strdup(program)) == NULL) {
         cs_free(c);
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -167,7 +167,7 @@ enum cs_rc counter_start(const char *program, struct counter **out, struct cs_er
     pthread_mutex_init(&c->lock, NULL);
     pthread_cond_init(&c->changed, NULL);
     if (pthread_create(&c->thread, NULL, counter_run, c) != 0) {
-        counter_stop(c);
+        hsm_counter_stop(c);
         return cs_err_set(err, CS_FATAL, "no thread: %s", strerror(errno));
     }
     c->started = true;
@@ -175,7 +175,7 @@ enum cs_rc counter_start(const char *program, struct counter **out, struct cs_er
     return CS_OK;
 }
 
-void counter_stop(struct counter *c)
+void hsm_counter_stop(struct hsm_counter *c)
 {
     if (c == NULL)
         return;
@@ -191,7 +191,7 @@ void counter_stop(struct counter *c)
     cs_free(c);
 }
 
-void counter_ask(struct counter *c)
+void hsm_counter_request(struct hsm_counter *c)
 {
     pthread_mutex_lock(&c->lock);
     c->state = COUNTER_BUSY;
@@ -199,11 +199,12 @@ void counter_ask(struct counter *c)
     pthread_mutex_unlock(&c->lock);
 }
 
-enum counter_state counter_answer(struct counter *c, struct counter_line lines[COUNTER_LINES],
-                                  size_t *n, char *why, size_t size)
+enum hsm_counter_state hsm_counter_result(struct hsm_counter *c,
+                                          struct hsm_counter_line lines[COUNTER_LINES], size_t *n,
+                                          char *why, size_t size)
 {
     pthread_mutex_lock(&c->lock);
-    const enum counter_state state = c->state;
+    const enum hsm_counter_state state = c->state;
     *n = c->n;
     memcpy(lines, c->lines, c->n * sizeof(lines[0]));
     snprintf(why, size, "%s", c->why);

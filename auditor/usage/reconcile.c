@@ -20,8 +20,8 @@ static const char check_name[] = "use_counter";
  * signatures. */
 static enum cs_rc snapshot_counts(struct reconcile *r, struct cs_err *err)
 {
-    const struct uses *u = index_uses(r->index);
-    uses_done(&r->known);
+    const struct key_usage *u = index_uses(r->index);
+    key_usage_done(&r->known);
     if (u->n_series == 0)
         return CS_OK;
     r->known.series = cs_memdup(u->series, u->n_series * sizeof(u->series[0]));
@@ -58,7 +58,7 @@ static bool caught_up(const struct reconcile *r)
 }
 
 /* Reports each discrepancy once. A new alarm is raised only if the discrepancy grows. */
-static void raise_alarm(struct reconcile *r, struct uses_base *b, int64_t beyond)
+static void raise_alarm(struct reconcile *r, struct key_usage_baseline *b, int64_t beyond)
 {
     char reason[300];
     const uint64_t many = (uint64_t)(beyond < 0 ? -beyond : beyond);
@@ -84,19 +84,19 @@ static void raise_alarm(struct reconcile *r, struct uses_base *b, int64_t beyond
 
 static void compare_counter(struct reconcile *r, size_t i, bool *good, struct cs_err *err)
 {
-    const struct counter_line *l = &r->lines[i];
-    struct uses *u = index_uses(r->index);
-    const struct uses_totals after = uses_total(u, l->key);
-    struct uses_base *b = uses_base_find(u, l->key);
+    const struct hsm_counter_line *l = &r->lines[i];
+    struct key_usage *u = index_uses(r->index);
+    const struct key_usage_totals after = key_usage_total(u, l->key);
+    struct key_usage_baseline *b = key_usage_baseline_find(u, l->key);
     if (b == NULL) {
-        struct uses_base first = {
+        struct key_usage_baseline first = {
             .counter = l->uses, .announced = after.announced, .made = r->before[i].made};
         cs_ignore(cs_strf(first.key, sizeof(first.key), NULL, "%s", l->key), "it fits");
-        cs_ignore(uses_base_add(u, &first, err), "the next reading sets the baseline");
+        cs_ignore(key_usage_baseline_add(u, &first, err), "the next reading sets the baseline");
         cs_log_info("use_counter.first", CS_KS("key", l->key), CS_KI("counter", (int64_t)l->uses));
         return;
     }
-    const int64_t beyond = uses_beyond(b, l->uses, &r->before[i], &after);
+    const int64_t beyond = key_usage_discrepancy(b, l->uses, &r->before[i], &after);
     cs_metric_set(&auditor_metrics[AUDITOR_BEYOND], CS_NO_LABEL, beyond);
     if (beyond == 0)
         return;
@@ -120,7 +120,8 @@ static void collect_reading(struct reconcile *r, const struct cs_bus_consumer *c
 {
     char why[256];
     struct cs_err err = {0};
-    const enum counter_state s = counter_answer(r->counter, r->lines, &r->n, why, sizeof(why));
+    const enum hsm_counter_state s =
+        hsm_counter_result(r->counter, r->lines, &r->n, why, sizeof(why));
     if (s == COUNTER_BUSY)
         return;
     r->phase = RECONCILE_IDLE;
@@ -129,7 +130,7 @@ static void collect_reading(struct reconcile *r, const struct cs_bus_consumer *c
         return;
     }
     for (size_t i = 0; i < r->n; i++)
-        r->before[i] = uses_total(&r->known, r->lines[i].key);
+        r->before[i] = key_usage_total(&r->known, r->lines[i].key);
     r->phase = RECONCILE_CATCHING_UP;
 }
 
@@ -141,7 +142,7 @@ void reconcile_step(struct reconcile *r, const struct cs_bus_consumer *consumer,
     if (r->phase == RECONCILE_IDLE && now_ms >= r->next_ms && snapshot_counts(r, &err) == CS_OK) {
         r->next_ms = now_ms + r->interval_ms;
         r->phase = RECONCILE_ASKED;
-        counter_ask(r->counter);
+        hsm_counter_request(r->counter);
     } else if (r->phase == RECONCILE_ASKED) {
         collect_reading(r, consumer);
     }
@@ -153,7 +154,7 @@ void reconcile_step(struct reconcile *r, const struct cs_bus_consumer *consumer,
 
 void reconcile_done(struct reconcile *r)
 {
-    counter_stop(r->counter);
+    hsm_counter_stop(r->counter);
     r->counter = NULL;
-    uses_done(&r->known);
+    key_usage_done(&r->known);
 }

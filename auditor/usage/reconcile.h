@@ -19,7 +19,7 @@ enum reconcile_phase { RECONCILE_IDLE, RECONCILE_ASKED, RECONCILE_CATCHING_UP };
  * rest. */
 struct reconcile {
     struct cs_app *app;
-    struct counter *counter; /* NULL if no counter program is configured */
+    struct hsm_counter *counter; /* NULL if no counter program is configured */
     struct index *index;
     struct store *store;
     const struct cs_bus_producer *bus; /* publishes alarms on cs.quarantine */
@@ -27,10 +27,10 @@ struct reconcile {
     /* Only the auditor's main thread uses the members below. */
     enum reconcile_phase phase;
     int64_t next_ms;
-    struct counter_line lines[COUNTER_LINES];
-    struct uses_totals before[COUNTER_LINES];
+    struct hsm_counter_line lines[COUNTER_LINES];
+    struct key_usage_totals before[COUNTER_LINES];
     size_t n;
-    struct uses known;                  /* the log's counts when the reading started */
+    struct key_usage known;             /* the log's counts when the reading started */
     int64_t ends[RECONCILE_PARTITIONS]; /* end offsets of cs.results after the reading */
     size_t n_ends;
 };

@@ -21,7 +21,7 @@
 enum { SECRET_ROOM = 512, LEAST_PASSPHRASE = 12, NAME_ROOM = 128 };
 static const char public_head[] = "countersign-public-key:v1:";
 
-struct cli_signer {
+struct admin_key {
     struct cs_signing_key *key;
     bool is_new;
     bool is_plain; /* new, and without a passphrase */
@@ -65,13 +65,13 @@ static enum cs_rc read_secret_file(const char *path, char out[SECRET_ROOM], stru
     return rc;
 }
 
-static enum cs_rc file_variable(const struct cli_signer_options *o, char out[NAME_ROOM],
+static enum cs_rc file_variable(const struct admin_key_options *o, char out[NAME_ROOM],
                                 struct cs_err *err)
 {
     return cs_strf(out, NAME_ROOM, err, "%s_FILE", o->passphrase);
 }
 
-static enum cs_rc passphrase(const struct cli_signer_options *o, bool twice, char out[SECRET_ROOM],
+static enum cs_rc passphrase(const struct admin_key_options *o, bool twice, char out[SECRET_ROOM],
                              struct cs_err *err)
 {
     char name[NAME_ROOM];
@@ -99,7 +99,7 @@ static enum cs_rc passphrase(const struct cli_signer_options *o, bool twice, cha
 /* --- files ------------------------------------------------------------------------------------ */
 
 /* Returns whether there is neither a variable nor a terminal to supply a passphrase. */
-static bool no_passphrase_source(const struct cli_signer_options *o)
+static bool no_passphrase_source(const struct admin_key_options *o)
 {
     char name[NAME_ROOM];
     CS_AUTO_FD tty = open("/dev/tty", O_RDWR | O_CLOEXEC);
@@ -109,7 +109,7 @@ static bool no_passphrase_source(const struct cli_signer_options *o)
 
 /* Enforces the minimum length. A short passphrase from the variable gets only a warning, because
  * it was chosen before this program could ask for a longer one. */
-static enum cs_rc check_passphrase_length(const struct cli_signer_options *o, const char *secret,
+static enum cs_rc check_passphrase_length(const struct admin_key_options *o, const char *secret,
                                           struct cs_err *err)
 {
     if (strlen(secret) >= LEAST_PASSPHRASE)
@@ -124,7 +124,7 @@ static enum cs_rc check_passphrase_length(const struct cli_signer_options *o, co
     return CS_OK;
 }
 
-static enum cs_rc make_file(const struct cli_signer_options *o, struct cli_signer *s,
+static enum cs_rc make_file(const struct admin_key_options *o, struct admin_key *s,
                             struct cs_err *err)
 {
     char secret[SECRET_ROOM] = "";
@@ -142,7 +142,7 @@ static enum cs_rc make_file(const struct cli_signer_options *o, struct cli_signe
     return rc;
 }
 
-static enum cs_rc open_file(const struct cli_signer_options *o, struct cli_signer *s,
+static enum cs_rc open_file(const struct admin_key_options *o, struct admin_key *s,
                             struct cs_err *err)
 {
     char secret[SECRET_ROOM] = "";
@@ -163,7 +163,7 @@ static enum cs_rc open_file(const struct cli_signer_options *o, struct cli_signe
 static enum cs_rc sign_in_token(void *self, struct cs_bytes message,
                                 uint8_t out[CS_ED25519_SIGNATURE])
 {
-    struct cli_signer *s = self;
+    struct admin_key *s = self;
     CS_TRY(cs_pkcs11_ed25519_sign(s->token, s->label, message, out, &s->why));
     if (CS_GUARD("token-signature-check") &&
         !cs_sign_verify(s->public_key, message.ptr, message.len, out))
@@ -173,7 +173,7 @@ static enum cs_rc sign_in_token(void *self, struct cs_bytes message,
     return CS_OK;
 }
 
-static enum cs_rc open_session(const struct cs_pkcs11_uri *u, struct cli_signer *s,
+static enum cs_rc open_session(const struct cs_pkcs11_uri *u, struct admin_key *s,
                                struct cs_err *err)
 {
     const char *module = u->module[0] != '\0' ? u->module : getenv("COUNTERSIGN_PKCS11_MODULE");
@@ -194,7 +194,7 @@ static enum cs_rc open_session(const struct cs_pkcs11_uri *u, struct cli_signer 
     return cs_pkcs11_open(&o, &s->token, err);
 }
 
-static enum cs_rc open_token(const struct cli_signer_options *o, struct cli_signer *s,
+static enum cs_rc open_token(const struct admin_key_options *o, struct admin_key *s,
                              struct cs_err *err)
 {
     struct cs_pkcs11_uri u;
@@ -211,10 +211,10 @@ static enum cs_rc open_token(const struct cli_signer_options *o, struct cli_sign
     return s->key != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-enum cs_rc cli_signer_open(const struct cli_signer_options *o, struct cli_signer **out,
-                           struct cs_err *err)
+enum cs_rc admin_key_open(const struct admin_key_options *o, struct admin_key **out,
+                          struct cs_err *err)
 {
-    CS_AUTO(cli_signer) s = cs_calloc(1, sizeof(*s));
+    CS_AUTO(admin_key) s = cs_calloc(1, sizeof(*s));
     if (s == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(cs_str_starts(o->where, "pkcs11:") ? open_token(o, s, err) : open_file(o, s, err));
@@ -222,7 +222,7 @@ enum cs_rc cli_signer_open(const struct cli_signer_options *o, struct cli_signer
     return CS_OK;
 }
 
-void cli_signer_close(struct cli_signer *s)
+void admin_key_close(struct admin_key *s)
 {
     if (s == NULL)
         return;
@@ -232,28 +232,28 @@ void cli_signer_close(struct cli_signer *s)
     cs_free(s);
 }
 
-void cli_signer_freep(struct cli_signer **s)
+void admin_key_freep(struct admin_key **s)
 {
-    cli_signer_close(*s);
+    admin_key_close(*s);
     *s = NULL;
 }
 
-const struct cs_signing_key *cli_signer_key(const struct cli_signer *s)
+const struct cs_signing_key *admin_key_signing_key(const struct admin_key *s)
 {
     return s->key;
 }
 
-bool cli_signer_is_new(const struct cli_signer *s)
+bool admin_key_is_new(const struct admin_key *s)
 {
     return s->is_new;
 }
 
-bool cli_signer_is_plain(const struct cli_signer *s)
+bool admin_key_is_plain(const struct admin_key *s)
 {
     return s->is_plain;
 }
 
-enum cs_rc cli_signer_check(const struct cli_signer *s, struct cs_err *err)
+enum cs_rc admin_key_check(const struct admin_key *s, struct cs_err *err)
 {
     if (s->why.rc != CS_OK)
         *err = s->why;

@@ -146,9 +146,9 @@ static enum cs_rc write_request(const struct cli_args *args, const Cs__Results__
     if (out != NULL)
         CS_TRY(cs_file_write_atomic(out, m->request, strlen(m->request), 0644, err));
     if (cli_wants_json(args)) {
-        cli_answer(json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s}", "keyId", m->key_id, "pool", m->pool,
-                             "label", m->label, "type", m->type, "subject", m->subject,
-                             "spkiSha256", hex, "request", m->request));
+        cli_print_json(json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s}", "keyId", m->key_id, "pool",
+                                 m->pool, "label", m->label, "type", m->type, "subject", m->subject,
+                                 "spkiSha256", hex, "request", m->request));
         return CS_OK;
     }
     print_facts(out != NULL ? stdout : stderr, m, hex);

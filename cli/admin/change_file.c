@@ -70,7 +70,7 @@ static enum cs_rc check(const json_t *j, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc changes_parse(struct cs_bytes text, json_t **out, struct cs_err *err)
+enum cs_rc change_file_parse(struct cs_bytes text, json_t **out, struct cs_err *err)
 {
     json_error_t e;
     json_t *j = json_loadb((const char *)text.ptr, text.len, JSON_REJECT_DUPLICATES, &e);
@@ -84,16 +84,16 @@ enum cs_rc changes_parse(struct cs_bytes text, json_t **out, struct cs_err *err)
     return rc;
 }
 
-enum cs_rc changes_load(const char *path, json_t **out, struct cs_err *err)
+enum cs_rc change_file_load(const char *path, json_t **out, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(CHANGES_MAX_BYTES);
     CS_TRY(cs_file_read(path, &text, err));
-    if (changes_parse(cs_buf_view(&text), out, err) != CS_OK)
+    if (change_file_parse(cs_buf_view(&text), out, err) != CS_OK)
         return cs_err_wrap(err, "%s", path);
     return CS_OK;
 }
 
-enum cs_rc changes_save(const char *path, const json_t *changes, struct cs_err *err)
+enum cs_rc change_file_save(const char *path, const json_t *changes, struct cs_err *err)
 {
     char *text = json_dumps(changes, JSON_INDENT(1));
     if (text == NULL)
@@ -103,15 +103,15 @@ enum cs_rc changes_save(const char *path, const json_t *changes, struct cs_err *
     return rc;
 }
 
-json_t *changes_new(const char *environment, const char *organization_id, json_t *changes,
-                    json_t *people)
+json_t *change_file_new(const char *environment, const char *organization_id, json_t *changes,
+                        json_t *people)
 {
     return json_pack("{s:s,s:s,s:s,s:O,s:O}", "format", format_name, "environment", environment,
                      "organizationId", organization_id, "changes", changes, "people", people);
 }
 
-enum cs_rc changes_body(const json_t *change, struct cs_arena *a, struct cs_bytes *out,
-                        struct cs_err *err)
+enum cs_rc change_file_body(const json_t *change, struct cs_arena *a, struct cs_bytes *out,
+                            struct cs_err *err)
 {
     CS_AUTO_BUF body = CS_BUF_INIT(MAX_BODY);
     const char *text = json_string_value(json_object_get(change, "body"));
@@ -123,15 +123,15 @@ enum cs_rc changes_body(const json_t *change, struct cs_arena *a, struct cs_byte
     return CS_OK;
 }
 
-bool changes_is_policy(const json_t *change)
+bool change_file_is_policy(const json_t *change)
 {
     return json_integer_value(json_object_get(change, "kind")) ==
                CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY &&
            !json_is_true(json_object_get(change, "deleted"));
 }
 
-enum cs_rc changes_sign(json_t *change, const char *key_id, const uint8_t sig[CS_ED25519_SIGNATURE],
-                        struct cs_err *err)
+enum cs_rc change_file_add_signature(json_t *change, const char *key_id,
+                                     const uint8_t sig[CS_ED25519_SIGNATURE], struct cs_err *err)
 {
     json_t *list = json_object_get(change, "signatures");
     CS_AUTO_STR encoded = cs_base64_encode(sig, CS_ED25519_SIGNATURE);

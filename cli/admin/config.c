@@ -41,7 +41,7 @@ static enum cs_rc read_file(const char *path, struct cs_arena *a, struct cs_orga
 }
 
 /* What the file does not name any more. */
-static void prune(struct applying *a, bool remove)
+static void prune(struct config_apply *a, bool remove)
 {
     for (size_t i = 0; i < a->b.n_heads; i++) {
         const struct cs_build_head *h = &a->b.heads[i];
@@ -49,9 +49,9 @@ static void prune(struct applying *a, bool remove)
             h->kind == CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN && strcmp(h->slug, "bootstrap") == 0;
         if (h->named || h->deleted || bootstrap)
             continue;
-        applying_tell(a, remove ? "removed" : "kept", h->slug, 0,
-                      remove ? "it is not in the file"
-                             : "it is not in the file (--prune removes it)");
+        config_apply_report(a, remove ? "removed" : "kept", h->slug, 0,
+                            remove ? "it is not in the file"
+                                   : "it is not in the file (--prune removes it)");
         CS_AUTO_STR body = cs_base64_encode(h->body.ptr, h->body.len);
         if (remove && body != NULL) {
             json_array_append_new(a->changes,
@@ -76,17 +76,17 @@ static enum cs_rc send_changes(const struct cli_args *args, json_t *changes, jso
         .method = "POST", .path = "/Configuration", .json = body, .out_fd = -1};
     CS_TRY(cli_seconds(args, "timeout", MAX_WAIT_S, &seconds, err));
     CS_TRY(cli_http_json(h, &q, &answer, err));
-    return pending_wait(h, answer, seconds, err);
+    return config_pending_wait(h, answer, seconds, err);
 }
 
-static enum cs_rc directory_of(struct applying *a, const char *path, struct cs_err *err)
+static enum cs_rc directory_of(struct config_apply *a, const char *path, struct cs_err *err)
 {
     const char *slash = strrchr(path, '/');
     a->directory = slash == NULL ? "." : cs_arena_strndup(a->b.a, path, (size_t)(slash - path));
     return a->directory != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-static enum cs_rc finish(const struct cli_args *args, struct applying *a, struct cli_http *h,
+static enum cs_rc finish(const struct cli_args *args, struct config_apply *a, struct cli_http *h,
                          struct cs_err *err)
 {
     const char *export = cli_value(args, "export");
@@ -95,11 +95,12 @@ static enum cs_rc finish(const struct cli_args *args, struct applying *a, struct
     if (export == NULL)
         return send_changes(args, a->changes, a->people, a->webhooks, h, err);
     CS_AUTO(json_t) file =
-        changes_new(a->b.environment, a->b.organization_id, a->changes, a->people);
-    return file == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : changes_save(export, file, err);
+        change_file_new(a->b.environment, a->b.organization_id, a->changes, a->people);
+    return file == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
+                        : change_file_save(export, file, err);
 }
 
-enum cs_rc config_build(const struct cli_args *args, struct applying *a, const char *path,
+enum cs_rc config_build(const struct cli_args *args, struct config_apply *a, const char *path,
                         struct cli_http **h, struct cs_err *err)
 {
     struct cs_organization *o = cs_arena_alloc(a->b.a, sizeof(*o));
@@ -119,36 +120,36 @@ enum cs_rc config_build(const struct cli_args *args, struct applying *a, const c
     return rc;
 }
 
-static enum cs_rc apply(const struct cli_args *args, struct applying *a, const char *path,
+static enum cs_rc apply(const struct cli_args *args, struct config_apply *a, const char *path,
                         struct cs_err *err)
 {
     CS_AUTO(cli_http) h = NULL;
-    CS_AUTO(cli_signer) key = NULL;
-    const struct cli_signer_options k = {.where = cli_value(args, "key"),
-                                         .passphrase = "COUNTERSIGN_KEY_PASSPHRASE",
-                                         .what = "your key"};
+    CS_AUTO(admin_key) key = NULL;
+    const struct admin_key_options k = {.where = cli_value(args, "key"),
+                                        .passphrase = "COUNTERSIGN_KEY_PASSPHRASE",
+                                        .what = "your key"};
     if (k.where != NULL)
-        CS_TRY(cli_signer_open(&k, &key, err));
-    a->key = key == NULL ? NULL : cli_signer_key(key);
+        CS_TRY(admin_key_open(&k, &key, err));
+    a->key = key == NULL ? NULL : admin_key_signing_key(key);
     a->b.signs = key != NULL;
     a->tokens_directory = cli_value(args, "tokens-directory");
     a->dry_run = cli_switch(args, "dry-run");
     a->b.renew_policies = cli_switch(args, "renew-policies");
     CS_TRY(config_build(args, a, path, &h, err));
     if (key != NULL)
-        CS_TRY(cli_signer_check(key, err));
+        CS_TRY(admin_key_check(key, err));
     prune(a, cli_switch(args, "prune"));
     return finish(args, a, h, err);
 }
 
-static int answer(const struct cli_args *args, struct applying *a, const struct cs_err *err)
+static int answer(const struct cli_args *args, struct config_apply *a, const struct cs_err *err)
 {
     const char *export = cli_value(args, "export");
     if (err->rc != CS_OK)
         return cli_fail(args, err);
     if (a->report != NULL)
-        cli_answer(json_pack("{s:I,s:b,s:s*,s:O}", "changes", (json_int_t)a->n_changed, "dryRun",
-                             a->dry_run, "export", export, "report", a->report));
+        cli_print_json(json_pack("{s:I,s:b,s:s*,s:O}", "changes", (json_int_t)a->n_changed,
+                                 "dryRun", a->dry_run, "export", export, "report", a->report));
     else if (export != NULL && !a->dry_run)
         printf("%zu changes in %s, none made yet. Others sign: countersign policy sign %s; then: "
                "countersign config submit %s\n",
@@ -166,14 +167,14 @@ int config_run_apply(const struct cli_args *args)
     CS_AUTO(json_t) webhooks = json_array();
     CS_AUTO(json_t) written = json_object();
     CS_AUTO(json_t) report = cli_wants_json(args) ? json_array() : NULL;
-    struct applying a = {.b = {.a = arena},
-                         .changes = changes,
-                         .people = people,
-                         .webhooks = webhooks,
-                         .written = written,
-                         .report = report};
+    struct config_apply a = {.b = {.a = arena},
+                             .changes = changes,
+                             .people = people,
+                             .webhooks = webhooks,
+                             .written = written,
+                             .report = report};
     struct cs_err err = {0};
-    applying_init(&a);
+    config_apply_init(&a);
     err.rc = arena == NULL ? cs_err_set(&err, CS_NOMEM, "no memory")
                            : apply(args, &a, cli_word(args), &err);
     return answer(args, &a, &err);
@@ -183,7 +184,7 @@ static enum cs_rc submit(const struct cli_args *args, size_t *n, struct cs_err *
 {
     CS_AUTO(cli_http) h = NULL;
     CS_AUTO(json_t) file = NULL;
-    CS_TRY(changes_load(cli_word(args), &file, err));
+    CS_TRY(change_file_load(cli_word(args), &file, err));
     json_t *changes = json_object_get(file, "changes");
     *n = json_array_size(changes);
     CS_TRY(cli_http_open(args, &h, err));
@@ -197,7 +198,7 @@ int config_run_submit(const struct cli_args *args)
     if (submit(args, &n, &err) != CS_OK)
         return cli_fail(args, &err);
     if (cli_wants_json(args))
-        cli_answer(json_pack("{s:I}", "changes", (json_int_t)n));
+        cli_print_json(json_pack("{s:I}", "changes", (json_int_t)n));
     else
         printf("%zu changes made\n", n);
     return CLI_DONE;

@@ -26,8 +26,8 @@ static enum cs_rc nomem(struct cs_err *err)
     return cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-void applying_tell(struct applying *a, const char *change, const char *what, uint64_t revision,
-                   const char *detail)
+void config_apply_report(struct config_apply *a, const char *change, const char *what,
+                         uint64_t revision, const char *detail)
 {
     if (a->report != NULL) {
         json_t *j = json_pack("{s:s,s:s}", "change", change, "what", what);
@@ -52,10 +52,10 @@ void applying_tell(struct applying *a, const char *change, const char *what, uin
 static void on_progress(void *self, const char *change, const char *what, uint64_t revision,
                         const char *detail)
 {
-    applying_tell(self, change, what, revision, detail);
+    config_apply_report(self, change, what, revision, detail);
 }
 
-static json_t *signature_of(const struct applying *a, struct cs_bytes body)
+static json_t *signature_of(const struct config_apply *a, struct cs_bytes body)
 {
     uint8_t sig[CS_ED25519_SIGNATURE];
     cs_revision_sign(a->key, "SigningPolicy", body, sig);
@@ -65,7 +65,7 @@ static json_t *signature_of(const struct applying *a, struct cs_bytes body)
 
 static enum cs_rc on_revision(void *self, const struct cs_build_revision *r, struct cs_err *err)
 {
-    struct applying *a = self;
+    struct config_apply *a = self;
     CS_AUTO_STR encoded = cs_base64_encode(r->body.ptr, r->body.len);
     if (encoded == NULL)
         return nomem(err);
@@ -82,13 +82,13 @@ static enum cs_rc on_revision(void *self, const struct cs_build_revision *r, str
 static enum cs_rc on_person(void *self, const char *user_id, const char *name, const char *email,
                             struct cs_err *err)
 {
-    struct applying *a = self;
+    struct config_apply *a = self;
     json_t *person = json_pack("{s:s,s:s,s:s}", "userId", user_id, "name", name, "email", email);
     return json_array_append_new(a->people, person) == 0 ? CS_OK : nomem(err);
 }
 
 /* Returns the owner's slug if the file holds the secret of an unrevoked API token, or NULL. */
-static const char *owner_of(const struct applying *a, const char *path)
+static const char *owner_of(const struct config_apply *a, const char *path)
 {
     CS_AUTO_BUF file = CS_BUF_INIT(PATH_ROOM);
     uint8_t sha256[CS_SHA256_SIZE];
@@ -113,7 +113,7 @@ static const char *owner_of(const struct applying *a, const char *path)
 
 /* Refuses to overwrite another token's secret. Files are named after tokens, and two users may
  * have tokens with the same name. */
-static enum cs_rc check_secret_path(struct applying *a, const char *token, const char *path,
+static enum cs_rc check_secret_path(struct config_apply *a, const char *token, const char *path,
                                     struct cs_err *err)
 {
     const char *owner = owner_of(a, path);
@@ -131,7 +131,7 @@ static enum cs_rc check_secret_path(struct applying *a, const char *token, const
 
 static enum cs_rc on_secret(void *self, const char *token, const char *secret, struct cs_err *err)
 {
-    struct applying *a = self;
+    struct config_apply *a = self;
     char path[PATH_ROOM];
     if (a->keeps_tokens)
         return CS_OK;
@@ -148,14 +148,14 @@ static enum cs_rc on_secret(void *self, const char *token, const char *secret, s
     if (line == NULL)
         return nomem(err);
     CS_TRY(cs_file_write_atomic(path, line, strlen(line), 0600, err));
-    applying_tell(a, "secret", token, 0, path);
+    config_apply_report(a, "secret", token, 0, path);
     return CS_OK;
 }
 
 static enum cs_rc on_webhook(void *self, const char *webhook_id, const char *authorization,
                              const char *secret, struct cs_err *err)
 {
-    struct applying *a = self;
+    struct config_apply *a = self;
     return json_array_append_new(a->webhooks,
                                  json_pack("{s:s,s:s*,s:s*}", "webhookId", webhook_id,
                                            "authorization", authorization, "secret", secret)) == 0
@@ -166,7 +166,7 @@ static enum cs_rc on_webhook(void *self, const char *webhook_id, const char *aut
 /* Prints each error once there are several. A single error is reported as the command's own. */
 static void on_error(void *self, const void *at, const struct cs_err *err)
 {
-    struct applying *a = self;
+    struct config_apply *a = self;
     const struct cs_place *p = at == NULL ? NULL : cs_place_of(a->file->places, at);
     const char *line = p == NULL ? cs_arena_printf(a->b.a, "%s: %s", a->path, err->msg)
                                  : cs_arena_printf(a->b.a, "%s: line %zu, column %zu: %s", a->path,
@@ -186,12 +186,12 @@ static void on_error(void *self, const void *at, const struct cs_err *err)
 static enum cs_rc read_named(void *self, const char *name, struct cs_buf *out, const char **path,
                              struct cs_err *err)
 {
-    const struct applying *a = self;
+    const struct config_apply *a = self;
     *path = name[0] == '/' ? name : cs_arena_printf(a->b.a, "%s/%s", a->directory, name);
     return *path == NULL ? nomem(err) : cs_file_read(*path, out, err);
 }
 
-void applying_init(struct applying *a)
+void config_apply_init(struct config_apply *a)
 {
     a->port = (struct cs_build_port){.self = a,
                                      .revision = on_revision,
@@ -273,9 +273,9 @@ static enum cs_rc add_head(struct cs_build *b, const json_t *change, struct cs_e
         .revision = (uint64_t)json_integer_value(json_object_get(change, "revision"))};
     const ProtobufCMessageDescriptor *d = cs_entity_body(h.kind);
     size_t at = 0;
-    if (d == NULL || changes_is_policy(change))
+    if (d == NULL || change_file_is_policy(change))
         return CS_OK;
-    CS_TRY(changes_body(change, b->a, &h.body, err));
+    CS_TRY(change_file_body(change, b->a, &h.body, err));
     CS_TRY(cs_message_unpack(d, h.body, b->a, &m, err));
     h.slug = cs_entity_slug(m);
     while (at < b->n_heads && strcmp(b->heads[at].id, h.id) != 0)

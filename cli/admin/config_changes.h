@@ -11,7 +11,7 @@ struct cli_args;
 struct cli_http;
 
 /* The state of applying one organization.yaml. */
-struct applying {
+struct config_apply {
     struct cs_build b;
     struct cs_build_port port;
     const char *path;      /* of the YAML file */
@@ -32,19 +32,20 @@ struct applying {
     struct cs_err first; /* the first error; if there are several, all are printed */
     const char *first_line;
     /* Called for each new revision, as `config diff` needs; may be NULL. */
-    enum cs_rc (*seen)(struct applying *a, const struct cs_build_revision *r, struct cs_err *err);
+    enum cs_rc (*seen)(struct config_apply *a, const struct cs_build_revision *r,
+                       struct cs_err *err);
 };
 
 /* Connects the builder's callbacks to 'a', which must not be moved afterwards. */
-void applying_init(struct applying *a);
+void config_apply_init(struct config_apply *a);
 /* Prints one progress line, or adds one object to a->report. 'change' is "new", "changed",
  * "removed", "kept", "secret" or "warning". A NULL 'detail' and a 'revision' of 0 are omitted. */
-void applying_tell(struct applying *a, const char *change, const char *what, uint64_t revision,
-                   const char *detail);
+void config_apply_report(struct config_apply *a, const char *change, const char *what,
+                         uint64_t revision, const char *detail);
 
 /* Reads the file at 'path' and the current configuration, and builds the resulting changes in
  * 'a'. Defined in config.c. */
-enum cs_rc config_build(const struct cli_args *args, struct applying *a, const char *path,
+enum cs_rc config_build(const struct cli_args *args, struct config_apply *a, const char *path,
                         struct cli_http **h, struct cs_err *err) CS_MUST_CHECK;
 /* Fetches the environment name and the newest revision (head) of each entity from the gateway. */
 enum cs_rc config_read_heads(struct cs_build *b, struct cli_http *h,

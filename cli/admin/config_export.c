@@ -20,8 +20,8 @@ enum { ARENA = 64 << 20, MOST_FILE = 16 << 20, CLI_DIFFERENT = 1 };
 
 /* The current configuration and users, and the revisions that a file would create. */
 struct config_view {
-    struct applying a; /* must be first: callbacks cast it to this struct */
-    json_t *users;     /* as the gateway lists them */
+    struct config_apply a; /* must be first: callbacks cast it to this struct */
+    json_t *users;         /* as the gateway lists them */
     struct cs_build_head *news;
     size_t n_news;
     bool after; /* look users up in the file first */
@@ -75,7 +75,7 @@ static const struct cs_build_head *head_of(const struct config_view *k, const ch
     return NULL;
 }
 
-static enum cs_rc collect_revision(struct applying *a, const struct cs_build_revision *r,
+static enum cs_rc collect_revision(struct config_apply *a, const struct cs_build_revision *r,
                                    struct cs_err *err)
 {
     struct config_view *k = (struct config_view *)(void *)a;
@@ -95,9 +95,9 @@ static void print_field(const char *name, const char *before, const char *after)
         puts(*before == '\0' ? "new" : *after == '\0' ? "gone" : "another text");
         return;
     }
-    cli_show(*before == '\0' ? "-" : before);
+    cli_print_escaped(*before == '\0' ? "-" : before);
     fputs(" -> ", stdout);
-    cli_show(*after == '\0' ? "-" : after);
+    cli_print_escaped(*after == '\0' ? "-" : after);
     putchar('\n');
 }
 
@@ -120,7 +120,7 @@ static enum cs_rc definition_of(struct config_view *k, const struct cs_build_hea
     *out = cs_arena_alloc(k->a.b.a, kind->size);
     if (*out == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    return h == NULL ? CS_OK : cs_build_words(&k->a.b, h, *out, err);
+    return h == NULL ? CS_OK : cs_build_export(&k->a.b, h, *out, err);
 }
 
 static enum cs_rc compare(struct config_view *k, const struct cs_build_head *after,
@@ -137,8 +137,8 @@ static enum cs_rc compare(struct config_view *k, const struct cs_build_head *aft
     CS_TRY(definition_of(k, after, kind, true, &new, err));
     const char *what = cs_arena_printf(k->a.b.a, "%s %s", kind->word, after->slug);
     for (const struct cs_field *f = kind->fields; f->name != NULL; f++) {
-        const char *was = cs_field_show(f, old, k->a.b.a);
-        const char *is = cs_field_show(f, new, k->a.b.a);
+        const char *was = cs_field_format(f, old, k->a.b.a);
+        const char *is = cs_field_format(f, new, k->a.b.a);
         if (was == NULL || is == NULL || what == NULL)
             return cs_err_set(err, CS_NOMEM, "no memory");
         if (strcmp(was, is) == 0)
@@ -243,13 +243,13 @@ int config_run_diff(const struct cli_args *args)
                                   .written = written,
                                   .report = report}};
     struct cs_err err = {0};
-    applying_init(&k.a);
+    config_apply_init(&k.a);
     err.rc = arena == NULL ? cs_err_set(&err, CS_NOMEM, "no memory") : diff(args, &k, &err);
     json_decref(k.users);
     if (err.rc != CS_OK)
         return cli_fail(args, &err);
     if (report != NULL)
-        cli_answer(json_pack("{s:O}", "differences", report));
+        cli_print_json(json_pack("{s:O}", "differences", report));
     else if (k.n_different == 0)
         puts("no difference");
     return k.n_different > 0 && cli_switch(args, "exit-code") ? (int)CLI_DIFFERENT : (int)CLI_DONE;
@@ -280,7 +280,7 @@ static void *list_of(struct config_view *k, const struct cs_kind *kind, const ch
     for (size_t i = 0; all != NULL && i < b->n_heads; i++) {
         if (!listed(k, kind, parent, &b->heads[i]))
             continue;
-        if (cs_build_words(&k->a.b, &b->heads[i], all + *n * kind->size, err) != CS_OK)
+        if (cs_build_export(&k->a.b, &b->heads[i], all + *n * kind->size, err) != CS_OK)
             return NULL;
         ++*n;
     }
@@ -360,7 +360,7 @@ int config_run_export(const struct cli_args *args)
     CS_AUTO(cs_arena) arena = cs_arena_new(2 * ARENA);
     struct config_view k = {.a = {.b = {.a = arena}}};
     struct cs_err err = {0};
-    applying_init(&k.a);
+    config_apply_init(&k.a);
     err.rc = arena == NULL ? cs_err_set(&err, CS_NOMEM, "no memory") : export(args, &k, &err);
     json_decref(k.users);
     return err.rc == CS_OK ? CLI_DONE : cli_fail(args, &err);

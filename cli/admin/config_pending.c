@@ -32,7 +32,8 @@ static enum cs_rc count_missing(struct cli_http *h, const json_t *changes, size_
     return CS_OK;
 }
 
-enum cs_rc pending_wait(struct cli_http *h, const json_t *answer, long seconds, struct cs_err *err)
+enum cs_rc config_pending_wait(struct cli_http *h, const json_t *answer, long seconds,
+                               struct cs_err *err)
 {
     const struct timespec pause = {.tv_nsec = ASK_MS * 1000000L};
     const int64_t until = cs_monotonic_ms() + (int64_t)seconds * 1000;

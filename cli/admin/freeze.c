@@ -36,7 +36,7 @@ static void print_one(const json_t *f)
 static void print_answer(const struct cli_args *args, json_t *j)
 {
     if (cli_wants_json(args))
-        cli_answer(json_incref(j));
+        cli_print_json(json_incref(j));
     else
         print_one(j);
 }
@@ -54,8 +54,9 @@ static enum cs_rc parse_operands(const struct cli_args *args, const char **kind,
     const char *const *words = NULL;
     const size_t n = cli_words(args, &words);
     if (n != 2 && !(n == 1 && strcmp(words[0], "organization") == 0))
-        return cli_wrong(err, "say what: key CERTIFICATE, policy PROJECT/POLICY, project PROJECT, "
-                              "organization, or token USER/NAME");
+        return cli_usage_error(err,
+                               "say what: key CERTIFICATE, policy PROJECT/POLICY, project PROJECT, "
+                               "organization, or token USER/NAME");
     *kind = words[0];
     *target = n == 2 ? words[1] : "";
     return CS_OK;
@@ -104,7 +105,7 @@ static enum cs_rc list(const struct cli_args *args, struct cs_err *err)
     CS_TRY(cli_http_open(args, &h, err));
     CS_TRY(get_all(h, &all, err));
     if (cli_wants_json(args)) {
-        cli_answer(json_incref(all));
+        cli_print_json(json_incref(all));
         return CS_OK;
     }
     json_array_foreach(json_object_get(all, "freezes"), i, f)
@@ -188,17 +189,17 @@ static enum cs_rc make_thaw(const struct cli_args *args, const json_t *all, cons
 static enum cs_rc add_signature(json_t *thaw, const char *key_file, struct cs_arena *a,
                                 struct cs_err *err)
 {
-    CS_AUTO(cli_signer) signer = NULL;
-    const struct cli_signer_options o = {
+    CS_AUTO(admin_key) signer = NULL;
+    const struct admin_key_options o = {
         .where = key_file, .passphrase = "COUNTERSIGN_KEY_PASSPHRASE", .what = "your key"};
     Cs__Config__Freeze *m = NULL;
     struct cs_bytes bytes;
     uint8_t sig[CS_ED25519_SIGNATURE];
-    CS_TRY(cli_signer_open(&o, &signer, err));
-    const struct cs_signing_key *key = cli_signer_key(signer);
+    CS_TRY(admin_key_open(&o, &signer, err));
+    const struct cs_signing_key *key = admin_key_signing_key(signer);
     CS_TRY(body_of(thaw, a, &m, &bytes, err));
     cs_revision_sign(key, "Freeze", bytes, sig);
-    CS_TRY(cli_signer_check(signer, err));
+    CS_TRY(admin_key_check(signer, err));
     CS_AUTO_STR encoded = cs_base64_encode(sig, sizeof(sig));
     if (encoded == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -264,8 +265,8 @@ static enum cs_rc export_thaw(const struct cli_args *args, const char *path, jso
     const int need = (int)json_integer_value(json_object_get(f, "signaturesToThaw"));
     CS_TRY(write_file(path, thaw, err));
     if (cli_wants_json(args))
-        cli_answer(json_pack("{s:s,s:I,s:i}", "file", path, "signatures", (json_int_t)have,
-                             "needed", need));
+        cli_print_json(json_pack("{s:s,s:I,s:i}", "file", path, "signatures", (json_int_t)have,
+                                 "needed", need));
     else
         printf("%s: %zu of %d signatures that it needs\n", path, have, need);
     return CS_OK;
@@ -308,7 +309,7 @@ static enum cs_rc sign_file(const struct cli_args *args, struct cs_err *err)
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (cli_nth(args, "key", 0) == NULL)
-        return cli_wrong(err, "say --key: whose signature is it?");
+        return cli_usage_error(err, "say --key: whose signature is it?");
     CS_TRY(read_thaw(cli_word(args), &j, err));
     CS_TRY(add_signatures(args, j, a, err));
     return write_file(cli_word(args), j, err);

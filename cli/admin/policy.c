@@ -100,13 +100,13 @@ static enum cs_rc show_one(struct signing *s, const json_t *change, struct cs_er
     const struct cs_build_head *h = find_head(s, id);
     struct cs_bytes body;
     ProtobufCMessage *m = NULL;
-    CS_TRY(changes_body(change, s->b.a, &body, err));
+    CS_TRY(change_file_body(change, s->b.a, &body, err));
     CS_TRY(cs_message_unpack(&cs__config__signing_policy__descriptor, body, s->b.a, &m, err));
     const Cs__Config__SigningPolicy *fresh = (const Cs__Config__SigningPolicy *)m;
     if (strcmp(fresh->id, id) != 0)
         return cs_err_set(err, CS_INVALID, "the body of change %s is of another policy", id);
     if (s->asked)
-        CS_TRY(policy_check_place(h, fresh, err));
+        CS_TRY(policy_check_predecessor(h, fresh, err));
     CS_TRY(policy_check_certificate(&s->b, s->asked, fresh, &c.certificate, err));
     print_title(s, h, fresh);
     return policy_show(stdout, signed_baseline(s, h), fresh, &c, err);
@@ -119,7 +119,7 @@ static enum cs_rc show_all(struct signing *s, struct cs_err *err)
     size_t i = 0;
     json_array_foreach(changes, i, c)
     {
-        if (!changes_is_policy(c))
+        if (!change_file_is_policy(c))
             continue;
         CS_TRY(show_one(s, c, err));
         s->n_policies++;
@@ -148,21 +148,21 @@ static enum cs_rc confirm(const struct cli_args *args, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc sign_all(struct signing *s, const struct cli_signer *signer, struct cs_err *err)
+static enum cs_rc sign_all(struct signing *s, const struct admin_key *signer, struct cs_err *err)
 {
-    const struct cs_signing_key *key = cli_signer_key(signer);
+    const struct cs_signing_key *key = admin_key_signing_key(signer);
     json_t *c = NULL;
     size_t i = 0;
     json_array_foreach(json_object_get(s->file, "changes"), i, c)
     {
         struct cs_bytes body;
         uint8_t sig[CS_ED25519_SIGNATURE];
-        if (!changes_is_policy(c))
+        if (!change_file_is_policy(c))
             continue;
-        CS_TRY(changes_body(c, s->b.a, &body, err));
+        CS_TRY(change_file_body(c, s->b.a, &body, err));
         cs_revision_sign(key, "SigningPolicy", body, sig);
-        CS_TRY(cli_signer_check(signer, err));
-        CS_TRY(changes_sign(c, cs_signing_key_id(key), sig, err));
+        CS_TRY(admin_key_check(signer, err));
+        CS_TRY(change_file_add_signature(c, cs_signing_key_id(key), sig, err));
     }
     return CS_OK;
 }
@@ -184,7 +184,8 @@ static enum cs_rc read_in_force(struct signing *s, struct cs_err *err)
 static enum cs_rc path_of_draft(const char *id, char out[PATH_ROOM], struct cs_err *err)
 {
     if (!cs_uuid_valid(id))
-        return cli_wrong(err, "--draft: an id is expected; countersign policy drafts has them");
+        return cli_usage_error(err,
+                               "--draft: an id is expected; countersign policy drafts has them");
     return cs_strf(out, PATH_ROOM, err, "/Drafts/%s", id);
 }
 
@@ -198,7 +199,7 @@ static enum cs_rc fetch_draft(struct signing *s, const char *id, struct cs_err *
     CS_TRY(cli_http_open(s->args, &s->h, err));
     enum cs_rc rc = cli_http_call(s->h, &q, &answer, err);
     if (rc == CS_OK)
-        rc = changes_parse(cs_buf_view(&answer.body), &s->file, err);
+        rc = change_file_parse(cs_buf_view(&answer.body), &s->file, err);
     cs_buf_done(&answer.body);
     return rc;
 }
@@ -274,7 +275,7 @@ int policy_run_drafts(const struct cli_args *args)
     if (err.rc != CS_OK)
         return cli_fail(args, &err);
     if (cli_wants_json(args))
-        cli_answer(json_incref(answer));
+        cli_print_json(json_incref(answer));
     else
         json_array_foreach(json_object_get(answer, "drafts"), i, d) print_draft(d);
     return CLI_DONE;
@@ -285,18 +286,18 @@ int policy_run_drafts(const struct cli_args *args)
 static enum cs_rc load(struct signing *s, const char *draft, const char *path, struct cs_err *err)
 {
     if ((draft == NULL) == (*path == '\0'))
-        return cli_wrong(err, "say either a file of changes or --draft");
-    return draft != NULL ? fetch_draft(s, draft, err) : changes_load(path, &s->file, err);
+        return cli_usage_error(err, "say either a file of changes or --draft");
+    return draft != NULL ? fetch_draft(s, draft, err) : change_file_load(path, &s->file, err);
 }
 
 static enum cs_rc sign(struct signing *s, const char *path, struct cs_err *err)
 {
     const char *draft = cli_value(s->args, "draft");
     const char *same_as = cli_value(s->args, "same-as");
-    CS_AUTO(cli_signer) signer = NULL;
+    CS_AUTO(admin_key) signer = NULL;
     const char *where = NULL;
     CS_TRY(cli_need(s->args, "key", &where, err));
-    const struct cli_signer_options o = {
+    const struct admin_key_options o = {
         .where = where, .passphrase = "COUNTERSIGN_KEY_PASSPHRASE", .what = "your key"};
     CS_TRY(load(s, draft, path, err));
     CS_TRY(read_in_force(s, err));
@@ -305,13 +306,13 @@ static enum cs_rc sign(struct signing *s, const char *path, struct cs_err *err)
     if (same_as != NULL)
         CS_TRY(policy_check_same_as(s->args, same_as, s->file, err));
     CS_TRY(confirm(s->args, err));
-    CS_TRY(cli_signer_open(&o, &signer, err));
+    CS_TRY(admin_key_open(&o, &signer, err));
     CS_TRY(sign_all(s, signer, err));
     if (draft != NULL)
-        return send_signatures(s, draft, cs_signing_key_id(cli_signer_key(signer)), err);
-    CS_TRY(changes_save(path, s->file, err));
+        return send_signatures(s, draft, cs_signing_key_id(admin_key_signing_key(signer)), err);
+    CS_TRY(change_file_save(path, s->file, err));
     printf("%s: %zu policy revisions signed with key %s\n", path, s->n_policies,
-           cs_signing_key_id(cli_signer_key(signer)));
+           cs_signing_key_id(admin_key_signing_key(signer)));
     return CS_OK;
 }
 
@@ -332,19 +333,20 @@ int policy_run_sign(const struct cli_args *args)
 
 static enum cs_rc show_key(const struct cli_args *args, struct cs_err *err)
 {
-    CS_AUTO(cli_signer) signer = NULL;
+    CS_AUTO(admin_key) signer = NULL;
     CS_AUTO_BUF text = CS_BUF_INIT(256);
     const char *where = NULL;
     CS_TRY(cli_need(args, "key", &where, err));
-    const struct cli_signer_options o = {.where = where,
-                                         .passphrase = "COUNTERSIGN_KEY_PASSPHRASE",
-                                         .what = "your key",
-                                         .make = true};
-    CS_TRY(cli_signer_open(&o, &signer, err));
-    CS_TRY(cli_public_key_format(cs_signing_key_public(cli_signer_key(signer)), &text, err));
+    const struct admin_key_options o = {.where = where,
+                                        .passphrase = "COUNTERSIGN_KEY_PASSPHRASE",
+                                        .what = "your key",
+                                        .make = true};
+    CS_TRY(admin_key_open(&o, &signer, err));
+    CS_TRY(cli_public_key_format(cs_signing_key_public(admin_key_signing_key(signer)), &text, err));
     const char *line = cs_buf_cstr(&text);
-    if (cli_signer_is_new(signer))
-        fprintf(stderr, "%s: a new key, id %s\n", where, cs_signing_key_id(cli_signer_key(signer)));
+    if (admin_key_is_new(signer))
+        fprintf(stderr, "%s: a new key, id %s\n", where,
+                cs_signing_key_id(admin_key_signing_key(signer)));
     puts(line == NULL ? "" : line);
     return CS_OK;
 }

@@ -19,11 +19,11 @@
 
 enum { ARENA = 64 << 20 };
 
-enum cs_rc policy_check_place(const struct cs_build_head *h, const Cs__Config__SigningPolicy *p,
-                              struct cs_err *err)
+enum cs_rc policy_check_predecessor(const struct cs_build_head *h,
+                                    const Cs__Config__SigningPolicy *p, struct cs_err *err)
 {
     if (!CS_GUARD("policy-shown-place") ||
-        cs_succession_follows(p, h == NULL ? cs_bytes(NULL, 0) : h->body))
+        cs_revision_order_follows(p, h == NULL ? cs_bytes(NULL, 0) : h->body))
         return CS_OK;
     return cs_err_code(err, CS_CONFLICT, "policy.misplaced",
                        "revision %llu of signing policy '%.100s' changes another revision than the "
@@ -83,12 +83,12 @@ static const char *differing_fields(struct cs_build *b, const struct cs_build_he
     void *was = cs_arena_alloc(b->a, k->size);
     void *is = cs_arena_alloc(b->a, k->size);
     const char *list = NULL;
-    if (was == NULL || is == NULL || cs_build_words(b, theirs, was, NULL) != CS_OK ||
-        cs_build_words(b, own, is, NULL) != CS_OK)
+    if (was == NULL || is == NULL || cs_build_export(b, theirs, was, NULL) != CS_OK ||
+        cs_build_export(b, own, is, NULL) != CS_OK)
         return "it cannot be read";
     for (const struct cs_field *f = k->fields; f->name != NULL; f++) {
-        const char *one = cs_field_show(f, was, b->a);
-        const char *other = cs_field_show(f, is, b->a);
+        const char *one = cs_field_format(f, was, b->a);
+        const char *other = cs_field_format(f, is, b->a);
         if (one != NULL && other != NULL && strcmp(one, other) != 0)
             list = cs_arena_printf(b->a, "%s%s%s", list == NULL ? "" : list,
                                    list == NULL ? "" : ", ", f->name);
@@ -114,13 +114,13 @@ static enum cs_rc parse(const json_t *change, struct cs_arena *a, struct cs_buil
     ProtobufCMessage *m = NULL;
     *h = (struct cs_build_head){.kind = CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY,
                                 .id = cli_member(change, "id")};
-    CS_TRY(changes_body(change, a, &h->body, err));
+    CS_TRY(change_file_body(change, a, &h->body, err));
     CS_TRY(cs_message_unpack(&cs__config__signing_policy__descriptor, h->body, a, &m, err));
     *out = (const Cs__Config__SigningPolicy *)m;
     return CS_OK;
 }
 
-static enum cs_rc compare(struct applying *own, const json_t *theirs, struct cs_err *err)
+static enum cs_rc compare(struct config_apply *own, const json_t *theirs, struct cs_err *err)
 {
     struct cs_build_head heads[2];
     const Cs__Config__SigningPolicy *p = NULL;
@@ -132,7 +132,7 @@ static enum cs_rc compare(struct applying *own, const json_t *theirs, struct cs_
         return cs_err_code(err, CS_CONFLICT, "policy.other_meaning",
                            "%s has no signing policy '%.100s'", own->path, p->slug);
     CS_TRY(parse(mine, own->b.a, &heads[1], &q, err));
-    CS_TRY(cs_succession_same(p, q, own->b.a, &same, err));
+    CS_TRY(cs_revision_order_same(p, q, own->b.a, &same, err));
     if (same || !CS_GUARD("policy-same-as"))
         return CS_OK;
     return cs_err_code(err, CS_CONFLICT, "policy.other_meaning",
@@ -140,17 +140,17 @@ static enum cs_rc compare(struct applying *own, const json_t *theirs, struct cs_
                        differing_fields(&own->b, &heads[0], &heads[1]));
 }
 
-static enum cs_rc build_and_compare(const struct cli_args *args, struct applying *own,
+static enum cs_rc build_and_compare(const struct cli_args *args, struct config_apply *own,
                                     const char *path, struct cs_err *err)
 {
     CS_AUTO(cli_http) h = NULL;
     const json_t *c = NULL;
     size_t i = 0;
-    applying_init(own);
+    config_apply_init(own);
     CS_TRY(config_build(args, own, path, &h, err));
     json_array_foreach(own->upon, i, c)
     {
-        if (changes_is_policy(c))
+        if (change_file_is_policy(c))
             CS_TRY(compare(own, c, err));
     }
     return CS_OK;
@@ -165,15 +165,15 @@ enum cs_rc policy_check_same_as(const struct cli_args *args, const char *path, c
     CS_AUTO(json_t) webhooks = json_array();
     CS_AUTO(json_t) written = json_object();
     CS_AUTO(json_t) report = json_array(); /* keeps the progress lines off stdout */
-    struct applying own = {.b = {.a = arena, .renew_policies = true},
-                           .upon = json_object_get(file, "changes"),
-                           .changes = changes,
-                           .people = people,
-                           .webhooks = webhooks,
-                           .written = written,
-                           .report = report,
-                           .dry_run = true,
-                           .keeps_tokens = true};
+    struct config_apply own = {.b = {.a = arena, .renew_policies = true},
+                               .upon = json_object_get(file, "changes"),
+                               .changes = changes,
+                               .people = people,
+                               .webhooks = webhooks,
+                               .written = written,
+                               .report = report,
+                               .dry_run = true,
+                               .keeps_tokens = true};
     return arena == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
                          : build_and_compare(args, &own, path, err);
 }

@@ -12,8 +12,9 @@
 
 /* Checks that 'p' is based on 'h', the policy's current revision (NULL if there is none).
  * Returns CS_CONFLICT ("policy.misplaced") otherwise. */
-enum cs_rc policy_check_place(const struct cs_build_head *h, const Cs__Config__SigningPolicy *p,
-                              struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc policy_check_predecessor(const struct cs_build_head *h,
+                                    const Cs__Config__SigningPolicy *p,
+                                    struct cs_err *err) CS_MUST_CHECK;
 /* Sets *out to a description of the policy's certificate, such as "CN=..., by CN=..., until
  * 2027-03-01", allocated in the arena of 'there'. *out is NULL if the certificate is unknown and
  * the gateway was not 'asked'. Returns CS_DENIED ("policy.certificate") if the gateway does not

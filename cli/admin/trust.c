@@ -84,23 +84,23 @@ static enum cs_rc make_services(struct trust_store *s, const char *pool, struct 
 static void tell_root(const struct cli_args *args, const struct trust_store *s,
                       const struct trust_root *root, const char *directory)
 {
-    if (cli_signer_is_plain(s->root))
+    if (admin_key_is_plain(s->root))
         fprintf(stderr,
                 "WARNING: the root key lies unencrypted in %s/root.key. Whoever reads this file "
                 "can trust anybody in this installation's name. For a trial only; "
                 "COUNTERSIGN_ROOT_PASSPHRASE encrypts it.\n",
                 directory);
     else if (root->where == NULL)
-        cli_say(
+        cli_printf(
             args,
             "%s/root.key is encrypted. Take it offline, its passphrase elsewhere: services need "
             "only their own key, root.pub and registry.bin.\n",
             directory);
     else
-        cli_say(args,
-                "The root key stays in %s. Services need only their own key, root.pub and "
-                "registry.bin.\n",
-                root->where);
+        cli_printf(args,
+                   "The root key stays in %s. Services need only their own key, root.pub and "
+                   "registry.bin.\n",
+                   root->where);
 }
 
 static enum cs_rc init(const struct cli_args *args, struct trust_store *s, struct cs_err *err)
@@ -114,7 +114,7 @@ static enum cs_rc init(const struct cli_args *args, struct trust_store *s, struc
     CS_TRY(cli_need(args, "directory", &directory, err));
     CS_TRY(cli_need(args, "environment", &environment, err));
     if (!cs_slug_valid(pool))
-        return cli_wrong(err, "pool '%s': a-z 0-9 . _ - expected", pool);
+        return cli_usage_error(err, "pool '%s': a-z 0-9 . _ - expected", pool);
     CS_TRY(trust_store_create(s, directory, environment, &root, err));
     CS_TRY(make_services(s, pool, err));
     /* A key that nobody spoke about is a release key. */
@@ -123,9 +123,9 @@ static enum cs_rc init(const struct cli_args *args, struct trust_store *s, struc
     strict.administrator_signatures = 1;
     CS_TRY(trust_store_set_pool_floor(s, pool, &strict, err));
     CS_TRY(trust_store_save(s, err));
-    cli_say(args, "%s: trust root and registry of environment '%s', keys of six services\n",
-            directory, environment);
-    cli_say(args, "root key       %s\n", cs_signing_key_id(cli_signer_key(s->root)));
+    cli_printf(args, "%s: trust root and registry of environment '%s', keys of six services\n",
+               directory, environment);
+    cli_printf(args, "root key       %s\n", cs_signing_key_id(admin_key_signing_key(s->root)));
     tell_root(args, s, &root, directory);
     return CS_OK;
 }
@@ -142,7 +142,7 @@ int trust_run(const struct cli_args *args,
     if (err.rc != CS_OK)
         return cli_fail(args, &err);
     if (registry != NULL)
-        cli_answer(registry);
+        cli_print_json(registry);
     return CLI_DONE;
 }
 
@@ -179,7 +179,7 @@ static enum cs_rc number(const struct cli_args *args, const char *name, uint32_t
     const char *text = cli_value(args, name);
     const unsigned long v = strtoul(text, &end, 10);
     if (*text == '\0' || *end != '\0' || v > UINT32_MAX)
-        return cli_wrong(err, "--%s %s: a number expected", name, text);
+        return cli_usage_error(err, "--%s %s: a number expected", name, text);
     *out = (uint32_t)v;
     return CS_OK;
 }
@@ -196,14 +196,14 @@ static enum cs_rc read_floor(const struct cli_args *args, Cs__Trust__Floor *f, s
     while (i < N_ASSURANCES && strcmp(assurances[i], assurance) != 0)
         i++;
     if (i == N_ASSURANCES)
-        return cli_wrong(err,
-                         "--assurance %s: none, session, email-token, session+email-token or "
-                         "passkey expected",
-                         assurance);
+        return cli_usage_error(err,
+                               "--assurance %s: none, session, email-token, session+email-token or "
+                               "passkey expected",
+                               assurance);
     f->min_assurance = (Cs__Trust__Assurance)i;
     f->hash_signing_allowed = strcmp(hashes, "allow") == 0;
     if (!f->hash_signing_allowed && strcmp(hashes, "refuse") != 0)
-        return cli_wrong(err, "--hashes %s: allow or refuse expected", hashes);
+        return cli_usage_error(err, "--hashes %s: allow or refuse expected", hashes);
     return CS_OK;
 }
 
@@ -236,7 +236,7 @@ static enum cs_rc owner(const struct cli_args *args, const struct trust_store *s
     if (id != NULL && *id != '\0')
         return cs_uuid_parse(id, out, NULL) == CS_OK
                    ? CS_OK
-                   : cli_wrong(err, "--organization-id %.80s: an id is expected", id);
+                   : cli_usage_error(err, "--organization-id %.80s: an id is expected", id);
     for (size_t i = 0; i < r->n_key_floors + r->n_administrator_keys; i++) {
         const char *o = i < r->n_key_floors
                             ? r->key_floors[i]->organization_id
@@ -245,7 +245,7 @@ static enum cs_rc owner(const struct cli_args *args, const struct trust_store *s
         known = *o != '\0' ? o : known;
     }
     if (*known == '\0' || several)
-        return cli_wrong(err, "say --organization: whose key is it?");
+        return cli_usage_error(err, "say --organization: whose key is it?");
     return cs_strf(out, CS_UUID_TEXT, err, "%s", known);
 }
 
@@ -264,8 +264,9 @@ static enum cs_rc floor_owner(const struct cli_args *args, const struct trust_st
     CS_TRY(owner(args, s, out, err));
     return cs_key_assigned_to(assigned, out)
                ? CS_OK
-               : cli_wrong(err, "the key is assigned to other organizations: change its owners "
-                                "first with 'countersign trust assign'");
+               : cli_usage_error(err,
+                                 "the key is assigned to other organizations: change its owners "
+                                 "first with 'countersign trust assign'");
 }
 
 enum cs_rc trust_sign_floor(const struct cli_args *args, struct trust_store *s, const char *pool,
@@ -273,12 +274,12 @@ enum cs_rc trust_sign_floor(const struct cli_args *args, struct trust_store *s, 
 {
     const char *where = NULL;
     for (size_t i = 0; (where = cli_nth(args, "key", i)) != NULL; i++) {
-        CS_AUTO(cli_signer) signer = NULL;
-        const struct cli_signer_options o = {
+        CS_AUTO(admin_key) signer = NULL;
+        const struct admin_key_options o = {
             .where = where, .passphrase = "COUNTERSIGN_KEY_PASSPHRASE", .what = "your key"};
-        CS_TRY(cli_signer_open(&o, &signer, err));
-        CS_TRY(trust_store_sign_floor(s, pool, spki_sha256, cli_signer_key(signer), err));
-        CS_TRY(cli_signer_check(signer, err));
+        CS_TRY(admin_key_open(&o, &signer, err));
+        CS_TRY(trust_store_sign_floor(s, pool, spki_sha256, admin_key_signing_key(signer), err));
+        CS_TRY(admin_key_check(signer, err));
     }
     return CS_OK;
 }
@@ -291,7 +292,7 @@ static enum cs_rc set_floor(const struct cli_args *args, struct trust_store *s, 
     const char *pool = cli_value(args, "pool");
     const char *certificate = cli_value(args, "certificate");
     if ((pool == NULL) == (certificate == NULL))
-        return cli_wrong(err, "say either --pool or --certificate");
+        return cli_usage_error(err, "say either --pool or --certificate");
     CS_TRY(read_floor(args, &floor, err));
     CS_TRY(trust_open(args, s, err));
     if (pool != NULL) {
@@ -304,12 +305,12 @@ static enum cs_rc set_floor(const struct cli_args *args, struct trust_store *s, 
     }
     CS_TRY(trust_sign_floor(args, s, pool, pool != NULL ? NULL : facts.spki_sha256, err));
     CS_TRY(trust_store_save(s, err));
-    cli_say(args,
-            "registry version %llu: floor of %s: quorum %u, %s, hashes %s, %u administrator "
-            "signatures\n",
-            (unsigned long long)s->registry.version, pool != NULL ? pool : facts.subject,
-            floor.min_quorum, assurances[floor.min_assurance],
-            floor.hash_signing_allowed ? "allowed" : "refused", floor.administrator_signatures);
+    cli_printf(args,
+               "registry version %llu: floor of %s: quorum %u, %s, hashes %s, %u administrator "
+               "signatures\n",
+               (unsigned long long)s->registry.version, pool != NULL ? pool : facts.subject,
+               floor.min_quorum, assurances[floor.min_assurance],
+               floor.hash_signing_allowed ? "allowed" : "refused", floor.administrator_signatures);
     return CS_OK;
 }
 

@@ -43,10 +43,10 @@ void trust_show_assignments(const Cs__Trust__Registry *r);
 enum cs_rc trust_revoked_from(const struct cli_args *args, int64_t *out,
                               struct cs_err *err) CS_MUST_CHECK;
 /* Prints that 'what' is revoked as of 'at_ms', and that the registry must be distributed. */
-void trust_tell_revoked(const struct cli_args *args, const struct trust_store *s, const char *what,
-                        int64_t at_ms);
+void trust_print_revoked(const struct cli_args *args, const struct trust_store *s, const char *what,
+                         int64_t at_ms);
 /* Returns whether the key belongs to an administrator. Defined in trust_admins.c, as is the
  * next. */
 bool trust_is_administrator(const struct trust_store *s, const char *key_id);
 /* Warns on stderr about each minimum key policy for which too few administrators remain. */
-void trust_warn_people(const struct trust_store *s);
+void trust_warn_too_few_admins(const struct trust_store *s);

@@ -41,7 +41,7 @@ static void warn_of_floor(const char *what, const char *name, const Cs__Trust__F
                 what, name, need, have);
 }
 
-void trust_warn_people(const struct trust_store *s)
+void trust_warn_too_few_admins(const struct trust_store *s)
 {
     const Cs__Trust__Registry *r = &s->registry;
     const int64_t now = cs_now_ms();
@@ -96,8 +96,8 @@ static enum cs_rc remove_administrator(const struct cli_args *args, struct trust
     CS_TRY(trust_open(args, s, err));
     CS_TRY(remove_person(s, cli_word(args), at, err));
     CS_TRY(trust_store_save(s, err));
-    trust_tell_revoked(args, s, cs_arena_printf(s->arena, "administrator %s", cli_word(args)), at);
-    trust_warn_people(s);
+    trust_print_revoked(args, s, cs_arena_printf(s->arena, "administrator %s", cli_word(args)), at);
+    trust_warn_too_few_admins(s);
     return CS_OK;
 }
 

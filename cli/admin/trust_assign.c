@@ -26,7 +26,7 @@ static enum cs_rc add_organization(struct trust_store *s, struct organizations *
             return CS_OK;
     }
     if (list->n == TRUST_MAX_KEYS)
-        return cli_wrong(err, "too many organizations: the limit is %d", TRUST_MAX_KEYS);
+        return cli_usage_error(err, "too many organizations: the limit is %d", TRUST_MAX_KEYS);
     list->ids[list->n] = cs_arena_strdup(s->arena, id);
     return list->ids[list->n++] != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
@@ -43,16 +43,17 @@ static enum cs_rc read_organizations(const struct cli_args *args, struct trust_s
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; (text = cli_nth(args, "organization", i)) != NULL; i++) {
         if (!cs_slug_valid(text) || cs_uuid_valid(text))
-            return cli_wrong(err,
-                             "--organization %.100s is not a slug: repeat the option for each "
-                             "organization, or use --organization-id",
-                             text);
+            return cli_usage_error(
+                err,
+                "--organization %.100s is not a slug: repeat the option for each "
+                "organization, or use --organization-id",
+                text);
         cs_entity_id(s->registry.environment, "organization", "", text, id);
         CS_TRY(add_organization(s, out, id, err));
     }
     for (size_t i = 0; (text = cli_nth(args, "organization-id", i)) != NULL; i++) {
         if (cs_uuid_parse(text, id, NULL) != CS_OK)
-            return cli_wrong(err, "--organization-id %.100s is not a UUID", text);
+            return cli_usage_error(err, "--organization-id %.100s is not a UUID", text);
         CS_TRY(add_organization(s, out, id, err));
     }
     return CS_OK;
@@ -69,10 +70,11 @@ static enum cs_rc check_pool(const struct trust_store *s, const char *pool, stru
         if (strcmp(s->registry.service_keys[i]->pool, pool) == 0)
             return CS_OK;
     }
-    return cli_wrong(err,
-                     "the trust registry has no signer pool '%.100s': 'countersign trust show' "
-                     "lists the pools",
-                     pool);
+    return cli_usage_error(
+        err,
+        "the trust registry has no signer pool '%.100s': 'countersign trust show' "
+        "lists the pools",
+        pool);
 }
 
 static void print_ids(char *const *ids, size_t n)
@@ -90,15 +92,15 @@ static enum cs_rc read_key(const struct cli_args *args, struct cs_certificate_fa
     const char *certificate = cli_value(args, "certificate");
     const char *hex = cli_value(args, "spki-sha256");
     if ((certificate == NULL) == (hex == NULL))
-        return cli_wrong(err, "name the key with either --certificate or --spki-sha256");
+        return cli_usage_error(err, "name the key with either --certificate or --spki-sha256");
     if (certificate != NULL)
         return trust_read_certificate(certificate, out, err);
     if (strlen(hex) != 2 * sizeof(out->spki_sha256) ||
         cs_hex_decode(hex, out->spki_sha256, sizeof(out->spki_sha256), NULL) != CS_OK)
-        return cli_wrong(err,
-                         "--spki-sha256 %.100s is not 64 hexadecimal digits: copy them from "
-                         "'countersign-keys list'",
-                         hex);
+        return cli_usage_error(err,
+                               "--spki-sha256 %.100s is not 64 hexadecimal digits: copy them from "
+                               "'countersign-keys list'",
+                               hex);
     cs_str_cut(out->subject, sizeof(out->subject), hex);
     return CS_OK;
 }
@@ -110,7 +112,8 @@ static enum cs_rc assign(const struct cli_args *args, struct trust_store *s, str
     Cs__Trust__KeyAssignment entry = CS__TRUST__KEY_ASSIGNMENT__INIT;
     const char *pool = cli_value(args, "pool");
     if (!has_organizations(args))
-        return cli_wrong(err, "missing required option --organization (or --organization-id)");
+        return cli_usage_error(err,
+                               "missing required option --organization (or --organization-id)");
     CS_TRY(read_key(args, &key, err));
     CS_TRY(trust_open(args, s, err));
     CS_TRY(read_organizations(args, s, &owners, err));
@@ -128,11 +131,11 @@ static enum cs_rc assign(const struct cli_args *args, struct trust_store *s, str
     CS_TRY(trust_store_assign_key(s, &entry, err));
     CS_TRY(trust_sign_floor(args, s, NULL, key.spki_sha256, err));
     CS_TRY(trust_store_save(s, err));
-    cli_say(args,
-            "registry version %llu: key %s is assigned to %zu organization%s%s%s\n"
-            "Copy registry.bin to every machine.\n",
-            (unsigned long long)s->registry.version, key.subject, owners.n,
-            owners.n == 1 ? "" : "s", pool[0] == '\0' ? "" : " in pool ", pool);
+    cli_printf(args,
+               "registry version %llu: key %s is assigned to %zu organization%s%s%s\n"
+               "Copy registry.bin to every machine.\n",
+               (unsigned long long)s->registry.version, key.subject, owners.n,
+               owners.n == 1 ? "" : "s", pool[0] == '\0' ? "" : " in pool ", pool);
     return CS_OK;
 }
 
@@ -150,19 +153,20 @@ static enum cs_rc restrict_pool(const struct cli_args *args, struct trust_store 
     const char *pool = NULL;
     CS_TRY(cli_need(args, "pool", &pool, err));
     if (has_organizations(args) == cli_switch(args, "open"))
-        return cli_wrong(err, "use either --organization (once for each organization) or --open");
+        return cli_usage_error(err,
+                               "use either --organization (once for each organization) or --open");
     CS_TRY(trust_open(args, s, err));
     CS_TRY(check_pool(s, pool, err));
     CS_TRY(read_organizations(args, s, &users, err));
     CS_TRY(trust_store_restrict_pool(s, pool, users.ids, users.n, err));
     CS_TRY(trust_store_save(s, err));
     if (users.n == 0)
-        cli_say(args, "registry version %llu: pool %s is open to all organizations\n",
-                (unsigned long long)s->registry.version, pool);
+        cli_printf(args, "registry version %llu: pool %s is open to all organizations\n",
+                   (unsigned long long)s->registry.version, pool);
     else
-        cli_say(args, "registry version %llu: pool %s is restricted to %zu organization%s\n",
-                (unsigned long long)s->registry.version, pool, users.n, users.n == 1 ? "" : "s");
-    cli_say(args, "Copy registry.bin to every machine.\n");
+        cli_printf(args, "registry version %llu: pool %s is restricted to %zu organization%s\n",
+                   (unsigned long long)s->registry.version, pool, users.n, users.n == 1 ? "" : "s");
+    cli_printf(args, "Copy registry.bin to every machine.\n");
     return CS_OK;
 }
 

@@ -23,25 +23,25 @@
 static enum cs_rc read_public(const struct cli_args *args, const char *variable, const char *what,
                               uint8_t out[CS_ED25519_PUBLIC], struct cs_err *err)
 {
-    CS_AUTO(cli_signer) key = NULL;
+    CS_AUTO(admin_key) key = NULL;
     const char *text = cli_value(args, "public-key");
     const char *where = cli_value(args, "key");
     if ((text == NULL) == (where == NULL))
-        return cli_wrong(err, "say either --key or --public-key");
+        return cli_usage_error(err, "say either --key or --public-key");
     if (text != NULL)
         return cli_public_key_parse(text, out, err);
     /* Services start unattended, so their keys have no passphrase. An administrator's key gets
      * one if the environment provides it. */
-    const struct cli_signer_options o = {
-        .where = where,
-        .passphrase = variable,
-        .what = what,
-        .make = true,
-        .plain = getenv(variable) == NULL && getenv("COUNTERSIGN_KEY_PASSPHRASE_FILE") == NULL};
-    CS_TRY(cli_signer_open(&o, &key, err));
-    if (cli_signer_is_new(key))
-        cli_say(args, "%s: a new key for %s\n", where, what);
-    memcpy(out, cs_signing_key_public(cli_signer_key(key)), CS_ED25519_PUBLIC);
+    const struct admin_key_options o = {.where = where,
+                                        .passphrase = variable,
+                                        .what = what,
+                                        .make = true,
+                                        .plain = getenv(variable) == NULL &&
+                                                 getenv("COUNTERSIGN_KEY_PASSPHRASE_FILE") == NULL};
+    CS_TRY(admin_key_open(&o, &key, err));
+    if (admin_key_is_new(key))
+        cli_printf(args, "%s: a new key for %s\n", where, what);
+    memcpy(out, cs_signing_key_public(admin_key_signing_key(key)), CS_ED25519_PUBLIC);
     return CS_OK;
 }
 
@@ -57,8 +57,8 @@ static enum cs_rc add_administrator(const struct cli_args *args, struct trust_st
     CS_TRY(trust_store_add_administrator(s, public_key, name, organization, err));
     CS_TRY(trust_store_save(s, err));
     cs_key_id(public_key, id);
-    cli_say(args, "registry version %llu: %s may sign policy revisions with key %s\n",
-            (unsigned long long)s->registry.version, name, id);
+    cli_printf(args, "registry version %llu: %s may sign policy revisions with key %s\n",
+               (unsigned long long)s->registry.version, name, id);
     return CS_OK;
 }
 
@@ -67,14 +67,14 @@ static enum cs_rc check_role(const char *role, const char **pool, struct cs_err 
     const enum cs_role r = cs_role_parse(role);
     const bool pooled = r == CS_ROLE_SIGNER || r == CS_ROLE_KEYD;
     if (r == CS_ROLE_NONE)
-        return cli_wrong(
+        return cli_usage_error(
             err, "'%s': gateway, scheduler, signer, keyd, notifier or auditor expected", role);
     if (*pool == NULL)
         *pool = pooled ? "default" : "";
     if (!pooled && **pool != '\0')
-        return cli_wrong(err, "a %s has no pool", role);
+        return cli_usage_error(err, "a %s has no pool", role);
     if (pooled && !cs_slug_valid(*pool))
-        return cli_wrong(err, "pool '%s': a-z 0-9 . _ - expected", *pool);
+        return cli_usage_error(err, "pool '%s': a-z 0-9 . _ - expected", *pool);
     return CS_OK;
 }
 
@@ -92,9 +92,9 @@ static enum cs_rc add_service(const struct cli_args *args, struct trust_store *s
     if (strcmp(role, "auditor") == 0)
         CS_TRY(trust_write_log_key(s, public_key, err));
     cs_key_id(public_key, id);
-    cli_say(args, "registry version %llu: %s%s%s has key %s\n",
-            (unsigned long long)s->registry.version, role, *pool != '\0' ? " of pool " : "", pool,
-            id);
+    cli_printf(args, "registry version %llu: %s%s%s has key %s\n",
+               (unsigned long long)s->registry.version, role, *pool != '\0' ? " of pool " : "",
+               pool, id);
     return CS_OK;
 }
 
@@ -103,7 +103,7 @@ static enum cs_rc add(const struct cli_args *args, struct trust_store *s, struct
     const char *role = cli_value(args, "role");
     const char *name = cli_value(args, "administrator");
     if ((role == NULL) == (name == NULL))
-        return cli_wrong(err, "say either --role or --administrator");
+        return cli_usage_error(err, "say either --role or --administrator");
     return role != NULL ? add_service(args, s, role, err) : add_administrator(args, s, name, err);
 }
 
@@ -135,18 +135,18 @@ enum cs_rc trust_revoked_from(const struct cli_args *args, int64_t *out, struct 
     if (from != NULL)
         CS_TRY(cs_time_parse(from, &at, err));
     if (at > now)
-        return cli_wrong(
+        return cli_usage_error(
             err, "--from %s is in the future: a revocation counts from now or from before", from);
     *out = at;
     return CS_OK;
 }
 
-void trust_tell_revoked(const struct cli_args *args, const struct trust_store *s, const char *what,
-                        int64_t at_ms)
+void trust_print_revoked(const struct cli_args *args, const struct trust_store *s, const char *what,
+                         int64_t at_ms)
 {
     char text[CS_TIME_TEXT];
     cs_time_format(at_ms, text);
-    cli_say(
+    cli_printf(
         args,
         "registry version %llu: %s counts no longer from %s on\n"
         "Copy registry.bin to every machine now: whoever has the former one still believes it.\n",
@@ -162,9 +162,9 @@ static enum cs_rc revoke_key(const struct cli_args *args, struct trust_store *s,
     CS_TRY(trust_store_revoke(s, cli_word(args), at, &what, err));
     CS_TRY(trust_store_save(s, err));
     what = cs_arena_printf(s->arena, "key %s (%s)", cli_word(args), what);
-    trust_tell_revoked(args, s, what, at);
+    trust_print_revoked(args, s, what, at);
     if (trust_is_administrator(s, cli_word(args)))
-        trust_warn_people(s);
+        trust_warn_too_few_admins(s);
     return CS_OK;
 }
 
@@ -191,7 +191,7 @@ static enum cs_rc read_duration(const char *text, int64_t *ms, struct cs_err *er
             return CS_OK;
         }
     }
-    return cli_wrong(err, "--overlap %s: 90s, 30m, 24h or 7d expected", text);
+    return cli_usage_error(err, "--overlap %s: 90s, 30m, 24h or 7d expected", text);
 }
 
 /* Saves the new key with the old file's owner, so that only the service can read it. */
@@ -252,9 +252,9 @@ static enum cs_rc replace_key(const struct cli_args *args, struct trust_store *s
     CS_TRY(put_in_place(fresh, r->path, err));
     if (strcmp(r->role, "auditor") == 0)
         CS_TRY(trust_write_log_key(s, cs_signing_key_public(key), err));
-    cli_say(args, "registry version %llu: %s%s%s signs with key %s (%s)\n",
-            (unsigned long long)s->registry.version, r->role, of_pool, r->pool,
-            cs_signing_key_id(key), r->path);
+    cli_printf(args, "registry version %llu: %s%s%s signs with key %s (%s)\n",
+               (unsigned long long)s->registry.version, r->role, of_pool, r->pool,
+               cs_signing_key_id(key), r->path);
     return CS_OK;
 }
 
@@ -274,15 +274,16 @@ static enum cs_rc rotate(const struct cli_args *args, struct trust_store *s, str
         CS_TRY(cs_strf(path, sizeof(path), err, "%s", file));
     else
         CS_TRY(trust_service_path(s, cli_word(args), pool, path, err));
-    CS_TRY(cs_output_follow(path, real, &descriptor, err));
+    CS_TRY(cs_atomic_output_follow(path, real, &descriptor, err));
     const struct rotation r = {
         .role = cli_word(args), .pool = pool, .path = real, .overlap_ms = overlap_ms};
     CS_TRY(replace_key(args, s, &r, err));
     cs_time_format(cs_now_ms() + overlap_ms, until);
-    cli_say(args,
-            "The former key counts until %s. Elsewhere: copy registry.bin to every machine first,\n"
-            "then the key file to the service's; it notices both within a second.\n",
-            until);
+    cli_printf(
+        args,
+        "The former key counts until %s. Elsewhere: copy registry.bin to every machine first,\n"
+        "then the key file to the service's; it notices both within a second.\n",
+        until);
     return CS_OK;
 }
 

@@ -19,7 +19,7 @@ enum { ARENA = 4 << 20, PATH_ROOM = 600 };
 
 void trust_store_done(struct trust_store *s)
 {
-    cli_signer_close(s->root);
+    admin_key_close(s->root);
     cs_trust_free(s->former);
     cs_arena_free(s->arena);
     cs_close_fd(&s->lock_fd);
@@ -62,13 +62,13 @@ static enum cs_rc open_root(struct trust_store *s, const struct trust_root *root
                           "the root key is not in %s: say --root-key FILE, or "
                           "--root-key 'pkcs11:token=LABEL;object=LABEL'",
                           s->directory);
-    const struct cli_signer_options o = {.where = root->where != NULL ? root->where : beside,
-                                         .passphrase = "COUNTERSIGN_ROOT_PASSPHRASE",
-                                         .what = "the root key",
-                                         .make = make,
-                                         .plain = root->plain,
-                                         .plain_if_unasked = root->where == NULL};
-    return cli_signer_open(&o, &s->root, err);
+    const struct admin_key_options o = {.where = root->where != NULL ? root->where : beside,
+                                        .passphrase = "COUNTERSIGN_ROOT_PASSPHRASE",
+                                        .what = "the root key",
+                                        .make = make,
+                                        .plain = root->plain,
+                                        .plain_if_unasked = root->where == NULL};
+    return admin_key_open(&o, &s->root, err);
 }
 
 enum cs_rc trust_store_create(struct trust_store *s, const char *directory, const char *environment,
@@ -91,8 +91,8 @@ enum cs_rc trust_store_create(struct trust_store *s, const char *directory, cons
     if (s->registry.environment == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(open_root(s, root, true, err));
-    CS_TRY(cs_trust_root_format(environment, cs_signing_key_public(cli_signer_key(s->root)), &line,
-                                err));
+    CS_TRY(cs_trust_root_format(environment, cs_signing_key_public(admin_key_signing_key(s->root)),
+                                &line, err));
     return cs_file_write_atomic(path, line.ptr, line.len, 0644, err);
 }
 
@@ -136,7 +136,7 @@ static enum cs_rc check_signed(const struct trust_store *s, struct cs_bytes enve
     CS_AUTO_BUF root = CS_BUF_INIT(4096);
     CS_AUTO(cs_trust) t = NULL;
     char path[PATH_ROOM];
-    CS_TRY(cli_signer_check(s->root, err));
+    CS_TRY(admin_key_check(s->root, err));
     CS_TRY(path_in(s, "root.pub", path, err));
     CS_TRY(cs_file_read(path, &root, err));
     if (cs_trust_parse(cs_buf_view(&root), envelope, &t, err) == CS_OK)
@@ -156,7 +156,7 @@ enum cs_rc trust_store_save(struct trust_store *s, struct cs_err *err)
     s->registry.guards_floors = true;
     CS_TRY(cs_message_pack(&s->registry.base, s->arena, &bytes, err));
     const struct cs_payload payload = {.type = "cs.trust.Registry", .bytes = bytes};
-    CS_TRY(cs_envelope_seal(cli_signer_key(s->root), &payload, 1, s->arena, &envelope, err));
+    CS_TRY(cs_envelope_seal(admin_key_signing_key(s->root), &payload, 1, s->arena, &envelope, err));
     CS_TRY(check_signed(s, envelope, err));
     CS_TRY(path_in(s, "registry.bin", path, err));
     return cs_file_write_atomic(path, envelope.ptr, envelope.len, 0644, err);
@@ -200,7 +200,8 @@ static enum cs_rc check_new(const struct trust_store *s, const uint8_t public_ke
         there = there || strcmp(s->registry.service_keys[i]->key_id, id) == 0;
     for (size_t i = 0; i < s->registry.n_administrator_keys; i++)
         there = there || strcmp(s->registry.administrator_keys[i]->key_id, id) == 0;
-    if (there || (s->root != NULL && strcmp(cs_signing_key_id(cli_signer_key(s->root)), id) == 0))
+    if (there ||
+        (s->root != NULL && strcmp(cs_signing_key_id(admin_key_signing_key(s->root)), id) == 0))
         return cs_err_set(err, CS_EXISTS,
                           "key %s is in use already: each service and each administrator has a key "
                           "of its own",

@@ -15,7 +15,7 @@ enum { TRUST_SLACK_MS = 60000 };
 struct trust_store {
     const char *directory;        /* borrowed */
     int lock_fd;                  /* one writer at a time */
-    struct cli_signer *root;      /* NULL: opened to read */
+    struct admin_key *root;       /* NULL: opened to read */
     struct cs_trust *former;      /* the registry that was there; NULL: none */
     Cs__Trust__Registry registry; /* pointers into the arena */
     struct cs_arena *arena;

@@ -27,7 +27,7 @@ enum { ARENA = 256 << 20, MOST_TEXT = 16 << 20, SIGNERS = 10 };
 
 struct artifact {
     const char *name; /* without the directory */
-    struct cs_part part;
+    struct cs_file_slice part;
     FILE *room; /* anonymous file for unpacked data */
     struct cs_spool spool;
 };
@@ -44,7 +44,7 @@ static enum cs_rc artifact_open(const char *path, struct artifact *f, struct cs_
     struct stat st;
     const int fd = open(path, O_RDONLY | O_CLOEXEC);
     f->name = cs_path_name(path);
-    f->part = (struct cs_part){.fd = fd};
+    f->part = (struct cs_file_slice){.fd = fd};
     if (fd < 0)
         return cs_err_code(err, CS_INVALID, "file.read", "%.300s: %m", path);
     if (fstat(fd, &st) == 0 && S_ISDIR(st.st_mode))
@@ -53,7 +53,7 @@ static enum cs_rc artifact_open(const char *path, struct artifact *f, struct cs_
             "%.200s is a folder, and an artifact is one file: pack it into a ZIP "
             "archive first, as your build does: (cd '%.200s' && zip -r ../artifact.zip .)",
             path, path);
-    f->part = cs_part_of(fd);
+    f->part = cs_file_slice_of(fd);
     f->room = tmpfile();
     if (f->room == NULL)
         return cs_file_failed("file.temporary", "there is no room to unpack", err);
@@ -77,9 +77,9 @@ static enum cs_rc read_parameters(const struct cli_args *args, struct inspection
     for (size_t i = 0; (pair = cli_nth(args, "param", i)) != NULL; i++) {
         const char *eq = strchr(pair, '=');
         if (i == CS_ARTIFACT_MAX_PARAMETERS)
-            return cli_wrong(err, "more than %d parameters", CS_ARTIFACT_MAX_PARAMETERS);
+            return cli_usage_error(err, "more than %d parameters", CS_ARTIFACT_MAX_PARAMETERS);
         if (eq == NULL || eq == pair)
-            return cli_wrong(err, "--param %.80s: NAME=VALUE is expected", pair);
+            return cli_usage_error(err, "--param %.80s: NAME=VALUE is expected", pair);
         cs__common__key_value__init(&q->parameters[i]);
         q->parameters[i].key = cs_arena_strndup(a, pair, (size_t)(eq - pair));
         q->parameters[i].value = cs_field_text(eq + 1);
@@ -144,9 +144,9 @@ static void print_signers(const Cs__Evidence__Manifest *m)
          "asks its\nsigner.trusted_roots, which must lead to:");
     for (size_t i = 0; i < n; i++) {
         fputs("  ", stdout);
-        cli_show(said[i]->subject);
+        cli_print_escaped(said[i]->subject);
         fputs(", issued by ", stdout);
-        cli_show(said[i]->issuer);
+        cli_print_escaped(said[i]->issuer);
         putchar('\n');
     }
 }
@@ -167,17 +167,17 @@ static enum cs_rc check(const struct cli_args *args, struct artifact *f, struct 
     if (rc != CS_OK)
         return strncmp(err->msg, "line ", 5) == 0 ? cs_err_wrap(err, "%.200s", path) : rc;
     if (cli_wants_json(args)) {
-        cli_answer(contents_json(m));
+        cli_print_json(contents_json(m));
         return CS_OK;
     }
-    CS_TRY(contents_tell(m, cli_switch(args, "all"), &text, err));
+    CS_TRY(contents_format(m, cli_switch(args, "all"), &text, err));
     fwrite(text.ptr, 1, text.len, stdout);
     if (cli_value(args, "trusted-roots") == NULL)
         print_signers(m);
     return CS_OK;
 }
 
-int configuration_run_check(const struct cli_args *args)
+int artifact_config_run_check(const struct cli_args *args)
 {
     struct cs_err err = {0};
     CS_CLEANUP(artifact_close) struct artifact f = {.part = {.fd = -1}};
@@ -206,7 +206,7 @@ static enum cs_rc suggest(const struct cli_args *args, struct artifact *f, struc
     return CS_OK;
 }
 
-int configuration_run_suggest(const struct cli_args *args)
+int artifact_config_run_suggest(const struct cli_args *args)
 {
     struct cs_err err = {0};
     CS_CLEANUP(artifact_close) struct artifact f = {.part = {.fd = -1}};

@@ -143,8 +143,8 @@ static void show(const struct report *r, const struct cs_compared *c)
 {
     static const char *const words[] = {"signed", "signature", "differs"};
     printf("%-10s ", words[c->as]);
-    cli_show(c->path[0] != '\0' ? c->path : r->name);
-    if (c->as == CS_COMPARED_BESIDE)
+    cli_print_escaped(c->path[0] != '\0' ? c->path : r->name);
+    if (c->as == CS_COMPARED_DETACHED)
         printf(", of %s", c->what);
     if (c->as == CS_COMPARED_DIFFERENT)
         printf(": %s", c->what);
@@ -166,7 +166,7 @@ static json_t *as_json(const struct cs_compared *c)
         json_object_set_new(j, "reason", json_string(c->what));
     if (c->offset >= 0)
         json_object_set_new(j, "offset", json_integer(c->offset));
-    if (c->as == CS_COMPARED_BESIDE)
+    if (c->as == CS_COMPARED_DETACHED)
         json_object_set_new(j, "signatureOf", json_string(c->what));
     if (c->as == CS_COMPARED_SIGNED && c->what[0] != '\0')
         json_object_set_new(j, "replaced", json_true());
@@ -194,11 +194,12 @@ static void print_omitted(const struct report *r)
     for (size_t i = 0; i < 3; i++)
         more += r->shown[i] > MOST_LINES ? r->shown[i] - MOST_LINES : 0;
     if (more > 0)
-        cli_say(r->args, "... and %llu more (--json names them all)\n", (unsigned long long)more);
+        cli_printf(r->args, "... and %llu more (--json names them all)\n",
+                   (unsigned long long)more);
 }
 
 /* Detects that the user gave the two files in the wrong order. */
-static bool is_reversed(const struct cs_part *f, const struct cs_part *signed_file,
+static bool is_reversed(const struct cs_file_slice *f, const struct cs_file_slice *signed_file,
                         const struct cs_compare *how)
 {
     struct cs_compare quiet = *how;
@@ -206,29 +207,29 @@ static bool is_reversed(const struct cs_part *f, const struct cs_part *signed_fi
     quiet.tell = NULL;
     return cs_compare(signed_file, f, &quiet, &r, NULL) == CS_OK &&
            r.found[CS_COMPARED_DIFFERENT] == 0 &&
-           r.found[CS_COMPARED_SIGNED] + r.found[CS_COMPARED_BESIDE] > 0;
+           r.found[CS_COMPARED_SIGNED] + r.found[CS_COMPARED_DETACHED] > 0;
 }
 
 static void print_result(const struct report *r, const struct cs_compare_result *d, bool reversed)
 {
-    const uint64_t signatures = d->found[CS_COMPARED_SIGNED] + d->found[CS_COMPARED_BESIDE];
+    const uint64_t signatures = d->found[CS_COMPARED_SIGNED] + d->found[CS_COMPARED_DETACHED];
     print_omitted(r);
     if (d->same > 0 && signatures + d->found[CS_COMPARED_DIFFERENT] > 0)
-        cli_say(r->args, "%-10s %llu file%s, byte for byte\n", "same", (unsigned long long)d->same,
-                d->same == 1 ? "" : "s");
-    cli_say(r->args, "%s\n",
-            reversed ? "The first file looks like the signed one: give it as the second."
-            : d->found[CS_COMPARED_DIFFERENT] > 0 ? "More than signatures differs."
-            : signatures > 0                      ? "Only signatures are new."
-                                                  : "The files are the same: nothing was signed.");
+        cli_printf(r->args, "%-10s %llu file%s, byte for byte\n", "same",
+                   (unsigned long long)d->same, d->same == 1 ? "" : "s");
+    cli_printf(r->args, "%s\n",
+               reversed ? "The first file looks like the signed one: give it as the second."
+               : d->found[CS_COMPARED_DIFFERENT] > 0 ? "More than signatures differs."
+               : signatures > 0                      ? "Only signatures are new."
+                                : "The files are the same: nothing was signed.");
 }
 
 static void print_json(struct report *r, const struct cs_compare_result *d, bool reversed)
 {
-    cli_answer(json_pack(
+    cli_print_json(json_pack(
         "{s:b,s:b,s:I,s:O,s:O,s:O}", "onlySignatures", d->found[CS_COMPARED_DIFFERENT] == 0,
         "reversed", reversed, "same", (json_int_t)d->same, "signed", r->found[CS_COMPARED_SIGNED],
-        "added", r->found[CS_COMPARED_BESIDE], "differences", r->found[CS_COMPARED_DIFFERENT]));
+        "added", r->found[CS_COMPARED_DETACHED], "differences", r->found[CS_COMPARED_DIFFERENT]));
 }
 
 static enum cs_rc compare(struct report *r, const char *const *paths, bool *same,

@@ -12,12 +12,12 @@ enum { FOLD = 5, COLUMN = 44, DETAIL = 400 }; /* fewest files to collapse; colum
 
 typedef Cs__Evidence__ManifestItem Item;
 
-static const char *const words[CONTENTS_FATES] = {"sign", "verify", "new", "check", "-"};
+static const char *const words[CONTENTS_ACTIONS] = {"sign", "verify", "new", "check", "-"};
 
 struct row {
     const char *path;
     const Item *item;
-    enum contents_fate fate;
+    enum contents_action fate;
 };
 
 struct listing {
@@ -29,7 +29,7 @@ struct listing {
     struct cs_err *err;
 };
 
-enum contents_fate contents_fate(const Item *it)
+enum contents_action contents_action(const Item *it)
 {
     return it->output_of[0] != '\0' ? CONTENTS_NEW
            : it->signing != NULL    ? CONTENTS_SIGN
@@ -228,7 +228,7 @@ static int in_order(const void *a, const void *b)
 }
 
 /* Collects the rows. An archive that was opened is shown as a folder. */
-static void collect(struct listing *t, size_t count[CONTENTS_FATES])
+static void collect(struct listing *t, size_t count[CONTENTS_ACTIONS])
 {
     for (size_t i = 0; i < t->m->n_items; i++) {
         const Item *it = t->m->items[i];
@@ -236,20 +236,20 @@ static void collect(struct listing *t, size_t count[CONTENTS_FATES])
             i + 1 < t->m->n_items && strcmp(t->m->items[i + 1]->container, it->item_id) == 0;
         if (opened && it->signing == NULL)
             continue;
-        t->rows[t->n++] = (struct row){.path = it->path, .item = it, .fate = contents_fate(it)};
-        count[contents_fate(it)]++;
+        t->rows[t->n++] = (struct row){.path = it->path, .item = it, .fate = contents_action(it)};
+        count[contents_action(it)]++;
     }
     qsort(t->rows, t->n, sizeof(*t->rows), in_order);
 }
 
-static enum cs_rc format_counts(const struct listing *t, const size_t count[CONTENTS_FATES])
+static enum cs_rc format_counts(const struct listing *t, const size_t count[CONTENTS_ACTIONS])
 {
-    static const char *const said[CONTENTS_FATES] = {
+    static const char *const said[CONTENTS_ACTIONS] = {
         "to be signed", "signed by others, to be verified", "new, with a signature",
         "asked for, and there", "left as they are"};
     const char *between = ": ";
     CS_TRY(cs_text_show(t->out, t->m->items[0]->path, strlen(t->m->items[0]->path), t->err));
-    for (size_t i = 0; i < CONTENTS_FATES; i++) {
+    for (size_t i = 0; i < CONTENTS_ACTIONS; i++) {
         if (count[i] == 0)
             continue;
         CS_TRY(cs_buf_addf(t->out, t->err, "%s%zu %s", between, count[i], said[i]));
@@ -258,10 +258,10 @@ static enum cs_rc format_counts(const struct listing *t, const size_t count[CONT
     return cs_buf_add_str(t->out, "\n\n", t->err);
 }
 
-enum cs_rc contents_tell(const Cs__Evidence__Manifest *m, bool all, struct cs_buf *out,
-                         struct cs_err *err)
+enum cs_rc contents_format(const Cs__Evidence__Manifest *m, bool all, struct cs_buf *out,
+                           struct cs_err *err)
 {
-    size_t count[CONTENTS_FATES] = {0};
+    size_t count[CONTENTS_ACTIONS] = {0};
     struct listing t = {.m = m, .all = all, .out = out, .err = err};
     t.rows = cs_calloc(m->n_items + 1, sizeof(*t.rows));
     if (t.rows == NULL)
@@ -289,9 +289,9 @@ static json_t *signers_json(const Item *it)
 static json_t *item_json(const Cs__Evidence__Manifest *m, size_t i)
 {
     const Item *it = m->items[i];
-    static const char *const names[CONTENTS_FATES] = {"sign", "verify", "new", "check", "stay"};
+    static const char *const names[CONTENTS_ACTIONS] = {"sign", "verify", "new", "check", "stay"};
     json_t *j =
-        json_pack("{s:s,s:s,s:s,s:I,s:o}", "path", it->path, "becomes", names[contents_fate(it)],
+        json_pack("{s:s,s:s,s:s,s:I,s:o}", "path", it->path, "becomes", names[contents_action(it)],
                   "element", it->format, "size", (json_int_t)it->size, "signers", signers_json(it));
     if (it->signing != NULL)
         json_object_set_new(j, "signing",

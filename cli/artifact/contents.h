@@ -9,19 +9,19 @@
 #include <jansson.h>
 
 /* What signing does to a file. */
-enum contents_fate {
+enum contents_action {
     CONTENTS_SIGN,
     CONTENTS_VERIFY, /* its existing signatures are verified and kept */
     CONTENTS_NEW,    /* a new detached signature file */
     CONTENTS_CHECK,  /* the configuration only requires it to be present */
     CONTENTS_STAY,
-    CONTENTS_FATES
+    CONTENTS_ACTIONS
 };
 /* Returns the action for one item of a manifest. */
-enum contents_fate contents_fate(const Cs__Evidence__ManifestItem *it);
+enum contents_action contents_action(const Cs__Evidence__ManifestItem *it);
 
 /* Appends the listing to 'out'. With 'all', every file gets its own line. */
-enum cs_rc contents_tell(const Cs__Evidence__Manifest *m, bool all, struct cs_buf *out,
-                         struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc contents_format(const Cs__Evidence__Manifest *m, bool all, struct cs_buf *out,
+                           struct cs_err *err) CS_MUST_CHECK;
 /* Returns the listing as JSON. The caller releases it with json_decref. */
 json_t *contents_json(const Cs__Evidence__Manifest *m);

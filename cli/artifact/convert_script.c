@@ -34,7 +34,7 @@ static enum cs_rc read_input(const struct conversion *c, struct cs_buf *out, str
         return cs_err_set(err, CS_INVALID, "%s is no file", c->in);
     if (!cli_switch(c->args, "overwrite") && stat(c->out, &other) == 0 &&
         st.st_dev == other.st_dev && st.st_ino == other.st_ino)
-        return cli_wrong(err, "--out is the script itself: to replace it, add --overwrite");
+        return cli_usage_error(err, "--out is the script itself: to replace it, add --overwrite");
     return cs_file_read(c->in, out, err);
 }
 
@@ -51,21 +51,22 @@ static enum cs_rc check_signable(const struct conversion *c, int fd, struct cs_e
 
 static enum cs_rc convert(struct conversion *c, struct cs_err *err)
 {
-    struct cs_output o;
+    struct cs_atomic_output o;
     CS_AUTO_BUF in = CS_BUF_INIT(MOST_BYTES);
     CS_AUTO_BUF out = CS_BUF_INIT(2 * MOST_BYTES);
     c->kind = cs_script_kind_of(c->in);
     if (c->kind == NULL)
-        return cli_wrong(err, "its name has to say which script it is: ps1, psm1, psd1, ps1xml, "
-                              "psc1, cdxml, vbs, js, wsf");
+        return cli_usage_error(err,
+                               "its name has to say which script it is: ps1, psm1, psd1, ps1xml, "
+                               "psc1, cdxml, vbs, js, wsf");
     CS_TRY(read_input(c, &in, err));
     CS_TRY(script_convert(c->kind, cs_buf_view(&in), cli_value(c->args, "from"), &out, &c->change,
                           err));
-    CS_TRY(cs_output_begin(&o, c->out, MODE, err));
+    CS_TRY(cs_atomic_output_begin(&o, c->out, MODE, err));
     enum cs_rc rc = cs_fd_write_all(o.fd, out.ptr, out.len, err);
     if (rc == CS_OK)
         rc = check_signable(c, o.fd, err);
-    const enum cs_rc end = cs_output_end(&o, rc == CS_OK, rc == CS_OK ? err : NULL);
+    const enum cs_rc end = cs_atomic_output_end(&o, rc == CS_OK, rc == CS_OK ? err : NULL);
     return rc != CS_OK ? rc : end;
 }
 
@@ -73,18 +74,19 @@ static void print_result(const struct conversion *c)
 {
     const struct script_change *d = &c->change;
     if (cli_wants_json(c->args)) {
-        cli_answer(json_pack("{s:s,s:s,s:I,s:I}", "found", d->was, "written", d->is, "lineEnds",
-                             (json_int_t)d->line_ends, "signatures", (json_int_t)d->signatures));
+        cli_print_json(json_pack("{s:s,s:s,s:I,s:I}", "found", d->was, "written", d->is, "lineEnds",
+                                 (json_int_t)d->line_ends, "signatures",
+                                 (json_int_t)d->signatures));
         return;
     }
-    cli_say(c->args, "found      %s", d->was);
+    cli_printf(c->args, "found      %s", d->was);
     if (d->line_ends > 0)
-        cli_say(c->args, ", %zu line end%s of another system", d->line_ends,
-                d->line_ends == 1 ? "" : "s");
+        cli_printf(c->args, ", %zu line end%s of another system", d->line_ends,
+                   d->line_ends == 1 ? "" : "s");
     if (d->signatures > 0)
-        cli_say(c->args, ", a signature");
-    cli_say(c->args, "\nwritten    %s, line ends of Windows%s\n", d->is,
-            d->signatures > 0 ? ", no signature" : "");
+        cli_printf(c->args, ", a signature");
+    cli_printf(c->args, "\nwritten    %s, line ends of Windows%s\n", d->is,
+               d->signatures > 0 ? ", no signature" : "");
 }
 
 int convert_script_run(const struct cli_args *args)

@@ -42,10 +42,10 @@ static enum cs_rc recode(const char *to, const char *from, struct cs_bytes in, s
     size_t left = in.len;
     iconv_t how = iconv_open(to, from);
     if ((intptr_t)how == -1)
-        return cli_wrong(err,
-                         "no code page is called \"%s\": --from 1252, windows-1251, "
-                         "shift_jis; `iconv -l` lists them",
-                         from);
+        return cli_usage_error(err,
+                               "no code page is called \"%s\": --from 1252, windows-1251, "
+                               "shift_jis; `iconv -l` lists them",
+                               from);
     enum cs_rc rc = CS_OK;
     while (left > 0 && rc == CS_OK) {
         rc = cs_buf_reserve(out, PIECE, err);
@@ -119,8 +119,8 @@ static enum cs_rc decode(struct cs_bytes in, const char *from, struct cs_buf *ou
         if (in.len < marks[i].n || memcmp(in.ptr, marks[i].bytes, marks[i].n) != 0)
             continue;
         if (from != NULL)
-            return cli_wrong(err, "its byte order mark says that it is %s: leave out --from",
-                             marks[i].name);
+            return cli_usage_error(err, "its byte order mark says that it is %s: leave out --from",
+                                   marks[i].name);
         snprintf(c->was, sizeof(c->was), "%s", marks[i].name);
         return recode("UTF-8", marks[i].encoding,
                       cs_bytes(in.ptr + marks[i].n, in.len - marks[i].n), out, err);

@@ -35,13 +35,13 @@ static bool is_set(const char *value)
     return value != NULL && *value != '\0';
 }
 
-bool build_find(char *(*variable)(const char *name), struct build *out)
+bool idempotency_find_build(char *(*variable)(const char *name), struct ci_build *out)
 {
     for (size_t i = 0; i < sizeof(systems) / sizeof(systems[0]); i++) {
         const char *const *names = systems[i].variables;
         if (!is_set(variable(names[0])) || !is_set(variable(names[1])))
             continue;
-        *out = (struct build){.system = systems[i].system};
+        *out = (struct ci_build){.system = systems[i].system};
         for (size_t k = 1; k < BUILD_FACTS && names[k] != NULL; k++) {
             const char *value = variable(names[k]);
             out->facts[out->n++] = value == NULL ? "" : value;
@@ -51,8 +51,8 @@ bool build_find(char *(*variable)(const char *name), struct build *out)
     return false;
 }
 
-void build_key(const struct build *b, const struct cs_bytes *parts, size_t n, unsigned again,
-               char out[BUILD_KEY])
+void idempotency_key(const struct ci_build *b, const struct cs_bytes *parts, size_t n,
+                     unsigned again, char out[IDEMPOTENCY_KEY_TEXT])
 {
     uint8_t build[CS_SHA256_SIZE];
     uint8_t content[CS_SHA256_SIZE];

@@ -22,7 +22,7 @@ static const char *variable(const char *name)
 }
 
 /* Copies a token of three base64url parts (RFC 7515). Only whitespace may surround it. */
-static bool parse_token(const char *text, char out[IDENTITY_TOKEN])
+static bool parse_token(const char *text, char out[OIDC_TOKEN_MAX])
 {
     static const char blanks[] = " \t\r\n";
     const char *token = text + strspn(text, blanks);
@@ -31,11 +31,11 @@ static bool parse_token(const char *text, char out[IDENTITY_TOKEN])
     size_t dots = 0;
     for (size_t i = 0; i < n; i++)
         dots += token[i] == '.' ? 1 : 0;
-    return dots == 2 && n < IDENTITY_TOKEN && token[n + strspn(token + n, blanks)] == '\0' &&
-           cs_strf(out, IDENTITY_TOKEN, NULL, "%.*s", (int)n, token) == CS_OK;
+    return dots == 2 && n < OIDC_TOKEN_MAX && token[n + strspn(token + n, blanks)] == '\0' &&
+           cs_strf(out, OIDC_TOKEN_MAX, NULL, "%.*s", (int)n, token) == CS_OK;
 }
 
-enum cs_rc identity_find(const char *audience, struct identity *out, struct cs_err *err)
+enum cs_rc oidc_token_find(const char *audience, struct oidc_token *out, struct cs_err *err)
 {
     const char *given = variable("COUNTERSIGN_ID_TOKEN");
     const char *url = variable("ACTIONS_ID_TOKEN_REQUEST_URL");
@@ -44,17 +44,19 @@ enum cs_rc identity_find(const char *audience, struct identity *out, struct cs_e
         out->audience = audience;
         return parse_token(given, out->token)
                    ? CS_OK
-                   : cli_wrong(err,
-                               "COUNTERSIGN_ID_TOKEN is no identity token (three parts with dots "
-                               "between them, less than %d bytes); an API token belongs in "
-                               "COUNTERSIGN_TOKEN",
-                               IDENTITY_TOKEN);
+                   : cli_usage_error(
+                         err,
+                         "COUNTERSIGN_ID_TOKEN is no identity token (three parts with dots "
+                         "between them, less than %d bytes); an API token belongs in "
+                         "COUNTERSIGN_TOKEN",
+                         OIDC_TOKEN_MAX);
     }
     if (url == NULL || secret == NULL)
         return CS_NOT_FOUND;
     if (!cs_str_starts(url, "https://") && !cs_url_local(url) && CS_GUARD("cli-identity-plain"))
-        return cli_wrong(err, "ACTIONS_ID_TOKEN_REQUEST_URL is not https://, and the job's secret "
-                              "would go there in clear: leave it as the runner set it");
+        return cli_usage_error(err,
+                               "ACTIONS_ID_TOKEN_REQUEST_URL is not https://, and the job's secret "
+                               "would go there in clear: leave it as the runner set it");
     out->audience = audience;
     out->url = url;
     out->secret = secret;
@@ -64,7 +66,7 @@ enum cs_rc identity_find(const char *audience, struct identity *out, struct cs_e
 /* Computes the lifetime as exp - iat, because the local clock may differ from the issuer's. */
 static int64_t life_ms(const char *token)
 {
-    CS_AUTO_BUF text = CS_BUF_INIT(IDENTITY_TOKEN);
+    CS_AUTO_BUF text = CS_BUF_INIT(OIDC_TOKEN_MAX);
     CS_AUTO(json_t) claims = NULL;
     const char *payload = token + strcspn(token, ".") + 1;
     if (cs_base64url_decode(payload, strcspn(payload, ".="), &text, NULL) == CS_OK)
@@ -84,7 +86,7 @@ static void easy_freep(CURL **curl)
     curl_easy_cleanup(*curl);
 }
 
-static enum cs_rc make_url(const struct identity *i, char out[URL_ROOM], struct cs_err *err)
+static enum cs_rc make_url(const struct oidc_token *i, char out[URL_ROOM], struct cs_err *err)
 {
     char *audience = curl_easy_escape(NULL, i->audience, 0);
     const enum cs_rc rc = audience == NULL
@@ -96,7 +98,7 @@ static enum cs_rc make_url(const struct identity *i, char out[URL_ROOM], struct 
 }
 
 /* Uses the system's CAs. The gateway's CA and our client certificate do not apply to GitHub. */
-static enum cs_rc request_token(const struct identity *i, int64_t limit_ms, struct cs_buf *body,
+static enum cs_rc request_token(const struct oidc_token *i, int64_t limit_ms, struct cs_buf *body,
                                 struct cs_err *err)
 {
     static const struct cs_tls systems;
@@ -136,7 +138,7 @@ static enum cs_rc request_token(const struct identity *i, int64_t limit_ms, stru
                                        status);
 }
 
-static enum cs_rc fetch(struct identity *i, int64_t limit_ms, struct cs_err *err)
+static enum cs_rc fetch(struct oidc_token *i, int64_t limit_ms, struct cs_err *err)
 {
     CS_AUTO_BUF body = CS_BUF_INIT(MAX_ANSWER);
     const int64_t asked_ms = cs_monotonic_ms();
@@ -151,7 +153,7 @@ static enum cs_rc fetch(struct identity *i, int64_t limit_ms, struct cs_err *err
     return CS_OK;
 }
 
-enum cs_rc identity_renew(struct identity *i, int64_t limit_ms, struct cs_err *err)
+enum cs_rc oidc_token_renew(struct oidc_token *i, int64_t limit_ms, struct cs_err *err)
 {
     struct cs_err why = {0};
     if (i->url == NULL || cs_monotonic_ms() < i->renew_ms)
@@ -163,13 +165,13 @@ enum cs_rc identity_renew(struct identity *i, int64_t limit_ms, struct cs_err *e
     return why.rc;
 }
 
-bool identity_drop(struct identity *i)
+bool oidc_token_invalidate(struct oidc_token *i)
 {
     i->renew_ms = i->over_ms = 0;
     return i->url != NULL;
 }
 
-const char *identity_advice(void)
+const char *oidc_token_advice(void)
 {
     if (variable("GITHUB_ACTIONS") != NULL)
         return "give the job 'permissions: id-token: write' (pull requests from forks never get "

@@ -14,7 +14,7 @@ enum { NAME_ROOM = 64, SHA1_DIGITS = 40, SHA256_DIGITS = 64 };
  * value is used. {NAME} is an environment variable and [name] a TeamCity parameter. */
 static const struct system {
     const char *mark; /* a variable unique to this system; NULL matches any */
-    const char *forms[ORIGIN_LINES];
+    const char *forms[ORIGIN_ITEMS];
 } systems[] = {
     {"GITHUB_ACTIONS",
      {[ORIGIN_REPOSITORY] = "{GITHUB_SERVER_URL}/{GITHUB_REPOSITORY}",
@@ -62,9 +62,9 @@ struct source {
     struct teamcity teamcity;
 };
 
-const char *origin_field(enum origin_line line)
+const char *origin_field(enum origin_item line)
 {
-    static const char *const names[ORIGIN_LINES] = {
+    static const char *const names[ORIGIN_ITEMS] = {
         [ORIGIN_REPOSITORY] = "Origin.RepositoryData.Url",
         [ORIGIN_BRANCH] = "Origin.RepositoryData.BranchName",
         [ORIGIN_COMMIT] = "Origin.RepositoryData.CommitId",
@@ -181,7 +181,7 @@ void origin_find(char *(*variable)(const char *name), struct origin *out)
     const struct system *system = system_of(variable);
     char *repository = out->line[ORIGIN_REPOSITORY];
     teamcity_init(&s.teamcity, variable("TEAMCITY_BUILD_PROPERTIES_FILE"));
-    for (size_t i = 0; i < ORIGIN_LINES; i++)
+    for (size_t i = 0; i < ORIGIN_ITEMS; i++)
         first_of(&s, system->forms[i], out->line[i]);
     teamcity_done(&s.teamcity);
     origin_hide_credentials(repository, false);

@@ -5,25 +5,25 @@
 #include <stdbool.h>
 
 /* The items of an origin. ORIGIN_KIND is the version control system. */
-enum origin_line {
+enum origin_item {
     ORIGIN_REPOSITORY,
     ORIGIN_BRANCH,
     ORIGIN_COMMIT,
     ORIGIN_KIND,
     ORIGIN_BUILD,
-    ORIGIN_LINES
+    ORIGIN_ITEMS
 };
 enum { ORIGIN_TEXT = 2048 };
 
 /* The origin's values. A branch has its short name. Tags and merge requests keep their full ref
  * (refs/tags/v1, refs/pull/7/merge), so that neither can be mistaken for a branch. */
 struct origin {
-    char line[ORIGIN_LINES][ORIGIN_TEXT]; /* "" if unknown */
+    char line[ORIGIN_ITEMS][ORIGIN_TEXT]; /* "" if unknown */
 };
 
 /* Returns the item's field name in a submission, such as "Origin.RepositoryData.Url". The string
  * is static. */
-const char *origin_field(enum origin_line line);
+const char *origin_field(enum origin_item line);
 
 /* Fills *out from the environment and never fails. A value that is missing, too long or not
  * UTF-8 is left empty. 'variable' is getenv() or a test double. */

@@ -101,8 +101,8 @@ static enum cs_rc make_secret(char **verifier, char **challenge, struct cs_err *
     return *challenge != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-enum cs_rc browser_sign_in(struct cli_http *h, const char *url, const char *provider, json_t **me,
-                           struct cs_err *err)
+enum cs_rc browser_login(struct cli_http *h, const char *url, const char *provider, json_t **me,
+                         struct cs_err *err)
 {
     CS_AUTO_BUF code = CS_BUF_INIT(REQUEST);
     CS_AUTO_STR verifier = NULL;

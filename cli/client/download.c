@@ -64,12 +64,12 @@ static enum cs_rc check_etag(const char *etag, const struct downloaded *d, struc
 enum cs_rc download_artifact(struct cli_http *h, const struct download *d, struct downloaded *out,
                              struct cs_err *err)
 {
-    struct cs_output o;
+    struct cs_atomic_output o;
     struct progress p;
     struct cli_response answer = {0};
     char url[128];
     CS_TRY(cs_strf(url, sizeof(url), err, "/SigningRequests/%s/%s", d->id, d->what));
-    CS_TRY(cs_output_begin(&o, d->path, 0666, err));
+    CS_TRY(cs_atomic_output_begin(&o, d->path, 0666, err));
     progress_begin(&p, "downloading", d->quiet);
     const struct cli_request q = {.method = "GET",
                                   .path = url,
@@ -84,7 +84,7 @@ enum cs_rc download_artifact(struct cli_http *h, const struct download *d, struc
     if (rc == CS_OK)
         rc = check_etag(answer.etag, out, err);
     if (rc == CS_OK)
-        return cs_output_end(&o, true, err);
-    cs_ignore(cs_output_end(&o, false, NULL), "the first error is reported");
+        return cs_atomic_output_end(&o, true, err);
+    cs_ignore(cs_atomic_output_end(&o, false, NULL), "the first error is reported");
     return cs_err_wrap(err, "%s", d->path);
 }

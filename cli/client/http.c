@@ -23,7 +23,7 @@
 #include <unistd.h>
 
 enum { MAX_BODY = 64 << 20, DEFAULT_TIMEOUT_S = 120, URL_ROOM = 1024 };
-enum { MAX_TOKEN = IDENTITY_TOKEN }; /* the modules take one in COUNTERSIGN_TOKEN */
+enum { MAX_TOKEN = OIDC_TOKEN_MAX }; /* the modules take one in COUNTERSIGN_TOKEN */
 /* To connect; the least that one try gets for it, and for an answer; until buffers are full. */
 enum { CONNECT_MS = 10000, LEAST_CONNECT_MS = 500, LEAST_ANSWER_MS = 3000, BUFFERS_MS = 1000 };
 
@@ -32,7 +32,7 @@ struct cli_http {
     char url[CLI_BASE_URL];
     const char *organization;
     char token[MAX_TOKEN]; /* "": an identity, a session, or nobody */
-    struct identity identity;
+    struct oidc_token identity;
     struct cli_session session; /* cookie "": none */
     struct cs_tls tls;
     char problem[CURL_ERROR_SIZE];
@@ -69,7 +69,8 @@ static enum cs_rc token_of_text(const char *text, char *out, struct cs_err *err)
     text += cs_str_starts(text, "\xef\xbb\xbf") ? 3 : 0;
     text += strspn(text, blanks);
     if (cs_strf(out, MAX_TOKEN, NULL, "%.*s", (int)strcspn(text, blanks), text) != CS_OK)
-        return cli_wrong(err, "the token has more than %d bytes: give it alone", MAX_TOKEN - 1);
+        return cli_usage_error(err, "the token has more than %d bytes: give it alone",
+                               MAX_TOKEN - 1);
     return CS_OK;
 }
 
@@ -77,7 +78,7 @@ static enum cs_rc token_of_file(const char *path, char *out, struct cs_err *err)
 {
     CS_AUTO_BUF b = CS_BUF_INIT(MAX_TOKEN - 1);
     if (cs_file_read(path, &b, err) != CS_OK)
-        return cli_wrong(err, "--token-file %.200s cannot be read", path);
+        return cli_usage_error(err, "--token-file %.200s cannot be read", path);
     const char *text = cs_buf_cstr(&b);
     return token_of_text(text == NULL ? "" : text, out, err);
 }
@@ -96,25 +97,25 @@ static enum cs_rc find_token(const struct cli_args *a, char *out, struct cs_err 
     if (file == NULL || *file == '\0')
         return CS_NOT_FOUND;
     CS_TRY(token_of_file(file, out, err));
-    return *out != '\0' ? CS_OK : cli_wrong(err, "--token-file %.200s is empty", file);
+    return *out != '\0' ? CS_OK : cli_usage_error(err, "--token-file %.200s is empty", file);
 }
 
 enum who { ANYBODY, SIGNED_IN, TOKEN_OR_SESSION };
 
 static enum cs_rc find_session(const struct cli_args *a, struct cli_http *h, struct cs_err *err)
 {
-    const char *advice = identity_advice();
+    const char *advice = oidc_token_advice();
     const enum cs_rc rc = cli_session_load(a, h->url, &h->session, err);
     if (rc != CS_OK && advice != NULL)
-        return cli_wrong(err,
-                         "there is no API token, and no identity token: %s, or set "
-                         "COUNTERSIGN_TOKEN",
-                         advice);
+        return cli_usage_error(err,
+                               "there is no API token, and no identity token: %s, or set "
+                               "COUNTERSIGN_TOKEN",
+                               advice);
     if (rc == CS_NOT_FOUND)
-        return cli_wrong(err,
-                         "there is no API token, and nobody is signed in at %.200s: set "
-                         "COUNTERSIGN_TOKEN, say --token-file, or run countersign login",
-                         h->url);
+        return cli_usage_error(err,
+                               "there is no API token, and nobody is signed in at %.200s: set "
+                               "COUNTERSIGN_TOKEN, say --token-file, or run countersign login",
+                               h->url);
     return rc;
 }
 
@@ -126,7 +127,7 @@ static enum cs_rc find_caller(const struct cli_args *a, enum who who, struct cli
     const char *organization = cli_value(a, "organization-id");
     enum cs_rc rc = who == TOKEN_OR_SESSION ? find_token(a, h->token, err) : CS_NOT_FOUND;
     if (rc == CS_NOT_FOUND && who == TOKEN_OR_SESSION)
-        rc = identity_find(h->url, &h->identity, err);
+        rc = oidc_token_find(h->url, &h->identity, err);
     if (rc == CS_NOT_FOUND && who != ANYBODY)
         rc = find_session(a, h, err);
     h->organization = organization != NULL ? organization : h->session.organization;
@@ -134,8 +135,9 @@ static enum cs_rc find_caller(const struct cli_args *a, enum who who, struct cli
         return CS_OK;
     CS_TRY(rc);
     if (strpbrk(h->organization, " \t\r\n") != NULL)
-        return cli_wrong(err, "--organization-id (COUNTERSIGN_ORGANIZATION_ID) has a blank or a "
-                              "line end: the id alone is expected");
+        return cli_usage_error(err,
+                               "--organization-id (COUNTERSIGN_ORGANIZATION_ID) has a blank or a "
+                               "line end: the id alone is expected");
     return h->organization[0] != '\0' ? CS_OK
                                       : cli_need(a, "organization-id", &h->organization, err);
 }
@@ -372,7 +374,7 @@ static curl_mime *make_mime(struct cli_http *h, const struct cli_request *r)
 static enum cs_rc add_header(struct curl_slist **list, struct cs_err *err, const char *name,
                              const char *value)
 {
-    char line[IDENTITY_TOKEN + 64];
+    char line[OIDC_TOKEN_MAX + 64];
     CS_TRY(cs_strf(line, sizeof(line), err, "%s: %s", name, value));
     struct curl_slist *longer = curl_slist_append(*list, line);
     if (longer == NULL)
@@ -395,7 +397,7 @@ static enum cs_rc add_range(struct curl_slist **list, const struct sink *s, stru
 static enum cs_rc make_headers(const struct cli_http *h, const struct cli_request *r,
                                const struct sink *s, struct curl_slist **list, struct cs_err *err)
 {
-    char bearer[IDENTITY_TOKEN + 16];
+    char bearer[OIDC_TOKEN_MAX + 16];
     const char *token = h->identity.audience != NULL ? h->identity.token : h->token;
     CS_TRY(add_header(list, err, "Accept", "application/json"));
     if (token[0] != '\0') {
@@ -493,7 +495,7 @@ static enum cs_rc once(struct cli_http *h, const struct cli_request *r, const ch
     s->err = (struct cs_err){0};
     h->problem[0] = '\0';
     const int64_t left = later(s->until_ms - cs_monotonic_ms(), LEAST_ANSWER_MS);
-    enum cs_rc rc = identity_renew(&h->identity, sooner(left, CONNECT_MS), err);
+    enum cs_rc rc = oidc_token_renew(&h->identity, sooner(left, CONNECT_MS), err);
     if (rc == CS_OK)
         rc = make_headers(h, r, s, &headers, err);
     if (rc == CS_OK) {
@@ -616,7 +618,8 @@ static enum cs_rc once_as_known(struct cli_http *h, const struct cli_request *r,
     const int64_t before = h->identity.renew_ms;
     CS_TRY(once(h, r, url, s, err));
     const bool old = h->identity.renew_ms == before && can_be_sent_again(s);
-    return s->status == 401 && old && identity_drop(&h->identity) ? once(h, r, url, s, err) : CS_OK;
+    return s->status == 401 && old && oidc_token_invalidate(&h->identity) ? once(h, r, url, s, err)
+                                                                          : CS_OK;
 }
 
 static bool may_retry(const struct sink *s, enum cs_rc rc, int64_t pause)

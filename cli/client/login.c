@@ -33,7 +33,7 @@ static void print_me(const json_t *me)
     const json_t *account = json_object_get(me, "account");
     char user[CLI_USER_TEXT];
     printf("%s, ", cli_user_text(me, user));
-    cli_show(cli_member(me, "organizationName"));
+    cli_print_escaped(cli_member(me, "organizationName"));
     print_list("\n  roles: ", json_object_get(me, "roles"));
     if (session != NULL) {
         print_list("\n  signed in with: ", json_object_get(session, "openedWith"));
@@ -58,7 +58,7 @@ static int run_whoami(const struct cli_args *a)
     if (err.rc != CS_OK)
         return cli_fail(a, &err);
     if (cli_wants_json(a))
-        cli_answer(json_incref(me));
+        cli_print_json(json_incref(me));
     else
         print_me(me);
     return CLI_DONE;
@@ -118,8 +118,9 @@ static enum cs_rc read_token(char line[TOKEN_LINE], const char **out, struct cs_
     while (token[n] > ' ' && token[n] <= '~')
         n++;
     if (n == 0 || token[n + strspn(token + n, " \t")] != '\0')
-        return cli_wrong(err, "standard input is no API token: one word of ASCII is expected, "
-                              "without 'Bearer', and not in UTF-16");
+        return cli_usage_error(err,
+                               "standard input is no API token: one word of ASCII is expected, "
+                               "without 'Bearer', and not in UTF-16");
     token[n] = '\0';
     *out = token;
     return CS_OK;
@@ -138,7 +139,7 @@ static enum cs_rc with_token(const struct cli_args *a, struct cli_http *h, json_
     if (rc == CS_OK)
         rc = cli_http_json(h, &q, me, err);
     if (rc == CS_OK)
-        rc = profile_keep(a, cli_member(*me, "organizationId"), token, err);
+        rc = profile_save(a, cli_member(*me, "organizationId"), token, err);
     explicit_bzero(line, sizeof(line));
     return rc;
 }
@@ -149,14 +150,14 @@ static enum cs_rc login(const struct cli_args *a, json_t **me, struct cs_err *er
     const char *provider = cli_value(a, "provider");
     const char *url = NULL;
     if (provider != NULL && cli_switch(a, "with-token"))
-        return cli_wrong(err, "say --provider or --with-token, not both");
+        return cli_usage_error(err, "say --provider or --with-token, not both");
     CS_TRY(cli_need(a, "url", &url, err));
     CS_TRY(cli_http_open_anybody(a, &h, err));
     if (cli_switch(a, "with-token"))
         return with_token(a, h, me, err);
-    CS_TRY(provider != NULL ? browser_sign_in(h, url, provider, me, err)
+    CS_TRY(provider != NULL ? browser_login(h, url, provider, me, err)
                             : with_password(a, h, me, err));
-    CS_TRY(profile_keep(a, cli_member(*me, "organizationId"), NULL, err));
+    CS_TRY(profile_save(a, cli_member(*me, "organizationId"), NULL, err));
     return save_session(a, h, *me, err);
 }
 
@@ -172,7 +173,7 @@ static int run_login(const struct cli_args *a)
               "yourself\n",
               stderr);
     if (cli_wants_json(a))
-        cli_answer(json_incref(me));
+        cli_print_json(json_incref(me));
     else
         print_me(me);
     return CLI_DONE;
@@ -192,7 +193,7 @@ static enum cs_rc logout(const struct cli_args *a, struct cs_err *err)
     struct cli_session session;
     bool had_token = false;
     CS_TRY(cli_need(a, "url", &url, err));
-    CS_TRY(profile_forget_token(a, &had_token, err));
+    CS_TRY(profile_delete_token(a, &had_token, err));
     if (had_token && cli_session_load(a, url, &session, NULL) == CS_NOT_FOUND)
         return CS_OK;
     CS_TRY(cli_http_open_session(a, &h, err));
@@ -204,7 +205,7 @@ static enum cs_rc logout(const struct cli_args *a, struct cs_err *err)
         rc = cli_http_json(h, &end, &answer, err);
     if (rc != CS_OK && strcmp(err->code, "session.ended") != 0)
         return rc;
-    return cli_session_forget(a, url, err);
+    return cli_session_delete(a, url, err);
 }
 
 static int run_logout(const struct cli_args *a)
@@ -214,7 +215,7 @@ static int run_logout(const struct cli_args *a)
     if (err.rc != CS_OK)
         return cli_fail(a, &err);
     if (cli_wants_json(a))
-        cli_answer(json_object());
+        cli_print_json(json_object());
     return CLI_DONE;
 }
 
@@ -258,7 +259,7 @@ static int run_authenticator_add(const struct cli_args *a)
     if (err.rc != CS_OK)
         return cli_fail(a, &err);
     if (cli_wants_json(a))
-        cli_answer(json_incref(answer));
+        cli_print_json(json_incref(answer));
     else
         print_codes(json_object_get(answer, "recoveryCodes"));
     return CLI_DONE;
@@ -283,7 +284,7 @@ static int run_authenticator_remove(const struct cli_args *a)
     if (err.rc != CS_OK)
         return cli_fail(a, &err);
     if (cli_wants_json(a))
-        cli_answer(json_incref(answer));
+        cli_print_json(json_incref(answer));
     return CLI_DONE;
 }
 

@@ -14,7 +14,7 @@ static enum cs_rc resume(const struct cli_args *a, json_t **out, struct cs_err *
     const char *pool = NULL;
     CS_TRY(cli_need(a, "pool", &pool, err));
     if (cs_strf(url, sizeof(url), NULL, "/Keys/%s/Resume", pool) != CS_OK)
-        return cli_wrong(err, "--pool %.80s: no pool has such a name", pool);
+        return cli_usage_error(err, "--pool %.80s: no pool has such a name", pool);
     CS_TRY(cli_http_open(a, &h, err));
     const struct cli_request q = {.method = "POST", .path = url, .out_fd = -1};
     return cli_http_json(h, &q, out, err);
@@ -28,7 +28,7 @@ static int run_resume(const struct cli_args *a)
     if (err.rc != CS_OK)
         return cli_fail(a, &err);
     if (cli_wants_json(a))
-        cli_answer(json_incref(j));
+        cli_print_json(json_incref(j));
     else
         printf("the signers of pool %s will try their PIN once more\n", cli_member(j, "pool"));
     return CLI_DONE;

@@ -10,18 +10,18 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum cs_rc usable_input(const char *path, const char *advice, struct cs_err *err)
+enum cs_rc preflight_input(const char *path, const char *advice, struct cs_err *err)
 {
     struct stat st;
     if (stat(path, &st) == 0 && S_ISDIR(st.st_mode))
-        return cli_wrong(err, "%.200s is a directory: %s", path, advice);
+        return cli_usage_error(err, "%.200s is a directory: %s", path, advice);
     return access(path, R_OK) == 0 ? CS_OK
                                    : cs_err_set(err, CS_INVALID, "%s: %s", path, strerror(errno));
 }
 
 static enum cs_rc try_output(const char *path, struct cs_err *err)
 {
-    struct cs_output o;
+    struct cs_atomic_output o;
     struct stat st;
     const bool there = stat(path, &st) == 0;
     if (there && S_ISDIR(st.st_mode))
@@ -32,17 +32,17 @@ static enum cs_rc try_output(const char *path, struct cs_err *err)
         return CS_OK;
     if (!there && errno == ENAMETOOLONG)
         return cs_err_code(err, CS_RETRY, CS_OUTPUT_FAILED, "%.200s: %s", path, strerror(errno));
-    CS_TRY(cs_output_begin(&o, path, 0666, err));
-    return cs_output_end(&o, false, err);
+    CS_TRY(cs_atomic_output_begin(&o, path, 0666, err));
+    return cs_atomic_output_end(&o, false, err);
 }
 
-enum cs_rc usable_output(const struct cli_args *a, const char *flag, struct cs_err *err)
+enum cs_rc preflight_output(const struct cli_args *a, const char *flag, struct cs_err *err)
 {
     const char *path = cli_value(a, flag);
     if (path == NULL)
         return CS_OK;
     if (*path == '\0')
-        return cli_wrong(err, "--%s is empty: name a file", flag);
+        return cli_usage_error(err, "--%s is empty: name a file", flag);
     return try_output(path, err) == CS_OK ? CS_OK
                                           : cs_err_wrap(err, "--%s cannot be written", flag);
 }

@@ -39,16 +39,17 @@ const char *profile_name(const struct cli_args *a)
 
 static enum cs_rc unknown_profile(const char *name, struct cs_err *err)
 {
-    return cli_wrong(err,
-                     "there is no profile '%.100s': countersign profiles lists them, countersign "
-                     "login --profile NAME makes one",
-                     name);
+    return cli_usage_error(
+        err,
+        "there is no profile '%.100s': countersign profiles lists them, countersign "
+        "login --profile NAME makes one",
+        name);
 }
 
 static bool at_own_gateway(const struct cli_args *a, const json_t *profile)
 {
     const char *url = cli_value(a, "url");
-    return url == NULL || state_same_gateway(url, cli_member(profile, "url"));
+    return url == NULL || state_file_same_gateway(url, cli_member(profile, "url"));
 }
 
 /* --- applying a profile ----------------------------------------------------------------------- */
@@ -70,9 +71,10 @@ static enum cs_rc suggest_settings(struct cli_args *a, const json_t *profile, bo
 /* A CI job's OIDC token takes precedence over a profile that was not selected explicitly. */
 static bool has_credential(const struct cli_args *a)
 {
-    struct identity identity = {0};
+    struct oidc_token identity = {0};
     return cli_value(a, "token") != NULL || cli_value(a, "token-file") != NULL ||
-           (cli_value(a, "profile") == NULL && identity_find("", &identity, NULL) != CS_NOT_FOUND);
+           (cli_value(a, "profile") == NULL &&
+            oidc_token_find("", &identity, NULL) != CS_NOT_FOUND);
 }
 
 static enum cs_rc suggest_token(struct cli_args *a, const json_t *profile, bool own,
@@ -93,21 +95,21 @@ static enum cs_rc suggest_token(struct cli_args *a, const json_t *profile, bool 
 
 enum cs_rc profile_apply(struct cli_args *a, bool signing_in, struct cs_err *err)
 {
-    CS_CLEANUP(state_done) struct state state = STATE_INIT;
+    CS_CLEANUP(state_file_done) struct state_file state = STATE_FILE_INIT;
     const char *name = profile_name(a);
     const bool named = strcmp(name, STATE_DEFAULT_PROFILE) != 0;
     if (cli_flag(a, "profile") == NULL)
         return CS_OK;
     if (!cs_slug_valid(name))
-        return cli_wrong(
+        return cli_usage_error(
             err,
             "--profile '%.100s': a name of small letters, digits, '.', '_' and '-' is expected",
             name);
     if (named || signing_in)
-        CS_TRY(state_read(&state, err));
-    else if (state_read(&state, NULL) != CS_OK) /* a fully configured job needs no file */
+        CS_TRY(state_file_read(&state, err));
+    else if (state_file_read(&state, NULL) != CS_OK) /* a fully configured job needs no file */
         return CS_OK;
-    const json_t *profile = state_profile(&state, name);
+    const json_t *profile = state_file_profile(&state, name);
     if (profile == NULL)
         return named && !signing_in ? unknown_profile(name, err) : CS_OK;
     const bool own = at_own_gateway(a, profile);
@@ -127,14 +129,14 @@ static enum cs_rc store_setting(json_t *profile, const struct setting *s, const 
     const bool relative = s->path && *value != '/' && getcwd(directory, sizeof(directory)) != NULL;
     json_t *text = relative ? json_sprintf("%s/%s", directory, value) : json_string(value);
     if (json_object_set_new(profile, s->member, text) != 0)
-        return cli_wrong(err, "--%s is not UTF-8, and cannot be kept in a profile", s->flag);
+        return cli_usage_error(err, "--%s is not UTF-8, and cannot be kept in a profile", s->flag);
     return CS_OK;
 }
 
-enum cs_rc profile_keep(const struct cli_args *a, const char *organization, const char *token,
+enum cs_rc profile_save(const struct cli_args *a, const char *organization, const char *token,
                         struct cs_err *err)
 {
-    CS_CLEANUP(state_done) struct state state = STATE_INIT;
+    CS_CLEANUP(state_file_done) struct state_file state = STATE_FILE_INIT;
     CS_AUTO(json_t) profile = json_pack("{s:s*,s:{}}", "token", token, "sessions");
     for (const struct setting *s = settings; s < settings + SETTINGS; s++) {
         const char *value =
@@ -142,29 +144,29 @@ enum cs_rc profile_keep(const struct cli_args *a, const char *organization, cons
         if (value != NULL && *value != '\0')
             CS_TRY(store_setting(profile, s, value, err));
     }
-    CS_TRY(state_begin(&state, err));
+    CS_TRY(state_file_lock(&state, err));
     if (!json_is_object(json_object_get(state.all, "profiles")))
         json_object_set_new(state.all, "profiles", json_object());
     if (json_object_set(json_object_get(state.all, "profiles"), profile_name(a), profile) != 0)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    return state_write(&state, err);
+    return state_file_write(&state, err);
 }
 
-enum cs_rc profile_forget_token(const struct cli_args *a, bool *had, struct cs_err *err)
+enum cs_rc profile_delete_token(const struct cli_args *a, bool *had, struct cs_err *err)
 {
-    CS_CLEANUP(state_done) struct state state = STATE_INIT;
-    CS_TRY(state_begin(&state, err));
-    json_t *profile = state_profile(&state, profile_name(a));
+    CS_CLEANUP(state_file_done) struct state_file state = STATE_FILE_INIT;
+    CS_TRY(state_file_lock(&state, err));
+    json_t *profile = state_file_profile(&state, profile_name(a));
     *had = at_own_gateway(a, profile) && json_object_del(profile, "token") == 0;
-    return *had ? state_write(&state, err) : CS_OK;
+    return *had ? state_file_write(&state, err) : CS_OK;
 }
 
 /* --- the commands ----------------------------------------------------------------------------- */
 
 /* Describes a profile without its secrets. */
-static json_t *describe(const struct state *state, const char *name, const json_t *profile)
+static json_t *describe(const struct state_file *state, const char *name, const json_t *profile)
 {
-    const bool session = state_session(state, name, cli_member(profile, "url")) != NULL;
+    const bool session = state_file_session(state, name, cli_member(profile, "url")) != NULL;
     const char *credential = session ? "session" : "none";
     json_t *j = json_pack("{s:s,s:s}", "name", name, "credential",
                           *cli_member(profile, "token") != '\0' ? "token" : credential);
@@ -182,25 +184,25 @@ static void print_profile(const json_t *j)
         if (*cli_member(j, s->member) == '\0')
             continue;
         printf(" %s=", s->flag);
-        cli_show(cli_member(j, s->member));
+        cli_print_escaped(cli_member(j, s->member));
     }
     putchar('\n');
 }
 
 static int run_list(const struct cli_args *a)
 {
-    CS_CLEANUP(state_done) struct state state = STATE_INIT;
+    CS_CLEANUP(state_file_done) struct state_file state = STATE_FILE_INIT;
     CS_AUTO(json_t) list = json_array();
     struct cs_err err = {0};
     const char *name = NULL;
     const json_t *profile = NULL;
-    if (state_read(&state, &err) != CS_OK)
+    if (state_file_read(&state, &err) != CS_OK)
         return cli_fail(a, &err);
     json_t *profiles = json_object_get(state.all, "profiles");
     json_object_foreach(profiles, name, profile)
         json_array_append_new(list, describe(&state, name, profile));
     if (cli_wants_json(a)) {
-        cli_answer(json_pack("{s:O}", "profiles", list));
+        cli_print_json(json_pack("{s:O}", "profiles", list));
         return CLI_DONE;
     }
     for (size_t i = 0; i < json_array_size(list); i++)
@@ -210,14 +212,14 @@ static int run_list(const struct cli_args *a)
 
 static enum cs_rc remove_profile(const char *name, struct cs_err *err)
 {
-    CS_CLEANUP(state_done) struct state state = STATE_INIT;
-    CS_TRY(state_begin(&state, err));
-    const json_t *profile = state_profile(&state, name);
+    CS_CLEANUP(state_file_done) struct state_file state = STATE_FILE_INIT;
+    CS_TRY(state_file_lock(&state, err));
+    const json_t *profile = state_file_profile(&state, name);
     if (profile == NULL)
         return unknown_profile(name, err);
-    state_drop_session(&state, name, cli_member(profile, "url"));
+    state_file_drop_session(&state, name, cli_member(profile, "url"));
     json_object_del(json_object_get(state.all, "profiles"), name);
-    return state_write(&state, err);
+    return state_file_write(&state, err);
 }
 
 static int run_remove(const struct cli_args *a)
@@ -226,7 +228,7 @@ static int run_remove(const struct cli_args *a)
     if (remove_profile(cli_word(a), &err) != CS_OK)
         return cli_fail(a, &err);
     if (cli_wants_json(a))
-        cli_answer(json_object());
+        cli_print_json(json_object());
     return CLI_DONE;
 }
 

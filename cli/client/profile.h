@@ -13,8 +13,8 @@ const char *profile_name(const struct cli_args *a);
  * profile. */
 enum cs_rc profile_apply(struct cli_args *a, bool signing_in, struct cs_err *err) CS_MUST_CHECK;
 /* Replaces the profile with the options now in effect. 'token' may be NULL. */
-enum cs_rc profile_keep(const struct cli_args *a, const char *organization, const char *token,
+enum cs_rc profile_save(const struct cli_args *a, const char *organization, const char *token,
                         struct cs_err *err) CS_MUST_CHECK;
 /* Removes the profile's token for the selected gateway. *had reports whether there was one. */
-enum cs_rc profile_forget_token(const struct cli_args *a, bool *had,
+enum cs_rc profile_delete_token(const struct cli_args *a, bool *had,
                                 struct cs_err *err) CS_MUST_CHECK;

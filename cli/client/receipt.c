@@ -55,6 +55,6 @@ int cli_receipt_run(const struct cli_args *a)
     if (err.rc != CS_OK)
         return cli_fail(a, &err);
     if (cli_wants_json(a))
-        cli_answer(json_pack("{s:o}", "receipt", cli_text(out)));
+        cli_print_json(json_pack("{s:o}", "receipt", cli_json_path(out)));
     return CLI_DONE;
 }

@@ -68,7 +68,7 @@ static void print_status(const json_t *j)
            cli_member(j, "workflowStatus"));
     if (cli_member(j, "fileName")[0] != '\0') {
         printf("  file: ");
-        cli_show(cli_member(j, "fileName"));
+        cli_print_escaped(cli_member(j, "fileName"));
         putchar('\n');
     }
     if (failure != NULL) {
@@ -81,9 +81,9 @@ static void print_status(const json_t *j)
     print_signers(json_object_get(j, "existingSigners"));
     if (frozen != NULL) {
         printf("  frozen by ");
-        cli_show(cli_member(frozen, "by"));
+        cli_print_escaped(cli_member(frozen, "by"));
         printf(": ");
-        cli_show(cli_member(frozen, "reason"));
+        cli_print_escaped(cli_member(frozen, "reason"));
         putchar('\n');
     } else if (waiting != NULL)
         printf("  waits: %s: %s\n", cli_member(waiting, "code"), cli_member(waiting, "message"));
@@ -111,7 +111,7 @@ static int finish(const struct cli_args *a, const struct cs_err *err, json_t *an
     }
     const int status = exit_of(answer);
     if (cli_wants_json(a)) {
-        cli_answer(answer);
+        cli_print_json(answer);
     } else {
         print(answer);
         json_decref(answer);
@@ -129,10 +129,11 @@ static enum cs_rc open_for_request(const struct cli_args *a, struct cli_http **h
     const char *id = cli_word(a);
     const size_t n = strlen(id);
     if (n == 0 || strcspn(id, " \t\r\n/?#") != n)
-        return cli_wrong(err,
-                         "'%.80s' is no id of a request: that is what `countersign submit` prints "
-                         "on standard output, alone",
-                         id);
+        return cli_usage_error(
+            err,
+            "'%.80s' is no id of a request: that is what `countersign submit` prints "
+            "on standard output, alone",
+            id);
     return cli_http_open_within(a, h, err);
 }
 
@@ -154,8 +155,8 @@ static void print_created(const json_t *j)
 static enum cs_rc prepare(const struct cli_args *a, long *seconds, struct cs_err *err)
 {
     CS_TRY(wait_time(a, seconds, err));
-    CS_TRY(usable_output(a, "output", err));
-    return usable_output(a, "receipt", err);
+    CS_TRY(preflight_output(a, "output", err));
+    return preflight_output(a, "receipt", err);
 }
 
 /* The end of the request and, with -o, the signed file. */
@@ -188,7 +189,7 @@ static int wait_for_created(const struct cli_args *a, struct cli_http *h, const 
     if (err.rc == CS_OK)
         return finish(a, &err, status, print_status);
     json_decref(status);
-    return cli_fail_of(a, &err, id);
+    return cli_fail_with_request(a, &err, id);
 }
 
 static int run_submit(const struct cli_args *a)
@@ -253,15 +254,15 @@ static int run_download(const struct cli_args *a)
     json_t *j = NULL;
     err.rc = cli_need(a, "output", &d.path, &err);
     if (err.rc == CS_OK)
-        err.rc = usable_output(a, "output", &err);
+        err.rc = preflight_output(a, "output", &err);
     if (err.rc == CS_OK)
         err.rc = open_for_request(a, &h, &err);
     if (err.rc == CS_OK)
         err.rc = download_artifact(h, &d, &done, &err);
     if (err.rc == CS_OK)
-        j = json_pack("{s:o,s:s,s:o,s:I,s:s}", "signingRequestId", cli_text(d.id), "artifact",
-                      d.what, "file", cli_text(d.path), "size", (json_int_t)done.size, "sha256",
-                      done.sha256);
+        j = json_pack("{s:o,s:s,s:o,s:I,s:s}", "signingRequestId", cli_json_path(d.id), "artifact",
+                      d.what, "file", cli_json_path(d.path), "size", (json_int_t)done.size,
+                      "sha256", done.sha256);
     return finish(a, &err, j, print_nothing);
 }
 
@@ -352,7 +353,7 @@ static void print_list(const json_t *j)
         printf("%s  %s  %-20s %s/%s  ", cli_member(r, "submittedAt"),
                cli_member(r, "signingRequestId"), cli_member(r, "status"),
                cli_member(r, "projectSlug"), cli_member(r, "signingPolicySlug"));
-        cli_show(cli_member(r, "fileName"));
+        cli_print_escaped(cli_member(r, "fileName"));
         putchar('\n');
     }
 }
@@ -395,7 +396,7 @@ static int run_list(const struct cli_args *a)
     const char *sha256 = cli_value(a, "sha256");
     CS_AUTO_BUF url = CS_BUF_INIT(URL_ROOM);
     if (sha256 != NULL && strspn(sha256, "0123456789abcdefABCDEF") != 64)
-        err.rc = cli_wrong(&err, "--sha256: 64 hexadecimal digits are expected");
+        err.rc = cli_usage_error(&err, "--sha256: 64 hexadecimal digits are expected");
     if (err.rc == CS_OK)
         err.rc = list_url(a, &url, &err);
     if (err.rc == CS_OK)
@@ -418,8 +419,8 @@ static enum cs_rc hash_body(const struct cli_args *a, const char *hex, json_t **
     const char *project = NULL;
     const char *policy = NULL;
     if ((n != 32 && n != 48 && n != 64) || cs_hex_decode(hex, hash, n, NULL) != CS_OK)
-        return cli_wrong(err, "'%.40s' is not a SHA-256, SHA-384 or SHA-512 hash in hexadecimal",
-                         hex);
+        return cli_usage_error(
+            err, "'%.40s' is not a SHA-256, SHA-384 or SHA-512 hash in hexadecimal", hex);
     CS_TRY(cli_need(a, "project", &project, err));
     CS_TRY(cli_need(a, "policy", &policy, err));
     CS_AUTO_STR encoded = cs_base64_encode(hash, n);
@@ -451,7 +452,7 @@ static int run_sign_hash(const struct cli_args *a)
     json_t *answer = NULL;
     err.rc = hash_body(a, cli_word(a), &body, &err);
     if (err.rc == CS_OK)
-        err.rc = usable_output(a, "output", &err);
+        err.rc = preflight_output(a, "output", &err);
     if (err.rc == CS_OK)
         err.rc = cli_http_open_within(a, &h, &err);
     const struct cli_request q = {

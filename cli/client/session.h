@@ -22,5 +22,5 @@ enum cs_rc cli_session_load(const struct cli_args *a, const char *url, struct cl
 enum cs_rc cli_session_save(const struct cli_args *a, const char *url, const struct cli_session *s,
                             struct cs_err *err) CS_MUST_CHECK;
 /* Deletes the stored session for 'url', if any. It does not contact the gateway. */
-enum cs_rc cli_session_forget(const struct cli_args *a, const char *url,
+enum cs_rc cli_session_delete(const struct cli_args *a, const char *url,
                               struct cs_err *err) CS_MUST_CHECK;

@@ -13,22 +13,22 @@
 
 enum { MAX_FILE = 1 << 20 };
 
-static enum cs_rc path_of(char out[STATE_PATH], struct cs_err *err)
+static enum cs_rc path_of(char out[STATE_FILE_PATH], struct cs_err *err)
 {
     const char *file = getenv("COUNTERSIGN_SESSION_FILE");
     const char *state = getenv("XDG_STATE_HOME");
     const char *home = getenv("HOME");
     if (file != NULL && *file != '\0')
-        return cs_strf(out, STATE_PATH, err, "%s", file);
+        return cs_strf(out, STATE_FILE_PATH, err, "%s", file);
     if (state != NULL && *state == '/')
-        return cs_strf(out, STATE_PATH, err, "%s/countersign/session.json", state);
+        return cs_strf(out, STATE_FILE_PATH, err, "%s/countersign/session.json", state);
     if (home == NULL || *home != '/')
         return cs_err_set(err, CS_INVALID,
                           "there is no home directory: set COUNTERSIGN_SESSION_FILE");
-    return cs_strf(out, STATE_PATH, err, "%s/.local/state/countersign/session.json", home);
+    return cs_strf(out, STATE_FILE_PATH, err, "%s/.local/state/countersign/session.json", home);
 }
 
-enum cs_rc state_read(struct state *s, struct cs_err *err)
+enum cs_rc state_file_read(struct state_file *s, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(MAX_FILE);
     json_error_t where;
@@ -55,9 +55,9 @@ static enum cs_rc save_failed(struct cs_err *err)
                        "the log-in cannot be kept (COUNTERSIGN_SESSION_FILE names another place)");
 }
 
-enum cs_rc state_begin(struct state *s, struct cs_err *err)
+enum cs_rc state_file_lock(struct state_file *s, struct cs_err *err)
 {
-    char name[STATE_PATH + sizeof(".lock")];
+    char name[STATE_FILE_PATH + sizeof(".lock")];
     CS_TRY(path_of(s->path, err));
     const int directory = (int)(cs_path_name(s->path) - s->path);
     CS_TRY(cs_strf(name, sizeof(name), err, "%.*s.", directory, s->path));
@@ -67,10 +67,10 @@ enum cs_rc state_begin(struct state *s, struct cs_err *err)
     s->lock = open(name, O_CREAT | O_RDWR | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (s->lock >= 0) /* without working locks, the last writer wins */
         flock(s->lock, LOCK_EX);
-    return state_read(s, err);
+    return state_file_read(s, err);
 }
 
-enum cs_rc state_write(const struct state *s, struct cs_err *err)
+enum cs_rc state_file_write(const struct state_file *s, struct cs_err *err)
 {
     char *text = json_dumps(s->all, JSON_INDENT(1));
     if (text == NULL)
@@ -81,24 +81,24 @@ enum cs_rc state_write(const struct state *s, struct cs_err *err)
     return rc == CS_OK ? CS_OK : save_failed(err);
 }
 
-void state_done(struct state *s)
+void state_file_done(struct state_file *s)
 {
     json_decref(s->all);
     s->all = NULL;
     cs_close_fd(&s->lock);
 }
 
-json_t *state_profile(const struct state *s, const char *name)
+json_t *state_file_profile(const struct state_file *s, const char *name)
 {
     json_t *profile = json_object_get(json_object_get(s->all, "profiles"), name);
     return json_is_object(profile) ? profile : NULL;
 }
 
-json_t *state_sessions(const struct state *s, const char *profile)
+json_t *state_file_sessions(const struct state_file *s, const char *profile)
 {
     if (strcmp(profile, STATE_DEFAULT_PROFILE) == 0)
         return s->all;
-    return json_object_get(state_profile(s, profile), "sessions");
+    return json_object_get(state_file_profile(s, profile), "sessions");
 }
 
 /* Returns the URL as it was spelled at sign-in, or NULL if there is no session. */
@@ -108,22 +108,22 @@ static const char *session_key(json_t *sessions, const char *url)
     const json_t *one = NULL;
     json_object_foreach(sessions, key, one)
     {
-        if (json_is_string(json_object_get(one, "cookie")) && state_same_gateway(key, url))
+        if (json_is_string(json_object_get(one, "cookie")) && state_file_same_gateway(key, url))
             return key;
     }
     return NULL;
 }
 
-const json_t *state_session(const struct state *s, const char *profile, const char *url)
+const json_t *state_file_session(const struct state_file *s, const char *profile, const char *url)
 {
-    json_t *sessions = state_sessions(s, profile);
+    json_t *sessions = state_file_sessions(s, profile);
     const char *key = session_key(sessions, url);
     return key == NULL ? NULL : json_object_get(sessions, key);
 }
 
-bool state_drop_session(struct state *s, const char *profile, const char *url)
+bool state_file_drop_session(struct state_file *s, const char *profile, const char *url)
 {
-    json_t *sessions = state_sessions(s, profile);
+    json_t *sessions = state_file_sessions(s, profile);
     const char *key = NULL;
     bool any = false;
     while ((key = session_key(sessions, url)) != NULL && json_object_del(sessions, key) == 0)
@@ -139,7 +139,7 @@ static size_t origin_length(const char *url)
     return scheme + strcspn(url + scheme, "/");
 }
 
-bool state_same_gateway(const char *a, const char *b)
+bool state_file_same_gateway(const char *a, const char *b)
 {
     char one[CLI_BASE_URL];
     char other[CLI_BASE_URL];

@@ -48,7 +48,7 @@ static enum cs_rc add_field(struct fields *f, const char *name, const char *valu
     if (value == NULL)
         return CS_OK;
     if (f->n + 3 > MAX_FIELDS)
-        return cli_wrong(err, "too many parameters");
+        return cli_usage_error(err, "too many parameters");
     f->list[f->n++] = name;
     f->list[f->n++] = value;
     return CS_OK;
@@ -62,9 +62,9 @@ static enum cs_rc add_pairs(struct fields *f, const struct cli_args *a, const ch
     for (size_t i = 0; (pair = cli_nth(a, flag, i)) != NULL; i++) {
         const char *eq = strchr(pair, '=');
         if (f->n_names == MAX_FIELDS / 2)
-            return cli_wrong(err, "more than %d times --%s", MAX_FIELDS / 2, flag);
+            return cli_usage_error(err, "more than %d times --%s", MAX_FIELDS / 2, flag);
         if (eq == NULL || eq == pair)
-            return cli_wrong(err, "--%s %.80s: NAME=VALUE is expected", flag, pair);
+            return cli_usage_error(err, "--%s %.80s: NAME=VALUE is expected", flag, pair);
         char *name = f->names[f->n_names++];
         CS_TRY(cs_strf(name, sizeof(f->names[0]), err, "%s%.*s", prefix, (int)(eq - pair), pair));
         CS_TRY(add_field(f, name, eq + 1, err));
@@ -93,7 +93,7 @@ static enum cs_rc make_fields(const struct cli_args *a, struct fields *f, struct
 }
 
 /* Returns the field's index in the list, or f->n if it is absent. */
-static size_t index_of(const struct fields *f, enum origin_line line)
+static size_t index_of(const struct fields *f, enum origin_item line)
 {
     size_t i = 0;
     while (i < f->n && strcasecmp(f->list[i], origin_field(line)) != 0)
@@ -125,11 +125,11 @@ static enum cs_rc add_origin(const struct cli_args *a, struct fields *f, struct 
     hide_credentials(f, own_key);
     f->n_said = f->n;
     CS_TRY(cli_either(a, "find-origin", &said, &yes, err));
-    if ((said ? !yes : own_key) || cli_nth(a, "origin", MAX_ORIGIN - ORIGIN_LINES) != NULL ||
-        f->n + 2 * (size_t)ORIGIN_LINES >= MAX_FIELDS)
+    if ((said ? !yes : own_key) || cli_nth(a, "origin", MAX_ORIGIN - ORIGIN_ITEMS) != NULL ||
+        f->n + 2 * (size_t)ORIGIN_ITEMS >= MAX_FIELDS)
         return CS_OK;
     origin_find(getenv, &f->found);
-    for (enum origin_line line = 0; line < ORIGIN_LINES; line++) {
+    for (enum origin_item line = 0; line < ORIGIN_ITEMS; line++) {
         if (f->found.line[line][0] != '\0' && index_of(f, line) == f->n)
             CS_TRY(add_field(f, origin_field(line), f->found.line[line], err));
     }
@@ -281,8 +281,8 @@ static enum cs_rc send_as_new(const struct submission *s, json_t **out, struct c
 /* Finds or creates the request for one key of this build. Returns CS_EXISTS if the key is used
  * up, either by a request that is no longer current, or by an attempt that sent another origin
  * and died before the response. */
-static enum cs_rc find_or_send(const struct submission *s, const struct build *b, const char *key,
-                               json_t **out, struct cs_err *err)
+static enum cs_rc find_or_send(const struct submission *s, const struct ci_build *b,
+                               const char *key, json_t **out, struct cs_err *err)
 {
     CS_AUTO(json_t) found = NULL;
     const enum cs_rc looked = look_up(s, key, &found, err);
@@ -313,14 +313,14 @@ static enum cs_rc find_or_send(const struct submission *s, const struct build *b
     return CS_OK;
 }
 
-static enum cs_rc send_in_build(const struct submission *s, const struct build *b, json_t **out,
+static enum cs_rc send_in_build(const struct submission *s, const struct ci_build *b, json_t **out,
                                 struct cs_err *err)
 {
     struct content content = {.n = 0};
-    char key[BUILD_KEY];
+    char key[IDEMPOTENCY_KEY_TEXT];
     CS_TRY(read_content(s, &content, err));
     for (unsigned again = 0; again < MAX_AGAIN; again++) {
-        build_key(b, content.parts, content.n, again, key);
+        idempotency_key(b, content.parts, content.n, again, key);
         const enum cs_rc rc = find_or_send(s, b, key, out, err);
         if (rc != CS_EXISTS)
             return rc;
@@ -337,26 +337,26 @@ static bool can_be_read_twice(const char *path)
     return path == NULL || (stat(path, &st) == 0 && S_ISREG(st.st_mode));
 }
 
-static bool find_build(const struct submission *s, struct build *out)
+static bool find_build(const struct submission *s, struct ci_build *out)
 {
     const char *name = cli_value(s->a, "build-name");
     if (!can_be_read_twice(s->file) || !can_be_read_twice(s->settings))
         return false;
     if (name == NULL || *name == '\0')
-        return build_find(getenv, out);
-    *out = (struct build){.system = "--build-name", .facts = {name}, .n = 1};
+        return idempotency_find_build(getenv, out);
+    *out = (struct ci_build){.system = "--build-name", .facts = {name}, .n = 1};
     return true;
 }
 
 static enum cs_rc send_or_find(struct submission *s, json_t **out, struct cs_err *err)
 {
-    struct build b;
+    struct ci_build b;
     const char *key = cli_value(s->a, "idempotency-key");
     CS_TRY(make_fields(s->a, &s->fields, err));
     CS_TRY(add_origin(s->a, &s->fields, err));
-    CS_TRY(usable_input(s->file, SUBMISSION_ONE_FILE, err));
+    CS_TRY(preflight_input(s->file, SUBMISSION_ONE_FILE, err));
     if (s->settings != NULL)
-        CS_TRY(usable_input(s->settings, "--build-settings takes one file", err));
+        CS_TRY(preflight_input(s->settings, "--build-settings takes one file", err));
     if (key != NULL)
         return send_file(s, key, out, err);
     if (find_build(s, &b))

@@ -24,7 +24,7 @@ static int finish(const struct cli_args *a, const struct cs_err *err, json_t *an
     if (err->rc != CS_OK)
         return cli_fail(a, err);
     if (cli_wants_json(a))
-        cli_answer(json_incref(answer));
+        cli_print_json(json_incref(answer));
     else
         print(answer);
     return CLI_DONE;
@@ -44,7 +44,7 @@ static void print_user(const json_t *u)
     /* The CI column precedes the name, so that no name can imitate it. */
     printf("%-20s %-6s  ", cli_member(u, "slug"),
            json_is_true(json_object_get(u, "isCi")) ? "CI" : "person");
-    cli_show(cli_member(u, "name"));
+    cli_print_escaped(cli_member(u, "name"));
     printf("  %s%s", cli_member(u, "email"),
            json_is_true(json_object_get(u, "disabled")) ? "  disabled" : "");
     json_array_foreach(json_object_get(u, "roles"), i, role)

@@ -360,7 +360,7 @@ static enum cs_rc with_place(struct tail *t, const struct cli_args *args, bool r
 {
     struct place p = {.retry = retry};
     if (strchr(cli_word(args), '/') == NULL || strchr(cli_word(args), '@') == NULL)
-        return cli_wrong(err, "say which record, like cs.commands/0@17");
+        return cli_usage_error(err, "say which record, like cs.commands/0@17");
     CS_TRY(cs_strf(p.text, sizeof(p.text), err, "%s", cli_word(args)));
     CS_TRY(read_all(t, args, at_place, &p, err));
     if (!p.found)
@@ -368,7 +368,7 @@ static enum cs_rc with_place(struct tail *t, const struct cli_args *args, bool r
     if (p.err.rc != CS_OK)
         *err = p.err;
     else if (retry && cli_wants_json(args))
-        cli_answer(json_pack("{s:s,s:b}", "record", p.text, "sentAgain", 1));
+        cli_print_json(json_pack("{s:s,s:b}", "record", p.text, "sentAgain", 1));
     else if (retry)
         printf("%s was sent again\n", p.text);
     return p.err.rc;

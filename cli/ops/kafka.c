@@ -13,7 +13,7 @@ enum cs_rc cli_kafka(const struct cli_args *a, const char *client, struct cs_kaf
     bool said = false;
     bool yes = false;
     CS_TRY(cli_either(a, "kafka-allow-plain", &said, &yes, err));
-    o.plain = !said ? CS_PLAIN_UNSAID : yes ? CS_PLAIN_ALLOWED : CS_PLAIN_REFUSED;
+    o.plain = !said ? CS_PLAIN_UNSET : yes ? CS_PLAIN_ALLOWED : CS_PLAIN_REFUSED;
     CS_TRY(cli_need(a, "kafka", &o.bootstrap, err));
     o.tls.on = o.tls.ca_file != NULL || o.tls.certificate != NULL;
     *out = o;

@@ -35,9 +35,9 @@ struct top {
 static enum cs_rc add_address(struct top *t, const char *text, size_t n, struct cs_err *err)
 {
     if (t->n == SCRAPE_TARGETS)
-        return cli_wrong(err, "--target: %d at most", SCRAPE_TARGETS);
+        return cli_usage_error(err, "--target: %d at most", SCRAPE_TARGETS);
     if (n >= MAX_ADDRESS)
-        return cli_wrong(err, "--target: an address of %zu characters", n);
+        return cli_usage_error(err, "--target: an address of %zu characters", n);
     memcpy(t->addresses[t->n], text, n);
     t->addresses[t->n++][n] = '\0';
     return CS_OK;
@@ -64,8 +64,9 @@ static enum cs_rc read_arguments(const struct cli_args *a, struct top *t, struct
     if (t->n == 0 && cli_value(a, "target") != NULL)
         CS_TRY(add_addresses(t, cli_value(a, "target"), err));
     if (t->n == 0)
-        return cli_wrong(err, "say --target HOST:PORT for each daemon (its health.listen), or set "
-                              "COUNTERSIGN_METRICS");
+        return cli_usage_error(err,
+                               "say --target HOST:PORT for each daemon (its health.listen), or set "
+                               "COUNTERSIGN_METRICS");
     return CS_OK;
 }
 
@@ -425,7 +426,7 @@ static int run_once(const struct cli_args *a, struct top *t)
     for (size_t i = 0; i < t->n; i++)
         any = any || t->now->up[i];
     if (cli_wants_json(a))
-        cli_answer(document(t));
+        cli_print_json(document(t));
     else
         show(t);
     return any ? CLI_DONE : CLI_UNREACHABLE;

@@ -76,7 +76,7 @@ static enum cs_rc question(const struct cli_args *args, struct audit_question *q
 static int usage(const struct cli_args *args, const struct cs_err *err)
 {
     struct cs_err mine = {0};
-    mine.rc = cli_wrong(&mine, "%s", err->msg);
+    mine.rc = cli_usage_error(&mine, "%s", err->msg);
     return cli_fail(args, &mine);
 }
 

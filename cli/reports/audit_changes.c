@@ -331,7 +331,7 @@ static void describe_change(const struct audit_config *c, const struct audit_rev
     json_object_set_new(out, "revision", json_integer((json_int_t)r->change->revision));
     json_object_set_new(out, "change", json_string(verb_of(r)));
     json_object_set_new(out, "by",
-                        json_string(by == NULL ? "" : audit_config_called(c, by->user_id)));
+                        json_string(by == NULL ? "" : audit_config_slug(c, by->user_id)));
     json_object_set_new(out, "signedBy", signers(c, r));
     json_t *was =
         b == NULL || b->change == NULL || b->change->deleted ? json_object() : fields_of(b);
@@ -530,7 +530,7 @@ static void print_json(json_t *document)
 static bool freezes_any(const struct audit_config *c, const struct audit_revision *r,
                         const json_t *ids)
 {
-    const struct audit_revision *stopped = audit_config_stopped(c, r);
+    const struct audit_revision *stopped = audit_config_freeze_target(c, r);
     return stopped != NULL && json_object_get(ids, audit_config_id(stopped)) != NULL;
 }
 
@@ -570,7 +570,7 @@ static enum cs_rc collect_ids(const struct audit_config *c, const char *what, js
                               struct cs_err *err)
 {
     for (size_t i = 0; i < c->n; i++) {
-        if (audit_config_is(c, &c->revisions[i], what))
+        if (audit_config_matches(c, &c->revisions[i], what))
             json_object_set_new(ids, audit_config_id(&c->revisions[i]), json_true());
     }
     if (json_object_size(ids) == 0)

@@ -195,7 +195,7 @@ static enum cs_rc each_leaf(void *self, const struct audit_leaf *leaf, struct cs
     struct cs_event e;
     if (leaf->entry == NULL || strcmp(leaf->entry->topic, "cs.quarantine") == 0)
         return CS_OK;
-    CS_TRY(audit_config_take(&l->config, leaf, err));
+    CS_TRY(audit_config_add_leaf(&l->config, leaf, err));
     const struct cs_bytes value = cs_field_bytes(&leaf->entry->value);
     if (cs_envelope_parse(value, 0, leaf->arena, &raw, NULL) != CS_OK || kind_of(raw.type) == OTHER)
         return CS_OK;
@@ -288,7 +288,7 @@ static enum cs_rc mean(const struct listing *l, const char *kind, const char *te
             audit_table_add(*out, r->change->entity_id, strlen(r->change->entity_id), NULL);
         if (meant == NULL)
             return cs_err_set(err, CS_NOMEM, "no memory");
-        *meant = *meant || audit_config_is(&l->config, r, text);
+        *meant = *meant || audit_config_matches(&l->config, r, text);
     }
     return CS_OK;
 }
@@ -397,7 +397,7 @@ static void check_name(const struct listing *l, const char *kind, const char *te
         const struct audit_revision *r = &l->config.revisions[i];
         if (!is_kind(r, kind))
             continue;
-        if (audit_config_is(&l->config, r, text))
+        if (audit_config_matches(&l->config, r, text))
             return;
         cs_nearest_try(&near, audit_config_text(r, "slug"));
     }
@@ -545,7 +545,7 @@ static void name_approvers(const struct listing *l, const char *ids, struct cs_b
         const size_t n = strcspn(ids, " ");
         snprintf(id, sizeof(id), "%.*s", (int)(n < sizeof(id) ? n : sizeof(id) - 1), ids);
         cs_ignore(cs_buf_addf(out, NULL, "%s%s", out->len == 0 ? "" : " ",
-                              audit_config_called(&l->config, id)),
+                              audit_config_slug(&l->config, id)),
                   "what does not fit is left out");
         ids += n + 1;
     }
@@ -555,10 +555,10 @@ static void describe(const struct listing *l, const struct row *r, struct shown 
 {
     const struct known *k = certificate_of(l, r);
     *s = (struct shown){.file = r->file == NULL ? "" : r->file,
-                        .certificate = audit_config_called(&l->config, r->certificate),
-                        .policy = audit_config_called(&l->config, r->policy),
-                        .project = audit_config_called(&l->config, r->project),
-                        .submitter = audit_config_called(&l->config, r->submitter),
+                        .certificate = audit_config_slug(&l->config, r->certificate),
+                        .policy = audit_config_slug(&l->config, r->policy),
+                        .project = audit_config_slug(&l->config, r->project),
+                        .submitter = audit_config_slug(&l->config, r->submitter),
                         .serial = k == NULL ? "" : k->serial,
                         .revoked = is_after_revocation(l, r),
                         .approvers = CS_BUF_INIT(1 << 20)};

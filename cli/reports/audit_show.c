@@ -35,11 +35,11 @@ struct line {
 struct showing {
     const char *request;
     const struct audit_version *newest;
-    struct audit_kept kept;     /* the request's records */
-    struct audit_config config; /* when everything is read */
+    struct audit_leaf_cache kept; /* the request's records */
+    struct audit_config config;   /* when everything is read */
     struct audit_names names;
-    struct audit_numbers numbers;
-    struct audit_pick *pick; /* NULL: everything is read */
+    struct audit_sequence numbers;
+    struct audit_index_read *pick; /* NULL: everything is read */
     struct line *lines;
     size_t n;
     size_t doubtful;
@@ -57,13 +57,13 @@ static enum cs_rc keep(void *self, const struct audit_leaf *l, struct cs_err *er
          !cs_uses_name(cs_field_bytes(&l->entry->value), s->request, l->arena)))
         return CS_OK;
     s->configured = s->configured || strcmp(l->entry->topic, "cs.config") == 0;
-    return s->configured ? CS_OK : audit_keep(&s->kept, l, err);
+    return s->configured ? CS_OK : audit_leaf_cache_add(&s->kept, l, err);
 }
 
 static enum cs_rc keep_all(void *self, const struct audit_leaf *l, struct cs_err *err)
 {
     struct showing *s = self;
-    CS_TRY(audit_config_take(&s->config, l, err));
+    CS_TRY(audit_config_add_leaf(&s->config, l, err));
     return keep(self, l, err);
 }
 
@@ -87,13 +87,13 @@ static void find_name(void *self, const char *id)
     struct showing *s = self;
     struct cs_err err = {0};
     if (cs_uuid_valid(id))
-        cs_ignore(audit_pick(s->pick, id, s, learn, &err), "it is shown by its id");
+        cs_ignore(audit_index_read(s->pick, id, s, learn, &err), "it is shown by its id");
 }
 
 static enum cs_rc learn_all(struct showing *s, struct cs_err *err)
 {
     for (size_t i = 0; i < s->config.kept.n; i++) {
-        const struct audit_kept_leaf *k = &s->config.kept.leaves[i];
+        const struct audit_cached_leaf *k = &s->config.kept.leaves[i];
         const struct audit_leaf l = {.entry = k->entry, .arena = s->kept.a};
         CS_TRY(learn(s, &l, err));
     }
@@ -103,7 +103,7 @@ static enum cs_rc learn_all(struct showing *s, struct cs_err *err)
 /* --- the lines ---------------------------------------------------------------------------------
  */
 
-static enum cs_rc add_line(struct showing *s, const struct audit_kept_leaf *l,
+static enum cs_rc add_line(struct showing *s, const struct audit_cached_leaf *l,
                            const struct cs_event *e, const char *text, struct cs_err *err)
 {
     struct line *line = &s->lines[s->n];
@@ -118,16 +118,16 @@ static enum cs_rc add_line(struct showing *s, const struct audit_kept_leaf *l,
     return line->text != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-static enum cs_rc tell_event(struct showing *s, const struct audit_kept_leaf *l,
+static enum cs_rc tell_event(struct showing *s, const struct audit_cached_leaf *l,
                              const struct cs_event *e, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(LINE);
-    CS_TRY(audit_numbers_note(&s->numbers, e, err));
+    CS_TRY(audit_sequence_add(&s->numbers, e, err));
     CS_TRY(audit_tell(&s->names, e, s->request, s->kept.a, &text, err));
     return add_line(s, l, e, cs_buf_cstr(&text), err);
 }
 
-static enum cs_rc tell(struct showing *s, const struct audit_kept_leaf *l, struct cs_err *err)
+static enum cs_rc tell(struct showing *s, const struct audit_cached_leaf *l, struct cs_err *err)
 {
     struct cs_event e;
     struct cs_event carried;
@@ -177,27 +177,27 @@ static enum cs_rc tell_all(struct showing *s, struct audit_opened *o, struct cs_
 static enum cs_rc init(struct showing *s, const char *request, struct cs_err *err)
 {
     *s = (struct showing){.request = request};
-    CS_TRY(audit_kept_init(&s->kept, err));
+    CS_TRY(audit_leaf_cache_init(&s->kept, err));
     CS_TRY(audit_config_init(&s->config, err));
-    CS_TRY(audit_numbers_init(&s->numbers, err));
+    CS_TRY(audit_sequence_init(&s->numbers, err));
     return audit_names_init(&s->names, err);
 }
 
 static void done(struct showing *s)
 {
     cs_free(s->lines);
-    audit_pick_close(s->pick);
+    audit_index_read_close(s->pick);
     audit_names_done(&s->names);
-    audit_numbers_done(&s->numbers);
+    audit_sequence_done(&s->numbers);
     audit_config_done(&s->config);
-    audit_kept_done(&s->kept);
+    audit_leaf_cache_done(&s->kept);
 }
 
 /* The index is not believed: what it gave must be a whole story that everybody may believe. */
 static enum cs_rc check_picked(const struct showing *s, struct cs_err *err)
 {
-    const uint64_t missing = audit_numbers_missing(&s->numbers);
-    const char *uncaused = audit_numbers_uncaused(&s->numbers);
+    const uint64_t missing = audit_sequence_missing(&s->numbers);
+    const char *uncaused = audit_sequence_uncaused(&s->numbers);
     if (s->n == 0)
         return cs_err_set(err, CS_NOT_FOUND, "the log's index knows nothing of request %s",
                           s->request);
@@ -218,8 +218,8 @@ static enum cs_rc check_picked(const struct showing *s, struct cs_err *err)
 static enum cs_rc by_index(struct showing *s, const struct audit_question *q,
                            struct audit_opened *o, struct cs_err *err)
 {
-    CS_TRY(audit_pick_open(q, o, &s->pick, err));
-    CS_TRY(audit_pick(s->pick, s->request, s, keep, err));
+    CS_TRY(audit_index_read_open(q, o, &s->pick, err));
+    CS_TRY(audit_index_read(s->pick, s->request, s, keep, err));
     s->names.find = find_name;
     s->names.self = s;
     CS_TRY(tell_all(s, o, err));
@@ -239,7 +239,7 @@ static enum cs_rc by_reading(struct showing *s, const struct audit_question *q,
                                  .leaf = keep_all};
     CS_TRY(audit_walk(&w, err));
     CS_TRY(tell_all(s, o, err));
-    const uint64_t missing = audit_numbers_missing(&s->numbers);
+    const uint64_t missing = audit_sequence_missing(&s->numbers);
     if (missing > 0)
         audit_finding(report, AUDIT_INCOMPLETE, NULL, "audit.story_gap",
                       "event %llu of request %s is not in the log", (unsigned long long)missing,
@@ -352,7 +352,7 @@ static enum cs_rc show_id(const struct audit_question *q, const char *id,
     if (rc == CS_OK)
         return CS_OK;
     if (!t->whole && !configured)
-        audit_pick_gave_up(o, why.msg);
+        audit_index_read_print_fallback(o, why.msg);
     audit_opened_done(o);
     if (configured)
         return show_entity(q, id, t, report, o, err);

@@ -52,7 +52,7 @@ static enum cs_rc read_ids(const struct cli_args *a, json_t *ids, struct cs_err 
         return cs_err_wrap(err, "--ids %.200s", file);
     return json_object_size(ids) > 0
                ? CS_OK
-               : cli_wrong(err, "--ids %.200s: there is no request in it", file);
+               : cli_usage_error(err, "--ids %.200s: there is no request in it", file);
 }
 
 static enum cs_rc read_times(const struct cli_args *a, struct resign_filter *f, struct cs_err *err)
@@ -61,14 +61,14 @@ static enum cs_rc read_times(const struct cli_args *a, struct resign_filter *f, 
     const char *until = cli_value(a, "until");
     f->until_ms = INT64_MAX;
     if (since != NULL && audit_filter_time(since, false, &f->since_ms, err) != CS_OK)
-        return cli_wrong(err, "--since %.80s: a day or a time like 2026-01-31T12:00Z is expected",
-                         since);
+        return cli_usage_error(
+            err, "--since %.80s: a day or a time like 2026-01-31T12:00Z is expected", since);
     if (until != NULL && audit_filter_time(until, true, &f->until_ms, err) != CS_OK)
-        return cli_wrong(err, "--until %.80s: a day or a time like 2026-01-31T12:00Z is expected",
-                         until);
+        return cli_usage_error(
+            err, "--until %.80s: a day or a time like 2026-01-31T12:00Z is expected", until);
     return f->since_ms <= f->until_ms
                ? CS_OK
-               : cli_wrong(err, "--until %s is before --since %s", until, since);
+               : cli_usage_error(err, "--until %s is before --since %s", until, since);
 }
 
 /* Collects the options that identify this selection. */
@@ -128,12 +128,12 @@ static enum cs_rc read_selection(struct run *r, struct cs_err *err)
         f->ids = r->ids;
     const bool filtered = f->certificate != NULL || f->project != NULL || f->policy != NULL;
     if (f->ids != NULL && (filtered || f->since_ms != 0 || f->until_ms != INT64_MAX))
-        return cli_wrong(err, "say either which requests (ids), or --certificate, --project, "
-                              "--policy, --since, --until: not both");
+        return cli_usage_error(err, "say either which requests (ids), or --certificate, --project, "
+                                    "--policy, --since, --until: not both");
     return f->ids != NULL || filtered
                ? CS_OK
-               : cli_wrong(err, "say what is to be signed again: --certificate SLUG (what it "
-                                "signed), --project, --policy, or ids of requests");
+               : cli_usage_error(err, "say what is to be signed again: --certificate SLUG (what it "
+                                      "signed), --project, --policy, or ids of requests");
 }
 
 /* --- the plan --------------------------------------------------------------------------------- */
@@ -141,20 +141,20 @@ static enum cs_rc read_selection(struct run *r, struct cs_err *err)
 static enum cs_rc get_policies(struct run *r, struct cs_err *err)
 {
     const struct cli_request q = {.method = "GET", .path = "/SigningPolicies", .out_fd = -1};
-    return resign_ask(&r->job.line, &q, &r->policies, NULL, err);
+    return resign_call(&r->job.line, &q, &r->policies, NULL, err);
 }
 
 static enum cs_rc make_plan(struct run *r, struct cs_err *err)
 {
     CS_AUTO(json_t) rows = NULL;
-    CS_TRY(resign_rows(&r->job.line, &r->filter, &rows, err));
+    CS_TRY(resign_select_requests(&r->job.line, &r->filter, &rows, err));
     CS_TRY(resign_items(rows, &r->job.items, &r->repeats, err));
     if (json_object_size(r->job.items) == 0)
         return cs_err_code(err, CS_INVALID, "resign.nothing",
                            "there is nothing that was signed and fits: see countersign requests "
                            "--status Completed");
     CS_TRY(resign_targets(r->job.items, r->policies, r->to, r->filter.certificate, err));
-    return resign_look(&r->job.line, r->job.items, err);
+    return resign_check_items(&r->job.line, r->job.items, err);
 }
 
 /* Rejects a journal whose policies have changed certificates since it was written. */
@@ -229,11 +229,11 @@ static void print_item(const json_t *item)
     const char *why = cli_member(item, "message");
     printf("%s  %-36s  %-18s  ", cli_member(item, "original"), request[0] == '\0' ? "-" : request,
            cli_member(item, "state"));
-    cli_show(cli_member(item, "output")[0] != '\0' ? cli_member(item, "output")
-                                                   : cli_member(item, "fileName"));
+    cli_print_escaped(cli_member(item, "output")[0] != '\0' ? cli_member(item, "output")
+                                                            : cli_member(item, "fileName"));
     if (why[0] != '\0') {
         fputs(": ", stdout);
-        cli_show(why);
+        cli_print_escaped(why);
     }
     putchar('\n');
 }
@@ -277,7 +277,7 @@ static void print_json(const struct run *r, bool dry)
     json_t *j = json_pack("{s:o}", "requests", list);
     if (!dry)
         json_object_set_new(j, "journal", json_string(r->journal));
-    cli_answer(j);
+    cli_print_json(j);
 }
 
 /* Returns the exit status of the worst outcome. */

@@ -39,8 +39,8 @@ void resign_journal_freep(struct resign_journal **j)
     *j = NULL;
 }
 
-enum cs_rc resign_selection_words(const json_t *selection, char *out, size_t size,
-                                  struct cs_err *err)
+enum cs_rc resign_selection_text(const json_t *selection, char *out, size_t size,
+                                 struct cs_err *err)
 {
     static const char *const names[] = {"certificate", "project", "policy", "since",
                                         "until",       "ids",     "to",     "description"};
@@ -70,7 +70,7 @@ static enum cs_rc check_selection(const char *path, const json_t *first, const j
                            path);
     if (json_equal(of, selection) != 0 || !CS_GUARD("cli-resign-journal"))
         return CS_OK;
-    cs_ignore(resign_selection_words(of, words, sizeof(words), NULL), "truncation is harmless");
+    cs_ignore(resign_selection_text(of, words, sizeof(words), NULL), "truncation is harmless");
     return cs_err_code(
         err, CS_CONFLICT, "resign.journal",
         "the journal %s belongs to another selection (%.250s): run that one with it, "

@@ -30,5 +30,5 @@ void resign_journal_close(struct resign_journal *j);
 void resign_journal_freep(struct resign_journal **j);
 
 /* Formats a selection as its options, such as "--certificate release --since 2026-01-31". */
-enum cs_rc resign_selection_words(const json_t *selection, char *out, size_t size,
-                                  struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc resign_selection_text(const json_t *selection, char *out, size_t size,
+                                 struct cs_err *err) CS_MUST_CHECK;

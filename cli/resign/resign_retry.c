@@ -11,13 +11,13 @@
 
 enum { TRY_S = 20, PATIENCE_MS = 600000, PAUSE_S = 2, TEXT = 700, LOG_MS = 10000, URL = 4096 };
 
-void resign_begin(struct resign_line *l, const char *what)
+void resign_begin_phase(struct resign_client *l, const char *what)
 {
     progress_begin(&l->p, what, l->p.quiet);
     l->told_ms = cs_monotonic_ms();
 }
 
-void resign_tell(struct resign_line *l, bool always, const char *fmt, ...)
+void resign_progress(struct resign_client *l, bool always, const char *fmt, ...)
 {
     char text[TEXT];
     va_list ap;
@@ -39,7 +39,7 @@ static void wait_s(int64_t seconds)
     nanosleep(&t, NULL);
 }
 
-static enum cs_rc call_once(struct resign_line *l, const struct cli_request *q, json_t **out,
+static enum cs_rc call_once(struct resign_client *l, const struct cli_request *q, json_t **out,
                             struct cli_response *answer, struct cs_err *err)
 {
     cs_err_clear(err);
@@ -52,15 +52,15 @@ static enum cs_rc call_once(struct resign_line *l, const struct cli_request *q, 
 }
 
 /* Prints the time of day, such as "17:40:00Z", because a limit may last for hours. */
-static void report_limit(struct resign_line *l, int64_t seconds, const struct cs_err *err)
+static void report_limit(struct resign_client *l, int64_t seconds, const struct cs_err *err)
 {
     char at[CS_TIME_TEXT];
     cs_time_format(cs_now_ms() + seconds * 1000, at);
-    resign_tell(l, true, "goes on at %.8sZ: %s", at + sizeof("2026-12-31"), err->msg);
+    resign_progress(l, true, "goes on at %.8sZ: %s", at + sizeof("2026-12-31"), err->msg);
 }
 
-enum cs_rc resign_ask(struct resign_line *l, const struct cli_request *q, json_t **out,
-                      long *status, struct cs_err *err)
+enum cs_rc resign_call(struct resign_client *l, const struct cli_request *q, json_t **out,
+                       long *status, struct cs_err *err)
 {
     const int64_t until = cs_monotonic_ms() + PATIENCE_MS;
     struct cli_request patient = *q;
@@ -76,7 +76,7 @@ enum cs_rc resign_ask(struct resign_line *l, const struct cli_request *q, json_t
             report_limit(l, answer.retry_after_s, err);
             wait_s(answer.retry_after_s);
         } else if (rc == CS_RETRY && cs_monotonic_ms() < until) {
-            resign_tell(l, false, "tries again: %s", err->msg);
+            resign_progress(l, false, "tries again: %s", err->msg);
             wait_s(PAUSE_S);
         } else {
             return rc;
@@ -84,7 +84,7 @@ enum cs_rc resign_ask(struct resign_line *l, const struct cli_request *q, json_t
     }
 }
 
-enum cs_rc resign_list(struct resign_line *l, const char *query, resign_row *take, void *ctx,
+enum cs_rc resign_list(struct resign_client *l, const char *query, resign_row *take, void *ctx,
                        struct cs_err *err)
 {
     CS_AUTO(json_t) page = NULL;
@@ -97,7 +97,7 @@ enum cs_rc resign_list(struct resign_line *l, const char *query, resign_row *tak
             cs_buf_addf(&url, err, "/SigningRequests?%s%s", query, page == NULL ? "" : "&cursor="));
         CS_TRY(cli_http_escape(cli_member(page, "next"), &url, err));
         const struct cli_request q = {.method = "GET", .path = cs_buf_cstr(&url), .out_fd = -1};
-        CS_TRY(resign_ask(l, &q, &next, NULL, err));
+        CS_TRY(resign_call(l, &q, &next, NULL, err));
         json_t_freep(&page);
         page = next;
         json_array_foreach(json_object_get(page, "signingRequests"), i, row)

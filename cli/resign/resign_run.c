@@ -22,7 +22,7 @@ static bool has_state(const json_t *item, const char *state)
     return strcmp(cli_member(item, "state"), state) == 0;
 }
 
-bool resign_final(const json_t *item)
+bool resign_is_final(const json_t *item)
 {
     return !has_state(item, RESIGN_PLANNED) && !has_state(item, "InProgress") &&
            !has_state(item, "WaitingForApproval");
@@ -74,7 +74,7 @@ static enum cs_rc send_resubmission(struct resign_job *job, const json_t *item, 
                                   .fields = fields,
                                   .idempotency_key = CS_GUARD("cli-resign-key") ? key : NULL,
                                   .out_fd = -1};
-    return resign_ask(&job->line, &q, made, status, err);
+    return resign_call(&job->line, &q, made, status, err);
 }
 
 /* Returns whether an error stops the whole run. The rejection of one file does not. */
@@ -119,12 +119,13 @@ enum cs_rc resign_submit(struct resign_job *job, bool retry, struct cs_err *err)
     const char *id = NULL;
     json_t *item = NULL;
     size_t done = 0;
-    resign_begin(&job->line, "submitting");
+    resign_begin_phase(&job->line, "submitting");
     json_object_foreach(job->items, id, item)
     {
         if (is_due(item, retry))
             CS_TRY(submit_one(job, item, retry, err));
-        resign_tell(&job->line, false, "%zu of %zu files", ++done, json_object_size(job->items));
+        resign_progress(&job->line, false, "%zu of %zu files", ++done,
+                        json_object_size(job->items));
     }
     progress_end(&job->line.p);
     return CS_OK;
@@ -196,7 +197,7 @@ static enum cs_rc list_all_open(struct resign_job *job, json_t *open, struct cs_
     json_object_foreach(job->items, id, item)
     {
         char where[256];
-        if (resign_final(item) || json_object_get(item, "request") == NULL)
+        if (resign_is_final(item) || json_object_get(item, "request") == NULL)
             continue;
         CS_TRY(cs_strf(where, sizeof(where), err, "%s/%s", cli_member(item, "project"),
                        cli_member(item, "policy")));
@@ -235,7 +236,7 @@ static enum cs_rc refresh_item(struct resign_job *job, json_t *item, struct cs_e
     CS_AUTO(json_t) status = NULL;
     CS_TRY(cs_strf(url, sizeof(url), err, "/SigningRequests/%s", cli_member(item, "request")));
     const struct cli_request q = {.method = "GET", .path = url, .out_fd = -1};
-    CS_TRY(resign_ask(&job->line, &q, &status, NULL, err));
+    CS_TRY(resign_call(&job->line, &q, &status, NULL, err));
     const char *state = cli_member(status, "status");
     if (strcmp(state, "Completed") == 0 && job->directory != NULL)
         CS_TRY(fetch_file(job, item, status, err));
@@ -258,7 +259,7 @@ static bool has_file(const struct resign_job *job, const json_t *item)
 static bool needs_refresh(const struct resign_job *job, const json_t *item)
 {
     return json_object_get(item, "request") != NULL &&
-           (!resign_final(item) ||
+           (!resign_is_final(item) ||
             (has_state(item, "Completed") && job->directory != NULL && !has_file(job, item)));
 }
 
@@ -305,8 +306,8 @@ static void report_progress(struct resign_job *job, json_t *people)
         snprintf(waiting, sizeof(waiting), ", %zu wait for approval%s", n[1], names);
     if (n[2] > 0)
         snprintf(ended, sizeof(ended), ", %zu denied, canceled or failed", n[2]);
-    resign_tell(&job->line, false, "%zu of %zu signed%s%s", n[0], json_object_size(job->items),
-                waiting, ended);
+    resign_progress(&job->line, false, "%zu of %zu signed%s%s", n[0], json_object_size(job->items),
+                    waiting, ended);
 }
 
 static enum cs_rc poll_items(struct resign_job *job, const json_t **first, struct cs_err *err)
@@ -327,7 +328,7 @@ static enum cs_rc poll_items(struct resign_job *job, const json_t **first, struc
         else
             CS_TRY(set_state(job, item, cli_member(row, "status"), err));
         collect_approvers(row, people);
-        if (*first == NULL && !resign_final(item))
+        if (*first == NULL && !resign_is_final(item))
             *first = item;
     }
     report_progress(job, people);
@@ -353,7 +354,7 @@ static enum cs_rc pause_for(struct resign_job *job, const json_t *first, long se
 enum cs_rc resign_follow(struct resign_job *job, long seconds, struct cs_err *err)
 {
     const int64_t until = cs_monotonic_ms() + (int64_t)seconds * 1000;
-    resign_begin(&job->line, seconds > 0 ? "waiting" : "so far");
+    resign_begin_phase(&job->line, seconds > 0 ? "waiting" : "so far");
     for (;;) {
         const json_t *first = NULL;
         CS_TRY(poll_items(job, &first, err));

@@ -7,7 +7,7 @@
 
 /* Everything needed to carry out a plan. */
 struct resign_job {
-    struct resign_line line;
+    struct resign_client line;
     struct resign_journal *journal; /* this and the following members are borrowed */
     json_t *items;
     const char *description; /* shown to approvers; NULL for the default */
@@ -25,4 +25,4 @@ enum cs_rc resign_submit(struct resign_job *job, bool retry, struct cs_err *err)
 enum cs_rc resign_follow(struct resign_job *job, long seconds, struct cs_err *err) CS_MUST_CHECK;
 
 /* Returns whether the item is in a final state. */
-bool resign_final(const json_t *item);
+bool resign_is_final(const json_t *item);

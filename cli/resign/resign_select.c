@@ -40,7 +40,7 @@ static enum cs_rc make_query(const struct resign_filter *f, struct cs_buf *url, 
 }
 
 struct row_collector {
-    struct resign_line *l;
+    struct resign_client *l;
     const struct resign_filter *f;
     json_t *rows;
 };
@@ -53,10 +53,10 @@ static void collect_row(void *ctx, json_t *row)
         (at < c->f->since_ms || at > c->f->until_ms))
         return;
     json_array_append(c->rows, row);
-    resign_tell(c->l, false, "%zu requests", json_array_size(c->rows));
+    resign_progress(c->l, false, "%zu requests", json_array_size(c->rows));
 }
 
-static enum cs_rc list(struct resign_line *l, const struct resign_filter *f, json_t *rows,
+static enum cs_rc list(struct resign_client *l, const struct resign_filter *f, json_t *rows,
                        struct cs_err *err)
 {
     struct row_collector c = {.l = l, .f = f, .rows = rows};
@@ -65,30 +65,30 @@ static enum cs_rc list(struct resign_line *l, const struct resign_filter *f, jso
     return resign_list(l, cs_buf_cstr(&query), collect_row, &c, err);
 }
 
-static enum cs_rc fetch(struct resign_line *l, const char *id, json_t *rows, struct cs_err *err)
+static enum cs_rc fetch(struct resign_client *l, const char *id, json_t *rows, struct cs_err *err)
 {
     char url[128];
     json_t *row = NULL;
     CS_TRY(cs_strf(url, sizeof(url), err, "/SigningRequests/%s", id));
     const struct cli_request q = {.method = "GET", .path = url, .out_fd = -1};
     long status = 0;
-    const enum cs_rc rc = resign_ask(l, &q, &row, &status, err);
+    const enum cs_rc rc = resign_call(l, &q, &row, &status, err);
     if (status == 403)
         row = json_pack("{s:s}", "signingRequestId", id);
     else
         CS_TRY(rc);
     json_array_append_new(rows, row);
-    resign_tell(l, false, "%zu requests", json_array_size(rows));
+    resign_progress(l, false, "%zu requests", json_array_size(rows));
     return CS_OK;
 }
 
-enum cs_rc resign_rows(struct resign_line *l, const struct resign_filter *f, json_t **rows,
-                       struct cs_err *err)
+enum cs_rc resign_select_requests(struct resign_client *l, const struct resign_filter *f,
+                                  json_t **rows, struct cs_err *err)
 {
     CS_AUTO(json_t) all = json_array();
     const char *id = NULL;
     json_t *value = NULL;
-    resign_begin(l, "selecting");
+    resign_begin_phase(l, "selecting");
     if (f->ids == NULL)
         CS_TRY(list(l, f, all, err));
     json_object_foreach(f->ids, id, value)
@@ -128,7 +128,7 @@ static void refuse_same(json_t *item)
 }
 
 /* Looks for a completed or pending request that signs this file with the new certificate. */
-static enum cs_rc find_resubmission(struct resign_line *l, json_t *item, struct cs_err *err)
+static enum cs_rc find_resubmission(struct resign_client *l, json_t *item, struct cs_err *err)
 {
     CS_AUTO_BUF url = CS_BUF_INIT(URL);
     CS_AUTO(json_t) page = NULL;
@@ -138,7 +138,7 @@ static enum cs_rc find_resubmission(struct resign_line *l, json_t *item, struct 
     CS_TRY(add_filter(&url, "certificateSlug", cli_member(item, "certificate"), err));
     CS_TRY(add_filter(&url, "projectSlug", cli_member(item, "project"), err));
     const struct cli_request q = {.method = "GET", .path = cs_buf_cstr(&url), .out_fd = -1};
-    CS_TRY(resign_ask(l, &q, &page, NULL, err));
+    CS_TRY(resign_call(l, &q, &page, NULL, err));
     json_array_foreach(json_object_get(page, "signingRequests"), i, row)
     {
         if (strcmp(cli_member(row, "signingRequestId"), cli_member(item, "original")) == 0)
@@ -153,14 +153,14 @@ static enum cs_rc find_resubmission(struct resign_line *l, json_t *item, struct 
     return CS_OK;
 }
 
-static enum cs_rc find_file(struct resign_line *l, json_t *item, struct cs_err *err)
+static enum cs_rc find_file(struct resign_client *l, json_t *item, struct cs_err *err)
 {
     char url[128];
     long status = 0;
     CS_TRY(cs_strf(url, sizeof(url), err, "/SigningRequests/%s/UnsignedArtifact",
                    cli_member(item, "original")));
     const struct cli_request q = {.method = "HEAD", .path = url, .out_fd = -1};
-    const enum cs_rc rc = resign_ask(l, &q, NULL, &status, err);
+    const enum cs_rc rc = resign_call(l, &q, NULL, &status, err);
     if (status != 410)
         return rc;
     cs_err_clear(err);
@@ -169,19 +169,19 @@ static enum cs_rc find_file(struct resign_line *l, json_t *item, struct cs_err *
     return CS_OK;
 }
 
-enum cs_rc resign_look(struct resign_line *l, json_t *items, struct cs_err *err)
+enum cs_rc resign_check_items(struct resign_client *l, json_t *items, struct cs_err *err)
 {
     const char *id = NULL;
     json_t *item = NULL;
     size_t done = 0;
-    resign_begin(l, "looking");
+    resign_begin_phase(l, "looking");
     json_object_foreach(items, id, item)
     {
         if (strcmp(cli_member(item, "state"), RESIGN_PLANNED) == 0)
             CS_TRY(find_resubmission(l, item, err));
         if (strcmp(cli_member(item, "state"), RESIGN_PLANNED) == 0)
             CS_TRY(find_file(l, item, err));
-        resign_tell(l, false, "%zu of %zu files", ++done, json_object_size(items));
+        resign_progress(l, false, "%zu of %zu files", ++done, json_object_size(items));
     }
     progress_end(&l->p);
     return CS_OK;

@@ -16,10 +16,11 @@ struct resign_filter {
 
 /* Sets *rows to a new array of the selected requests in the format of GET /SigningRequests, most
  * recently signed first. An id that the caller may not read yields a row without a status. */
-enum cs_rc resign_rows(struct resign_line *l, const struct resign_filter *f, json_t **rows,
-                       struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc resign_select_requests(struct resign_client *l, const struct resign_filter *f,
+                                  json_t **rows, struct cs_err *err) CS_MUST_CHECK;
 
 /* Queries the gateway about each planned item from resign_items. An item that was already
  * resubmitted gets its 'request'. An item is refused if its file was purged or if the new
  * certificate signed the original. */
-enum cs_rc resign_look(struct resign_line *l, json_t *items, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc resign_check_items(struct resign_client *l, json_t *items,
+                              struct cs_err *err) CS_MUST_CHECK;

@@ -16,8 +16,8 @@
 int resign_run_command(const struct cli_args *args);
 int compare_run(const struct cli_args *args);
 int convert_script_run(const struct cli_args *args);
-int configuration_run_check(const struct cli_args *args);
-int configuration_run_suggest(const struct cli_args *args);
+int artifact_config_run_check(const struct cli_args *args);
+int artifact_config_run_suggest(const struct cli_args *args);
 int config_run_apply(const struct cli_args *args);
 int config_run_submit(const struct cli_args *args);
 int config_run_diff(const struct cli_args *args);

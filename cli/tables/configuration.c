@@ -16,8 +16,8 @@ static const struct cli_flag suggest_flags[] = {CLI_FLAGS_END};
 const struct cli_command cli_configuration[] = {
     {"configuration check",
      "Says what an artifact configuration does with each file of an artifact; asks no server.",
-     "FILE", check_flags, CLI_ADMIN_RUN(configuration_run_check)},
+     "FILE", check_flags, CLI_ADMIN_RUN(artifact_config_run_check)},
     {"configuration suggest",
      "Writes a first artifact configuration for a program or a ZIP archive; asks no server.",
-     "FILE", suggest_flags, CLI_ADMIN_RUN(configuration_run_suggest)},
+     "FILE", suggest_flags, CLI_ADMIN_RUN(artifact_config_run_suggest)},
     {NULL, NULL, NULL, NULL, NULL}};

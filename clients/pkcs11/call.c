@@ -87,7 +87,7 @@ static bool add_header(struct exchange *x, const char *line)
 
 static bool add_headers(struct exchange *x, const struct call *c)
 {
-    char bearer[LINK_TOKEN + 32];
+    char bearer[SETTINGS_TOKEN + 32];
     const bool added = cs_strf(bearer, sizeof(bearer), NULL, "Authorization: Bearer %s",
                                c->link->token) == CS_OK &&
                        add_header(x, bearer) && add_header(x, "Accept: application/json") &&
@@ -105,17 +105,17 @@ static void start_curl(void)
 static enum cs_rc exchange_init(struct exchange *x, const struct call *c, struct cs_err *err)
 {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
-    const struct link *l = c->link;
-    char url[3 * LINK_PATH];
+    const struct gateway_settings *l = c->link;
+    char url[3 * SETTINGS_PATH];
     CS_TRY(cs_strf(url, sizeof(url), err, "%s/Api/v1/%s/%s", l->url, l->organization, c->path));
     pthread_once(&once, start_curl);
     x->curl = curl_easy_init();
     if (x->curl == NULL || !add_headers(x, c))
         return cs_err_set(err, CS_NOMEM, "no memory");
-    x->tls = (struct cs_tls){.ca_file = l->files[LINK_CA],
-                             .crl_file = l->files[LINK_CRL],
-                             .certificate = l->files[LINK_CERTIFICATE],
-                             .key = l->files[LINK_KEY]};
+    x->tls = (struct cs_tls){.ca_file = l->files[SETTINGS_CA],
+                             .crl_file = l->files[SETTINGS_CRL],
+                             .certificate = l->files[SETTINGS_CERTIFICATE],
+                             .key = l->files[SETTINGS_KEY]};
     cs_curl_tls(x->curl, &x->tls, CS_GUARD("pkcs11-tls-verify"));
     curl_easy_setopt(x->curl, CURLOPT_URL, url);
     curl_easy_setopt(x->curl, CURLOPT_PROTOCOLS_STR, "http,https");

@@ -8,10 +8,10 @@
 
 /* Describes one call. */
 struct call {
-    const struct link *link; /* already passed through settings_complete */
-    const char *path;        /* relative to /Api/v1/ORGANIZATION-ID/ */
-    const char *body;        /* JSON to POST; NULL for GET */
-    int64_t until_ms;        /* deadline on the monotonic clock */
+    const struct gateway_settings *link; /* already passed through settings_complete */
+    const char *path;                    /* relative to /Api/v1/ORGANIZATION-ID/ */
+    const char *body;                    /* JSON to POST; NULL for GET */
+    int64_t until_ms;                    /* deadline on the monotonic clock */
 };
 
 /* Makes the call. On CS_OK, the caller owns *out: the JSON object of a successful response, or

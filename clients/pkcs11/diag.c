@@ -15,7 +15,7 @@ static _Thread_local struct {
     int64_t until_ms;
 } last;
 
-void say(const char *fmt, ...)
+void diag_print(const char *fmt, ...)
 {
     char text[MAX_LINE] = "";
     CS_AUTO_BUF shown = CS_BUF_INIT(MAX_SHOWN);
@@ -26,15 +26,15 @@ void say(const char *fmt, ...)
     if (cs_monotonic_ms() < last.until_ms && strcmp(text, last.text) == 0)
         return;
     memcpy(last.text, text, sizeof(text));
-    last.until_ms = cs_monotonic_ms() + SAY_SAME_MS;
+    last.until_ms = cs_monotonic_ms() + DIAG_REPEAT_MS;
     const char *line =
         cs_text_show(&shown, text, strlen(text), NULL) == CS_OK ? cs_buf_cstr(&shown) : NULL;
     fprintf(stderr, "countersign-pkcs11: %s\n", line == NULL ? "no memory" : line);
 }
 
-CK_RV say_failure(const struct cs_err *err, CK_RV refused)
+CK_RV diag_failure(const struct cs_err *err, CK_RV refused)
 {
-    say("%s", err->msg);
+    diag_print("%s", err->msg);
     if (err->rc == CS_NOMEM)
         return CKR_HOST_MEMORY;
     return err->rc == CS_RETRY ? CKR_DEVICE_ERROR : refused;

@@ -7,13 +7,13 @@
 
 /* Tools often retry a failed step at once in another way. Within this time, an identical failure
  * is treated as the same one. */
-enum { SAY_SAME_MS = 1000 };
+enum { DIAG_REPEAT_MS = 1000 };
 
 /* Prints one line with invisible characters escaped, unless this thread has just printed it. */
-void say(const char *fmt, ...) CS_PRINTF(1, 2);
+void diag_print(const char *fmt, ...) CS_PRINTF(1, 2);
 /* Prints a message and evaluates to 'rv', as in: return diag_refusal(CKR_KEY_TYPE_INCONSISTENT,
  * "what to change"); */
-#define say_refusal(rv, ...) (say(__VA_ARGS__), (CK_RV)(rv))
+#define diag_refusal(rv, ...) (diag_print(__VA_ARGS__), (CK_RV)(rv))
 /* Prints the error. Returns CKR_HOST_MEMORY for CS_NOMEM, CKR_DEVICE_ERROR for CS_RETRY, and
  * 'refused' otherwise. */
-CK_RV say_failure(const struct cs_err *err, CK_RV refused);
+CK_RV diag_failure(const struct cs_err *err, CK_RV refused);

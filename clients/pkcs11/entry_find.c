@@ -18,8 +18,8 @@ static void report_missing_key(const struct objects *all, const CK_ATTRIBUTE *wa
             objects_find(all, &wanted[i], 1, &named, NULL) != CS_OK || named.len > 0)
             continue;
         objects_labels(all, labels, sizeof(labels));
-        say("no key has this %s; it is project/policy, and this token may use %s",
-            wanted[i].type == CKA_ID ? "id" : "label", labels);
+        diag_print("no key has this %s; it is project/policy, and this token may use %s",
+                   wanted[i].type == CKA_ID ? "id" : "label", labels);
         return;
     }
 }
@@ -38,7 +38,7 @@ CK_RV C_FindObjectsInit(CK_SESSION_HANDLE session, CK_ATTRIBUTE *templ, CK_ULONG
     if (rv == CKR_OK && templ == NULL && count > 0)
         return CKR_ARGUMENTS_BAD;
     if (rv == CKR_OK && s->wrong.rc != CS_OK) /* fail before the tool prompts for a PIN */
-        return say_failure(&s->wrong, CKR_DEVICE_ERROR);
+        return diag_failure(&s->wrong, CKR_DEVICE_ERROR);
     if (rv == CKR_OK && state_caller(s) != NULL)
         rv = state_load(s, state_caller(s), CKR_FUNCTION_FAILED);
     if (rv == CKR_OK)

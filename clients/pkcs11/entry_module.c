@@ -22,8 +22,8 @@ CK_RV C_Initialize(void *init_args)
     if (s->initialized && !s->inherited)
         return CKR_CRYPTOKI_ALREADY_INITIALIZED;
     state_clear(s);
-    s->wrong.rc = link_init(&s->environment, &s->wrong);
-    s->needs_pin = !link_needs_no_pin();
+    s->wrong.rc = settings_init(&s->environment, &s->wrong);
+    s->needs_pin = !settings_needs_no_pin();
     s->initialized = true;
     return CKR_OK;
 }

@@ -18,7 +18,7 @@ CK_RV C_OpenSession(CK_SLOT_ID slot_id, CK_FLAGS flags, void *application, CK_NO
     if ((flags & CKF_SERIAL_SESSION) == 0)
         return CKR_SESSION_PARALLEL_NOT_SUPPORTED;
     if (s->n_sessions == MAX_SESSIONS)
-        return say_refusal(CKR_SESSION_COUNT, "%d sessions are open: close some", MAX_SESSIONS);
+        return diag_refusal(CKR_SESSION_COUNT, "%d sessions are open: close some", MAX_SESSIONS);
     struct session *made = cs_calloc(1, sizeof(*made));
     if (made == NULL)
         return CKR_HOST_MEMORY;
@@ -83,12 +83,12 @@ CK_RV C_Login(CK_SESSION_HANDLE session, CK_USER_TYPE user_type, CK_UTF8CHAR *pi
 {
     struct cs_err err = {0};
     LOCKED s = state_lock();
-    AUTO_LINK who = s->environment;
+    AUTO_SETTINGS who = s->environment;
     CK_RV rv = may_log_in(s, session, user_type);
     if (rv != CKR_OK)
         return rv;
-    if (link_take_pin(&who, cs_bytes(pin, pin == NULL ? 0 : pin_len), &err) != CS_OK)
-        return say_failure(&err, CKR_PIN_INCORRECT);
+    if (settings_apply_pin(&who, cs_bytes(pin, pin == NULL ? 0 : pin_len), &err) != CS_OK)
+        return diag_failure(&err, CKR_PIN_INCORRECT);
     rv = state_load(s, &who, CKR_PIN_INCORRECT);
     if (rv == CKR_OK)
         rv = may_log_in(s, session, user_type);

@@ -49,7 +49,7 @@ CK_RV C_SignUpdate(CK_SESSION_HANDLE session, CK_BYTE *part, CK_ULONG part_len)
  * only asks for the length, or its buffer is too small (section 5.2), *out stays NULL and the
  * operation remains active. */
 static CK_RV detach_operation(CK_SESSION_HANDLE session, bool has_room, CK_ULONG *length,
-                              struct operation **out, struct link *who)
+                              struct operation **out, struct gateway_settings *who)
 {
     struct session *mine = NULL;
     LOCKED s = state_lock();
@@ -73,7 +73,7 @@ CK_RV C_Sign(CK_SESSION_HANDLE session, CK_BYTE *data, CK_ULONG data_len, CK_BYT
              CK_ULONG *signature_len)
 {
     CS_AUTO(operation) op = NULL;
-    AUTO_LINK who = {0};
+    AUTO_SETTINGS who = {0};
     CK_RV rv = detach_operation(session, signature != NULL, signature_len, &op, &who);
     if (op == NULL)
         return rv;

@@ -73,7 +73,7 @@ CK_RV C_GetTokenInfo(CK_SLOT_ID slot_id, CK_TOKEN_INFO *info)
                             .ulSessionCount = s->n_sessions,
                             .ulMaxRwSessionCount = MAX_SESSIONS,
                             .ulRwSessionCount = CK_UNAVAILABLE_INFORMATION,
-                            .ulMaxPinLen = LINK_TOKEN,
+                            .ulMaxPinLen = SETTINGS_TOKEN,
                             .ulTotalPublicMemory = CK_UNAVAILABLE_INFORMATION,
                             .ulFreePublicMemory = CK_UNAVAILABLE_INFORMATION,
                             .ulTotalPrivateMemory = CK_UNAVAILABLE_INFORMATION,

@@ -30,8 +30,8 @@ struct operation {
 
 static CK_RV refuse_sha1(const char *label)
 {
-    return say_refusal(CKR_MECHANISM_INVALID,
-                       "%s: SHA-1 is not signed any more: have the tool use " HASHES, label);
+    return diag_refusal(CKR_MECHANISM_INVALID,
+                        "%s: SHA-1 is not signed any more: have the tool use " HASHES, label);
 }
 
 static CK_RV refuse_mechanism(CK_MECHANISM_TYPE type, const char *label)
@@ -39,14 +39,14 @@ static CK_RV refuse_mechanism(CK_MECHANISM_TYPE type, const char *label)
     if (type == CKM_SHA1_RSA_PKCS || type == CKM_SHA1_RSA_PKCS_PSS || type == CKM_ECDSA_SHA1)
         return refuse_sha1(label);
     if (type == CKM_RSA_X_509) /* OpenSSL's engine tries this after RSA-PSS is refused */
-        return say_refusal(CKR_MECHANISM_INVALID,
-                           "%s: what the tool has padded itself is not signed: have it use RSA "
-                           "PKCS #1 v1.5, or RSA-PSS with a salt as long as the hash",
-                           label);
-    return say_refusal(CKR_MECHANISM_INVALID,
-                       "%s: there is no mechanism 0x%lx: have the tool use RSA PKCS #1 v1.5, "
-                       "RSA-PSS or ECDSA, with " HASHES,
-                       label, type);
+        return diag_refusal(CKR_MECHANISM_INVALID,
+                            "%s: what the tool has padded itself is not signed: have it use RSA "
+                            "PKCS #1 v1.5, or RSA-PSS with a salt as long as the hash",
+                            label);
+    return diag_refusal(CKR_MECHANISM_INVALID,
+                        "%s: there is no mechanism 0x%lx: have the tool use RSA PKCS #1 v1.5, "
+                        "RSA-PSS or ECDSA, with " HASHES,
+                        label, type);
 }
 
 static CK_RV read_pss_parameters(struct operation *op, const CK_MECHANISM *m)
@@ -58,10 +58,10 @@ static CK_RV read_pss_parameters(struct operation *op, const CK_MECHANISM *m)
         return refuse_sha1(op->label);
     const struct hash *h = hash_of_type(p.hashAlg);
     if (h == NULL || (op->hash != NULL && op->hash != h) || p.mgf != h->mgf || p.sLen != h->size)
-        return say_refusal(CKR_MECHANISM_PARAM_INVALID,
-                           "%s: RSA-PSS is signed with " HASHES ", MGF1 of the same hash, and a "
-                           "salt as long as the hash (openssl: -sigopt rsa_pss_saltlen:digest)",
-                           op->label);
+        return diag_refusal(CKR_MECHANISM_PARAM_INVALID,
+                            "%s: RSA-PSS is signed with " HASHES ", MGF1 of the same hash, and a "
+                            "salt as long as the hash (openssl: -sigopt rsa_pss_saltlen:digest)",
+                            op->label);
     op->hash = h;
     return CKR_OK;
 }
@@ -81,9 +81,9 @@ CK_RV operation_new(const CK_MECHANISM *m, const struct key *key, struct operati
     if (known == NULL)
         return refuse_mechanism(m->mechanism, key->label);
     if ((known->scheme == SCHEME_ECDSA) != (key->type == CKK_EC))
-        return say_refusal(CKR_KEY_TYPE_INCONSISTENT, "%s: have the tool use %s, as the key is %s",
-                           key->label, key->type == CKK_EC ? "ECDSA" : "RSA PKCS #1 or RSA-PSS",
-                           key->type == CKK_EC ? "on a curve" : "RSA");
+        return diag_refusal(CKR_KEY_TYPE_INCONSISTENT, "%s: have the tool use %s, as the key is %s",
+                            key->label, key->type == CKK_EC ? "ECDSA" : "RSA PKCS #1 or RSA-PSS",
+                            key->type == CKK_EC ? "on a curve" : "RSA");
     CS_AUTO(operation) op = cs_calloc(1, sizeof(*op));
     if (op == NULL || !copy_key(op, key))
         return CKR_HOST_MEMORY;
@@ -135,11 +135,11 @@ static CK_RV find_in_digest_info(struct operation *op, struct cs_bytes *out)
     if (op->n == SHA1_INFO_SIZE && op->data[0] == 0x30)
         return refuse_sha1(op->label);
     if (op->hash == NULL || memcmp(op->data, op->hash->prefix, HASH_PREFIX) != 0)
-        return say_refusal(CKR_DATA_INVALID,
-                           "%s: these %zu bytes are no DigestInfo of " HASHES ": name the hash "
-                           "(pkcs11-tool: -m SHA256-RSA-PKCS; openssl pkeyutl: -pkeyopt "
-                           "digest:sha256)",
-                           op->label, op->n);
+        return diag_refusal(CKR_DATA_INVALID,
+                            "%s: these %zu bytes are no DigestInfo of " HASHES ": name the hash "
+                            "(pkcs11-tool: -m SHA256-RSA-PKCS; openssl pkeyutl: -pkeyopt "
+                            "digest:sha256)",
+                            op->label, op->n);
     *out = cs_bytes(op->data + HASH_PREFIX, op->hash->size);
     return CKR_OK;
 }
@@ -157,10 +157,10 @@ static CK_RV find_hash(struct operation *op, struct cs_bytes *out)
     const struct hash *named = op->hash;
     op->hash = hash_of_size(op->n);
     if (op->hash == NULL || (named != NULL && named != op->hash))
-        return say_refusal(CKR_DATA_LEN_RANGE,
-                           "%s: %zu bytes are no %s hash: give this mechanism the hash, or take "
-                           "one that hashes, like ECDSA-SHA256 or SHA256-RSA-PKCS-PSS",
-                           op->label, op->n, named != NULL ? named->name : HASHES);
+        return diag_refusal(CKR_DATA_LEN_RANGE,
+                            "%s: %zu bytes are no %s hash: give this mechanism the hash, or take "
+                            "one that hashes, like ECDSA-SHA256 or SHA256-RSA-PKCS-PSS",
+                            op->label, op->n, named != NULL ? named->name : HASHES);
     *out = cs_bytes(op->data, op->n);
     return CKR_OK;
 }
@@ -203,7 +203,7 @@ static bool verifies(const struct operation *op, struct cs_bytes hash, struct cs
     return ok;
 }
 
-CK_RV operation_finish(struct operation *op, const struct link *l, uint8_t *signature)
+CK_RV operation_finish(struct operation *op, const struct gateway_settings *l, uint8_t *signature)
 {
     static const char *const algorithms[] = {
         [SCHEME_PKCS1] = "RsaPkcs1", [SCHEME_PSS] = "RsaPss", [SCHEME_ECDSA] = "Ecdsa"};
@@ -216,14 +216,14 @@ CK_RV operation_finish(struct operation *op, const struct link *l, uint8_t *sign
     r.hash_oid = op->hash->oid;
     if (request_signature(l, &r, &made, &err) != CS_OK) {
         cs_err_wrap(&err, "%s", op->label);
-        return say_failure(&err, CKR_FUNCTION_REJECTED);
+        return diag_failure(&err, CKR_FUNCTION_REJECTED);
     }
     if (made.len != operation_size(op) ||
         (CS_GUARD("pkcs11-signature-fits") && !verifies(op, r.hash, cs_buf_view(&made))))
-        return say_refusal(CKR_FUNCTION_FAILED,
-                           "%s: the signature does not fit the certificate that the tool was "
-                           "given; if the policy has another one now, start the tool again",
-                           op->label);
+        return diag_refusal(CKR_FUNCTION_FAILED,
+                            "%s: the signature does not fit the certificate that the tool was "
+                            "given; if the policy has another one now, start the tool again",
+                            op->label);
     memcpy(signature, made.ptr, made.len);
     return CKR_OK;
 }

@@ -22,4 +22,4 @@ size_t operation_size(const struct operation *op);
 CK_RV operation_add(struct operation *op, struct cs_bytes data);
 /* Submits the signing request and waits for it. Verifies the signature with the key's
  * certificate, then writes operation_size bytes to 'signature'. */
-CK_RV operation_finish(struct operation *op, const struct link *l, uint8_t *signature);
+CK_RV operation_finish(struct operation *op, const struct gateway_settings *l, uint8_t *signature);

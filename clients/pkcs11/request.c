@@ -24,7 +24,7 @@ static _Thread_local struct {
 } failed;
 
 /* Hashes what identifies a call, in order to recognize an immediate retry. */
-static enum cs_rc fingerprint(const struct link *l, const char *body,
+static enum cs_rc fingerprint(const struct gateway_settings *l, const char *body,
                               uint8_t out[SHA256_DIGEST_LENGTH], struct cs_err *err)
 {
     const char *const parts[] = {l->url, l->organization, l->token, body};
@@ -42,10 +42,10 @@ typedef enum cs_rc asking(const struct call *c, json_t **out, struct cs_err *err
 static enum cs_rc call_unless_just_failed(asking *how, const struct call *given, json_t **out,
                                           struct cs_err *err)
 {
-    AUTO_LINK l = *given->link;
+    AUTO_SETTINGS l = *given->link;
     struct call c = *given;
     uint8_t print[SHA256_DIGEST_LENGTH];
-    CS_TRY(link_complete(&l, err));
+    CS_TRY(settings_complete(&l, err));
     CS_TRY(fingerprint(&l, c.body == NULL ? "" : c.body, print, err));
     if (cs_monotonic_ms() < failed.until_ms && memcmp(print, failed.of, sizeof(print)) == 0) {
         *err = failed.err;
@@ -56,24 +56,25 @@ static enum cs_rc call_unless_just_failed(asking *how, const struct call *given,
     const enum cs_rc rc = how(&c, out, err);
     if (rc != CS_OK) {
         memcpy(failed.of, print, sizeof(print));
-        failed.until_ms = cs_monotonic_ms() + SAY_SAME_MS;
+        failed.until_ms = cs_monotonic_ms() + DIAG_REPEAT_MS;
         failed.err = *err;
     }
     return rc;
 }
 
-enum cs_rc request_policies(const struct link *l, json_t **out, struct cs_err *err)
+enum cs_rc request_policies(const struct gateway_settings *l, json_t **out, struct cs_err *err)
 {
-    char path[PATH_ROOM + LINK_PATH];
+    char path[PATH_ROOM + SETTINGS_PATH];
     json_auto_t *answer = NULL;
     const struct call c = {.link = l, .path = path};
     CS_TRY(cs_strf(path, sizeof(path), err, "Cryptoki/MySigningPolicies%s", l->query));
     CS_TRY(call_unless_just_failed(call_gateway, &c, &answer, err));
     const json_t *policies = json_object_get(answer, "signingPolicies");
     if (json_is_array(policies) && json_array_size(policies) == 0)
-        say("%s: an administrator can make its user a submitter",
-            l->query[0] != '\0' ? "COUNTERSIGN_PKCS11_KEY names no policy that this token may use"
-                                : "this token may use no signing policy");
+        diag_print("%s: an administrator can make its user a submitter",
+                   l->query[0] != '\0'
+                       ? "COUNTERSIGN_PKCS11_KEY names no policy that this token may use"
+                       : "this token may use no signing policy");
     *out = CS_STEAL(answer);
     return CS_OK;
 }
@@ -90,7 +91,7 @@ static enum cs_rc call_about(struct call c, const char *id, const char *more, js
 
 /* Retries the cancellation. A signer periodically attempts a rate-limited request, which cannot
  * be canceled at that moment. */
-static bool cancel(const struct link *l, const char *id)
+static bool cancel(const struct gateway_settings *l, const char *id)
 {
     const struct call get = {.link = l, .until_ms = cs_monotonic_ms() + CANCEL_MS};
     struct call post = get;
@@ -127,7 +128,7 @@ static void report_cause(const json_t *status, const char *id, struct cs_err *wh
     if (code[0] == '\0')
         return;
     if (strcmp(code, why->code) != 0)
-        say("request %s waits: %s", id, call_text(waiting, "message"));
+        diag_print("request %s waits: %s", id, call_text(waiting, "message"));
     call_refusal(CS_RETRY, code, call_text(waiting, "message"), why);
 }
 
@@ -161,7 +162,7 @@ static enum cs_rc submit_and_wait(const struct call *c, json_t **out, struct cs_
     const struct call get = {.link = c->link, .until_ms = c->until_ms};
     CS_TRY(call_gateway(c, &answer, err));
     const char *id = call_text(answer, "signingRequestId");
-    if (json_object_get(answer, "Signature") != NULL || !link_is_id(cs_bytes_str(id))) {
+    if (json_object_get(answer, "Signature") != NULL || !settings_is_id(cs_bytes_str(id))) {
         *out = CS_STEAL(answer);
         return CS_OK;
     }
@@ -200,8 +201,8 @@ static char *payload_of(const struct hash_request *r)
     return text;
 }
 
-enum cs_rc request_signature(const struct link *l, const struct hash_request *r, struct cs_buf *out,
-                             struct cs_err *err)
+enum cs_rc request_signature(const struct gateway_settings *l, const struct hash_request *r,
+                             struct cs_buf *out, struct cs_err *err)
 {
     json_auto_t *answer = NULL;
     CS_AUTO_STR body = payload_of(r);

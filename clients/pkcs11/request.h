@@ -11,7 +11,8 @@
  * errors are those of call_gateway, and CS_INVALID for incomplete settings. */
 
 /* Fetches Cryptoki/MySigningPolicies. The caller owns *out. */
-enum cs_rc request_policies(const struct link *l, json_t **out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc request_policies(const struct gateway_settings *l, json_t **out,
+                            struct cs_err *err) CS_MUST_CHECK;
 
 /* A hash to sign under a signing policy. */
 struct hash_request {
@@ -23,5 +24,5 @@ struct hash_request {
 /* Signs the hash and appends the signature to 'out' (for ECDSA, r followed by s). A request that
  * is not signed in time is canceled, because it would use up the rate limit for a signature that
  * is never collected. */
-enum cs_rc request_signature(const struct link *l, const struct hash_request *r, struct cs_buf *out,
-                             struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc request_signature(const struct gateway_settings *l, const struct hash_request *r,
+                             struct cs_buf *out, struct cs_err *err) CS_MUST_CHECK;

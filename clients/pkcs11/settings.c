@@ -26,10 +26,10 @@ static const char *variable(const char *name)
     return value == NULL ? "" : value;
 }
 
-static enum cs_rc copy_variable(const char *name, char out[LINK_PATH], struct cs_err *err)
+static enum cs_rc copy_variable(const char *name, char out[SETTINGS_PATH], struct cs_err *err)
 {
-    if (cs_strf(out, LINK_PATH, NULL, "%s", variable(name)) != CS_OK)
-        return cs_err_set(err, CS_INVALID, "%s has more than %d bytes", name, LINK_PATH - 1);
+    if (cs_strf(out, SETTINGS_PATH, NULL, "%s", variable(name)) != CS_OK)
+        return cs_err_set(err, CS_INVALID, "%s has more than %d bytes", name, SETTINGS_PATH - 1);
     return CS_OK;
 }
 
@@ -46,21 +46,21 @@ static struct cs_bytes trimmed(struct cs_bytes b)
     return b;
 }
 
-bool link_is_id(struct cs_bytes text)
+bool settings_is_id(struct cs_bytes text)
 {
     for (size_t i = 0; i < text.len; i++) {
         const bool dash = i == 8 || i == 13 || i == 18 || i == 23;
         if (dash ? text.ptr[i] != '-' : !isxdigit(text.ptr[i]))
             return false;
     }
-    return text.len == LINK_ID - 1;
+    return text.len == SETTINGS_ID - 1;
 }
 
-static enum cs_rc set_token(struct link *l, struct cs_bytes text, const char *from,
+static enum cs_rc set_token(struct gateway_settings *l, struct cs_bytes text, const char *from,
                             struct cs_err *err)
 {
     const struct cs_bytes token = trimmed(text);
-    if (token.len == 0 || token.len >= LINK_TOKEN)
+    if (token.len == 0 || token.len >= SETTINGS_TOKEN)
         return cs_err_set(err, CS_INVALID, "%s has %zu bytes: an API token is expected", from,
                           token.len);
     for (size_t i = 0; i < token.len; i++) {
@@ -96,17 +96,20 @@ static enum cs_rc check_plain(const char *url, struct cs_err *err)
                           "%.200s is another machine, and the token would go there in clear: "
                           "write https:// in COUNTERSIGN_URL",
                           url);
-    say("warning: %.200s is another machine, and the token goes there in clear: write https:// "
+    diag_print(
+        "warning: %.200s is another machine, and the token goes there in clear: write https:// "
         "(COUNTERSIGN_ALLOW_PLAIN=true if this is meant)",
         url);
     return CS_OK;
 }
 
-static enum cs_rc read_url(struct link *l, struct cs_err *err)
+static enum cs_rc read_url(struct gateway_settings *l, struct cs_err *err)
 {
     const struct cs_bytes typed = trimmed(cs_bytes_str(variable("COUNTERSIGN_URL")));
-    if (cs_strf(l->url, LINK_PATH, NULL, "%.*s", (int)typed.len, (const char *)typed.ptr) != CS_OK)
-        return cs_err_set(err, CS_INVALID, "COUNTERSIGN_URL has more than %d bytes", LINK_PATH - 1);
+    if (cs_strf(l->url, SETTINGS_PATH, NULL, "%.*s", (int)typed.len, (const char *)typed.ptr) !=
+        CS_OK)
+        return cs_err_set(err, CS_INVALID, "COUNTERSIGN_URL has more than %d bytes",
+                          SETTINGS_PATH - 1);
     cut_end(l->url, "/");
     cut_end(l->url, "/Api/v1");
     cut_end(l->url, "/Api");
@@ -118,24 +121,24 @@ static enum cs_rc read_url(struct link *l, struct cs_err *err)
     return plain ? check_plain(l->url, err) : CS_OK;
 }
 
-static enum cs_rc read_tls_files(struct link *l, struct cs_err *err)
+static enum cs_rc read_tls_files(struct gateway_settings *l, struct cs_err *err)
 {
-    static const char *const names[LINK_FILES] = {
+    static const char *const names[SETTINGS_FILES] = {
         "COUNTERSIGN_TLS_CA_FILE", "COUNTERSIGN_TLS_CRL_FILE", "COUNTERSIGN_CLIENT_CERTIFICATE",
         "COUNTERSIGN_CLIENT_KEY"};
-    for (size_t i = 0; i < LINK_FILES; i++) {
+    for (size_t i = 0; i < SETTINGS_FILES; i++) {
         CS_TRY(copy_variable(names[i], l->files[i], err));
         if (l->files[i][0] != '\0' && access(l->files[i], R_OK) != 0)
             return cs_err_set(err, CS_INVALID, "the file that %s names cannot be read: %s",
                               names[i], strerror(errno));
     }
-    if ((l->files[LINK_CERTIFICATE][0] == '\0') != (l->files[LINK_KEY][0] == '\0'))
+    if ((l->files[SETTINGS_CERTIFICATE][0] == '\0') != (l->files[SETTINGS_KEY][0] == '\0'))
         return cs_err_set(err, CS_INVALID, "%s and %s belong together: set both or neither",
-                          names[LINK_CERTIFICATE], names[LINK_KEY]);
+                          names[SETTINGS_CERTIFICATE], names[SETTINGS_KEY]);
     return CS_OK;
 }
 
-static enum cs_rc read_timeout(struct link *l, struct cs_err *err)
+static enum cs_rc read_timeout(struct gateway_settings *l, struct cs_err *err)
 {
     static const char name[] = "COUNTERSIGN_PKCS11_TIMEOUT";
     static const struct {
@@ -155,7 +158,7 @@ static enum cs_rc read_timeout(struct link *l, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc read_key_filter(struct link *l, struct cs_err *err)
+static enum cs_rc read_key_filter(struct gateway_settings *l, struct cs_err *err)
 {
     static const char slug[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
     const char *key = variable("COUNTERSIGN_PKCS11_KEY");
@@ -170,22 +173,22 @@ static enum cs_rc read_key_filter(struct link *l, struct cs_err *err)
     return CS_OK;
 }
 
-bool link_needs_no_pin(void)
+bool settings_needs_no_pin(void)
 {
     return variable("COUNTERSIGN_TOKEN")[0] != '\0' ||
            variable("COUNTERSIGN_TOKEN_FILE")[0] != '\0';
 }
 
-enum cs_rc link_init(struct link *out, struct cs_err *err)
+enum cs_rc settings_init(struct gateway_settings *out, struct cs_err *err)
 {
     const struct cs_bytes id = trimmed(cs_bytes_str(variable("COUNTERSIGN_ORGANIZATION_ID")));
     const char *token = variable("COUNTERSIGN_TOKEN");
-    link_done(out);
+    settings_done(out);
     CS_TRY(read_url(out, err));
     CS_TRY(read_tls_files(out, err));
     CS_TRY(read_timeout(out, err));
     CS_TRY(read_key_filter(out, err));
-    if (id.len > 0 && !link_is_id(id))
+    if (id.len > 0 && !settings_is_id(id))
         return cs_err_set(err, CS_INVALID,
                           "COUNTERSIGN_ORGANIZATION_ID: the organisation's id is expected, a UUID");
     memcpy(out->organization, id.ptr, id.len);
@@ -194,24 +197,24 @@ enum cs_rc link_init(struct link *out, struct cs_err *err)
     return copy_variable("COUNTERSIGN_TOKEN_FILE", out->token_file, err);
 }
 
-enum cs_rc link_take_pin(struct link *l, struct cs_bytes pin, struct cs_err *err)
+enum cs_rc settings_apply_pin(struct gateway_settings *l, struct cs_bytes pin, struct cs_err *err)
 {
     pin = trimmed(pin);
     if (pin.len == 0 || cs_bytes_eq(pin, cs_bytes_str("CONFIG")))
         return CS_OK;
-    if (pin.len >= LINK_ID && pin.ptr[LINK_ID - 1] == ':' &&
-        link_is_id(cs_bytes(pin.ptr, LINK_ID - 1))) {
-        memcpy(l->organization, pin.ptr, LINK_ID - 1);
-        pin = cs_bytes(pin.ptr + LINK_ID, pin.len - LINK_ID);
+    if (pin.len >= SETTINGS_ID && pin.ptr[SETTINGS_ID - 1] == ':' &&
+        settings_is_id(cs_bytes(pin.ptr, SETTINGS_ID - 1))) {
+        memcpy(l->organization, pin.ptr, SETTINGS_ID - 1);
+        pin = cs_bytes(pin.ptr + SETTINGS_ID, pin.len - SETTINGS_ID);
     }
     memset(l->token_file, 0, sizeof(l->token_file));
     return set_token(l, pin, "the PIN", err);
 }
 
-static enum cs_rc read_token(struct link *l, struct cs_err *err)
+static enum cs_rc read_token(struct gateway_settings *l, struct cs_err *err)
 {
     static const char from[] = "the file that COUNTERSIGN_TOKEN_FILE names";
-    char text[2 * LINK_TOKEN];
+    char text[2 * SETTINGS_TOKEN];
     size_t n = 0;
     CS_AUTO_FD fd = open(l->token_file, O_RDONLY | O_CLOEXEC);
     if (fd < 0 || cs_fd_read_full(fd, text, sizeof(text), &n, NULL) != CS_OK)
@@ -221,7 +224,7 @@ static enum cs_rc read_token(struct link *l, struct cs_err *err)
     return rc;
 }
 
-enum cs_rc link_complete(struct link *l, struct cs_err *err)
+enum cs_rc settings_complete(struct gateway_settings *l, struct cs_err *err)
 {
     if (l->token_file[0] != '\0')
         CS_TRY(read_token(l, err));
@@ -236,13 +239,13 @@ enum cs_rc link_complete(struct link *l, struct cs_err *err)
     return CS_OK;
 }
 
-bool link_same(const struct link *a, const struct link *b)
+bool settings_same_caller(const struct gateway_settings *a, const struct gateway_settings *b)
 {
     return strcasecmp(a->organization, b->organization) == 0 &&
            CRYPTO_memcmp(a->token, b->token, sizeof(a->token)) == 0;
 }
 
-void link_done(struct link *l)
+void settings_done(struct gateway_settings *l)
 {
     OPENSSL_cleanse(l, sizeof(*l));
 }

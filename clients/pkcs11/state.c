@@ -71,7 +71,7 @@ CK_RV state_session(const struct state *s, CK_SESSION_HANDLE handle, struct sess
 void state_logout(struct state *s)
 {
     s->logged_in = false;
-    link_done(&s->user);
+    settings_done(&s->user);
 }
 
 void state_close(struct state *s, struct session *session)
@@ -96,34 +96,35 @@ void state_clear(struct state *s)
     *s = (struct state){.last_session = s->last_session, .last_object = s->last_object};
 }
 
-const struct link *state_caller(const struct state *s)
+const struct gateway_settings *state_caller(const struct state *s)
 {
     if (s->logged_in)
         return &s->user;
     return s->needs_pin ? NULL : &s->environment;
 }
 
-static bool has_objects(const struct state *s, const struct link *who)
+static bool has_objects(const struct state *s, const struct gateway_settings *who)
 {
-    return s->objects != NULL && (link_same(who, &s->owner) || !CS_GUARD("pkcs11-own-objects"));
+    return s->objects != NULL &&
+           (settings_same_caller(who, &s->owner) || !CS_GUARD("pkcs11-own-objects"));
 }
 
 const struct objects *state_objects(const struct state *s)
 {
-    const struct link *who = state_caller(s);
+    const struct gateway_settings *who = state_caller(s);
     return who != NULL && has_objects(s, who) ? s->objects : NULL;
 }
 
-CK_RV state_load(struct state *s, const struct link *who, CK_RV refused)
+CK_RV state_load(struct state *s, const struct gateway_settings *who, CK_RV refused)
 {
     struct cs_err err = {0};
     struct objects *made = NULL;
     json_auto_t *answer = NULL;
     if (s->wrong.rc != CS_OK)
-        return say_failure(&s->wrong, CKR_DEVICE_ERROR);
+        return diag_failure(&s->wrong, CKR_DEVICE_ERROR);
     if (has_objects(s, who))
         return CKR_OK;
-    AUTO_LINK mine = *who;
+    AUTO_SETTINGS mine = *who;
     release_lock();
     const enum cs_rc rc = request_policies(&mine, &answer, &err);
     acquire_lock();
@@ -132,7 +133,7 @@ CK_RV state_load(struct state *s, const struct link *who, CK_RV refused)
     if (has_objects(s, &mine)) /* another thread loaded them; keep its handles valid */
         return CKR_OK;
     if (rc != CS_OK || objects_new(answer, s->last_object + 1, &made, &err) != CS_OK)
-        return say_failure(&err, refused);
+        return diag_failure(&err, refused);
     objects_free(s->objects);
     s->objects = made;
     s->owner = mine;

@@ -30,11 +30,11 @@ struct state {
     /* An error in the environment variables. It is reported at login or at a search, because
      * libp11 0.4.12 hangs if a session cannot be opened. */
     struct cs_err wrong;
-    struct link environment;
+    struct gateway_settings environment;
     bool logged_in;
-    struct link user;        /* set by the last login */
-    struct objects *objects; /* NULL until fetched */
-    struct link owner;       /* the caller for whom 'objects' was fetched */
+    struct gateway_settings user;  /* set by the last login */
+    struct objects *objects;       /* NULL until fetched */
+    struct gateway_settings owner; /* the caller for whom 'objects' was fetched */
     struct session *sessions;
     size_t n_sessions;
     CK_SESSION_HANDLE last_session;
@@ -62,10 +62,10 @@ void state_logout(struct state *s);
 /* Resets everything except the handle counters, so that handles are never reused. */
 void state_clear(struct state *s);
 /* Returns the settings for calling the gateway now, or NULL if a login is required. */
-const struct link *state_caller(const struct state *s);
+const struct gateway_settings *state_caller(const struct state *s);
 /* Returns the current caller's objects, or NULL if they have not been fetched. */
 const struct objects *state_objects(const struct state *s);
 /* Fetches the objects of 'who' unless they are already loaded. Releases the lock during the call
  * to the gateway, so sessions and anything else read earlier may be gone afterwards. On failure,
  * prints the reason and returns the result of diag_failure with 'refused'. */
-CK_RV state_load(struct state *s, const struct link *who, CK_RV refused);
+CK_RV state_load(struct state *s, const struct gateway_settings *who, CK_RV refused);

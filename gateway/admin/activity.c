@@ -19,7 +19,7 @@ static bool reject_query(struct call *c, const char *field, const char *what)
     return false;
 }
 
-static bool read_author(struct call *c, struct history_query *q)
+static bool read_author(struct call *c, struct change_diff_query *q)
 {
     struct view_entity e;
     const char *slug = http_query(c->http, "user");
@@ -32,7 +32,7 @@ static bool read_author(struct call *c, struct history_query *q)
     return q->user_id != NULL || reject_query(c, "user", "no memory");
 }
 
-static bool read_kind(struct call *c, struct history_query *q)
+static bool read_kind(struct call *c, struct change_diff_query *q)
 {
     const char *name = http_query(c->http, "kind");
     const struct cs_kind *k = name == NULL ? NULL : cs_kind_at(name);
@@ -45,16 +45,16 @@ static bool read_kind(struct call *c, struct history_query *q)
            reject_query(c, "kind", "a kind as routes name it is expected, such as SigningPolicies");
 }
 
-static bool read_query(struct call *c, struct history_query *q)
+static bool read_query(struct call *c, struct change_diff_query *q)
 {
     const char *log = http_query(c->http, "log");
     int64_t limit = PAGE;
     if (!query_number(http_query(c->http, "limit"), 1, MOST, PAGE, &limit))
         return reject_query(c, "limit", "a number from 1 to 100 is expected");
-    if (!query_moment(http_query(c->http, "from"), false, &q->from_ms))
+    if (!query_time(http_query(c->http, "from"), false, &q->from_ms))
         return reject_query(
             c, "from", "a day like 2026-12-31, or a moment like 2026-12-31T23:59:59Z, is expected");
-    if (!query_moment(http_query(c->http, "to"), true, &q->to_ms))
+    if (!query_time(http_query(c->http, "to"), true, &q->to_ms))
         return reject_query(
             c, "to", "a day like 2026-12-31, or a moment like 2026-12-31T23:59:59Z, is expected");
     q->limit = (size_t)limit;
@@ -65,7 +65,7 @@ static bool read_query(struct call *c, struct history_query *q)
 
 /* Selects one entity or the whole organization. On failure it answers the call and returns
  * false. */
-static bool read_subject(struct call *c, struct view_entity *e, struct history_query *q)
+static bool read_subject(struct call *c, struct view_entity *e, struct change_diff_query *q)
 {
     const struct subject nothing = {0};
     if (c->route.id == ROUTE_CHANGES) {
@@ -81,16 +81,16 @@ static bool read_subject(struct call *c, struct view_entity *e, struct history_q
     return true;
 }
 
-void activity_end(struct call *c)
+void handle_activity(struct call *c)
 {
     struct view_entity e;
     struct cs_err err = {0};
-    struct history_query q = {.limit = PAGE};
+    struct change_diff_query q = {.limit = PAGE};
     json_t *changes = NULL;
     const char *next = NULL;
     if (!read_subject(c, &e, &q) || !read_query(c, &q))
         return;
-    err.rc = history_read(c, &q, &changes, &next, &err);
+    err.rc = change_diff_list(c, &q, &changes, &next, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return;

@@ -18,7 +18,7 @@ static bool decode(struct call *c, const char *text, ProtobufCBinaryData *out)
     return out->data != NULL;
 }
 
-void signatures_read(struct call *c, json_t *from, Cs__Config__ConfigChanged *m)
+void admin_signatures_read(struct call *c, json_t *from, Cs__Config__ConfigChanged *m)
 {
     size_t i = 0;
     json_t *s = NULL;

@@ -7,4 +7,4 @@
 
 /* Sets the signatures of 'm' from the member "signatures" of 'from', in the call's arena.
  * Malformed entries are not added. */
-void signatures_read(struct call *c, json_t *from, Cs__Config__ConfigChanged *m);
+void admin_signatures_read(struct call *c, json_t *from, Cs__Config__ConfigChanged *m);

@@ -33,27 +33,27 @@ enum {
     TIMEOUT_MS = 120000
 };
 
-struct samples {
+struct artifact_dry_run {
     char parser[512];
     struct roots *roots;
     atomic_int busy;
 };
 
-struct samples *samples_open(const char *trusted_roots)
+struct artifact_dry_run *artifact_dry_run_open(const char *trusted_roots)
 {
     struct cs_err err = {0};
-    struct samples *s = cs_calloc(1, sizeof(*s));
+    struct artifact_dry_run *s = cs_calloc(1, sizeof(*s));
     if (s == NULL)
         return NULL;
     if (child_path("countersign-parser", s->parser, sizeof(s->parser), &err) == CS_OK &&
         roots_open(trusted_roots, "", &s->roots, &err) == CS_OK)
         return s;
     cs_log_warn("samples.off", CS_KS("detail", err.msg));
-    samples_close(s);
+    artifact_dry_run_close(s);
     return NULL;
 }
 
-void samples_close(struct samples *s)
+void artifact_dry_run_close(struct artifact_dry_run *s)
 {
     if (s == NULL)
         return;
@@ -163,7 +163,7 @@ static void sample_gone(struct call *c)
 
 static const struct body_sink sample_sink = {.body = sample_body, .gone = sample_gone};
 
-void sample_begin(struct call *c)
+void begin_artifact_dry_run(struct call *c)
 {
     struct sample *s = cs_arena_alloc(c->a, sizeof(*s));
     if (s == NULL) {
@@ -176,7 +176,7 @@ void sample_begin(struct call *c)
     s->c = c;
     s->text = CS_BUF_INIT(MAX_TEXT);
     s->draft.fd = -1;
-    s->limit = quota_file(c);
+    s->limit = quota_max_file_size(c);
     c->upload = s;
     c->sink = &sample_sink;
     const struct multipart_sink sink = {
@@ -192,7 +192,7 @@ void sample_begin(struct call *c)
 static enum cs_rc run_parser(struct sample *s, struct cs_arena *a, struct cs_bytes *manifest,
                              struct cs_err *err)
 {
-    struct samples *all = s->c->g->samples;
+    struct artifact_dry_run *all = s->c->g->samples;
     struct cs_blob_draft room = {.fd = -1};
     struct ProtobufCMessage *m = NULL;
     CS_AUTO_FD roots = -1;
@@ -216,17 +216,17 @@ static enum cs_rc run_parser(struct sample *s, struct cs_arena *a, struct cs_byt
     return CS_OK;
 }
 
-static enum cs_rc inspect_to_json(struct sample *s, const struct inside_wish *w, json_t *j,
+static enum cs_rc inspect_to_json(struct sample *s, const struct contents_filter *w, json_t *j,
                                   struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
-    struct cs_survey survey;
+    struct cs_summary survey;
     struct cs_bytes manifest;
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(run_parser(s, a, &manifest, err));
-    CS_TRY(cs_survey_read(manifest, NULL, a, &survey, err));
-    return inside_put(s->c, j, &survey, w, err);
+    CS_TRY(cs_summary_read(manifest, NULL, a, &survey, err));
+    return contents_json_add(s->c, j, &survey, w, err);
 }
 
 static bool finish_body(struct sample *s)
@@ -243,12 +243,12 @@ static bool finish_body(struct sample *s)
     return false;
 }
 
-void sample_end(struct call *c)
+void handle_artifact_dry_run(struct call *c)
 {
     struct sample *s = c->upload;
-    struct inside_wish w;
+    struct contents_filter w;
     struct cs_err err = {0};
-    if (!finish_body(s) || !inside_read(c, &w))
+    if (!finish_body(s) || !contents_json_read_filter(c, &w))
         return;
     json_t *j = json_object();
     if (atomic_fetch_add(&c->g->samples->busy, 1) < AT_ONCE)

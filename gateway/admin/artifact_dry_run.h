@@ -3,11 +3,11 @@
 #pragma once
 #include "gateway.h"
 
-struct samples;
+struct artifact_dry_run;
 
 /* Locates the parser and loads the trusted roots; 'trusted_roots' is passed to roots_open
  * (lib/inspect/roots.h). If the parser is not next to this program or the roots cannot be read, it
  * logs a warning and returns NULL, which disables dry runs. */
-struct samples *samples_open(const char *trusted_roots);
+struct artifact_dry_run *artifact_dry_run_open(const char *trusted_roots);
 /* Frees the state. Accepts NULL. */
-void samples_close(struct samples *s);
+void artifact_dry_run_close(struct artifact_dry_run *s);

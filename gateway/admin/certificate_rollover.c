@@ -57,7 +57,7 @@ static enum cs_rc keep_draft(struct call *c, const struct changes *ch, struct cs
  * and nothing else. */
 static enum cs_rc take_over(struct call *c, const struct view_entity *e, struct cs_err *err)
 {
-    struct building b;
+    struct entity_build b;
     struct changes *ch = cs_arena_alloc(c->a, sizeof(*ch));
     const struct cs_kind *k = cs_kind_of((int)e->kind);
     const struct cs_build_head head = {.kind = (int)e->kind, .id = e->id, .body = e->body};
@@ -65,12 +65,12 @@ static enum cs_rc take_over(struct call *c, const struct view_entity *e, struct 
     if (ch == NULL || words == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(load_author(c, e, err));
-    CS_TRY(building_begin(c, ch, &b, err));
-    CS_TRY(cs_build_words(&b.b, &head, words, err));
+    CS_TRY(entity_build_begin(c, ch, &b, err));
+    CS_TRY(cs_build_export(&b.b, &head, words, err));
     CS_TRY(cs_build_entity(&b.b, k, c->route.organization, words, err));
     if (ch->n == 0)
         return CS_OK;
-    if (changes_unsigned(c, ch) > 0)
+    if (changes_missing_signatures(c, ch) > 0)
         return keep_draft(c, ch, err);
     const struct config_write write = {.changes = ch->list, .n = ch->n};
     const enum cs_rc rc = config_writer_apply(c->g->writer, c->db, &write, err);
@@ -106,7 +106,7 @@ static void roll_over_certificate(struct gateway *g, const struct view_entity *e
     call_release_db(&c);
 }
 
-int64_t successors_take_over(void *gateway)
+int64_t certificate_rollover_tick(void *gateway)
 {
     struct gateway *g = gateway;
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);

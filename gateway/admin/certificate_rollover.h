@@ -5,4 +5,4 @@
 
 /* Performs the rollovers that are due. A change that needs administrators' signatures becomes a
  * single draft. This is a periodic.h callback; it returns the milliseconds until the next call. */
-int64_t successors_take_over(void *gateway);
+int64_t certificate_rollover_tick(void *gateway);

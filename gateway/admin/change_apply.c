@@ -33,7 +33,7 @@ struct changes *changes_new(struct call *c)
     return ch;
 }
 
-void changes_bad(struct changes *ch, const char *what, const char *why)
+void changes_add_error(struct changes *ch, const char *what, const char *why)
 {
     json_t *list = json_object_get(ch->errors, what);
     if (list == NULL) {
@@ -82,7 +82,7 @@ static const char *refuse_new_person(struct call *c, const char *user_id)
     const struct subject nothing = {0};
     if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, user_id, true, c->a, &e, NULL) ==
         CS_OK)
-        return permits_refuse_person(c, (const Cs__Config__User *)e.message);
+        return change_permissions_check_user(c, (const Cs__Config__User *)e.message);
     return authorize(c->who.user, ACTION_CHANGE_PEOPLE, &nothing) ? NULL
                                                                   : "people are not your affair";
 }
@@ -94,7 +94,8 @@ static bool permitted(struct call *c, const struct changes *ch)
     for (size_t i = 0; i < ch->n; i++) {
         const ProtobufCMessage *body = body_of(c, ch->list[i]);
         struct view_entity e = {.kind = ch->list[i]->kind, .message = body};
-        const char *why = body == NULL ? "it cannot be read" : permits_refuse(c, ch->list[i], body);
+        const char *why =
+            body == NULL ? "it cannot be read" : change_permissions_check(c, ch->list[i], body);
         if (why != NULL)
             json_object_set_new(errors, body == NULL ? "?" : view_slug(&e), json_pack("[s]", why));
     }
@@ -127,11 +128,11 @@ static const Cs__Config__SigningPolicy *policy_of(struct call *c,
                : NULL;
 }
 
-unsigned changes_unsigned(struct call *c, const struct changes *ch)
+unsigned changes_missing_signatures(struct call *c, const struct changes *ch)
 {
     unsigned most = 0;
-    cs_live_look_now(c->g->live);
-    CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
+    cs_reloader_poll_now(c->g->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(c->g->live);
     for (size_t i = 0; i < ch->n; i++) {
         const Cs__Config__SigningPolicy *p = policy_of(c, ch->list[i]);
         const unsigned missing =
@@ -141,7 +142,7 @@ unsigned changes_unsigned(struct call *c, const struct changes *ch)
     return most;
 }
 
-bool changes_late(struct call *c, const struct changes *ch)
+bool changes_expired(struct call *c, const struct changes *ch)
 {
     for (size_t i = 0; i < ch->n; i++) {
         const Cs__Config__SigningPolicy *p = policy_of(c, ch->list[i]);
@@ -155,8 +156,8 @@ bool changes_late(struct call *c, const struct changes *ch)
  * than when signing fails. The scheduler, the notifier and keyd repeat this check. */
 static bool check_signatures(struct call *c, const struct changes *ch)
 {
-    cs_live_look_now(c->g->live);
-    CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
+    cs_reloader_poll_now(c->g->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(c->g->live);
     json_t *errors = json_object();
     struct cs_err first = {0};
     for (size_t i = 0; i < ch->n; i++) {
@@ -198,9 +199,9 @@ static bool wait_until_sent(struct call *c, const struct changes *ch)
 {
     const int64_t until = cs_monotonic_ms() + VIEW_MS;
     const bool sent =
-        relay_sent(c->g->relay, SENT_MS + (int)ch->n * EACH_MS) || !CS_GUARD("gateway-applied");
+        relay_flush(c->g->relay, SENT_MS + (int)ch->n * EACH_MS) || !CS_GUARD("gateway-applied");
     if (!sent)
-        revocations_look(c->g->revocations);
+        revocations_poll_now(c->g->revocations);
     for (size_t i = 0; sent && i < ch->n; i++) {
         const int64_t left = until - cs_monotonic_ms();
         view_wait(c->g->view, ch->list[i]->entity_id, ch->list[i]->revision,
@@ -212,7 +213,7 @@ static bool wait_until_sent(struct call *c, const struct changes *ch)
 static enum cs_rc write_all(struct call *c, struct changes *ch, struct cs_err *err)
 {
     CS_TRY(renames_record(c, ch, err));
-    const struct persons persons = {
+    const struct distinct_people_input persons = {
         .changes = ch->list, .n_changes = ch->n, .people = ch->people, .n_people = ch->n_people};
     char client[CALLER_ADDRESS];
     const struct config_write write = {.changes = ch->list,
@@ -223,7 +224,7 @@ static enum cs_rc write_all(struct call *c, struct changes *ch, struct cs_err *e
                                        .n_webhooks = ch->n_webhooks,
                                        .client = client};
     access_client(c, client);
-    CS_TRY(persons_check(c, c->db, &persons, err));
+    CS_TRY(distinct_people_check(c, c->db, &persons, err));
     return config_writer_apply(c->g->writer, c->db, &write, err);
 }
 
@@ -239,7 +240,7 @@ static bool reject_restricted_token(struct call *c)
     return true;
 }
 
-bool changes_make(struct call *c, struct changes *ch, bool *sent)
+bool changes_apply(struct call *c, struct changes *ch, bool *sent)
 {
     struct cs_err err = {0};
     if (reject_restricted_token(c))
@@ -259,9 +260,9 @@ bool changes_make(struct call *c, struct changes *ch, bool *sent)
         answer_error(c, &err);
         return false;
     }
-    const unsigned missing = ch->may_wait ? changes_unsigned(c, ch) : 0;
+    const unsigned missing = ch->may_wait ? changes_missing_signatures(c, ch) : 0;
     if (missing > 0) {
-        drafts_keep(c, ch, missing);
+        drafts_create(c, ch, missing);
         return false;
     }
     return check_signatures(c, ch) && changes_commit(c, ch, sent);

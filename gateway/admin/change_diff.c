@@ -24,9 +24,9 @@ enum { ROWS = 100, MOST_READ = 2000, MOST_MISSED = 20, REVISION = 24 };
 
 struct history {
     struct call *c;
-    const struct history_query *q;
+    const struct change_diff_query *q;
     struct cs_build *b; /* resolves ids to names */
-    struct logged_event *logged;
+    struct audit_leaf *logged;
     size_t n_logged;
 };
 
@@ -109,8 +109,8 @@ static void compare_definitions(const struct history *h, const struct cs_kind *k
 {
     for (const struct cs_field *f = k->fields; f->name != NULL; f++) {
         char name[ENTITY_NAME];
-        const char *old = before == NULL ? "" : cs_field_show(f, before, h->c->a);
-        const char *new = after == NULL ? "" : cs_field_show(f, after, h->c->a);
+        const char *old = before == NULL ? "" : cs_field_format(f, before, h->c->a);
+        const char *new = after == NULL ? "" : cs_field_format(f, after, h->c->a);
         if (f->kind == CS_FIELD_OBJECTS || old == NULL || new == NULL || strcmp(old, new) == 0)
             continue;
         entity_name(f->name, name);
@@ -157,7 +157,7 @@ static const void *definition_of(const struct history *h, const struct cs_kind *
 {
     const struct cs_build_head head = {.kind = k->kind, .body = body};
     void *words = body.ptr == NULL ? NULL : cs_arena_alloc(h->c->a, k->size);
-    if (words == NULL || cs_build_words(h->b, &head, words, NULL) != CS_OK)
+    if (words == NULL || cs_build_export(h->b, &head, words, NULL) != CS_OK)
         return NULL;
     if (k->kind ==
         CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK) { /* old revisions have a plaintext URL */
@@ -210,8 +210,8 @@ static enum cs_rc fields_of(const struct history *h, const struct revision *r, j
         compare_freezes((const Cs__Config__Freeze *)parsed(h, r->kind, before),
                         (const Cs__Config__Freeze *)parsed(h, r->kind, r->body), out);
     if (r->change != NULL && r->change->rename != NULL)
-        add_field(out, "name", names_text(h->c, r->change->rename->old_name),
-                  names_text(h->c, r->change->rename->new_name));
+        add_field(out, "name", user_names_decrypt(h->c, r->change->rename->old_name),
+                  user_names_decrypt(h->c, r->change->rename->new_name));
     compare_hidden(r->kind, parsed(h, r->kind, before), parsed(h, r->kind, after), out);
     if (r->kind == CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK)
         compare_webhook_urls(h, before, after, out);
@@ -227,7 +227,7 @@ static void put_author(const struct history *h, json_t *j, const struct revision
     const Cs__Common__Principal *by = r->change->changed_by;
     const struct cs_value v[] = {CS_VT(r->event_id)};
     if (by != NULL && by->user_id[0] != '\0')
-        json_object_set_new(j, "by", names_person(h->c, by->user_id));
+        json_object_set_new(j, "by", user_names_json(h->c, by->user_id));
     if (by != NULL && by->session_id[0] != '\0')
         json_object_set_new(j, "with", json_string("session"));
     else if (by != NULL && view_get(h->c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN,
@@ -246,7 +246,7 @@ static void put_signers(const struct history *h, json_t *j, const struct revisio
         r->kind == CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE ? "Freeze" : "SigningPolicy";
     if (r->change->n_signatures == 0)
         return;
-    CS_AUTO(cs_trust) trust = cs_live_trust(h->c->g->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(h->c->g->live);
     json_t *list = json_array();
     if (cs_evidence_administrators(trust, kind, r->change, r->at_ms, names) > 0) {
         for (const char *p = names; *p != '\0'; p += strspn(p, ", ")) {
@@ -316,7 +316,7 @@ static bool matches_query(const struct history *h, struct revision *r, struct cs
 static enum cs_rc read_rows(const struct history *h, const struct query_cursor *at,
                             struct cs_rows *rows, struct cs_err *err)
 {
-    const struct history_query *q = h->q;
+    const struct change_diff_query *q = h->q;
     const struct cs_value v[] = {
         CS_VT(q->entity_id == NULL ? h->c->route.organization : q->entity_id),
         CS_VI(at->at_ms),
@@ -376,10 +376,10 @@ static enum cs_rc read_page(const struct history *h, struct query_cursor *at, js
     return CS_OK;
 }
 
-enum cs_rc history_would(struct call *c, const Cs__Config__ConfigChanged *m, json_t *out,
-                         struct cs_err *err)
+enum cs_rc change_diff_preview(struct call *c, const Cs__Config__ConfigChanged *m, json_t *out,
+                               struct cs_err *err)
 {
-    struct building b;
+    struct entity_build b;
     const struct history h = {.c = c, .b = &b.b};
     const struct revision r = {.entity_id = m->entity_id,
                                .number = m->revision,
@@ -390,17 +390,17 @@ enum cs_rc history_would(struct call *c, const Cs__Config__ConfigChanged *m, jso
     bool first = false;
     json_t *fields = json_array();
     json_object_set_new(out, "fields", fields);
-    CS_TRY(building_begin(c, NULL, &b, err));
+    CS_TRY(entity_build_begin(c, NULL, &b, err));
     b.port.known = NULL;
     if (e.message != NULL && cs_kind_of(r.kind)->parent == CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT)
         answer_set(out, "project", cs_build_slug(h.b, view_parent(&e)));
     return fields_of(&h, &r, fields, &first, err);
 }
 
-enum cs_rc history_read(struct call *c, const struct history_query *q, json_t **out,
-                        const char **next, struct cs_err *err)
+enum cs_rc change_diff_list(struct call *c, const struct change_diff_query *q, json_t **out,
+                            const char **next, struct cs_err *err)
 {
-    struct building b;
+    struct entity_build b;
     struct history h = {.c = c, .q = q};
     struct query_cursor at = {.at_ms = q->to_ms == 0 ? INT64_MAX - 1 : q->to_ms, .id = "~"};
     bool more = false;
@@ -408,10 +408,10 @@ enum cs_rc history_read(struct call *c, const struct history_query *q, json_t **
     if (q->cursor != NULL && !query_cursor_parse(q->cursor, &at))
         return cs_err_code(err, CS_INVALID, "query.value",
                            "cursor: the value of 'next' of the page before is expected");
-    CS_TRY(building_begin(c, NULL, &b, err));
+    CS_TRY(entity_build_begin(c, NULL, &b, err));
     b.port.known = NULL; /* current names and addresses are not part of a revision */
     h.b = &b.b;
-    if (q->log && logged_events(c, q->entity_id, &h.logged, &h.n_logged, NULL) != CS_OK)
+    if (q->log && audit_leaves_find(c, q->entity_id, &h.logged, &h.n_logged, NULL) != CS_OK)
         h.n_logged = 0;
     json_t *list = json_array();
     const enum cs_rc rc = read_page(&h, &at, list, &more, err);
@@ -427,7 +427,7 @@ enum cs_rc history_read(struct call *c, const struct history_query *q, json_t **
 
 /* --- concurrent changes ----------------------------------------------------------------------- */
 
-void history_etag(struct call *c, const struct view_entity *is)
+void change_diff_set_etag(struct call *c, const struct view_entity *is)
 {
     char etag[REVISION];
     cs_ignore(cs_strf(etag, sizeof(etag), NULL, "\"%llu\"", (unsigned long long)is->revision),
@@ -435,7 +435,7 @@ void history_etag(struct call *c, const struct view_entity *is)
     http_reply_header(c->http, "ETag", etag);
 }
 
-bool history_matches(struct call *c, const struct view_entity *is)
+bool change_diff_check_if_match(struct call *c, const struct view_entity *is)
 {
     struct cs_err err = {0};
     const char *next = NULL;
@@ -444,13 +444,13 @@ bool history_matches(struct call *c, const struct view_entity *is)
     if (seen == NULL || strcmp(seen, "*") == 0 || !CS_GUARD("gateway-if-match"))
         return true;
     seen += strspn(seen, "W/\" ");
-    const struct history_query q = {
+    const struct change_diff_query q = {
         .entity_id = is->id, .above = strtoull(seen, NULL, 10), .limit = MOST_MISSED};
     if (q.above == is->revision)
         return true;
     err.rc = call_take_db(c, &err);
     if (err.rc == CS_OK)
-        err.rc = history_read(c, &q, &changes, &next, &err);
+        err.rc = change_diff_list(c, &q, &changes, &next, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     else

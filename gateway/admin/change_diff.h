@@ -7,7 +7,7 @@
 #include <jansson.h>
 
 /* Selects changes, newest first. Zeroed filters select all changes of the organization. */
-struct history_query {
+struct change_diff_query {
     const char *entity_id; /* NULL: all entities */
     int kind;              /* 0: all kinds */
     const char *user_id;   /* the author; NULL: all users */
@@ -22,16 +22,16 @@ struct history_query {
 /* Stores one page of changes in *out as a JSON array, which the caller releases. *next is the
  * cursor of the next page in the call's arena, or NULL on the last page. Needs c->db. Returns
  * CS_INVALID "query.value" for a malformed cursor. */
-enum cs_rc history_read(struct call *c, const struct history_query *q, json_t **out,
-                        const char **next, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc change_diff_list(struct call *c, const struct change_diff_query *q, json_t **out,
+                            const char **next, struct cs_err *err) CS_MUST_CHECK;
 
 /* Describes a change that is not applied yet. It adds "fields" to 'out', and "project" if the
  * entity is in one. Needs c->db. */
-enum cs_rc history_would(struct call *c, const Cs__Config__ConfigChanged *m, json_t *out,
-                         struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc change_diff_preview(struct call *c, const Cs__Config__ConfigChanged *m, json_t *out,
+                               struct cs_err *err) CS_MUST_CHECK;
 
 /* Sets the response's ETag header to the entity's revision. */
-void history_etag(struct call *c, const struct view_entity *is);
+void change_diff_set_etag(struct call *c, const struct view_entity *is);
 /* Returns true if the call has no If-Match header or names the current revision. Otherwise it
  * answers 412 with the changes since that revision and returns false. */
-bool history_matches(struct call *c, const struct view_entity *is);
+bool change_diff_check_if_match(struct call *c, const struct view_entity *is);

@@ -22,7 +22,7 @@ static bool may(const struct call *c, enum action action)
     return authorize(c->who.user, action, &nothing);
 }
 
-const char *permits_refuse_person(struct call *c, const Cs__Config__User *u)
+const char *change_permissions_check_user(struct call *c, const Cs__Config__User *u)
 {
     if (!may(c, ACTION_CHANGE_PEOPLE))
         return "people are the user administrators' affair";
@@ -34,8 +34,11 @@ const char *permits_refuse_person(struct call *c, const Cs__Config__User *u)
 static const char *refuse_user(const struct change_check *q)
 {
     const char *why =
-        q->before == NULL ? NULL : permits_refuse_person(q->c, (const Cs__Config__User *)q->before);
-    return why != NULL ? why : permits_refuse_person(q->c, (const Cs__Config__User *)q->body);
+        q->before == NULL
+            ? NULL
+            : change_permissions_check_user(q->c, (const Cs__Config__User *)q->before);
+    return why != NULL ? why
+                       : change_permissions_check_user(q->c, (const Cs__Config__User *)q->body);
 }
 
 /* Users other than CI users may manage their own tokens. */
@@ -52,7 +55,7 @@ static const char *refuse_token(const struct change_check *q)
     const Cs__Config__User *u = (const Cs__Config__User *)user.message;
     if (u->is_ci && u->n_roles == 0 && strcmp(u->responsible_user_id, q->c->who.user->id) == 0)
         return NULL; /* a CI user's owner manages its tokens */
-    return permits_refuse_person(q->c, u);
+    return change_permissions_check_user(q->c, u);
 }
 
 static bool in(char *const *ids, size_t n, const char *id)
@@ -106,7 +109,7 @@ static bool approver_trusts_more(const Cs__Config__SigningPolicy *now,
     size_t i = 0;
     while (now != NULL && i < now->n_approvers && strcmp(now->approvers[i]->user_id, me) != 0)
         i++;
-    return now != NULL && i < now->n_approvers && build_rules_grew(before, now);
+    return now != NULL && i < now->n_approvers && ci_claims_rules_added(before, now);
 }
 
 static const char *refuse_policy(const struct change_check *q)
@@ -137,8 +140,8 @@ static const char *refuse_artifact_configuration(const struct change_check *q)
                : "artifact configurations are the project's configurators' affair";
 }
 
-const char *permits_refuse(struct call *c, const Cs__Config__ConfigChanged *m,
-                           const ProtobufCMessage *body)
+const char *change_permissions_check(struct call *c, const Cs__Config__ConfigChanged *m,
+                                     const ProtobufCMessage *body)
 {
     struct view_entity e;
     const bool known = view_get(c->g->view, m->kind, m->entity_id, true, c->a, &e, NULL) == CS_OK;

@@ -9,7 +9,7 @@ void permissions_print(void);
 
 /* Returns NULL if the caller may make the change, and otherwise the reason as static text.
  * 'body' is the parsed body of 'm'. */
-const char *permits_refuse(struct call *c, const Cs__Config__ConfigChanged *m,
-                           const ProtobufCMessage *body);
+const char *change_permissions_check(struct call *c, const Cs__Config__ConfigChanged *m,
+                                     const ProtobufCMessage *body);
 /* Like change_permissions_check, for managing the account and tokens of user 'u'. */
-const char *permits_refuse_person(struct call *c, const struct Cs__Config__User *u);
+const char *change_permissions_check_user(struct call *c, const struct Cs__Config__User *u);

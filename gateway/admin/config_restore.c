@@ -65,7 +65,7 @@ static enum cs_rc lock_and_begin(struct restore *r, struct cs_err *err)
 {
     if (r->has_turn)
         return CS_OK;
-    CS_TRY(outbox_take_turn(r->db, TURN_S, r->record, err));
+    CS_TRY(outbox_lock(r->db, TURN_S, r->record, err));
     r->has_turn = true;
     return cs_db_begin(r->db, err);
 }
@@ -96,7 +96,7 @@ static enum cs_rc insert(struct restore *r, const struct cs_event *e, const stru
                           "UPDATE config_revisions SET is_head=NULL WHERE entity_id=? AND is_head",
                           id, 1, NULL, err));
     if (head && v->read != NULL)
-        CS_TRY(persons_forget(r->db, v->read, err));
+        CS_TRY(personal_data_erase(r->db, v->read, err));
     const struct cs_value row[] = {CS_VT(v->entity_id),
                                    CS_VI(v->revision),
                                    CS_VT(v->organization_id),
@@ -190,7 +190,7 @@ static enum cs_rc restore_record(void *ctx, const struct cs_record *record, stru
 
 static enum cs_rc read_all(struct restore *r, struct cs_err *err)
 {
-    const struct cs_kafka_options k = cs_link_kafka(r->g->options, "countersign-gateway");
+    const struct cs_kafka_options k = cs_connection_kafka(r->g->options, "countersign-gateway");
     const struct cs_kafka_taker taker = {.take = restore_record, .ctx = r, .stop = &r->g->stop};
     struct cs_kafka_stretch all = {.topic = "cs.config", .end = r->end};
     return cs_kafka_read(&k, &all, 1, &taker, err);
@@ -203,7 +203,7 @@ static enum cs_rc finish(struct restore *r, enum cs_rc rc, struct cs_err *err)
     if (r->has_turn && rc != CS_OK)
         cs_db_rollback(r->db);
     if (r->has_turn)
-        outbox_end_turn(r->db, r->record);
+        outbox_unlock(r->db, r->record);
     if (rc == CS_OK && r->returned + r->dropped > 0)
         cs_log_warn("config.returned", CS_KI("revisions", r->returned),
                     CS_KI("not_sent_again", r->dropped),
@@ -213,7 +213,7 @@ static enum cs_rc finish(struct restore *r, enum cs_rc rc, struct cs_err *err)
     return rc;
 }
 
-enum cs_rc returned_all(struct gateway *g, struct cs_err *err)
+enum cs_rc config_restore(struct gateway *g, struct cs_err *err)
 {
     enum cs_rc rc = CS_OK;
     pthread_mutex_lock(&g->returning);

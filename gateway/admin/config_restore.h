@@ -9,4 +9,4 @@ struct gateway;
  * outbox holds no change that is already there. After the first success it returns CS_OK
  * immediately. Returns CS_RETRY while MariaDB or Kafka is unavailable. Any thread may call it,
  * and it can take seconds. */
-enum cs_rc returned_all(struct gateway *g, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc config_restore(struct gateway *g, struct cs_err *err) CS_MUST_CHECK;

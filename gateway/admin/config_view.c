@@ -32,7 +32,7 @@ struct view {
     pthread_mutex_t lock; /* guards everything below */
     pthread_cond_t changed;
     struct node *buckets[BUCKETS];
-    struct reach *reach;
+    struct cs_thaw_scope *reach;
     bool complete;
 };
 
@@ -73,7 +73,7 @@ void view_free(struct view *v)
         }
     }
     if (v != NULL) {
-        reach_free(v->reach);
+        cs_thaw_scope_free(v->reach);
         pthread_cond_destroy(&v->changed);
         pthread_mutex_destroy(&v->lock);
     }
@@ -199,14 +199,14 @@ static enum cs_rc judge_locked(struct view *v, const struct cs_trust *trust,
         if (m->n_signatures > 0 &&
             cs_evidence_administrators(trust, "SigningPolicy", m, 0, NULL) > 0)
             n->e.signed_revision = m->revision;
-        return reach_add(&v->reach, trust, m, p, err);
+        return cs_thaw_scope_add(&v->reach, trust, m, p, err);
     }
     if (m->kind != CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE ||
         (old != NULL && m->revision <= old->e.revision))
         return CS_OK;
     const Cs__Config__Freeze *f = (const Cs__Config__Freeze *)n->e.message;
     n->frozen = !f->thawed;
-    return cs_freeze_judge(trust, v->reach, m, f, old != NULL && old->frozen, err);
+    return cs_freeze_validate(trust, v->reach, m, f, old != NULL && old->frozen, err);
 }
 
 unsigned view_thaw_signatures(struct view *v, const struct cs_trust *trust,
@@ -270,7 +270,7 @@ enum cs_rc view_apply(struct view *v, const struct cs_trust *trust,
 void view_replace(struct view *v, struct view *fresh)
 {
     struct node *buckets[BUCKETS];
-    struct reach *reach = fresh->reach;
+    struct cs_thaw_scope *reach = fresh->reach;
     pthread_mutex_lock(&v->lock);
     for (size_t i = 0; i < BUCKETS; i++) {
         for (struct node *n = fresh->buckets[i]; n != NULL; n = n->next) {

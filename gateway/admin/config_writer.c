@@ -67,7 +67,7 @@ static enum cs_rc seal(struct config_writer *w, ProtobufCMessage *m, Cs__Common_
     cs__common__header__init(h);
     h->event_id = event_id;
     h->event_type = cs_field_text(m->descriptor->name);
-    h->environment = cs_field_text(cs_live_environment(w->o.live));
+    h->environment = cs_field_text(cs_reloader_environment(w->o.live));
     h->aggregate_id = cs_field_text(key);
     h->aggregate_sequence = revision;
     h->producer_id = cs_field_text("gateway");
@@ -82,7 +82,7 @@ static enum cs_rc seal(struct config_writer *w, ProtobufCMessage *m, Cs__Common_
     const struct cs_payload payload = {.type = m->descriptor->name, .bytes = bytes};
     out->key = key;
     out->event_id = event_id;
-    CS_AUTO(cs_signing_key) own = cs_live_key(w->o.live);
+    CS_AUTO(cs_signing_key) own = cs_reloader_key(w->o.live);
     return cs_envelope_seal(own, &payload, 1, a, &out->envelope, err);
 }
 
@@ -107,7 +107,7 @@ static enum cs_rc in_place(struct cs_db *db, const Cs__Config__ConfigChanged *m,
                        2, a, &rows, err));
     if (m->revision > 1 && rows.rows == 0) /* a restored database: the scheduler knows */
         return CS_OK;
-    if (cs_succession_follows(p, rows.rows == 0 ? cs_bytes(NULL, 0) : cs_cell(&rows, 0, 0)))
+    if (cs_revision_order_follows(p, rows.rows == 0 ? cs_bytes(NULL, 0) : cs_cell(&rows, 0, 0)))
         return CS_OK;
     return cs_err_code(
         err, CS_CONFLICT, "policy.misplaced",
@@ -128,7 +128,7 @@ static enum cs_rc insert_revision(struct cs_db *db, const Cs__Config__ConfigChan
     e.message = body;
     memcpy(e.organization, m->organization_id, CS_UUID_TEXT);
     CS_TRY(in_place(db, m, body, a, err));
-    CS_TRY(persons_forget(db, body, err));
+    CS_TRY(personal_data_erase(db, body, err));
     /* The next one after what cs.config told: the rows may lack some (a restored database). That it
      * is beyond the newest row, and that nobody else wrote it, say the table's unique keys. */
     CS_TRY(cs_db_exec(db,
@@ -303,7 +303,7 @@ static enum cs_rc add_registry(struct config_writer *w, struct cs_db *db, const 
 enum cs_rc config_writer_registry(struct config_writer *w, struct cs_db *db, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
-    CS_AUTO(cs_trust) trust = cs_live_trust(w->o.live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(w->o.live);
     char id[CS_UUID_TEXT];
     uint64_t published = 0;
     if (a == NULL)

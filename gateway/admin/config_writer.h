@@ -10,7 +10,7 @@ struct config_writer;
 
 /* Borrowed. */
 struct config_writer_options {
-    struct cs_live *live;
+    struct cs_reloader *live;
     const char *instance;
 };
 struct config_writer *config_writer_new(const struct config_writer_options *o);

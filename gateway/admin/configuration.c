@@ -66,9 +66,9 @@ static void send_all(struct call *c)
         put_signed(one, &all[i]);
         json_array_append_new(list, one);
     }
-    answer_json(
-        c, 200,
-        json_pack("{s:s,s:o}", "environment", cs_live_environment(c->g->live), "entities", list));
+    answer_json(c, 200,
+                json_pack("{s:s,s:o}", "environment", cs_reloader_environment(c->g->live),
+                          "entities", list));
 }
 
 /* --- POST ------------------------------------------------------------------------------------- */
@@ -112,7 +112,7 @@ static void read_change(struct call *c, json_t *from, struct changes *ch)
     Cs__Config__ConfigChanged *m = cs_arena_alloc(c->a, sizeof(*m));
     const char *id = json_string_value(json_object_get(from, "id"));
     if (m == NULL || id == NULL || !cs_uuid_valid(id)) {
-        changes_bad(ch, "changes", "a change without a valid id");
+        changes_add_error(ch, "changes", "a change without a valid id");
         return;
     }
     cs__config__config_changed__init(m);
@@ -123,14 +123,14 @@ static void read_change(struct call *c, json_t *from, struct changes *ch)
     m->deleted = json_is_true(json_object_get(from, "deleted"));
     m->changed_by = &c->who.id;
     if (m->kind == CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE) {
-        changes_bad(ch, id, "freezes have a route of their own");
+        changes_add_error(ch, id, "freezes have a route of their own");
         return;
     }
     if (view_descriptor(m->kind) == NULL || m->revision == 0 ||
         !decode(c, json_string_value(json_object_get(from, "body")), MAX_BODY, &m->body) ||
         cs_message_unpack(view_descriptor(m->kind), cs_field_bytes(&m->body), c->a, &body, &err) !=
             CS_OK) {
-        changes_bad(ch, id, "its kind, revision or body cannot be read");
+        changes_add_error(ch, id, "its kind, revision or body cannot be read");
         return;
     }
     e = (struct view_entity){.kind = m->kind, .revision = m->revision, .message = body};
@@ -138,12 +138,12 @@ static void read_change(struct call *c, json_t *from, struct changes *ch)
     const char *why = !same_organization(c, &e)           ? "it is of another organisation"
                       : strcmp(entity_id_of(&e), id) != 0 ? "the id in its body is another one"
                       : m->deleted                        ? NULL
-                                                          : body_refused(c, &e, &err);
+                                                          : revision_check(c, &e, &err);
     if (why != NULL) {
-        changes_bad(ch, view_slug(&e), why);
+        changes_add_error(ch, view_slug(&e), why);
         return;
     }
-    signatures_read(c, from, m);
+    admin_signatures_read(c, from, m);
     ch->list[ch->n++] = m;
 }
 
@@ -169,11 +169,11 @@ static void read_person(struct call *c, json_t *from, struct changes *ch)
     struct cs_err err = {0};
     char address[CS_MAIL_ADDRESS];
     if (p.user_id == NULL || !cs_uuid_valid(p.user_id) || p.name == NULL || p.email == NULL)
-        changes_bad(ch, "people", "a person needs userId, name and email");
+        changes_add_error(ch, "people", "a person needs userId, name and email");
     else if (p.email[0] != '\0' && cs_mail_address(p.email, address, &err) != CS_OK)
-        changes_bad(ch, "people", cs_arena_printf(c->a, "email %s: %s", p.email, err.msg));
+        changes_add_error(ch, "people", cs_arena_printf(c->a, "email %s: %s", p.email, err.msg));
     else if (CS_GUARD("gateway-person-organization") && !is_own_user(c, ch, p.user_id))
-        changes_bad(ch, "people", "a person is no user of this organisation");
+        changes_add_error(ch, "people", "a person is no user of this organisation");
     else
         ch->people[ch->n_people++] = p;
 }
@@ -194,7 +194,7 @@ static void read_webhook(struct call *c, json_t *from, struct changes *ch)
                         c->a, &e, NULL) == CS_OK &&
                strcmp(e.organization, c->route.organization) == 0;
     if (!ours)
-        changes_bad(ch, "webhooks", "it is no webhook of this organisation");
+        changes_add_error(ch, "webhooks", "it is no webhook of this organisation");
     else
         ch->webhooks[ch->n_webhooks++] = h;
 }
@@ -211,11 +211,11 @@ void configuration_read(struct call *c, const json_t *body, struct changes *ch)
 
 static bool read_all(struct call *c, const json_t *body, struct changes *ch)
 {
-    if (json_array_size(json_object_get(body, "changes")) > CHANGES_MOST ||
-        json_array_size(json_object_get(body, "people")) > CHANGES_MOST ||
+    if (json_array_size(json_object_get(body, "changes")) > CHANGES_MAX ||
+        json_array_size(json_object_get(body, "people")) > CHANGES_MAX ||
         json_array_size(json_object_get(body, "webhooks")) > CHANGES_WEBHOOKS) {
         answer_problem(c, 413, "config.too_many", "changes", "at most %d changes in one call",
-                       CHANGES_MOST);
+                       CHANGES_MAX);
         return false;
     }
     configuration_read(c, body, ch);
@@ -232,7 +232,7 @@ static void change(struct call *c)
     struct changes *ch = changes_new(c);
     if (ch == NULL)
         return;
-    if (read_all(c, c->json, ch) && changes_make(c, ch, &sent)) {
+    if (read_all(c, c->json, ch) && changes_apply(c, ch, &sent)) {
         json_t *list = json_array();
         for (size_t i = 0; i < ch->n; i++)
             json_array_append_new(list, json_pack("{s:s,s:I}", "id", ch->list[i]->entity_id,

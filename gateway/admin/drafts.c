@@ -64,7 +64,7 @@ static json_t *document_of(const struct call *c, const struct changes *ch)
                                         "authorization", ch->webhooks[i].authorization, "secret",
                                         ch->webhooks[i].secret));
     return json_pack("{s:s,s:s,s:s,s:o,s:o,s:o}", "format", "countersign-changes-v1", "environment",
-                     cs_live_environment(c->g->live), "organizationId", c->route.organization,
+                     cs_reloader_environment(c->g->live), "organizationId", c->route.organization,
                      "changes", changes, "people", people, "webhooks", webhooks);
 }
 
@@ -96,7 +96,7 @@ enum cs_rc drafts_put(struct call *c, const struct changes *ch, const char *id, 
     return rc;
 }
 
-void drafts_keep(struct call *c, const struct changes *ch, unsigned missing)
+void drafts_create(struct call *c, const struct changes *ch, unsigned missing)
 {
     struct cs_err err = {0};
     char id[CS_UUID_TEXT];
@@ -141,7 +141,7 @@ static struct changes *changes_of(struct call *c, const struct draft *d)
  * revision numbers. */
 static bool is_outdated(struct call *c, const struct changes *ch)
 {
-    if (changes_late(c, ch))
+    if (changes_expired(c, ch))
         return true;
     for (size_t i = 0; i < ch->n; i++) {
         const uint64_t known = view_known(c->g->view, ch->list[i]->entity_id);
@@ -166,7 +166,7 @@ static json_t *entities_of(struct call *c, const struct changes *ch)
         json_t *j = json_pack("{s:s,s:s,s:s,s:I}", "kind", k->path, "id", ch->list[i]->entity_id,
                               "slug", view_slug(&e), "revision", (json_int_t)ch->list[i]->revision);
         json_array_append_new(list, j);
-        cs_ignore(history_would(c, ch->list[i], j, NULL),
+        cs_ignore(change_diff_preview(c, ch->list[i], j, NULL),
                   "the entity is listed without its fields");
     }
     return list;
@@ -177,11 +177,11 @@ static json_t *describe(struct call *c, const struct draft *d)
     struct changes *ch = changes_of(c, d);
     if (ch == NULL)
         return NULL;
-    json_t *j =
-        json_pack("{s:s,s:o,s:o,s:i,s:o,s:b}", "draftId", d->id, "preparedBy",
-                  names_person(c, d->user_id), "preparedAt", answer_time(d->at_ms),
-                  "signaturesMissing", (int)changes_unsigned(c, ch), "entities", entities_of(c, ch),
-                  "outdated", is_outdated(c, ch) || json_object_size(ch->errors) > 0);
+    json_t *j = json_pack("{s:s,s:o,s:o,s:i,s:o,s:b}", "draftId", d->id, "preparedBy",
+                          user_names_json(c, d->user_id), "preparedAt", answer_time(d->at_ms),
+                          "signaturesMissing", (int)changes_missing_signatures(c, ch), "entities",
+                          entities_of(c, ch), "outdated",
+                          is_outdated(c, ch) || json_object_size(ch->errors) > 0);
     json_decref(ch->errors);
     return j;
 }
@@ -286,7 +286,7 @@ static void apply_draft(struct call *c, const struct draft *d, struct changes *c
     by->user_id = cs_field_text(d->user_id);
     for (size_t i = 0; i < ch->n; i++)
         ch->list[i]->changed_by = by;
-    if (!changes_make(c, ch, &sent))
+    if (!changes_apply(c, ch, &sent))
         return;
     discard(c, d->id);
     cs_log_info("draft.made", CS_KS("draft", d->id), CS_KS("signed_by", c->who.user->slug));
@@ -316,10 +316,10 @@ static void sign_draft(struct call *c, const struct draft *d)
                        "passed: prepare it anew, and discard this one");
     else if ((err.rc = save(c, d, &err)) != CS_OK)
         answer_error(c, &err);
-    else if (changes_unsigned(c, ch) > 0 && CS_GUARD("gateway-draft-signatures"))
+    else if (changes_missing_signatures(c, ch) > 0 && CS_GUARD("gateway-draft-signatures"))
         answer_json(c, 202,
                     json_pack("{s:b,s:s,s:i}", "pending", 1, "draftId", d->id, "signaturesMissing",
-                              (int)changes_unsigned(c, ch)));
+                              (int)changes_missing_signatures(c, ch)));
     else
         apply_draft(c, d, ch);
     json_decref(ch->errors);
@@ -338,7 +338,7 @@ static void one(struct call *c, const struct draft *d)
     }
 }
 
-void drafts_end(struct call *c)
+void handle_drafts(struct call *c)
 {
     const struct subject nothing = {0};
     struct cs_err err = {0};

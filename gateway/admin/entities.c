@@ -23,7 +23,7 @@
 struct entity {
     struct call *c;
     const struct cs_kind *kind;
-    struct building b;
+    struct entity_build b;
     struct changes *changes;
     void *words;
 };
@@ -43,7 +43,7 @@ static bool open_entity(struct call *c, struct entity *e)
         return false;
     e->changes->may_wait = true;
     e->words = cs_arena_alloc(c->a, e->kind->size);
-    err.rc = e->words == NULL ? CS_NOMEM : building_begin(c, e->changes, &e->b, &err);
+    err.rc = e->words == NULL ? CS_NOMEM : entity_build_begin(c, e->changes, &e->b, &err);
     if (err.rc == CS_OK)
         return true;
     answer_error(c, &err);
@@ -114,9 +114,9 @@ static json_t *describe(const struct entity *e, const struct view_entity *is)
         .kind = e->kind->kind, .id = is->id, .body = webhook_urls_visible_body(c, is)};
     const char *project = entity_project(c, is);
     void *words = cs_arena_alloc(c->a, e->kind->size);
-    struct building b = e->b;
+    struct entity_build b = e->b;
     b.b.port = &b.port;
-    if (words == NULL || cs_build_words(&b.b, &head, words, NULL) != CS_OK)
+    if (words == NULL || cs_build_export(&b.b, &head, words, NULL) != CS_OK)
         return NULL;
     json_t *j = entity_json(c, e->kind, words);
     json_object_set_new(j, "id", json_string(is->id));
@@ -136,7 +136,7 @@ static void answer_entity(const struct entity *e, unsigned status, const struct 
         answer_later(e->c, "no memory");
         return;
     }
-    history_etag(e->c, is);
+    change_diff_set_etag(e->c, is);
     answer_json(e->c, status, j);
 }
 
@@ -201,7 +201,7 @@ static bool check_bodies(struct entity *e)
                               &err) != CS_OK)
             continue;
         is.message = body;
-        const char *why = body_refused(e->c, &is, &err);
+        const char *why = revision_check(e->c, &is, &err);
         for (size_t k = 0; k < sizeof(fields) / sizeof(fields[0]); k++)
             field = fields[k].kind == (int)m->kind ? fields[k].field : field;
         if (why == NULL)
@@ -222,12 +222,12 @@ static void apply_definition(struct entity *e, const char *parent, const char *i
     bool sent = false;
     err.rc = cs_build_entity(&e->b.b, e->kind, parent, e->words, &err);
     if (err.rc != CS_OK) {
-        entity_refused(c, e->kind, e->words, e->b.b.at, &err);
+        entity_answer_error(c, e->kind, e->words, e->b.b.at, &err);
         return;
     }
     if (id == NULL)
         id = e->changes->n > 0 ? e->changes->list[0]->entity_id : "";
-    if (!check_bodies(e) || !changes_make(c, e->changes, &sent))
+    if (!check_bodies(e) || !changes_apply(c, e->changes, &sent))
         return;
     if (sent && view_get(c->g->view, (Cs__Config__EntityKind)e->kind->kind, id, false, c->a, &is,
                          NULL) == CS_OK)
@@ -299,14 +299,14 @@ static void update_entity(struct entity *e, const struct view_entity *is)
     struct cs_err err = {0};
     const struct cs_build_head head = {
         .kind = e->kind->kind, .id = is->id, .body = webhook_urls_visible_body(e->c, is)};
-    if (!history_matches(e->c, is) || !keeps_name(e, is))
+    if (!change_diff_check_if_match(e->c, is) || !keeps_name(e, is))
         return;
     /* The builder compares with this body to see whether anything changes. */
     for (size_t i = 0; i < e->b.b.n_heads; i++) {
         if (strcmp(e->b.b.heads[i].id, is->id) == 0)
             e->b.b.heads[i].body = head.body;
     }
-    err.rc = cs_build_words(&e->b.b, &head, e->words, &err);
+    err.rc = cs_build_export(&e->b.b, &head, e->words, &err);
     if (err.rc != CS_OK)
         answer_error(e->c, &err);
     else if (entity_read(e->c, e->kind, e->c->json, true, e->words))
@@ -347,7 +347,7 @@ static bool refers_to(const struct view_entity *e, const char *id)
 static bool add_removal(struct entity *e, const struct view_entity *is)
 {
     Cs__Config__ConfigChanged *m = cs_arena_alloc(e->c->a, sizeof(*m));
-    if (m == NULL || e->changes->n == CHANGES_MOST)
+    if (m == NULL || e->changes->n == CHANGES_MAX)
         return false;
     cs__config__config_changed__init(m);
     m->organization_id = e->c->route.organization;
@@ -399,12 +399,13 @@ static void delete_entity(struct entity *e, const struct view_entity *is)
             "people stay, and so does what they did: disable them, or have them forgotten");
         return;
     }
-    if (!history_matches(e->c, is) || !remove_all(e, is) || !changes_make(e->c, e->changes, &sent))
+    if (!change_diff_check_if_match(e->c, is) || !remove_all(e, is) ||
+        !changes_apply(e->c, e->changes, &sent))
         return;
     answer_json(e->c, sent ? 200 : 202, sent ? json_object() : json_pack("{s:b}", "pending", 1));
 }
 
-void entities_end(struct call *c)
+void handle_entities(struct call *c)
 {
     struct entity e;
     struct view_entity is;

@@ -6,9 +6,9 @@
 
 static enum cs_rc add_revision(void *self, const struct cs_build_revision *r, struct cs_err *err)
 {
-    struct building *b = self;
+    struct entity_build *b = self;
     Cs__Config__ConfigChanged *m = cs_arena_alloc(b->c->a, sizeof(*m));
-    if (m == NULL || b->changes->n == CHANGES_MOST)
+    if (m == NULL || b->changes->n == CHANGES_MAX)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs__config__config_changed__init(m);
     m->organization_id = b->c->route.organization;
@@ -24,8 +24,8 @@ static enum cs_rc add_revision(void *self, const struct cs_build_revision *r, st
 static enum cs_rc add_person(void *self, const char *user_id, const char *name, const char *email,
                              struct cs_err *err)
 {
-    struct building *b = self;
-    if (b->changes->n_people == CHANGES_MOST)
+    struct entity_build *b = self;
+    if (b->changes->n_people == CHANGES_MAX)
         return cs_err_set(err, CS_LIMIT, "too many people");
     b->changes->people[b->changes->n_people++] =
         (struct config_person){.user_id = user_id, .name = name, .email = email};
@@ -35,7 +35,7 @@ static enum cs_rc add_person(void *self, const char *user_id, const char *name, 
 static enum cs_rc store_secret(void *self, const char *token, const char *secret,
                                struct cs_err *err)
 {
-    struct building *b = self;
+    struct entity_build *b = self;
     (void)token;
     b->secret = secret;
     return secret != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
@@ -44,7 +44,7 @@ static enum cs_rc store_secret(void *self, const char *token, const char *secret
 static enum cs_rc load_person(void *self, const char *user_id, const char **name,
                               const char **email, struct cs_err *err)
 {
-    const struct building *b = self;
+    const struct entity_build *b = self;
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(user_id)};
     CS_TRY(call_take_db(b->c, err));
@@ -58,7 +58,7 @@ static enum cs_rc load_person(void *self, const char *user_id, const char **name
 static enum cs_rc add_webhook(void *self, const char *webhook_id, const char *authorization,
                               const char *secret, struct cs_err *err)
 {
-    struct building *b = self;
+    struct entity_build *b = self;
     if (b->changes->n_webhooks == CHANGES_WEBHOOKS)
         return cs_err_set(err, CS_LIMIT, "too many webhooks");
     b->changes->webhooks[b->changes->n_webhooks++] = (struct config_webhook){
@@ -78,32 +78,33 @@ static enum cs_rc no_files(void *self, const char *name, struct cs_buf *out, con
 static void log_change(void *self, const char *change, const char *what, uint64_t revision,
                        const char *detail)
 {
-    const struct building *b = self;
+    const struct entity_build *b = self;
     cs_log_info("config.changed", CS_KS("by", b->c->who.user->slug), CS_KS("change", change),
                 CS_KS("what", what), CS_KI("revision", revision),
                 CS_KS("detail", detail == NULL ? "" : detail));
 }
 
-enum cs_rc building_begin(struct call *c, struct changes *ch, struct building *out,
-                          struct cs_err *err)
+enum cs_rc entity_build_begin(struct call *c, struct changes *ch, struct entity_build *out,
+                              struct cs_err *err)
 {
     struct view_entity *all = NULL;
     size_t n = 0;
     CS_TRY(view_list_editable(c->g->view, c->route.organization, c->a, &all, &n, err));
-    *out = (struct building){.c = c,
-                             .changes = ch,
-                             .b = {.a = c->a,
-                                   .environment = cs_live_environment(c->g->live),
-                                   .organization_id = c->route.organization,
-                                   .heads = cs_arena_alloc(c->a, (n + 1) * sizeof(*out->b.heads))},
-                             .port = {.self = out,
-                                      .revision = add_revision,
-                                      .person = add_person,
-                                      .known = load_person,
-                                      .webhook = add_webhook,
-                                      .secret = store_secret,
-                                      .read = no_files,
-                                      .tell = log_change}};
+    *out =
+        (struct entity_build){.c = c,
+                              .changes = ch,
+                              .b = {.a = c->a,
+                                    .environment = cs_reloader_environment(c->g->live),
+                                    .organization_id = c->route.organization,
+                                    .heads = cs_arena_alloc(c->a, (n + 1) * sizeof(*out->b.heads))},
+                              .port = {.self = out,
+                                       .revision = add_revision,
+                                       .person = add_person,
+                                       .known = load_person,
+                                       .webhook = add_webhook,
+                                       .secret = store_secret,
+                                       .read = no_files,
+                                       .tell = log_change}};
     out->b.port = &out->port;
     if (out->b.heads == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");

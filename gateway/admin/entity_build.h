@@ -6,7 +6,7 @@
 #include "config/build.h"
 
 /* The state of one build. It points into itself, so it must not be moved. */
-struct building {
+struct entity_build {
     struct cs_build b;
     struct cs_build_port port;
     struct call *c;
@@ -17,5 +17,5 @@ struct building {
 /* Initializes *out with all current entities of the call's organization. New revisions are added
  * to 'ch', which may be NULL if the caller only reads definitions. Returns CS_NOMEM without
  * memory. */
-enum cs_rc building_begin(struct call *c, struct changes *ch, struct building *out,
-                          struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc entity_build_begin(struct call *c, struct changes *ch, struct entity_build *out,
+                              struct cs_err *err) CS_MUST_CHECK;

@@ -68,7 +68,7 @@ static json_t *value_json(struct call *c, const struct cs_field *f, const void *
         return texts_json(at);
     if (f->kind == CS_FIELD_NUMBER || f->kind == CS_FIELD_COUNT)
         return *(const int64_t *)at == 0 && !needed ? NULL : json_integer(*(const int64_t *)at);
-    text = cs_field_show(f, words, c->a);
+    text = cs_field_format(f, words, c->a);
     return text == NULL || (*text == '\0' && !needed) ? NULL : json_string(text);
 }
 
@@ -190,8 +190,8 @@ bool entity_read(struct call *c, const struct cs_kind *k, const json_t *from, bo
     return false;
 }
 
-void entity_refused(struct call *c, const struct cs_kind *k, const void *words, const void *at,
-                    const struct cs_err *err)
+void entity_answer_error(struct call *c, const struct cs_kind *k, const void *words, const void *at,
+                         const struct cs_err *err)
 {
     const struct cs_field *f = at == NULL ? NULL : cs_field_at(k->fields, words, at);
     char begins[ENTITY_NAME + 110];
@@ -204,7 +204,7 @@ void entity_refused(struct call *c, const struct cs_kind *k, const void *words, 
     const struct cs_field *name = k->fields;
     while (name->kind != CS_FIELD_SLUG)
         name++;
-    const char *slug = cs_field_show(name, words, c->a);
+    const char *slug = cs_field_format(name, words, c->a);
     if (cs_strf(begins, sizeof(begins), NULL, "%s %s: ", k->word, slug == NULL ? "" : slug) ==
             CS_OK &&
         cs_str_starts(what, begins))

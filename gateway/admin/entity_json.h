@@ -22,8 +22,8 @@ bool entity_read(struct call *c, const struct cs_kind *k, const json_t *from, bo
                  void *words);
 /* Answers the call with the builder's error. 'at' points to the offending field in 'words', or
  * is NULL if the error concerns no single field. */
-void entity_refused(struct call *c, const struct cs_kind *k, const void *words, const void *at,
-                    const struct cs_err *err);
+void entity_answer_error(struct call *c, const struct cs_kind *k, const void *words, const void *at,
+                         const struct cs_err *err);
 
 /* Finds the entity that the route names, or the organization if it names none. Answers 403 and
  * returns false if the entity does not exist or the caller may not see it. */

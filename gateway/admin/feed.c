@@ -56,10 +56,10 @@ static enum cs_rc place_events(struct feed *f, int partition, struct cs_bus_posi
     int64_t end = 0;
     CS_TRY(cs_kafka_producer_range(g->producer, "cs.events", partition, &first, &end, err));
     f->events_end[partition] = end;
-    const int64_t from = end - NEWS_TAIL > first ? end - NEWS_TAIL : first;
+    const int64_t from = end - EVENT_BUFFER_TAIL > first ? end - EVENT_BUFFER_TAIL : first;
     *out = (struct cs_bus_position){
         .topic = "cs.events", .partition = partition, .start = CS_BUS_OFFSET, .offset = from};
-    news_begin(g->news, partition, from);
+    event_buffer_begin(g->news, partition, from);
     return CS_OK;
 }
 
@@ -68,7 +68,7 @@ static enum cs_rc open_consumer(struct feed *f, struct cs_err *err)
     struct cs_bus_position p[2 * MAX_PARTITIONS + 1] = {
         {.topic = "cs.config", .start = CS_BUS_BEGINNING}};
     const struct cs_bus_producer *bus = cs_kafka_producer_port(f->g->producer);
-    const struct cs_kafka_options k = cs_link_kafka(f->g->options, "countersign-gateway");
+    const struct cs_kafka_options k = cs_connection_kafka(f->g->options, "countersign-gateway");
     int events = 0;
     int64_t low = 0;
     CS_TRY(bus->partitions(bus->self, "cs.events", &events, err));
@@ -89,7 +89,7 @@ static void take_config(struct feed *f, const struct cs_event *e)
     struct cs_err err = {0};
     if (strcmp(e->type->name, "cs.config.ConfigChanged") != 0)
         return;
-    CS_AUTO(cs_trust) trust = cs_live_trust(f->g->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(f->g->live);
     const Cs__Config__ConfigChanged *m = (const Cs__Config__ConfigChanged *)e->message;
     if (view_apply(f->g->view, trust, m, &err) != CS_OK)
         cs_log_error("config.ignored", CS_KERR(&err));
@@ -104,7 +104,7 @@ static void judge_again(struct feed *f)
 {
     struct cs_err err = {0};
     const struct cs_bus_consumer *c = cs_kafka_consumer_port(f->consumer);
-    const unsigned now = cs_live_generation(f->g->live);
+    const unsigned now = cs_reloader_generation(f->g->live);
     int64_t low = 0;
     int64_t end = 0;
     if (now == f->judged || !view_complete(f->g->view) || !CS_GUARD("gateway-judges-again"))
@@ -140,9 +140,9 @@ static void take_event(struct feed *f, const struct cs_event *e)
 
 static void keep_news(struct feed *f, const struct cs_record *r, const struct cs_event *e)
 {
-    struct news_item one = {.partition = r->partition, .offset = r->offset};
+    struct event_buffer_item one = {.partition = r->partition, .offset = r->offset};
     if (e == NULL || strcmp(e->type->name, "cs.events.RequestStateChanged") != 0) {
-        news_add(f->g->news, r->partition, r->offset, NULL);
+        event_buffer_add(f->g->news, r->partition, r->offset, NULL);
         return;
     }
     const Cs__Events__RequestStateChanged *m = (const Cs__Events__RequestStateChanged *)e->message;
@@ -157,7 +157,7 @@ static void keep_news(struct feed *f, const struct cs_record *r, const struct cs
                        cs_uuid_parse(m->policy_id, one.policy, NULL) == CS_OK &&
                        m->submitter != NULL &&
                        cs_uuid_parse(m->submitter->user_id, one.submitter, NULL) == CS_OK;
-    news_add(f->g->news, r->partition, r->offset, whole ? &one : NULL);
+    event_buffer_add(f->g->news, r->partition, r->offset, whole ? &one : NULL);
 }
 
 /* Of before our start: it is read for those who listened elsewhere. */
@@ -220,8 +220,8 @@ static void ping(struct feed *f)
 static void publish_registry(struct feed *f)
 {
     struct cs_err err = {0};
-    cs_live_look(f->g->live);
-    const unsigned now = cs_live_generation(f->g->live);
+    cs_reloader_poll(f->g->live);
+    const unsigned now = cs_reloader_generation(f->g->live);
     if (now == f->published || cs_monotonic_ms() < f->next_publish_ms)
         return;
     f->next_publish_ms = cs_monotonic_ms() + PUBLISH_MS;
@@ -244,7 +244,7 @@ static void follow(struct feed *f)
             cs_log_warn("feed.poll", CS_KERR(&err));
         for (size_t i = 0; i < n; i++) {
             if (strcmp(records[i].topic, "cs.results") == 0)
-                direct_take(f->g->waiters, f->opener, &records[i], f->arena);
+                hash_result_consume(f->g->waiters, f->opener, &records[i], f->arena);
             else
                 take(f, &records[i]);
             cs_arena_reset(f->arena);
@@ -260,7 +260,7 @@ void *feed_run(void *arg)
 {
     struct gateway *g = arg;
     struct feed f = {.g = g,
-                     .judged = cs_live_generation(g->live),
+                     .judged = cs_reloader_generation(g->live),
                      .opener = cs_opener_follow(g->live),
                      .arena = cs_arena_new(ARENA)};
     struct cs_err err = {0};

@@ -47,7 +47,8 @@ static bool may_use_id(const struct call *c, const struct view_entity *e)
         return true;
     if (kind == NULL)
         return false;
-    cs_entity_id(cs_live_environment(c->g->live), kind->id, view_parent(e), view_slug(e), derived);
+    cs_entity_id(cs_reloader_environment(c->g->live), kind->id, view_parent(e), view_slug(e),
+                 derived);
     return strcmp(derived, e->id) == 0;
 }
 
@@ -169,7 +170,7 @@ void isolation_check(struct call *c, struct changes *ch)
         ProtobufCMessage *body = NULL;
         if (cs_message_unpack(view_descriptor(m->kind), cs_field_bytes(&m->body), c->a, &body,
                               NULL) != CS_OK) {
-            changes_bad(ch, m->entity_id, "the body cannot be parsed");
+            changes_add_error(ch, m->entity_id, "the body cannot be parsed");
             continue;
         }
         e.message = body;
@@ -177,6 +178,6 @@ void isolation_check(struct call *c, struct changes *ch)
         memcpy(e.organization, c->route.organization, sizeof(e.organization));
         const char *why = check_entity(c, ch, &e);
         if (why != NULL)
-            changes_bad(ch, view_slug(&e), why);
+            changes_add_error(ch, view_slug(&e), why);
     }
 }

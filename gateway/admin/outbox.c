@@ -21,8 +21,7 @@ enum cs_rc outbox_waiting(struct cs_db *db, int64_t *out, struct cs_err *err)
 
 /* The lock belongs to the connection. A gateway that loses the connection cannot delete rows and
  * stops, so its successor resends at most one record. */
-enum cs_rc outbox_take_turn(struct cs_db *db, unsigned wait_s, struct cs_arena *a,
-                            struct cs_err *err)
+enum cs_rc outbox_lock(struct cs_db *db, unsigned wait_s, struct cs_arena *a, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VI(wait_s)};
     struct cs_rows rows;
@@ -33,7 +32,7 @@ enum cs_rc outbox_take_turn(struct cs_db *db, unsigned wait_s, struct cs_arena *
     return CS_OK;
 }
 
-void outbox_end_turn(struct cs_db *db, struct cs_arena *a)
+void outbox_unlock(struct cs_db *db, struct cs_arena *a)
 {
     struct cs_rows rows;
     cs_ignore(cs_db_query(db, "SELECT RELEASE_LOCK(CONCAT('config_outbox.', DATABASE()))", NULL, 0,
@@ -75,13 +74,13 @@ enum cs_rc outbox_send(struct cs_db *db, struct cs_publisher *p, unsigned wait_s
     CS_TRY(outbox_waiting(db, &waiting, err));
     if (waiting == 0)
         return CS_OK;
-    CS_TRY(outbox_take_turn(db, wait_s, a, err));
+    CS_TRY(outbox_lock(db, wait_s, a, err));
     enum cs_rc rc = CS_OK;
     while (rc == CS_OK && sent == ROWS) {
         cs_arena_reset(a);
         rc = send_some(db, p, a, &sent, err);
     }
     cs_arena_reset(a);
-    outbox_end_turn(db, a);
+    outbox_unlock(db, a);
     return rc;
 }

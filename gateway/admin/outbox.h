@@ -13,9 +13,9 @@ enum cs_rc outbox_send(struct cs_db *db, struct cs_publisher *p, unsigned wait_s
                        struct cs_err *err) CS_MUST_CHECK;
 /* Takes the outbox lock for this connection, so that no other gateway sends. Returns CS_CONFLICT
  * after 'wait_s' seconds. */
-enum cs_rc outbox_take_turn(struct cs_db *db, unsigned wait_s, struct cs_arena *a,
-                            struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc outbox_lock(struct cs_db *db, unsigned wait_s, struct cs_arena *a,
+                       struct cs_err *err) CS_MUST_CHECK;
 /* Releases the outbox lock. */
-void outbox_end_turn(struct cs_db *db, struct cs_arena *a);
+void outbox_unlock(struct cs_db *db, struct cs_arena *a);
 /* Stores the number of unpublished rows in *out. */
 enum cs_rc outbox_waiting(struct cs_db *db, int64_t *out, struct cs_err *err) CS_MUST_CHECK;

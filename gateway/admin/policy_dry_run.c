@@ -17,15 +17,15 @@ enum { LAST = 50 };
 static const Cs__Config__SigningPolicy *
 build_changed_policy(struct call *c, const struct view_entity *is, struct changes *ch)
 {
-    struct building b;
+    struct entity_build b;
     struct cs_err err = {0};
     const struct cs_kind *k = cs_kind_of((int)is->kind);
     const struct cs_build_head head = {.kind = (int)is->kind, .id = is->id, .body = is->body};
     void *definition = cs_arena_alloc(c->a, k->size);
     ProtobufCMessage *m = NULL;
-    err.rc = definition == NULL ? CS_NOMEM : building_begin(c, ch, &b, &err);
+    err.rc = definition == NULL ? CS_NOMEM : entity_build_begin(c, ch, &b, &err);
     if (err.rc == CS_OK)
-        err.rc = cs_build_words(&b.b, &head, definition, &err);
+        err.rc = cs_build_export(&b.b, &head, definition, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return NULL;
@@ -34,7 +34,7 @@ build_changed_policy(struct call *c, const struct view_entity *is, struct change
         return NULL;
     err.rc = cs_build_entity(&b.b, k, is->parent, definition, &err);
     if (err.rc != CS_OK) {
-        entity_refused(c, k, definition, b.b.at, &err);
+        entity_answer_error(c, k, definition, b.b.at, &err);
         return NULL;
     }
     if (ch->n == 0)
@@ -53,21 +53,21 @@ static void compare(struct call *c, const Cs__Config__SigningPolicy *p, struct c
     if (request_open(record, c->a, &f, NULL) != CS_OK || f.request == NULL ||
         f.request->submitter == NULL)
         return;
-    const enum trial was = trial_was(f.r);
-    const enum trial would = trial_would(p, f.request->submitter, f.r);
-    if (was == TRIAL_NOTHING)
+    const enum policy_outcome was = policy_dry_run_actual(f.r);
+    const enum policy_outcome would = policy_dry_run(p, f.request->submitter, f.r);
+    if (was == POLICY_OUTCOME_NONE)
         return;
     ++*n;
     if (was == would)
         return;
     json_t *j = json_pack("{s:s,s:s,s:s}", "signingRequestId", f.r->request_id, "was",
-                          trial_name(was), "wouldBe", trial_name(would));
+                          policy_outcome_name(was), "wouldBe", policy_outcome_name(would));
     if (f.request->artifact != NULL)
         answer_set(j, "fileName", f.request->artifact->file_name);
     json_array_append_new(otherwise, j);
 }
 
-void trial_end(struct call *c)
+void handle_policy_dry_run(struct call *c)
 {
     struct view_entity is;
     struct cs_rows rows;

@@ -54,7 +54,7 @@ static json_t *approvers_of(struct call *c, const Cs__Config__SigningPolicy *p)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < p->n_approvers; i++)
-        json_array_append_new(list, names_person(c, p->approvers[i]->user_id));
+        json_array_append_new(list, user_names_json(c, p->approvers[i]->user_id));
     return list;
 }
 
@@ -66,7 +66,7 @@ static json_t *submitters_of(struct call *c, const Cs__Config__SigningPolicy *p)
         if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, p->submitter_ids[i], true,
                      c->a, &user, NULL) != CS_OK)
             continue;
-        json_array_append_new(list, names_person(c, p->submitter_ids[i]));
+        json_array_append_new(list, user_names_json(c, p->submitter_ids[i]));
     }
     return list;
 }
@@ -77,7 +77,7 @@ static json_t *describe_policy(struct call *c, const Cs__Config__SigningPolicy *
     struct view_entity certificate;
     const struct subject s = {.policy = p,
                               .project = (const Cs__Config__Project *)project->message};
-    const bool covered = identify_covers(c, p->id);
+    const bool covered = authenticate_covers_policy(c, p->id);
     json_t *j = json_pack("{s:s,s:s,s:s,s:s,s:i,s:o,s:o,s:s,s:b,s:b,s:b,s:I}", "signingPolicyId",
                           p->id, "signingPolicySlug", p->slug, "signingPolicyName", p->name,
                           "projectSlug", project->slug, "quorum", (int)p->quorum, "approvers",
@@ -107,12 +107,12 @@ static bool may_see_policy(struct call *c, const struct view_entity *policy,
 {
     const struct subject s = {.policy = (const Cs__Config__SigningPolicy *)policy->message,
                               .project = (const Cs__Config__Project *)project->message};
-    identify_for(c, policy->id);
-    return (c->who.build == NULL || identify_covers(c, policy->id)) &&
+    authenticate_for_policy(c, policy->id);
+    return (c->who.build == NULL || authenticate_covers_policy(c, policy->id)) &&
            authorize(c->who.user, ACTION_READ_PROJECT, &s);
 }
 
-void signing_policies_end(struct call *c)
+void handle_signing_policies(struct call *c)
 {
     size_t n = 0;
     struct view_entity *all = list_of(c, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, &n);
@@ -190,7 +190,7 @@ static bool may_see_project(struct call *c, const struct view_entity *project,
     return false;
 }
 
-void projects_end(struct call *c)
+void handle_projects(struct call *c)
 {
     size_t n = 0;
     size_t n_policies = 0;
@@ -221,5 +221,6 @@ void projects_end(struct call *c)
         json_array_append_new(list, j);
     }
     answer_json(c, 200,
-                json_pack("{s:o,s:I}", "projects", list, "largestFile", (json_int_t)quota_file(c)));
+                json_pack("{s:o,s:I}", "projects", list, "largestFile",
+                          (json_int_t)quota_max_file_size(c)));
 }

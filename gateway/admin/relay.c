@@ -20,7 +20,7 @@ enum { EVERY_MS = 1000, AGAIN_MS = 20 };
 
 struct relay {
     struct gateway *g;
-    struct ticker *ticker;
+    struct cs_periodic *ticker;
     pthread_mutex_t lock; /* guards everything below */
     pthread_cond_t answered;
     uint64_t asked;   /* the number of relay_flush calls so far */
@@ -59,7 +59,7 @@ static enum cs_rc send_all(struct relay *r, struct cs_err *err)
     update_pending(r, db);
     enum cs_rc rc = wiring_same_kafka(r->g, db, err);
     if (rc == CS_OK && relay_waiting(r) > 0)
-        rc = returned_all(r->g, err);
+        rc = config_restore(r->g, err);
     if (rc == CS_OK)
         rc = outbox_send(db, r->g->publisher, 0, err);
     update_pending(r, db);
@@ -106,25 +106,25 @@ enum cs_rc relay_start(struct gateway *g, struct relay **out, struct cs_err *err
     pthread_mutex_init(&r->lock, NULL);
     cs_cond_init(&r->answered);
     *out = r;
-    return ticker_start(tick, r, &r->ticker, err);
+    return cs_periodic_start(tick, r, &r->ticker, err);
 }
 
 void relay_stop(struct relay *r)
 {
     if (r == NULL)
         return;
-    ticker_stop(r->ticker);
+    cs_periodic_stop(r->ticker);
     pthread_cond_destroy(&r->answered);
     pthread_mutex_destroy(&r->lock);
     cs_free(r);
 }
 
-bool relay_sent(struct relay *r, int timeout_ms)
+bool relay_flush(struct relay *r, int timeout_ms)
 {
     const int64_t until = cs_monotonic_ms() + timeout_ms;
     pthread_mutex_lock(&r->lock);
     const uint64_t mine = ++r->asked;
-    ticker_wake(r->ticker);
+    cs_periodic_wake(r->ticker);
     for (bool waits = true; waits && r->sent < mine && r->refused < mine;)
         waits = cs_cond_wait(&r->answered, &r->lock, until);
     const bool sent = r->sent >= mine;

@@ -18,6 +18,6 @@ void relay_stop(struct relay *r);
 
 /* Wakes the relay and waits up to 'timeout_ms'. Returns true if all changes committed before
  * this call are on cs.config. Otherwise they are published once Kafka and MariaDB are available. */
-bool relay_sent(struct relay *r, int timeout_ms);
+bool relay_flush(struct relay *r, int timeout_ms);
 /* Returns the number of pending changes from all gateways, as of the last check. */
 int64_t relay_waiting(struct relay *r);

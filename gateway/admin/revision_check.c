@@ -45,7 +45,7 @@ static const char *check_user(struct call *c, const Cs__Config__User *u)
     return u->forgotten && !u->disabled ? "who is forgotten is disabled, too" : NULL;
 }
 
-const char *body_refused(struct call *c, const struct view_entity *e, struct cs_err *err)
+const char *revision_check(struct call *c, const struct view_entity *e, struct cs_err *err)
 {
     const void *body = e->message;
     if (view_slug(e)[0] == '\0')
@@ -53,7 +53,7 @@ const char *body_refused(struct call *c, const struct view_entity *e, struct cs_
     if (e->kind == CS__CONFIG__ENTITY_KIND__ENTITY_ARTIFACT_CONFIGURATION)
         return check_configuration(c, body, err);
     if (e->kind == CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE)
-        return certificate_refused(c, body, err);
+        return certificate_check_change(c, body, err);
     if (e->kind == CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY)
         return check_policy(body, e->revision);
     return e->kind == CS__CONFIG__ENTITY_KIND__ENTITY_USER ? check_user(c, body) : NULL;

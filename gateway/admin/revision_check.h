@@ -7,4 +7,4 @@
 
 /* Returns NULL if the body is valid, and otherwise the reason. 'e' must have kind, id, revision
  * and message set. The text is static, in *err or in the call's arena. */
-const char *body_refused(struct call *c, const struct view_entity *e, struct cs_err *err);
+const char *revision_check(struct call *c, const struct view_entity *e, struct cs_err *err);

@@ -75,12 +75,12 @@ static enum cs_rc insert_redelivery(struct call *c, const char *webhook_id, cons
 
 static void redeliver(struct call *c, const char *webhook_id)
 {
-    struct fields f = {.c = c};
+    struct json_fields f = {.c = c};
     struct cs_rows rows;
     struct cs_err err = {0};
     uint64_t added = 0;
-    const char *delivery_id = fields_id(&f, "deliveryId", true);
-    if (!fields_good(&f))
+    const char *delivery_id = json_fields_id(&f, "deliveryId", true);
+    if (!json_fields_finish(&f))
         return;
     const struct cs_value v[] = {CS_VT(delivery_id), CS_VT(webhook_id)};
     err.rc = insert_redelivery(c, webhook_id, delivery_id, &added, &err);
@@ -100,7 +100,7 @@ static void redeliver(struct call *c, const char *webhook_id)
         answer_forbidden(c);
 }
 
-void deliveries_end(struct call *c)
+void handle_webhook_deliveries(struct call *c)
 {
     const struct subject nothing = {0};
     struct view_entity e;

@@ -208,8 +208,9 @@ static bool is_allowed(struct call *c, const struct found_request *f)
                  c->a, &policy, NULL) == CS_OK)
         s.policy = (const Cs__Config__SigningPolicy *)policy.message;
     s.submitter_id = f->request->submitter->user_id;
-    identify_for(c, f->r->policy_id);
-    return identify_covers(c, f->r->policy_id) && authorize(c->who.user, action_of(c), &s);
+    authenticate_for_policy(c, f->r->policy_id);
+    return authenticate_covers_policy(c, f->r->policy_id) &&
+           authorize(c->who.user, action_of(c), &s);
 }
 
 /* To one who may see the request, why; to anybody else, nothing of it. */
@@ -230,15 +231,16 @@ static bool cancel_awaited(struct call *c)
 {
     struct cs_err err = {0};
     Cs__Commands__RequestSubmitted *m = NULL;
-    if (c->route.id != ROUTE_CANCEL || awaited_get(c, c->route.request, &m, NULL) != CS_OK)
+    if (c->route.id != ROUTE_CANCEL || deferred_upload_get(c, c->route.request, &m, NULL) != CS_OK)
         return false;
     const struct subject s = {.submitter_id = m->submitter == NULL ? "" : m->submitter->user_id};
-    identify_for(c, m->policy_id);
-    if (!identify_covers(c, m->policy_id) || !authorize(c->who.user, ACTION_CANCEL, &s)) {
+    authenticate_for_policy(c, m->policy_id);
+    if (!authenticate_covers_policy(c, m->policy_id) ||
+        !authorize(c->who.user, ACTION_CANCEL, &s)) {
         answer_forbidden(c);
         return true;
     }
-    err.rc = awaited_cancel(c, c->route.request, &err);
+    err.rc = deferred_upload_cancel(c, c->route.request, &err);
     if (err.rc == CS_OK)
         answer_json(c, 200, json_object());
     else

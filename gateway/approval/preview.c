@@ -44,8 +44,8 @@ static json_t *decisions_of(struct call *c, const struct invitation *i)
             json_pack("{s:s,s:o}", "decision",
                       v->decision == CS__COMMANDS__DECISION__DECISION_DENY ? "deny" : "approve",
                       "at", answer_time(v->at_ms));
-        answer_set(j, "comment", names_text(c, v->comment));
-        json_array_append_new(list, names_add_user(c, j, v->approver_id));
+        answer_set(j, "comment", user_names_decrypt(c, v->comment));
+        json_array_append_new(list, user_names_add(c, j, v->approver_id));
     }
     return list;
 }
@@ -63,31 +63,31 @@ static const char *state_of(const struct invitation *i)
 
 /* The release before it is the one that the approver would see with an account. */
 static bool put_contents(struct call *c, json_t *j, const struct invitation *i,
-                         const struct inside_wish *w)
+                         const struct contents_filter *w)
 {
     struct view_entity e;
     const struct found_request f = {.r = i->r, .request = i->request};
     const bool known = view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, i->approver_id,
                                 false, c->a, &e, NULL) == CS_OK;
-    return contents_put(c, j, &f, known ? (const Cs__Config__User *)e.message : NULL, w);
+    return contents_add_json(c, j, &f, known ? (const Cs__Config__User *)e.message : NULL, w);
 }
 
 static json_t *document(struct call *c, const struct invitation *i)
 {
     const Cs__Commands__RequestSubmitted *s = i->request;
-    json_t *j =
-        json_pack("{s:s,s:s,s:s,s:o,s:o,s:o,s:o,s:o,s:{s:s},s:o}", "signingRequestId",
-                  i->request_id, "invitation", state_of(i), "state", request_status(i->r->state),
-                  "requester", names_submitter(c, s->submitter), "origin", status_origin(s),
-                  "parameters", status_parameters(s), "submittedAt",
-                  answer_time(i->r->submitted_at_ms), "expiresAt", answer_time(i->expires_at_ms),
-                  "approver", "name", names_of(c, i->approver_id), "decisions", decisions_of(c, i));
+    json_t *j = json_pack(
+        "{s:s,s:s,s:s,s:o,s:o,s:o,s:o,s:o,s:{s:s},s:o}", "signingRequestId", i->request_id,
+        "invitation", state_of(i), "state", request_status(i->r->state), "requester",
+        user_names_submitter(c, s->submitter), "origin", status_origin(s), "parameters",
+        status_parameters(s), "submittedAt", answer_time(i->r->submitted_at_ms), "expiresAt",
+        answer_time(i->expires_at_ms), "approver", "name", user_names_get(c, i->approver_id),
+        "decisions", decisions_of(c, i));
     if (s->artifact != NULL)
         json_object_set_new(j, "artifact",
                             json_pack("{s:s,s:I,s:o}", "fileName", s->artifact->file_name, "size",
                                       (json_int_t)s->artifact->size, "sha256",
                                       answer_hex(&s->artifact->sha256)));
-    answer_set(j, "description", names_text(c, s->description));
+    answer_set(j, "description", user_names_decrypt(c, s->description));
     answer_set(j, "webLink", request_page(c, i->r->organization_id, i->request_id));
     put_names(c, j, i);
     return j;
@@ -96,8 +96,8 @@ static json_t *document(struct call *c, const struct invitation *i)
 void preview_end(struct call *c)
 {
     struct invitation i;
-    struct inside_wish w;
-    if (!inside_read(c, &w) || !invitation_load(c, &i))
+    struct contents_filter w;
+    if (!contents_json_read_filter(c, &w) || !invitation_load(c, &i))
         return;
     if (strcmp(state_of(&i), "expired") == 0) {
         verdict_refusal(c, "decision.expired");

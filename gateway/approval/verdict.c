@@ -21,7 +21,7 @@ Cs__Common__SealedText *verdict_seal(struct call *c, struct cs_db *db, const cha
     struct cs_err err = {0};
     Cs__Common__SealedText *out = NULL;
     const bool is_caller = c->known && strcmp(c->who.user->id, person_id) == 0;
-    const struct person who = {
+    const struct personal_text who = {
         .id = person_id, .slug = is_caller ? c->who.user->slug : NULL, .text = text};
     const char *field = c->route.id == ROUTE_CANCEL ? "reason" : "comment";
     if (text != NULL && strlen(text) > MAX_COMMENT) {
@@ -29,7 +29,7 @@ Cs__Common__SealedText *verdict_seal(struct call *c, struct cs_db *db, const cha
                        field, strlen(text), MAX_COMMENT);
         return NULL;
     }
-    err.rc = person_seal(c->g->keys, db, &who, c->a, &out, &err);
+    err.rc = personal_text_seal(c->g->keys, db, &who, c->a, &out, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     return out;
@@ -81,7 +81,7 @@ bool verdict_record(struct call *c, const struct refused *r)
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Commands__DecisionRefused m = CS__COMMANDS__DECISION_REFUSED__INIT;
     const char *whose = r->invitation_id != NULL ? r->invitation_id : c->who.key;
-    if (!limiter_allows(c->g->refusals, whose, &wait_s) && CS_GUARD("gateway-refusal-limit")) {
+    if (!rate_limit_allow(c->g->refusals, whose, &wait_s) && CS_GUARD("gateway-refusal-limit")) {
         cs_metric_add(&gateway_metrics[GATEWAY_UNRECORDED], CS_NO_LABEL, 1);
         return true;
     }

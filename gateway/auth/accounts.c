@@ -26,7 +26,7 @@ enum cs_rc account_read(struct call *c, const char *user_id, Cs__Accounts__Accou
         *out = none;
         return CS_OK;
     }
-    CS_TRY(vault_unseal(c->g->vault, VAULT_ACCOUNT, cs_cell(&rows, 0, 1), c->a, &m, err));
+    CS_TRY(sealing_keys_unseal(c->g->vault, SEALED_ACCOUNT, cs_cell(&rows, 0, 1), c->a, &m, err));
     Cs__Accounts__Account *found = (Cs__Accounts__Account *)m;
     if (strcmp(found->user_id, user_id) != 0 ||
         found->version != (uint64_t)cs_cell_int(&rows, 0, 0))
@@ -89,7 +89,7 @@ static enum cs_rc write_account(struct call *c, Cs__Accounts__Account *m, struct
 {
     struct cs_bytes sealed;
     m->version++;
-    enum cs_rc rc = vault_seal(c->g->vault, VAULT_ACCOUNT, &m->base, c->a, &sealed, err);
+    enum cs_rc rc = sealing_keys_seal(c->g->vault, SEALED_ACCOUNT, &m->base, c->a, &sealed, err);
     if (rc == CS_OK)
         rc = cs_db_begin(c->db, err);
     if (rc != CS_OK)
@@ -117,7 +117,7 @@ enum cs_rc account_invite(struct call *c, Cs__Accounts__Account *m, int64_t unti
     return write_account(c, m, err);
 }
 
-enum cs_rc account_forget(struct cs_db *db, const char *user_id, struct cs_err *err)
+enum cs_rc account_erase(struct cs_db *db, const char *user_id, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(user_id)};
     const enum cs_rc rc = cs_db_exec(db, "DELETE FROM accounts WHERE user_id=?", v, 1, NULL, err);
@@ -180,8 +180,9 @@ static bool has_address(const Cs__Config__User *u, const char *address)
             cs_bytes_eq(cs_bytes(hash, sizeof(hash)), cs_field_bytes(&u->address_hash)));
 }
 
-enum cs_rc account_people(struct call *c, const char *address, const char *organization_id,
-                          struct account_person out[ACCOUNTS_MOST], size_t *n, struct cs_err *err)
+enum cs_rc account_find_by_email(struct call *c, const char *address, const char *organization_id,
+                                 struct account_person out[ACCOUNTS_MAX], size_t *n,
+                                 struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(address),
@@ -194,7 +195,7 @@ enum cs_rc account_people(struct call *c, const char *address, const char *organ
                        "ON r.entity_id=p.user_id AND r.is_head WHERE p.email=? AND "
                        "? IN ('', r.organization_id) ORDER BY turn, p.user_id LIMIT 100",
                        v, 2, c->a, &rows, err));
-    for (size_t i = 0; i < rows.rows && *n < ACCOUNTS_MOST; i++) {
+    for (size_t i = 0; i < rows.rows && *n < ACCOUNTS_MAX; i++) {
         const char *user_id = cs_cell_text(&rows, i, 0);
         const Cs__Config__User *u = account_user(c, user_id);
         if (u == NULL || !has_address(u, address) ||

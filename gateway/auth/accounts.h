@@ -20,7 +20,7 @@ enum cs_rc account_invite(struct call *c, Cs__Accounts__Account *m, int64_t unti
                           struct cs_err *err) CS_MUST_CHECK;
 /* Deletes the user's account and linked identities. Also returns CS_OK if the database does not
  * have these tables yet. */
-enum cs_rc account_forget(struct cs_db *db, const char *user_id, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc account_erase(struct cs_db *db, const char *user_id, struct cs_err *err) CS_MUST_CHECK;
 
 /* Finds the account that is linked to this OpenID identity. Returns CS_NOT_FOUND if there is
  * none. */
@@ -28,7 +28,7 @@ enum cs_rc account_of_identity(struct call *c, const char *issuer, const char *s
                                Cs__Accounts__Account **out, struct cs_err *err) CS_MUST_CHECK;
 
 /* The maximum number of users that one e-mail address resolves to. */
-enum { ACCOUNTS_MOST = 4 };
+enum { ACCOUNTS_MAX = 4 };
 /* A user who may sign in. */
 struct account_person {
     const char *user_id;
@@ -36,9 +36,9 @@ struct account_person {
 };
 /* Finds the users with this e-mail address who may sign in, and stores their number in *n. If
  * 'organization_id' is NULL, it searches all organizations. */
-enum cs_rc account_people(struct call *c, const char *address, const char *organization_id,
-                          struct account_person out[ACCOUNTS_MOST], size_t *n,
-                          struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc account_find_by_email(struct call *c, const char *address, const char *organization_id,
+                                 struct account_person out[ACCOUNTS_MAX], size_t *n,
+                                 struct cs_err *err) CS_MUST_CHECK;
 /* Returns the user if they may sign in now. Returns NULL for an unknown user, a CI user, and a
  * user who is disabled or whose disabling is pending. */
 const struct Cs__Config__User *account_user(struct call *c, const char *user_id);

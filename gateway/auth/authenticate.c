@@ -40,7 +40,8 @@ static bool is_network_allowed(const struct call *c, const Cs__Config__Token *t)
 {
     char client[CALLER_ADDRESS];
     access_client(c, client);
-    return caller_within(t->networks, t->n_networks, client) || !CS_GUARD("gateway-token-network");
+    return caller_in_networks(t->networks, t->n_networks, client) ||
+           !CS_GUARD("gateway-token-network");
 }
 
 static bool covers(const Cs__Config__Token *t, const char *policy_id)
@@ -53,7 +54,7 @@ static bool covers(const Cs__Config__Token *t, const char *policy_id)
     return i < t->n_policy_ids;
 }
 
-bool identify_covers(const struct call *c, const char *policy_id)
+bool authenticate_covers_policy(const struct call *c, const char *policy_id)
 {
     return covers(c->who.token, policy_id);
 }
@@ -121,11 +122,11 @@ static bool by_token(struct call *c, const char *text)
     c->who.token = t;
     c->who.key = t->id;
     c->who.id.token_id = t->id;
-    uses_note(c->g->uses, t->id);
+    token_usage_record(c->g->uses, t->id);
     return true;
 }
 
-bool identify_second(struct call *c, const char *policy_id, struct second_token *out)
+bool authenticate_second_token(struct call *c, const char *policy_id, struct second_token *out)
 {
     const Cs__Config__Token *t = NULL;
     const Cs__Config__User *u = NULL;
@@ -136,12 +137,12 @@ bool identify_second(struct call *c, const char *policy_id, struct second_token 
     *out = (struct second_token){.token_id = ""};
     if (find_token(c, colon + 1, &t, &u) && covers(t, policy_id)) {
         *out = (struct second_token){.user = u, .token_id = t->id};
-        uses_note(c->g->uses, t->id);
+        token_usage_record(c->g->uses, t->id);
     }
     return true;
 }
 
-void identify_for(struct call *c, const char *policy_id)
+void authenticate_for_policy(struct call *c, const char *policy_id)
 {
     const struct trusted_build *b = c->who.build;
     for (size_t i = 0; b != NULL && i < b->n; i++) {
@@ -154,7 +155,7 @@ void identify_for(struct call *c, const char *policy_id)
  * its CI user's rate limit. */
 static void by_identity_token(struct call *c, const char *text)
 {
-    const struct trusted_build *b = builds_identify(c, text);
+    const struct trusted_build *b = ci_identity_authenticate(c, text);
     if (b == NULL)
         return;
     Cs__Config__Token *t = cs_arena_alloc(c->a, sizeof(*t));
@@ -201,7 +202,7 @@ static bool is_mistyped(struct call *c, const char *header)
 {
     const char *token = header == NULL ? "" : header + 7 + strspn(header + 7, " ");
     const char *text = cs_arena_strndup(c->a, token, strcspn(token, ": \t"));
-    return text != NULL && cs_token_mistyped(text);
+    return text != NULL && cs_api_token_is_mistyped(text);
 }
 
 static void answer_unknown(struct call *c, const char *header, bool had_cookie)
@@ -218,13 +219,13 @@ static void answer_unknown(struct call *c, const char *header, bool had_cookie)
                        "send an API token that is valid: Authorization: Bearer <token>");
 }
 
-bool identify(struct call *c)
+bool authenticate(struct call *c)
 {
     struct cs_err err = {0};
     const char *header = http_header(c->http, "Authorization");
     if (header != NULL && strncasecmp(header, "Bearer ", 7) == 0) {
         const char *text = header + 7 + strspn(header + 7, " ");
-        if (builds_is_token(text))
+        if (ci_identity_is_token(text))
             by_identity_token(c, text);
         else if (!by_token(c, text))
             answer_unknown(c, header, false);
@@ -235,7 +236,7 @@ bool identify(struct call *c)
         answer_error(c, &err);
     } else if (err.rc != CS_OK) {
         answer_unknown(c, NULL, c->cookie != NULL);
-    } else if (is_mutating(c) && CS_GUARD("gateway-csrf") && !session_proved(c)) {
+    } else if (is_mutating(c) && CS_GUARD("gateway-csrf") && !session_check_csrf(c)) {
         answer_problem(c, 403, "session.csrf", NULL,
                        "a change needs the header X-CSRF-Token: GET /Api/v1/Me has its value");
         c->known = false;
@@ -256,7 +257,7 @@ static bool build_still_valid(struct call *c)
     return b->expires_at_ms == 0 || cs_now_ms() < b->expires_at_ms;
 }
 
-bool identify_still_valid(const struct call *c, struct cs_arena *scratch)
+bool authenticate_still_valid(const struct call *c, struct cs_arena *scratch)
 {
     const Cs__Config__Token *token = NULL;
     const Cs__Config__User *user = NULL;

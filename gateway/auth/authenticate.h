@@ -6,15 +6,15 @@
 /* Fills c->who. On failure it answers 401, or 503 while the session store is unavailable, and
  * returns false. A session must also send its CSRF token with any method but GET and HEAD, or
  * gets 403. */
-bool identify(struct call *c);
+bool authenticate(struct call *c);
 /* Returns whether the token or session that identified the call is still valid, and its user still
  * enabled. It does not answer the call, and allocates only in 'scratch'. */
-bool identify_still_valid(const struct call *c, struct cs_arena *scratch);
+bool authenticate_still_valid(const struct call *c, struct cs_arena *scratch);
 /* Returns false if the caller's token is restricted to other signing policies. */
-bool identify_covers(const struct call *c, const char *policy_id);
+bool authenticate_covers_policy(const struct call *c, const char *policy_id);
 /* Makes a build act as the CI user that this policy's trust rule names, for the rest of the
  * call. Call it before checking permissions under a policy. It does not affect other callers. */
-void identify_for(struct call *c, const char *policy_id);
+void authenticate_for_policy(struct call *c, const char *policy_id);
 
 /* The build system's token in "Authorization: Bearer token:second". */
 struct second_token {
@@ -22,4 +22,4 @@ struct second_token {
     const char *token_id;
 };
 /* Looks up the second token and fills *out. Returns false if none was sent. */
-bool identify_second(struct call *c, const char *policy_id, struct second_token *out);
+bool authenticate_second_token(struct call *c, const char *policy_id, struct second_token *out);

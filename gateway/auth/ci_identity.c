@@ -46,7 +46,7 @@ static enum cs_rc add_issuers(struct issuers *all, const struct cs_options *o, s
     return CS_OK;
 }
 
-enum cs_rc builds_open(const struct cs_options *o, struct issuers **out, struct cs_err *err)
+enum cs_rc ci_identity_open(const struct cs_options *o, struct issuers **out, struct cs_err *err)
 {
     const char *url = cs_option_text(o, "public_url");
     struct issuers *all = cs_calloc(1, sizeof(*all));
@@ -56,21 +56,21 @@ enum cs_rc builds_open(const struct cs_options *o, struct issuers **out, struct 
     for (size_t n = strlen(all->audience); n > 0 && all->audience[n - 1] == '/'; n--)
         all->audience[n - 1] = '\0';
     if (add_issuers(all, o, err) != CS_OK) {
-        builds_close(all);
+        ci_identity_close(all);
         return cs_err_wrap(err, "builds.issuers");
     }
     *out = all;
     return CS_OK;
 }
 
-void builds_close(struct issuers *all)
+void ci_identity_close(struct issuers *all)
 {
     for (size_t i = 0; all != NULL && i < all->n; i++)
         cs_openid_free(all->all[i].openid);
     cs_free(all);
 }
 
-bool builds_is_token(const char *token)
+bool ci_identity_is_token(const char *token)
 {
     return cs_str_starts(token, "ey") && strchr(token, '.') != NULL;
 }
@@ -88,7 +88,7 @@ static const Cs__Config__SigningPolicy *in_force(const struct view_entity *e)
 }
 
 /* Explains the rule that the build comes closest to, among the rules for its own repository. */
-static const char *explain_mismatch(struct call *c, const struct build *b, const char *policy_id)
+static const char *explain_mismatch(struct call *c, const struct ci_build *b, const char *policy_id)
 {
     struct policies p = {0};
     const Cs__Config__TrustedBuild *closest = NULL;
@@ -101,17 +101,18 @@ static const char *explain_mismatch(struct call *c, const struct build *b, const
             continue;
         for (size_t k = 0; k < m->n_trusted_builds; k++) {
             if (closest == NULL ||
-                build_mismatch(m->trusted_builds[k], b) > build_mismatch(closest, b))
+                ci_claims_mismatch(m->trusted_builds[k], b) > ci_claims_mismatch(closest, b))
                 closest = m->trusted_builds[k];
         }
     }
-    const char *text = closest == NULL ? NULL : build_mismatch_text(closest, b, c->a);
+    const char *text = closest == NULL ? NULL : ci_claims_mismatch_text(closest, b, c->a);
     return text == NULL ? "" : text;
 }
 
-void builds_refuse(struct call *c, const struct build *b, const char *where, const char *policy_id)
+void ci_identity_reject(struct call *c, const struct ci_build *b, const char *where,
+                        const char *policy_id)
 {
-    const char *words = build_words(b, c->a);
+    const char *words = ci_claims_suggest_rule(b, c->a);
     if (b->branch[0] == '\0' && b->tag[0] == '\0')
         answer_problem(c, 403, "identity.pull_request", NULL,
                        "this build (event '%.60s') belongs to a pull or merge request, or has no "
@@ -197,9 +198,9 @@ static enum cs_rc trust(struct call *c, const char *token, struct trusted_build 
     struct cs_openid *issuer = NULL;
     struct cs_openid_claims claims;
     CS_TRY(find_issuer(c, token, &p, &issuer, err));
-    CS_TRY(cs_openid_job(issuer, token, c->a, &claims, err));
-    CS_TRY(build_read(&(struct build_claims){.get = get_claim, .self = &claims}, c->a, &out->build,
-                      err));
+    CS_TRY(cs_openid_verify_job_token(issuer, token, c->a, &claims, err));
+    CS_TRY(ci_claims_read(&(struct ci_claims){.get = get_claim, .self = &claims}, c->a, &out->build,
+                          err));
     const long long expires_s = strtoll(cs_openid_claim(&claims, "exp"), NULL, 10);
     out->expires_at_ms = expires_s > 0 && expires_s < INT64_MAX / 1000 ? expires_s * 1000 : 0;
     out->policy_ids = cs_arena_alloc(c->a, (p.n + 1) * sizeof(char *));
@@ -208,14 +209,14 @@ static enum cs_rc trust(struct call *c, const char *token, struct trusted_build 
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < p.n; i++) {
         const Cs__Config__SigningPolicy *m = in_force(&p.all[i]);
-        out->users[out->n] = m == NULL ? NULL : user_of(c, build_rule(&out->build, m));
+        out->users[out->n] = m == NULL ? NULL : user_of(c, ci_claims_find_rule(&out->build, m));
         if (out->users[out->n] != NULL)
             out->policy_ids[out->n++] = p.all[i].id;
     }
     return CS_OK;
 }
 
-const struct trusted_build *builds_identify(struct call *c, const char *token)
+const struct trusted_build *ci_identity_authenticate(struct call *c, const char *token)
 {
     struct cs_err err = {0};
     struct trusted_build *t = cs_arena_alloc(c->a, sizeof(*t));
@@ -228,7 +229,7 @@ const struct trusted_build *builds_identify(struct call *c, const char *token)
     if (err.rc == CS_OK && t->n > 0)
         return t;
     if (err.rc == CS_OK) {
-        builds_refuse(c, &t->build, "no signing policy", NULL);
+        ci_identity_reject(c, &t->build, "no signing policy", NULL);
     } else if (err.rc == CS_DENIED) {
         http_reply_header(c->http, "WWW-Authenticate", "Bearer");
         answer_problem(c, 401, err.code, NULL, "%s", err.msg);

@@ -53,20 +53,19 @@ static enum cs_rc insert_alert(struct call *c, const Cs__Config__User *u, int64_
 /* Resolves a user id or an address, which may belong to users of several organizations or to
  * none. */
 static enum cs_rc find_users(struct call *c, const char *account,
-                             struct account_person out[ACCOUNTS_MOST], size_t *n,
-                             struct cs_err *err)
+                             struct account_person out[ACCOUNTS_MAX], size_t *n, struct cs_err *err)
 {
     const Cs__Config__User *u = account_user(c, account);
     if (u == NULL)
-        return account_people(c, account, NULL, out, n, err);
+        return account_find_by_email(c, account, NULL, out, n, err);
     out[0] = (struct account_person){.user_id = u->id, .user = u};
     *n = 1;
     return CS_OK;
 }
 
-static enum cs_rc record_alerts(struct call *c, const struct guessed *what, struct cs_err *err)
+static enum cs_rc record_alerts(struct call *c, const struct login_alert *what, struct cs_err *err)
 {
-    struct account_person people[ACCOUNTS_MOST];
+    struct account_person people[ACCOUNTS_MAX];
     size_t n = 0;
     CS_TRY(call_take_db(c, err));
     if (what->account != NULL)
@@ -83,7 +82,7 @@ static enum cs_rc record_alerts(struct call *c, const struct guessed *what, stru
     return CS_OK;
 }
 
-void guessed_tell(struct call *c, const struct guessed *what)
+void login_alerts_record(struct call *c, const struct login_alert *what)
 {
     struct cs_err err = {0};
     if (within_daily_limit(c, what->counter, 1) && record_alerts(c, what, &err) != CS_OK)

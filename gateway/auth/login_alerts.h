@@ -5,7 +5,7 @@
 #include "gateway.h"
 
 /* A sign-in limit that was reached. */
-struct guessed {
+struct login_alert {
     const char
         *account; /* the entered address or a user id; NULL if one client tried many accounts */
     const char *counter; /* the Redis key of the counter that reached its limit */
@@ -14,4 +14,4 @@ struct guessed {
 /* Records an alert after login_throttle.c rejected a sign-in. Per day it records each account once,
  * at most ten accounts per organization, and one alert for all unknown accounts. The entered text
  * is not stored. Failures are only logged and do not affect the response. */
-void guessed_tell(struct call *c, const struct guessed *what);
+void login_alerts_record(struct call *c, const struct login_alert *what);

@@ -54,7 +54,7 @@ static enum cs_rc count_of(const struct cs_cache *cache, const char *key, int64_
     return rc == CS_NOT_FOUND ? CS_OK : rc;
 }
 
-bool guesses_allow(struct call *c, const char *account)
+bool login_throttle_allow(struct call *c, const char *account)
 {
     struct counters n;
     const struct cs_cache *cache = c->g->cache;
@@ -71,9 +71,9 @@ bool guesses_allow(struct call *c, const char *account)
         }
         if (have >= limits[i] && CS_GUARD("gateway-guesses")) {
             const bool crowd = i == COUNTERS - 1;
-            const struct guessed what = {
+            const struct login_alert what = {
                 .account = crowd ? NULL : account, .counter = n.key[i], .tries = have};
-            guessed_tell(c, &what);
+            login_alerts_record(c, &what);
             http_reply_header(c->http, "Retry-After", "900");
             answer_problem(c, 429, "session.too_many_tries", NULL,
                            "too many wrong tries: wait a quarter of an hour");
@@ -83,7 +83,7 @@ bool guesses_allow(struct call *c, const char *account)
     return true;
 }
 
-void guesses_wrong(struct call *c, const char *account)
+void login_throttle_count_failure(struct call *c, const char *account)
 {
     struct counters n;
     const struct cs_cache *cache = c->g->cache;

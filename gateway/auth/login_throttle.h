@@ -7,6 +7,6 @@
 /* Returns whether another attempt is allowed. Otherwise it answers 429, or 503 while Redis is
  * unavailable. 'account' is the text that the user entered, whether or not such an account
  * exists. */
-bool guesses_allow(struct call *c, const char *account);
+bool login_throttle_allow(struct call *c, const char *account);
 /* Counts one failed attempt. */
-void guesses_wrong(struct call *c, const char *account);
+void login_throttle_count_failure(struct call *c, const char *account);

@@ -32,24 +32,25 @@ enum {
     MOST_LINK = 2048
 };
 
-void providers_end(struct call *c)
+void handle_oidc_providers(struct call *c)
 {
     json_t *list = json_array();
-    const struct provider *p = NULL;
-    for (size_t i = 0; c->g->vault != NULL && (p = providers_at(c->g->providers, i)) != NULL; i++)
+    const struct oidc_provider *p = NULL;
+    for (size_t i = 0; c->g->vault != NULL && (p = oidc_providers_at(c->g->providers, i)) != NULL;
+         i++)
         json_array_append_new(list, json_pack("{s:s,s:s}", "provider", p->slug, "name", p->name));
     answer_json(c, 200, json_pack("{s:o}", "providers", list));
 }
 
-static const struct provider *provider_of(struct call *c)
+static const struct oidc_provider *provider_of(struct call *c)
 {
-    const struct provider *p = providers_find(c->g->providers, c->route.pool);
+    const struct oidc_provider *p = oidc_providers_find(c->g->providers, c->route.pool);
     if (p == NULL)
         answer_problem(c, 403, "provider.none", NULL, "there is no such identity provider here");
     return p;
 }
 
-static const char *redirect_uri(struct call *c, const struct provider *p)
+static const char *redirect_uri(struct call *c, const struct oidc_provider *p)
 {
     const char *uri =
         cs_arena_printf(c->a, "%s/Api/v1/Providers/%s/Callback", c->g->public_url, p->slug);
@@ -90,22 +91,22 @@ static bool is_return_url(const char *then, bool command_line)
 }
 
 /* Handles POST Providers/{name}/SignIn, which returns the provider's URL for the browser. */
-void provider_begin_end(struct call *c)
+void handle_oidc_start(struct call *c)
 {
     struct cs_err err = {0};
-    struct fields f = {.c = c};
+    struct json_fields f = {.c = c};
     Cs__Accounts__State s = CS__ACCOUNTS__STATE__INIT;
     const char *sealed = NULL;
     const char *address = NULL;
-    const char *then = fields_text(&f, "then", MAX_RETURN_URL, false);
-    const char *link = fields_text(&f, "link", MOST_LINK, false);
-    const char *challenge = fields_text(&f, "challenge", 64, false);
-    const struct provider *p = NULL;
+    const char *then = json_fields_text(&f, "then", MAX_RETURN_URL, false);
+    const char *link = json_fields_text(&f, "link", MOST_LINK, false);
+    const char *challenge = json_fields_text(&f, "challenge", 64, false);
+    const struct oidc_provider *p = NULL;
     if (then != NULL && !is_return_url(then, challenge != NULL))
-        fields_wrong(&f, "then",
-                     "a path of this site is expected; with 'challenge' an address "
-                     "like http://127.0.0.1:PORT/");
-    if (!fields_good(&f) || (p = provider_of(c)) == NULL)
+        json_fields_error(&f, "then",
+                          "a path of this site is expected; with 'challenge' an address "
+                          "like http://127.0.0.1:PORT/");
+    if (!json_fields_finish(&f) || (p = provider_of(c)) == NULL)
         return;
     s.provider = copy_text(c, p->slug);
     s.state = random_text(c);
@@ -115,13 +116,13 @@ void provider_begin_end(struct call *c)
     s.then = copy_text(c, then == NULL ? "/" : then);
     s.link = copy_text(c, link);
     s.challenge = copy_text(c, challenge);
-    const struct cs_openid_journey j = {.redirect_uri = redirect_uri(c, p),
-                                        .state = s.state,
-                                        .nonce = s.nonce,
-                                        .verifier = s.verifier};
-    err.rc = cs_openid_address(p->openid, &j, c->a, &address, &err);
+    const struct cs_openid_login j = {.redirect_uri = redirect_uri(c, p),
+                                      .state = s.state,
+                                      .nonce = s.nonce,
+                                      .verifier = s.verifier};
+    err.rc = cs_openid_authorization_url(p->openid, &j, c->a, &address, &err);
     if (err.rc == CS_OK)
-        err.rc = vault_seal_text(c->g->vault, VAULT_STATE, &s.base, c->a, &sealed, &err);
+        err.rc = sealing_keys_seal_text(c->g->vault, SEALED_STATE, &s.base, c->a, &sealed, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return;
@@ -134,13 +135,13 @@ void provider_begin_end(struct call *c)
 
 /* Returns the state of the sign-in that this browser started with this provider. If there is
  * none, answers 403 and returns NULL. */
-static const Cs__Accounts__State *read_login_state(struct call *c, const struct provider *p)
+static const Cs__Accounts__State *read_login_state(struct call *c, const struct oidc_provider *p)
 {
     ProtobufCMessage *m = NULL;
     const char *sealed = cookie_get(c, COOKIE);
     const char *state = http_query(c->http, "state");
     if (sealed != NULL &&
-        vault_unseal_text(c->g->vault, VAULT_STATE, sealed, c->a, &m, NULL) != CS_OK)
+        sealing_keys_unseal_text(c->g->vault, SEALED_STATE, sealed, c->a, &m, NULL) != CS_OK)
         m = NULL;
     const Cs__Accounts__State *s = (const Cs__Accounts__State *)m;
     if (s != NULL && strcmp(s->provider, p->slug) == 0 && cs_now_ms() / 1000 < s->expires_at_s &&
@@ -152,7 +153,7 @@ static const Cs__Accounts__State *read_login_state(struct call *c, const struct 
 }
 
 /* Links the identity to the account and stores the account. */
-static enum cs_rc link_identity(struct call *c, const struct provider *p,
+static enum cs_rc link_identity(struct call *c, const struct oidc_provider *p,
                                 const struct cs_openid_person *who, Cs__Accounts__Account *m,
                                 struct cs_err *err)
 {
@@ -175,7 +176,7 @@ static enum cs_rc link_identity(struct call *c, const struct provider *p,
     return CS_OK;
 }
 
-static enum cs_rc unknown_user_error(struct cs_err *err, const struct provider *p)
+static enum cs_rc unknown_user_error(struct cs_err *err, const struct oidc_provider *p)
 {
     return cs_err_code(err, CS_INVALID, "provider.unknown",
                        "%s knows you, Countersign does not: follow the link of your invitation, "
@@ -183,7 +184,7 @@ static enum cs_rc unknown_user_error(struct cs_err *err, const struct provider *
                        p->name, p->name);
 }
 
-static enum cs_rc refuse_unverified(struct cs_err *err, const struct provider *p)
+static enum cs_rc refuse_unverified(struct cs_err *err, const struct oidc_provider *p)
 {
     cs_log_warn("signin.email_unverified", CS_KS("provider", p->slug));
     return cs_err_code(err, CS_INVALID, "provider.unknown",
@@ -193,7 +194,7 @@ static enum cs_rc refuse_unverified(struct cs_err *err, const struct provider *p
                        p->name, p->name);
 }
 
-static enum cs_rc refuse_existing_account(struct cs_err *err, const struct provider *p)
+static enum cs_rc refuse_existing_account(struct cs_err *err, const struct oidc_provider *p)
 {
     return cs_err_code(err, CS_INVALID, "provider.unknown",
                        "your account already has a password or another linked identity. Sign in "
@@ -205,18 +206,18 @@ static enum cs_rc refuse_existing_account(struct cs_err *err, const struct provi
 /* Without an invitation, a verified address in one of the provider's domains identifies a user.
  * This works only for a user's first sign-in: later it would bypass their password and second
  * factor. */
-static enum cs_rc find_by_address(struct call *c, const struct provider *p,
+static enum cs_rc find_by_address(struct call *c, const struct oidc_provider *p,
                                   const struct cs_openid_person *who, const char **user_id,
                                   struct cs_err *err)
 {
-    struct account_person people[ACCOUNTS_MOST];
+    struct account_person people[ACCOUNTS_MAX];
     Cs__Accounts__Account *m = NULL;
     size_t n = 0;
-    if (!provider_vouches(p, who->email) && CS_GUARD("gateway-provider-domain"))
+    if (!oidc_provider_has_domain(p, who->email) && CS_GUARD("gateway-provider-domain"))
         return unknown_user_error(err, p);
-    if (!provider_verified_email(p, who))
+    if (!oidc_provider_verified_email(p, who))
         return refuse_unverified(err, p);
-    CS_TRY(account_people(c, who->email, NULL, people, &n, err));
+    CS_TRY(account_find_by_email(c, who->email, NULL, people, &n, err));
     if (n != 1)
         return unknown_user_error(err, p);
     CS_TRY(account_read(c, people[0].user_id, &m, err));
@@ -227,13 +228,13 @@ static enum cs_rc find_by_address(struct call *c, const struct provider *p,
 }
 
 /* Links the identity to the invited user's account. Returns false after it answered the call. */
-static bool accept_invitation(struct call *c, const struct provider *p,
+static bool accept_invitation(struct call *c, const struct oidc_provider *p,
                               const struct cs_openid_person *who, const char *link,
                               const char **user_id)
 {
     struct cs_err err = {0};
-    struct link_followed l = {0};
-    if (!link_follow(c, link, &l))
+    struct password_link l = {0};
+    if (!password_link_verify(c, link, &l))
         return false;
     if (!l.link->invitation) /* mailbox access alone is enough to get a reset link */
         err.rc = unknown_user_error(&err, p);
@@ -252,7 +253,7 @@ static bool accept_invitation(struct call *c, const struct provider *p,
 }
 
 /* Returns the user for this identity. If none may sign in, answers the call and returns NULL. */
-static const struct Cs__Config__User *find_user(struct call *c, const struct provider *p,
+static const struct Cs__Config__User *find_user(struct call *c, const struct oidc_provider *p,
                                                 const struct cs_openid_person *who,
                                                 const char *link)
 {
@@ -287,7 +288,7 @@ static void redirect(struct call *c, const char *to)
 static enum cs_rc finish(struct call *c, const Cs__Accounts__State *s,
                          const struct Cs__Config__User *u, struct cs_err *err)
 {
-    const struct opened o = {.user_id = u->id, .with = {CS_FACTOR_IDENTITY}, .n = 1};
+    const struct session_factors o = {.user_id = u->id, .with = {CS_FACTOR_IDENTITY}, .n = 1};
     const Cs__Accounts__Session *session = NULL;
     Cs__Accounts__Handover h = CS__ACCOUNTS__HANDOVER__INIT;
     const char *code = NULL;
@@ -301,7 +302,7 @@ static enum cs_rc finish(struct call *c, const Cs__Accounts__State *s,
     h.user_id = u->id;
     h.challenge = s->challenge;
     h.expires_at_s = cs_now_ms() / 1000 + HANDOVER_S;
-    CS_TRY(vault_seal_text(c->g->vault, VAULT_HANDOVER, &h.base, c->a, &code, err));
+    CS_TRY(sealing_keys_seal_text(c->g->vault, SEALED_HANDOVER, &h.base, c->a, &code, err));
     const char *to = cs_arena_printf(c->a, "%s?code=%s", s->then, code);
     if (to == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -310,29 +311,29 @@ static enum cs_rc finish(struct call *c, const Cs__Accounts__State *s,
 }
 
 /* Handles GET Providers/{name}/Callback, to which the provider redirects the browser. */
-void provider_end_end(struct call *c)
+void handle_oidc_callback(struct call *c)
 {
     struct cs_err err = {0};
     struct cs_openid_person who = {0};
-    const struct provider *p = provider_of(c);
+    const struct oidc_provider *p = provider_of(c);
     const Cs__Accounts__State *s = p == NULL ? NULL : read_login_state(c, p);
     const char *code = http_query(c->http, "code");
     const char *refusal = http_query(c->http, "error");
     if (s == NULL)
         return;
-    cookie_set(c, COOKIE, "", COOKIE_GONE);
+    cookie_set(c, COOKIE, "", COOKIE_DELETE);
     if (code == NULL || refusal != NULL) {
         answer_problem(c, 403, "provider.refused", NULL, "%s did not sign you in: %.200s", p->name,
                        refusal == NULL ? "it sent no code" : refusal);
         return;
     }
-    const struct cs_openid_journey j = {
+    const struct cs_openid_login j = {
         .redirect_uri = redirect_uri(c, p), .nonce = s->nonce, .verifier = s->verifier};
-    if (!guesses_allow(c, s->nonce)) /* in effect per address; each try calls the provider */
+    if (!login_throttle_allow(c, s->nonce)) /* in effect per address; each try calls the provider */
         return;
     err.rc = cs_openid_redeem(p->openid, &j, code, c->a, &who, &err);
     if (err.rc == CS_DENIED) { /* the message is safe to pass on */
-        guesses_wrong(c, s->nonce);
+        login_throttle_count_failure(c, s->nonce);
         answer_problem(c, 403, err.code, NULL, "%s", err.msg);
         return;
     }
@@ -374,18 +375,18 @@ static enum cs_rc claim(struct call *c, const char *code, struct cs_err *err)
 
 /* Handles POST Sessions/Redeem {"code", "verifier"}, which gives the CLI a session after a
  * sign-in in the browser. */
-void handover_end(struct call *c)
+void handle_session_redeem(struct call *c)
 {
     struct cs_err err = {0};
-    struct fields f = {.c = c};
+    struct json_fields f = {.c = c};
     ProtobufCMessage *m = NULL;
     Cs__Accounts__Account *account = NULL;
     const Cs__Accounts__Session *session = NULL;
-    const char *code = fields_text(&f, "code", MOST_LINK, true);
-    const char *verifier = fields_text(&f, "verifier", 128, true);
-    if (!fields_good(&f))
+    const char *code = json_fields_text(&f, "code", MOST_LINK, true);
+    const char *verifier = json_fields_text(&f, "verifier", 128, true);
+    if (!json_fields_finish(&f))
         return;
-    err.rc = vault_unseal_text(c->g->vault, VAULT_HANDOVER, code, c->a, &m, &err);
+    err.rc = sealing_keys_unseal_text(c->g->vault, SEALED_HANDOVER, code, c->a, &m, &err);
     const Cs__Accounts__Handover *h = (const Cs__Accounts__Handover *)m;
     const struct Cs__Config__User *u =
         err.rc == CS_OK && cs_now_ms() / 1000 < h->expires_at_s &&
@@ -398,7 +399,7 @@ void handover_end(struct call *c)
                        "this code opens nothing (any more): sign in again");
         return;
     }
-    const struct opened o = {
+    const struct session_factors o = {
         .user_id = u == NULL ? "" : u->id, .with = {CS_FACTOR_IDENTITY}, .n = 1};
     if (err.rc == CS_OK)
         err.rc = session_open(c, &o, &session, &err);
@@ -408,7 +409,7 @@ void handover_end(struct call *c)
         answer_error(c, &err);
         return;
     }
-    me_known(c, u, session);
+    me_set_principal(c, u, session);
     cs_log_info("signin.opened", CS_KS("user", u->slug), CS_KS("session", session->session_id),
                 CS_KS("with", "handover"));
     answer_json(c, 200, me_document(c, account));

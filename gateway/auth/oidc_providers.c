@@ -13,9 +13,9 @@
 
 enum { MAX_FILE = 256 * 1024, ARENA = 1 << 20, MOST = 16, SECRET = 4096 };
 
-struct providers {
+struct oidc_providers {
     struct cs_arena *a;
-    struct provider all[MOST];
+    struct oidc_provider all[MOST];
     size_t n;
 };
 
@@ -74,8 +74,8 @@ static enum cs_rc read_secret(const char *path, struct cs_arena *a, const char *
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-static enum cs_rc read_domains(const struct cs_yaml *list, struct cs_arena *a, struct provider *p,
-                               struct cs_err *err)
+static enum cs_rc read_domains(const struct cs_yaml *list, struct cs_arena *a,
+                               struct oidc_provider *p, struct cs_err *err)
 {
     if (list == NULL)
         return CS_OK;
@@ -102,9 +102,10 @@ static enum cs_rc read_boolean(const struct cs_yaml *value, bool *out, struct cs
     return CS_OK;
 }
 
-static enum cs_rc add_provider(struct providers *all, const struct cs_yaml *at, struct cs_err *err)
+static enum cs_rc add_provider(struct oidc_providers *all, const struct cs_yaml *at,
+                               struct cs_err *err)
 {
-    struct provider *p = &all->all[all->n];
+    struct oidc_provider *p = &all->all[all->n];
     const char *ca_file = cs_yaml_text(cs_yaml_member(at, "ca-file"));
     const char *scopes = cs_yaml_text(cs_yaml_member(at, "scopes"));
     struct cs_openid_options o = {.scopes = scopes[0] == '\0' ? "openid email profile" : scopes,
@@ -120,7 +121,7 @@ static enum cs_rc add_provider(struct providers *all, const struct cs_yaml *at, 
     CS_TRY(
         read_boolean(cs_yaml_member(at, "assume-email-verified"), &p->assume_email_verified, err));
     if (strspn(p->slug, "abcdefghijklmnopqrstuvwxyz0123456789-") != strlen(p->slug) ||
-        strlen(p->slug) > 60 || providers_find(all, p->slug) != NULL)
+        strlen(p->slug) > 60 || oidc_providers_find(all, p->slug) != NULL)
         return syntax_error(err, at,
                             "the slug is of lower-case letters, digits and dashes, and its own");
     CS_TRY(cs_tls_check(&o.tls, "ca-file: ", err));
@@ -129,7 +130,7 @@ static enum cs_rc add_provider(struct providers *all, const struct cs_yaml *at, 
     return CS_OK;
 }
 
-static enum cs_rc read_all(struct providers *all, const char *path, struct cs_err *err)
+static enum cs_rc read_all(struct oidc_providers *all, const char *path, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(MAX_FILE);
     const struct cs_yaml *root = NULL;
@@ -147,9 +148,9 @@ static enum cs_rc read_all(struct providers *all, const char *path, struct cs_er
     return CS_OK;
 }
 
-enum cs_rc providers_open(const char *path, struct providers **out, struct cs_err *err)
+enum cs_rc oidc_providers_open(const char *path, struct oidc_providers **out, struct cs_err *err)
 {
-    struct providers *p = cs_calloc(1, sizeof(*p));
+    struct oidc_providers *p = cs_calloc(1, sizeof(*p));
     if (p != NULL)
         p->a = cs_arena_new(ARENA);
     if (p == NULL || p->a == NULL) {
@@ -157,14 +158,14 @@ enum cs_rc providers_open(const char *path, struct providers **out, struct cs_er
         return cs_err_set(err, CS_NOMEM, "no memory");
     }
     if (path[0] != '\0' && read_all(p, path, err) != CS_OK) {
-        providers_free(p);
+        oidc_providers_free(p);
         return cs_err_wrap(err, "accounts.providers %s", path);
     }
     *out = p;
     return CS_OK;
 }
 
-void providers_free(struct providers *p)
+void oidc_providers_free(struct oidc_providers *p)
 {
     if (p == NULL)
         return;
@@ -174,12 +175,12 @@ void providers_free(struct providers *p)
     cs_free(p);
 }
 
-const struct provider *providers_at(const struct providers *p, size_t i)
+const struct oidc_provider *oidc_providers_at(const struct oidc_providers *p, size_t i)
 {
     return i < p->n ? &p->all[i] : NULL;
 }
 
-const struct provider *providers_find(const struct providers *p, const char *slug)
+const struct oidc_provider *oidc_providers_find(const struct oidc_providers *p, const char *slug)
 {
     for (size_t i = 0; i < p->n; i++) {
         if (strcmp(p->all[i].slug, slug) == 0)
@@ -188,7 +189,7 @@ const struct provider *providers_find(const struct providers *p, const char *slu
     return NULL;
 }
 
-static bool has_domain(const struct provider *p, const char *domain)
+static bool has_domain(const struct oidc_provider *p, const char *domain)
 {
     for (size_t i = 0; i < p->n_domains; i++) {
         if (cs_str_eq_nocase(domain, p->domains[i]))
@@ -197,7 +198,7 @@ static bool has_domain(const struct provider *p, const char *domain)
     return false;
 }
 
-bool provider_vouches(const struct provider *p, const char *address)
+bool oidc_provider_has_domain(const struct oidc_provider *p, const char *address)
 {
     const char *at = strrchr(address, '@');
     return at != NULL && has_domain(p, at + 1);
@@ -205,7 +206,7 @@ bool provider_vouches(const struct provider *p, const char *address)
 
 /* Google also marks a private account with a company address as verified, and the account outlives
  * the mailbox. Only the claim hd shows that the company manages the account. */
-static bool is_managed_account(const struct provider *p, const struct cs_openid_person *who)
+static bool is_managed_account(const struct oidc_provider *p, const struct cs_openid_person *who)
 {
     if (strcmp(who->issuer, "https://accounts.google.com") != 0 ||
         !CS_GUARD("provider-hosted-domain"))
@@ -214,7 +215,7 @@ static bool is_managed_account(const struct provider *p, const struct cs_openid_
                                          : has_domain(p, who->hosted_domain);
 }
 
-bool provider_verified_email(const struct provider *p, const struct cs_openid_person *who)
+bool oidc_provider_verified_email(const struct oidc_provider *p, const struct cs_openid_person *who)
 {
     const bool verified =
         who->email_status == CS_OPENID_EMAIL_VERIFIED ||

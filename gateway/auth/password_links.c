@@ -21,8 +21,8 @@
 
 enum { RESET_MS = 60 * 60 * 1000, MOST_KEYS = 8, MAX_LINK = 2048 };
 
-enum cs_rc link_make(struct call *c, const struct link_order *o, const char **out,
-                     int64_t *expires_at_ms, struct cs_err *err)
+enum cs_rc password_link_create(struct call *c, const struct password_link_options *o,
+                                const char **out, int64_t *expires_at_ms, struct cs_err *err)
 {
     Cs__Accounts__Link m = CS__ACCOUNTS__LINK__INIT;
     Cs__Accounts__Account *account = NULL;
@@ -37,7 +37,7 @@ enum cs_rc link_make(struct call *c, const struct link_order *o, const char **ou
     m.version = account->version;
     m.invitation = o->invitation;
     m.resets_second_factor = o->resets_second_factor;
-    CS_TRY(vault_seal_text(c->g->vault, VAULT_LINK, &m.base, c->a, &token, err));
+    CS_TRY(sealing_keys_seal_text(c->g->vault, SEALED_LINK, &m.base, c->a, &token, err));
     *expires_at_ms = m.expires_at_s * 1000;
     *out = cs_arena_printf(c->a, "%s/account#%s", c->g->public_url, token);
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
@@ -47,7 +47,7 @@ enum cs_rc link_make(struct call *c, const struct link_order *o, const char **ou
 static enum cs_rc seal_link(struct call *c, const char *link, Cs__Commands__AccountLinkIssued *m,
                             struct cs_err *err)
 {
-    CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(c->g->live);
     struct cs_trust_key k;
     m->links = cs_arena_alloc(c->a, MOST_KEYS * sizeof(*m->links));
     for (size_t i = 0; cs_trust_service_key_at(trust, i, &k) && m->n_links < MOST_KEYS; i++) {
@@ -72,13 +72,13 @@ static enum cs_rc seal_link(struct call *c, const char *link, Cs__Commands__Acco
                                         "the registry names no notifier that could mail it");
 }
 
-enum cs_rc link_send(struct call *c, const struct link_order *o, int64_t *expires_at_ms,
-                     struct cs_err *err)
+enum cs_rc password_link_send(struct call *c, const struct password_link_options *o,
+                              int64_t *expires_at_ms, struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Commands__AccountLinkIssued m = CS__COMMANDS__ACCOUNT_LINK_ISSUED__INIT;
     const char *link = NULL;
-    CS_TRY(link_make(c, o, &link, expires_at_ms, err));
+    CS_TRY(password_link_create(c, o, &link, expires_at_ms, err));
     CS_TRY(seal_link(c, link, &m, err));
     m.header = &h;
     m.organization_id = o->user->organization_id;
@@ -90,7 +90,7 @@ enum cs_rc link_send(struct call *c, const struct link_order *o, int64_t *expire
     return request_command(c->g, o->user->id, &m.base, err);
 }
 
-enum cs_rc link_withdraw(struct call *c, const char *user_id, struct cs_err *err)
+enum cs_rc password_link_revoke(struct call *c, const char *user_id, struct cs_err *err)
 {
     Cs__Accounts__Account *account = NULL;
     CS_TRY(account_read(c, user_id, &account, err));
@@ -99,11 +99,12 @@ enum cs_rc link_withdraw(struct call *c, const char *user_id, struct cs_err *err
 
 /* --- using a link ----------------------------------------------------------------------------- */
 
-bool link_follow(struct call *c, const char *token, struct link_followed *out)
+bool password_link_verify(struct call *c, const char *token, struct password_link *out)
 {
     struct cs_err err = {0};
     ProtobufCMessage *m = NULL;
-    const bool ours = vault_unseal_text(c->g->vault, VAULT_LINK, token, c->a, &m, NULL) == CS_OK;
+    const bool ours =
+        sealing_keys_unseal_text(c->g->vault, SEALED_LINK, token, c->a, &m, NULL) == CS_OK;
     out->link = (const Cs__Accounts__Link *)m;
     out->user = ours ? account_user(c, out->link->user_id) : NULL;
     if (out->user != NULL)
@@ -122,7 +123,7 @@ bool link_follow(struct call *c, const char *token, struct link_followed *out)
     return false;
 }
 
-static void describe(struct call *c, const struct link_followed *l)
+static void describe(struct call *c, const struct password_link *l)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(l->user->id)};
@@ -139,7 +140,7 @@ static void describe(struct call *c, const struct link_followed *l)
 }
 
 /* Sets the password and revokes all sessions, because an attacker may hold one. */
-static enum cs_rc set_password(struct call *c, struct link_followed *l, const char *password,
+static enum cs_rc set_password(struct call *c, struct password_link *l, const char *password,
                                struct cs_err *err)
 {
     Cs__Accounts__Account *m = l->account;
@@ -155,16 +156,16 @@ static enum cs_rc set_password(struct call *c, struct link_followed *l, const ch
 }
 
 /* Handles {"token"} by describing the link's user. With "password", it also sets their password. */
-void link_end(struct call *c)
+void handle_password_link(struct call *c)
 {
     struct cs_err err = {0};
-    struct fields f = {.c = c};
-    struct link_followed l = {0};
-    const char *token = fields_text(&f, "token", MAX_LINK, true);
-    const char *password = fields_text(&f, "password", 4096, false);
-    if (password != NULL && cs_password_fits(password, &err) != CS_OK)
-        fields_wrong(&f, "password", "%s", err.msg);
-    if (!fields_good(&f) || !link_follow(c, token, &l))
+    struct json_fields f = {.c = c};
+    struct password_link l = {0};
+    const char *token = json_fields_text(&f, "token", MAX_LINK, true);
+    const char *password = json_fields_text(&f, "password", 4096, false);
+    if (password != NULL && cs_password_validate(password, &err) != CS_OK)
+        json_fields_error(&f, "password", "%s", err.msg);
+    if (!json_fields_finish(&f) || !password_link_verify(c, token, &l))
         return;
     if (password == NULL) {
         describe(c, &l);
@@ -184,26 +185,26 @@ void link_end(struct call *c)
  */
 
 /* The response does not reveal whether the address has an account. */
-void reset_end(struct call *c)
+void handle_password_reset(struct call *c)
 {
-    struct fields f = {.c = c};
-    struct account_person people[ACCOUNTS_MOST];
+    struct json_fields f = {.c = c};
+    struct account_person people[ACCOUNTS_MAX];
     size_t n = 0;
-    const char *address = fields_text(&f, "address", 254, true);
-    if (!fields_good(&f) || !guesses_allow(c, address))
+    const char *address = json_fields_text(&f, "address", 254, true);
+    if (!json_fields_finish(&f) || !login_throttle_allow(c, address))
         return;
-    guesses_wrong(c, address); /* counted to limit the number of mails */
+    login_throttle_count_failure(c, address); /* counted to limit the number of mails */
     struct cs_err err = {0};
-    err.rc = account_people(c, address, NULL, people, &n, &err);
+    err.rc = account_find_by_email(c, address, NULL, people, &n, &err);
     for (size_t i = 0; i < n && err.rc == CS_OK; i++) {
-        const struct link_order o = {.user = people[i].user};
+        const struct password_link_options o = {.user = people[i].user};
         Cs__Accounts__Account *m = NULL;
         int64_t until = 0;
         err.rc = call_take_db(c, &err);
         if (err.rc == CS_OK)
             err.rc = account_read(c, people[i].user_id, &m, &err);
         if (err.rc == CS_OK && m->password_hash[0] != '\0')
-            err.rc = link_send(c, &o, &until, &err);
+            err.rc = password_link_send(c, &o, &until, &err);
     }
     if (err.rc != CS_OK)
         answer_error(c, &err);
@@ -214,23 +215,23 @@ void reset_end(struct call *c)
 /* --- changing a password ---------------------------------------------------------------------- */
 
 /* Handles PUT Me/Password {"password", "newPassword"}, and revokes the user's other sessions. */
-void password_end(struct call *c)
+void handle_password_change(struct call *c)
 {
     struct cs_err err = {0};
-    struct fields f = {.c = c};
+    struct json_fields f = {.c = c};
     Cs__Accounts__Account *m = NULL;
     bool right = false;
-    const char *old = fields_text(&f, "password", 4096, true);
-    const char *new = fields_text(&f, "newPassword", 4096, true);
-    if (new != NULL && cs_password_fits(new, &err) != CS_OK)
-        fields_wrong(&f, "newPassword", "%s", err.msg);
-    if (!fields_good(&f) || !guesses_allow(c, c->who.user->id))
+    const char *old = json_fields_text(&f, "password", 4096, true);
+    const char *new = json_fields_text(&f, "newPassword", 4096, true);
+    if (new != NULL && cs_password_validate(new, &err) != CS_OK)
+        json_fields_error(&f, "newPassword", "%s", err.msg);
+    if (!json_fields_finish(&f) || !login_throttle_allow(c, c->who.user->id))
         return;
     err.rc = account_read(c, c->who.user->id, &m, &err);
     if (err.rc == CS_OK)
-        err.rc = passwords_is(c, old, m->password_hash, &right, &err);
+        err.rc = passwords_verify(c, old, m->password_hash, &right, &err);
     if (err.rc == CS_OK && !right) {
-        guesses_wrong(c, c->who.user->id);
+        login_throttle_count_failure(c, c->who.user->id);
         answer_problem(c, 400, "account.password", "password", "this is not your password");
         return;
     }

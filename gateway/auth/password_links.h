@@ -5,7 +5,7 @@
 #include "accounts.h"
 
 /* Describes the link to create. */
-struct link_order {
+struct password_link_options {
     const struct Cs__Config__User *user;
     bool invitation;           /* an administrator's invitation; otherwise a password reset */
     bool resets_second_factor; /* invitations only */
@@ -13,23 +13,25 @@ struct link_order {
 
 /* Creates a link in the call's arena and stores its expiry. An invitation invalidates all
  * earlier links. Needs c->db. */
-enum cs_rc link_make(struct call *c, const struct link_order *o, const char **out,
-                     int64_t *expires_at_ms, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc password_link_create(struct call *c, const struct password_link_options *o,
+                                const char **out, int64_t *expires_at_ms,
+                                struct cs_err *err) CS_MUST_CHECK;
 /* Revokes the user's unused invitation, if there is one. Needs c->db. */
-enum cs_rc link_withdraw(struct call *c, const char *user_id, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc password_link_revoke(struct call *c, const char *user_id,
+                                struct cs_err *err) CS_MUST_CHECK;
 /* A verified link, with its user and account. */
-struct link_followed {
+struct password_link {
     const Cs__Accounts__Link *link;
     const struct Cs__Config__User *user;
     Cs__Accounts__Account *account;
 };
 /* Verifies a link's token and fills *out. If the link is invalid, used or expired, it answers
  * 403 and returns false. */
-bool link_follow(struct call *c, const char *token, struct link_followed *out);
+bool password_link_verify(struct call *c, const char *token, struct password_link *out);
 /* Runs 'countersign-gateway invite', which prints a link for initial setup or for when all users
  * are locked out. Returns the exit status. */
 int invite_run(const struct cs_options *o);
 /* Creates a link and publishes it to Kafka, encrypted for the notifiers, which mail it. Needs
  * c->db, and releases it before publishing. Returns CS_RETRY if the outcome is unknown. */
-enum cs_rc link_send(struct call *c, const struct link_order *o, int64_t *expires_at_ms,
-                     struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc password_link_send(struct call *c, const struct password_link_options *o,
+                              int64_t *expires_at_ms, struct cs_err *err) CS_MUST_CHECK;

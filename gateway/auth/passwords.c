@@ -16,11 +16,11 @@ static enum cs_rc acquire_slot(struct call *c, struct cs_err *err)
                : cs_err_code(err, CS_RETRY, "session.busy", "too many people are signing in");
 }
 
-enum cs_rc passwords_is(struct call *c, const char *password, const char *hash, bool *out,
-                        struct cs_err *err)
+enum cs_rc passwords_verify(struct call *c, const char *password, const char *hash, bool *out,
+                            struct cs_err *err)
 {
     CS_TRY(acquire_slot(c, err));
-    *out = cs_password_is(password, hash);
+    *out = cs_password_verify(password, hash);
     sem_post(&c->g->hashing);
     return CS_OK;
 }

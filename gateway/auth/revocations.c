@@ -17,7 +17,7 @@ enum { EVERY_MS = 1000, OVERLAP_MS = 600000, ARENA = 8 << 20 };
 
 struct revocations {
     struct gateway *g;
-    struct ticker *ticker;
+    struct cs_periodic *ticker;
     struct cs_opener *opener;
     struct cs_arena *arena;
     int64_t since_ms; /* older revisions were already examined */
@@ -117,20 +117,20 @@ enum cs_rc revocations_start(struct gateway *g, struct revocations **out, struct
     r->arena = cs_arena_new(ARENA);
     if (r->opener == NULL || r->arena == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    return ticker_start(tick, r, &r->ticker, err);
+    return cs_periodic_start(tick, r, &r->ticker, err);
 }
 
 void revocations_stop(struct revocations *r)
 {
     if (r == NULL)
         return;
-    ticker_stop(r->ticker);
+    cs_periodic_stop(r->ticker);
     cs_opener_free(r->opener);
     cs_arena_free(r->arena);
     cs_free(r);
 }
 
-void revocations_look(struct revocations *r)
+void revocations_poll_now(struct revocations *r)
 {
-    ticker_wake(r->ticker);
+    cs_periodic_wake(r->ticker);
 }

@@ -13,4 +13,4 @@ enum cs_rc revocations_start(struct gateway *g, struct revocations **out,
 /* Stops the thread and frees its state. Accepts NULL. */
 void revocations_stop(struct revocations *r);
 /* Makes the thread poll immediately. Any thread may call it. */
-void revocations_look(struct revocations *r);
+void revocations_poll_now(struct revocations *r);

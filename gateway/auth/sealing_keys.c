@@ -18,13 +18,13 @@
 
 enum {
     KEY = CS_PERSON_KEY,
-    KINDS = VAULT_HANDOVER + 1,
+    KINDS = SEALED_HANDOVER + 1,
     MOST_KEYS = 4,
     MAX_FILE = 4096,
     MAX_SEALED = 64 * 1024
 };
 
-struct vault {
+struct sealing_keys {
     size_t n;
     uint8_t keys[MOST_KEYS][KINDS][KEY]; /* the newest first */
     uint8_t derived[KEY];                /* derived from the newest key */
@@ -39,13 +39,13 @@ static const struct {
     const char *label;
     const ProtobufCMessageDescriptor *message;
 } kinds[KINDS] = {
-    [VAULT_ACCOUNT] = {"countersign/accounts/v1", &cs__accounts__account__descriptor},
-    [VAULT_SESSION] = {"countersign/sessions/v1", &cs__accounts__session__descriptor},
-    [VAULT_LINK] = {"countersign/links/v1", &cs__accounts__link__descriptor},
-    [VAULT_STATE] = {"countersign/states/v1", &cs__accounts__state__descriptor},
-    [VAULT_HANDOVER] = {"countersign/handovers/v1", &cs__accounts__handover__descriptor}};
+    [SEALED_ACCOUNT] = {"countersign/accounts/v1", &cs__accounts__account__descriptor},
+    [SEALED_SESSION] = {"countersign/sessions/v1", &cs__accounts__session__descriptor},
+    [SEALED_LINK] = {"countersign/links/v1", &cs__accounts__link__descriptor},
+    [SEALED_STATE] = {"countersign/states/v1", &cs__accounts__state__descriptor},
+    [SEALED_HANDOVER] = {"countersign/handovers/v1", &cs__accounts__handover__descriptor}};
 
-static enum cs_rc add_key(struct vault *v, const char *line, size_t len, struct cs_err *err)
+static enum cs_rc add_key(struct sealing_keys *v, const char *line, size_t len, struct cs_err *err)
 {
     char hex[2 * KEY + 1];
     uint8_t master[KEY];
@@ -67,7 +67,7 @@ static enum cs_rc add_key(struct vault *v, const char *line, size_t len, struct 
     return CS_OK;
 }
 
-static enum cs_rc read_keys(struct vault *v, const char *path, struct cs_err *err)
+static enum cs_rc read_keys(struct sealing_keys *v, const char *path, struct cs_err *err)
 {
     CS_AUTO_BUF file = CS_BUF_INIT(MAX_FILE);
     struct stat st;
@@ -86,28 +86,29 @@ static enum cs_rc read_keys(struct vault *v, const char *path, struct cs_err *er
     return v->n > 0 ? CS_OK : cs_err_set(err, CS_INVALID, "there is no key in it");
 }
 
-enum cs_rc vault_open(const char *path, struct vault **out, struct cs_err *err)
+enum cs_rc sealing_keys_open(const char *path, struct sealing_keys **out, struct cs_err *err)
 {
-    struct vault *v = cs_calloc(1, sizeof(*v));
+    struct sealing_keys *v = cs_calloc(1, sizeof(*v));
     if (v == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (read_keys(v, path, err) != CS_OK) {
-        vault_free(v);
+        sealing_keys_free(v);
         return cs_err_wrap(err, "accounts.key %s", path);
     }
     *out = v;
     return CS_OK;
 }
 
-void vault_free(struct vault *v)
+void sealing_keys_free(struct sealing_keys *v)
 {
     if (v != NULL)
         cs_wipe(v, sizeof(*v));
     cs_free(v);
 }
 
-enum cs_rc vault_seal(const struct vault *v, enum vault_kind kind, const ProtobufCMessage *m,
-                      struct cs_arena *a, struct cs_bytes *out, struct cs_err *err)
+enum cs_rc sealing_keys_seal(const struct sealing_keys *v, enum sealed_kind kind,
+                             const ProtobufCMessage *m, struct cs_arena *a, struct cs_bytes *out,
+                             struct cs_err *err)
 {
     CS_AUTO_BUF sealed = CS_BUF_INIT(MAX_SEALED);
     struct cs_bytes plain;
@@ -122,8 +123,8 @@ enum cs_rc vault_seal(const struct vault *v, enum vault_kind kind, const Protobu
 
 /* With the guard disabled, test builds accept plaintext after the nonce, as an attacker with
  * write access to the database would store it. */
-static enum cs_rc open_sealed(const struct vault *v, enum vault_kind kind, struct cs_bytes sealed,
-                              struct cs_buf *plain, struct cs_err *err)
+static enum cs_rc open_sealed(const struct sealing_keys *v, enum sealed_kind kind,
+                              struct cs_bytes sealed, struct cs_buf *plain, struct cs_err *err)
 {
     enum cs_rc rc = CS_DENIED;
     for (size_t i = 0; i < v->n && rc == CS_DENIED; i++)
@@ -133,35 +134,38 @@ static enum cs_rc open_sealed(const struct vault *v, enum vault_kind kind, struc
     return rc;
 }
 
-enum cs_rc vault_unseal(const struct vault *v, enum vault_kind kind, struct cs_bytes sealed,
-                        struct cs_arena *a, ProtobufCMessage **out, struct cs_err *err)
+enum cs_rc sealing_keys_unseal(const struct sealing_keys *v, enum sealed_kind kind,
+                               struct cs_bytes sealed, struct cs_arena *a, ProtobufCMessage **out,
+                               struct cs_err *err)
 {
     CS_AUTO_BUF plain = CS_BUF_INIT(MAX_SEALED);
     CS_TRY(open_sealed(v, kind, sealed, &plain, err));
     return cs_message_unpack(kinds[kind].message, cs_buf_view(&plain), a, out, err);
 }
 
-enum cs_rc vault_seal_text(const struct vault *v, enum vault_kind kind, const ProtobufCMessage *m,
-                           struct cs_arena *a, const char **out, struct cs_err *err)
+enum cs_rc sealing_keys_seal_text(const struct sealing_keys *v, enum sealed_kind kind,
+                                  const ProtobufCMessage *m, struct cs_arena *a, const char **out,
+                                  struct cs_err *err)
 {
     struct cs_bytes sealed;
-    CS_TRY(vault_seal(v, kind, m, a, &sealed, err));
+    CS_TRY(sealing_keys_seal(v, kind, m, a, &sealed, err));
     CS_AUTO_STR text = cs_base64url_encode(sealed.ptr, sealed.len);
     *out = text == NULL ? NULL : cs_arena_strdup(a, text);
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-enum cs_rc vault_unseal_text(const struct vault *v, enum vault_kind kind, const char *sealed,
-                             struct cs_arena *a, ProtobufCMessage **out, struct cs_err *err)
+enum cs_rc sealing_keys_unseal_text(const struct sealing_keys *v, enum sealed_kind kind,
+                                    const char *sealed, struct cs_arena *a, ProtobufCMessage **out,
+                                    struct cs_err *err)
 {
     CS_AUTO_BUF bytes = CS_BUF_INIT(MAX_SEALED);
     if (cs_base64url_decode(sealed, strlen(sealed), &bytes, NULL) != CS_OK)
         return cs_err_code(err, CS_DENIED, "sealed.other_key", "it is not whole");
-    return vault_unseal(v, kind, cs_buf_view(&bytes), a, out, err);
+    return sealing_keys_unseal(v, kind, cs_buf_view(&bytes), a, out, err);
 }
 
-void vault_derive(const struct vault *v, const char *label, const struct cs_bytes *parts, size_t n,
-                  uint8_t out[32])
+void sealing_keys_derive(const struct sealing_keys *v, const char *label,
+                         const struct cs_bytes *parts, size_t n, uint8_t out[32])
 {
     cs_hmac(cs_bytes(v->derived, KEY), label, parts, n, out);
 }

@@ -69,14 +69,14 @@ static bool use_recovery(Cs__Accounts__Account *m, const char *typed)
     return false;
 }
 
-enum cs_rc second_factor_judge(struct call *c, Cs__Accounts__Account *m, const char *code,
-                               const char **out, struct cs_err *err)
+enum cs_rc second_factor_verify(struct call *c, Cs__Accounts__Account *m, const char *code,
+                                const char **out, struct cs_err *err)
 {
     uint64_t step = 0;
     bool fresh = false;
     *out = NULL;
     if (m->totp_secret.len == CS_TOTP_SECRET &&
-        cs_totp_is(m->totp_secret.data, code, cs_now_ms(), &step)) {
+        cs_totp_verify(m->totp_secret.data, code, cs_now_ms(), &step)) {
         CS_TRY(claim_step(c, m, step, &fresh, err));
         *out = fresh ? CS_FACTOR_TOTP : NULL;
         return CS_OK;
@@ -96,7 +96,7 @@ static void pending_secret(struct call *c, const Cs__Accounts__Account *m,
     const char *version = cs_arena_printf(c->a, "%llu", (unsigned long long)m->version);
     const struct cs_bytes parts[] = {cs_bytes_str(m->user_id),
                                      cs_bytes_str(version == NULL ? "" : version)};
-    vault_derive(c->g->vault, "countersign/totp/v1", parts, 2, out);
+    sealing_keys_derive(c->g->vault, "countersign/totp/v1", parts, 2, out);
 }
 
 /* Mailbox access alone must not lead to a factor that is trusted more than the mailbox. */
@@ -160,26 +160,26 @@ static enum cs_rc renew_session(struct call *c, struct cs_err *err)
 {
     const Cs__Accounts__Session *old = c->who.session;
     const Cs__Accounts__Session *s = NULL;
-    struct opened o = {.user_id = c->who.user->id, .with = {CS_FACTOR_TOTP}, .n = 1};
-    for (size_t i = 0; i < old->n_opened_with && o.n < OPENED_MOST; i++)
+    struct session_factors o = {.user_id = c->who.user->id, .with = {CS_FACTOR_TOTP}, .n = 1};
+    for (size_t i = 0; i < old->n_opened_with && o.n < SESSION_MAX_FACTORS; i++)
         o.with[o.n++] = old->opened_with[i];
     CS_TRY(session_open(c, &o, &s, err));
-    me_known(c, c->who.user, s);
+    me_set_principal(c, c->who.user, s);
     return session_close(c, old, err);
 }
 
 static void confirm_setup(struct call *c, Cs__Accounts__Account *m)
 {
     struct cs_err err = {0};
-    struct fields f = {.c = c};
-    const char *code = fields_text(&f, "code", 64, true);
+    struct json_fields f = {.c = c};
+    const char *code = json_fields_text(&f, "code", 64, true);
     uint8_t secret[CS_SHA256_SIZE];
     uint64_t step = 0;
     bool fresh = false;
-    if (!fields_good(&f) || !may_begin(c, m))
+    if (!json_fields_finish(&f) || !may_begin(c, m))
         return;
     pending_secret(c, m, secret);
-    if (!cs_totp_is(secret, code, cs_now_ms(), &step)) {
+    if (!cs_totp_verify(secret, code, cs_now_ms(), &step)) {
         answer_problem(
             c, 400, "second_factor.code", "code",
             "this is not the code of that secret now: is the clock of your device right?");
@@ -204,14 +204,14 @@ static void confirm_setup(struct call *c, Cs__Accounts__Account *m)
 static void remove_authenticator(struct call *c, Cs__Accounts__Account *m)
 {
     struct cs_err err = {0};
-    struct fields f = {.c = c};
-    const char *code = fields_text(&f, "code", 64, true);
+    struct json_fields f = {.c = c};
+    const char *code = json_fields_text(&f, "code", 64, true);
     const char *factor = NULL;
-    if (!fields_good(&f) || !guesses_allow(c, c->who.user->id))
+    if (!json_fields_finish(&f) || !login_throttle_allow(c, c->who.user->id))
         return;
-    err.rc = second_factor_judge(c, m, code, &factor, &err);
+    err.rc = second_factor_verify(c, m, code, &factor, &err);
     if (err.rc == CS_OK && factor == NULL) {
-        guesses_wrong(c, c->who.user->id);
+        login_throttle_count_failure(c, c->who.user->id);
         answer_problem(c, 400, "second_factor.code", "code",
                        "a code of your authenticator, or a recovery code, is needed for this");
         return;
@@ -228,7 +228,7 @@ static void remove_authenticator(struct call *c, Cs__Accounts__Account *m)
     answer_json(c, 200, json_object());
 }
 
-void second_factor_end(struct call *c)
+void handle_second_factor(struct call *c)
 {
     struct cs_err err = {0};
     Cs__Accounts__Account *m = NULL;

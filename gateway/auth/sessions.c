@@ -21,7 +21,7 @@ enum { ID = 32, ID_TEXT = 43, SEEN_MS = 60000, AGENT = 200, SHA256_TEXT = 2 * CS
 
 void session_clear_cookie(struct call *c)
 {
-    cookie_set(c, COOKIE, "", COOKIE_GONE);
+    cookie_set(c, COOKIE, "", COOKIE_DELETE);
 }
 
 static enum cs_rc no_store(struct cs_err *err)
@@ -53,20 +53,20 @@ static enum cs_rc store_session(struct call *c, const char *name, Cs__Accounts__
     const int64_t idle = cs_option_number(c->g->options, "sessions.idle");
     const int64_t left = s->ends_at_ms - cs_now_ms();
     CS_TRY(store_of(c, &store, err));
-    CS_TRY(vault_seal(c->g->vault, VAULT_SESSION, &s->base, c->a, &sealed, err));
+    CS_TRY(sealing_keys_seal(c->g->vault, SEALED_SESSION, &s->base, c->a, &sealed, err));
     const struct cs_session_entry e = {
         .owner = s->user_id, .id = name, .value = sealed, .ttl_ms = left < idle ? left : idle};
     return store->put(store->self, &e, is_new, err);
 }
 
-static enum cs_rc fill_session(struct call *c, const struct opened *o, const char *name,
+static enum cs_rc fill_session(struct call *c, const struct session_factors *o, const char *name,
                                Cs__Accounts__Session *s, struct cs_err *err)
 {
     const char *agent = http_header(c->http, "User-Agent");
     char *id = cs_arena_alloc(c->a, CS_UUID_TEXT);
     char *address = cs_arena_alloc(c->a, CALLER_ADDRESS);
     uint8_t *sha256 = cs_arena_alloc(c->a, CS_SHA256_SIZE);
-    s->opened_with = cs_arena_alloc(c->a, OPENED_MOST * sizeof(*s->opened_with));
+    s->opened_with = cs_arena_alloc(c->a, SESSION_MAX_FACTORS * sizeof(*s->opened_with));
     if (id == NULL || address == NULL || sha256 == NULL || s->opened_with == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_uuid_random(id);
@@ -86,8 +86,8 @@ static enum cs_rc fill_session(struct call *c, const struct opened *o, const cha
     return CS_OK;
 }
 
-enum cs_rc session_open(struct call *c, const struct opened *o, const Cs__Accounts__Session **out,
-                        struct cs_err *err)
+enum cs_rc session_open(struct call *c, const struct session_factors *o,
+                        const Cs__Accounts__Session **out, struct cs_err *err)
 {
     uint8_t random[ID];
     char name[SHA256_TEXT];
@@ -102,7 +102,7 @@ enum cs_rc session_open(struct call *c, const struct opened *o, const Cs__Accoun
     if (store_session(c, name, s, true, err) != CS_OK)
         return no_store(err);
     c->cookie = cs_arena_strdup(c->a, id);
-    cookie_set(c, COOKIE, id, COOKIE_OPEN);
+    cookie_set(c, COOKIE, id, COOKIE_SESSION);
     *out = s;
     return c->cookie != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
@@ -111,7 +111,7 @@ static enum cs_rc open_value(struct call *c, struct cs_bytes value, Cs__Accounts
                              struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
-    CS_TRY(vault_unseal(c->g->vault, VAULT_SESSION, value, c->a, &m, err));
+    CS_TRY(sealing_keys_unseal(c->g->vault, SEALED_SESSION, value, c->a, &m, err));
     *out = (Cs__Accounts__Session *)m;
     return CS_OK;
 }
@@ -173,20 +173,20 @@ bool session_is_open(struct call *c)
     return read_session(c, name, &s, &err) == CS_OK;
 }
 
-const char *session_proof(struct call *c)
+const char *session_csrf_token(struct call *c)
 {
     uint8_t mac[CS_SHA256_SIZE];
     const struct cs_bytes cookie = cs_bytes_str(c->cookie);
-    vault_derive(c->g->vault, "countersign/csrf/v1", &cookie, 1, mac);
+    sealing_keys_derive(c->g->vault, "countersign/csrf/v1", &cookie, 1, mac);
     CS_AUTO_STR text = cs_base64url_encode(mac, sizeof(mac));
     const char *proof = text == NULL ? NULL : cs_arena_strdup(c->a, text);
     return proof == NULL ? "" : proof;
 }
 
-bool session_proved(struct call *c)
+bool session_check_csrf(struct call *c)
 {
     const char *sent = http_header(c->http, "X-CSRF-Token");
-    const char *want = session_proof(c);
+    const char *want = session_csrf_token(c);
     return sent != NULL && strlen(sent) == strlen(want) && want[0] != '\0' &&
            cs_equal_secret(sent, want, strlen(want));
 }

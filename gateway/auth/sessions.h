@@ -7,18 +7,18 @@
 #include "proto/accounts.pb-c.h"
 
 /* The maximum number of authentication factors per session. */
-enum { OPENED_MOST = 4 };
+enum { SESSION_MAX_FACTORS = 4 };
 /* The user of a new session, and the factors (model/factors.h) that they presented. */
-struct opened {
+struct session_factors {
     const char *user_id;
-    const char *with[OPENED_MOST];
+    const char *with[SESSION_MAX_FACTORS];
     size_t n;
 };
 
 /* Creates a session and adds its cookie to the response. Returns CS_RETRY "session.store" if
  * Redis is unavailable. */
-enum cs_rc session_open(struct call *c, const struct opened *o, const Cs__Accounts__Session **out,
-                        struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc session_open(struct call *c, const struct session_factors *o,
+                        const Cs__Accounts__Session **out, struct cs_err *err) CS_MUST_CHECK;
 /* Finds the session of the call's cookie. Returns CS_NOT_FOUND if there is none or it has
  * expired, and CS_RETRY like session_open. */
 enum cs_rc session_find(struct call *c, const Cs__Accounts__Session **out,
@@ -28,9 +28,9 @@ enum cs_rc session_find(struct call *c, const Cs__Accounts__Session **out,
 bool session_is_open(struct call *c);
 /* Returns whether the call's X-CSRF-Token header is correct. Only our own pages can read that
  * token. */
-bool session_proved(struct call *c);
+bool session_check_csrf(struct call *c);
 /* Returns the CSRF token of the call's session, or "" without memory. */
-const char *session_proof(struct call *c);
+const char *session_csrf_token(struct call *c);
 
 /* Lists all sessions of a user. */
 enum cs_rc session_list(struct call *c, const char *user_id, const Cs__Accounts__Session ***out,

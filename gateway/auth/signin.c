@@ -29,7 +29,7 @@ struct attempt {
 static void refuse(struct call *c, const struct attempt *t, const char *code, const char *detail)
 {
     if (strcmp(code, "session.code_missing") != 0) {
-        guesses_wrong(c, t->address);
+        login_throttle_count_failure(c, t->address);
         cs_log_info("signin.refused", CS_KS("code", code),
                     CS_KS("user", t->person.user == NULL ? "" : t->person.user->slug));
     }
@@ -41,25 +41,25 @@ static void refuse(struct call *c, const struct attempt *t, const char *code, co
  * unknown address also costs one hash, so that timing does not reveal it. */
 static enum cs_rc find_person(struct call *c, struct attempt *t, struct cs_err *err)
 {
-    struct account_person people[ACCOUNTS_MOST];
+    struct account_person people[ACCOUNTS_MAX];
     size_t n = 0;
     bool right = false;
-    CS_TRY(account_people(c, t->address, t->organization_id, people, &n, err));
+    CS_TRY(account_find_by_email(c, t->address, t->organization_id, people, &n, err));
     for (size_t i = 0; i < n; i++) {
         Cs__Accounts__Account *m = NULL;
         CS_TRY(account_read(c, people[i].user_id, &m, err));
-        CS_TRY(passwords_is(c, t->password, m->password_hash, &right, err));
+        CS_TRY(passwords_verify(c, t->password, m->password_hash, &right, err));
         if (!right)
             continue;
         t->person = people[i];
         t->account = m;
         json_array_append_new(t->places, me_organization(c, people[i].user->organization_id));
     }
-    return n > 0 ? CS_OK : passwords_is(c, t->password, NULL, &right, err);
+    return n > 0 ? CS_OK : passwords_verify(c, t->password, NULL, &right, err);
 }
 
 /* Verifies the second factor, if any. Returns false after it answered the call. */
-static bool check_second(struct call *c, struct attempt *t, struct opened *o)
+static bool check_second(struct call *c, struct attempt *t, struct session_factors *o)
 {
     struct cs_err err = {0};
     const char *factor = NULL;
@@ -71,7 +71,7 @@ static bool check_second(struct call *c, struct attempt *t, struct opened *o)
         return false;
     }
     const size_t recovery = t->account->n_recovery_sha256;
-    err.rc = second_factor_judge(c, t->account, t->code, &factor, &err);
+    err.rc = second_factor_verify(c, t->account, t->code, &factor, &err);
     if (err.rc == CS_OK && t->account->n_recovery_sha256 != recovery)
         err.rc = account_write(c, t->account, &err);
     if (err.rc != CS_OK)
@@ -90,7 +90,7 @@ static void open_session(struct call *c, struct attempt *t)
 {
     struct cs_err err = {0};
     const Cs__Accounts__Session *s = NULL;
-    struct opened o = {.user_id = t->person.user_id, .with = {CS_FACTOR_PASSWORD}, .n = 1};
+    struct session_factors o = {.user_id = t->person.user_id, .with = {CS_FACTOR_PASSWORD}, .n = 1};
     if (!check_second(c, t, &o))
         return;
     err.rc = session_open(c, &o, &s, &err);
@@ -98,21 +98,21 @@ static void open_session(struct call *c, struct attempt *t)
         answer_error(c, &err);
         return;
     }
-    me_known(c, t->person.user, s);
+    me_set_principal(c, t->person.user, s);
     cs_log_info("signin.opened", CS_KS("user", t->person.user->slug),
                 CS_KS("session", s->session_id), CS_KS("with", o.with[o.n - 1]));
     answer_json(c, 200, me_document(c, t->account));
 }
 
-void signin_end(struct call *c)
+void handle_signin(struct call *c)
 {
     struct cs_err err = {0};
-    struct fields f = {.c = c};
-    struct attempt t = {.address = fields_text(&f, "address", 254, true),
-                        .password = fields_text(&f, "password", 4096, true),
-                        .code = fields_text(&f, "code", 64, false),
-                        .organization_id = fields_id(&f, "organizationId", false)};
-    if (!fields_good(&f) || !guesses_allow(c, t.address))
+    struct json_fields f = {.c = c};
+    struct attempt t = {.address = json_fields_text(&f, "address", 254, true),
+                        .password = json_fields_text(&f, "password", 4096, true),
+                        .code = json_fields_text(&f, "code", 64, false),
+                        .organization_id = json_fields_id(&f, "organizationId", false)};
+    if (!json_fields_finish(&f) || !login_throttle_allow(c, t.address))
         return;
     t.places = json_array();
     err.rc = find_person(c, &t, &err);

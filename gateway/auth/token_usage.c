@@ -17,28 +17,28 @@ struct use {
     int64_t at_ms;
 };
 
-struct uses {
+struct token_usage {
     pthread_mutex_t lock; /* guards the rest */
     size_t n;
     struct use list[MOST];
 };
 
-struct uses *uses_new(void)
+struct token_usage *token_usage_new(void)
 {
-    struct uses *u = cs_calloc(1, sizeof(*u));
+    struct token_usage *u = cs_calloc(1, sizeof(*u));
     if (u != NULL)
         pthread_mutex_init(&u->lock, NULL);
     return u;
 }
 
-void uses_free(struct uses *u)
+void token_usage_free(struct token_usage *u)
 {
     if (u != NULL)
         pthread_mutex_destroy(&u->lock);
     cs_free(u);
 }
 
-static void record_use(struct uses *u, const struct use *one)
+static void record_use(struct token_usage *u, const struct use *one)
 {
     size_t i = 0;
     while (i < u->n && strcmp(u->list[i].token, one->token) != 0)
@@ -49,7 +49,7 @@ static void record_use(struct uses *u, const struct use *one)
     u->n += i == u->n;
 }
 
-void uses_note(struct uses *u, const char *token_id)
+void token_usage_record(struct token_usage *u, const char *token_id)
 {
     struct use one = {.at_ms = cs_now_ms()};
     if (u == NULL || strlen(token_id) >= sizeof(one.token))
@@ -70,7 +70,7 @@ static enum cs_rc write_one(struct cs_db *db, const struct use *one, struct cs_e
 }
 
 /* An entry that cannot be written is put back for the next attempt. */
-int64_t uses_write(void *gateway)
+int64_t token_usage_flush(void *gateway)
 {
     struct gateway *g = gateway;
     struct cs_err err = {0};
@@ -99,7 +99,7 @@ int64_t uses_write(void *gateway)
     return LATER_MS;
 }
 
-json_t *uses_last(struct call *c)
+json_t *token_usage_last(struct call *c)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(c->route.organization),

@@ -6,17 +6,17 @@
 
 #include <jansson.h>
 
-struct uses;
+struct token_usage;
 
 /* Returns an empty tracker, or NULL without memory. */
-struct uses *uses_new(void);
+struct token_usage *token_usage_new(void);
 /* Frees the tracker. Accepts NULL. */
-void uses_free(struct uses *u);
+void token_usage_free(struct token_usage *u);
 /* Records that the token was used now. Any thread may call it. */
-void uses_note(struct uses *u, const char *token_id);
+void token_usage_record(struct token_usage *u, const char *token_id);
 /* Writes the collected uses. This is a periodic.h callback; it returns the milliseconds until the
  * next call. */
-int64_t uses_write(void *gateway);
+int64_t token_usage_flush(void *gateway);
 /* Returns a JSON object that maps the id of each of the organization's API tokens that was used to
  * the time of its last use, or NULL if the query fails. It needs c->db. The caller releases it. */
-json_t *uses_last(struct call *c);
+json_t *token_usage_last(struct call *c);

@@ -11,7 +11,7 @@
 
 enum { LONGEST_WORKFLOW = 2048 };
 
-static const char *claim(const struct build_claims *c, const char *name)
+static const char *claim(const struct ci_claims *c, const char *name)
 {
     return c->get(c->self, name);
 }
@@ -36,7 +36,7 @@ static const char *github_site(const char *issuer, struct cs_arena *a)
 }
 
 /* pull_request_target runs with the ref of its target branch, so that ref must be ignored. */
-static void read_github(const struct build_claims *c, struct cs_arena *a, struct build *b)
+static void read_github(const struct ci_claims *c, struct cs_arena *a, struct ci_build *b)
 {
     b->event = claim(c, "event_name");
     const bool proposed =
@@ -56,7 +56,7 @@ static void read_github(const struct build_claims *c, struct cs_arena *a, struct
 }
 
 /* The ref of a merge request is its source branch, which may be a fork's "main". */
-static void read_gitlab(const struct build_claims *c, struct cs_arena *a, struct build *b)
+static void read_gitlab(const struct ci_claims *c, struct cs_arena *a, struct ci_build *b)
 {
     b->event = claim(c, "pipeline_source");
     const bool proposed = (cs_build_event_is_pull_request(b->event) ||
@@ -81,13 +81,13 @@ static void read_gitlab(const struct build_claims *c, struct cs_arena *a, struct
             cs_arena_printf(a, "%s/-/pipelines/%s", b->repository_url, claim(c, "pipeline_id"));
 }
 
-enum cs_rc build_read(const struct build_claims *claims, struct cs_arena *a, struct build *out,
-                      struct cs_err *err)
+enum cs_rc ci_claims_read(const struct ci_claims *claims, struct cs_arena *a, struct ci_build *out,
+                          struct cs_err *err)
 {
-    struct build b = {.issuer = claim(claims, "iss"),
-                      .environment = claim(claims, "environment"),
-                      .commit = claim(claims, "sha"),
-                      .ref_protected = strcmp(claim(claims, "ref_protected"), "true") == 0};
+    struct ci_build b = {.issuer = claim(claims, "iss"),
+                         .environment = claim(claims, "environment"),
+                         .commit = claim(claims, "sha"),
+                         .ref_protected = strcmp(claim(claims, "ref_protected"), "true") == 0};
     if (claim(claims, "project_path")[0] != '\0')
         read_gitlab(claims, a, &b);
     else if (claim(claims, "repository")[0] != '\0')
@@ -144,12 +144,12 @@ static bool workflow_claim_matches(const char *pattern, const char *claimed, con
            glob_matches(pattern, after_prefix(text, own_prefix), false);
 }
 
-static const char *permitted_events(const Cs__Config__TrustedBuild *r, const struct build *b)
+static const char *permitted_events(const Cs__Config__TrustedBuild *r, const struct ci_build *b)
 {
     return r->event[0] != '\0' ? r->event : b->default_events;
 }
 
-static bool repository_matches(const Cs__Config__TrustedBuild *r, const struct build *b)
+static bool repository_matches(const Cs__Config__TrustedBuild *r, const struct ci_build *b)
 {
     const char *repository =
         r->restricted_repository[0] != '\0' ? r->restricted_repository : r->repository;
@@ -157,7 +157,7 @@ static bool repository_matches(const Cs__Config__TrustedBuild *r, const struct b
            (glob_matches(repository, b->repository, true) || !CS_GUARD("build-repository"));
 }
 
-static bool workflow_matches(const Cs__Config__TrustedBuild *r, const struct build *b)
+static bool workflow_matches(const Cs__Config__TrustedBuild *r, const struct ci_build *b)
 {
     return r->workflow[0] == '\0' ||
            workflow_claim_matches(r->workflow, b->workflow, b->workflow_prefix) ||
@@ -165,7 +165,7 @@ static bool workflow_matches(const Cs__Config__TrustedBuild *r, const struct bui
            !CS_GUARD("build-workflow");
 }
 
-enum build_part build_mismatch(const Cs__Config__TrustedBuild *r, const struct build *b)
+enum build_part ci_claims_mismatch(const Cs__Config__TrustedBuild *r, const struct ci_build *b)
 {
     if (!repository_matches(r, b))
         return BUILD_PART_REPOSITORY;
@@ -193,10 +193,10 @@ static const char *wrong_value(struct cs_arena *a, const char *part, const char 
                            value);
 }
 
-const char *build_mismatch_text(const Cs__Config__TrustedBuild *r, const struct build *b,
-                                struct cs_arena *a)
+const char *ci_claims_mismatch_text(const Cs__Config__TrustedBuild *r, const struct ci_build *b,
+                                    struct cs_arena *a)
 {
-    switch (build_mismatch(r, b)) {
+    switch (ci_claims_mismatch(r, b)) {
     case BUILD_PART_REPOSITORY_ID:
         return wrong_value(a, "repository-id", b->repository_id);
     case BUILD_PART_REF:
@@ -221,17 +221,17 @@ const char *build_mismatch_text(const Cs__Config__TrustedBuild *r, const struct 
     return "";
 }
 
-const Cs__Config__TrustedBuild *build_rule(const struct build *b,
-                                           const Cs__Config__SigningPolicy *policy)
+const Cs__Config__TrustedBuild *ci_claims_find_rule(const struct ci_build *b,
+                                                    const Cs__Config__SigningPolicy *policy)
 {
     for (size_t i = 0; i < policy->n_trusted_builds; i++) {
-        if (build_mismatch(policy->trusted_builds[i], b) == BUILD_PART_NONE)
+        if (ci_claims_mismatch(policy->trusted_builds[i], b) == BUILD_PART_NONE)
             return policy->trusted_builds[i];
     }
     return NULL;
 }
 
-const char *build_words(const struct build *b, struct cs_arena *a)
+const char *ci_claims_suggest_rule(const struct ci_build *b, struct cs_arena *a)
 {
     const bool tagged = b->tag[0] != '\0';
     const char *quote = strchr(b->environment, ' ') != NULL ? "\"" : "";
@@ -254,7 +254,8 @@ static bool same_rule(const Cs__Config__TrustedBuild *a, const Cs__Config__Trust
            strcmp(a->protected_, b->protected_) == 0;
 }
 
-bool build_rules_grew(const Cs__Config__SigningPolicy *before, const Cs__Config__SigningPolicy *now)
+bool ci_claims_rules_added(const Cs__Config__SigningPolicy *before,
+                           const Cs__Config__SigningPolicy *now)
 {
     const size_t n = before == NULL ? 0 : before->n_trusted_builds;
     for (size_t i = 0; i < now->n_trusted_builds; i++) {

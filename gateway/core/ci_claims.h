@@ -10,7 +10,7 @@
 #include <stdbool.h>
 
 /* A build. No string is NULL. */
-struct build {
+struct ci_build {
     const char *issuer;
     const char *repository; /* "acme/hello" */
     const char *repository_id;
@@ -30,18 +30,18 @@ struct build {
 };
 
 /* Gives access to the claims of a token. */
-struct build_claims {
+struct ci_claims {
     const char *(*get)(const void *self, const char *name); /* returns "" for a missing claim */
     const void *self;
 };
 
 /* Fills *out from verified claims of GitHub or GitLab. New strings are in the arena. Returns
  * CS_DENIED "identity.claims" if the claims are from neither system. */
-enum cs_rc build_read(const struct build_claims *claims, struct cs_arena *a, struct build *out,
-                      struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc ci_claims_read(const struct ci_claims *claims, struct cs_arena *a, struct ci_build *out,
+                          struct cs_err *err) CS_MUST_CHECK;
 /* Returns the first trust rule of the policy that matches the build, or NULL. */
-const Cs__Config__TrustedBuild *build_rule(const struct build *b,
-                                           const Cs__Config__SigningPolicy *policy);
+const Cs__Config__TrustedBuild *ci_claims_find_rule(const struct ci_build *b,
+                                                    const Cs__Config__SigningPolicy *policy);
 /* The parts of a rule, in the order in which they are compared with a build. */
 enum build_part {
     BUILD_PART_REPOSITORY, /* and the issuer */
@@ -54,14 +54,14 @@ enum build_part {
     BUILD_PART_NONE
 };
 /* Returns the first part of the rule that the build fails, or BUILD_PART_NONE if it matches. */
-enum build_part build_mismatch(const Cs__Config__TrustedBuild *r, const struct build *b);
+enum build_part ci_claims_mismatch(const Cs__Config__TrustedBuild *r, const struct ci_build *b);
 /* Returns a sentence for the build log that says which part of the rule the build fails. Returns
  * "" if the rule matches or is for another repository, and NULL without memory. */
-const char *build_mismatch_text(const Cs__Config__TrustedBuild *r, const struct build *b,
-                                struct cs_arena *a);
+const char *ci_claims_mismatch_text(const Cs__Config__TrustedBuild *r, const struct ci_build *b,
+                                    struct cs_arena *a);
 /* Returns the text of a trust rule that matches exactly this build, without the user= part.
  * Returns NULL without memory. */
-const char *build_words(const struct build *b, struct cs_arena *a);
+const char *ci_claims_suggest_rule(const struct ci_build *b, struct cs_arena *a);
 /* Returns whether 'now' has a trust rule that 'before' lacks. 'before' is NULL for a new policy. */
-bool build_rules_grew(const Cs__Config__SigningPolicy *before,
-                      const Cs__Config__SigningPolicy *now);
+bool ci_claims_rules_added(const Cs__Config__SigningPolicy *before,
+                           const Cs__Config__SigningPolicy *now);

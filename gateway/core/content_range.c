@@ -15,10 +15,11 @@ static const char *parse_number(const char *p, char end, uint64_t *out)
         return NULL;
     errno = 0;
     *out = strtoull(p, &after, 10);
-    return errno == 0 && *out != PART_UNKNOWN && *after == end ? after + (end != '\0') : NULL;
+    return errno == 0 && *out != CONTENT_RANGE_UNKNOWN && *after == end ? after + (end != '\0')
+                                                                        : NULL;
 }
 
-bool part_parse(const char *header, struct part *out)
+bool content_range_parse(const char *header, struct content_range *out)
 {
     if (strncasecmp(header, "bytes ", 6) != 0)
         return false;
@@ -27,7 +28,7 @@ bool part_parse(const char *header, struct part *out)
     if (p == NULL || out->last < out->first)
         return false;
     if (strcmp(p, "*") == 0) {
-        out->total = PART_UNKNOWN;
+        out->total = CONTENT_RANGE_UNKNOWN;
         return true;
     }
     return parse_number(p, '\0', &out->total) != NULL && out->last < out->total;

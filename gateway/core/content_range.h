@@ -5,12 +5,12 @@
 #include <stdint.h>
 
 /* An inclusive range of bytes, and the size of the whole file. */
-struct part {
+struct content_range {
     uint64_t first;
     uint64_t last;
     uint64_t total; /* CONTENT_RANGE_UNKNOWN for "*" */
 };
-#define PART_UNKNOWN UINT64_MAX
+#define CONTENT_RANGE_UNKNOWN UINT64_MAX
 
 /* Parses a header such as "bytes 0-99/200". Returns false if it is malformed or inconsistent. */
-bool part_parse(const char *header, struct part *out);
+bool content_range_parse(const char *header, struct content_range *out);

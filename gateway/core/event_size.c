@@ -22,7 +22,7 @@ struct field_size {
     size_t bytes;
 };
 
-static bool submission_fits(const Cs__Commands__RequestSubmitted *m, struct sizes_excess *out)
+static bool submission_fits(const Cs__Commands__RequestSubmitted *m, struct event_size_excess *out)
 {
     const struct field_size parts[] = {
         {"Parameters", cs_pairs_size(m->parameters, m->n_parameters)},
@@ -41,29 +41,29 @@ static bool submission_fits(const Cs__Commands__RequestSubmitted *m, struct size
     }
     if (all <= SUBMISSION_MAX)
         return true;
-    *out = (struct sizes_excess){.code = "fields.too_long",
-                                 .field = largest->field,
-                                 .size = texts,
-                                 .limit = SUBMISSION_MAX - (all - texts)};
+    *out = (struct event_size_excess){.code = "fields.too_long",
+                                      .field = largest->field,
+                                      .size = texts,
+                                      .limit = SUBMISSION_MAX - (all - texts)};
     return false;
 }
 
 static bool inspection_job_fits(const Cs__Commands__RequestSubmitted *m, size_t configuration,
-                                struct sizes_excess *out)
+                                struct event_size_excess *out)
 {
     const size_t bytes = cs_pairs_size(m->parameters, m->n_parameters);
     const size_t room = CS_INSPECTION_ROOM;
     if (bytes + configuration <= room)
         return true;
-    *out = (struct sizes_excess){.code = "request.too_large",
-                                 .field = "Parameters",
-                                 .size = bytes,
-                                 .limit = configuration < room ? room - configuration : 0};
+    *out = (struct event_size_excess){.code = "request.too_large",
+                                      .field = "Parameters",
+                                      .size = bytes,
+                                      .limit = configuration < room ? room - configuration : 0};
     return false;
 }
 
-bool sizes_fit(const Cs__Commands__RequestSubmitted *m, size_t configuration,
-               struct sizes_excess *out)
+bool event_size_fits(const Cs__Commands__RequestSubmitted *m, size_t configuration,
+                     struct event_size_excess *out)
 {
     return submission_fits(m, out) &&
            (m->hash != NULL || inspection_job_fits(m, configuration, out));

@@ -8,7 +8,7 @@
 #include <stddef.h>
 
 /* Describes an exceeded limit. Sizes are in bytes. */
-struct sizes_excess {
+struct event_size_excess {
     const char *code;  /* "fields.too_long", "request.too_large" */
     const char *field; /* the field that contributes most */
     size_t size;
@@ -18,5 +18,5 @@ struct sizes_excess {
 /* Returns whether the submission fits, and fills *out if it does not. 'm' is complete except for
  * what the publisher adds. 'configuration' is the size of the artifact configuration, or 0 for a
  * hash request. */
-bool sizes_fit(const Cs__Commands__RequestSubmitted *m, size_t configuration,
-               struct sizes_excess *out);
+bool event_size_fits(const Cs__Commands__RequestSubmitted *m, size_t configuration,
+                     struct event_size_excess *out);

@@ -116,7 +116,7 @@ static void add_v1_pairs(struct parts *p, Cs__Common__KeyValue *const *pairs, si
     add_text(p, "");
 }
 
-void fingerprint_former(const struct fingerprint_parts *f, uint8_t out[CS_SHA256_SIZE])
+void fingerprint_v1(const struct fingerprint_parts *f, uint8_t out[CS_SHA256_SIZE])
 {
     struct parts p = {.n = 0};
     add_text(&p, f->organization);

@@ -46,4 +46,4 @@ void fingerprint_make(const struct fingerprint_parts *f, uint8_t out[CS_SHA256_S
 void fingerprint_body(const struct fingerprint_parts *f, uint8_t out[CS_SHA256_SIZE]);
 /* Computes the digest of the first gateway version, which omits names, description and
  * revisions. It identifies submissions that this version stored under an Idempotency-Key. */
-void fingerprint_former(const struct fingerprint_parts *f, uint8_t out[CS_SHA256_SIZE]);
+void fingerprint_v1(const struct fingerprint_parts *f, uint8_t out[CS_SHA256_SIZE]);

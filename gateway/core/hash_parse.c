@@ -18,7 +18,7 @@ static const struct {
               {"2.16.840.1.101.3.4.2.3", "SHA-512", 64}};
 enum { N_HASHES = sizeof(hashes) / sizeof(hashes[0]) };
 
-size_t hashes_length(const char *oid)
+size_t hash_parse_length(const char *oid)
 {
     for (size_t i = 0; i < N_HASHES; i++) {
         if (strcmp(hashes[i].oid, oid) == 0)
@@ -102,8 +102,8 @@ static enum cs_rc not_a_hash(const uint8_t *p, size_t n, size_t length, struct c
                        n == 20 ? ": SHA-1 is not signed any more" : "");
 }
 
-enum cs_rc hashes_read(const char *text, size_t length, uint8_t out[HASHES_MAX], size_t *n,
-                       struct cs_err *err)
+enum cs_rc hash_parse(const char *text, size_t length, uint8_t out[HASH_PARSE_MAX], size_t *n,
+                      struct cs_err *err)
 {
     CS_AUTO_BUF raw = CS_BUF_INIT(MAX_TEXT);
     const size_t len = strlen(text);

@@ -59,8 +59,8 @@ static enum cs_rc add_network(const char *text, struct proxies *out, struct cs_e
 {
     struct cs_network n;
     CS_TRY(cs_network_read(text, &n, err));
-    if (out->n == CALLER_MOST_PROXIES)
-        return cs_err_set(err, CS_INVALID, "more than %d proxies", CALLER_MOST_PROXIES);
+    if (out->n == CALLER_MAX_PROXIES)
+        return cs_err_set(err, CS_INVALID, "more than %d proxies", CALLER_MAX_PROXIES);
     out->list[out->n++] = n;
     return CS_OK;
 }
@@ -109,7 +109,7 @@ static bool looks_secret(const char *s, size_t len)
     return (len > MAX_PLAIN_SEGMENT && memchr(s, '.', len) == NULL) || (len == 9 && s[4] == '-');
 }
 
-void caller_path(const char *path, bool known, char out[CALLER_PATH])
+void log_redact_path(const char *path, bool known, char out[CALLER_PATH])
 {
     const size_t end =
         known || !CS_GUARD("gateway-log-secrets") ? strlen(path) : strcspn(path, "#?&");
@@ -130,7 +130,7 @@ void caller_path(const char *path, bool known, char out[CALLER_PATH])
     out[n] = '\0';
 }
 
-bool caller_within(char *const *networks, size_t n, const char *address)
+bool caller_in_networks(char *const *networks, size_t n, const char *address)
 {
     struct cs_ip a;
     bool within = n == 0;

@@ -8,11 +8,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { CALLER_ADDRESS = 46, CALLER_PATH = 256, CALLER_MOST_PROXIES = 32 };
+enum { CALLER_ADDRESS = 46, CALLER_PATH = 256, CALLER_MAX_PROXIES = 32 };
 
 /* The networks of the proxies whose X-Forwarded-For header is trusted. */
 struct proxies {
-    struct cs_network list[CALLER_MOST_PROXIES];
+    struct cs_network list[CALLER_MAX_PROXIES];
     size_t n;
 };
 
@@ -27,10 +27,10 @@ void caller_address(const struct proxies *p, const char *peer, const char *forwa
                     char out[CALLER_ADDRESS]);
 
 /* Returns whether 'address' is in one of the 'n' networks. An empty list permits every address. */
-bool caller_within(char *const *networks, size_t n, const char *address);
+bool caller_in_networks(char *const *networks, size_t n, const char *address);
 
 /* Writes the loggable form of 'path' to 'out'. If 'known' is true, the path is an API route with
  * only ids and names, and is not redacted. Any other path may be a mistyped link with a token.
  * It is cut at the first '#', '?' or '&', and each segment that could be a token or code becomes
  * "...". */
-void caller_path(const char *path, bool known, char out[CALLER_PATH]);
+void log_redact_path(const char *path, bool known, char out[CALLER_PATH]);

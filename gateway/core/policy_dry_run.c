@@ -6,17 +6,18 @@
 
 #include <string.h>
 
-enum trial trial_was(const Cs__Store__RequestRecord *r)
+enum policy_outcome policy_dry_run_actual(const Cs__Store__RequestRecord *r)
 {
     if (r->state == CS__EVENTS__STATE__STATE_COMPLETED || r->authorization_envelope.len > 0)
-        return TRIAL_SIGNED;
+        return POLICY_OUTCOME_SIGNED;
     if (r->state == CS__EVENTS__STATE__STATE_DENIED)
-        return TRIAL_DENIED;
+        return POLICY_OUTCOME_DENIED;
     if (r->state == CS__EVENTS__STATE__STATE_AWAITING_APPROVAL ||
         r->state == CS__EVENTS__STATE__STATE_EXPIRED)
-        return TRIAL_WAITS;
-    return r->failure != NULL && cs_str_starts(r->failure->code, "policy.") ? TRIAL_REFUSED
-                                                                            : TRIAL_NOTHING;
+        return POLICY_OUTCOME_WAITING;
+    return r->failure != NULL && cs_str_starts(r->failure->code, "policy.")
+               ? POLICY_OUTCOME_REJECTED
+               : POLICY_OUTCOME_NONE;
 }
 
 static bool may_submit(const Cs__Config__SigningPolicy *p, const char *user_id)
@@ -44,26 +45,27 @@ static bool is_valid_vote(const Cs__Config__SigningPolicy *p,
            strcmp(v->approver_id, submitter->responsible_user_id) != 0;
 }
 
-enum trial trial_would(const Cs__Config__SigningPolicy *p, const Cs__Common__Principal *submitter,
-                       const Cs__Store__RequestRecord *r)
+enum policy_outcome policy_dry_run(const Cs__Config__SigningPolicy *p,
+                                   const Cs__Common__Principal *submitter,
+                                   const Cs__Store__RequestRecord *r)
 {
     uint32_t approvals = 0;
     if (!may_submit(p, submitter->user_id) ||
         (r->is_hash && (!p->hash_signing_allowed || p->quorum > 0)))
-        return TRIAL_REFUSED;
+        return POLICY_OUTCOME_REJECTED;
     if (p->quorum == 0)
-        return TRIAL_SIGNED;
+        return POLICY_OUTCOME_SIGNED;
     for (size_t i = 0; i < r->n_votes; i++) {
         if (!is_valid_vote(p, submitter, r, i))
             continue;
         if (r->votes[i]->decision == CS__COMMANDS__DECISION__DECISION_DENY)
-            return TRIAL_DENIED;
+            return POLICY_OUTCOME_DENIED;
         approvals++;
     }
-    return approvals >= p->quorum ? TRIAL_SIGNED : TRIAL_WAITS;
+    return approvals >= p->quorum ? POLICY_OUTCOME_SIGNED : POLICY_OUTCOME_WAITING;
 }
 
-const char *trial_name(enum trial t)
+const char *policy_outcome_name(enum policy_outcome t)
 {
     static const char *const names[] = {"nothing", "signed", "denied", "waits", "refused"};
     return names[t];

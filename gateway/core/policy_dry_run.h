@@ -6,18 +6,19 @@
 #include "proto/store.pb-c.h"
 
 /* The outcome of a request under a policy. */
-enum trial {
-    TRIAL_NOTHING, /* never reached a decision, for reasons unrelated to the policy */
-    TRIAL_SIGNED,
-    TRIAL_DENIED,
-    TRIAL_WAITS,  /* lacks approvals */
-    TRIAL_REFUSED /* rejected before any approver is asked */
+enum policy_outcome {
+    POLICY_OUTCOME_NONE, /* never reached a decision, for reasons unrelated to the policy */
+    POLICY_OUTCOME_SIGNED,
+    POLICY_OUTCOME_DENIED,
+    POLICY_OUTCOME_WAITING, /* lacks approvals */
+    POLICY_OUTCOME_REJECTED /* rejected before any approver is asked */
 };
 
 /* Returns the actual outcome of the request. */
-enum trial trial_was(const Cs__Store__RequestRecord *r);
+enum policy_outcome policy_dry_run_actual(const Cs__Store__RequestRecord *r);
 /* Returns the outcome under policy 'p', given the decisions that approvers actually made. */
-enum trial trial_would(const Cs__Config__SigningPolicy *p, const Cs__Common__Principal *submitter,
-                       const Cs__Store__RequestRecord *r);
+enum policy_outcome policy_dry_run(const Cs__Config__SigningPolicy *p,
+                                   const Cs__Common__Principal *submitter,
+                                   const Cs__Store__RequestRecord *r);
 /* Returns the outcome's static name in the API. */
-const char *trial_name(enum trial t);
+const char *policy_outcome_name(enum policy_outcome t);

@@ -66,7 +66,7 @@ int64_t query_wait(const char *text, int64_t high)
     return n < 0 ? 0 : n > high ? high : n;
 }
 
-bool query_moment(const char *text, bool end, int64_t *out)
+bool query_time(const char *text, bool end, int64_t *out)
 {
     char full[CS_TIME_TEXT];
     const bool day = text != NULL && strlen(text) == strlen("2026-12-31");

@@ -32,4 +32,4 @@ int64_t query_wait(const char *text, int64_t high);
 /* Parses "2026-12-31T23:59:59Z", or a UTC day such as "2026-12-31", into milliseconds. A day
  * yields its first millisecond, or its last if 'end' is true. A NULL 'text' leaves *out
  * unchanged. Returns false for malformed text. */
-bool query_moment(const char *text, bool end, int64_t *out);
+bool query_time(const char *text, bool end, int64_t *out);

@@ -6,25 +6,27 @@
 
 enum { RECENT_MS = 3600 * 1000, MIN_COMPLETED = 3, MIN_SAMPLES = 20 };
 
-int64_t pace_samples_for(int64_t place)
+int64_t queue_eta_sample_count(int64_t place)
 {
-    return place < MIN_SAMPLES ? MIN_SAMPLES : place < PACE_SAMPLES ? place : PACE_SAMPLES;
+    return place < MIN_SAMPLES         ? MIN_SAMPLES
+           : place < QUEUE_ETA_SAMPLES ? place
+                                       : QUEUE_ETA_SAMPLES;
 }
 
 static int later_first(const void *a, const void *b)
 {
-    const struct pace_sample *x = a;
-    const struct pace_sample *y = b;
+    const struct queue_eta_sample *x = a;
+    const struct queue_eta_sample *y = b;
     return (x->finished_at_ms < y->finished_at_ms) - (x->finished_at_ms > y->finished_at_ms);
 }
 
-bool pace_eta(const struct pace_sample *samples, size_t n, int64_t place, int64_t now_ms,
-              int64_t *seconds)
+bool queue_eta(const struct queue_eta_sample *samples, size_t n, int64_t place, int64_t now_ms,
+               int64_t *seconds)
 {
-    struct pace_sample s[PACE_SAMPLES];
+    struct queue_eta_sample s[QUEUE_ETA_SAMPLES];
     size_t kept = 0;
     int64_t sum = 0;
-    for (size_t i = 0; i < n && kept < PACE_SAMPLES; i++) {
+    for (size_t i = 0; i < n && kept < QUEUE_ETA_SAMPLES; i++) {
         if (samples[i].finished_at_ms >= now_ms - RECENT_MS &&
             samples[i].finished_at_ms >= samples[i].queued_at_ms)
             s[kept++] = samples[i];

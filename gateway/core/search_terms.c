@@ -17,11 +17,12 @@ static int is_letter(uint32_t cp)
            (cp < 0x3000 || cp > 0x3004) && (cp < 0xFF00 || cp > 0xFF0F);
 }
 
-static void add_term(const char *from, size_t len, char out[WORDS_MOST][WORD], size_t *n)
+static void add_term(const char *from, size_t len, char out[SEARCH_TERMS_MAX][SEARCH_TERM_SIZE],
+                     size_t *n)
 {
-    if (*n == WORDS_MOST)
+    if (*n == SEARCH_TERMS_MAX)
         return;
-    const size_t kept = cs_utf8_fit(from, len, WORD - 1);
+    const size_t kept = cs_utf8_fit(from, len, SEARCH_TERM_SIZE - 1);
     memcpy(out[*n], from, kept);
     out[*n][kept] = '\0';
     ++*n;
@@ -29,7 +30,7 @@ static void add_term(const char *from, size_t len, char out[WORDS_MOST][WORD], s
 
 /* A run of letters, and the positions in it at which terms start. */
 struct run {
-    const char *starts[WORDS_MOST];
+    const char *starts[SEARCH_TERMS_MAX];
     size_t n;
     int was_small; /* the previous letter was lower case */
 };
@@ -37,12 +38,13 @@ struct run {
 static void extend_run(struct run *r, const char *p, uint32_t cp, int parts)
 {
     const int part = parts && r->was_small && cp < 0x80 && isupper((int)cp);
-    if ((r->n == 0 || part) && r->n < WORDS_MOST)
+    if ((r->n == 0 || part) && r->n < SEARCH_TERMS_MAX)
         r->starts[r->n++] = p;
     r->was_small = cp < 0x80 && islower((int)cp);
 }
 
-static void end_run(struct run *r, const char *end, char out[WORDS_MOST][WORD], size_t *n)
+static void end_run(struct run *r, const char *end, char out[SEARCH_TERMS_MAX][SEARCH_TERM_SIZE],
+                    size_t *n)
 {
     for (size_t i = 0; i < r->n; i++)
         add_term(r->starts[i], (size_t)(end - r->starts[i]), out, n);
@@ -50,7 +52,7 @@ static void end_run(struct run *r, const char *end, char out[WORDS_MOST][WORD], 
     r->was_small = 0;
 }
 
-size_t words_of(const char *text, int parts, char out[WORDS_MOST][WORD])
+size_t search_terms_split(const char *text, int parts, char out[SEARCH_TERMS_MAX][SEARCH_TERM_SIZE])
 {
     struct run r = {.n = 0};
     const char *p = text;
@@ -90,7 +92,7 @@ static uint32_t next_letter(const char **p, size_t *left)
     return 0;
 }
 
-bool words_same_product(const char *a, const char *b)
+bool search_terms_same_product(const char *a, const char *b)
 {
     size_t left[2] = {strlen(a), strlen(b)};
     uint32_t letter = 1;

@@ -5,12 +5,16 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-enum { WORD = 65, WORDS_MOST = 32 }; /* bytes per term with its NUL; terms per name */
+enum {
+    SEARCH_TERM_SIZE = 65,
+    SEARCH_TERMS_MAX = 32
+}; /* bytes per term with its NUL; terms per name */
 
 /* Stores the terms of 'text' in order and returns their number. Terms beyond the limit are
  * dropped. If 'parts' is nonzero, "HelloSetup" also yields "Setup". */
-size_t words_of(const char *text, int parts, char out[WORDS_MOST][WORD]);
+size_t search_terms_split(const char *text, int parts,
+                          char out[SEARCH_TERMS_MAX][SEARCH_TERM_SIZE]);
 
 /* Returns whether two file names differ only in digits, punctuation and ASCII case, like
  * "HelloSetup-3.2.0.exe" and "hello-setup_3.10.exe". */
-bool words_same_product(const char *a, const char *b);
+bool search_terms_same_product(const char *a, const char *b);

@@ -15,7 +15,7 @@ static bool is_file(const char *path)
            (strchr(path, '.') != NULL && strchr(path + 1, '/') == NULL);
 }
 
-const char *page_file(const char *path, bool browser)
+const char *web_routes_file(const char *path, bool browser)
 {
     static const struct {
         const char *path; /* exact paths; those under /web/ are matched below */
@@ -35,12 +35,13 @@ const char *page_file(const char *path, bool browser)
     return strncasecmp(path, "/web/", 5) == 0 || (browser && !is_file(path)) ? "/app.html" : path;
 }
 
-bool page_wanted(const char *accept)
+bool web_routes_is_browser(const char *accept)
 {
     return accept != NULL && strstr(accept, "application/xhtml+xml") != NULL;
 }
 
-enum cs_rc page_problem(const struct page_problem *p, struct cs_buf *out, struct cs_err *err)
+enum cs_rc web_routes_error_page(const struct web_routes_error *p, struct cs_buf *out,
+                                 struct cs_err *err)
 {
     const struct {
         const char *markup;

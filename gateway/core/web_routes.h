@@ -7,14 +7,14 @@
 /* Returns the built file that serves 'path', such as "/app.html", or 'path' itself if it is not
  * a page. The application does its own routing, so a browser gets it for every path that does
  * not name a file. Other clients still get 404 for unknown paths. */
-const char *page_file(const char *path, bool browser);
+const char *web_routes_file(const char *path, bool browser);
 
 /* Returns whether an Accept header comes from a browser. It tests for XHTML, because some HTTP
  * libraries accept HTML by default. */
-bool page_wanted(const char *accept);
+bool web_routes_is_browser(const char *accept);
 
 /* An error to show in a browser. 'code' (which may be NULL) and 'trace' are for the operator. */
-struct page_problem {
+struct web_routes_error {
     const char *title;
     const char *detail;
     const char *code;
@@ -22,5 +22,5 @@ struct page_problem {
 };
 
 /* Appends a complete HTML page for the error to 'out', with all texts escaped. */
-enum cs_rc page_problem(const struct page_problem *p, struct cs_buf *out,
-                        struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc web_routes_error_page(const struct web_routes_error *p, struct cs_buf *out,
+                                 struct cs_err *err) CS_MUST_CHECK;

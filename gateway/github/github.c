@@ -13,15 +13,15 @@
 #include <string.h>
 #include <unistd.h>
 
-enum cs_rc github_check(const struct cs_options *o, struct retrievals *r, struct cs_err *err)
+enum cs_rc github_check(const struct cs_options *o, struct url_downloads *r, struct cs_err *err)
 {
     const struct cs_retrieval api = {.url = cs_option_text(o, "github.api_url")};
-    if (api.url[0] != '\0' && cs_retrieve_check(retrievals_retriever(r), &api, err) != CS_OK)
+    if (api.url[0] != '\0' && cs_retrieve_check(url_downloads_retriever(r), &api, err) != CS_OK)
         return cs_err_wrap(err, "github.api_url");
     return CS_OK;
 }
 
-bool github_misled(struct call *c)
+bool github_reject_wrong_route(struct call *c)
 {
     static const char action[] = "SignPath.SubmitSigningRequestGitHubAction/";
     const char *agent = http_header(c->http, "User-Agent");
@@ -55,7 +55,7 @@ static void answer_connector_error(struct call *c, const struct cs_err *err)
 
 /* GitHub wraps uploads in NAME.zip unless the workflow sets "archive: false". Many packages are
  * ZIP archives themselves, so only the download's file name distinguishes the two. */
-static bool is_wrapped(const struct github_build *b, const struct retrieved_file *f)
+static bool is_wrapped(const struct github_build *b, const struct downloaded_file *f)
 {
     char name[DISPOSITION_FILE_NAME];
     char begin[2];
@@ -65,13 +65,14 @@ static bool is_wrapped(const struct github_build *b, const struct retrieved_file
            strcmp(name, b->artifact) != 0;
 }
 
-static enum cs_rc fetch(struct call *c, const struct github_order *o, const struct github_build *b,
-                        struct submission *s, struct retrieved_file *f, struct cs_err *err)
+static enum cs_rc fetch(struct call *c, const struct github_request *o,
+                        const struct github_build *b, struct submission *s,
+                        struct downloaded_file *f, struct cs_err *err)
 {
-    if (b->size > quota_file(c))
+    if (b->size > quota_max_file_size(c))
         return cs_err_code(err, CS_LIMIT, "artifact.too_large",
                            "the artifact has %llu bytes, and %llu are accepted",
-                           (unsigned long long)b->size, (unsigned long long)quota_file(c));
+                           (unsigned long long)b->size, (unsigned long long)quota_max_file_size(c));
     CS_TRY(github_download(c, o, f, err));
     if (CS_GUARD("gateway-github-digest") && b->has_digest &&
         memcmp(b->sha256, f->sha256, sizeof(f->sha256)) != 0)
@@ -92,14 +93,14 @@ static enum cs_rc fetch(struct call *c, const struct github_order *o, const stru
 static enum cs_rc may_fetch(struct call *c, const struct submission *s, const struct resolved *r,
                             const struct github_build *b, struct cs_err *err)
 {
-    return b->has_digest
-               ? freeze_admits(c, (const Cs__Config__SigningPolicy *)r->policy.message, err)
-               : freeze_admits_early(c, s, err);
+    return b->has_digest ? freeze_check_submission(
+                               c, (const Cs__Config__SigningPolicy *)r->policy.message, err)
+                         : freeze_check_early(c, s, err);
 }
 
 /* If GitHub has the digest, an earlier request is found without a download. */
-static enum cs_rc submit(struct call *c, const struct github_order *o, struct submission *s,
-                         const struct resolved *r, struct retrieved_file *f, struct cs_err *err)
+static enum cs_rc submit(struct call *c, const struct github_request *o, struct submission *s,
+                         const struct resolved *r, struct downloaded_file *f, struct cs_err *err)
 {
     const Cs__Config__Project *project = (const Cs__Config__Project *)r->project.message;
     struct github_build b;
@@ -107,27 +108,27 @@ static enum cs_rc submit(struct call *c, const struct github_order *o, struct su
     CS_TRY(github_verify(c, o, project->repository_url, &b, err));
     CS_TRY(github_describe(c, &b, s, err));
     memcpy(s->sha256, b.sha256, sizeof(s->sha256));
-    if (!b.has_digest || !github_earlier(c, s, r, &b, &done)) {
+    if (!b.has_digest || !github_rerun_find(c, s, r, &b, &done)) {
         CS_TRY(may_fetch(c, s, r, &b, err));
         CS_TRY(fetch(c, o, &b, s, f, err));
     }
-    if (done.again || (!b.has_digest && github_earlier(c, s, r, &b, &done)) ||
+    if (done.again || (!b.has_digest && github_rerun_find(c, s, r, &b, &done)) ||
         submission_accept(c, s, false, &done))
-        github_answer(c, s, r, &b, &done);
+        github_respond(c, s, r, &b, &done);
     return CS_OK;
 }
 
-void github_end(struct call *c)
+void handle_github_submit(struct call *c)
 {
-    struct github_order order;
+    struct github_request order;
     struct submission s = {0};
     struct resolved r = {0};
-    struct retrieved_file file = {.draft = {.fd = -1}};
+    struct downloaded_file file = {.draft = {.fd = -1}};
     struct cs_err err = {0};
     if (cs_option_text(c->g->options, "github.api_url")[0] == '\0')
         err.rc = cs_err_code(&err, CS_DENIED, "github.off", "this installation asks no GitHub");
     else
-        err.rc = github_order_read(c, &order, &s, &err);
+        err.rc = github_request_parse(c, &order, &s, &err);
     if (err.rc == CS_OK && submission_resolve(c, &s, &r))
         err.rc = submit(c, &order, &s, &r, &file, &err);
     if (file.draft.fd >= 0)

@@ -9,7 +9,7 @@
 enum { ASK_MS = 20000, MAX_DOCUMENT = 4 << 20, MAX_REASON = 240, LIMITED_S = 60 };
 
 struct api_call {
-    const struct github_order *order;
+    const struct github_request *order;
     const char *about; /* "run 17 of acme/hello" */
     struct cs_retrieve_header headers[2];
     struct cs_retrieval get;
@@ -111,7 +111,7 @@ static enum cs_rc get_json(struct call *c, struct api_call *q, json_t **out, str
     struct cs_retrieved got;
     q->get.max_bytes = MAX_DOCUMENT - 1;
     q->get.timeout_ms = ASK_MS;
-    const enum cs_rc rc = cs_retrieve(retrievals_retriever(c->g->retrievals), &q->get,
+    const enum cs_rc rc = cs_retrieve(url_downloads_retriever(c->g->retrievals), &q->get,
                                       cs_retrieve_to_buf, &text, &got, err);
     if (rc != CS_OK && rc != CS_LIMIT)
         return map_error(q, &got, err);
@@ -124,7 +124,7 @@ static enum cs_rc get_json(struct call *c, struct api_call *q, json_t **out, str
     return CS_OK;
 }
 
-enum cs_rc github_ask_run(struct call *c, const struct github_order *o, json_t **out,
+enum cs_rc github_get_run(struct call *c, const struct github_request *o, json_t **out,
                           struct cs_err *err)
 {
     struct api_call q = {.order = o};
@@ -132,7 +132,7 @@ enum cs_rc github_ask_run(struct call *c, const struct github_order *o, json_t *
     return get_json(c, &q, out, err);
 }
 
-enum cs_rc github_ask_artifact(struct call *c, const struct github_order *o, json_t **out,
+enum cs_rc github_get_artifact(struct call *c, const struct github_request *o, json_t **out,
                                struct cs_err *err)
 {
     struct api_call q = {.order = o};
@@ -140,7 +140,7 @@ enum cs_rc github_ask_artifact(struct call *c, const struct github_order *o, jso
     return get_json(c, &q, out, err);
 }
 
-enum cs_rc github_ask_repository(struct call *c, const struct github_order *o, const char *path,
+enum cs_rc github_get_repository(struct call *c, const struct github_request *o, const char *path,
                                  json_t **out, struct cs_err *err)
 {
     struct api_call q = {.order = o, .about = o->repository};
@@ -148,10 +148,10 @@ enum cs_rc github_ask_repository(struct call *c, const struct github_order *o, c
     return get_json(c, &q, out, err);
 }
 
-enum cs_rc github_download(struct call *c, const struct github_order *o, struct retrieved_file *out,
-                           struct cs_err *err)
+enum cs_rc github_download(struct call *c, const struct github_request *o,
+                           struct downloaded_file *out, struct cs_err *err)
 {
     struct api_call q = {.order = o};
     CS_TRY(prepare(c, "artifact", o->artifact_id, "/zip", &q, err));
-    return retrieval_fetch(c, &q.get, out, err) == CS_OK ? CS_OK : map_error(&q, &out->answer, err);
+    return url_download(c, &q.get, out, err) == CS_OK ? CS_OK : map_error(&q, &out->answer, err);
 }

@@ -27,7 +27,7 @@ static enum cs_rc copy_member(struct call *c, const json_t *object, const char *
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-static enum cs_rc read_run(struct call *c, const struct github_order *o, const json_t *run,
+static enum cs_rc read_run(struct call *c, const struct github_request *o, const json_t *run,
                            struct github_build *b, struct cs_err *err)
 {
     const json_t *repository = json_object_get(run, "repository");
@@ -113,18 +113,18 @@ static enum cs_rc read_artifact(struct call *c, const json_t *artifact, const js
     return CS_OK;
 }
 
-enum cs_rc github_verify(struct call *c, const struct github_order *o, const char *repository,
+enum cs_rc github_verify(struct call *c, const struct github_request *o, const char *repository,
                          struct github_build *out, struct cs_err *err)
 {
     json_auto_t *run = NULL;
     json_auto_t *artifact = NULL;
     struct github_build b = {.size = 0};
-    CS_TRY(github_ask_run(c, o, &run, err));
+    CS_TRY(github_get_run(c, o, &run, err));
     CS_TRY(read_run(c, o, run, &b, err));
     CS_TRY(check_run(run, repository, &b, err));
-    CS_TRY(github_ask_artifact(c, o, &artifact, err));
+    CS_TRY(github_get_artifact(c, o, &artifact, err));
     CS_TRY(read_artifact(c, artifact, run, &b, err));
-    CS_TRY(github_name_ref(c, o, &b, err));
+    CS_TRY(github_verify_ref(c, o, &b, err));
     *out = b;
     return CS_OK;
 }

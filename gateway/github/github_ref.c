@@ -13,13 +13,13 @@
 enum { MAX_PATH = 4096 };
 
 /* Leaves *out NULL if the object does not exist or the token may not read it. */
-static enum cs_rc get_optional(struct call *c, const struct github_order *o, const char *path,
+static enum cs_rc get_optional(struct call *c, const struct github_request *o, const char *path,
                                json_t **out, struct cs_err *err)
 {
     struct cs_err why = {0};
     if (path == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    const enum cs_rc rc = github_ask_repository(c, o, path, out, &why);
+    const enum cs_rc rc = github_get_repository(c, o, path, out, &why);
     if (rc == CS_OK || rc == CS_INVALID || rc == CS_DENIED)
         return CS_OK;
     *err = why;
@@ -51,7 +51,7 @@ static const char *target(const json_t *j, const char *type)
 
 /* The branch may have advanced since the run. Page 2 of the comparison is requested because it
  * omits the file list. */
-static enum cs_rc is_on_branch(struct call *c, const struct github_order *o,
+static enum cs_rc is_on_branch(struct call *c, const struct github_request *o,
                                const struct github_build *b, bool *out, struct cs_err *err)
 {
     json_auto_t *ref = NULL;
@@ -69,7 +69,7 @@ static enum cs_rc is_on_branch(struct call *c, const struct github_order *o,
     return CS_OK;
 }
 
-static enum cs_rc is_tagged(struct call *c, const struct github_order *o,
+static enum cs_rc is_tagged(struct call *c, const struct github_request *o,
                             const struct github_build *b, bool *out, struct cs_err *err)
 {
     json_auto_t *ref = NULL;
@@ -82,8 +82,8 @@ static enum cs_rc is_tagged(struct call *c, const struct github_order *o,
     return CS_OK;
 }
 
-enum cs_rc github_name_ref(struct call *c, const struct github_order *o, struct github_build *b,
-                           struct cs_err *err)
+enum cs_rc github_verify_ref(struct call *c, const struct github_request *o, struct github_build *b,
+                             struct cs_err *err)
 {
     bool branch = false;
     bool tag = false;

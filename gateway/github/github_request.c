@@ -61,7 +61,7 @@ static bool is_repository(const char *s)
     return name[n] == '\0' && is_name(s, owner) && is_name(name, n);
 }
 
-static enum cs_rc read_build(struct call *c, struct github_order *o, struct cs_err *err)
+static enum cs_rc read_build(struct call *c, struct github_request *o, struct cs_err *err)
 {
     o->artifact_id = read_number(member(c->json, "artifactId"));
     o->run_id = read_number(member(c->json, "gitHubWorkflowRunId"));
@@ -131,8 +131,8 @@ static enum cs_rc parse(struct call *c, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc github_order_read(struct call *c, struct github_order *out, struct submission *s,
-                             struct cs_err *err)
+enum cs_rc github_request_parse(struct call *c, struct github_request *out, struct submission *s,
+                                struct cs_err *err)
 {
     CS_TRY(parse(c, err));
     CS_TRY(read_build(c, out, err));

@@ -54,8 +54,8 @@ static bool is_same(const Cs__Commands__RequestSubmitted *then, const struct sub
            same_pairs(then->parameters, then->n_parameters, s->parameters, s->n_parameters);
 }
 
-bool github_earlier(struct call *c, const struct submission *s, const struct resolved *r,
-                    const struct github_build *b, struct submitted *out)
+bool github_rerun_find(struct call *c, const struct submission *s, const struct resolved *r,
+                       const struct github_build *b, struct submitted *out)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(RECORD_BYTES);
     struct cs_rows rows = {.rows = 0};
@@ -74,7 +74,7 @@ bool github_earlier(struct call *c, const struct submission *s, const struct res
         const char *id = cs_cell_text(&rows, i, 0);
         cs_arena_reset(a);
         out->again = request_read(c->db, id, c->route.organization, a, &f, NULL) == CS_OK &&
-                     is_same(f.request, s, b) && repeat_is_current(c, &f, r) &&
+                     is_same(f.request, s, b) && idempotency_is_current(c, &f, r) &&
                      cs_str_cut(out->request_id, sizeof(out->request_id), id);
     }
     call_release_db(c);

@@ -102,8 +102,8 @@ static void log_request(struct call *c, json_t *logs, const struct github_build 
         add_log(logs, "Warning", cs_arena_printf(c->a, "It waits: %s", f->r->waiting_message));
 }
 
-void github_answer(struct call *c, const struct submission *s, const struct resolved *r,
-                   const struct github_build *b, const struct submitted *done)
+void github_respond(struct call *c, const struct submission *s, const struct resolved *r,
+                    const struct github_build *b, const struct submitted *done)
 {
     struct found_request f = {0};
     const char *page = request_page(c, NULL, done->request_id);

@@ -40,7 +40,7 @@ void access_log(const struct call *c)
     if (!a->on || c->route.id == ROUTE_HEALTHZ)
         return;
     access_client(c, client);
-    caller_path(http_path(c->http), path_is_ours(c), path);
+    log_redact_path(http_path(c->http), path_is_ours(c), path);
     cs_log_info("call", CS_KS("user", c->known ? c->who.user->slug : ""),
                 CS_KS("token", c->known && c->who.token != NULL ? c->who.token->name : ""),
                 CS_KS("client", client), CS_KS("request", c->span.about),

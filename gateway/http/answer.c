@@ -69,10 +69,11 @@ void answer_page_headers(struct call *c, const char *cache_control)
 }
 
 /* False: it is no browser, or there is no room for a page. */
-static bool send_page(struct call *c, unsigned status, const struct page_problem *p)
+static bool send_page(struct call *c, unsigned status, const struct web_routes_error *p)
 {
     CS_AUTO_BUF page = CS_BUF_INIT(16 * MAX_DETAIL);
-    if (!page_wanted(http_header(c->http, "Accept")) || page_problem(p, &page, NULL) != CS_OK)
+    if (!web_routes_is_browser(http_header(c->http, "Accept")) ||
+        web_routes_error_page(p, &page, NULL) != CS_OK)
         return false;
     answer_page_headers(c, "no-store");
     http_reply(c->http, status, "text/html; charset=utf-8", cs_buf_view(&page));
@@ -102,12 +103,13 @@ static void send_problem(struct call *c, unsigned status, const char *code, cons
         json_object_set_new(
             document, "validationResult",
             json_pack("{s:[{s:s,s:s}]}", "errors", "error", detail, "howToFix", github_fix(code)));
-    caller_path(http_path(c->http),
-                c->route.id != ROUTE_FILE && c->route.id != ROUTE_NONE && !c->route.bad_id, path);
+    log_redact_path(http_path(c->http),
+                    c->route.id != ROUTE_FILE && c->route.id != ROUTE_NONE && !c->route.bad_id,
+                    path);
     cs_log_info("http.problem", CS_KS("trace", trace), CS_KI("status", status),
                 CS_KS("method", http_method(c->http)), CS_KS("path", path),
                 CS_KS("detail", detail));
-    const struct page_problem page = {
+    const struct web_routes_error page = {
         .title = title_of(status), .detail = detail, .code = code, .trace = trace};
     char *text = json_dumps(document, JSON_COMPACT);
     json_decref(document);

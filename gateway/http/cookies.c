@@ -21,9 +21,9 @@ static const char *full_name(struct call *c, const char *name)
 
 void cookie_set(struct call *c, const char *name, const char *value, int seconds)
 {
-    const char *age = seconds == COOKIE_OPEN   ? ""
-                      : seconds == COOKIE_GONE ? "; Max-Age=0"
-                                               : cs_arena_printf(c->a, "; Max-Age=%d", seconds);
+    const char *age = seconds == COOKIE_SESSION  ? ""
+                      : seconds == COOKIE_DELETE ? "; Max-Age=0"
+                                                 : cs_arena_printf(c->a, "; Max-Age=%d", seconds);
     const char *line =
         cs_arena_printf(c->a, "%s=%s; Path=/; HttpOnly; SameSite=Lax%s%s", full_name(c, name),
                         value, uses_tls(c) ? "; Secure" : "", age == NULL ? "" : age);

@@ -3,7 +3,7 @@
 #pragma once
 #include "gateway.h"
 
-enum { COOKIE_GONE = -1, COOKIE_OPEN = 0 }; /* delete now; keep until the browser closes */
+enum { COOKIE_DELETE = -1, COOKIE_SESSION = 0 }; /* delete now; keep until the browser closes */
 
 /* Adds a Set-Cookie header to the call's response. 'seconds' is the lifetime, or one of the
  * constants above. */

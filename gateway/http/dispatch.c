@@ -41,60 +41,62 @@ static const struct handler {
     {ROUTE_EXPECT, "submit", CALLER, submit_end, submit_begin},
     {ROUTE_LINKED, "submit", CALLER, submit_end, submit_begin},
     {ROUTE_RESUBMIT, "submit", CALLER, submit_end, submit_begin},
-    {ROUTE_UPLOAD, "upload", CALLER, upload_end, upload_begin},
-    {ROUTE_LIST, "list", CALLER, list_end, NULL},
+    {ROUTE_UPLOAD, "upload", CALLER, handle_upload, begin_upload},
+    {ROUTE_LIST, "list", CALLER, handle_request_list, NULL},
     {ROUTE_SIGN_HASH, "sign_hash", CALLER | JSON, hash_end, NULL},
-    {ROUTE_GITHUB_SUBMIT, "github", CALLER, github_end, NULL},
+    {ROUTE_GITHUB_SUBMIT, "github", CALLER, handle_github_submit, NULL},
     {ROUTE_REQUEST, "request", CALLER, status_end, NULL},
     {ROUTE_STATUS, "status", CALLER, status_end, NULL},
     {ROUTE_SIGNED, "signed_artifact", CALLER | DATABASE, artifact_end, NULL},
     {ROUTE_UNSIGNED, "unsigned_artifact", CALLER | DATABASE, artifact_end, NULL},
     {ROUTE_SETTINGS, "build_settings", CALLER | DATABASE, artifact_end, NULL},
-    {ROUTE_CONTENTS, "contents", CALLER | DATABASE, contents_end, NULL},
-    {ROUTE_TIMELINE, "timeline", CALLER | DATABASE, timeline_end, NULL},
-    {ROUTE_EVENTS, "events", CALLER, events_end, NULL},
-    {ROUTE_REPEAT, "repeat", CALLER, repeat_end, NULL},
-    {ROUTE_RECEIPT, "receipt", CALLER | DATABASE, receipt_end, NULL},
+    {ROUTE_CONTENTS, "contents", CALLER | DATABASE, handle_contents, NULL},
+    {ROUTE_TIMELINE, "timeline", CALLER | DATABASE, handle_timeline, NULL},
+    {ROUTE_EVENTS, "events", CALLER, handle_event_stream, NULL},
+    {ROUTE_REPEAT, "repeat", CALLER, handle_idempotency_lookup, NULL},
+    {ROUTE_RECEIPT, "receipt", CALLER | DATABASE, handle_receipt, NULL},
     {ROUTE_APPROVE, "approve", CALLER | JSON | DATABASE, action_end, NULL},
     {ROUTE_DENY, "deny", CALLER | JSON | DATABASE, action_end, NULL},
     {ROUTE_CANCEL, "cancel", CALLER | JSON | DATABASE, action_end, NULL},
     {ROUTE_RESEND, "resend", CALLER | JSON | DATABASE, action_end, NULL},
-    {ROUTE_KEYS_RESUME, "keys_resume", CALLER, keys_end, NULL},
+    {ROUTE_KEYS_RESUME, "keys_resume", CALLER, handle_pin_resume, NULL},
     {ROUTE_POLICIES, "policies", CALLER, policies_end, NULL},
     {ROUTE_CONFIGURATION, "configuration", CALLER | JSON, configuration_end, NULL},
-    {ROUTE_ENTITIES, "entities", CALLER | JSON, entities_end, NULL},
-    {ROUTE_ENTITY, "entities", CALLER | JSON, entities_end, NULL},
-    {ROUTE_KEYS, "keys", CALLER | JSON | DATABASE, pool_keys_end, NULL},
-    {ROUTE_DELIVERIES, "deliveries", CALLER | JSON | DATABASE, deliveries_end, NULL},
-    {ROUTE_TRIAL, "trial", CALLER | JSON | DATABASE, trial_end, NULL},
-    {ROUTE_SAMPLE, "trial", CALLER, sample_end, sample_begin},
-    {ROUTE_DRAFTS, "drafts", CALLER | JSON | DATABASE, drafts_end, NULL},
-    {ROUTE_ACTIVITY, "activity", CALLER | DATABASE, activity_end, NULL},
-    {ROUTE_CHANGES, "activity", CALLER | DATABASE, activity_end, NULL},
-    {ROUTE_PROJECTS, "projects", CALLER, projects_end, NULL},
-    {ROUTE_SIGNING_POLICIES, "signing_policies", CALLER | DATABASE, signing_policies_end, NULL},
-    {ROUTE_USERS, "users", CALLER | JSON, users_end, NULL},
-    {ROUTE_INVITE, "invite", CALLER | JSON, users_end, NULL},
-    {ROUTE_TOKENS, "tokens", CALLER | JSON, tokens_end, NULL},
-    {ROUTE_TOKEN_RENEW, "tokens", CALLER | JSON, tokens_end, NULL},
-    {ROUTE_FREEZES, "freezes", CALLER | JSON, freezes_end, NULL},
-    {ROUTE_THAW, "thaw", CALLER | JSON, thaw_end, NULL},
+    {ROUTE_ENTITIES, "entities", CALLER | JSON, handle_entities, NULL},
+    {ROUTE_ENTITY, "entities", CALLER | JSON, handle_entities, NULL},
+    {ROUTE_KEYS, "keys", CALLER | JSON | DATABASE, handle_keygen, NULL},
+    {ROUTE_DELIVERIES, "deliveries", CALLER | JSON | DATABASE, handle_webhook_deliveries, NULL},
+    {ROUTE_TRIAL, "trial", CALLER | JSON | DATABASE, handle_policy_dry_run, NULL},
+    {ROUTE_SAMPLE, "trial", CALLER, handle_artifact_dry_run, begin_artifact_dry_run},
+    {ROUTE_DRAFTS, "drafts", CALLER | JSON | DATABASE, handle_drafts, NULL},
+    {ROUTE_ACTIVITY, "activity", CALLER | DATABASE, handle_activity, NULL},
+    {ROUTE_CHANGES, "activity", CALLER | DATABASE, handle_activity, NULL},
+    {ROUTE_PROJECTS, "projects", CALLER, handle_projects, NULL},
+    {ROUTE_SIGNING_POLICIES, "signing_policies", CALLER | DATABASE, handle_signing_policies, NULL},
+    {ROUTE_USERS, "users", CALLER | JSON, handle_users, NULL},
+    {ROUTE_INVITE, "invite", CALLER | JSON, handle_users, NULL},
+    {ROUTE_TOKENS, "tokens", CALLER | JSON, handle_tokens, NULL},
+    {ROUTE_TOKEN_RENEW, "tokens", CALLER | JSON, handle_tokens, NULL},
+    {ROUTE_FREEZES, "freezes", CALLER | JSON, handle_freezes, NULL},
+    {ROUTE_THAW, "thaw", CALLER | JSON, handle_thaw, NULL},
     {ROUTE_DECIDE, "decide", VIEW | JSON | DATABASE, decide_end, NULL},
     {ROUTE_PREVIEW, "preview", VIEW | JSON | DATABASE, preview_end, NULL},
-    {ROUTE_SIGN_IN, "sign_in", VIEW | ACCOUNTS | JSON | DATABASE, signin_end, NULL},
-    {ROUTE_SESSIONS, "sessions", CALLER | ACCOUNTS, sessions_end, NULL},
-    {ROUTE_ME, "me", CALLER | DATABASE, me_end, NULL},
-    {ROUTE_RENAME, "settings", OWN_ACCOUNT, rename_end, NULL},
-    {ROUTE_MY_SETTINGS, "settings", OWN_ACCOUNT, settings_end, NULL},
-    {ROUTE_PASSWORD, "password", OWN_ACCOUNT, password_end, NULL},
-    {ROUTE_SECOND_FACTOR, "second_factor", OWN_ACCOUNT, second_factor_end, NULL},
-    {ROUTE_SECOND_FACTOR_REMOVE, "second_factor", OWN_ACCOUNT, second_factor_end, NULL},
-    {ROUTE_ACCOUNT_LINK, "account_link", VIEW | ACCOUNTS | JSON | DATABASE, link_end, NULL},
-    {ROUTE_ACCOUNT_RESET, "account_reset", VIEW | ACCOUNTS | JSON | DATABASE, reset_end, NULL},
-    {ROUTE_PROVIDERS, "providers", 0, providers_end, NULL},
-    {ROUTE_PROVIDER_BEGIN, "provider", VIEW | ACCOUNTS | JSON, provider_begin_end, NULL},
-    {ROUTE_PROVIDER_END, "provider", VIEW | ACCOUNTS, provider_end_end, NULL},
-    {ROUTE_HANDOVER, "handover", VIEW | ACCOUNTS | JSON | DATABASE, handover_end, NULL},
+    {ROUTE_SIGN_IN, "sign_in", VIEW | ACCOUNTS | JSON | DATABASE, handle_signin, NULL},
+    {ROUTE_SESSIONS, "sessions", CALLER | ACCOUNTS, handle_sessions, NULL},
+    {ROUTE_ME, "me", CALLER | DATABASE, handle_me, NULL},
+    {ROUTE_RENAME, "settings", OWN_ACCOUNT, handle_rename, NULL},
+    {ROUTE_MY_SETTINGS, "settings", OWN_ACCOUNT, handle_settings, NULL},
+    {ROUTE_PASSWORD, "password", OWN_ACCOUNT, handle_password_change, NULL},
+    {ROUTE_SECOND_FACTOR, "second_factor", OWN_ACCOUNT, handle_second_factor, NULL},
+    {ROUTE_SECOND_FACTOR_REMOVE, "second_factor", OWN_ACCOUNT, handle_second_factor, NULL},
+    {ROUTE_ACCOUNT_LINK, "account_link", VIEW | ACCOUNTS | JSON | DATABASE, handle_password_link,
+     NULL},
+    {ROUTE_ACCOUNT_RESET, "account_reset", VIEW | ACCOUNTS | JSON | DATABASE, handle_password_reset,
+     NULL},
+    {ROUTE_PROVIDERS, "providers", 0, handle_oidc_providers, NULL},
+    {ROUTE_PROVIDER_BEGIN, "provider", VIEW | ACCOUNTS | JSON, handle_oidc_start, NULL},
+    {ROUTE_PROVIDER_END, "provider", VIEW | ACCOUNTS, handle_oidc_callback, NULL},
+    {ROUTE_HANDOVER, "handover", VIEW | ACCOUNTS | JSON | DATABASE, handle_session_redeem, NULL},
     {ROUTE_OPENAPI, "openapi", 0, openapi_end, NULL},
     {ROUTE_FILE, "file", 0, file_end, NULL}};
 
@@ -111,7 +113,7 @@ static bool within_limit(struct call *c)
 {
     int64_t wait_s = 0;
     char seconds[24];
-    if (limiter_allows(c->g->limiter, c->who.key, &wait_s) || !CS_GUARD("gateway-limit"))
+    if (rate_limit_allow(c->g->limiter, c->who.key, &wait_s) || !CS_GUARD("gateway-limit"))
         return true;
     cs_metric_add(&gateway_metrics[GATEWAY_LIMITED], CS_NO_LABEL, 1);
     cs_ignore(cs_strf(seconds, sizeof(seconds), NULL, "%lld", (long long)wait_s), "it fits");
@@ -148,7 +150,7 @@ static bool admit(struct call *c, const struct handler *h)
     }
     if ((h->needs & TOKEN) == 0)
         return may_have_account(c, h);
-    if (!identify(c) || !within_limit(c))
+    if (!authenticate(c) || !within_limit(c))
         return false;
     const Cs__Config__Freeze *f = freeze_of(c, "token", c->who.key);
     if (CS_GUARD("gateway-token-frozen") && f != NULL) {
@@ -229,7 +231,7 @@ void dispatch_begin(void *ctx, struct http_call *http)
     c->route = find_route(c);
     c->body = CS_BUF_INIT(c->route.id == ROUTE_CONFIGURATION ? MAX_CONFIGURATION : MAX_JSON);
     http_set_state(http, c);
-    if (github_misled(c))
+    if (github_reject_wrong_route(c))
         return;
     const struct handler *h = handler_of(c->route.id);
     if (h == NULL || c->route.wrong_method) {

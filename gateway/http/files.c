@@ -67,7 +67,8 @@ static int open_compressed(struct call *c, const char *directory, const char *pa
 void file_end(struct call *c)
 {
     const char *directory = cs_option_text(c->g->options, "web.directory");
-    const char *path = page_file(http_path(c->http), page_wanted(http_header(c->http, "Accept")));
+    const char *path =
+        web_routes_file(http_path(c->http), web_routes_is_browser(http_header(c->http, "Accept")));
     struct stat st;
     const char *type = type_of(path);
     const bool known = directory[0] != '\0' && type != NULL && harmless(path);

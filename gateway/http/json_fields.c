@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-void fields_wrong(struct fields *f, const char *name, const char *fmt, ...)
+void json_fields_error(struct json_fields *f, const char *name, const char *fmt, ...)
 {
     char text[400];
     va_list ap;
@@ -30,43 +30,43 @@ void fields_wrong(struct fields *f, const char *name, const char *fmt, ...)
         json_array_append_new(list, json_string(text));
 }
 
-static json_t *member(struct fields *f, const char *name)
+static json_t *member(struct json_fields *f, const char *name)
 {
     json_t *j = json_object_get(f->c->json, name);
-    if (f->n < FIELDS_MOST)
+    if (f->n < JSON_FIELDS_MAX)
         f->names[f->n++] = name;
     return json_is_null(j) ? NULL : j;
 }
 
-const char *fields_text(struct fields *f, const char *name, size_t most, bool needed)
+const char *json_fields_text(struct json_fields *f, const char *name, size_t most, bool needed)
 {
     const json_t *j = member(f, name);
     const char *text = json_string_value(j);
     if (j != NULL && text == NULL)
-        fields_wrong(f, name, "a text is expected");
+        json_fields_error(f, name, "a text is expected");
     else if (needed && (text == NULL || text[0] == '\0'))
-        fields_wrong(f, name, "it is missing");
+        json_fields_error(f, name, "it is missing");
     else if (text != NULL && strlen(text) > most)
-        fields_wrong(f, name, "it has %zu bytes; the limit is %zu", strlen(text), most);
+        json_fields_error(f, name, "it has %zu bytes; the limit is %zu", strlen(text), most);
     else
         return text != NULL && text[0] != '\0' ? text : NULL;
     return NULL;
 }
 
-const char *fields_id(struct fields *f, const char *name, bool needed)
+const char *json_fields_id(struct json_fields *f, const char *name, bool needed)
 {
     char *id = cs_arena_alloc(f->c->a, CS_UUID_TEXT);
-    const char *text = fields_text(f, name, CS_UUID_TEXT, needed);
+    const char *text = json_fields_text(f, name, CS_UUID_TEXT, needed);
     if (text == NULL || id == NULL)
         return NULL;
     if (cs_uuid_parse(text, id, NULL) == CS_OK)
         return id;
-    fields_wrong(f, name, "an id like 123e4567-e89b-42d3-a456-426614174000 is expected");
+    json_fields_error(f, name, "an id like 123e4567-e89b-42d3-a456-426614174000 is expected");
     return NULL;
 }
 
-int64_t fields_number(struct fields *f, const char *name, int64_t low, int64_t high,
-                      int64_t missing)
+int64_t json_fields_number(struct json_fields *f, const char *name, int64_t low, int64_t high,
+                           int64_t missing)
 {
     const json_t *j = member(f, name);
     const int64_t v = json_integer_value(j);
@@ -74,22 +74,23 @@ int64_t fields_number(struct fields *f, const char *name, int64_t low, int64_t h
         return missing;
     if (json_is_integer(j) && v >= low && v <= high)
         return v;
-    fields_wrong(f, name, "a number from %lld to %lld is expected", (long long)low,
-                 (long long)high);
+    json_fields_error(f, name, "a number from %lld to %lld is expected", (long long)low,
+                      (long long)high);
     return missing;
 }
 
-bool fields_boolean(struct fields *f, const char *name, bool missing)
+bool json_fields_boolean(struct json_fields *f, const char *name, bool missing)
 {
     const json_t *j = member(f, name);
     if (j == NULL)
         return missing;
     if (!json_is_boolean(j))
-        fields_wrong(f, name, "true or false is expected");
+        json_fields_error(f, name, "true or false is expected");
     return json_is_true(j);
 }
 
-char **fields_texts(struct fields *f, const char *name, size_t most, size_t *n, bool *said)
+char **json_fields_texts(struct json_fields *f, const char *name, size_t most, size_t *n,
+                         bool *said)
 {
     const json_t *j = member(f, name);
     const json_t *one = NULL;
@@ -98,40 +99,40 @@ char **fields_texts(struct fields *f, const char *name, size_t most, size_t *n, 
     *n = 0;
     *said = j != NULL;
     if (j != NULL && !json_is_array(j))
-        fields_wrong(f, name, "a list is expected");
+        json_fields_error(f, name, "a list is expected");
     else if (json_array_size(j) > most)
-        fields_wrong(f, name, "at most %zu entries", most);
+        json_fields_error(f, name, "at most %zu entries", most);
     else
         json_array_foreach(j, i, one)
         {
             if (json_string_value(one) == NULL)
-                fields_wrong(f, name, "texts are expected in this list");
+                json_fields_error(f, name, "texts are expected in this list");
             else if (list != NULL)
                 list[(*n)++] = cs_field_text(json_string_value(one));
         }
     return list;
 }
 
-json_t *fields_object(struct fields *f, const char *name)
+json_t *json_fields_object(struct json_fields *f, const char *name)
 {
     json_t *j = member(f, name);
     if (j == NULL || json_is_object(j))
         return j;
-    fields_wrong(f, name, "an object is expected");
+    json_fields_error(f, name, "an object is expected");
     return NULL;
 }
 
-int64_t fields_time(struct fields *f, const char *name)
+int64_t json_fields_time(struct json_fields *f, const char *name)
 {
     int64_t ms = 0;
-    const char *text = fields_text(f, name, CS_TIME_TEXT, false);
+    const char *text = json_fields_text(f, name, CS_TIME_TEXT, false);
     if (text != NULL && cs_time_parse(text, &ms, NULL) != CS_OK)
-        fields_wrong(f, name, "a moment like 2026-12-31T23:59:59Z is expected");
+        json_fields_error(f, name, "a moment like 2026-12-31T23:59:59Z is expected");
     return ms;
 }
 
 /* Unknown members are errors, because a misspelled one would otherwise be silently ignored. */
-static void refuse_unknown(struct fields *f)
+static void refuse_unknown(struct json_fields *f)
 {
     const char *name = NULL;
     json_t *value = NULL;
@@ -144,13 +145,13 @@ static void refuse_unknown(struct fields *f)
             cs_nearest_try(&near, f->names[i]);
         }
         if (!known)
-            fields_wrong(f, name, "nothing is called so here%s%s%s",
-                         near.name == NULL ? "" : ", did you mean '",
-                         near.name == NULL ? "" : near.name, near.name == NULL ? "" : "'?");
+            json_fields_error(f, name, "nothing is called so here%s%s%s",
+                              near.name == NULL ? "" : ", did you mean '",
+                              near.name == NULL ? "" : near.name, near.name == NULL ? "" : "'?");
     }
 }
 
-bool fields_good(struct fields *f)
+bool json_fields_finish(struct json_fields *f)
 {
     refuse_unknown(f);
     if (f->errors == NULL)

@@ -4,12 +4,12 @@
 #pragma once
 #include "gateway.h"
 
-enum { FIELDS_MOST = 16 };
+enum { JSON_FIELDS_MAX = 16 };
 
 /* The state of the reader. Initialize it with {.c = c}. */
-struct fields {
+struct json_fields {
     struct call *c;
-    const char *names[FIELDS_MOST]; /* the members requested so far */
+    const char *names[JSON_FIELDS_MAX]; /* the members requested so far */
     size_t n;
     struct json_t *errors; /* NULL until the first error */
 };
@@ -17,25 +17,27 @@ struct fields {
 /* Returns a string member, borrowed from the body, or NULL if it is absent, null or empty. That
  * is an error if 'needed' is true. A value that is not a string or exceeds 'most' bytes is an
  * error and also yields NULL. */
-const char *fields_text(struct fields *f, const char *name, size_t most, bool needed);
+const char *json_fields_text(struct json_fields *f, const char *name, size_t most, bool needed);
 /* Like json_fields_text, for a UUID. The result is in lower case and in the call's arena. */
-const char *fields_id(struct fields *f, const char *name, bool needed);
+const char *json_fields_id(struct json_fields *f, const char *name, bool needed);
 /* Returns an integer member from 'low' to 'high', or 'missing' if it is absent or invalid. */
-int64_t fields_number(struct fields *f, const char *name, int64_t low, int64_t high,
-                      int64_t missing);
+int64_t json_fields_number(struct json_fields *f, const char *name, int64_t low, int64_t high,
+                           int64_t missing);
 /* Returns a boolean member, or 'missing' if it is absent. */
-bool fields_boolean(struct fields *f, const char *name, bool missing);
+bool json_fields_boolean(struct json_fields *f, const char *name, bool missing);
 /* Returns a list of at most 'most' strings in the call's arena, and its length in *n. *said is
  * false if the member is absent. */
-char **fields_texts(struct fields *f, const char *name, size_t most, size_t *n, bool *said);
+char **json_fields_texts(struct json_fields *f, const char *name, size_t most, size_t *n,
+                         bool *said);
 /* Returns an object member, borrowed from the body, or NULL if it is absent. The caller
  * validates its contents. */
-struct json_t *fields_object(struct fields *f, const char *name);
+struct json_t *json_fields_object(struct json_fields *f, const char *name);
 /* Returns a time such as 2026-12-31T23:59:59Z in milliseconds, or 0 if it is absent. */
-int64_t fields_time(struct fields *f, const char *name);
+int64_t json_fields_time(struct json_fields *f, const char *name);
 
 /* Records an error for the member 'name'. */
-void fields_wrong(struct fields *f, const char *name, const char *fmt, ...) CS_PRINTF(3, 4);
+void json_fields_error(struct json_fields *f, const char *name, const char *fmt, ...)
+    CS_PRINTF(3, 4);
 /* Returns true if there were no errors. Otherwise it answers 400 with all of them and returns
  * false. A member that was never requested is an error. */
-bool fields_good(struct fields *f);
+bool json_fields_finish(struct json_fields *f);

@@ -18,7 +18,7 @@ struct slot {
     int64_t n;
 };
 
-struct limiter {
+struct rate_limit {
     const struct cs_cache *cache;
     const char *what;
     int64_t limit;
@@ -26,9 +26,9 @@ struct limiter {
     struct slot places[SLOTS];
 };
 
-struct limiter *limiter_new(const struct cs_cache *cache, const char *what, int64_t limit)
+struct rate_limit *rate_limit_new(const struct cs_cache *cache, const char *what, int64_t limit)
 {
-    struct limiter *l = cs_calloc(1, sizeof(*l));
+    struct rate_limit *l = cs_calloc(1, sizeof(*l));
     if (l == NULL)
         return NULL;
     l->cache = cache;
@@ -38,7 +38,7 @@ struct limiter *limiter_new(const struct cs_cache *cache, const char *what, int6
     return l;
 }
 
-void limiter_free(struct limiter *l)
+void rate_limit_free(struct rate_limit *l)
 {
     if (l == NULL)
         return;
@@ -55,7 +55,7 @@ static size_t hash_of(const char *token)
 }
 
 /* Returns the token's slot. A new token evicts the least recently used of the probed slots. */
-static struct slot *find_slot(struct limiter *l, const char *token)
+static struct slot *find_slot(struct rate_limit *l, const char *token)
 {
     const size_t start = hash_of(token);
     struct slot *oldest = &l->places[start];
@@ -71,7 +71,7 @@ static struct slot *find_slot(struct limiter *l, const char *token)
     return oldest;
 }
 
-static int64_t count_locally(struct limiter *l, const char *token, int64_t minute)
+static int64_t count_locally(struct rate_limit *l, const char *token, int64_t minute)
 {
     pthread_mutex_lock(&l->lock);
     struct slot *p = find_slot(l, token);
@@ -84,7 +84,7 @@ static int64_t count_locally(struct limiter *l, const char *token, int64_t minut
     return n;
 }
 
-static void use_up(struct limiter *l, const char *token, int64_t minute)
+static void use_up(struct rate_limit *l, const char *token, int64_t minute)
 {
     pthread_mutex_lock(&l->lock);
     struct slot *p = find_slot(l, token);
@@ -94,7 +94,7 @@ static void use_up(struct limiter *l, const char *token, int64_t minute)
 }
 
 /* Increments the shared count. Returns 0 if the cache is unavailable. */
-static int64_t count_shared(struct limiter *l, const char *token, int64_t minute)
+static int64_t count_shared(struct rate_limit *l, const char *token, int64_t minute)
 {
     char key[CS_CACHE_KEY];
     int64_t n = 0;
@@ -104,7 +104,7 @@ static int64_t count_shared(struct limiter *l, const char *token, int64_t minute
     return l->cache->count(l->cache->self, key, MINUTE_MS, &n, NULL) == CS_OK ? n : 0;
 }
 
-bool limiter_allows(struct limiter *l, const char *id, int64_t *wait_s)
+bool rate_limit_allow(struct rate_limit *l, const char *id, int64_t *wait_s)
 {
     const int64_t now = cs_now_ms();
     const int64_t minute = now / MINUTE_MS;

@@ -7,14 +7,14 @@
 
 #include <stdbool.h>
 
-struct limiter;
+struct rate_limit;
 
 /* Returns a limiter, or NULL without memory. 'what' is the prefix of its cache keys. Both 'what'
  * and 'cache', which may be NULL, are borrowed. A limit of 0 means unlimited. */
-struct limiter *limiter_new(const struct cs_cache *cache, const char *what, int64_t limit);
+struct rate_limit *rate_limit_new(const struct cs_cache *cache, const char *what, int64_t limit);
 /* Frees the limiter. Accepts NULL. */
-void limiter_free(struct limiter *l);
+void rate_limit_free(struct rate_limit *l);
 
 /* Counts one call for 'id' (a UUID). Returns false if that exceeds the limit; *wait_s is then
  * the number of seconds until calls are allowed again. */
-bool limiter_allows(struct limiter *l, const char *id, int64_t *wait_s);
+bool rate_limit_allow(struct rate_limit *l, const char *id, int64_t *wait_s);

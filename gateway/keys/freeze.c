@@ -38,7 +38,7 @@ enum {
 /* The scheduler enforces the same rule. Checking it here gives the user an immediate error. */
 static unsigned signatures_needed(struct call *c, const Cs__Config__Freeze *f)
 {
-    CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(c->g->live);
     return view_thaw_signatures(c->g->view, trust, f);
 }
 
@@ -74,7 +74,7 @@ static enum cs_rc write_revision(struct call *c, Cs__Config__ConfigChanged *m, s
     dbpool_give(c->g->db, db);
     CS_TRY(rc);
     /* The database row alone stops nothing, so wait for Kafka. */
-    return relay_sent(c->g->relay, SENT_MS)
+    return relay_flush(c->g->relay, SENT_MS)
                ? CS_OK
                : cs_err_set(err, CS_RETRY, "Kafka did not acknowledge it yet");
 }
@@ -145,7 +145,7 @@ static void list_freezes(struct call *c)
     json_decref(by_key);
     answer_json(c, 200,
                 json_pack("{s:o,s:s,s:s}", "freezes", items, "you", c->who.user->slug,
-                          "environment", cs_live_environment(c->g->live)));
+                          "environment", cs_reloader_environment(c->g->live)));
 }
 
 /* Exceeds both the view's and the database's latest revision, so that a stale one cannot block a
@@ -187,7 +187,7 @@ static void freeze(struct call *c, json_t *body)
                        MAX_REASON);
         return;
     }
-    cs_entity_id(cs_live_environment(c->g->live), t.kind, c->route.organization, t.target, id);
+    cs_entity_id(cs_reloader_environment(c->g->live), t.kind, c->route.organization, t.target, id);
     err.rc = next_revision(c, id, &f.revision, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
@@ -213,7 +213,7 @@ static void freeze(struct call *c, json_t *body)
     apply_and_answer(c, &f, &m);
 }
 
-void freezes_end(struct call *c)
+void handle_freezes(struct call *c)
 {
     const struct subject none = {0};
     const bool get = strcmp(http_method(c->http), "POST") != 0;
@@ -300,13 +300,13 @@ static void thaw(struct call *c, json_t *body)
             (unsigned long long)head.revision);
         return;
     }
-    signatures_read(c, body, &m);
+    admin_signatures_read(c, body, &m);
     h.occurred_at_ms = cs_now_ms();
     m.header = &h;
     m.organization_id = c->route.organization;
-    cs_live_look_now(c->g->live); /* a minimum key policy or administrator may be new */
+    cs_reloader_poll_now(c->g->live); /* a minimum key policy or administrator may be new */
     const unsigned need = signatures_needed(c, f);
-    CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(c->g->live);
     const unsigned have = cs_evidence_administrators(trust, "Freeze", &m, 0, NULL);
     if (CS_GUARD("gateway-thaw-signatures") && have < need) {
         answer_problem(c, 403, "freeze.signatures", "signatures",
@@ -319,7 +319,7 @@ static void thaw(struct call *c, json_t *body)
     apply_and_answer(c, f, &m);
 }
 
-void thaw_end(struct call *c)
+void handle_thaw(struct call *c)
 {
     const struct subject none = {0};
     if (!authorize(c->who.user, ACTION_THAW, &none)) {

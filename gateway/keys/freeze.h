@@ -22,17 +22,17 @@ json_t *freeze_of_request(struct call *c, const struct found_request *f);
 /* Returns CS_OK if the policy accepts new submissions. Otherwise it returns CS_DENIED
  * "signing.frozen", with the same "frozen by WHO: WHY" that running requests show, and advice.
  * Duplicates of accepted submissions skip this check. */
-enum cs_rc freeze_admits(struct call *c, const Cs__Config__SigningPolicy *policy,
-                         struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc freeze_check_submission(struct call *c, const Cs__Config__SigningPolicy *policy,
+                                   struct cs_err *err) CS_MUST_CHECK;
 /* Like freeze_check_submission, for an upload in progress whose names have arrived. It also
  * returns CS_OK while the submission could be a duplicate. */
-enum cs_rc freeze_admits_early(struct call *c, const struct submission *s,
-                               struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc freeze_check_early(struct call *c, const struct submission *s,
+                              struct cs_err *err) CS_MUST_CHECK;
 
 /* --- freeze.c ----------------------------------------------------------------------------------
  */
 
 /* Handles GET and POST Freezes. */
-void freezes_end(struct call *c);
+void handle_freezes(struct call *c);
 /* Handles POST Freezes/{id}/Thaw. */
-void thaw_end(struct call *c);
+void handle_thaw(struct call *c);

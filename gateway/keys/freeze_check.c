@@ -20,7 +20,7 @@ const Cs__Config__Freeze *freeze_of(struct call *c, const char *kind, const char
 {
     char id[CS_UUID_TEXT];
     struct view_entity e;
-    cs_entity_id(cs_live_environment(c->g->live), kind, c->route.organization, target, id);
+    cs_entity_id(cs_reloader_environment(c->g->live), kind, c->route.organization, target, id);
     if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE, id, false, c->a, &e, NULL) !=
         CS_OK)
         return NULL;
@@ -110,25 +110,26 @@ static enum cs_rc frozen_error(struct call *c, const Cs__Config__Freeze *f, stru
                        f->by, f->reason, stop);
 }
 
-enum cs_rc freeze_admits(struct call *c, const Cs__Config__SigningPolicy *policy,
-                         struct cs_err *err)
+enum cs_rc freeze_check_submission(struct call *c, const Cs__Config__SigningPolicy *policy,
+                                   struct cs_err *err)
 {
     const Cs__Config__Freeze *f = covering(c, policy, NULL);
     return f == NULL || !CS_GUARD("gateway-refuses-frozen") ? CS_OK : frozen_error(c, f, err);
 }
 
-enum cs_rc freeze_admits_early(struct call *c, const struct submission *s, struct cs_err *err)
+enum cs_rc freeze_check_early(struct call *c, const struct submission *s, struct cs_err *err)
 {
     struct resolved r;
-    struct repeat again = {.organization = c->route.organization,
-                           .user_id = c->who.user->id,
-                           .idempotency_key = http_header(c->http, "Idempotency-Key")};
+    struct idempotency again = {.organization = c->route.organization,
+                                .user_id = c->who.user->id,
+                                .idempotency_key = http_header(c->http, "Idempotency-Key")};
     struct cs_err why = {0};
     if (!submission_policy(c, s, &r) ||
-        freeze_admits(c, (const Cs__Config__SigningPolicy *)r.policy.message, &why) == CS_OK)
+        freeze_check_submission(c, (const Cs__Config__SigningPolicy *)r.policy.message, &why) ==
+            CS_OK)
         return CS_OK; /* other errors are reported when the upload is complete */
-    repeat_begin(&again);
-    if (repeat_may_come(c->g, &again, r.policy.id, c->a))
+    idempotency_assign_id(&again);
+    if (idempotency_may_be_duplicate(c->g, &again, r.policy.id, c->a))
         return CS_OK;
     *err = why;
     return why.rc;

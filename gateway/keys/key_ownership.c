@@ -26,8 +26,8 @@ static struct cs_key_access access_of(const Cs__Config__Certificate *m)
 /* An operator may have assigned the key a moment ago. */
 static struct cs_trust *current_trust(const struct call *c)
 {
-    cs_live_look_now(c->g->live);
-    return cs_live_trust(c->g->live);
+    cs_reloader_poll_now(c->g->live);
+    return cs_reloader_trust(c->g->live);
 }
 
 /* --- new and changed certificates ------------------------------------------------------------- */

@@ -180,28 +180,29 @@ static const char *text_or(const char *text, const char *missing)
 /* Parses the body. On failure it answers with all errors and returns false. */
 static bool parse_request(struct call *c, Cs__Commands__KeyRequested *m)
 {
-    struct fields f = {.c = c};
+    struct json_fields f = {.c = c};
     struct cs_err why = {0};
     char subject[CS_CSR_SUBJECT];
-    const char *pool = text_or(fields_text(&f, "pool", MOST_LABEL, false), "default");
-    const char *label = fields_text(&f, "label", MOST_LABEL, true);
-    const char *type = text_or(fields_text(&f, "type", MOST_LABEL, false), "rsa-3072");
-    const char *given_subject = text_or(fields_text(&f, "subject", MOST_SUBJECT, false), "");
-    m->self_signed = fields_boolean(&f, "selfSigned", false);
-    m->existing = fields_boolean(&f, "existing", false);
-    if (!pools_have(c->g, pool))
-        fields_wrong(&f, "pool", "there is no such pool (topics.pools of the gateway names them)");
+    const char *pool = text_or(json_fields_text(&f, "pool", MOST_LABEL, false), "default");
+    const char *label = json_fields_text(&f, "label", MOST_LABEL, true);
+    const char *type = text_or(json_fields_text(&f, "type", MOST_LABEL, false), "rsa-3072");
+    const char *given_subject = text_or(json_fields_text(&f, "subject", MOST_SUBJECT, false), "");
+    m->self_signed = json_fields_boolean(&f, "selfSigned", false);
+    m->existing = json_fields_boolean(&f, "existing", false);
+    if (!pool_exists(c->g, pool))
+        json_fields_error(&f, "pool",
+                          "there is no such pool (topics.pools of the gateway names them)");
     if (!is_type(type))
-        fields_wrong(&f, "type", "rsa-3072, rsa-4096, ec-p256 or ec-p384 is expected");
+        json_fields_error(&f, "type", "rsa-3072, rsa-4096, ec-p256 or ec-p384 is expected");
     if (label != NULL && !is_label(label))
-        fields_wrong(&f, "label", "letters that can be seen are expected");
+        json_fields_error(&f, "label", "letters that can be seen are expected");
     else if (label != NULL && cs_csr_subject(given_subject, label, subject, &why) != CS_OK)
-        fields_wrong(&f, "subject", "%s", why.msg);
+        json_fields_error(&f, "subject", "%s", why.msg);
     m->pool = cs_field_text(pool);
     m->label = cs_field_text(text_or(label, ""));
     m->type = cs_field_text(m->existing ? "" : type); /* an existing key has a type already */
     m->subject = cs_field_text(given_subject);
-    return fields_good(&f);
+    return json_fields_finish(&f);
 }
 
 /* Describes the key from the scheduler's row, or from the request if there is no row yet. */
@@ -248,7 +249,7 @@ static void request_key(struct call *c)
         answer_key_error(c, &err);
 }
 
-void pool_keys_end(struct call *c)
+void handle_keygen(struct call *c)
 {
     const struct subject nothing = {0};
     const bool changes = authorize(c->who.user, ACTION_CHANGE_CERTIFICATES, &nothing);

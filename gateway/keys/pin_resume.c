@@ -6,7 +6,7 @@
 #include "pools.h"
 #include "requests/requests.h"
 
-void keys_end(struct call *c)
+void handle_pin_resume(struct call *c)
 {
     const struct subject nothing = {0};
     struct cs_err err = {0};
@@ -16,7 +16,7 @@ void keys_end(struct call *c)
         answer_forbidden(c);
         return;
     }
-    if (!pools_have(c->g, c->route.pool)) {
+    if (!pool_exists(c->g, c->route.pool)) {
         answer_problem(c, 404, "keys.pool", NULL,
                        "there is no pool '%s' (topics.pools of the gateway names them)",
                        c->route.pool);

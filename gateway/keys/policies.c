@@ -63,9 +63,9 @@ void policies_end(struct call *c)
     for (size_t i = 0; i < n; i++) {
         struct view_entity project;
         const struct subject s = {.policy = (const Cs__Config__SigningPolicy *)all[i].message};
-        identify_for(c, all[i].id);
+        authenticate_for_policy(c, all[i].id);
         if (all[i].deleted || !authorize(c->who.user, ACTION_SUBMIT, &s) ||
-            !identify_covers(c, all[i].id) ||
+            !authenticate_covers_policy(c, all[i].id) ||
             view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT, all[i].parent, false,
                      c->a, &project, NULL) != CS_OK ||
             !wanted(http_query(c->http, "projectSlug"), project.slug) ||

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-bool pools_have(const struct gateway *g, const char *name)
+bool pool_exists(const struct gateway *g, const char *name)
 {
     const char *p = cs_option_text(g->options, "topics.pools");
     while (*p != '\0') {

@@ -4,4 +4,4 @@
 #include "gateway.h"
 
 /* Returns whether the option topics.pools lists 'name'. */
-bool pools_have(const struct gateway *g, const char *name);
+bool pool_exists(const struct gateway *g, const char *name);

@@ -20,7 +20,7 @@ struct reading {
     struct call *c;
     const char *request_id;
     struct cs_arena *a; /* reset for each entry */
-    struct logged_event *events;
+    struct audit_leaf *events;
     size_t n;
 };
 
@@ -51,18 +51,18 @@ static void add_entry(struct reading *r, struct cs_bytes entry, uint64_t leaf)
     const char *id = h == NULL ? NULL : cs_arena_strdup(r->c->a, h->event_id);
     if (id != NULL)
         r->events[r->n++] =
-            (struct logged_event){.event_id = id, .leaf = leaf, .end = is_final_state(&raw, r->a)};
+            (struct audit_leaf){.event_id = id, .leaf = leaf, .end = is_final_state(&raw, r->a)};
 }
 
 static enum cs_rc read_log(struct reading *r, struct cs_log_source *log,
-                           struct cs_log_places *places, struct cs_err *err)
+                           struct cs_log_key_index *places, struct cs_err *err)
 {
     struct cs_checkpoint point;
     CS_AUTO_BUF note = CS_BUF_INIT(CS_NOTE_MAX);
     CS_AUTO_BUF bytes = CS_BUF_INIT(CS_LOG_BUNDLE_BYTES);
     CS_TRY(cs_log_source_fetch(log, "checkpoint", &note, err));
     CS_TRY(cs_checkpoint_open(cs_buf_view(&note), NULL, &point, err));
-    CS_TRY(cs_log_places_find(places, r->request_id, point.head.size, err));
+    CS_TRY(cs_log_key_index_find(places, r->request_id, point.head.size, err));
     for (size_t b = 0; b < places->n; b++) {
         struct cs_log_entries entries;
         CS_TRY(
@@ -73,24 +73,24 @@ static enum cs_rc read_log(struct reading *r, struct cs_log_source *log,
     return CS_OK;
 }
 
-enum cs_rc logged_events(struct call *c, const char *request_id, struct logged_event **out,
-                         size_t *n, struct cs_err *err)
+enum cs_rc audit_leaves_find(struct call *c, const char *request_id, struct audit_leaf **out,
+                             size_t *n, struct cs_err *err)
 {
     const char *where = cs_option_text(c->g->options, "log.url");
     const char *ca_file = cs_option_text(c->g->options, "log.ca_file");
     CS_AUTO(cs_log_source) log = NULL;
     CS_AUTO(cs_arena) a = cs_arena_new(ENTRY_ARENA);
     struct reading r = {.c = c, .request_id = request_id, .a = a};
-    struct cs_log_places places = {.n = 0};
+    struct cs_log_key_index places = {.n = 0};
     if (where[0] == '\0')
         return cs_err_set(err, CS_NOT_FOUND, "this gateway was not told where the log is");
     r.events = cs_arena_alloc(c->a, MOST * sizeof(*r.events));
     if (a == NULL || r.events == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(cs_log_source_open(where, *ca_file == '\0' ? NULL : ca_file, &log, err));
-    cs_log_places_init(&places, log);
+    cs_log_key_index_init(&places, log);
     const enum cs_rc rc = read_log(&r, log, &places, err);
-    cs_log_places_done(&places);
+    cs_log_key_index_done(&places);
     *out = r.events;
     *n = r.n;
     return rc;

@@ -21,8 +21,9 @@ static enum cs_rc certificate_id(struct call *c, const char *slug, const char **
     return CS_OK;
 }
 
-enum cs_rc signed_with(struct call *c, const char *slug, const struct pages_revisions **out,
-                       size_t *n, struct cs_err *err)
+enum cs_rc by_certificate_revisions(struct call *c, const char *slug,
+                                    const struct list_query_revisions **out, size_t *n,
+                                    struct cs_err *err)
 {
     struct cs_rows rows;
     const char *id = NULL;
@@ -37,19 +38,19 @@ enum cs_rc signed_with(struct call *c, const char *slug, const struct pages_revi
                        "AND kind=? AND ?<>'' AND LOCATE(CAST(? AS BINARY), body)>0 "
                        "ORDER BY entity_id, revision",
                        v, 4, c->a, &rows, err));
-    struct pages_revisions *list = cs_arena_alloc(c->a, (rows.rows + 1) * sizeof(*list));
+    struct list_query_revisions *list = cs_arena_alloc(c->a, (rows.rows + 1) * sizeof(*list));
     if (list == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     *n = 0;
     for (size_t i = 0; i < rows.rows; i++) {
         const char *policy = cs_cell_text(&rows, i, 0);
         const int64_t revision = cs_cell_int(&rows, i, 1);
-        struct pages_revisions *last = *n == 0 ? NULL : &list[*n - 1];
+        struct list_query_revisions *last = *n == 0 ? NULL : &list[*n - 1];
         if (last != NULL && last->last + 1 == revision && strcmp(last->policy, policy) == 0)
             last->last = revision;
         else
-            list[(*n)++] =
-                (struct pages_revisions){.policy = policy, .first = revision, .last = revision};
+            list[(*n)++] = (struct list_query_revisions){
+                .policy = policy, .first = revision, .last = revision};
     }
     *out = list;
     return CS_OK;

@@ -7,5 +7,6 @@
 
 /* Lists the revision ranges for the certificate with this slug (ignoring case), in the call's
  * arena. The list is empty for an unknown slug. Needs c->db. */
-enum cs_rc signed_with(struct call *c, const char *slug, const struct pages_revisions **out,
-                       size_t *n, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc by_certificate_revisions(struct call *c, const char *slug,
+                                    const struct list_query_revisions **out, size_t *n,
+                                    struct cs_err *err) CS_MUST_CHECK;

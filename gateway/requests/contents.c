@@ -78,7 +78,8 @@ static void consider_candidate(struct search *s, const struct found_request *one
     if (file == NULL ||
         strcmp(one->request->configuration_id, s->f->request->configuration_id) != 0)
         return;
-    const bool same = words_same_product(file->file_name, s->f->request->artifact->file_name);
+    const bool same =
+        search_terms_same_product(file->file_name, s->f->request->artifact->file_name);
     const bool newer = s->found.r == NULL || one->r->submitted_at_ms > s->found.r->submitted_at_ms;
     if (same == s->same_product ? !newer : !same)
         return;
@@ -136,13 +137,13 @@ static void put_last_signed(struct call *c, json_t *j, const struct found_reques
     struct cs_certificate_facts facts;
     json_t *items = json_array();
     if (file != NULL)
-        json_array_append_new(items, items_one(file));
-    json_t *last =
-        json_pack("{s:s,s:s,s:s,s:I,s:o,s:o,s:o,s:o}", "signingRequestId", r->request_id, "webLink",
-                  request_page(c, r->organization_id, r->request_id), "fileName",
-                  q->artifact->file_name, "size", (json_int_t)q->artifact->size, "signedAt",
-                  answer_time(r->finished_at_ms), "origin", status_origin(q), "items", items,
-                  "submitter", names_person(c, q->submitter == NULL ? "" : q->submitter->user_id));
+        json_array_append_new(items, items_json_file(file));
+    json_t *last = json_pack(
+        "{s:s,s:s,s:s,s:I,s:o,s:o,s:o,s:o}", "signingRequestId", r->request_id, "webLink",
+        request_page(c, r->organization_id, r->request_id), "fileName", q->artifact->file_name,
+        "size", (json_int_t)q->artifact->size, "signedAt", answer_time(r->finished_at_ms), "origin",
+        status_origin(q), "items", items, "submitter",
+        user_names_json(c, q->submitter == NULL ? "" : q->submitter->user_id));
     if (describe_certificate(c, r->certificate_id, &certificate, &facts))
         put_certificate(last, certificate, &facts);
     json_object_set_new(j, "lastSigned", last);
@@ -157,17 +158,18 @@ struct manifests {
 };
 
 static enum cs_rc put_inside(struct call *c, json_t *j, const struct found_request *last,
-                             const struct inside_wish *w, struct manifests *o, struct cs_err *err)
+                             const struct contents_filter *w, struct manifests *o,
+                             struct cs_err *err)
 {
-    struct cs_survey *now = &o->now.survey;
+    struct cs_summary *now = &o->now.survey;
     if (now->n > 0 && last->r != NULL &&
         manifest_open(c, &last->r->manifest_sha256, NULL, &o->before))
-        CS_TRY(cs_survey_compare(now, &o->before.survey, o->now.a, err));
-    return inside_put(c, j, now, w, err);
+        CS_TRY(cs_summary_compare(now, &o->before.survey, o->now.a, err));
+    return contents_json_add(c, j, now, w, err);
 }
 
-bool contents_put(struct call *c, json_t *j, const struct found_request *f,
-                  const Cs__Config__User *reader, const struct inside_wish *w)
+bool contents_add_json(struct call *c, json_t *j, const struct found_request *f,
+                       const Cs__Config__User *reader, const struct contents_filter *w)
 {
     struct cs_err err = {0};
     struct manifests o = {0};
@@ -193,16 +195,16 @@ bool contents_put(struct call *c, json_t *j, const struct found_request *f,
     return true;
 }
 
-void contents_end(struct call *c)
+void handle_contents(struct call *c)
 {
     struct found_request f;
-    struct inside_wish w;
-    if (!inside_read(c, &w) || !request_load(c, &f))
+    struct contents_filter w;
+    if (!contents_json_read_filter(c, &w) || !request_load(c, &f))
         return;
     json_t *j = json_object();
     if (f.r == NULL)
         json_object_set_new(j, "items", json_array());
-    if (f.r == NULL || contents_put(c, j, &f, c->who.user, &w))
+    if (f.r == NULL || contents_add_json(c, j, &f, c->who.user, &w))
         answer_json(c, 200, j);
     else
         json_decref(j);

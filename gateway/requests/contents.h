@@ -9,5 +9,5 @@
  * "certificate" (the request's certificate) and "lastSigned". The last is the newest earlier
  * release of the same product that 'reader' may see; it is omitted if 'reader' is NULL. On
  * failure it answers the call and returns false. */
-bool contents_put(struct call *c, json_t *j, const struct found_request *f,
-                  const Cs__Config__User *reader, const struct inside_wish *w);
+bool contents_add_json(struct call *c, json_t *j, const struct found_request *f,
+                       const Cs__Config__User *reader, const struct contents_filter *w);

@@ -13,13 +13,13 @@
  * group. */
 enum { PAGE = 50, FEW = 10, REMOVED = 20, MOST_PAGES = 1000000, ARENA = 16 << 20 };
 
-static const char *const groups[] = {[CS_SURVEY_SIGNED] = "signed",
-                                     [CS_SURVEY_VERIFIED] = "verified",
-                                     [CS_SURVEY_ADDED] = "added",
-                                     [CS_SURVEY_REPACKED] = "repacked",
-                                     [CS_SURVEY_KEPT] = "kept"};
+static const char *const groups[] = {[CS_SUMMARY_SIGNED] = "signed",
+                                     [CS_SUMMARY_VERIFIED] = "verified",
+                                     [CS_SUMMARY_ADDED] = "added",
+                                     [CS_SUMMARY_REPACKED] = "repacked",
+                                     [CS_SUMMARY_KEPT] = "kept"};
 static const char *const changes[] = {
-    [CS_SURVEY_NEW] = "new", [CS_SURVEY_CHANGED] = "changed", [CS_SURVEY_SAME] = "same"};
+    [CS_SUMMARY_NEW] = "new", [CS_SUMMARY_CHANGED] = "changed", [CS_SUMMARY_SAME] = "same"};
 
 /* --- the filter ------------------------------------------------------------------------------- */
 
@@ -49,12 +49,12 @@ static bool read_name(struct call *c, const char *field, const char *const *name
     return false;
 }
 
-bool inside_read(struct call *c, struct inside_wish *out)
+bool contents_json_read_filter(struct call *c, struct contents_filter *out)
 {
-    struct inside_wish w = {.files = {.text = parameter(c, "q")}};
+    struct contents_filter w = {.files = {.text = parameter(c, "q")}};
     int64_t page = 1;
-    if (!read_name(c, "group", groups, CS_SURVEY_GROUPS, &w.files.group) ||
-        !read_name(c, "change", changes, CS_SURVEY_CHANGES, &w.files.change))
+    if (!read_name(c, "group", groups, CS_SUMMARY_GROUPS, &w.files.group) ||
+        !read_name(c, "change", changes, CS_SUMMARY_CHANGES, &w.files.change))
         return false;
     if (!query_number(parameter(c, "page"), 1, MOST_PAGES, 1, &page)) {
         answer_problem(c, 400, "query.value", "page", "page: a number from 1 is expected");
@@ -73,13 +73,13 @@ bool inside_read(struct call *c, struct inside_wish *out)
 static json_t *remarks_of(unsigned marks)
 {
     static const struct {
-        enum cs_survey_mark mark;
+        enum cs_summary_mark mark;
         const char *name;
-    } all[] = {{CS_SURVEY_REPLACED, "signatureReplaced"},
-               {CS_SURVEY_COMPANY, "otherCompany"},
-               {CS_SURVEY_PRODUCT, "otherProduct"},
-               {CS_SURVEY_FIRST, "firstSignature"},
-               {CS_SURVEY_DROPPED, "noLongerSigned"}};
+    } all[] = {{CS_SUMMARY_REPLACED, "signatureReplaced"},
+               {CS_SUMMARY_COMPANY, "otherCompany"},
+               {CS_SUMMARY_PRODUCT, "otherProduct"},
+               {CS_SUMMARY_FIRST, "firstSignature"},
+               {CS_SUMMARY_DROPPED, "noLongerSigned"}};
     json_t *list = json_array();
     for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++) {
         if ((marks & all[i].mark) != 0)
@@ -88,12 +88,12 @@ static json_t *remarks_of(unsigned marks)
     return list;
 }
 
-static enum cs_rc put_before(struct call *c, json_t *j, const struct cs_survey_item *before,
+static enum cs_rc put_before(struct call *c, json_t *j, const struct cs_summary_item *before,
                              struct cs_err *err)
 {
     const Cs__Evidence__ManifestItem *it = NULL;
-    CS_TRY(cs_survey_open(before, c->a, &it, err));
-    json_t *one = json_pack("{s:s,s:o}", "path", it->path, "version", items_version(it));
+    CS_TRY(cs_summary_open(before, c->a, &it, err));
+    json_t *one = json_pack("{s:s,s:o}", "path", it->path, "version", items_json_version(it));
     if (before->whole) {
         json_object_set_new(one, "size", json_integer((json_int_t)it->size));
         json_object_set_new(one, "sha256", answer_hex(&it->sha256));
@@ -102,12 +102,12 @@ static enum cs_rc put_before(struct call *c, json_t *j, const struct cs_survey_i
     return CS_OK;
 }
 
-static enum cs_rc append(struct call *c, json_t *list, const struct cs_survey *s,
-                         const struct cs_survey_item *i, struct cs_err *err)
+static enum cs_rc append(struct call *c, json_t *list, const struct cs_summary *s,
+                         const struct cs_summary_item *i, struct cs_err *err)
 {
     const Cs__Evidence__ManifestItem *it = NULL;
-    CS_TRY(cs_survey_open(i, c->a, &it, err));
-    json_t *j = items_one(it);
+    CS_TRY(cs_summary_open(i, c->a, &it, err));
+    json_t *j = items_json_file(it);
     json_array_append_new(list, j);
     if (i == &s->file)
         return CS_OK;
@@ -116,29 +116,29 @@ static enum cs_rc append(struct call *c, json_t *list, const struct cs_survey *s
         json_object_set_new(j, "remarks", remarks_of(i->marks));
     if (s->compared)
         json_object_set_new(j, "change", json_string(changes[i->change]));
-    return i->before != NULL && i->change == CS_SURVEY_CHANGED ? put_before(c, j, i->before, err)
-                                                               : CS_OK;
+    return i->before != NULL && i->change == CS_SUMMARY_CHANGED ? put_before(c, j, i->before, err)
+                                                                : CS_OK;
 }
 
-static enum cs_rc append_some(struct call *c, json_t *list, const struct cs_survey *s,
-                              const struct cs_survey_wish *w, size_t most, struct cs_err *err)
+static enum cs_rc append_some(struct call *c, json_t *list, const struct cs_summary *s,
+                              const struct cs_summary_query *w, size_t most, struct cs_err *err)
 {
-    const struct cs_survey_item *page[PAGE];
-    const size_t found = cs_survey_find(s, w, page, most);
+    const struct cs_summary_item *page[PAGE];
+    const size_t found = cs_summary_find(s, w, page, most);
     const size_t left = found > w->from ? found - w->from : 0;
     for (size_t i = 0; i < left && i < most; i++)
         CS_TRY(append(c, list, s, page[i], err));
     return CS_OK;
 }
 
-static enum cs_rc append_first(struct call *c, json_t *list, const struct cs_survey *s,
+static enum cs_rc append_first(struct call *c, json_t *list, const struct cs_summary *s,
                                struct cs_err *err)
 {
-    struct cs_survey_wish w = {.group = -1, .change = -1};
+    struct cs_summary_query w = {.group = -1, .change = -1};
     CS_TRY(append(c, list, s, &s->file, err));
     if (s->n < PAGE)
         return append_some(c, list, s, &w, PAGE, err);
-    for (w.group = 0; w.group < CS_SURVEY_GROUPS; w.group++)
+    for (w.group = 0; w.group < CS_SUMMARY_GROUPS; w.group++)
         CS_TRY(append_some(c, list, s, &w, FEW, err));
     return CS_OK;
 }
@@ -146,7 +146,7 @@ static enum cs_rc append_first(struct call *c, json_t *list, const struct cs_sur
 /* --- groups --------------------------------------------------------------------------------------
  */
 
-static void put_counts(json_t *j, const char *name, const struct cs_survey_counts *counts)
+static void put_counts(json_t *j, const char *name, const struct cs_summary_counts *counts)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < counts->n; i++)
@@ -155,26 +155,26 @@ static void put_counts(json_t *j, const char *name, const struct cs_survey_count
     json_object_set_new(j, name, list);
 }
 
-static enum cs_rc append_group(json_t *list, const struct cs_survey *s, enum cs_survey_group g,
+static enum cs_rc append_group(json_t *list, const struct cs_summary *s, enum cs_summary_group g,
                                struct cs_arena *a, struct cs_err *err)
 {
-    struct cs_survey_part p;
-    CS_TRY(cs_survey_part(s, g, a, &p, err));
+    struct cs_summary_part p;
+    CS_TRY(cs_summary_part(s, g, a, &p, err));
     if (p.n == 0)
         return CS_OK;
     json_t *j = json_pack("{s:s,s:I,s:I}", "group", groups[g], "files", (json_int_t)p.n,
                           "withRemarks", (json_int_t)p.marked);
     json_array_append_new(list, j);
-    for (size_t i = 0; s->compared && i < CS_SURVEY_CHANGES; i++)
+    for (size_t i = 0; s->compared && i < CS_SUMMARY_CHANGES; i++)
         json_object_set_new(j, changes[i], json_integer((json_int_t)p.changes[i]));
     put_counts(j, "folders", &p.folders);
     put_counts(j, "kinds", &p.kinds);
-    if (g == CS_SURVEY_VERIFIED)
+    if (g == CS_SUMMARY_VERIFIED)
         put_counts(j, "signers", &p.signers);
     return CS_OK;
 }
 
-static void put_removed(json_t *j, const struct cs_survey *s)
+static void put_removed(json_t *j, const struct cs_summary *s)
 {
     json_t *paths = json_array();
     for (size_t i = 0; i < s->n_removed && i < REMOVED; i++)
@@ -183,7 +183,7 @@ static void put_removed(json_t *j, const struct cs_survey *s)
                         json_pack("{s:I,s:o}", "files", (json_int_t)s->n_removed, "paths", paths));
 }
 
-static enum cs_rc put_groups(json_t *j, const struct cs_survey *s, struct cs_err *err)
+static enum cs_rc put_groups(json_t *j, const struct cs_summary *s, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     json_t *list = json_array();
@@ -191,8 +191,8 @@ static enum cs_rc put_groups(json_t *j, const struct cs_survey *s, struct cs_err
     json_object_set_new(j, "inside", inside);
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    for (int g = 0; g < CS_SURVEY_GROUPS; g++)
-        CS_TRY(append_group(list, s, (enum cs_survey_group)g, a, err));
+    for (int g = 0; g < CS_SUMMARY_GROUPS; g++)
+        CS_TRY(append_group(list, s, (enum cs_summary_group)g, a, err));
     if (s->compared)
         put_removed(inside, s);
     answer_set(inside, "companyName", s->company);
@@ -200,14 +200,14 @@ static enum cs_rc put_groups(json_t *j, const struct cs_survey *s, struct cs_err
     return CS_OK;
 }
 
-enum cs_rc inside_put(struct call *c, json_t *j, const struct cs_survey *s,
-                      const struct inside_wish *w, struct cs_err *err)
+enum cs_rc contents_json_add(struct call *c, json_t *j, const struct cs_summary *s,
+                             const struct contents_filter *w, struct cs_err *err)
 {
     json_t *list = json_array();
     json_object_set_new(j, "items", list);
     if (w->some) {
         json_object_set_new(j, "found",
-                            json_integer((json_int_t)cs_survey_find(s, &w->files, NULL, 0)));
+                            json_integer((json_int_t)cs_summary_find(s, &w->files, NULL, 0)));
         return append_some(c, list, s, &w->files, PAGE, err);
     }
     CS_TRY(append_first(c, list, s, err));

@@ -8,14 +8,14 @@
 
 /* The files that the client requested with group, change, q and page, in the query string or the
  * JSON body. */
-struct inside_wish {
+struct contents_filter {
     bool some; /* a filter or page was given; otherwise the overview is wanted */
-    struct cs_survey_wish files;
+    struct cs_summary_query files;
 };
 /* Parses the filter. If it is invalid, answers 400 and returns false. */
-bool inside_read(struct call *c, struct inside_wish *out);
+bool contents_json_read_filter(struct call *c, struct contents_filter *out);
 /* Adds the contents to 'j'. With a filter, "items" is a page of matching files and "found" is
  * their total. Without one, "items" has the artifact and its most relevant files, and "inside"
  * summarizes the groups if the artifact contains files. */
-enum cs_rc inside_put(struct call *c, json_t *j, const struct cs_survey *s,
-                      const struct inside_wish *w, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc contents_json_add(struct call *c, json_t *j, const struct cs_summary *s,
+                             const struct contents_filter *w, struct cs_err *err) CS_MUST_CHECK;

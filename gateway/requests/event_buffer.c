@@ -13,20 +13,20 @@
 
 enum { KEPT = 16384 };
 
-struct news {
+struct event_buffer {
     pthread_mutex_t lock; /* guards everything */
     pthread_cond_t more;
     bool over;
     int partitions;
-    int64_t from[NEWS_PARTITIONS]; /* the ring is complete from this offset on */
-    int64_t next[NEWS_PARTITIONS];
+    int64_t from[EVENT_BUFFER_PARTITIONS]; /* the ring is complete from this offset on */
+    int64_t next[EVENT_BUFFER_PARTITIONS];
     uint64_t count; /* items ever added; the ring holds the last KEPT */
-    struct news_item ring[KEPT];
+    struct event_buffer_item ring[KEPT];
 };
 
-struct news *news_new(void)
+struct event_buffer *event_buffer_new(void)
 {
-    struct news *n = cs_calloc(1, sizeof(*n));
+    struct event_buffer *n = cs_calloc(1, sizeof(*n));
     if (n == NULL)
         return NULL;
     pthread_mutex_init(&n->lock, NULL);
@@ -34,7 +34,7 @@ struct news *news_new(void)
     return n;
 }
 
-void news_free(struct news *n)
+void event_buffer_free(struct event_buffer *n)
 {
     if (n == NULL)
         return;
@@ -43,7 +43,7 @@ void news_free(struct news *n)
     cs_free(n);
 }
 
-void news_end(struct news *n)
+void event_buffer_close(struct event_buffer *n)
 {
     pthread_mutex_lock(&n->lock);
     n->over = true;
@@ -51,9 +51,9 @@ void news_end(struct news *n)
     pthread_mutex_unlock(&n->lock);
 }
 
-void news_begin(struct news *n, int partition, int64_t offset)
+void event_buffer_begin(struct event_buffer *n, int partition, int64_t offset)
 {
-    if (partition < 0 || partition >= NEWS_PARTITIONS)
+    if (partition < 0 || partition >= EVENT_BUFFER_PARTITIONS)
         return;
     pthread_mutex_lock(&n->lock);
     n->from[partition] = offset;
@@ -63,14 +63,15 @@ void news_begin(struct news *n, int partition, int64_t offset)
     pthread_mutex_unlock(&n->lock);
 }
 
-void news_add(struct news *n, int partition, int64_t offset, const struct news_item *item)
+void event_buffer_add(struct event_buffer *n, int partition, int64_t offset,
+                      const struct event_buffer_item *item)
 {
-    if (partition < 0 || partition >= NEWS_PARTITIONS)
+    if (partition < 0 || partition >= EVENT_BUFFER_PARTITIONS)
         return;
     pthread_mutex_lock(&n->lock);
     n->next[partition] = offset + 1;
     if (item != NULL) {
-        struct news_item *place = &n->ring[n->count % KEPT];
+        struct event_buffer_item *place = &n->ring[n->count % KEPT];
         if (n->count >= KEPT) /* the oldest item is overwritten */
             n->from[place->partition] = place->offset + 1;
         *place = *item;
@@ -80,7 +81,7 @@ void news_add(struct news *n, int partition, int64_t offset, const struct news_i
     pthread_mutex_unlock(&n->lock);
 }
 
-void news_now(struct news *n, struct news_place *out)
+void event_buffer_position(struct event_buffer *n, struct event_position *out)
 {
     pthread_mutex_lock(&n->lock);
     out->n = n->partitions;
@@ -91,7 +92,7 @@ void news_now(struct news *n, struct news_place *out)
 
 /* Moves the position past dropped events, and returns whether there were any. The caller holds
  * the lock. */
-static bool skip_dropped(struct news *n, struct news_place *p)
+static bool skip_dropped(struct event_buffer *n, struct event_position *p)
 {
     bool gone = false;
     for (int i = 0; i < n->partitions; i++) {
@@ -105,13 +106,14 @@ static bool skip_dropped(struct news *n, struct news_place *p)
 }
 
 /* Copies the next unread item to *out. The caller holds the lock. */
-static bool read_next(struct news *n, struct news_place *p, struct news_item *out)
+static bool read_next(struct event_buffer *n, struct event_position *p,
+                      struct event_buffer_item *out)
 {
     const uint64_t first = n->count > KEPT ? n->count - KEPT : 0;
     if (p->at < first)
         p->at = first;
     while (p->at < n->count) {
-        const struct news_item *one = &n->ring[p->at++ % KEPT];
+        const struct event_buffer_item *one = &n->ring[p->at++ % KEPT];
         if (one->offset < p->next[one->partition])
             continue;
         p->next[one->partition] = one->offset + 1;
@@ -121,19 +123,19 @@ static bool read_next(struct news *n, struct news_place *p, struct news_item *ou
     return false;
 }
 
-enum news_answer news_next(struct news *n, struct news_place *p, int timeout_ms,
-                           struct news_item *out)
+enum event_buffer_result event_buffer_next(struct event_buffer *n, struct event_position *p,
+                                           int timeout_ms, struct event_buffer_item *out)
 {
     const int64_t until_ms = cs_monotonic_ms() + timeout_ms;
-    enum news_answer answer = NEWS_NONE;
+    enum event_buffer_result answer = EVENT_BUFFER_TIMEOUT;
     pthread_mutex_lock(&n->lock);
     if (skip_dropped(n, p))
-        answer = NEWS_MISSED;
-    for (bool waits = true; waits && answer == NEWS_NONE;) {
+        answer = EVENT_BUFFER_MISSED;
+    for (bool waits = true; waits && answer == EVENT_BUFFER_TIMEOUT;) {
         if (n->over)
-            answer = NEWS_OVER;
+            answer = EVENT_BUFFER_CLOSED;
         else if (read_next(n, p, out))
-            answer = NEWS_ONE;
+            answer = EVENT_BUFFER_ITEM;
         else
             waits = cs_cond_wait(&n->more, &n->lock, until_ms);
     }
@@ -141,10 +143,10 @@ enum news_answer news_next(struct news *n, struct news_place *p, int timeout_ms,
     return answer;
 }
 
-bool news_place_parse(const char *text, struct news_place *out)
+bool event_position_parse(const char *text, struct event_position *out)
 {
-    *out = (struct news_place){.n = 0};
-    while (*text >= '0' && *text <= '9' && out->n < NEWS_PARTITIONS) {
+    *out = (struct event_position){.n = 0};
+    while (*text >= '0' && *text <= '9' && out->n < EVENT_BUFFER_PARTITIONS) {
         char *end = NULL;
         out->next[out->n++] = strtoll(text, &end, 10);
         if (*end == '\0')
@@ -156,12 +158,12 @@ bool news_place_parse(const char *text, struct news_place *out)
     return false;
 }
 
-void news_place_format(const struct news_place *p, char out[NEWS_PLACE_TEXT])
+void event_position_format(const struct event_position *p, char out[EVENT_POSITION_TEXT])
 {
     size_t len = 0;
     out[0] = '\0';
     for (int i = 0; i < p->n; i++) {
-        cs_ignore(cs_strf(out + len, NEWS_PLACE_TEXT - len, NULL, "%s%lld", i == 0 ? "" : ".",
+        cs_ignore(cs_strf(out + len, EVENT_POSITION_TEXT - len, NULL, "%s%lld", i == 0 ? "" : ".",
                           (long long)p->next[i]),
                   "there is room for all");
         len += strlen(out + len);

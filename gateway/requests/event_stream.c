@@ -26,7 +26,7 @@ enum {
 
 struct stream {
     struct call *c;
-    struct news_place place;
+    struct event_position place;
     struct cs_arena *a; /* reset for each event */
     int64_t until_ms;
     int64_t check_at_ms;
@@ -38,10 +38,10 @@ struct stream {
 
 static void format_event(struct stream *s, const char *event, json_t *data)
 {
-    char place[NEWS_PLACE_TEXT];
+    char place[EVENT_POSITION_TEXT];
     char *text = data == NULL ? NULL : json_dumps(data, JSON_COMPACT);
     json_decref(data);
-    news_place_format(&s->place, place);
+    event_position_format(&s->place, place);
     s->sent = 0;
     s->len = 0;
     if (cs_strf(s->text, sizeof(s->text), NULL, "id: %s\n%s%s%s%s%s\n", place,
@@ -51,7 +51,7 @@ static void format_event(struct stream *s, const char *event, json_t *data)
     free(text);
 }
 
-static bool may_see(struct stream *s, const struct news_item *one)
+static bool may_see(struct stream *s, const struct event_buffer_item *one)
 {
     struct view_entity policy;
     struct view_entity project;
@@ -59,9 +59,9 @@ static bool may_see(struct stream *s, const struct news_item *one)
     struct view *v = s->c->g->view;
     cs_arena_reset(s->a);
     if (strcmp(one->organization, s->c->route.organization) != 0 ||
-        !identify_covers(s->c, one->policy))
+        !authenticate_covers_policy(s->c, one->policy))
         return false;
-    identify_for(s->c, one->policy);
+    authenticate_for_policy(s->c, one->policy);
     if (view_get(v, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, one->policy, true, s->a,
                  &policy, NULL) == CS_OK)
         about.policy = (const Cs__Config__SigningPolicy *)policy.message;
@@ -71,7 +71,7 @@ static bool may_see(struct stream *s, const struct news_item *one)
     return authorize(s->c->who.user, ACTION_READ, &about) || !CS_GUARD("gateway-events-visibility");
 }
 
-static void format_state_change(struct stream *s, const struct news_item *one)
+static void format_state_change(struct stream *s, const struct event_buffer_item *one)
 {
     const Cs__Events__State state = (Cs__Events__State)one->state;
     format_event(s, "request",
@@ -105,14 +105,14 @@ static bool must_end(struct stream *s)
     if (cs_monotonic_ms() >= s->until_ms)
         return true;
     return CS_GUARD("gateway-events-revoked") &&
-           (!identify_still_valid(s->c, s->a) || has_lost_role(&scratch) ||
+           (!authenticate_still_valid(s->c, s->a) || has_lost_role(&scratch) ||
             freeze_of(&scratch, "token", s->c->who.key) != NULL);
 }
 
 /* Waits for the next event or keep-alive and formats it. Returns false when the stream ends. */
 static bool next_event(struct stream *s)
 {
-    struct news_item one;
+    struct event_buffer_item one;
     const int64_t quiet_ms = cs_monotonic_ms() + QUIET_MS;
     if (!s->begun) {
         s->begun = true;
@@ -120,16 +120,18 @@ static bool next_event(struct stream *s)
         return true;
     }
     while (cs_monotonic_ms() < quiet_ms) {
-        const enum news_answer got = news_next(s->c->g->news, &s->place, CHECK_MS, &one);
-        const bool visible = got == NEWS_ONE && may_see(s, &one);
-        const bool check = visible || got != NEWS_ONE || cs_monotonic_ms() >= s->check_at_ms;
-        if (got == NEWS_OVER || (check && must_end(s)))
+        const enum event_buffer_result got =
+            event_buffer_next(s->c->g->news, &s->place, CHECK_MS, &one);
+        const bool visible = got == EVENT_BUFFER_ITEM && may_see(s, &one);
+        const bool check =
+            visible || got != EVENT_BUFFER_ITEM || cs_monotonic_ms() >= s->check_at_ms;
+        if (got == EVENT_BUFFER_CLOSED || (check && must_end(s)))
             return false;
         if (visible) {
             format_state_change(s, &one);
             return true;
         }
-        if (got == NEWS_MISSED) { /* the client must reload its lists */
+        if (got == EVENT_BUFFER_MISSED) { /* the client must reload its lists */
             format_event(s, "missed", json_object());
             return true;
         }
@@ -156,7 +158,7 @@ static void gone(struct call *c)
     atomic_fetch_sub(&c->g->streams, 1);
 }
 
-void events_end(struct call *c)
+void handle_event_stream(struct call *c)
 {
     static const struct body_sink sink = {.gone = gone};
     struct stream *s = cs_arena_alloc(c->a, sizeof(*s));
@@ -176,8 +178,8 @@ void events_end(struct call *c)
     }
     s->c = c;
     s->until_ms = cs_monotonic_ms() + STREAM_MS;
-    news_now(c->g->news, &s->place);
-    if (last != NULL && last[0] != '\0' && !news_place_parse(last, &s->place)) {
+    event_buffer_position(c->g->news, &s->place);
+    if (last != NULL && last[0] != '\0' && !event_position_parse(last, &s->place)) {
         answer_problem(c, 400, "events.id", "Last-Event-ID", "the id of an event is expected");
         return;
     }

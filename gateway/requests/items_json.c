@@ -17,7 +17,7 @@ static const char *trust_name(const Cs__Evidence__ExistingSigner *s)
     return s->trust == CS__EVIDENCE__EXISTING_SIGNER__TRUST__TRUSTED ? "trusted" : "notTrusted";
 }
 
-json_t *items_signers(const Cs__Evidence__ManifestItem *item)
+json_t *items_json_signers(const Cs__Evidence__ManifestItem *item)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < item->n_signers; i++) {
@@ -40,7 +40,7 @@ static char ascii_lower(char c)
     return (char)tolower((unsigned char)c);
 }
 
-json_t *items_version(const Cs__Evidence__ManifestItem *it)
+json_t *items_json_version(const Cs__Evidence__ManifestItem *it)
 {
     json_t *j = json_object();
     for (size_t i = 0; i < it->n_version; i++) {
@@ -53,10 +53,10 @@ json_t *items_version(const Cs__Evidence__ManifestItem *it)
     return j;
 }
 
-json_t *items_one(const Cs__Evidence__ManifestItem *it)
+json_t *items_json_file(const Cs__Evidence__ManifestItem *it)
 {
-    json_t *j = json_pack("{s:s,s:o,s:o}", "path", it->path, "version", items_version(it),
-                          "existingSigners", items_signers(it));
+    json_t *j = json_pack("{s:s,s:o,s:o}", "path", it->path, "version", items_json_version(it),
+                          "existingSigners", items_json_signers(it));
     if (it->sha256.len > 0) { /* a file that signing will add has no digest yet */
         json_object_set_new(j, "size", json_integer((json_int_t)it->size));
         json_object_set_new(j, "sha256", answer_hex(&it->sha256));

@@ -9,8 +9,8 @@
 
 /* Returns an object with the file's path, size, digest, version, and existing and planned
  * signatures. */
-json_t *items_one(const Cs__Evidence__ManifestItem *item);
+json_t *items_json_file(const Cs__Evidence__ManifestItem *item);
 /* Returns the file's version information as an object, such as {"productVersion": ...}. */
-json_t *items_version(const Cs__Evidence__ManifestItem *item);
+json_t *items_json_version(const Cs__Evidence__ManifestItem *item);
 /* Returns an array of the file's existing signers. */
-json_t *items_signers(const Cs__Evidence__ManifestItem *item);
+json_t *items_json_signers(const Cs__Evidence__ManifestItem *item);

@@ -24,9 +24,9 @@ enum { PAGE = 100, SHA256 = 32 };
 struct list_request {
     int64_t limit;
     uint8_t sha256[SHA256];
-    char words[WORDS_MOST][WORD];
-    const char *word_list[WORDS_MOST];
-    struct pages_query q; /* points into the members above */
+    char words[SEARCH_TERMS_MAX][SEARCH_TERM_SIZE];
+    const char *word_list[SEARCH_TERMS_MAX];
+    struct list_query q; /* points into the members above */
 };
 
 static bool reject_query(struct call *c, const char *field, const char *what)
@@ -90,7 +90,7 @@ static bool read_words(struct call *c, struct list_request *w)
     const char *text = http_query(c->http, "fileName");
     if (text == NULL)
         return true;
-    w->q.words.n = words_of(text, 0, w->words);
+    w->q.words.n = search_terms_split(text, 0, w->words);
     for (size_t i = 0; i < w->q.words.n; i++)
         w->word_list[i] = w->words[i];
     w->q.words.of = w->word_list;
@@ -103,11 +103,11 @@ static bool read_times(struct call *c, struct list_request *w)
         "a day like 2026-12-31, or a moment like 2026-12-31T23:59:59Z, is expected";
     const char *signed_from = http_query(c->http, "signedFrom");
     int64_t to = INT64_MAX;
-    if (!query_moment(http_query(c->http, "from"), false, &w->q.since_ms))
+    if (!query_time(http_query(c->http, "from"), false, &w->q.since_ms))
         return reject_query(c, "from", expected);
-    if (!query_moment(http_query(c->http, "to"), true, &to))
+    if (!query_time(http_query(c->http, "to"), true, &to))
         return reject_query(c, "to", expected);
-    if (!query_moment(signed_from, false, &w->q.signed_ms))
+    if (!query_time(signed_from, false, &w->q.signed_ms))
         return reject_query(c, "signedFrom", expected);
     w->q.until_ms = to == INT64_MAX ? 0 : to;
     if (signed_from != NULL && w->q.signed_ms < 1)
@@ -166,7 +166,7 @@ static void classify_policy(struct call *c, const struct view_entity *policy, co
         !slug_matches(http_query(c->http, "signingPolicySlug"), policy->slug) ||
         !fits_certificate(w, policy->id))
         return;
-    identify_for(c, policy->id);
+    authenticate_for_policy(c, policy->id);
     if (authorize(c->who.user, ACTION_READ, &s) || !CS_GUARD("gateway-list-visibility"))
         readable[w->q.policies.n++] = policy->id;
     else
@@ -183,7 +183,7 @@ static enum cs_rc classify_policies(struct call *c, struct list_request *w, stru
                            http_query(c->http, "signingPolicySlug") != NULL || certificate != NULL;
     const bool sees_all = authorize(c->who.user, ACTION_READ, &nothing);
     if (certificate != NULL)
-        CS_TRY(signed_with(c, certificate, &w->q.revisions, &w->q.n_revisions, err));
+        CS_TRY(by_certificate_revisions(c, certificate, &w->q.revisions, &w->q.n_revisions, err));
     w->q.organization = c->route.organization;
     w->q.whole = sees_all && !by_policy;
     if (w->q.whole)
@@ -213,10 +213,10 @@ static enum cs_rc query(struct call *c, struct list_request *w, struct cs_rows *
     w->q.limit = w->limit + 1;
     w->q.migrated = atomic_load(&c->g->grown);
     if (!w->q.migrated) {
-        CS_TRY(pages_migrated(c->db, c->a, &w->q.migrated, err));
+        CS_TRY(list_query_migrated(c->db, c->a, &w->q.migrated, err));
         atomic_store(&c->g->grown, w->q.migrated);
     }
-    const enum cs_rc rc = pages_read(c->db, &w->q, c->a, rows, err);
+    const enum cs_rc rc = list_query_run(c->db, &w->q, c->a, rows, err);
     if (rc != CS_OK)
         atomic_store(&c->g->grown, false);
     return rc;
@@ -231,7 +231,7 @@ static enum cs_rc list_page(struct call *c, struct list_request *w, json_t *j, s
     for (size_t i = 0; i < rows.rows && (int64_t)i < w->limit; i++) {
         struct found_request f;
         CS_TRY(request_open(cs_cell(&rows, i, 0), c->a, &f, err));
-        if (identify_covers(c, f.r->policy_id))
+        if (authenticate_covers_policy(c, f.r->policy_id))
             json_array_append_new(items, status_row(c, &f));
     }
     if ((int64_t)rows.rows > w->limit) {
@@ -270,7 +270,7 @@ static bool check_pending_filters(struct call *c)
            reject_query(c, "stuck", "'true' is expected");
 }
 
-void list_end(struct call *c)
+void handle_request_list(struct call *c)
 {
     struct cs_err err = {0};
     struct list_request w = {0};

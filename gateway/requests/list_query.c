@@ -34,7 +34,7 @@ struct heads {
 
 /* A statement under construction, with its parameters. */
 struct sql_builder {
-    const struct pages_query *q;
+    const struct list_query *q;
     struct heads heads;    /* the policies' ranges; 'of' is NULL until they are known */
     struct cs_buf *sql;    /* only literals and placeholders */
     struct cs_buf *values; /* struct cs_value */
@@ -58,7 +58,7 @@ static enum cs_rc add_value(struct sql_builder *w, const char *sql, struct cs_va
 }
 
 /* Appends "column IN (?,?...)". An empty list matches no id. */
-static enum cs_rc in_ids(struct sql_builder *w, const char *column, struct pages_ids ids,
+static enum cs_rc in_ids(struct sql_builder *w, const char *column, struct list_query_ids ids,
                          struct cs_err *err)
 {
     CS_TRY(add_sql(w, column, err));
@@ -68,12 +68,12 @@ static enum cs_rc in_ids(struct sql_builder *w, const char *column, struct pages
     return add_sql(w, ")", err);
 }
 
-static bool is_wanted(const struct pages_query *q, int state)
+static bool is_wanted(const struct list_query *q, int state)
 {
     return q->states == 0 || (q->states >> state & 1) != 0;
 }
 
-static int count_states(const struct pages_query *q)
+static int count_states(const struct list_query *q)
 {
     return q->states == 0 ? 1 : __builtin_popcount(q->states);
 }
@@ -109,7 +109,7 @@ static enum cs_rc has_revisions(struct sql_builder *w, struct cs_err *err)
         return CS_OK;
     CS_TRY(add_sql(w, " AND (FALSE", err));
     for (size_t i = 0; i < w->q->n_revisions; i++) {
-        const struct pages_revisions *r = &w->q->revisions[i];
+        const struct list_query_revisions *r = &w->q->revisions[i];
         CS_TRY(add_value(w, " OR (policy_id=?", CS_VT(r->policy), err));
         CS_TRY(add_value(w, " AND policy_revision BETWEEN ?", CS_VI(r->first), err));
         CS_TRY(add_value(w, " AND ?)", CS_VI(r->last), err));
@@ -233,7 +233,7 @@ static const struct access_path *organization_path(const struct sql_builder *w)
                                               "organization_id=?", is_visible, RECENT};
     static const struct access_path seen = {" UNION ALL ",       "by_time",  "by_state",
                                             "organization_id=?", is_visible, 0};
-    const struct pages_query *q = w->q;
+    const struct list_query *q = w->q;
     if (!q->migrated)
         return &slow;
     if (q->sha256 != NULL)
@@ -255,7 +255,7 @@ static enum cs_rc add_ranges(struct sql_builder *w, struct cs_err *err)
                                            "submitter_id=?", is_own, 0};
     static const struct access_path person = {" UNION ALL ",    NULL,       "by_submitter",
                                               "submitter_id=?", is_visible, 0};
-    const struct pages_query *q = w->q;
+    const struct list_query *q = w->q;
     if (q->migrated && q->sha256 == NULL && q->by != NULL)
         return add_state_ranges(w, &person, CS_VT(q->by), err);
     const struct access_path *by_time = organization_path(w);
@@ -306,7 +306,7 @@ static enum cs_rc write_by_term(struct sql_builder *w, struct cs_err *err)
 static enum cs_rc signed_of(struct sql_builder *w, const char *index, const char *key,
                             struct cs_value v, struct cs_err *err)
 {
-    const struct pages_query *q = w->q;
+    const struct list_query *q = w->q;
     CS_TRY(add_sql(w, w->begun ? " UNION ALL " : "", err));
     w->begun = true;
     CS_TRY(add_sql(w, "(SELECT finished_at_ms, request_id FROM requests ", err));
@@ -335,7 +335,7 @@ static enum cs_rc signed_rest(struct sql_builder *w, struct cs_err *err)
                      CS_VI(w->q->limit), err);
 }
 
-static int64_t count_revisions(const struct pages_query *q)
+static int64_t count_revisions(const struct list_query *q)
 {
     int64_t n = 0;
     for (size_t i = 0; i < q->n_revisions; i++)
@@ -346,7 +346,7 @@ static int64_t count_revisions(const struct pages_query *q)
 static enum cs_rc each_revision(struct sql_builder *w, struct cs_err *err)
 {
     for (size_t i = 0; i < w->q->n_revisions; i++) {
-        const struct pages_revisions *r = &w->q->revisions[i];
+        const struct list_query_revisions *r = &w->q->revisions[i];
         for (int64_t k = r->first; k <= r->last; k++) {
             CS_TRY(signed_of(w, "FORCE INDEX (by_end)", "policy_id=?", CS_VT(r->policy), err));
             CS_TRY(add_value(w, " AND policy_revision=?", CS_VI(k), err));
@@ -359,7 +359,7 @@ static enum cs_rc each_revision(struct sql_builder *w, struct cs_err *err)
 /* A few revisions may account for a small share of all requests, so each gets its own range. */
 static enum cs_rc write_signed(struct sql_builder *w, struct cs_err *err)
 {
-    const struct pages_query *q = w->q;
+    const struct list_query *q = w->q;
     const int64_t revisions = count_revisions(q);
     CS_TRY(add_sql(w, "SELECT r.record, r.finished_at_ms, r.request_id FROM (", err));
     if (q->migrated && revisions > 0 && revisions <= MAX_SIGNED) {
@@ -382,7 +382,7 @@ typedef enum cs_rc writer(struct sql_builder *w, struct cs_err *err);
 /* The connection, the query, and the arena for the result. */
 struct query_context {
     struct cs_db *db;
-    const struct pages_query *q;
+    const struct list_query *q;
     struct cs_arena *a;
     const char *found_by;
     bool among_recent;
@@ -418,10 +418,10 @@ static enum cs_rc run_query(const struct query_context *k, struct heads heads, w
  * without a scan. */
 static enum cs_rc write_heads(struct sql_builder *w, struct cs_err *err)
 {
-    const struct pages_query *q = w->q;
+    const struct list_query *q = w->q;
     for (size_t i = 0; i < q->policies.n; i += MAX_IDS) {
         const size_t left = q->policies.n - i;
-        const struct pages_ids some = {q->policies.of + i, left < MAX_IDS ? left : MAX_IDS};
+        const struct list_query_ids some = {q->policies.of + i, left < MAX_IDS ? left : MAX_IDS};
         CS_TRY(add_sql(w, i == 0 ? "SELECT policy_id, " : " UNION ALL SELECT policy_id, ", err));
         CS_TRY(add_sql(w,
                        q->states == 0
@@ -452,7 +452,7 @@ static int by_newest(const void *a, const void *b)
 /* Returns how many ranges can contribute to the page: one per row, plus any that tie with the
  * last. A range whose newest row has the cursor's time does not count toward the limit, because
  * the previous page may have consumed it. */
-static size_t count_newest(const struct heads *all, const struct pages_query *q)
+static size_t count_newest(const struct heads *all, const struct list_query *q)
 {
     size_t n = 0;
     size_t sure = 0;
@@ -482,7 +482,7 @@ static enum cs_rc find_heads(const struct query_context *k, struct heads *out, s
 /* With few policies, every policy gets a range. */
 static enum cs_rc all_heads(const struct query_context *k, struct heads *out, struct cs_err *err)
 {
-    const struct pages_query *q = k->q;
+    const struct list_query *q = k->q;
     out->of = cs_arena_alloc(k->a, (MAX_RANGES + 1) * sizeof(*out->of));
     if (out->of == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -585,18 +585,18 @@ static enum cs_rc write_revisions(struct sql_builder *w, struct cs_err *err)
 
 /* Restricts 'q' to the revisions under which its policies have requests, which the index yields
  * without a scan. If there are too many, 'q' is unchanged. */
-static enum cs_rc find_revisions(const struct query_context *k, struct pages_query *q,
+static enum cs_rc find_revisions(const struct query_context *k, struct list_query *q,
                                  struct cs_err *err)
 {
     struct cs_rows rows;
     CS_TRY(run_query(k, (struct heads){0}, write_revisions, &rows, err));
-    struct pages_revisions *list = cs_arena_alloc(k->a, (rows.rows + 1) * sizeof(*list));
+    struct list_query_revisions *list = cs_arena_alloc(k->a, (rows.rows + 1) * sizeof(*list));
     if (list == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < rows.rows; i++)
-        list[i] = (struct pages_revisions){.policy = cs_cell_text(&rows, i, 0),
-                                           .first = cs_cell_int(&rows, i, 1),
-                                           .last = cs_cell_int(&rows, i, 1)};
+        list[i] = (struct list_query_revisions){.policy = cs_cell_text(&rows, i, 0),
+                                                .first = cs_cell_int(&rows, i, 1),
+                                                .last = cs_cell_int(&rows, i, 1)};
     if (rows.rows > MAX_SIGNED)
         return CS_OK;
     q->revisions = list;
@@ -609,7 +609,7 @@ static enum cs_rc read_signed(const struct query_context *asked, struct cs_rows 
 {
     struct query_context k = *asked;
     const struct heads heads = {0};
-    struct pages_query q = *k.q;
+    struct list_query q = *k.q;
     if (!is_wanted(&q, CS__EVENTS__STATE__STATE_COMPLETED))
         return CS_OK;
     if (q.migrated && !q.whole && q.submitter == NULL && q.revisions == NULL &&
@@ -622,8 +622,8 @@ static enum cs_rc read_signed(const struct query_context *asked, struct cs_rows 
     return run_query(&k, heads, write_signed, out, err);
 }
 
-enum cs_rc pages_read(struct cs_db *db, const struct pages_query *q, struct cs_arena *a,
-                      struct cs_rows *out, struct cs_err *err)
+enum cs_rc list_query_run(struct cs_db *db, const struct list_query *q, struct cs_arena *a,
+                          struct cs_rows *out, struct cs_err *err)
 {
     struct query_context k = {.db = db, .q = q, .a = a};
     struct heads heads = {0};
@@ -643,7 +643,7 @@ enum cs_rc pages_read(struct cs_db *db, const struct pages_query *q, struct cs_a
     return run_query(&k, heads, write_page, out, err);
 }
 
-enum cs_rc pages_migrated(struct cs_db *db, struct cs_arena *a, bool *out, struct cs_err *err)
+enum cs_rc list_query_migrated(struct cs_db *db, struct cs_arena *a, bool *out, struct cs_err *err)
 {
     return has_index(db, "by_file", a, out, err);
 }

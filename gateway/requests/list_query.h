@@ -6,13 +6,13 @@
 #include "core/query.h"
 
 /* A borrowed list of strings. */
-struct pages_ids {
+struct list_query_ids {
     const char *const *of;
     size_t n;
 };
 
 /* Selects the requests under an inclusive range of revisions of one signing policy. */
-struct pages_revisions {
+struct list_query_revisions {
     const char *policy;
     int64_t first;
     int64_t last;
@@ -20,19 +20,19 @@ struct pages_revisions {
 
 /* Selects requests: either the whole organization's, or those of 'policies' plus the submitter's
  * own. All other filters that are set must also match. */
-struct pages_query {
+struct list_query {
     const char *organization;
-    bool whole;                /* the whole organization; ignores policies and submitter */
-    struct pages_ids policies; /* all requests under these policies */
-    const char *submitter;     /* plus this user's own requests, unless NULL ... */
-    bool own_of_any;           /* ... under any policy, even a deleted one, or else */
-    struct pages_ids own;      /* ... under these policies */
-    const char *by;            /* only this submitter's; NULL: any */
-    int64_t since_ms;          /* earliest submission time; 0: any */
-    uint32_t states;           /* a mask with bit 1 << cs.events.State; 0: any */
-    struct pages_ids words;    /* each must be a prefix of a term in the file name */
-    const uint8_t *sha256;     /* of the artifact, CS_SHA256_SIZE bytes; NULL: any */
-    const struct pages_revisions *revisions; /* only under these revisions; NULL: any */
+    bool whole;                     /* the whole organization; ignores policies and submitter */
+    struct list_query_ids policies; /* all requests under these policies */
+    const char *submitter;          /* plus this user's own requests, unless NULL ... */
+    bool own_of_any;                /* ... under any policy, even a deleted one, or else */
+    struct list_query_ids own;      /* ... under these policies */
+    const char *by;                 /* only this submitter's; NULL: any */
+    int64_t since_ms;               /* earliest submission time; 0: any */
+    uint32_t states;                /* a mask with bit 1 << cs.events.State; 0: any */
+    struct list_query_ids words;    /* each must be a prefix of a term in the file name */
+    const uint8_t *sha256;          /* of the artifact, CS_SHA256_SIZE bytes; NULL: any */
+    const struct list_query_revisions *revisions; /* only under these revisions; NULL: any */
     size_t n_revisions;
     int64_t signed_ms; /* only requests signed at or after this time; the order and 'before' then
                           use the finish time. 0: any */
@@ -46,9 +46,9 @@ struct pages_query {
  * submitted_at_ms (finished_at_ms if signed_ms is set) and request_id. A client that continues
  * from each last row sees every request that existed at its start exactly once, whatever is
  * added meanwhile. */
-enum cs_rc pages_read(struct cs_db *db, const struct pages_query *q, struct cs_arena *a,
-                      struct cs_rows *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc list_query_run(struct cs_db *db, const struct list_query *q, struct cs_arena *a,
+                          struct cs_rows *out, struct cs_err *err) CS_MUST_CHECK;
 
 /* Sets *out to whether the database has the indexes of 005_growth.sql. */
-enum cs_rc pages_migrated(struct cs_db *db, struct cs_arena *a, bool *out,
-                          struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc list_query_migrated(struct cs_db *db, struct cs_arena *a, bool *out,
+                               struct cs_err *err) CS_MUST_CHECK;

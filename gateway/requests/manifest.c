@@ -23,12 +23,12 @@ static const char *name_of(struct call *c, const ProtobufCBinaryData *sha256)
 
 static enum cs_rc read_head(struct cs_blobs *blobs, const char *name, struct cs_buf *out)
 {
-    struct cs_part all = {.fd = -1};
+    struct cs_file_slice all = {.fd = -1};
     CS_TRY(cs_blob_open(blobs, name, &all.fd, &all.size, NULL));
     const size_t n = all.size < out->max ? (size_t)all.size : out->max;
     enum cs_rc rc = cs_buf_reserve(out, n, NULL);
     if (rc == CS_OK)
-        rc = cs_part_read(&all, out->ptr, n, 0, NULL);
+        rc = cs_file_slice_read(&all, out->ptr, n, 0, NULL);
     close(all.fd);
     out->len = rc == CS_OK ? n : 0;
     return rc;
@@ -40,7 +40,7 @@ const Cs__Evidence__ManifestItem *manifest_file(struct call *c, const ProtobufCB
     const Cs__Evidence__ManifestItem *it = NULL;
     const char *name = name_of(c, sha256);
     if (name == NULL || read_head(c->g->blobs, name, &head) != CS_OK ||
-        cs_survey_first(cs_buf_view(&head), c->a, &it, NULL) != CS_OK)
+        cs_summary_first(cs_buf_view(&head), c->a, &it, NULL) != CS_OK)
         return NULL;
     return it;
 }
@@ -51,7 +51,7 @@ bool manifest_open(struct call *c, const ProtobufCBinaryData *sha256, const char
     struct manifest m = {.a = cs_arena_new(ARENA), .bytes = CS_BUF_INIT(MAX_MANIFEST)};
     const char *name = name_of(c, sha256);
     if (name != NULL && m.a != NULL && cs_blob_get(c->g->blobs, name, &m.bytes, NULL) == CS_OK &&
-        cs_survey_read(cs_buf_view(&m.bytes), own, m.a, &m.survey, NULL) == CS_OK) {
+        cs_summary_read(cs_buf_view(&m.bytes), own, m.a, &m.survey, NULL) == CS_OK) {
         *out = m;
         return true;
     }

@@ -15,7 +15,7 @@ const Cs__Evidence__ManifestItem *manifest_file(struct call *c, const ProtobufCB
 struct manifest {
     struct cs_arena *a;
     struct cs_buf bytes;
-    struct cs_survey survey;
+    struct cs_summary survey;
 };
 /* Loads a manifest. Returns false if it does not exist or cannot be read. 'own' is the subject
  * of the signing certificate, or NULL. */

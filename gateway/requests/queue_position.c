@@ -14,25 +14,25 @@ static json_t *eta_of(struct call *c, struct cs_db *db, const Cs__Store__Request
                       int64_t place)
 {
     struct cs_rows rows;
-    struct pace_sample samples[PACE_SAMPLES];
+    struct queue_eta_sample samples[QUEUE_ETA_SAMPLES];
     int64_t seconds = 0;
     const struct cs_value v[] = {CS_VI(CS__EVENTS__STATE__STATE_COMPLETED), CS_VT(r->pool),
                                  CS_VT(r->lane), CS_VT(r->project_id),
-                                 CS_VI(pace_samples_for(place))};
+                                 CS_VI(queue_eta_sample_count(place))};
     if (cs_db_query(db,
                     "SELECT queued_at_ms, finished_at_ms FROM requests WHERE state=? AND pool=? "
                     "AND lane=? AND project_id=? ORDER BY queued_at_ms DESC LIMIT ?",
                     v, 5, c->a, &rows, NULL) != CS_OK)
         return json_null();
     for (size_t i = 0; i < rows.rows; i++)
-        samples[i] = (struct pace_sample){cs_cell_int(&rows, i, 0), cs_cell_int(&rows, i, 1)};
-    return pace_eta(samples, rows.rows, place, cs_now_ms(), &seconds) ? json_integer(seconds)
-                                                                      : json_null();
+        samples[i] = (struct queue_eta_sample){cs_cell_int(&rows, i, 0), cs_cell_int(&rows, i, 1)};
+    return queue_eta(samples, rows.rows, place, cs_now_ms(), &seconds) ? json_integer(seconds)
+                                                                       : json_null();
 }
 
 /* Projects take turns. So each other project adds at most as many requests as this one's
  * position in its own project. */
-json_t *queue_of(struct call *c, struct cs_db *db, const Cs__Store__RequestRecord *r)
+json_t *queue_position_json(struct call *c, struct cs_db *db, const Cs__Store__RequestRecord *r)
 {
     struct cs_rows rows;
     int64_t place = 1;

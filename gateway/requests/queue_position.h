@@ -9,4 +9,4 @@
 
 /* Returns {"position", "etaSeconds"}, which the caller releases. Returns NULL if the request is
  * not waiting for a signer, or if the query fails. */
-json_t *queue_of(struct call *c, struct cs_db *db, const Cs__Store__RequestRecord *r);
+json_t *queue_position_json(struct call *c, struct cs_db *db, const Cs__Store__RequestRecord *r);

@@ -119,7 +119,7 @@ static void from_log(struct call *c, const char *where)
 {
     struct cs_err err = {0};
     CS_AUTO(cs_log_source) log = NULL;
-    CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(c->g->live);
     struct receipt r = {
         .trust = trust, .note = CS_BUF_INIT(CS_NOTE_MAX), .entry = CS_BUF_INIT(CS_TLOG_ENTRY_MAX)};
     const char *ca_file = cs_option_text(c->g->options, "log.ca_file");
@@ -138,7 +138,7 @@ static void from_log(struct call *c, const char *where)
     cs_buf_done(&r.entry);
 }
 
-void receipt_end(struct call *c)
+void handle_receipt(struct call *c)
 {
     struct found_request f;
     const char *where = cs_option_text(c->g->options, "log.url");

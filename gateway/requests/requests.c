@@ -116,10 +116,10 @@ static enum cs_rc read_pending(struct call *c, struct found_request *out, struct
     const struct cs_value v[] = {CS_VT(c->route.request), CS_VT(c->route.organization)};
     CS_TRY(cs_db_query(c->db, "SELECT 1 FROM submissions WHERE request_id=? AND organization_id=?",
                        v, 2, c->a, &rows, err));
-    const enum awaited_fate fate =
-        rows.rows > 0 ? awaited_fate(c->db, c->route.request, c->a) : AWAITED_OPEN;
-    out->canceled = fate == AWAITED_CANCELED;
-    out->late = fate == AWAITED_LATE;
+    const enum deferred_upload_state fate =
+        rows.rows > 0 ? deferred_upload_state(c->db, c->route.request, c->a) : DEFERRED_UPLOAD_OPEN;
+    out->canceled = fate == DEFERRED_UPLOAD_CANCELED;
+    out->late = fate == DEFERRED_UPLOAD_EXPIRED;
     out->lost =
         out->late || (rows.rows > 0 && submission_is_lost(c->g, c->db, c->route.request, c->a));
     return rows.rows > 0 ? CS_OK : CS_NOT_FOUND;
@@ -234,8 +234,9 @@ bool request_readable(struct call *c, const struct found_request *f)
     if (f->r == NULL)
         return true; /* nothing is shown of it */
     request_subject(c, f, &s);
-    identify_for(c, f->r->policy_id);
-    return identify_covers(c, f->r->policy_id) && authorize(c->who.user, ACTION_READ, &s);
+    authenticate_for_policy(c, f->r->policy_id);
+    return authenticate_covers_policy(c, f->r->policy_id) &&
+           authorize(c->who.user, ACTION_READ, &s);
 }
 
 static bool find_or_answer(struct call *c, bool applied, struct found_request *out)

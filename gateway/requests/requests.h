@@ -111,10 +111,10 @@ struct resolved {
 struct submitted {
     char request_id[CS_UUID_TEXT];
     const Cs__Config__SigningPolicy *policy;
-    struct waiter *waiter; /* asked for with 'wait'; the caller frees it */
-    struct shore *shore;   /* of a hash that came in a wave; the caller leaves it */
-    bool again;            /* it was found, not made */
-    int64_t wait_s;        /* how long the caller is willing to (waitSeconds) */
+    struct waiter *waiter;          /* asked for with 'wait'; the caller frees it */
+    struct hash_batch_queue *shore; /* of a hash that came in a wave; the caller leaves it */
+    bool again;                     /* it was found, not made */
+    int64_t wait_s;                 /* how long the caller is willing to (waitSeconds) */
 };
 /* resubmit.c: the artifact, its origin and parameters are those of another request, which the
  * caller may see. Answers and returns false when there is none. */

@@ -23,12 +23,12 @@ static enum cs_rc add_words(struct rows *to, struct cs_bytes record, struct cs_a
                             struct cs_err *err)
 {
     struct found_request f;
-    char(*words)[WORD] = cs_arena_alloc(a, WORDS_MOST * sizeof(*words));
+    char(*words)[SEARCH_TERM_SIZE] = cs_arena_alloc(a, SEARCH_TERMS_MAX * sizeof(*words));
     if (words == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(request_open(record, a, &f, err));
-    const size_t n =
-        words_of(f.request->artifact == NULL ? "" : f.request->artifact->file_name, 1, words);
+    const size_t n = search_terms_split(
+        f.request->artifact == NULL ? "" : f.request->artifact->file_name, 1, words);
     for (size_t i = 0; i < n; i++) {
         struct cs_value *v = to->words + COLUMNS * to->n_words++;
         v[0] = CS_VT(f.r->request_id);
@@ -52,7 +52,8 @@ static enum cs_rc index_batch(struct cs_db *db, struct cs_arena *a, size_t *n, s
                        "SELECT record FROM requests FORCE INDEX (by_worded) WHERE worded=FALSE "
                        "LIMIT 200",
                        NULL, 0, a, &rows, err));
-    all.words = cs_arena_alloc(a, (rows.rows * WORDS_MOST * COLUMNS + 1) * sizeof(*all.words));
+    all.words =
+        cs_arena_alloc(a, (rows.rows * SEARCH_TERMS_MAX * COLUMNS + 1) * sizeof(*all.words));
     if (all.words == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < rows.rows; i++)
@@ -67,7 +68,7 @@ static enum cs_rc index_batch(struct cs_db *db, struct cs_arena *a, size_t *n, s
     return cs_db_exec_rows(db, done, &(struct cs_table){all.ended, all.n_ended, 1}, NULL, err);
 }
 
-int64_t words_now_and_again(void *gateway)
+int64_t search_index_tick(void *gateway)
 {
     struct gateway *g = gateway;
     struct cs_arena *a = cs_arena_new(ARENA);

@@ -5,4 +5,4 @@
 
 /* Indexes all new requests. This is a periodic.h callback; it returns the milliseconds until the
  * next call. */
-int64_t words_now_and_again(void *gateway);
+int64_t search_index_tick(void *gateway);

@@ -100,7 +100,7 @@ static json_t *asked(struct call *c, const Cs__Store__RequestRecord *r)
     json_t *list = json_array();
     for (size_t i = 0; i < r->n_invitations; i++) {
         if (r->invitations[i]->open)
-            json_array_append_new(list, names_person(c, r->invitations[i]->approver_id));
+            json_array_append_new(list, user_names_json(c, r->invitations[i]->approver_id));
     }
     return list;
 }
@@ -114,8 +114,8 @@ static json_t *approvals(struct call *c, const Cs__Store__RequestRecord *r)
         denied = denied || no;
         json_t *v = json_pack("{s:s,s:s,s:o}", "approverId", r->votes[i]->approver_id, "decision",
                               no ? "deny" : "approve", "at", answer_time(r->votes[i]->at_ms));
-        answer_set(v, "comment", names_text(c, r->votes[i]->comment));
-        json_array_append_new(given, names_add_user(c, v, r->votes[i]->approver_id));
+        answer_set(v, "comment", user_names_decrypt(c, r->votes[i]->comment));
+        json_array_append_new(given, user_names_add(c, v, r->votes[i]->approver_id));
     }
     return json_pack("{s:i,s:o,s:b,s:o}", "required", (int)r->quorum, "given", given, "denied",
                      denied, "asked", asked(c, r));
@@ -156,7 +156,7 @@ static void put_undelivered(struct call *c, json_t *j, const Cs__Store__RequestR
         const Cs__Store__Invitation *inv = r->invitations[i];
         if (inv->open && inv->undelivered[0] != '\0')
             all = cs_arena_printf(c->a, "%sthe mail to %s was refused: %s; ", all,
-                                  names_label(c, inv->approver_id), inv->undelivered);
+                                  user_names_label(c, inv->approver_id), inv->undelivered);
     }
     if (all == NULL || all[0] == '\0')
         return;
@@ -190,7 +190,7 @@ static void put_signers(struct call *c, json_t *j, const Cs__Store__RequestRecor
 {
     const Cs__Evidence__ManifestItem *file = manifest_file(c, &r->manifest_sha256);
     if (file != NULL && file->n_signers > 0)
-        json_object_set_new(j, "existingSigners", items_signers(file));
+        json_object_set_new(j, "existingSigners", items_json_signers(file));
 }
 
 static void put_lost(json_t *j, bool late)
@@ -240,7 +240,7 @@ static void put_story(struct call *c, json_t *j, const struct found_request *f)
     const Cs__Common__Artifact *file = f->request->artifact;
     json_object_set_new(j, "submittedAt", answer_time(r->submitted_at_ms));
     if (by != NULL)
-        json_object_set_new(j, "submitter", names_submitter(c, by));
+        json_object_set_new(j, "submitter", user_names_submitter(c, by));
     if (file != NULL) {
         answer_set(j, "fileName", file->file_name);
         json_object_set_new(j, "size", json_integer((json_int_t)file->size));
@@ -253,7 +253,7 @@ static void put_story(struct call *c, json_t *j, const struct found_request *f)
         json_object_set_new(j, "finishedAt", answer_time(r->finished_at_ms));
     put_revocation(c, j, r);
     if (r->state == CS__EVENTS__STATE__STATE_CANCELED && r->by != NULL && r->by->user_id[0] != '\0')
-        json_object_set_new(j, "canceledBy", names_person(c, r->by->user_id));
+        json_object_set_new(j, "canceledBy", user_names_json(c, r->by->user_id));
     put_failure(j, r);
     put_undelivered(c, j, r);
 }
@@ -274,7 +274,7 @@ static void put_files(struct call *c, json_t *j, const struct found_request *f)
     if (r->finished_at_ms != 0)
         json_object_set_new(
             j, "keptUntil",
-            answer_time(r->finished_at_ms + retention_of(r, quota_kept_ms(c), c->a)));
+            answer_time(r->finished_at_ms + retention_of(r, quota_retention_ms(c), c->a)));
 }
 
 /* What the caller can do with it now. */
@@ -322,7 +322,7 @@ static json_t *full_status(struct call *c, struct cs_db *db, const struct found_
     if (r == NULL)
         return j;
     const Cs__Commands__RequestSubmitted *s = f->request;
-    json_object_set_new(j, "description", json_string(names_text(c, s->description)));
+    json_object_set_new(j, "description", json_string(user_names_decrypt(c, s->description)));
     put_entity(c, j, CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT, r->project_id, "project");
     put_entity(c, j, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, r->policy_id, "signingPolicy");
     put_entity(c, j, CS__CONFIG__ENTITY_KIND__ENTITY_ARTIFACT_CONFIGURATION, s->configuration_id,
@@ -336,7 +336,7 @@ static json_t *full_status(struct call *c, struct cs_db *db, const struct found_
     put_story(c, j, f);
     put_absences(c, j);
     put_signers(c, j, r);
-    json_t *queue = queue_of(c, db, r);
+    json_t *queue = queue_position_json(c, db, r);
     if (queue != NULL)
         json_object_set_new(j, "queue", queue);
     put_freeze(c, j, f);

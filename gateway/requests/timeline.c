@@ -20,7 +20,7 @@ enum { MAX_EVIDENCE = 4 << 20 };
 struct timeline {
     struct call *c;
     json_t *lines;
-    struct logged_event *logged;
+    struct audit_leaf *logged;
     size_t n_logged;
 };
 
@@ -36,7 +36,7 @@ struct timeline_entry {
 static void put_leaf(const struct timeline *s, json_t *j, const struct timeline_entry *h)
 {
     for (size_t i = 0; i < s->n_logged; i++) {
-        const struct logged_event *e = &s->logged[i];
+        const struct audit_leaf *e = &s->logged[i];
         if (!(h->end && e->end) && (h->event_id == NULL || strcmp(e->event_id, h->event_id) != 0))
             continue;
         json_object_set_new(j, "logIndex", json_integer((json_int_t)e->leaf));
@@ -50,8 +50,8 @@ static void add_entry(struct timeline *s, const char *what, const struct timelin
         return;
     json_t *j = json_pack("{s:o,s:s}", "at", answer_time(h->at_ms), "what", what);
     if (h->by != NULL && h->by[0] != '\0')
-        json_object_set_new(j, "by", names_person(s->c, h->by));
-    answer_set(j, "comment", names_text(s->c, h->comment));
+        json_object_set_new(j, "by", user_names_json(s->c, h->by));
+    answer_set(j, "comment", user_names_decrypt(s->c, h->comment));
     put_leaf(s, j, h);
     json_array_append_new(s->lines, j);
 }
@@ -177,11 +177,11 @@ static void find_in_log(struct timeline *s, const char *request_id)
     if (wanted == NULL || strcmp(wanted, "true") != 0)
         return;
     call_release_db(s->c);
-    if (logged_events(s->c, request_id, &s->logged, &s->n_logged, &err) != CS_OK)
+    if (audit_leaves_find(s->c, request_id, &s->logged, &s->n_logged, &err) != CS_OK)
         cs_log_info("timeline.log", CS_KS("request", request_id), CS_KERR(&err));
 }
 
-void timeline_end(struct call *c)
+void handle_timeline(struct call *c)
 {
     struct found_request f;
     struct cs_err err = {0};

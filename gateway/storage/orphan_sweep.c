@@ -64,14 +64,14 @@ static enum cs_folder_fate classify_folder(void *ctx, const char *folder)
     return fate;
 }
 
-int sweep_once(struct gateway *g)
+int orphan_sweep_once(struct gateway *g)
 {
     struct sweep_context l = {.g = g, .a = cs_arena_new(ARENA)};
     int removed = cs_blobs_sweep(g->blobs, AGE_MS);
     if (l.a != NULL && dbpool_take(g->db, &l.db, NULL) == CS_OK)
         removed += cs_folders_sweep(g->blobs, AGE_MS, classify_folder, &l);
     if (l.db != NULL)
-        awaited_sweep(l.db);
+        deferred_upload_sweep(l.db);
     dbpool_give(g->db, l.db);
     cs_arena_free(l.a);
     if (removed > 0)
@@ -79,9 +79,9 @@ int sweep_once(struct gateway *g)
     return removed;
 }
 
-int64_t sweep_now_and_again(void *gateway)
+int64_t orphan_sweep_tick(void *gateway)
 {
-    sweep_once(gateway);
+    orphan_sweep_once(gateway);
     purge_submissions(gateway);
     return EVERY_MS;
 }

@@ -6,7 +6,7 @@
 
 /* Runs one sweep and returns the number of files deleted. It keeps files whose status is unknown
  * because Kafka or MariaDB is unavailable or the scheduler lags. */
-int sweep_once(struct gateway *g);
+int orphan_sweep_once(struct gateway *g);
 /* Runs one sweep and purges old submissions. This is a periodic.h callback; it returns the
  * milliseconds until the next call. */
-int64_t sweep_now_and_again(void *gateway);
+int64_t orphan_sweep_tick(void *gateway);

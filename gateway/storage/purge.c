@@ -45,7 +45,7 @@ enum cs_rc purge_run(struct gateway *g, struct cs_err *err)
     cs_arena_free(r.a);
     if (rc == CS_OK)
         printf("%zu artifacts whose retention is over are gone, and %d files of no request\n",
-               r.artifacts, sweep_once(g));
+               r.artifacts, orphan_sweep_once(g));
     return rc;
 }
 
@@ -56,7 +56,7 @@ void purge_submissions(struct gateway *g)
     bool migrated = false;
     enum cs_rc rc = begin(g, &r) ? dbpool_take(g->db, &r.db, &err) : CS_NOMEM;
     if (rc == CS_OK) {
-        rc = pages_migrated(r.db, r.a, &migrated, &err);
+        rc = list_query_migrated(r.db, r.a, &migrated, &err);
         dbpool_give(g->db, r.db);
     }
     if (rc == CS_OK && migrated)

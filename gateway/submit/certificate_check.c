@@ -12,8 +12,8 @@
 
 #include <string.h>
 
-const char *certificate_refused(struct call *c, const Cs__Config__Certificate *m,
-                                struct cs_err *err)
+const char *certificate_check_change(struct call *c, const Cs__Config__Certificate *m,
+                                     struct cs_err *err)
 {
     struct view_entity e;
     struct cs_certificate_facts facts;
@@ -80,8 +80,8 @@ static bool may_use_key(struct call *c, const Cs__Config__Certificate *m, const 
     return false;
 }
 
-bool certificate_signs(struct call *c, const Cs__Config__SigningPolicy *p, bool hash,
-                       const char *field)
+bool certificate_check_submission(struct call *c, const Cs__Config__SigningPolicy *p, bool hash,
+                                  const char *field)
 {
     struct cs_err err = {0};
     struct cs_floor floor;
@@ -102,8 +102,8 @@ bool certificate_signs(struct call *c, const Cs__Config__SigningPolicy *p, bool 
                        "nothing signed with certificate '%s' would verify: %s", m->slug, err.msg);
         return false;
     }
-    cs_live_look_now(c->g->live); /* the minimum key policy may have just been set */
-    CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
+    cs_reloader_poll_now(c->g->live); /* the minimum key policy may have just been set */
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(c->g->live);
     if (cs_trust_floor(trust, m->organization_id, m->pool, cs_field_bytes(&m->spki_sha256), &floor,
                        &err) == CS_OK)
         return may_use_key(c, m, field);

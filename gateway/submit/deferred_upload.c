@@ -14,8 +14,8 @@
 
 enum { KEEP_MS = 24 * 3600 * 1000 };
 
-enum cs_rc awaited_put(struct call *c, struct cs_db *db, const Cs__Commands__RequestSubmitted *m,
-                       struct cs_err *err)
+enum cs_rc deferred_upload_put(struct call *c, struct cs_db *db,
+                               const Cs__Commands__RequestSubmitted *m, struct cs_err *err)
 {
     Cs__Store__Awaited w = CS__STORE__AWAITED__INIT;
     Cs__Commands__RequestSubmitted request = *m;
@@ -24,11 +24,11 @@ enum cs_rc awaited_put(struct call *c, struct cs_db *db, const Cs__Commands__Req
     if (db == NULL)
         return cs_err_code(err, CS_RETRY, "try_later", "the database is away");
     request.header = NULL;
-    w.environment = cs_field_text(cs_live_environment(c->g->live));
+    w.environment = cs_field_text(cs_reloader_environment(c->g->live));
     w.request = &request;
     CS_TRY(cs_message_pack(&w.base, c->a, &bytes, err));
     const struct cs_payload payload = {.type = w.base.descriptor->name, .bytes = bytes};
-    CS_AUTO(cs_signing_key) key = cs_live_key(c->g->live);
+    CS_AUTO(cs_signing_key) key = cs_reloader_key(c->g->live);
     CS_TRY(cs_envelope_seal(key, &payload, 1, c->a, &envelope, err));
     const struct cs_value v[] = {CS_VT(m->request_id), CS_VT(m->organization_id), CS_VB(envelope),
                                  CS_VI(cs_now_ms() + KEEP_MS)};
@@ -45,7 +45,7 @@ enum cs_rc awaited_put(struct call *c, struct cs_db *db, const Cs__Commands__Req
  * topic. */
 static bool is_signed_by_gateway(struct call *c, struct cs_bytes envelope)
 {
-    CS_AUTO(cs_trust) trust = cs_live_trust(c->g->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(c->g->live);
     struct cs_raw_envelope raw;
     struct cs_trust_key k;
     return !CS_GUARD("gateway-awaited") ||
@@ -73,7 +73,7 @@ static enum cs_rc read_row(struct call *c, const char *request_id,
     CS_TRY(cs_envelope_stored(envelope, &cs__store__awaited__descriptor, c->a, &m, err));
     const Cs__Store__Awaited *w = (const Cs__Store__Awaited *)m;
     if (w->request == NULL || w->request->artifact == NULL ||
-        strcmp(w->environment, cs_live_environment(c->g->live)) != 0 ||
+        strcmp(w->environment, cs_reloader_environment(c->g->live)) != 0 ||
         strcmp(w->request->request_id, request_id) != 0)
         return cs_err_set(err, CS_DENIED, "this is another submission");
     *out = w->request;
@@ -92,8 +92,8 @@ static enum cs_rc check_open(int64_t expires_at_ms, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc awaited_get(struct call *c, const char *request_id, Cs__Commands__RequestSubmitted **out,
-                       struct cs_err *err)
+enum cs_rc deferred_upload_get(struct call *c, const char *request_id,
+                               Cs__Commands__RequestSubmitted **out, struct cs_err *err)
 {
     Cs__Commands__RequestSubmitted *m = NULL;
     int64_t expires_at_ms = 0;
@@ -103,41 +103,41 @@ enum cs_rc awaited_get(struct call *c, const char *request_id, Cs__Commands__Req
     return CS_OK;
 }
 
-bool awaited_is_submitter(struct call *c, const Cs__Commands__RequestSubmitted *m)
+bool deferred_upload_is_submitter(struct call *c, const Cs__Commands__RequestSubmitted *m)
 {
-    identify_for(c, m->policy_id);
+    authenticate_for_policy(c, m->policy_id);
     return !CS_GUARD("gateway-upload-submitter") ||
-           (identify_covers(c, m->policy_id) && m->submitter != NULL &&
+           (authenticate_covers_policy(c, m->policy_id) && m->submitter != NULL &&
             strcmp(m->submitter->user_id, c->who.user->id) == 0);
 }
 
-enum cs_rc awaited_get_own(struct call *c, const char *request_id,
-                           Cs__Commands__RequestSubmitted **out, struct cs_err *err)
+enum cs_rc deferred_upload_get_own(struct call *c, const char *request_id,
+                                   Cs__Commands__RequestSubmitted **out, struct cs_err *err)
 {
     Cs__Commands__RequestSubmitted *m = NULL;
     int64_t expires_at_ms = 0;
     CS_TRY(read_row(c, request_id, &m, &expires_at_ms, err));
-    if (!awaited_is_submitter(c, m))
+    if (!deferred_upload_is_submitter(c, m))
         return cs_err_set(err, CS_DENIED, "another user submitted this request");
     CS_TRY(check_open(expires_at_ms, err));
     *out = m;
     return CS_OK;
 }
 
-enum cs_rc awaited_cancel(struct call *c, const char *request_id, struct cs_err *err)
+enum cs_rc deferred_upload_cancel(struct call *c, const char *request_id, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VI(-cs_now_ms()), CS_VT(request_id)};
     return cs_db_exec(c->db, "UPDATE uploads SET expires_at_ms=? WHERE request_id=?", v, 2, NULL,
                       err);
 }
 
-enum cs_rc awaited_end(struct cs_db *db, const char *request_id, struct cs_err *err)
+enum cs_rc deferred_upload_finish(struct cs_db *db, const char *request_id, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(request_id)};
     return cs_db_exec(db, "DELETE FROM uploads WHERE request_id=?", v, 1, NULL, err);
 }
 
-void awaited_sweep(struct cs_db *db)
+void deferred_upload_sweep(struct cs_db *db)
 {
     const struct cs_value v[] = {CS_VI(cs_now_ms() - 7LL * KEEP_MS)};
     cs_ignore(cs_db_exec(db, "DELETE FROM uploads WHERE ABS(expires_at_ms)<? LIMIT 1000", v, 1,
@@ -145,13 +145,14 @@ void awaited_sweep(struct cs_db *db)
               "the next sweep does it");
 }
 
-enum awaited_fate awaited_fate(struct cs_db *db, const char *request_id, struct cs_arena *a)
+enum deferred_upload_state deferred_upload_state(struct cs_db *db, const char *request_id,
+                                                 struct cs_arena *a)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(request_id), CS_VI(cs_now_ms())};
     if (cs_db_query(db, "SELECT expires_at_ms FROM uploads WHERE request_id=? AND expires_at_ms<?",
                     v, 2, a, &rows, NULL) != CS_OK ||
         rows.rows == 0)
-        return AWAITED_OPEN;
-    return cs_cell_int(&rows, 0, 0) < 0 ? AWAITED_CANCELED : AWAITED_LATE;
+        return DEFERRED_UPLOAD_OPEN;
+    return cs_cell_int(&rows, 0, 0) < 0 ? DEFERRED_UPLOAD_CANCELED : DEFERRED_UPLOAD_EXPIRED;
 }

@@ -56,7 +56,7 @@ static bool read_algorithm(struct call *c, json_t *j, Cs__Common__HashPayload *o
         return bad(c, "SignatureAlgorithm", "RsaPkcs1, RsaPss or Ecdsa is expected");
     if (out->algorithm != CS__COMMON__HASH_PAYLOAD__ALGORITHM__ECDSA) {
         out->hash_oid = cs_field_text(text_member(j, "RsaHashAlgorithm"));
-        return hashes_length(out->hash_oid) != 0 ||
+        return hash_parse_length(out->hash_oid) != 0 ||
                bad(c, "RsaHashAlgorithm",
                    "the object id of the hash is expected: 2.16.840.1.101.3.4.2.1 (SHA-256), .2 "
                    "(SHA-384) or .3 (SHA-512)");
@@ -72,15 +72,15 @@ static bool read_algorithm(struct call *c, json_t *j, Cs__Common__HashPayload *o
 
 static bool read_payload(struct call *c, json_t *j, Cs__Common__HashPayload *out)
 {
-    uint8_t hash[HASHES_MAX];
+    uint8_t hash[HASH_PARSE_MAX];
     size_t n = 0;
     struct cs_err why = {0};
     cs__common__hash_payload__init(out);
     if (!read_algorithm(c, j, out))
         return false;
     const bool ec = out->algorithm == CS__COMMON__HASH_PAYLOAD__ALGORITHM__ECDSA;
-    if (hashes_read(text_member(j, "Base64EncodedHash"), ec ? 0 : hashes_length(out->hash_oid),
-                    hash, &n, &why) != CS_OK)
+    if (hash_parse(text_member(j, "Base64EncodedHash"), ec ? 0 : hash_parse_length(out->hash_oid),
+                   hash, &n, &why) != CS_OK)
         return bad(c, "Base64EncodedHash", why.msg);
     out->hash = cs_field_data(cs_bytes(cs_arena_memdup(c->a, hash, n), n));
     return out->hash.data != NULL;
@@ -142,7 +142,7 @@ static bool sign(struct call *c, struct submission *s, json_t *payload, struct c
         answer_signature(c, payload, out);
     waiter_free(c->g->waiters, out->waiter);
     out->waiter = NULL;
-    waves_leave(CS_STEAL(out->shore));
+    hash_batch_leave(CS_STEAL(out->shore));
     return accepted && !s->fast;
 }
 

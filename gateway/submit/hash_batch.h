@@ -9,24 +9,24 @@
 #include <stddef.h>
 
 /* The maximum size of a batch, and the number of requests in progress at which batching starts. */
-enum { WAVE_MOST = 44, WAVE_FEW = 12 };
+enum { HASH_BATCH_MAX = 44, HASH_BATCH_THRESHOLD = 12 };
 
-struct waves;
+struct hash_batcher;
 /* The queue in which one policy's batches form. */
-struct shore;
+struct hash_batch_queue;
 
 /* Returns a batcher, or NULL without memory. 'gather_ms' is the longest that a request waits for
  * others. */
-struct waves *waves_new(int gather_ms);
+struct hash_batcher *hash_batch_new(int gather_ms);
 /* Frees the batcher. Accepts NULL. */
-void waves_free(struct waves *w);
+void hash_batch_free(struct hash_batcher *w);
 
 /* Registers a request as in progress and returns its policy's queue, or NULL without memory. */
-struct shore *waves_enter(struct waves *w, const char *policy_id);
+struct hash_batch_queue *hash_batch_enter(struct hash_batcher *w, const char *policy_id);
 /* Unregisters a request once it has its response. This may free the queue. Accepts NULL. */
-void waves_leave(struct shore *s);
+void hash_batch_leave(struct hash_batch_queue *s);
 
 /* Processes all 'n' entries of a batch. It runs on the thread of the first entry. */
-typedef void wave_sender(void *const *entries, size_t n);
+typedef void hash_batch_sender(void *const *entries, size_t n);
 /* Adds 'entry' to the current batch, and returns after 'send' has processed that batch. */
-void waves_ride(struct shore *s, void *entry, wave_sender *send);
+void hash_batch_add(struct hash_batch_queue *s, void *entry, hash_batch_sender *send);

@@ -5,9 +5,9 @@
 #include "requests/requests.h"
 
 /* One hash request without an Idempotency-Key. It lives on the stack of its call's thread. */
-struct rider {
+struct hash_batch_entry {
     struct call *c;
-    struct repeat *repeat;             /* receives the request id */
+    struct idempotency *repeat;        /* receives the request id */
     Cs__Commands__RequestSubmitted *m; /* its id points to repeat->request_id */
     struct submitted *out;             /* receives the waiter if 'taken' is set */
     bool taken;        /* if false, nothing was sent: a possible duplicate, or no database */
@@ -15,4 +15,4 @@ struct rider {
 };
 
 /* Submits 'n' entries of type struct hash_batch_entry. This is a hash_batch_sender. */
-void together_send(void *const *riders, size_t n);
+void hash_batch_submit(void *const *riders, size_t n);

@@ -16,8 +16,8 @@
 /* The margin before a deadline. A scheduler whose clock is further off makes no decisions. */
 enum { CLOCKS_S = 20 };
 
-void direct_expect(struct waiters *w, struct waiter *me, const Cs__Config__SigningPolicy *policy,
-                   int64_t timeout_s)
+void hash_result_expect(struct waiters *w, struct waiter *me,
+                        const Cs__Config__SigningPolicy *policy, int64_t timeout_s)
 {
     const int64_t life_s =
         timeout_s > 0 && timeout_s < policy->signing_ttl_s ? timeout_s : policy->signing_ttl_s;
@@ -42,8 +42,8 @@ static bool build_final_state(const struct cs_event *e, const char *request_id, 
     return cs_message_pack(&end.base, a, out, NULL) == CS_OK;
 }
 
-void direct_take(struct waiters *w, struct cs_opener *opener, const struct cs_record *r,
-                 struct cs_arena *a)
+void hash_result_consume(struct waiters *w, struct cs_opener *opener, const struct cs_record *r,
+                         struct cs_arena *a)
 {
     char request_id[CS_UUID_TEXT] = "";
     struct cs_bytes end = {0};

@@ -13,9 +13,9 @@
 
 /* Lets the waiter 'me' accept the signer's result. Call it before a new request is published.
  * 'policy' must outlive the waiter. 'timeout_s' is the submitter's timeout, or 0. */
-void direct_expect(struct waiters *w, struct waiter *me, const Cs__Config__SigningPolicy *policy,
-                   int64_t timeout_s);
+void hash_result_expect(struct waiters *w, struct waiter *me,
+                        const Cs__Config__SigningPolicy *policy, int64_t timeout_s);
 /* Passes a result to the call that waits for it, if any. Call it for every record of cs.results,
  * in order. */
-void direct_take(struct waiters *w, struct cs_opener *opener, const struct cs_record *r,
-                 struct cs_arena *a);
+void hash_result_consume(struct waiters *w, struct cs_opener *opener, const struct cs_record *r,
+                         struct cs_arena *a);

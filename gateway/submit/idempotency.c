@@ -14,7 +14,7 @@
 
 enum { FIRST_FAILED_STATE = 8, HEX = 2 * CS_SHA256_SIZE, CLOCKS_MS = 60000 };
 
-void repeat_begin(struct repeat *r)
+void idempotency_assign_id(struct idempotency *r)
 {
     uint8_t mac[CS_SHA256_SIZE];
     if (r->idempotency_key == NULL) {
@@ -27,7 +27,7 @@ void repeat_begin(struct repeat *r)
     cs_uuid_from_bytes(mac, r->request_id);
 }
 
-void repeat_begin_beside(struct repeat *r, const char *like, int partitions)
+void idempotency_assign_batch_id(struct idempotency *r, const char *like, int partitions)
 {
     const int64_t now_ms = cs_now_ms();
     uint8_t random[CS_SHA256_SIZE];
@@ -43,17 +43,19 @@ void repeat_begin_beside(struct repeat *r, const char *like, int partitions)
  */
 
 /* Classifies the submission by comparing it with the stored fingerprint. */
-static enum known compare_fingerprint(const struct repeat *r, struct cs_bytes found)
+static enum idempotency_match compare_fingerprint(const struct idempotency *r,
+                                                  struct cs_bytes found)
 {
     if (cs_bytes_eq(found, cs_bytes(r->fingerprint, CS_SHA256_SIZE)))
-        return KNOWN_DONE;
-    return cs_bytes_eq(found, cs_bytes(r->former, CS_SHA256_SIZE)) ? KNOWN_FORMER : KNOWN_OTHER;
+        return IDEMPOTENCY_PUBLISHED;
+    return cs_bytes_eq(found, cs_bytes(r->former, CS_SHA256_SIZE)) ? IDEMPOTENCY_V1_MATCH
+                                                                   : IDEMPOTENCY_CONFLICT;
 }
 
 /* An Idempotency-Key stays known as long as its request exists, although the row in
  * 'submissions' is deleted after some days (retention.c). */
-static enum cs_rc find_in_records(struct cs_db *db, const struct repeat *r, struct cs_arena *a,
-                                  enum known *out, struct cs_err *err)
+static enum cs_rc find_in_records(struct cs_db *db, const struct idempotency *r, struct cs_arena *a,
+                                  enum idempotency_match *out, struct cs_err *err)
 {
     struct found_request f;
     const enum cs_rc rc = request_read(db, r->request_id, NULL, a, &f, err);
@@ -64,8 +66,9 @@ static enum cs_rc find_in_records(struct cs_db *db, const struct repeat *r, stru
     return CS_OK;
 }
 
-static enum cs_rc find_in_database(struct gateway *g, struct cs_db *db, struct repeat *r,
-                                   struct cs_arena *a, enum known *out, struct cs_err *err)
+static enum cs_rc find_in_database(struct gateway *g, struct cs_db *db, struct idempotency *r,
+                                   struct cs_arena *a, enum idempotency_match *out,
+                                   struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value by_id[] = {CS_VT(r->request_id)};
@@ -89,11 +92,11 @@ static enum cs_rc find_in_database(struct gateway *g, struct cs_db *db, struct r
     if (rows.rows == 0)
         return r->idempotency_key != NULL ? find_in_records(db, r, a, out, err) : CS_OK;
     *out = compare_fingerprint(r, cs_cell(&rows, 0, 2));
-    if (*out != KNOWN_DONE)
+    if (*out != IDEMPOTENCY_PUBLISHED)
         return CS_OK;
     memcpy(r->request_id, cs_cell_text(&rows, 0, 0), CS_UUID_TEXT - 1);
     r->request_id[CS_UUID_TEXT - 1] = '\0';
-    *out = cs_cell_int(&rows, 0, 1) != 0 ? KNOWN_DONE : KNOWN_UNSENT;
+    *out = cs_cell_int(&rows, 0, 1) != 0 ? IDEMPOTENCY_PUBLISHED : IDEMPOTENCY_UNCONFIRMED;
     return CS_OK;
 }
 
@@ -107,7 +110,7 @@ struct entry {
     char value[HEX + 1];
 };
 
-static enum cs_rc entry_of(const struct repeat *r, struct entry *e, struct cs_err *err)
+static enum cs_rc entry_of(const struct idempotency *r, struct entry *e, struct cs_err *err)
 {
     char hex[HEX + 1];
     cs_hex_encode(r->fingerprint, CS_SHA256_SIZE, hex);
@@ -120,21 +123,21 @@ static enum cs_rc entry_of(const struct repeat *r, struct entry *e, struct cs_er
 }
 
 /* Classifies the submission by the cached value. */
-static void compare_cached(struct repeat *r, const struct entry *e, const char *cached,
-                           enum known *out)
+static void compare_cached(struct idempotency *r, const struct entry *e, const char *cached,
+                           enum idempotency_match *out)
 {
     if (r->idempotency_key != NULL) {
         char former[HEX + 1];
         cs_hex_encode(r->former, CS_SHA256_SIZE, former);
-        *out = strcmp(cached, e->value) == 0 ? KNOWN_UNSENT
-               : strcmp(cached, former) == 0 ? KNOWN_FORMER
-                                             : KNOWN_OTHER;
+        *out = strcmp(cached, e->value) == 0 ? IDEMPOTENCY_UNCONFIRMED
+               : strcmp(cached, former) == 0 ? IDEMPOTENCY_V1_MATCH
+                                             : IDEMPOTENCY_CONFLICT;
         return;
     }
     if (!cs_uuid_valid(cached))
         return;
     memcpy(r->request_id, cached, CS_UUID_TEXT);
-    *out = KNOWN_UNSENT;
+    *out = IDEMPOTENCY_UNCONFIRMED;
 }
 
 /* Sets *out if the request failed, expired, or was denied or canceled. Submitting again is then
@@ -153,8 +156,8 @@ static enum cs_rc has_failed(struct cs_db *db, const char *request_id, struct cs
 }
 
 /* Returns CS_EXISTS if another submission already has this cache key. */
-static enum cs_rc claim(const struct cs_cache *cache, const struct repeat *r, const struct entry *e,
-                        int64_t window, struct cs_buf *cached)
+static enum cs_rc claim(const struct cs_cache *cache, const struct idempotency *r,
+                        const struct entry *e, int64_t window, struct cs_buf *cached)
 {
     if (!r->only_look)
         return cache->claim(cache->self, e->key, cs_bytes_str(e->value), window, cached, NULL);
@@ -162,8 +165,8 @@ static enum cs_rc claim(const struct cs_cache *cache, const struct repeat *r, co
 }
 
 /* An unavailable or emptied cache is not an error. It just finds nothing. */
-static enum cs_rc find_in_cache(struct gateway *g, struct cs_db *db, struct repeat *r,
-                                struct cs_arena *a, enum known *out, struct cs_err *err)
+static enum cs_rc find_in_cache(struct gateway *g, struct cs_db *db, struct idempotency *r,
+                                struct cs_arena *a, enum idempotency_match *out, struct cs_err *err)
 {
     CS_AUTO_BUF cached = CS_BUF_INIT(CS_CACHE_VALUE);
     struct entry e;
@@ -177,35 +180,35 @@ static enum cs_rc find_in_cache(struct gateway *g, struct cs_db *db, struct repe
     if (claim(g->cache, r, &e, window, &cached) != CS_EXISTS || cs_buf_cstr(&cached) == NULL)
         return CS_OK;
     compare_cached(r, &e, cs_buf_cstr(&cached), out);
-    if (*out != KNOWN_UNSENT)
+    if (*out != IDEMPOTENCY_UNCONFIRMED)
         return CS_OK;
     CS_TRY(has_failed(db, r->request_id, a, &over, err));
     if (!over || r->idempotency_key != NULL)
         return CS_OK;
     memcpy(r->request_id, mine, sizeof(mine));
-    *out = KNOWN_NOT;
+    *out = IDEMPOTENCY_NEW;
     if (!r->only_look)
         cs_ignore(g->cache->set(g->cache->self, e.key, cs_bytes_str(e.value), window, NULL),
                   "the database also detects duplicates");
     return CS_OK;
 }
 
-enum cs_rc repeat_find(struct gateway *g, struct cs_db *db, struct repeat *r, struct cs_arena *a,
-                       enum known *out, struct cs_err *err)
+enum cs_rc idempotency_find(struct gateway *g, struct cs_db *db, struct idempotency *r,
+                            struct cs_arena *a, enum idempotency_match *out, struct cs_err *err)
 {
-    *out = KNOWN_NOT;
+    *out = IDEMPOTENCY_NEW;
     if (!CS_GUARD("gateway-idempotency"))
         return CS_OK;
     if (db != NULL)
         CS_TRY(find_in_database(g, db, r, a, out, err));
-    if (*out == KNOWN_DONE && submission_is_lost(g, db, r->request_id, a))
-        *out = KNOWN_UNSENT;
-    return *out == KNOWN_NOT ? find_in_cache(g, db, r, a, out, err) : CS_OK;
+    if (*out == IDEMPOTENCY_PUBLISHED && submission_is_lost(g, db, r->request_id, a))
+        *out = IDEMPOTENCY_UNCONFIRMED;
+    return *out == IDEMPOTENCY_NEW ? find_in_cache(g, db, r, a, out, err) : CS_OK;
 }
 
 /* --- batches ---------------------------------------------------------------------------------- */
 
-static enum cs_rc sift_by_database(struct cs_db *db, const struct repeat **list, size_t *n,
+static enum cs_rc sift_by_database(struct cs_db *db, const struct idempotency **list, size_t *n,
                                    struct cs_arena *a, struct cs_err *err)
 {
     static const struct cs_db_list sql =
@@ -230,7 +233,7 @@ static enum cs_rc sift_by_database(struct cs_db *db, const struct repeat **list,
     return CS_OK;
 }
 
-static enum cs_rc sift_by_cache(struct gateway *g, const struct repeat **list, size_t *n,
+static enum cs_rc sift_by_cache(struct gateway *g, const struct idempotency **list, size_t *n,
                                 struct cs_err *err)
 {
     struct entry entries[CS_DB_LIST];
@@ -252,8 +255,9 @@ static enum cs_rc sift_by_cache(struct gateway *g, const struct repeat **list, s
     return CS_OK;
 }
 
-enum cs_rc repeat_sift(struct gateway *g, struct cs_db *db, const struct repeat **list, size_t *n,
-                       struct cs_arena *a, struct cs_err *err)
+enum cs_rc idempotency_filter_new(struct gateway *g, struct cs_db *db,
+                                  const struct idempotency **list, size_t *n, struct cs_arena *a,
+                                  struct cs_err *err)
 {
     if (!CS_GUARD("gateway-idempotency"))
         return CS_OK;
@@ -267,8 +271,9 @@ enum cs_rc repeat_sift(struct gateway *g, struct cs_db *db, const struct repeat 
 /* Without a key, only the artifact identifies a duplicate. But there can be none if the policy
  * had no recent request, and none of the newest submissions of the organization is still
  * unapplied. */
-static bool has_no_recent_submission(struct gateway *g, struct cs_db *db, const struct repeat *r,
-                                     const char *policy_id, struct cs_arena *a)
+static bool has_no_recent_submission(struct gateway *g, struct cs_db *db,
+                                     const struct idempotency *r, const char *policy_id,
+                                     struct cs_arena *a)
 {
     struct cs_rows rows;
     const int64_t from =
@@ -285,18 +290,20 @@ static bool has_no_recent_submission(struct gateway *g, struct cs_db *db, const 
            rows.rows == 0;
 }
 
-bool repeat_may_come(struct gateway *g, struct repeat *r, const char *policy_id, struct cs_arena *a)
+bool idempotency_may_be_duplicate(struct gateway *g, struct idempotency *r, const char *policy_id,
+                                  struct cs_arena *a)
 {
     static const uint8_t none[CS_SHA256_SIZE];
     struct cs_db *db = NULL;
-    enum known known = KNOWN_NOT;
+    enum idempotency_match known = IDEMPOTENCY_NEW;
     r->only_look = true;
     r->fingerprint = r->former = none;
     if (dbpool_take(g->db, &db, NULL) != CS_OK)
         return true;
-    const bool may = r->idempotency_key == NULL
-                         ? !has_no_recent_submission(g, db, r, policy_id, a)
-                         : repeat_find(g, db, r, a, &known, NULL) != CS_OK || known != KNOWN_NOT;
+    const bool may =
+        r->idempotency_key == NULL
+            ? !has_no_recent_submission(g, db, r, policy_id, a)
+            : idempotency_find(g, db, r, a, &known, NULL) != CS_OK || known != IDEMPOTENCY_NEW;
     dbpool_give(g->db, db);
     return may;
 }

@@ -35,7 +35,8 @@ static uint64_t certificate_revision(struct call *c, const Cs__Store__RequestRec
     return ((const Cs__Config__ConfigChanged *)m)->revision;
 }
 
-bool repeat_is_current(struct call *c, const struct found_request *f, const struct resolved *now)
+bool idempotency_is_current(struct call *c, const struct found_request *f,
+                            const struct resolved *now)
 {
     const Cs__Events__State state = f->r->state;
     if (state > CS__EVENTS__STATE__STATE_COMPLETED ||
@@ -77,13 +78,13 @@ static void answer_found(struct call *c, const char *request_id, const struct fo
         f->r == NULL ? CS__EVENTS__STATE__STATE_RECEIVED : request_state(f);
     answer_json(c, 200,
                 json_pack("{s:b,s:b,s:s,s:s,s:s,s:b,s:s}", "found", 1, "current",
-                          f->r == NULL || repeat_is_current(c, f, now), "signingRequestId",
+                          f->r == NULL || idempotency_is_current(c, f, now), "signingRequestId",
                           request_id, "status", request_status(state), "workflowStatus",
                           request_workflow_status(state), "isFinalStatus", request_final(state),
                           "webLink", request_page(c, NULL, request_id)));
 }
 
-void repeat_end(struct call *c)
+void handle_idempotency_lookup(struct call *c)
 {
     const struct submission s = {
         .project_slug = http_query(c->http, "projectSlug"),
@@ -91,8 +92,8 @@ void repeat_end(struct call *c)
         .configuration_slug = http_query(c->http, "artifactConfigurationSlug"),
         .policy_id = http_query(c->http, "signingPolicyId"),
         .configuration_id = http_query(c->http, "artifactConfigurationId")};
-    struct repeat r = {.organization = c->route.organization,
-                       .idempotency_key = http_header(c->http, "Idempotency-Key")};
+    struct idempotency r = {.organization = c->route.organization,
+                            .idempotency_key = http_header(c->http, "Idempotency-Key")};
     struct resolved now = {0};
     struct found_request f = {0};
     struct cs_err err = {0};
@@ -106,7 +107,7 @@ void repeat_end(struct call *c)
     if (!submission_resolve(c, &s, &now))
         return;
     r.user_id = c->who.user->id;
-    repeat_begin(&r);
+    idempotency_assign_id(&r);
     err.rc = dbpool_take(c->g->db, &db, &err);
     if (err.rc == CS_OK)
         err.rc = find_submission(c, db, r.request_id, &known, &f, &err);
@@ -116,7 +117,7 @@ void repeat_end(struct call *c)
         answer_json(c, 200, json_pack("{s:b,s:b}", "found", 0, "unknown", 1));
     else if (err.rc != CS_OK)
         answer_error(c, &err);
-    else if (known && (f.r == NULL || identify_covers(c, f.r->policy_id)))
+    else if (known && (f.r == NULL || authenticate_covers_policy(c, f.r->policy_id)))
         answer_found(c, r.request_id, &f, &now);
     else
         answer_json(c, 200, json_pack("{s:b}", "found", 0));

@@ -17,12 +17,12 @@ enum { BATCH_MAX = 256, LINGER_MS = 50 };
 /* A queued submission. It lives on the stack of the waiting thread. */
 struct row {
     struct row *next;
-    const struct repeat *r;
+    const struct idempotency *r;
     bool written;
     struct cs_err err;
 };
 
-struct remember {
+struct idempotency_writer {
     struct dbpool *db;
     pthread_t thread;
     bool started;
@@ -39,20 +39,20 @@ struct remember {
 /* The work for one transaction. */
 struct batch {
     struct row *rows; /* the list, whose first n rows are in this batch */
-    const struct repeat *list[BATCH_MAX];
+    const struct idempotency *list[BATCH_MAX];
     size_t n;
     char sent[BATCH_MAX][CS_UUID_TEXT];
     size_t n_sent;
 };
 
-enum cs_rc remember_all(struct cs_db *db, const struct repeat *const *list, size_t count,
-                        struct cs_err *err)
+enum cs_rc idempotency_writer_add_batch(struct cs_db *db, const struct idempotency *const *list,
+                                        size_t count, struct cs_err *err)
 {
     enum { COLUMNS = 4 };
     struct cs_value v[BATCH_MAX * COLUMNS];
     size_t n = 0;
     for (; n < count; n++) {
-        const struct repeat *r = list[n];
+        const struct idempotency *r = list[n];
         v[n * COLUMNS] = CS_VT(r->request_id);
         v[n * COLUMNS + 1] = CS_VT(r->organization);
         v[n * COLUMNS + 2] = CS_VB(cs_bytes(r->fingerprint, CS_SHA256_SIZE));
@@ -75,13 +75,14 @@ static enum cs_rc write_sent(struct cs_db *db, const struct batch *s, struct cs_
                            NULL, err);
 }
 
-static enum cs_rc write_batch(struct remember *m, const struct batch *s, struct cs_err *err)
+static enum cs_rc write_batch(struct idempotency_writer *m, const struct batch *s,
+                              struct cs_err *err)
 {
     struct cs_db *db = NULL;
     CS_TRY(dbpool_take(m->db, &db, err));
     enum cs_rc rc = cs_db_begin(db, err);
     if (rc == CS_OK)
-        rc = remember_all(db, s->list, s->n, err);
+        rc = idempotency_writer_add_batch(db, s->list, s->n, err);
     if (rc == CS_OK)
         rc = write_sent(db, s, err);
     if (rc == CS_OK)
@@ -94,7 +95,7 @@ static enum cs_rc write_batch(struct remember *m, const struct batch *s, struct 
 
 /* Waits for work and moves it to *out. Acknowledgment marks wait briefly to share a commit with
  * a submission. Returns false at shutdown. The caller holds the lock. */
-static bool next_batch(struct remember *m, struct batch *out)
+static bool next_batch(struct idempotency_writer *m, struct batch *out)
 {
     while (m->rows == NULL && m->n_sent == 0 && !m->ending)
         pthread_cond_wait(&m->wanted, &m->lock);
@@ -117,7 +118,7 @@ static bool next_batch(struct remember *m, struct batch *out)
 
 static void *writer_thread(void *arg)
 {
-    struct remember *m = arg;
+    struct idempotency_writer *m = arg;
     struct batch batch;
     pthread_mutex_lock(&m->lock);
     while (next_batch(m, &batch)) {
@@ -139,9 +140,9 @@ static void *writer_thread(void *arg)
     return NULL;
 }
 
-struct remember *remember_new(struct dbpool *db)
+struct idempotency_writer *idempotency_writer_new(struct dbpool *db)
 {
-    struct remember *m = cs_calloc(1, sizeof(*m));
+    struct idempotency_writer *m = cs_calloc(1, sizeof(*m));
     if (m == NULL)
         return NULL;
     m->db = db;
@@ -152,11 +153,11 @@ struct remember *remember_new(struct dbpool *db)
     m->started = pthread_create(&m->thread, NULL, writer_thread, m) == 0;
     if (m->started)
         return m;
-    remember_free(m);
+    idempotency_writer_free(m);
     return NULL;
 }
 
-void remember_free(struct remember *m)
+void idempotency_writer_free(struct idempotency_writer *m)
 {
     if (m == NULL)
         return;
@@ -173,7 +174,7 @@ void remember_free(struct remember *m)
 }
 
 /* Queues the row and blocks until it is written. The caller holds the lock. */
-static void enqueue_and_wait(struct remember *m, struct row *row)
+static void enqueue_and_wait(struct idempotency_writer *m, struct row *row)
 {
     *m->last = row;
     m->last = &row->next;
@@ -182,7 +183,8 @@ static void enqueue_and_wait(struct remember *m, struct row *row)
         pthread_cond_wait(&m->written, &m->lock);
 }
 
-enum cs_rc remember_submission(struct remember *m, const struct repeat *r, struct cs_err *err)
+enum cs_rc idempotency_writer_add(struct idempotency_writer *m, const struct idempotency *r,
+                                  struct cs_err *err)
 {
     struct row row = {.r = r};
     pthread_mutex_lock(&m->lock);
@@ -193,7 +195,7 @@ enum cs_rc remember_submission(struct remember *m, const struct repeat *r, struc
     return row.err.rc;
 }
 
-void remember_sent(struct remember *m, const char *request_id)
+void idempotency_writer_mark_sent(struct idempotency_writer *m, const char *request_id)
 {
     pthread_mutex_lock(&m->lock);
     if (m->n_sent < BATCH_MAX)

@@ -13,7 +13,7 @@
 #include <string.h>
 
 /* A branch could be named "refs/tags/...", so such names get an explicit prefix. */
-static const char *ref_name(const struct build *b, struct cs_arena *a)
+static const char *ref_name(const struct ci_build *b, struct cs_arena *a)
 {
     if (b->tag[0] != '\0')
         return cs_arena_printf(a, "refs/tags/%s", b->tag);
@@ -21,7 +21,7 @@ static const char *ref_name(const struct build *b, struct cs_arena *a)
                                              : b->branch;
 }
 
-static bool by_identity_token(struct call *c, const struct build *b, struct submission *s)
+static bool by_identity_token(struct call *c, const struct ci_build *b, struct submission *s)
 {
     const char *const lines[][2] = {{"RepositoryData.Url", b->repository_url},
                                     {"RepositoryData.BranchName", ref_name(b, c->a)},
@@ -65,7 +65,7 @@ static bool by_build_system(struct call *c, const Cs__Config__SigningPolicy *p,
                             struct submission *s)
 {
     struct second_token second;
-    if (p->n_build_system_ids == 0 || !identify_second(c, p->id, &second))
+    if (p->n_build_system_ids == 0 || !authenticate_second_token(c, p->id, &second))
         return true;
     if (second.user == NULL || !is_named(p, second.user) ||
         freeze_of(c, "token", second.token_id) != NULL) {
@@ -83,7 +83,7 @@ static bool by_build_system(struct call *c, const Cs__Config__SigningPolicy *p,
     return s->verified_by != NULL;
 }
 
-bool vouch_origin(struct call *c, const Cs__Config__SigningPolicy *policy, struct submission *s)
+bool origin_verify(struct call *c, const Cs__Config__SigningPolicy *policy, struct submission *s)
 {
     if (s->verified_by != NULL || s->original != NULL)
         return true;

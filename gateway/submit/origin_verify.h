@@ -7,4 +7,4 @@
 /* Sets s->verified_by if the origin can be verified. An identity token's origin replaces the
  * stated one. Resubmissions and already verified submissions are unchanged. Answers the call and
  * returns false if a build system's token was sent but is not valid. */
-bool vouch_origin(struct call *c, const Cs__Config__SigningPolicy *policy, struct submission *s);
+bool origin_verify(struct call *c, const Cs__Config__SigningPolicy *policy, struct submission *s);

@@ -17,14 +17,14 @@ static const Cs__Config__Organization *organization(const struct call *c)
                : NULL;
 }
 
-uint64_t quota_file(const struct call *c)
+uint64_t quota_max_file_size(const struct call *c)
 {
     const uint64_t all = (uint64_t)cs_option_number(c->g->options, "limits.artifact_bytes");
     const Cs__Config__Organization *o = organization(c);
     return o == NULL || o->largest_file == 0 || o->largest_file > all ? all : o->largest_file;
 }
 
-int64_t quota_kept_ms(const struct call *c)
+int64_t quota_retention_ms(const struct call *c)
 {
     const Cs__Config__Organization *o = organization(c);
     return o == NULL || o->retention_days == 0
@@ -32,13 +32,13 @@ int64_t quota_kept_ms(const struct call *c)
                : (int64_t)o->retention_days * DAY_MS;
 }
 
-bool quota_counts(const struct call *c)
+bool quota_has_daily_limit(const struct call *c)
 {
     const Cs__Config__Organization *o = organization(c);
     return o != NULL && o->requests_per_day > 0;
 }
 
-enum cs_rc quota_today(const struct call *c, struct cs_db *db, struct cs_err *err)
+enum cs_rc quota_check_daily(const struct call *c, struct cs_db *db, struct cs_err *err)
 {
     struct cs_rows rows;
     const int64_t now = cs_now_ms();

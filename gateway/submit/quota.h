@@ -4,12 +4,13 @@
 #include "gateway.h"
 
 /* Returns the maximum size of an artifact in bytes. */
-uint64_t quota_file(const struct call *c);
+uint64_t quota_max_file_size(const struct call *c);
 /* Returns the retention time for artifacts whose signing policy sets none. */
-int64_t quota_kept_ms(const struct call *c);
+int64_t quota_retention_ms(const struct call *c);
 /* Checks that the organization may submit one more request. Returns CS_DENIED
  * "organization.requests" if it reached its limit for the last 24 hours; the detail retry_s
  * holds the time to wait. If 'db' is NULL, the limit is not enforced. */
-enum cs_rc quota_today(const struct call *c, struct cs_db *db, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc quota_check_daily(const struct call *c, struct cs_db *db,
+                             struct cs_err *err) CS_MUST_CHECK;
 /* Returns whether the organization has a daily request limit. */
-bool quota_counts(const struct call *c);
+bool quota_has_daily_limit(const struct call *c);

@@ -119,15 +119,16 @@ bool submission_policy(struct call *c, const struct submission *s, struct resolv
         !find_policy(c, s, r))
         return false;
     const struct subject subject = {.policy = (const Cs__Config__SigningPolicy *)r->policy.message};
-    identify_for(c, r->policy.id);
-    return authorize(c->who.user, ACTION_SUBMIT, &subject) && identify_covers(c, r->policy.id);
+    authenticate_for_policy(c, r->policy.id);
+    return authorize(c->who.user, ACTION_SUBMIT, &subject) &&
+           authenticate_covers_policy(c, r->policy.id);
 }
 
 static void answer_not_allowed(struct call *c, const struct submission *s, const struct resolved *r)
 {
     if (c->who.build != NULL)
-        builds_refuse(c, &c->who.build->build, "no project and signing policy of these names",
-                      r->policy.id);
+        ci_identity_reject(c, &c->who.build->build, "no project and signing policy of these names",
+                           r->policy.id);
     else
         answer_problem(
             c, 403, "policy.not_allowed",
@@ -166,8 +167,8 @@ bool submission_resolve(struct call *c, const struct submission *s, struct resol
     if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, p->certificate_id, true,
                  c->a, &r->certificate, NULL) != CS_OK)
         r->certificate = (struct view_entity){.id = ""}; /* the scheduler says what is missing */
-    return certificate_signs(c, p, s->hash != NULL,
-                             s->policy_id != NULL ? "SigningPolicyId" : "SigningPolicySlug");
+    return certificate_check_submission(
+        c, p, s->hash != NULL, s->policy_id != NULL ? "SigningPolicyId" : "SigningPolicySlug");
 }
 
 /* What a repeat is found by. */
@@ -204,7 +205,7 @@ static void make_prints(struct call *c, const struct submission *s, const struct
         fingerprint_body(&p, out->mine);
     else
         fingerprint_make(&p, out->mine);
-    fingerprint_former(&p, out->former);
+    fingerprint_v1(&p, out->former);
 }
 
 /* --- the event -------------------------------------------------------------------------------- */
@@ -281,7 +282,7 @@ static enum cs_rc describe(struct call *c, struct submission *s, const struct re
     return CS_OK;
 }
 
-static void answer_excess(struct call *c, const struct sizes_excess *e, size_t configuration)
+static void answer_excess(struct call *c, const struct event_size_excess *e, size_t configuration)
 {
     if (strcmp(e->code, "request.too_large") == 0)
         answer_problem(
@@ -307,7 +308,7 @@ static bool fits(struct call *c, struct submission *s, const struct resolved *r)
     const size_t xml = s->hash != NULL || configuration == NULL ? 0 : configuration->xml.len;
     Cs__Common__SealedText sealed = CS__COMMON__SEALED_TEXT__INIT; /* measured, not read */
     struct described d;
-    struct sizes_excess excess;
+    struct event_size_excess excess;
     struct cs_err err = {0};
     err.rc = describe(c, s, r, any_id, &d, &err);
     if (err.rc != CS_OK) {
@@ -319,7 +320,7 @@ static bool fits(struct call *c, struct submission *s, const struct resolved *r)
     sealed.ciphertext = cs_field_data(cs_bytes(s->description, text + CS_SEAL_TAG));
     d.m.description = text == 0 ? NULL : &sealed;
     d.m.fingerprint = cs_field_data(cs_bytes(any, CS_SHA256_SIZE));
-    if (sizes_fit(&d.m, xml, &excess) || !CS_GUARD("gateway-sizes"))
+    if (event_size_fits(&d.m, xml, &excess) || !CS_GUARD("gateway-sizes"))
         return true;
     answer_excess(c, &excess, xml);
     return false;
@@ -414,7 +415,8 @@ static enum cs_rc sent_or_too_long(enum cs_rc rc, struct cs_err *err)
 }
 
 static enum cs_rc publish_and_mark(struct call *c, struct submission *s, struct described *d,
-                                   const struct repeat *id, bool remembered, struct cs_err *err)
+                                   const struct idempotency *id, bool remembered,
+                                   struct cs_err *err)
 {
     const char *folder = NULL;
     CS_TRY(mark(c, s, id->request_id, &folder, err));
@@ -424,9 +426,9 @@ static enum cs_rc publish_and_mark(struct call *c, struct submission *s, struct 
     if (folder != NULL)
         cs_folder_unmark(c->g->blobs, folder);
     if (remembered)
-        remember_sent(c->g->remember, id->request_id);
+        idempotency_writer_mark_sent(c->g->remember, id->request_id);
     if (remembered && id->idempotency_key != NULL) /* SigningRequests/Repeat may ask at once */
-        cs_ignore(remember_submission(c->g->remember, id, NULL), "sending it again finds it");
+        cs_ignore(idempotency_writer_add(c->g->remember, id, NULL), "sending it again finds it");
     CS_FAILPOINT("gateway.repeat.marked_sent");
     return CS_OK;
 }
@@ -443,7 +445,7 @@ static enum cs_rc same_description(struct call *c, struct cs_db *db,
         *out = now[0] == '\0' || strlen(now) + CS_SEAL_TAG > FORMER_SEALED;
         return CS_OK;
     }
-    CS_TRY(person_open(c->g->keys, db, t, c->a, &then, err));
+    CS_TRY(personal_text_open(c->g->keys, db, t, c->a, &then, err));
     *out = then == NULL || strcmp(then, now) == 0;
     return CS_OK;
 }
@@ -451,7 +453,8 @@ static enum cs_rc same_description(struct call *c, struct cs_db *db,
 /* The first version compared neither names nor descriptions: the request itself tells whether this
  * is its repeat. */
 static enum cs_rc judge_former(struct call *c, struct cs_db *db, const struct submission *s,
-                               const char *request_id, enum known *known, struct cs_err *err)
+                               const char *request_id, enum idempotency_match *known,
+                               struct cs_err *err)
 {
     struct found_request f = {0};
     bool same = false;
@@ -459,75 +462,76 @@ static enum cs_rc judge_former(struct call *c, struct cs_db *db, const struct su
         return cs_err_code(err, CS_RETRY, "submission.unknown_yet",
                            "whether this is a repeat is known once the database is back");
     const enum cs_rc rc = request_read(db, request_id, NULL, c->a, &f, err);
-    *known = KNOWN_UNSENT;
+    *known = IDEMPOTENCY_UNCONFIRMED;
     if (rc == CS_NOT_FOUND)
         return CS_OK;
     CS_TRY(rc);
     const char *name = f.request->artifact == NULL ? "" : f.request->artifact->file_name;
     CS_TRY(same_description(c, db, f.request->description, s->description, &same, err));
     same = same && strcmp(name, s->has_artifact ? s->file_name : "") == 0;
-    *known = same ? KNOWN_DONE : KNOWN_OTHER;
+    *known = same ? IDEMPOTENCY_PUBLISHED : IDEMPOTENCY_CONFLICT;
     return CS_OK;
 }
 
 static enum cs_rc find_first(struct call *c, struct cs_db **db, const struct submission *s,
-                             struct repeat *again, enum known *known, struct cs_err *err)
+                             struct idempotency *again, enum idempotency_match *known,
+                             struct cs_err *err)
 {
     again->only_look = again->only_look || s->unfetched;
-    repeat_begin(again);
-    if (repeat_find(c->g, *db, again, c->a, known, err) != CS_OK) {
+    idempotency_assign_id(again);
+    if (idempotency_find(c->g, *db, again, c->a, known, err) != CS_OK) {
         without_database(c, db, err);
-        CS_TRY(repeat_find(c->g, NULL, again, c->a, known, err));
+        CS_TRY(idempotency_find(c->g, NULL, again, c->a, known, err));
     }
-    if (*known == KNOWN_FORMER)
+    if (*known == IDEMPOTENCY_V1_MATCH)
         CS_TRY(judge_former(c, *db, s, again->request_id, known, err));
     return CS_OK;
 }
 
 /* With the database when there is one: it finds repeats. Intake goes on without it. */
 static enum cs_rc accept(struct call *c, struct cs_db **db, struct submission *s,
-                         const struct resolved *r, struct submitted *out, enum known *known,
-                         bool wait, struct cs_err *err)
+                         const struct resolved *r, struct submitted *out,
+                         enum idempotency_match *known, bool wait, struct cs_err *err)
 {
     struct prints prints;
     make_prints(c, s, r, &prints);
-    struct repeat again = {.organization = c->route.organization,
-                           .user_id = c->who.user->id,
-                           .idempotency_key = http_header(c->http, "Idempotency-Key"),
-                           .fingerprint = prints.mine,
-                           .former = prints.former};
+    struct idempotency again = {.organization = c->route.organization,
+                                .user_id = c->who.user->id,
+                                .idempotency_key = http_header(c->http, "Idempotency-Key"),
+                                .fingerprint = prints.mine,
+                                .former = prints.former};
     struct described d;
     struct cs_err frozen = {0};
-    const struct person me = {
+    const struct personal_text me = {
         .id = c->who.user->id, .slug = c->who.user->slug, .text = s->description};
-    frozen.rc = freeze_admits(c, out->policy, &frozen);
+    frozen.rc = freeze_check_submission(c, out->policy, &frozen);
     again.only_look = frozen.rc != CS_OK;
     CS_TRY(find_first(c, db, s, &again, known, err));
-    if (*known == KNOWN_NOT && frozen.rc != CS_OK) {
+    if (*known == IDEMPOTENCY_NEW && frozen.rc != CS_OK) {
         *err = frozen;
         return frozen.rc;
     }
-    if (s->unfetched && *known != KNOWN_DONE && *known != KNOWN_OTHER)
-        return quota_today(c, *db, err);
+    if (s->unfetched && *known != IDEMPOTENCY_PUBLISHED && *known != IDEMPOTENCY_CONFLICT)
+        return quota_check_daily(c, *db, err);
     memcpy(out->request_id, again.request_id, sizeof(out->request_id));
     if (wait) {
         out->waiter = waiter_new(c->g->waiters, out->request_id);
         waiter_be_patient(out->waiter);
-        if (s->hash != NULL && *known == KNOWN_NOT)
-            direct_expect(c->g->waiters, out->waiter, out->policy, s->cancellation_timeout_s);
+        if (s->hash != NULL && *known == IDEMPOTENCY_NEW)
+            hash_result_expect(c->g->waiters, out->waiter, out->policy, s->cancellation_timeout_s);
     }
-    out->again = *known == KNOWN_DONE || *known == KNOWN_UNSENT;
-    if (*known == KNOWN_OTHER || *known == KNOWN_DONE)
+    out->again = *known == IDEMPOTENCY_PUBLISHED || *known == IDEMPOTENCY_UNCONFIRMED;
+    if (*known == IDEMPOTENCY_CONFLICT || *known == IDEMPOTENCY_PUBLISHED)
         return CS_OK;
-    CS_TRY(quota_today(c, *db, err));
+    CS_TRY(quota_check_daily(c, *db, err));
     memcpy(c->span.about, again.request_id, CS_UUID_TEXT);
     CS_TRY(describe(c, s, r, again.request_id, &d, err));
     d.m.fingerprint = cs_field_data(cs_bytes(prints.mine, CS_SHA256_SIZE));
-    CS_TRY(person_seal(c->g->keys, *db, &me, c->a, &d.m.description, err));
+    CS_TRY(personal_text_seal(c->g->keys, *db, &me, c->a, &d.m.description, err));
     CS_FAILPOINT("gateway.repeat.before_remembered");
     bool remembered = *db != NULL;
     dbpool_release(c->g->db, db); /* connections are few, and others may wait for one, too */
-    if (remembered && remember_submission(c->g->remember, &again, err) != CS_OK) {
+    if (remembered && idempotency_writer_add(c->g->remember, &again, err) != CS_OK) {
         without_database(c, db, err);
         remembered = false;
     }
@@ -537,7 +541,7 @@ static enum cs_rc accept(struct call *c, struct cs_db **db, struct submission *s
     CS_TRY(store_ahead(c, s, &d, err));
     if (remembered)
         CS_TRY(dbpool_take(c->g->db, db, err));
-    return awaited_put(c, *db, &d.m, err);
+    return deferred_upload_put(c, *db, &d.m, err);
 }
 
 /* The usual hash request: its submitter waits, and it needs nothing looked up for itself. */
@@ -546,8 +550,8 @@ static bool may_ride(struct call *c, const struct submission *s, const struct su
     struct cs_err frozen = {0};
     return s->hash != NULL && s->fast && s->settings_name == NULL &&
            (s->description == NULL || s->description[0] == '\0') &&
-           http_header(c->http, "Idempotency-Key") == NULL && !quota_counts(c) &&
-           freeze_admits(c, out->policy, &frozen) == CS_OK;
+           http_header(c->http, "Idempotency-Key") == NULL && !quota_has_daily_limit(c) &&
+           freeze_check_submission(c, out->policy, &frozen) == CS_OK;
 }
 
 /* False: it has to be accepted by itself. Else err->rc says whether it was. */
@@ -556,17 +560,17 @@ static bool accept_together(struct call *c, struct submission *s, const struct r
 {
     struct prints prints;
     struct described d;
-    struct repeat id = {.organization = c->route.organization,
-                        .user_id = c->who.user->id,
-                        .fingerprint = prints.mine};
-    struct rider me = {.c = c, .repeat = &id, .m = &d.m, .out = out};
-    if (!may_ride(c, s, out) || (out->shore = waves_enter(c->g->waves, r->policy.id)) == NULL)
+    struct idempotency id = {.organization = c->route.organization,
+                             .user_id = c->who.user->id,
+                             .fingerprint = prints.mine};
+    struct hash_batch_entry me = {.c = c, .repeat = &id, .m = &d.m, .out = out};
+    if (!may_ride(c, s, out) || (out->shore = hash_batch_enter(c->g->waves, r->policy.id)) == NULL)
         return false;
     make_prints(c, s, r, &prints);
     if (describe(c, s, r, id.request_id, &d, err) != CS_OK)
         return false;
     d.m.fingerprint = cs_field_data(cs_bytes(prints.mine, CS_SHA256_SIZE));
-    waves_ride(out->shore, &me, together_send);
+    hash_batch_add(out->shore, &me, hash_batch_submit);
     if (!me.taken)
         return false;
     memcpy(out->request_id, id.request_id, CS_UUID_TEXT);
@@ -615,11 +619,11 @@ bool submission_accept(struct call *c, struct submission *s, bool wait, struct s
     struct resolved r = {0};
     struct cs_err err = {0};
     struct cs_db *db = NULL;
-    enum known known = KNOWN_NOT;
+    enum idempotency_match known = IDEMPOTENCY_NEW;
     if ((wait && !read_wait(c, out)) || !submission_resolve(c, s, &r))
         return false;
     out->policy = (const Cs__Config__SigningPolicy *)r.policy.message;
-    if (!vouch_origin(c, out->policy, s) || !fits(c, s, &r))
+    if (!origin_verify(c, out->policy, s) || !fits(c, s, &r))
         return false;
     if (!accept_together(c, s, &r, out, &err)) {
         if (dbpool_take(c->g->db, &db, &err) != CS_OK)
@@ -631,7 +635,7 @@ bool submission_accept(struct call *c, struct submission *s, bool wait, struct s
         answer_refused(c, &err);
         return false;
     }
-    if (known == KNOWN_OTHER) {
+    if (known == IDEMPOTENCY_CONFLICT) {
         answer_problem(
             c, 422, "idempotency.other_body", NULL,
             "this Idempotency-Key was used for another submission: send a new key with this one");
@@ -640,7 +644,7 @@ bool submission_accept(struct call *c, struct submission *s, bool wait, struct s
     if (s->unfetched && !out->again)
         return true;
     cs_log_info("request.accepted", CS_KS("request", out->request_id), CS_KI("size", s->size),
-                CS_KI("again", known == KNOWN_DONE));
+                CS_KI("again", known == IDEMPOTENCY_PUBLISHED));
     cs_metric_add(&gateway_metrics[GATEWAY_SUBMISSIONS], CS_NO_LABEL, 1);
     return true;
 }

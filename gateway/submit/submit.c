@@ -44,7 +44,7 @@ struct upload {
     struct cs_sha256_stream *hash;
     const char *awaited_name; /* of a file that comes later */
     const char *awaited_sha256;
-    struct linked link;
+    struct submit_url link;
     uint64_t limit;
     uint64_t received; /* of the body */
     struct cs_err err; /* why it cannot be accepted; answered at the end */
@@ -106,7 +106,7 @@ static enum cs_rc begin_artifact(struct upload *u, const struct multipart_part *
         return wrong(u, "Artifact", err, "artifact.twice",
                      "there are two Artifact parts: send one file a request, or a ZIP archive");
     CS_TRY(check_name(u, "Artifact", p->file_name, err));
-    CS_TRY(freeze_admits_early(u->c, &u->s, err));
+    CS_TRY(freeze_check_early(u->c, &u->s, err));
     CS_TRY(cs_strf(u->s.file_name, sizeof(u->s.file_name), err, "%s",
                    p->file_name[0] != '\0' ? p->file_name : "artifact"));
     u->s.has_artifact = true;
@@ -215,14 +215,14 @@ static enum cs_rc boolean(struct upload *u, const char *value, bool *out, struct
 static enum cs_rc link_part(struct upload *u, const char *value, struct cs_err *err)
 {
     struct cs_err why = {0};
-    char *name = cs_arena_strdup(u->c->a, u->field + strlen(LINKED_PART));
+    char *name = cs_arena_strdup(u->c->a, u->field + strlen(SUBMIT_URL_PART));
     if (name == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (strcasecmp(name, "FileName") == 0)
         u->awaited_name = value[0] != '\0' ? value : NULL;
     else if (strcasecmp(name, "Sha256Hash") == 0)
         u->awaited_sha256 = value;
-    else if (linked_take(&u->link, name, value, &why) != CS_OK)
+    else if (submit_url_add_field(&u->link, name, value, &why) != CS_OK)
         return wrong(u, u->field, err, why.code, why.msg);
     return CS_OK;
 }
@@ -301,7 +301,7 @@ static enum cs_rc part_end(void *ctx, struct cs_err *err)
     if (strlen(value) != u->text.len || !cs_utf8_valid(value, u->text.len))
         return wrong(u, u->field, err, "field.text", "it is not UTF-8 text: send it as that");
     if (u->c->route.id == ROUTE_LINKED &&
-        strncasecmp(u->field, LINKED_PART, strlen(LINKED_PART)) == 0)
+        strncasecmp(u->field, SUBMIT_URL_PART, strlen(SUBMIT_URL_PART)) == 0)
         return link_part(u, value, err);
     return take_text(u, value, err);
 }
@@ -321,7 +321,7 @@ static const struct body_sink submit_sink = {.body = submit_body, .gone = submit
 
 void submit_begin(struct call *c)
 {
-    const uint64_t limit = quota_file(c);
+    const uint64_t limit = quota_max_file_size(c);
     struct upload *u = cs_arena_alloc(c->a, sizeof(*u));
     if (u == NULL) {
         answer_later(c, "no memory");
@@ -425,7 +425,7 @@ static bool complete(struct call *c, struct upload *u)
         return announce(c, u, "UnsignedArtifactMetadata.FileName",
                         "UnsignedArtifactMetadata.Sha256Hash");
     if (c->route.id == ROUTE_LINKED)
-        return announce(c, u, LINKED_PART "FileName", LINKED_PART "Sha256Hash");
+        return announce(c, u, SUBMIT_URL_PART "FileName", SUBMIT_URL_PART "Sha256Hash");
     if (!u->s.has_artifact) {
         answer_problem(c, 400, "artifact.missing", "Artifact",
                        "there is no file: send it as the part Artifact");
@@ -514,7 +514,7 @@ void submit_end(struct call *c)
         return;
     }
     const bool accepted = c->route.id == ROUTE_LINKED
-                              ? linked_accept(c, &u->link, &u->s, &done)
+                              ? submit_url_accept(c, &u->link, &u->s, &done)
                               : submission_accept(c, &u->s, u->s.fast, &done);
     u->drafted = u->draft.fd >= 0;
     if (accepted) {

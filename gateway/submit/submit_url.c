@@ -12,17 +12,17 @@
 #include <string.h>
 #include <strings.h>
 
-static const char url_field[] = LINKED_PART "Url";
-static const char headers_field[] = LINKED_PART "HttpHeaders";
-static const char sha256_field[] = LINKED_PART "Sha256Hash";
+static const char url_field[] = SUBMIT_URL_PART "Url";
+static const char headers_field[] = SUBMIT_URL_PART "HttpHeaders";
+static const char sha256_field[] = SUBMIT_URL_PART "Sha256Hash";
 
 /* --- the form --------------------------------------------------------------------------------- */
 
 #define UNNUMBERED ULONG_MAX
 
 /* Returns the header with this index, and adds it if it is new. */
-static enum cs_rc header_of(struct linked *l, unsigned long number, struct cs_retrieve_header **out,
-                            struct cs_err *err)
+static enum cs_rc header_of(struct submit_url *l, unsigned long number,
+                            struct cs_retrieve_header **out, struct cs_err *err)
 {
     size_t i = 0;
     while (i < l->n_headers && (number == UNNUMBERED || l->numbers[i] != number))
@@ -46,7 +46,8 @@ static enum cs_rc unknown_field_error(struct cs_err *err)
 }
 
 /* Parses ".name" or "[name]", the notation that parameters use. */
-static enum cs_rc named_header(struct linked *l, char *rest, const char *value, struct cs_err *err)
+static enum cs_rc named_header(struct submit_url *l, char *rest, const char *value,
+                               struct cs_err *err)
 {
     struct cs_retrieve_header *h = NULL;
     const size_t n = strlen(rest);
@@ -60,7 +61,8 @@ static enum cs_rc named_header(struct linked *l, char *rest, const char *value, 
 }
 
 /* Parses "[0].Key" or "[0].Value", which may come in either order. */
-static enum cs_rc parse_header(struct linked *l, char *rest, const char *value, struct cs_err *err)
+static enum cs_rc parse_header(struct submit_url *l, char *rest, const char *value,
+                               struct cs_err *err)
 {
     struct cs_retrieve_header *h = NULL;
     const size_t digits = rest[0] == '[' ? strspn(rest + 1, "0123456789") : 0;
@@ -74,7 +76,8 @@ static enum cs_rc parse_header(struct linked *l, char *rest, const char *value, 
     return CS_OK;
 }
 
-enum cs_rc linked_take(struct linked *l, char *name, const char *value, struct cs_err *err)
+enum cs_rc submit_url_add_field(struct submit_url *l, char *name, const char *value,
+                                struct cs_err *err)
 {
     static const char headers[] = "HttpHeaders";
     if (strncasecmp(name, headers, sizeof(headers) - 1) == 0)
@@ -126,9 +129,9 @@ static void answer_download_error(struct call *c, const struct cs_err *err, unsi
  * network accepted, and then download it. */
 static bool fetch(struct call *c, const struct cs_retrieval *what, struct submission *s)
 {
-    struct retrieved_file file;
+    struct downloaded_file file;
     struct cs_err err = {0};
-    if (retrieval_fetch(c, what, &file, &err) != CS_OK) {
+    if (url_download(c, what, &file, &err) != CS_OK) {
         cs_log_info("artifact.not_retrieved", CS_KS("host", file.answer.host),
                     CS_KS("by", c->who.user->slug), CS_KERR(&err));
         answer_download_error(c, &err, file.answer.status);
@@ -151,12 +154,13 @@ static bool fetch(struct call *c, const struct cs_retrieval *what, struct submis
     return true;
 }
 
-bool linked_accept(struct call *c, struct linked *l, struct submission *s, struct submitted *out)
+bool submit_url_accept(struct call *c, struct submit_url *l, struct submission *s,
+                       struct submitted *out)
 {
     const struct cs_retrieval what = {
         .url = l->url == NULL ? "" : l->url, .headers = l->headers, .n_headers = l->n_headers};
     struct cs_err err = {0};
-    if (cs_retrieve_check(retrievals_retriever(c->g->retrievals), &what, &err) != CS_OK) {
+    if (cs_retrieve_check(url_downloads_retriever(c->g->retrievals), &what, &err) != CS_OK) {
         answer_download_error(c, &err, 0);
         return false;
     }

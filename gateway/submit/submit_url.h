@@ -5,10 +5,10 @@
 #include "requests/requests.h"
 #include "url_download.h"
 
-#define LINKED_PART "ArtifactRetrievalLink."
+#define SUBMIT_URL_PART "ArtifactRetrievalLink."
 
 /* The URL and HTTP headers from the form. */
-struct linked {
+struct submit_url {
     const char *url;
     struct cs_retrieve_header headers[CS_RETRIEVE_HEADERS];
     unsigned long numbers[CS_RETRIEVE_HEADERS]; /* each header's index in the form */
@@ -18,9 +18,10 @@ struct linked {
 /* Adds one form field to 'l'. 'name' is the text after SUBMIT_URL_PART, and may be truncated in
  * place. Both strings must last as long as the call. Returns CS_INVALID with a message that
  * omits the field's name. */
-enum cs_rc linked_take(struct linked *l, char *name, const char *value,
-                       struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc submit_url_add_field(struct submit_url *l, char *name, const char *value,
+                                struct cs_err *err) CS_MUST_CHECK;
 
 /* Like submission_accept, but downloads the artifact. 's' has the file name, the digest and an
  * empty draft. Nothing is downloaded for a duplicate or for a submission that would be rejected. */
-bool linked_accept(struct call *c, struct linked *l, struct submission *s, struct submitted *out);
+bool submit_url_accept(struct call *c, struct submit_url *l, struct submission *s,
+                       struct submitted *out);

@@ -71,9 +71,9 @@ static void set_range_header(struct call *c, const struct upload_state *u)
  * false after it answered the call. */
 static bool seek_to_part(struct call *c, struct upload_state *u)
 {
-    struct part p = {.total = PART_UNKNOWN};
+    struct content_range p = {.total = CONTENT_RANGE_UNKNOWN};
     const char *header = http_header(c->http, "Content-Range");
-    if (header != NULL && !part_parse(header, &p)) {
+    if (header != NULL && !content_range_parse(header, &p)) {
         answer_problem(c, 400, "upload.range", NULL,
                        "Content-Range: something like 'bytes 0-99/200' is expected");
         return false;
@@ -85,7 +85,7 @@ static bool seek_to_part(struct call *c, struct upload_state *u)
                        (unsigned long long)u->size);
         return false;
     }
-    u->total = header == NULL ? PART_UNKNOWN : p.total;
+    u->total = header == NULL ? CONTENT_RANGE_UNKNOWN : p.total;
     u->size = p.first;
     if (ftruncate(u->draft.fd, (off_t)p.first) == 0 &&
         lseek(u->draft.fd, (off_t)p.first, SEEK_SET) >= 0)
@@ -112,11 +112,11 @@ static bool was_submitted(struct call *c)
 static void check_repeated_upload(struct call *c)
 {
     struct found_request f;
-    if (!was_submitted(c) || (request_find(c, &f) && !awaited_is_submitter(c, f.request)))
+    if (!was_submitted(c) || (request_find(c, &f) && !deferred_upload_is_submitter(c, f.request)))
         answer_forbidden(c);
 }
 
-void upload_begin(struct call *c)
+void begin_upload(struct call *c)
 {
     static const struct body_sink sink = {.body = upload_write, .gone = upload_cleanup};
     struct upload_state *u = cs_arena_alloc(c->a, sizeof(*u));
@@ -126,12 +126,12 @@ void upload_begin(struct call *c)
         return;
     }
     u->draft.fd = -1;
-    u->limit = quota_file(c);
+    u->limit = quota_max_file_size(c);
     c->upload = u;
     c->sink = &sink;
     err.rc = call_take_db(c, &err);
     if (err.rc == CS_OK)
-        err.rc = awaited_get_own(c, c->route.request, &u->m, &err);
+        err.rc = deferred_upload_get_own(c, c->route.request, &u->m, &err);
     if (err.rc == CS_NOT_FOUND)
         check_repeated_upload(c);
     call_release_db(c); /* an upload can take a long time */
@@ -186,9 +186,9 @@ static enum cs_rc commit_and_publish(struct call *c, struct upload_state *u, str
     CS_TRY(cs_blob_commit(c->g->blobs, &u->draft, u->m->artifact->blob, NULL, err));
     CS_TRY(request_command(c->g, c->route.request, &u->m->base, err));
     cs_folder_unmark(c->g->blobs, folder);
-    remember_sent(c->g->remember, c->route.request);
+    idempotency_writer_mark_sent(c->g->remember, c->route.request);
     if (call_take_db(c, NULL) == CS_OK)
-        cs_ignore(awaited_end(c->db, c->route.request, NULL), "the row expires anyway");
+        cs_ignore(deferred_upload_finish(c->db, c->route.request, NULL), "the row expires anyway");
     cs_log_info("request.accepted", CS_KS("request", c->route.request), CS_KI("size", u->size));
     cs_metric_add(&gateway_metrics[GATEWAY_SUBMISSIONS], CS_NO_LABEL, 1);
     return CS_OK;
@@ -202,7 +202,7 @@ static void answer_received(struct call *c, const struct upload_state *u, unsign
                 json_pack("{s:I,s:b}", "received", (json_int_t)u->size, "complete", complete));
 }
 
-void upload_end(struct call *c)
+void handle_upload(struct call *c)
 {
     struct upload_state *u = c->upload;
     struct cs_err err = u->err;
@@ -211,7 +211,7 @@ void upload_end(struct call *c)
         answer_received(c, u, is_query ? 200 : 202, u->m == NULL);
         return;
     }
-    if (err.rc == CS_OK && u->total != PART_UNKNOWN && u->size < u->total) {
+    if (err.rc == CS_OK && u->total != CONTENT_RANGE_UNKNOWN && u->size < u->total) {
         answer_received(c, u, 202, false);
         return;
     }

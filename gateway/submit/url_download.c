@@ -6,13 +6,14 @@
 #include "crypto/hash.h"
 #include "quota.h"
 
-struct retrievals {
+struct url_downloads {
     struct cs_retriever *retriever;
     int most;
     atomic_int under_way;
 };
 
-enum cs_rc retrievals_open(const struct cs_options *o, struct retrievals **out, struct cs_err *err)
+enum cs_rc url_downloads_open(const struct cs_options *o, struct url_downloads **out,
+                              struct cs_err *err)
 {
     const struct cs_retriever_options options = {
         .networks = cs_option_text(o, "retrieval.networks"),
@@ -21,7 +22,7 @@ enum cs_rc retrievals_open(const struct cs_options *o, struct retrievals **out, 
         .timeout_ms = cs_option_number(o, "retrieval.timeout")};
     CS_AUTO(cs_retriever) retriever = NULL;
     CS_TRY(cs_retriever_open(&options, &retriever, err));
-    struct retrievals *r = cs_calloc(1, sizeof(*r));
+    struct url_downloads *r = cs_calloc(1, sizeof(*r));
     if (r == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     r->retriever = CS_STEAL(retriever);
@@ -30,12 +31,12 @@ enum cs_rc retrievals_open(const struct cs_options *o, struct retrievals **out, 
     return CS_OK;
 }
 
-void retrievals_end(struct retrievals *r)
+void url_downloads_abort(struct url_downloads *r)
 {
     cs_retriever_stop(r->retriever);
 }
 
-void retrievals_close(struct retrievals *r)
+void url_downloads_close(struct url_downloads *r)
 {
     if (r == NULL)
         return;
@@ -43,7 +44,7 @@ void retrievals_close(struct retrievals *r)
     cs_free(r);
 }
 
-struct cs_retriever *retrievals_retriever(struct retrievals *r)
+struct cs_retriever *url_downloads_retriever(struct url_downloads *r)
 {
     return r->retriever;
 }
@@ -63,10 +64,10 @@ static enum cs_rc write_piece(void *ctx, struct cs_bytes piece, struct cs_err *e
 }
 
 static enum cs_rc download(struct call *c, const struct cs_retrieval *what,
-                           struct retrieved_file *out, struct cs_err *err)
+                           struct downloaded_file *out, struct cs_err *err)
 {
     struct cs_retrieval limited = *what;
-    limited.max_bytes = quota_file(c);
+    limited.max_bytes = quota_max_file_size(c);
     CS_TRY(cs_blob_begin(c->g->blobs, &out->draft, err));
     struct download d = {.draft = &out->draft, .hash = cs_sha256_stream_new()};
     const enum cs_rc rc = d.hash == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
@@ -80,11 +81,11 @@ static enum cs_rc download(struct call *c, const struct cs_retrieval *what,
     return rc;
 }
 
-enum cs_rc retrieval_fetch(struct call *c, const struct cs_retrieval *what,
-                           struct retrieved_file *out, struct cs_err *err)
+enum cs_rc url_download(struct call *c, const struct cs_retrieval *what,
+                        struct downloaded_file *out, struct cs_err *err)
 {
-    struct retrievals *r = c->g->retrievals;
-    *out = (struct retrieved_file){.draft = {.fd = -1}};
+    struct url_downloads *r = c->g->retrievals;
+    *out = (struct downloaded_file){.draft = {.fd = -1}};
     const bool room = atomic_fetch_add(&r->under_way, 1) < r->most;
     const enum cs_rc rc =
         room ? download(c, what, out, err)

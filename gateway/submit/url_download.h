@@ -6,18 +6,18 @@
 
 /* Creates the downloader from the options retrieval.*. Returns CS_INVALID, naming the option, if
  * one is wrong. */
-enum cs_rc retrievals_open(const struct cs_options *o, struct retrievals **out,
-                           struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc url_downloads_open(const struct cs_options *o, struct url_downloads **out,
+                              struct cs_err *err) CS_MUST_CHECK;
 /* Aborts running downloads at shutdown. They fail with CS_RETRY "retrieval.stopped". */
-void retrievals_end(struct retrievals *r);
+void url_downloads_abort(struct url_downloads *r);
 /* Frees the downloader. Accepts NULL. */
-void retrievals_close(struct retrievals *r);
+void url_downloads_close(struct url_downloads *r);
 /* Returns the borrowed HTTP client, for small responses (cs_retrieve with cs_retrieve_to_buf).
  * The concurrency limit does not apply to these. */
-struct cs_retriever *retrievals_retriever(struct retrievals *r);
+struct cs_retriever *url_downloads_retriever(struct url_downloads *r);
 
 /* The result of a download. */
-struct retrieved_file {
+struct downloaded_file {
     struct cs_blob_draft draft; /* the caller commits or aborts it; fd is -1 after a failure */
     uint8_t sha256[32];
     struct cs_retrieved answer; /* includes the size; also filled after a failure */
@@ -27,5 +27,5 @@ struct retrieved_file {
  * organization's artifact size limit replaces what->max_bytes. Returns the errors of cs_retrieve
  * and the blob store, or CS_RETRY "retrieval.busy" if retrieval.concurrent downloads are
  * running. */
-enum cs_rc retrieval_fetch(struct call *c, const struct cs_retrieval *what,
-                           struct retrieved_file *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc url_download(struct call *c, const struct cs_retrieval *what,
+                        struct downloaded_file *out, struct cs_err *err) CS_MUST_CHECK;

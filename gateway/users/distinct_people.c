@@ -15,7 +15,7 @@
 struct policy_check {
     struct call *c;
     struct cs_db *db;
-    const struct persons *p;
+    const struct distinct_people_input *p;
     const Cs__Config__SigningPolicy *policy;
     const Cs__Config__SigningPolicy *before; /* the current revision, or NULL */
 };
@@ -168,8 +168,8 @@ static enum cs_rc check_policy(const struct policy_check *l, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc persons_check(struct call *c, struct cs_db *db, const struct persons *p,
-                         struct cs_err *err)
+enum cs_rc distinct_people_check(struct call *c, struct cs_db *db,
+                                 const struct distinct_people_input *p, struct cs_err *err)
 {
     for (size_t i = 0; i < p->n_changes; i++) {
         const Cs__Config__ConfigChanged *cc = p->changes[i];
@@ -198,15 +198,15 @@ static enum cs_rc forget_origins(struct cs_db *db, const char *user_id, struct c
     return rc == CS_INVALID ? CS_OK : rc; /* a database without 009_administration.sql */
 }
 
-enum cs_rc persons_forget(struct cs_db *db, const ProtobufCMessage *body, struct cs_err *err)
+enum cs_rc personal_data_erase(struct cs_db *db, const ProtobufCMessage *body, struct cs_err *err)
 {
     const Cs__Config__User *u = (const Cs__Config__User *)body;
     if (body->descriptor != &cs__config__user__descriptor || !u->forgotten ||
         !CS_GUARD("gateway-forget"))
         return CS_OK;
     const struct cs_value id[] = {CS_VT(u->id)};
-    CS_TRY(account_forget(db, u->id, err));
-    CS_TRY(settings_forget(db, u->id, err));
+    CS_TRY(account_erase(db, u->id, err));
+    CS_TRY(settings_erase(db, u->id, err));
     CS_TRY(forget_origins(db, u->id, err));
     return cs_db_exec(db, "DELETE FROM users_private WHERE user_id=?", id, 1, NULL, err);
 }

@@ -6,7 +6,7 @@
 #include "gateway.h"
 
 /* The changes and personal data of one call, which are not in the database yet. */
-struct persons {
+struct distinct_people_input {
     Cs__Config__ConfigChanged *const *changes;
     size_t n_changes;
     const struct config_person *people;
@@ -17,9 +17,10 @@ struct persons {
  * approver shares a mailbox with another approver, a submitter, or the owner of a submitting CI
  * user. Returns CS_INVALID "policy.person_hash" if an approver's hash does not match their
  * address. */
-enum cs_rc persons_check(struct call *c, struct cs_db *db, const struct persons *p,
-                         struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc distinct_people_check(struct call *c, struct cs_db *db,
+                                 const struct distinct_people_input *p,
+                                 struct cs_err *err) CS_MUST_CHECK;
 /* If 'body' is a user marked as forgotten, deletes their name, address, key, settings and
  * credentials. Their personal texts become unreadable. Runs in the caller's transaction. */
-enum cs_rc persons_forget(struct cs_db *db, const ProtobufCMessage *body,
-                          struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc personal_data_erase(struct cs_db *db, const ProtobufCMessage *body,
+                               struct cs_err *err) CS_MUST_CHECK;

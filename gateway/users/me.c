@@ -10,7 +10,8 @@
 
 #include <string.h>
 
-void me_known(struct call *c, const struct Cs__Config__User *u, const Cs__Accounts__Session *s)
+void me_set_principal(struct call *c, const struct Cs__Config__User *u,
+                      const Cs__Accounts__Session *s)
 {
     c->who = (struct principal){.user = u, .session = s, .key = s->session_id};
     cs__common__principal__init(&c->who.id);
@@ -71,7 +72,7 @@ json_t *me_document(struct call *c, const Cs__Accounts__Account *m)
     put_person(c, j);
     if (c->who.session != NULL) {
         json_object_set_new(j, "session", me_session(c, c->who.session));
-        json_object_set_new(j, "csrfToken", json_string(session_proof(c)));
+        json_object_set_new(j, "csrfToken", json_string(session_csrf_token(c)));
     } else {
         json_t *token =
             json_pack("{s:s,s:s}", "tokenId", c->who.token->id, "name", c->who.token->name);
@@ -90,7 +91,7 @@ json_t *me_document(struct call *c, const Cs__Accounts__Account *m)
     return j;
 }
 
-void me_end(struct call *c)
+void handle_me(struct call *c)
 {
     Cs__Accounts__Account *m = NULL;
     if (c->g->vault == NULL || c->who.user->is_ci ||
@@ -133,7 +134,7 @@ static enum cs_rc revoke_sessions(struct call *c, struct cs_err *err)
     return cs_err_set(err, CS_NOT_FOUND, "no such session");
 }
 
-void sessions_end(struct call *c)
+void handle_sessions(struct call *c)
 {
     struct cs_err err = {0};
     if (strcmp(http_method(c->http), "DELETE") != 0) {

@@ -6,7 +6,8 @@
 #include <jansson.h>
 
 /* Makes 'u', who has just signed in with session 's', the call's principal. */
-void me_known(struct call *c, const struct Cs__Config__User *u, const Cs__Accounts__Session *s);
+void me_set_principal(struct call *c, const struct Cs__Config__User *u,
+                      const Cs__Accounts__Session *s);
 /* Returns the caller's name, organization and roles. For a session it includes the expiry and
  * the CSRF token. The account 'm' may be NULL. */
 json_t *me_document(struct call *c, const Cs__Accounts__Account *m);

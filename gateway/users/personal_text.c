@@ -32,7 +32,7 @@ struct table {
 
 struct person_keys {
     struct dbpool *pool;
-    struct ticker *thread;
+    struct cs_periodic *thread;
     pthread_mutex_t lock; /* guards the table */
     struct table table;
 };
@@ -160,7 +160,7 @@ struct person_keys *person_keys_new(struct dbpool *pool)
         return NULL;
     k->pool = pool;
     pthread_mutex_init(&k->lock, NULL);
-    if (ticker_start(refresh_tick, k, &k->thread, NULL) == CS_OK)
+    if (cs_periodic_start(refresh_tick, k, &k->thread, NULL) == CS_OK)
         return k;
     person_keys_free(k);
     return NULL;
@@ -170,7 +170,7 @@ void person_keys_free(struct person_keys *k)
 {
     if (k == NULL)
         return;
-    ticker_stop(k->thread);
+    cs_periodic_stop(k->thread);
     table_free(&k->table);
     pthread_mutex_destroy(&k->lock);
     cs_free(k);
@@ -198,7 +198,7 @@ static enum cs_rc no_key(struct cs_err *err, const char *why)
 
 /* Creates a key for an author who has none: a user configured without a name, or one whose data
  * was erased. */
-static enum cs_rc make_key(struct cs_db *db, const struct person *who)
+static enum cs_rc make_key(struct cs_db *db, const struct personal_text *who)
 {
     uint8_t key[CS_PERSON_KEY];
     cs_random(key, sizeof(key));
@@ -225,8 +225,9 @@ static enum cs_rc read_key(struct cs_db *db, const char *person_id, struct cs_ar
     return CS_OK;
 }
 
-static enum cs_rc in_database(struct person_keys *k, struct cs_db *db, const struct person *who,
-                              struct cs_arena *a, uint8_t key[CS_PERSON_KEY])
+static enum cs_rc in_database(struct person_keys *k, struct cs_db *db,
+                              const struct personal_text *who, struct cs_arena *a,
+                              uint8_t key[CS_PERSON_KEY])
 {
     enum cs_rc rc = read_key(db, who->id, a, key);
     if (rc == CS_NOT_FOUND && who->slug != NULL) {
@@ -240,8 +241,8 @@ static enum cs_rc in_database(struct person_keys *k, struct cs_db *db, const str
     return CS_OK;
 }
 
-static enum cs_rc wait_for(struct person_keys *k, const struct person *who, struct cs_arena *a,
-                           uint8_t key[CS_PERSON_KEY])
+static enum cs_rc wait_for(struct person_keys *k, const struct personal_text *who,
+                           struct cs_arena *a, uint8_t key[CS_PERSON_KEY])
 {
     const struct timespec pause = {.tv_nsec = PAUSE_MS * 1000000L};
     const int64_t until = cs_monotonic_ms() + WAIT_MS;
@@ -260,7 +261,7 @@ static enum cs_rc wait_for(struct person_keys *k, const struct person *who, stru
 
 /* The database takes precedence over the cache. It has the keys of new users, and reports
  * CS_NOT_FOUND for erased ones. */
-static enum cs_rc find_key(struct person_keys *k, struct cs_db *db, const struct person *who,
+static enum cs_rc find_key(struct person_keys *k, struct cs_db *db, const struct personal_text *who,
                            struct cs_arena *a, uint8_t key[CS_PERSON_KEY], struct cs_err *err)
 {
     enum cs_rc rc = db == NULL ? CS_RETRY : in_database(k, db, who, a, key);
@@ -270,8 +271,9 @@ static enum cs_rc find_key(struct person_keys *k, struct cs_db *db, const struct
                                              : no_key(err, "is in the database, which is away");
 }
 
-enum cs_rc person_seal(struct person_keys *k, struct cs_db *db, const struct person *who,
-                       struct cs_arena *a, Cs__Common__SealedText **out, struct cs_err *err)
+enum cs_rc personal_text_seal(struct person_keys *k, struct cs_db *db,
+                              const struct personal_text *who, struct cs_arena *a,
+                              Cs__Common__SealedText **out, struct cs_err *err)
 {
     const char *text = who->text;
     uint8_t key[CS_PERSON_KEY];
@@ -300,11 +302,12 @@ enum cs_rc person_seal(struct person_keys *k, struct cs_db *db, const struct per
     return CS_OK;
 }
 
-enum cs_rc person_open(struct person_keys *k, struct cs_db *db, const Cs__Common__SealedText *t,
-                       struct cs_arena *a, const char **out, struct cs_err *err)
+enum cs_rc personal_text_open(struct person_keys *k, struct cs_db *db,
+                              const Cs__Common__SealedText *t, struct cs_arena *a, const char **out,
+                              struct cs_err *err)
 {
     uint8_t key[CS_PERSON_KEY];
-    const struct person who = {.id = t->person_id};
+    const struct personal_text who = {.id = t->person_id};
     CS_AUTO_BUF text = CS_BUF_INIT(t->ciphertext.len);
     *out = NULL;
     enum cs_rc rc = find_key(k, db, &who, a, key, err);

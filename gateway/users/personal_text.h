@@ -17,7 +17,7 @@ struct person_keys *person_keys_new(struct dbpool *pool);
 void person_keys_free(struct person_keys *k);
 
 /* A text and its author. */
-struct person {
+struct personal_text {
     const char *id;
     const char *slug; /* the name to store if a key must be created; NULL: create none */
     const char *text; /* the plaintext */
@@ -27,10 +27,11 @@ struct person {
  * or NULL. Without one, the cached key is used, and an uncached key is awaited for up to 3 s.
  * Returns CS_RETRY "person.no_key" if the key is unavailable; the caller must then fail rather
  * than drop the text. */
-enum cs_rc person_seal(struct person_keys *k, struct cs_db *db, const struct person *who,
-                       struct cs_arena *a, Cs__Common__SealedText **out,
-                       struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc personal_text_seal(struct person_keys *k, struct cs_db *db,
+                              const struct personal_text *who, struct cs_arena *a,
+                              Cs__Common__SealedText **out, struct cs_err *err) CS_MUST_CHECK;
 /* Decrypts 't' into the arena. *out is NULL if the author's data was erased. Returns CS_RETRY
  * like personal_text_seal. */
-enum cs_rc person_open(struct person_keys *k, struct cs_db *db, const Cs__Common__SealedText *t,
-                       struct cs_arena *a, const char **out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc personal_text_open(struct person_keys *k, struct cs_db *db,
+                              const Cs__Common__SealedText *t, struct cs_arena *a, const char **out,
+                              struct cs_err *err) CS_MUST_CHECK;

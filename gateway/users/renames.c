@@ -33,11 +33,11 @@ static enum cs_rc find_revision(struct call *c, struct changes *ch, const struct
             return CS_OK;
         }
     }
-    if (ch->n == CHANGES_MOST)
+    if (ch->n == CHANGES_MAX)
         return cs_err_code(err, CS_INVALID, "config.too_many",
                            "this call has more than %d changes, including renamed users. Apply "
                            "them in several calls",
-                           CHANGES_MOST);
+                           CHANGES_MAX);
     Cs__Config__ConfigChanged *m = cs_arena_alloc(c->a, sizeof(*m));
     if (m == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -58,8 +58,8 @@ static enum cs_rc find_revision(struct call *c, struct changes *ch, const struct
 static enum cs_rc seal_name(struct call *c, const Cs__Config__User *user, const char *name,
                             Cs__Common__SealedText **out, struct cs_err *err)
 {
-    const struct person owner = {.id = user->id, .slug = user->slug, .text = name};
-    return person_seal(c->g->keys, c->db, &owner, c->a, out, err);
+    const struct personal_text owner = {.id = user->id, .slug = user->slug, .text = name};
+    return personal_text_seal(c->g->keys, c->db, &owner, c->a, out, err);
 }
 
 /* The revision is read before the name. If another change of the user commits in between, the

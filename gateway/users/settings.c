@@ -74,14 +74,14 @@ static bool read_mails(const char *text, Cs__Store__Mails *out)
     return false;
 }
 
-static void read_policies(struct fields *f, Cs__Store__Settings *s)
+static void read_policies(struct json_fields *f, Cs__Store__Settings *s)
 {
-    json_t *all = fields_object(f, "policyMails");
+    json_t *all = json_fields_object(f, "policyMails");
     const char *id = NULL;
     json_t *value = NULL;
     s->policies = cs_arena_alloc(f->c->a, POLICIES * sizeof(Cs__Store__PolicyMails *));
     if (s->policies == NULL || json_object_size(all) > POLICIES) {
-        fields_wrong(f, "policyMails", "at most %d signing policies", POLICIES);
+        json_fields_error(f, "policyMails", "at most %d signing policies", POLICIES);
         return;
     }
     json_object_foreach(all, id, value)
@@ -97,7 +97,7 @@ static void read_policies(struct fields *f, Cs__Store__Settings *s)
             continue; /* deleted since the page was loaded */
         one->policy_id = cs_arena_strdup(f->c->a, id);
         if (!read_mails(json_string_value(value), &one->mails))
-            fields_wrong(f, "policyMails", "all, needed or none is expected for each policy");
+            json_fields_error(f, "policyMails", "all, needed or none is expected for each policy");
         else if (one->policy_id != NULL)
             s->policies[s->n_policies++] = one;
     }
@@ -130,29 +130,29 @@ static bool may_stand_in(struct call *c, const char *user_id)
     return false;
 }
 
-static void read_absence(struct fields *f, Cs__Store__Settings *s)
+static void read_absence(struct json_fields *f, Cs__Store__Settings *s)
 {
-    const char *substitute = fields_id(f, "substituteId", false);
-    s->away_from_ms = fields_time(f, "awayFrom");
-    s->away_until_ms = fields_time(f, "awayUntil");
+    const char *substitute = json_fields_id(f, "substituteId", false);
+    s->away_from_ms = json_fields_time(f, "awayFrom");
+    s->away_until_ms = json_fields_time(f, "awayUntil");
     s->substitute_id = cs_field_text(substitute == NULL ? "" : substitute);
     if (s->away_until_ms == 0 && substitute == NULL)
         return;
     if (s->away_until_ms <= s->away_from_ms || s->away_until_ms <= cs_now_ms())
-        fields_wrong(f, "awayUntil", "it has to be later than now, and than the beginning");
+        json_fields_error(f, "awayUntil", "it has to be later than now, and than the beginning");
     if (substitute == NULL)
-        fields_wrong(f, "substituteId", "who is asked meanwhile?");
+        json_fields_error(f, "substituteId", "who is asked meanwhile?");
     else if (!may_stand_in(f->c, substitute) && CS_GUARD("gateway-substitute"))
-        fields_wrong(f, "substituteId",
-                     "somebody who approves under one of your signing policies is expected");
+        json_fields_error(f, "substituteId",
+                          "somebody who approves under one of your signing policies is expected");
 }
 
-static const char *read_zone(struct fields *f)
+static const char *read_zone(struct json_fields *f)
 {
-    const char *zone = fields_text(f, "timeZone", ZONE, false);
+    const char *zone = json_fields_text(f, "timeZone", ZONE, false);
     if (zone != NULL && strspn(zone, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
                                      "0123456789_+-/") != strlen(zone))
-        fields_wrong(f, "timeZone", "a name like Europe/Vienna is expected");
+        json_fields_error(f, "timeZone", "a name like Europe/Vienna is expected");
     return zone == NULL ? "" : zone;
 }
 
@@ -193,18 +193,18 @@ static enum cs_rc check_name_unused(struct call *c, const char *name, struct cs_
 static void answer_me(struct call *c, const struct cs_err *err)
 {
     if (err->rc == CS_OK)
-        me_end(c);
+        handle_me(c);
     else
         answer_error(c, err);
 }
 
-void rename_end(struct call *c)
+void handle_rename(struct call *c)
 {
-    struct fields f = {.c = c};
+    struct json_fields f = {.c = c};
     struct cs_err err = {0};
-    const char *name = fields_text(&f, "name", NAME, true);
+    const char *name = json_fields_text(&f, "name", NAME, true);
     bool sent = false;
-    struct changes *ch = fields_good(&f) ? changes_new(c) : NULL;
+    struct changes *ch = json_fields_finish(&f) ? changes_new(c) : NULL;
     if (ch == NULL)
         return;
     err.rc = check_name_unused(c, name, &err);
@@ -220,24 +220,24 @@ void rename_end(struct call *c)
 }
 
 /* Replaces all settings. An omitted one returns to its default. */
-void settings_end(struct call *c)
+void handle_settings(struct call *c)
 {
-    struct fields f = {.c = c};
+    struct json_fields f = {.c = c};
     struct cs_err err = {0};
     Cs__Store__Settings s = CS__STORE__SETTINGS__INIT;
-    const char *level = fields_text(&f, "mails", 16, false);
+    const char *level = json_fields_text(&f, "mails", 16, false);
     s.time_zone = cs_field_text(read_zone(&f));
     if (level != NULL && !read_mails(level, &s.mails))
-        fields_wrong(&f, "mails", "all, needed or none is expected");
+        json_fields_error(&f, "mails", "all, needed or none is expected");
     read_policies(&f, &s);
     read_absence(&f, &s);
-    if (!fields_good(&f))
+    if (!json_fields_finish(&f))
         return;
     err.rc = write_settings(c, &s, &err);
     answer_me(c, &err);
 }
 
-enum cs_rc settings_forget(struct cs_db *db, const char *user_id, struct cs_err *err)
+enum cs_rc settings_erase(struct cs_db *db, const char *user_id, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(user_id)};
     const enum cs_rc rc = cs_db_exec(db, "DELETE FROM settings WHERE user_id=?", v, 1, NULL, err);

@@ -17,4 +17,4 @@ json_t *settings_document(const Cs__Store__Settings *s);
  * they are not absent. */
 int64_t settings_away_until(const Cs__Store__Settings *s);
 /* Deletes the user's settings. Also returns CS_OK if the table does not exist yet. */
-enum cs_rc settings_forget(struct cs_db *db, const char *user_id, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc settings_erase(struct cs_db *db, const char *user_id, struct cs_err *err) CS_MUST_CHECK;

@@ -66,7 +66,7 @@ static void list(struct call *c)
     const bool sees_all = authorize(c->who.user, ACTION_CHANGE_PEOPLE, &nothing) ||
                           authorize(c->who.user, ACTION_READ_PEOPLE, &nothing);
     json_t *tokens = json_array();
-    json_t *last_uses = call_take_db(c, NULL) == CS_OK ? uses_last(c) : NULL;
+    json_t *last_uses = call_take_db(c, NULL) == CS_OK ? token_usage_last(c) : NULL;
     err.rc = view_list(c->g->view, c->route.organization, CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN,
                        c->a, &all, &n, &err);
     for (size_t i = 0; i < n && err.rc == CS_OK; i++) {
@@ -86,21 +86,21 @@ static void list(struct call *c)
 /* Builds and applies the token's definition. A new secret is left in 'b'. Returns false after it
  * answered the call. */
 static bool apply_definition(struct call *c, const struct cs_org_token *definition,
-                             int64_t renews_until_ms, struct building *b, bool *sent)
+                             int64_t renews_until_ms, struct entity_build *b, bool *sent)
 {
     struct cs_err err = {0};
     struct changes *ch = changes_new(c);
     if (ch == NULL)
         return false;
-    err.rc = building_begin(c, ch, b, &err);
+    err.rc = entity_build_begin(c, ch, b, &err);
     b->b.renews_token_until_ms = renews_until_ms;
     if (err.rc == CS_OK)
         err.rc = cs_build_entity(&b->b, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN),
                                  c->route.organization, definition, &err);
     if (err.rc != CS_OK)
-        entity_refused(c, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN), definition, b->b.at,
-                       &err);
-    const bool made = err.rc == CS_OK && changes_make(c, ch, sent);
+        entity_answer_error(c, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN), definition,
+                            b->b.at, &err);
+    const bool made = err.rc == CS_OK && changes_apply(c, ch, sent);
     json_decref(ch->errors);
     return made;
 }
@@ -115,16 +115,16 @@ static const char *owner_of(struct call *c, const char *user_id)
     return ((const Cs__Config__User *)e.message)->slug;
 }
 
-static void read_texts(struct fields *f, const char *name, struct cs_org_texts *out)
+static void read_texts(struct json_fields *f, const char *name, struct cs_org_texts *out)
 {
     bool present = false;
     size_t n = 0;
-    char **list = fields_texts(f, name, CS_ORG_MAX, &n, &present);
+    char **list = json_fields_texts(f, name, CS_ORG_MAX, &n, &present);
     for (size_t i = 0; present && i < n; i++)
         out->list[out->n++] = list[i];
 }
 
-static void answer_secret(struct call *c, const struct building *b, const char *name,
+static void answer_secret(struct call *c, const struct entity_build *b, const char *name,
                           const char *user_id, bool sent)
 {
     answer_json(c, sent ? 201 : 202,
@@ -135,14 +135,14 @@ static void answer_secret(struct call *c, const struct building *b, const char *
 
 static void create_token(struct call *c)
 {
-    struct fields f = {.c = c};
-    struct building b;
+    struct json_fields f = {.c = c};
+    struct entity_build b;
     struct view_entity e;
     bool sent = false;
     char until[CS_TIME_TEXT];
-    const char *name = fields_text(&f, "name", 100, true);
-    const char *user_id = fields_id(&f, "userId", false);
-    const int64_t expires = fields_time(&f, "expiresAt");
+    const char *name = json_fields_text(&f, "name", 100, true);
+    const char *user_id = json_fields_id(&f, "userId", false);
+    const int64_t expires = json_fields_time(&f, "expiresAt");
     if (user_id == NULL)
         user_id = c->who.user->id;
     struct cs_org_token *definition = cs_arena_alloc(c->a, sizeof(*definition));
@@ -157,22 +157,22 @@ static void create_token(struct call *c)
         definition->expires = until;
     }
     if (definition->user == NULL)
-        fields_wrong(&f, "userId", "there is no such user");
+        json_fields_error(&f, "userId", "there is no such user");
     if (name != NULL && !cs_slug_valid(name))
-        fields_wrong(&f, "name", "1 to 100 of a-z 0-9 . _ - are expected");
+        json_fields_error(&f, "name", "1 to 100 of a-z 0-9 . _ - are expected");
     if (expires != 0 && expires <= cs_now_ms())
-        fields_wrong(&f, "expiresAt", "this is over already");
+        json_fields_error(&f, "expiresAt", "this is over already");
     if (name != NULL && view_find(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN, user_id, name,
                                   c->a, &e, NULL) == CS_OK)
-        fields_wrong(&f, "name",
-                     ((const Cs__Config__Token *)e.message)->revoked
-                         ? "a token that was ended had the name '%s': take another, so that "
-                           "records stay clear"
-                         : "there is a token '%s' already: take another name",
-                     name);
+        json_fields_error(&f, "name",
+                          ((const Cs__Config__Token *)e.message)->revoked
+                              ? "a token that was ended had the name '%s': take another, so that "
+                                "records stay clear"
+                              : "there is a token '%s' already: take another name",
+                          name);
     read_texts(&f, "policies", &definition->policies);
     read_texts(&f, "networks", &definition->networks);
-    if (fields_good(&f) && apply_definition(c, definition, 0, &b, &sent))
+    if (json_fields_finish(&f) && apply_definition(c, definition, 0, &b, &sent))
         answer_secret(c, &b, name, user_id, sent);
 }
 
@@ -181,7 +181,7 @@ static void create_token(struct call *c)
 static bool load_token(struct call *c, struct view_entity *e, struct cs_org_token *definition)
 {
     struct cs_err err = {0};
-    struct building b;
+    struct entity_build b;
     if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN, c->route.request, false, c->a,
                  e, NULL) != CS_OK ||
         strcmp(e->organization, c->route.organization) != 0) {
@@ -189,9 +189,9 @@ static bool load_token(struct call *c, struct view_entity *e, struct cs_org_toke
         return false;
     }
     const struct cs_build_head head = {.kind = (int)e->kind, .id = e->id, .body = e->body};
-    err.rc = definition == NULL ? CS_NOMEM : building_begin(c, NULL, &b, &err);
+    err.rc = definition == NULL ? CS_NOMEM : entity_build_begin(c, NULL, &b, &err);
     if (err.rc == CS_OK)
-        err.rc = cs_build_words(&b.b, &head, definition, &err);
+        err.rc = cs_build_export(&b.b, &head, definition, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     return err.rc == CS_OK;
@@ -200,13 +200,13 @@ static bool load_token(struct call *c, struct view_entity *e, struct cs_org_toke
 /* Rotates the secret. The old one stays valid for overlapHours, so that clients can switch. */
 static void rotate_token(struct call *c)
 {
-    struct fields f = {.c = c};
-    struct building b;
+    struct json_fields f = {.c = c};
+    struct entity_build b;
     struct view_entity e;
     bool sent = false;
     struct cs_org_token *definition = cs_arena_alloc(c->a, sizeof(*definition));
-    const int64_t hours = fields_number(&f, "overlapHours", 0, MOST_HOURS, 24);
-    if (!fields_good(&f) || !load_token(c, &e, definition))
+    const int64_t hours = json_fields_number(&f, "overlapHours", 0, MOST_HOURS, 24);
+    if (!json_fields_finish(&f) || !load_token(c, &e, definition))
         return;
     const Cs__Config__Token *t = (const Cs__Config__Token *)e.message;
     if (t->revoked)
@@ -217,7 +217,7 @@ static void rotate_token(struct call *c)
 
 static void revoke(struct call *c)
 {
-    struct building b;
+    struct entity_build b;
     struct view_entity e;
     bool sent = false;
     struct cs_org_token *definition = cs_arena_alloc(c->a, sizeof(*definition));
@@ -232,7 +232,7 @@ static void revoke(struct call *c)
         answer_json(c, sent ? 200 : 202, json_object());
 }
 
-void tokens_end(struct call *c)
+void handle_tokens(struct call *c)
 {
     const char *method = http_method(c->http);
     if (c->route.id == ROUTE_TOKEN_RENEW)

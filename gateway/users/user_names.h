@@ -8,15 +8,15 @@
 #include <jansson.h>
 
 /* Returns the user's name, or else their slug, or else "". */
-const char *names_of(struct call *c, const char *user_id);
+const char *user_names_get(struct call *c, const char *user_id);
 /* Adds the user's "name", "slug" and "isCi" to the object 'j', and returns 'j'. Users choose their
  * own names, so a name is never sent without the slug. */
-json_t *names_add_user(struct call *c, json_t *j, const char *user_id);
+json_t *user_names_add(struct call *c, json_t *j, const char *user_id);
 /* Returns {"userId", "name", "slug", "isCi"}. */
-json_t *names_person(struct call *c, const char *user_id);
+json_t *user_names_json(struct call *c, const char *user_id);
 /* Like user_names_json, but "isCi" is what the user was when they submitted the request. */
-json_t *names_submitter(struct call *c, const Cs__Common__Principal *submitter);
+json_t *user_names_submitter(struct call *c, const Cs__Common__Principal *submitter);
 /* Returns "Name (slug)", for messages. */
-const char *names_label(struct call *c, const char *user_id);
+const char *user_names_label(struct call *c, const char *user_id);
 /* Decrypts a personal text. Returns "" if 't' is NULL or its author's key was deleted. */
-const char *names_text(struct call *c, const Cs__Common__SealedText *t);
+const char *user_names_decrypt(struct call *c, const Cs__Common__SealedText *t);

@@ -117,18 +117,18 @@ static bool apply_definition(struct call *c, const struct cs_org_user *definitio
                              struct view_entity *out, bool *sent)
 {
     struct cs_err err = {0};
-    struct building b;
+    struct entity_build b;
     struct changes *ch = changes_new(c);
     if (ch == NULL)
         return false;
-    err.rc = building_begin(c, ch, &b, &err);
+    err.rc = entity_build_begin(c, ch, &b, &err);
     if (err.rc == CS_OK)
         err.rc = cs_build_entity(&b.b, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_USER),
                                  c->route.organization, definition, &err);
     if (err.rc != CS_OK)
-        entity_refused(c, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_USER), definition, b.b.at,
-                       &err);
-    bool made = err.rc == CS_OK && changes_make(c, ch, sent);
+        entity_answer_error(c, cs_kind_of(CS__CONFIG__ENTITY_KIND__ENTITY_USER), definition, b.b.at,
+                            &err);
+    bool made = err.rc == CS_OK && changes_apply(c, ch, sent);
     json_decref(ch->errors);
     if (made && view_find(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->route.organization,
                           definition->slug, c->a, out, NULL) != CS_OK) {
@@ -138,11 +138,11 @@ static bool apply_definition(struct call *c, const struct cs_org_user *definitio
     return made;
 }
 
-static void read_roles(struct fields *f, struct cs_org_user *definition)
+static void read_roles(struct json_fields *f, struct cs_org_user *definition)
 {
     bool present = false;
     size_t n = 0;
-    char **roles = fields_texts(f, "roles", CS_ORG_MAX, &n, &present);
+    char **roles = json_fields_texts(f, "roles", CS_ORG_MAX, &n, &present);
     if (!present)
         return;
     definition->roles.n = 0;
@@ -153,10 +153,11 @@ static void read_roles(struct fields *f, struct cs_org_user *definition)
 static bool send_invitation(struct call *c, const Cs__Config__User *u, bool resets, int64_t *until)
 {
     struct cs_err err = {0};
-    const struct link_order o = {.user = u, .invitation = true, .resets_second_factor = resets};
+    const struct password_link_options o = {
+        .user = u, .invitation = true, .resets_second_factor = resets};
     err.rc = call_take_db(c, &err);
     if (err.rc == CS_OK)
-        err.rc = link_send(c, &o, until, &err);
+        err.rc = password_link_send(c, &o, until, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     else
@@ -177,13 +178,13 @@ static void answer_user(struct call *c, unsigned status, const struct view_entit
     json_t *j = describe(c, u, definition);
     json_object_set_new(j, "revision", json_integer((json_int_t)e->revision));
     put_invitation(c, u, j);
-    history_etag(c, e);
+    change_diff_set_etag(c, e);
     answer_json(c, status, j);
 }
 
 static void create_user(struct call *c)
 {
-    struct fields f = {.c = c};
+    struct json_fields f = {.c = c};
     struct view_entity e;
     int64_t until = 0;
     bool sent = false;
@@ -192,22 +193,22 @@ static void create_user(struct call *c)
         answer_later(c, "no memory");
         return;
     }
-    definition->slug = fields_text(&f, "slug", 100, true);
-    definition->name = fields_text(&f, "name", NAME, true);
-    definition->ci = fields_boolean(&f, "isCi", false);
-    definition->email = fields_text(&f, "email", ADDRESS, !definition->ci);
-    definition->responsible = fields_text(&f, "responsible", 100, definition->ci);
-    const bool invites = fields_boolean(&f, "invite", !definition->ci && c->g->vault != NULL);
+    definition->slug = json_fields_text(&f, "slug", 100, true);
+    definition->name = json_fields_text(&f, "name", NAME, true);
+    definition->ci = json_fields_boolean(&f, "isCi", false);
+    definition->email = json_fields_text(&f, "email", ADDRESS, !definition->ci);
+    definition->responsible = json_fields_text(&f, "responsible", 100, definition->ci);
+    const bool invites = json_fields_boolean(&f, "invite", !definition->ci && c->g->vault != NULL);
     read_roles(&f, definition);
     if (definition->slug != NULL && !cs_slug_valid(definition->slug))
-        fields_wrong(&f, "slug", "1 to 100 of a-z 0-9 . _ - are expected");
+        json_fields_error(&f, "slug", "1 to 100 of a-z 0-9 . _ - are expected");
     if (definition->slug != NULL &&
         view_find(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->route.organization,
                   definition->slug, c->a, &e, NULL) == CS_OK)
-        fields_wrong(&f, "slug", "there is a user '%s' already", definition->slug);
+        json_fields_error(&f, "slug", "there is a user '%s' already", definition->slug);
     if (invites && definition->ci)
-        fields_wrong(&f, "invite", "a CI user cannot sign in");
-    if (!fields_good(&f) || !apply_definition(c, definition, &e, &sent))
+        json_fields_error(&f, "invite", "a CI user cannot sign in");
+    if (!json_fields_finish(&f) || !apply_definition(c, definition, &e, &sent))
         return;
     if (!invites || send_invitation(c, (const Cs__Config__User *)e.message, false, &until))
         answer_user(c, 201, &e);
@@ -248,7 +249,7 @@ static void update_user(struct call *c, const struct view_entity *is)
 {
     const Cs__Config__User *u = (const Cs__Config__User *)is->message;
     struct cs_err err = {0};
-    struct fields f = {.c = c};
+    struct json_fields f = {.c = c};
     struct view_entity e;
     bool sent = false;
     struct cs_org_user *definition = cs_arena_alloc(c->a, sizeof(*definition));
@@ -257,21 +258,21 @@ static void update_user(struct call *c, const struct view_entity *is)
         answer_error(c, &err);
         return;
     }
-    const char *name = fields_text(&f, "name", NAME, false);
-    const char *email = fields_text(&f, "email", ADDRESS, false);
-    const char *responsible = fields_text(&f, "responsible", 100, false);
+    const char *name = json_fields_text(&f, "name", NAME, false);
+    const char *email = json_fields_text(&f, "email", ADDRESS, false);
+    const char *responsible = json_fields_text(&f, "responsible", 100, false);
     definition->name = name == NULL ? definition->name : name;
     definition->email = email == NULL ? definition->email : email;
     definition->responsible = responsible == NULL ? definition->responsible : responsible;
-    definition->disabled = fields_boolean(&f, "disabled", definition->disabled);
+    definition->disabled = json_fields_boolean(&f, "disabled", definition->disabled);
     read_roles(&f, definition);
     if (u->forgotten)
-        fields_wrong(&f, "disabled", "who is forgotten stays so");
-    const bool forgets = fields_boolean(&f, "forgotten", false);
+        json_fields_error(&f, "disabled", "who is forgotten stays so");
+    const bool forgets = json_fields_boolean(&f, "forgotten", false);
     if (forgets)
         erase_definition(definition);
-    if (!fields_good(&f) || (forgets && !check_owns_no_ci_user(c, u->id)) ||
-        !history_matches(c, is) || !apply_definition(c, definition, &e, &sent))
+    if (!json_fields_finish(&f) || (forgets && !check_owns_no_ci_user(c, u->id)) ||
+        !change_diff_check_if_match(c, is) || !apply_definition(c, definition, &e, &sent))
         return;
     if ((definition->disabled || definition->forgotten) && c->g->vault != NULL)
         cs_ignore(session_close_all(c, u->id, NULL, NULL),
@@ -282,14 +283,14 @@ static void update_user(struct call *c, const struct view_entity *is)
 static void withdraw(struct call *c, const Cs__Config__User *u)
 {
     struct cs_err err = {0};
-    const char *why = permits_refuse_person(c, u);
+    const char *why = change_permissions_check_user(c, u);
     if (why != NULL) {
         answer_problem(c, 403, "not_allowed", NULL, "%s", why);
         return;
     }
     err.rc = call_take_db(c, &err);
     if (err.rc == CS_OK && c->g->vault != NULL)
-        err.rc = link_withdraw(c, u->id, &err);
+        err.rc = password_link_revoke(c, u->id, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return;
@@ -300,11 +301,11 @@ static void withdraw(struct call *c, const Cs__Config__User *u)
 
 static void invite(struct call *c, const Cs__Config__User *u)
 {
-    struct fields f = {.c = c};
+    struct json_fields f = {.c = c};
     int64_t until = 0;
-    const char *why = permits_refuse_person(c, u);
-    const bool resets = fields_boolean(&f, "resetSecondFactor", false);
-    if (!fields_good(&f))
+    const char *why = change_permissions_check_user(c, u);
+    const bool resets = json_fields_boolean(&f, "resetSecondFactor", false);
+    if (!json_fields_finish(&f))
         return;
     if (why != NULL)
         answer_problem(c, 403, "not_allowed", NULL, "%s", why);
@@ -318,7 +319,7 @@ static void invite(struct call *c, const Cs__Config__User *u)
         answer_json(c, 202, json_pack("{s:o}", "invitedUntil", answer_time(until)));
 }
 
-void users_end(struct call *c)
+void handle_users(struct call *c)
 {
     const struct subject nothing = {0};
     struct view_entity e;

@@ -61,13 +61,13 @@ void audit_backdate_event(struct audit_backdate *b, const struct audit_place *wh
         check_signer(b, where, e, m->signatures[i]->key_id, cs_trust_administrator_key);
 }
 
-void audit_backdate_state(struct audit_backdate *b, struct audit_state *s)
+void audit_backdate_state(struct audit_backdate *b, struct audit_resume_file *s)
 {
     uint64_t place = b->published == NULL ? 0 : (uint64_t)(b->published - b->trust->versions) + 1;
-    audit_state_bytes(s, &place, sizeof(place));
-    audit_state_bytes(s, &b->leaf, sizeof(b->leaf));
+    audit_resume_file_bytes(s, &place, sizeof(place));
+    audit_resume_file_bytes(s, &b->leaf, sizeof(b->leaf));
     if (place > b->trust->n)
-        audit_state_fail(s);
+        audit_resume_file_fail(s);
     else
         b->published = place == 0 ? NULL : &b->trust->versions[place - 1];
 }

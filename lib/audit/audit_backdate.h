@@ -24,4 +24,4 @@ void audit_backdate_event(struct audit_backdate *b, const struct audit_place *wh
 
 /* Saves the state for a later audit, or restores it. The registries must be loaded before
  * restoring. */
-void audit_backdate_state(struct audit_backdate *b, struct audit_state *s);
+void audit_backdate_state(struct audit_backdate *b, struct audit_resume_file *s);

@@ -29,7 +29,7 @@ enum cs_rc audit_chain_init(struct audit_chain *c, struct audit_report *report,
                             struct cs_err *err)
 {
     *c = (struct audit_chain){
-        .report = report, .source = source, .trust = trust, .events = audit_ledger_new()};
+        .report = report, .source = source, .trust = trust, .events = audit_disk_sort_new()};
     if (c->events == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(audit_policies_init(&c->policies, report, trust, err));
@@ -41,7 +41,7 @@ enum cs_rc audit_chain_init(struct audit_chain *c, struct audit_report *report,
 
 void audit_chain_done(struct audit_chain *c)
 {
-    audit_ledger_free(c->events);
+    audit_disk_sort_free(c->events);
     audit_policies_done(&c->policies);
     audit_frozen_done(&c->frozen);
     audit_table_free(c->announced);
@@ -105,7 +105,7 @@ static enum cs_rc note_seen(struct audit_chain *c, const struct audit_place *whe
 {
     struct audit_mark m = {.kind = SEEN, .at_ms = e->header->occurred_at_ms};
     cs_sha256(e->payload.ptr, e->payload.len, m.key);
-    return audit_ledger_add(c->events, &m, where, err);
+    return audit_disk_sort_add(c->events, &m, where, err);
 }
 
 struct needed {
@@ -124,7 +124,7 @@ struct audit_weighed {
     const char *policy;
     uint64_t revision;
     int64_t authorized_ms;
-    struct audit_under under;
+    struct audit_use_scope under;
     struct audit_key_use key_use;
 };
 
@@ -257,7 +257,7 @@ struct basis {
     struct cs_bytes manifest;
 };
 
-static void describe(const struct cs_authorized *a, struct audit_under *out)
+static void describe(const struct cs_authorized *a, struct audit_use_scope *out)
 {
     const struct cs_bytes key = cs_authorized_key_spki_sha256(a);
     cs_str_cut(out->request, sizeof(out->request), cs_authorized_request_id(a));
@@ -334,7 +334,7 @@ static enum cs_rc describe_key_use(const struct basis *b, const struct cs_author
 }
 
 /* CS_DENIED: the chain does not hold. */
-static enum cs_rc verify_chain(const struct audit_chain *c, const struct audit_hand *hand,
+static enum cs_rc verify_chain(const struct audit_chain *c, const struct audit_thread_context *hand,
                                struct basis *b, struct audit_weighed *w, struct cs_arena *keep,
                                struct cs_err *err)
 {
@@ -362,7 +362,7 @@ static enum cs_rc verify_chain(const struct audit_chain *c, const struct audit_h
     return need_all(w, b->unpacked, a, keep, err);
 }
 
-static enum cs_rc weigh(const struct audit_chain *c, const struct audit_hand *hand,
+static enum cs_rc weigh(const struct audit_chain *c, const struct audit_thread_context *hand,
                         const struct basis *of, struct audit_weighed *w, struct cs_arena *keep,
                         struct cs_err *err)
 {
@@ -378,7 +378,8 @@ static struct cs_err no_memory = {.rc = CS_NOMEM, .msg = "no memory"};
 static const struct audit_weighed unweighed = {.rc = CS_NOMEM, .why = &no_memory};
 
 /* NULL without memory. */
-static struct audit_weighed *weigh_job(const struct audit_chain *c, const struct audit_hand *hand,
+static struct audit_weighed *weigh_job(const struct audit_chain *c,
+                                       const struct audit_thread_context *hand,
                                        const struct basis *b, struct cs_arena *keep)
 {
     struct cs_err why = {0};
@@ -392,7 +393,7 @@ static struct audit_weighed *weigh_job(const struct audit_chain *c, const struct
 }
 
 const struct audit_weighed *audit_chain_weigh(const struct audit_chain *c,
-                                              const struct audit_hand *hand,
+                                              const struct audit_thread_context *hand,
                                               const struct cs_event *e, struct cs_arena *keep)
 {
     struct cs_use use;
@@ -417,7 +418,7 @@ static void refused_finding(struct audit_chain *c, const struct audit_place *whe
 {
     const struct cs_err *why = w->why;
     if (w->rc == CS_NOT_FOUND && c->recovered != NULL && why->details[0] != '\0' &&
-        audit_recovered_missing(c->recovered, where, why->details, NULL) == CS_OK)
+        audit_declared_loss_missing(c->recovered, where, why->details, NULL) == CS_OK)
         return; /* the log may still declare it lost */
     if (w->rc == CS_NOT_FOUND)
         audit_finding(c->report, AUDIT_INCOMPLETE, where, "audit.evidence_missing",
@@ -446,7 +447,7 @@ static enum cs_rc take_use(struct audit_chain *c, const struct audit_place *wher
         struct audit_mark m = {
             .kind = NEEDED, .at_ms = e->header->occurred_at_ms, .detail = w->needed[i].type};
         memcpy(m.key, w->needed[i].sha256, sizeof(m.key));
-        CS_TRY(audit_ledger_add(c->events, &m, where, err));
+        CS_TRY(audit_disk_sort_add(c->events, &m, where, err));
     }
     if (w->rc != CS_OK) {
         refused_finding(c, where, w);
@@ -457,9 +458,9 @@ static enum cs_rc take_use(struct audit_chain *c, const struct audit_place *wher
     c->verified++;
     if (c->ownership != NULL)
         CS_TRY(audit_ownership_use(c->ownership, where, &w->key_use, err));
-    const struct audit_rest r = {
+    const struct audit_authorization r = {
         .where = where, .policy = w->policy, .revision = w->revision, .at_ms = w->authorized_ms};
-    CS_TRY(audit_policies_rest(&c->policies, &r, err));
+    CS_TRY(audit_policies_add_authorization(&c->policies, &r, err));
     CS_TRY(audit_released_announce(c->announced, e, &w->under, err));
     return audit_frozen_use(&c->frozen, where, &w->under, e->header->occurred_at_ms, err);
 }
@@ -485,7 +486,7 @@ enum cs_rc audit_chain_take(struct audit_chain *c, const struct audit_place *whe
 enum cs_rc audit_chain_event(struct audit_chain *c, const struct audit_place *where,
                              const struct cs_event *e, struct cs_arena *a, struct cs_err *err)
 {
-    const struct audit_hand hand = {.source = c->source, .scratch = a};
+    const struct audit_thread_context hand = {.source = c->source, .scratch = a};
     return audit_chain_take(c, where, e, audit_chain_weigh(c, &hand, e, a), err);
 }
 
@@ -505,10 +506,10 @@ static void judge_missing(struct ending *e)
         c->pending++;
         return;
     }
-    const struct audit_place where = audit_ledger_place(c->events, &e->need);
+    const struct audit_place where = audit_disk_sort_place(c->events, &e->need);
     const char *type = e->need.detail < N_TYPES ? evidence_types[e->need.detail] : "record";
     if (CS_GUARD("audit-evidence-logged") &&
-        (c->recovered == NULL || !audit_recovered_event(c->recovered, type)))
+        (c->recovered == NULL || !audit_declared_loss_explain_event(c->recovered, type)))
         audit_finding(c->report, AUDIT_INCOMPLETE, &where, "audit.event_not_logged",
                       "this use rests on a %s that is not in the log", type);
 }
@@ -526,9 +527,9 @@ static void judge_event(void *ctx, const struct audit_mark *m, bool last)
     if (e->needed && !e->seen)
         judge_missing(e);
     if (e->seen)
-        audit_ledger_close(e->c->events, m);
+        audit_disk_sort_close(e->c->events, m);
     else
-        audit_ledger_keep(e->c->events, &e->need);
+        audit_disk_sort_keep(e->c->events, &e->need);
     e->seen = false;
     e->needed = false;
 }
@@ -536,7 +537,7 @@ static void judge_event(void *ctx, const struct audit_mark *m, bool last)
 enum cs_rc audit_chain_end(struct audit_chain *c, int64_t settled_ms, struct cs_err *err)
 {
     struct ending e = {.c = c, .settled_ms = settled_ms};
-    CS_TRY(audit_ledger_each(c->events, judge_event, &e, err));
+    CS_TRY(audit_disk_sort_each(c->events, judge_event, &e, err));
     audit_policies_end(&c->policies);
     audit_frozen_end(&c->frozen, settled_ms);
     audit_fact(c->report, "chains", "%llu uses of keys, each allowed by the evidence then in force",
@@ -551,14 +552,14 @@ enum cs_rc audit_chain_end(struct audit_chain *c, int64_t settled_ms, struct cs_
 
 void audit_chain_remember(struct audit_chain *c)
 {
-    audit_ledger_remember(c->events);
+    audit_disk_sort_enable_resume(c->events);
 }
 
-void audit_chain_state(struct audit_chain *c, struct audit_state *s)
+void audit_chain_state(struct audit_chain *c, struct audit_resume_file *s)
 {
-    audit_state_bytes(s, &c->verified, sizeof(c->verified));
+    audit_resume_file_bytes(s, &c->verified, sizeof(c->verified));
     audit_policies_state(&c->policies, s);
     audit_frozen_state(&c->frozen, s);
-    audit_state_table(s, c->announced);
-    audit_ledger_state(c->events, s, SEEN);
+    audit_resume_file_table(s, c->announced);
+    audit_disk_sort_state(c->events, s, SEEN);
 }

@@ -14,12 +14,12 @@ struct audit_chain {
     struct audit_report *report;
     struct cs_log_source *source;
     const struct audit_trust *trust;
-    struct audit_ledger *events; /* payload digests: seen in the log, needed by a use */
+    struct audit_disk_sort *events; /* payload digests: seen in the log, needed by a use */
     struct audit_policies policies;
     struct audit_frozen frozen;
-    struct audit_table *announced;     /* see audit_released.h */
-    struct audit_recovered *recovered; /* what is declared lost; NULL: nothing is */
-    const char *request;               /* the only one whose uses are judged; NULL: all */
+    struct audit_table *announced;         /* see audit_released.h */
+    struct audit_declared_loss *recovered; /* what is declared lost; NULL: nothing is */
+    const char *request;                   /* the only one whose uses are judged; NULL: all */
     uint64_t verified;
     uint64_t pending;
     struct audit_ownership *ownership; /* NULL: the input has no ownership records (a proof file) */
@@ -38,7 +38,7 @@ struct audit_weighed;
 /* NULL when the event is no use of a key. The result lies in 'keep'. Several threads may ask at
  * once, each with a hand and an arena of its own. */
 const struct audit_weighed *audit_chain_weigh(const struct audit_chain *c,
-                                              const struct audit_hand *hand,
+                                              const struct audit_thread_context *hand,
                                               const struct cs_event *e, struct cs_arena *keep);
 /* Every event that opened, in the log's order, with what weighing it said. CS_RETRY when the log
  * did not answer. */
@@ -55,7 +55,7 @@ enum cs_rc audit_chain_end(struct audit_chain *c, int64_t settled_ms,
 
 /* As audit_uses_remember and audit_uses_state. */
 void audit_chain_remember(struct audit_chain *c);
-void audit_chain_state(struct audit_chain *c, struct audit_state *s);
+void audit_chain_state(struct audit_chain *c, struct audit_resume_file *s);
 
 /* Reads bundles/HEX and checks its digest. CS_NOT_FOUND, CS_INVALID ("audit.blob_differs"),
  * CS_RETRY. */

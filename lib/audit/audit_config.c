@@ -55,7 +55,7 @@ const char *audit_config_text(const struct audit_revision *r, const char *field)
                : *(char *const *)(const void *)(base + f->offset);
 }
 
-const char *audit_config_called(const struct audit_config *c, const char *id)
+const char *audit_config_slug(const struct audit_config *c, const char *id)
 {
     const char *name = json_string_value(json_object_get(c->names, id));
     return name != NULL ? name : id;
@@ -63,8 +63,8 @@ const char *audit_config_called(const struct audit_config *c, const char *id)
 
 /* A freeze identifies a key only by its digest, so return the key's certificate, which has a
  * name. */
-const struct audit_revision *audit_config_stopped(const struct audit_config *c,
-                                                  const struct audit_revision *r)
+const struct audit_revision *audit_config_freeze_target(const struct audit_config *c,
+                                                        const struct audit_revision *r)
 {
     const char *target = audit_config_text(r, "target");
     for (size_t i = *target == '\0' ? 0 : c->n; i > 0; i--) {
@@ -89,10 +89,10 @@ static void plain_name(const struct audit_config *c, const struct audit_revision
                        char out[AUDIT_CONFIG_NAME])
 {
     const char *parent = kinds[kind_of(r)].parent;
-    const char *own = audit_config_called(c, r->change->entity_id);
+    const char *own = audit_config_slug(c, r->change->entity_id);
     if (parent != NULL && r->body != NULL)
         snprintf(out, AUDIT_CONFIG_NAME, "%.120s/%.120s",
-                 audit_config_called(c, audit_config_text(r, parent)), own);
+                 audit_config_slug(c, audit_config_text(r, parent)), own);
     else
         snprintf(out, AUDIT_CONFIG_NAME, "%.240s", own);
 }
@@ -101,11 +101,11 @@ void audit_config_name(const struct audit_config *c, const struct audit_revision
                        char out[AUDIT_CONFIG_NAME])
 {
     const char *target = audit_config_text(r, "target");
-    const struct audit_revision *stopped = audit_config_stopped(c, r);
+    const struct audit_revision *stopped = audit_config_freeze_target(c, r);
     char name[AUDIT_CONFIG_NAME];
     if (r->change == NULL) {
         snprintf(out, AUDIT_CONFIG_NAME, "%.240s",
-                 r->registry.len > 0 ? "registry" : audit_config_called(c, r->key));
+                 r->registry.len > 0 ? "registry" : audit_config_slug(c, r->key));
     } else if (*target != '\0') {
         snprintf(name, sizeof(name), "%.100s", target);
         if (stopped != NULL)
@@ -124,7 +124,8 @@ const char *audit_config_id(const struct audit_revision *r)
     return r->change == NULL ? "registry" : r->change->entity_id;
 }
 
-bool audit_config_is(const struct audit_config *c, const struct audit_revision *r, const char *text)
+bool audit_config_matches(const struct audit_config *c, const struct audit_revision *r,
+                          const char *text)
 {
     char name[AUDIT_CONFIG_NAME];
     if (r->doubt != NULL)
@@ -147,12 +148,12 @@ enum cs_rc audit_config_init(struct audit_config *c, struct cs_err *err)
     *c = (struct audit_config){.names = json_object()};
     if (c->names == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    return audit_kept_init(&c->kept, err);
+    return audit_leaf_cache_init(&c->kept, err);
 }
 
 void audit_config_done(struct audit_config *c)
 {
-    audit_kept_done(&c->kept);
+    audit_leaf_cache_done(&c->kept);
     cs_free(c->revisions);
     json_decref(c->names);
     c->names = NULL;
@@ -160,7 +161,8 @@ void audit_config_done(struct audit_config *c)
 }
 
 /* cs.config has one partition and unlimited retention, so its offsets start at 0. */
-enum cs_rc audit_config_take(struct audit_config *c, const struct audit_leaf *l, struct cs_err *err)
+enum cs_rc audit_config_add_leaf(struct audit_config *c, const struct audit_leaf *l,
+                                 struct cs_err *err)
 {
     if (l->entry == NULL || strcmp(l->entry->topic, "cs.config") != 0)
         return CS_OK;
@@ -169,7 +171,7 @@ enum cs_rc audit_config_take(struct audit_config *c, const struct audit_leaf *l,
         c->missing_offset = c->next;
     }
     c->next = l->place.offset + 1;
-    return audit_keep(&c->kept, l, err);
+    return audit_leaf_cache_add(&c->kept, l, err);
 }
 
 static void fill_revision(struct audit_config *c, struct audit_revision *r,
@@ -223,7 +225,7 @@ static const char *key_of(const struct audit_config *c, const Cs__Audit__LogEntr
     return key == NULL || !cs_utf8_valid(key, strlen(key)) ? "?" : key;
 }
 
-static enum cs_rc open_one(struct opening *o, const struct audit_kept_leaf *l, struct cs_err *err)
+static enum cs_rc open_one(struct opening *o, const struct audit_cached_leaf *l, struct cs_err *err)
 {
     struct audit_config *c = o->c;
     struct cs_event e;
@@ -288,15 +290,15 @@ enum cs_rc audit_config_open(struct audit_config *c, const struct audit_trust *t
 
 static enum cs_rc collect_leaf(void *self, const struct audit_leaf *l, struct cs_err *err)
 {
-    return audit_config_take(self, l, err);
+    return audit_config_add_leaf(self, l, err);
 }
 
 static enum cs_rc by_index(const struct audit_question *q, struct audit_opened *o,
                            struct audit_config *c, struct cs_err *err)
 {
-    CS_AUTO(audit_pick) p = NULL;
-    CS_TRY(audit_pick_open(q, o, &p, err));
-    CS_TRY(audit_pick(p, "cs.config", c, collect_leaf, err));
+    CS_AUTO(audit_index_read) p = NULL;
+    CS_TRY(audit_index_read_open(q, o, &p, err));
+    CS_TRY(audit_index_read(p, "cs.config", c, collect_leaf, err));
     if (c->missing)
         return cs_err_set(err, CS_NOT_FOUND, "the log's index leaves something out");
     CS_TRY(audit_config_open(c, &o->trust, err));
@@ -336,7 +338,7 @@ enum cs_rc audit_config_read(const struct audit_question *q, bool whole,
     if (!whole && by_index(q, o, c, &why) == CS_OK)
         return CS_OK;
     if (!whole) {
-        audit_pick_gave_up(o, why.msg);
+        audit_index_read_print_fallback(o, why.msg);
         audit_opened_done(o);
         audit_config_done(c);
         CS_TRY(audit_config_init(c, err));

@@ -33,7 +33,7 @@ struct audit_revision {
 
 /* All revisions. 'doubtful' is the number of records that failed verification. */
 struct audit_config {
-    struct audit_kept kept;
+    struct audit_leaf_cache kept;
     const struct audit_trust *trust; /* borrowed */
     struct audit_revision *revisions;
     size_t n;
@@ -49,8 +49,8 @@ enum cs_rc audit_config_init(struct audit_config *c, struct cs_err *err) CS_MUST
 /* Frees the configuration's contents. */
 void audit_config_done(struct audit_config *c);
 /* Copies the leaf if it belongs to cs.config, and ignores it otherwise. */
-enum cs_rc audit_config_take(struct audit_config *c, const struct audit_leaf *l,
-                             struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc audit_config_add_leaf(struct audit_config *c, const struct audit_leaf *l,
+                                 struct cs_err *err) CS_MUST_CHECK;
 /* Verifies the collected records with the newest registry and fills 'revisions'. Call it after
  * the last leaf. 'trust' is borrowed. Returns CS_NOT_FOUND ("audit.no_registry") if 'trust' has
  * no registry. */
@@ -69,16 +69,16 @@ const char *audit_config_kind(const struct audit_revision *r);
 const char *audit_config_id(const struct audit_revision *r);
 /* Returns whether 'text' is the entity's id, its name, its slug in this revision, or its path.
  * The comparison ignores case. */
-bool audit_config_is(const struct audit_config *c, const struct audit_revision *r,
-                     const char *text);
+bool audit_config_matches(const struct audit_config *c, const struct audit_revision *r,
+                          const char *text);
 /* Writes the entity's display name: "project/policy", "user/token" or a slug. */
 void audit_config_name(const struct audit_config *c, const struct audit_revision *r,
                        char out[AUDIT_CONFIG_NAME]);
 /* Returns the newest revision of the entity that the freeze 'r' applies to, or NULL if 'r' is
  * not a freeze or its target is unknown. */
-const struct audit_revision *audit_config_stopped(const struct audit_config *c,
-                                                  const struct audit_revision *r);
+const struct audit_revision *audit_config_freeze_target(const struct audit_config *c,
+                                                        const struct audit_revision *r);
 /* Returns the slug for 'id', or 'id' itself if it is unknown. The string is borrowed. */
-const char *audit_config_called(const struct audit_config *c, const char *id);
+const char *audit_config_slug(const struct audit_config *c, const char *id);
 /* Returns a text field of the revision's body, or "" if it has none. The string is borrowed. */
 const char *audit_config_text(const struct audit_revision *r, const char *field);

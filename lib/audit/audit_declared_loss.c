@@ -20,22 +20,22 @@
 enum { IN_WORDS = 12, WORDS = 400 };
 
 struct lost_range {
-    struct cs_recovered where;
+    struct cs_declared_loss where;
     int64_t numbers; /* how many more missing event numbers it can explain */
     int64_t events;
 };
 
-enum cs_rc audit_recovered_init(struct audit_recovered *r, struct audit_report *report,
-                                struct cs_err *err)
+enum cs_rc audit_declared_loss_init(struct audit_declared_loss *r, struct audit_report *report,
+                                    struct cs_err *err)
 {
-    *r = (struct audit_recovered){.report = report,
-                                  .declared = audit_table_new(1),
-                                  .missing = audit_table_new(sizeof(struct audit_kept_place))};
+    *r = (struct audit_declared_loss){.report = report,
+                                      .declared = audit_table_new(1),
+                                      .missing = audit_table_new(sizeof(struct audit_kept_place))};
     return r->declared != NULL && r->missing != NULL ? CS_OK
                                                      : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-void audit_recovered_done(struct audit_recovered *r)
+void audit_declared_loss_done(struct audit_declared_loss *r)
 {
     cs_free(r->ranges);
     cs_free(r->padding);
@@ -43,8 +43,8 @@ void audit_recovered_done(struct audit_recovered *r)
     audit_table_free(r->missing);
 }
 
-enum cs_rc audit_recovered_padding(struct audit_recovered *r, const struct audit_leaf *l, bool *is,
-                                   struct cs_err *err)
+enum cs_rc audit_declared_loss_padding(struct audit_declared_loss *r, const struct audit_leaf *l,
+                                       bool *is, struct cs_err *err)
 {
     const Cs__Audit__LogEntry *e = l->entry;
     *is = e->value_sha256.len == 0 &&
@@ -59,8 +59,9 @@ enum cs_rc audit_recovered_padding(struct audit_recovered *r, const struct audit
     return CS_OK;
 }
 
-enum cs_rc audit_recovered_missing(struct audit_recovered *r, const struct audit_place *where,
-                                   const char *sha256, struct cs_err *err)
+enum cs_rc audit_declared_loss_missing(struct audit_declared_loss *r,
+                                       const struct audit_place *where, const char *sha256,
+                                       struct cs_err *err)
 {
     struct audit_kept_place *p = audit_table_add(r->missing, sha256, strlen(sha256), NULL);
     if (p == NULL)
@@ -69,7 +70,8 @@ enum cs_rc audit_recovered_missing(struct audit_recovered *r, const struct audit
     return CS_OK;
 }
 
-static bool revocation_is_logged(const struct audit_recovered *r, const struct cs_trust_key *signer)
+static bool revocation_is_logged(const struct audit_declared_loss *r,
+                                 const struct cs_trust_key *signer)
 {
     const struct audit_version *published = r->backdate == NULL ? NULL : r->backdate->published;
     struct cs_trust_key k;
@@ -84,8 +86,8 @@ static bool revocation_is_logged(const struct audit_recovered *r, const struct c
 /* Returns the text of a note that an auditor's key signed while it was valid. A thief can forge the
  * time, but not the place in the log: the note must also precede the registry that revokes the key.
  */
-static enum cs_rc open_note(const struct audit_recovered *r, struct cs_bytes note, int64_t at_ms,
-                            struct cs_bytes *text, struct cs_err *err)
+static enum cs_rc open_note(const struct audit_declared_loss *r, struct cs_bytes note,
+                            int64_t at_ms, struct cs_bytes *text, struct cs_err *err)
 {
     struct cs_bytes lines;
     struct cs_trust_key signer = {.role = CS_ROLE_NONE};
@@ -102,14 +104,14 @@ static enum cs_rc open_note(const struct audit_recovered *r, struct cs_bytes not
                        "the auditor's key that signed it had been revoked");
 }
 
-static bool covers(const struct cs_recovered *k, const char *topic, int partition, int64_t first,
-                   int64_t last)
+static bool covers(const struct cs_declared_loss *k, const char *topic, int partition,
+                   int64_t first, int64_t last)
 {
     return k->partition == partition && strcmp(k->topic, topic) == 0 && k->first <= first &&
            last <= k->last;
 }
 
-static bool is_declared(const struct audit_recovered *r, const char *topic, int partition,
+static bool is_declared(const struct audit_declared_loss *r, const char *topic, int partition,
                         int64_t first, int64_t last)
 {
     for (size_t i = 0; i < r->n_ranges; i++) {
@@ -120,14 +122,14 @@ static bool is_declared(const struct audit_recovered *r, const char *topic, int 
 }
 
 /* Skips known ranges, because an interrupted recovery declares some of them again. */
-static enum cs_rc declare_offsets(struct audit_recovered *r, struct cs_bytes text,
+static enum cs_rc declare_offsets(struct audit_declared_loss *r, struct cs_bytes text,
                                   struct cs_err *err)
 {
-    CS_TRY(cs_recovered_begin(&text, err));
+    CS_TRY(cs_declared_loss_begin(&text, err));
     while (text.len > 0) {
         struct lost_range fresh = {0};
-        const struct cs_recovered *w = &fresh.where;
-        CS_TRY(cs_recovered_next(&text, &fresh.where, err));
+        const struct cs_declared_loss *w = &fresh.where;
+        CS_TRY(cs_declared_loss_next(&text, &fresh.where, err));
         if (is_declared(r, w->topic, w->partition, w->first, w->last))
             continue;
         struct lost_range *grown = cs_realloc(r->ranges, r->n_ranges + 1, sizeof(*grown));
@@ -139,39 +141,39 @@ static enum cs_rc declare_offsets(struct audit_recovered *r, struct cs_bytes tex
     return CS_OK;
 }
 
-static enum cs_rc declare_evidence(struct audit_recovered *r, struct cs_bytes text,
+static enum cs_rc declare_evidence(struct audit_declared_loss *r, struct cs_bytes text,
                                    struct cs_err *err)
 {
-    CS_TRY(cs_missing_begin(&text, err));
+    CS_TRY(cs_lost_evidence_begin(&text, err));
     while (text.len > 0) {
-        struct cs_missing m;
-        CS_TRY(cs_missing_next(&text, &m, err));
+        struct cs_lost_evidence m;
+        CS_TRY(cs_lost_evidence_next(&text, &m, err));
         if (audit_table_add(r->declared, m.sha256, strlen(m.sha256), NULL) == NULL)
             return cs_err_set(err, CS_NOMEM, "no memory");
     }
     return CS_OK;
 }
 
-enum cs_rc audit_recovered_declare(struct audit_recovered *r, const char *code,
-                                   struct cs_bytes note, int64_t at_ms, struct cs_err *err)
+enum cs_rc audit_declared_loss_declare(struct audit_declared_loss *r, const char *code,
+                                       struct cs_bytes note, int64_t at_ms, struct cs_err *err)
 {
     struct cs_bytes text;
     CS_TRY(open_note(r, note, at_ms, &text, err));
-    if (strcmp(code, CS_MISSING) == 0)
+    if (strcmp(code, CS_LOST_EVIDENCE) == 0)
         return declare_evidence(r, text, err);
     r->at_ms = at_ms > r->at_ms ? at_ms : r->at_ms;
     return declare_offsets(r, text, err);
 }
 
-void audit_recovered_settle(struct audit_recovered *r)
+void audit_declared_loss_settle(struct audit_declared_loss *r)
 {
     for (size_t i = 0; i < r->n_ranges; i++)
         r->ranges[i].numbers = r->ranges[i].events =
             r->ranges[i].where.last - r->ranges[i].where.first + 1;
 }
 
-bool audit_recovered_number(struct audit_recovered *r, const struct audit_place *before,
-                            int64_t first)
+bool audit_declared_loss_explain_number(struct audit_declared_loss *r,
+                                        const struct audit_place *before, int64_t first)
 {
     for (size_t i = 0; i < r->n_ranges; i++) {
         struct lost_range *l = &r->ranges[i];
@@ -184,7 +186,7 @@ bool audit_recovered_number(struct audit_recovered *r, const struct audit_place 
     return false;
 }
 
-bool audit_recovered_event(struct audit_recovered *r, const char *type)
+bool audit_declared_loss_explain_event(struct audit_declared_loss *r, const char *type)
 {
     const struct cs_event_type *t = cs_event_type_find(type);
     for (size_t i = 0; t != NULL && i < r->n_ranges; i++) {
@@ -197,7 +199,7 @@ bool audit_recovered_event(struct audit_recovered *r, const char *type)
     return false;
 }
 
-static void report_lost_offsets(const struct audit_recovered *r)
+static void report_lost_offsets(const struct audit_declared_loss *r)
 {
     char when[32] = "";
     struct tm tm;
@@ -205,7 +207,7 @@ static void report_lost_offsets(const struct audit_recovered *r)
     const time_t at = (time_t)(r->at_ms / 1000);
     CS_AUTO_BUF words = CS_BUF_INIT(WORDS * IN_WORDS);
     for (size_t i = 0; i < r->n_ranges; i++) {
-        const struct cs_recovered *k = &r->ranges[i].where;
+        const struct cs_declared_loss *k = &r->ranges[i].where;
         records += k->last - k->first + 1;
         if (i < IN_WORDS)
             cs_ignore(cs_buf_addf(&words, NULL, "%s%s/%d %lld to %lld", i == 0 ? "" : ", ",
@@ -223,7 +225,7 @@ static void report_lost_offsets(const struct audit_recovered *r)
 }
 
 struct evidence_check {
-    const struct audit_recovered *r;
+    const struct audit_declared_loss *r;
     size_t named; /* evidence that is both declared lost and missing */
 };
 
@@ -239,7 +241,7 @@ static void check_missing_evidence(void *ctx, const void *key, size_t len, void 
                       (const char *)key);
 }
 
-void audit_recovered_end(struct audit_recovered *r)
+void audit_declared_loss_end(struct audit_declared_loss *r)
 {
     struct evidence_check j = {.r = r};
     for (size_t i = 0; i < r->n_padding; i++) {
@@ -262,30 +264,30 @@ void audit_recovered_end(struct audit_recovered *r)
 
 /* --- resuming in a later audit ---------------------------------------------------------------- */
 
-static void *transfer_array(struct audit_state *s, void *old, size_t *n, size_t size)
+static void *transfer_array(struct audit_resume_file *s, void *old, size_t *n, size_t size)
 {
     uint64_t count = *n;
-    audit_state_bytes(s, &count, sizeof(count));
-    if (audit_state_reads(s)) {
+    audit_resume_file_bytes(s, &count, sizeof(count));
+    if (audit_resume_file_is_reading(s)) {
         old = count < SIZE_MAX / size ? cs_calloc(count + 1, size) : NULL;
-        if (old == NULL || audit_state_failed(s)) {
+        if (old == NULL || audit_resume_file_failed(s)) {
             cs_free(old);
-            audit_state_fail(s);
+            audit_resume_file_fail(s);
             *n = 0;
             return NULL;
         }
     }
     *n = count;
     if (count > 0)
-        audit_state_bytes(s, old, count * size);
+        audit_resume_file_bytes(s, old, count * size);
     return old;
 }
 
-void audit_recovered_state(struct audit_recovered *r, struct audit_state *s)
+void audit_declared_loss_state(struct audit_declared_loss *r, struct audit_resume_file *s)
 {
-    audit_state_bytes(s, &r->at_ms, sizeof(r->at_ms));
+    audit_resume_file_bytes(s, &r->at_ms, sizeof(r->at_ms));
     r->ranges = transfer_array(s, r->ranges, &r->n_ranges, sizeof(*r->ranges));
     r->padding = transfer_array(s, r->padding, &r->n_padding, sizeof(*r->padding));
-    audit_state_table(s, r->declared);
-    audit_state_table(s, r->missing);
+    audit_resume_file_table(s, r->declared);
+    audit_resume_file_table(s, r->missing);
 }

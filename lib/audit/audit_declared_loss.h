@@ -13,7 +13,7 @@ struct audit_backdate;
 struct lost_range;
 
 /* The declarations and the gaps seen so far. */
-struct audit_recovered {
+struct audit_declared_loss {
     struct audit_report *report;
     /* Supplies the auditors' keys; borrowed; set it before the first leaf. */
     const struct cs_trust *trust;
@@ -29,36 +29,37 @@ struct audit_recovered {
 };
 
 /* Initializes the tracker. 'report' is borrowed. Returns CS_NOMEM without memory. */
-enum cs_rc audit_recovered_init(struct audit_recovered *r, struct audit_report *report,
-                                struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc audit_declared_loss_init(struct audit_declared_loss *r, struct audit_report *report,
+                                    struct cs_err *err) CS_MUST_CHECK;
 /* Frees the tracker's contents. */
-void audit_recovered_done(struct audit_recovered *r);
+void audit_declared_loss_done(struct audit_declared_loss *r);
 
 /* Sets *is to whether the leaf is padding, and records padding for the final check. */
-enum cs_rc audit_recovered_padding(struct audit_recovered *r, const struct audit_leaf *l, bool *is,
-                                   struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc audit_declared_loss_padding(struct audit_declared_loss *r, const struct audit_leaf *l,
+                                       bool *is, struct cs_err *err) CS_MUST_CHECK;
 /* Records, for the final check, a signing operation whose evidence or manifest with the digest
  * 'sha256' is missing. */
-enum cs_rc audit_recovered_missing(struct audit_recovered *r, const struct audit_place *where,
-                                   const char *sha256, struct cs_err *err) CS_MUST_CHECK;
-/* Adds the declaration in the signed 'note', made at 'at_ms'. 'code' is CS_RECOVERED for offsets
- * or CS_MISSING for evidence. Returns CS_DENIED if no auditor's key signed the note or the key
- * was already revoked, and CS_INVALID if the note is malformed. */
-enum cs_rc audit_recovered_declare(struct audit_recovered *r, const char *code,
-                                   struct cs_bytes note, int64_t at_ms,
-                                   struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc audit_declared_loss_missing(struct audit_declared_loss *r,
+                                       const struct audit_place *where, const char *sha256,
+                                       struct cs_err *err) CS_MUST_CHECK;
+/* Adds the declaration in the signed 'note', made at 'at_ms'. 'code' is CS_DECLARED_LOSS for
+ * offsets or CS_LOST_EVIDENCE for evidence. Returns CS_DENIED if no auditor's key signed the note
+ * or the key was already revoked, and CS_INVALID if the note is malformed. */
+enum cs_rc audit_declared_loss_declare(struct audit_declared_loss *r, const char *code,
+                                       struct cs_bytes note, int64_t at_ms,
+                                       struct cs_err *err) CS_MUST_CHECK;
 
 /* Prepares for the two functions below. Call it after the last leaf. */
-void audit_recovered_settle(struct audit_recovered *r);
+void audit_declared_loss_settle(struct audit_declared_loss *r);
 /* Returns whether a declared loss explains an event number that is missing between offset
  * 'first' and the record at 'before'. Each lost record explains only one number. */
-bool audit_recovered_number(struct audit_recovered *r, const struct audit_place *before,
-                            int64_t first);
+bool audit_declared_loss_explain_number(struct audit_declared_loss *r,
+                                        const struct audit_place *before, int64_t first);
 /* Returns whether a declared loss explains a missing event of this type whose position is
  * unknown. Each lost record explains only one event. */
-bool audit_recovered_event(struct audit_recovered *r, const char *type);
+bool audit_declared_loss_explain_event(struct audit_declared_loss *r, const char *type);
 /* Lists the declared losses in the report, and reports undeclared ones as findings. */
-void audit_recovered_end(struct audit_recovered *r);
+void audit_declared_loss_end(struct audit_declared_loss *r);
 
 /* Saves the state for a later audit, or restores it into a newly initialized tracker. */
-void audit_recovered_state(struct audit_recovered *r, struct audit_state *s);
+void audit_declared_loss_state(struct audit_declared_loss *r, struct audit_resume_file *s);

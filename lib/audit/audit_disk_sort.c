@@ -17,7 +17,7 @@ enum { RUN = 1 << 15, READ = 64, TOPICS = 4096, TOPIC = 128 };
 
 /* The summary of a key whose marks are fully matched. */
 struct closed {
-    uint8_t key[AUDIT_LEDGER_KEY];
+    uint8_t key[AUDIT_DISK_SORT_KEY];
     uint64_t detail;
 };
 
@@ -39,7 +39,7 @@ struct kept {
     uint64_t n;
 };
 
-struct audit_ledger {
+struct audit_disk_sort {
     struct audit_mark *marks; /* up to RUN marks that are not in the file yet */
     size_t n;
     int fd; /* -1: everything is in memory */
@@ -57,15 +57,15 @@ struct audit_ledger {
     struct kept done;
 };
 
-struct audit_ledger *audit_ledger_new(void)
+struct audit_disk_sort *audit_disk_sort_new(void)
 {
-    struct audit_ledger *l = cs_calloc(1, sizeof(*l));
+    struct audit_disk_sort *l = cs_calloc(1, sizeof(*l));
     if (l != NULL)
         l->fd = l->earlier = -1;
     return l;
 }
 
-void audit_ledger_free(struct audit_ledger *l)
+void audit_disk_sort_free(struct audit_disk_sort *l)
 {
     if (l == NULL)
         return;
@@ -83,12 +83,12 @@ void audit_ledger_free(struct audit_ledger *l)
     cs_free(l);
 }
 
-void audit_ledger_key(const char *text, uint8_t out[AUDIT_LEDGER_KEY])
+void audit_disk_sort_key(const char *text, uint8_t out[AUDIT_DISK_SORT_KEY])
 {
     cs_sha256(text, strlen(text), out);
 }
 
-uint64_t audit_ledger_detail(const char *text)
+uint64_t audit_disk_sort_detail(const char *text)
 {
     uint8_t digest[CS_SHA256_SIZE];
     uint64_t out = 0;
@@ -98,7 +98,7 @@ uint64_t audit_ledger_detail(const char *text)
 }
 
 /* Finds or adds a topic name. Topics are few, and the newest is the most likely match. */
-static enum cs_rc intern_topic(struct audit_ledger *l, const char *topic, uint16_t *out,
+static enum cs_rc intern_topic(struct audit_disk_sort *l, const char *topic, uint16_t *out,
                                struct cs_err *err)
 {
     for (size_t i = l->n_topics; i-- > 0;) {
@@ -141,7 +141,7 @@ static enum cs_rc open_file(int *fd, struct cs_err *err)
     return CS_OK;
 }
 
-static struct run *add_run(struct audit_ledger *l)
+static struct run *add_run(struct audit_disk_sort *l)
 {
     struct run *r = cs_calloc(1, sizeof(*r));
     struct run **grown = cs_realloc(l->runs, l->n_runs + 1, sizeof(struct run *));
@@ -155,7 +155,7 @@ static struct run *add_run(struct audit_ledger *l)
 }
 
 /* Sorts the marks in memory and appends them to the file as a run. */
-static enum cs_rc spill(struct audit_ledger *l, struct cs_err *err)
+static enum cs_rc spill(struct audit_disk_sort *l, struct cs_err *err)
 {
     struct run *r = add_run(l);
     if (r == NULL)
@@ -171,8 +171,8 @@ static enum cs_rc spill(struct audit_ledger *l, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc audit_ledger_add(struct audit_ledger *l, const struct audit_mark *mark,
-                            const struct audit_place *where, struct cs_err *err)
+enum cs_rc audit_disk_sort_add(struct audit_disk_sort *l, const struct audit_mark *mark,
+                               const struct audit_place *where, struct cs_err *err)
 {
     if (l->marks == NULL && (l->marks = cs_calloc(RUN, sizeof(*l->marks))) == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -187,7 +187,8 @@ enum cs_rc audit_ledger_add(struct audit_ledger *l, const struct audit_mark *mar
     return CS_OK;
 }
 
-struct audit_place audit_ledger_place(const struct audit_ledger *l, const struct audit_mark *m)
+struct audit_place audit_disk_sort_place(const struct audit_disk_sort *l,
+                                         const struct audit_mark *m)
 {
     return (struct audit_place){.has_leaf = true,
                                 .leaf = m->leaf,
@@ -198,7 +199,7 @@ struct audit_place audit_ledger_place(const struct audit_ledger *l, const struct
 
 /* --- merging ---------------------------------------------------------------------------------- */
 
-static enum cs_rc read_closed(const struct audit_ledger *l, struct run *r, struct cs_err *err)
+static enum cs_rc read_closed(const struct audit_disk_sort *l, struct run *r, struct cs_err *err)
 {
     struct closed records[READ];
     CS_TRY(cs_fd_pread_full(r->fd, records, r->n * sizeof(records[0]),
@@ -210,7 +211,7 @@ static enum cs_rc read_closed(const struct audit_ledger *l, struct run *r, struc
     return CS_OK;
 }
 
-static enum cs_rc refill(const struct audit_ledger *l, struct run *r, struct cs_err *err)
+static enum cs_rc refill(const struct audit_disk_sort *l, struct run *r, struct cs_err *err)
 {
     const uint64_t left = r->end - r->next;
     r->at = 0;
@@ -259,7 +260,7 @@ static void emit_mark(struct lookahead *h, const struct audit_mark *m)
         h->held = *m;
 }
 
-static enum cs_rc merge(struct audit_ledger *l, struct lookahead *h, struct cs_err *err)
+static enum cs_rc merge(struct audit_disk_sort *l, struct lookahead *h, struct cs_err *err)
 {
     size_t n = 0;
     struct run **heap = cs_calloc(l->n_runs, sizeof(struct run *));
@@ -283,9 +284,9 @@ static enum cs_rc merge(struct audit_ledger *l, struct lookahead *h, struct cs_e
     return rc;
 }
 
-enum cs_rc audit_ledger_each(struct audit_ledger *l,
-                             void (*fn)(void *ctx, const struct audit_mark *m, bool last),
-                             void *ctx, struct cs_err *err)
+enum cs_rc audit_disk_sort_each(struct audit_disk_sort *l,
+                                void (*fn)(void *ctx, const struct audit_mark *m, bool last),
+                                void *ctx, struct cs_err *err)
 {
     struct lookahead h = {.fn = fn, .ctx = ctx};
     if (l->n_runs > 0 && l->n > 0)
@@ -302,12 +303,12 @@ enum cs_rc audit_ledger_each(struct audit_ledger *l,
 
 /* --- resuming in a later audit ---------------------------------------------------------------- */
 
-void audit_ledger_remember(struct audit_ledger *l)
+void audit_disk_sort_enable_resume(struct audit_disk_sort *l)
 {
     l->remembers = true;
 }
 
-static void write_kept(struct audit_ledger *l, struct kept *k, const void *record, size_t size)
+static void write_kept(struct audit_disk_sort *l, struct kept *k, const void *record, size_t size)
 {
     int fd = -1;
     if (!l->remembers || l->lost)
@@ -319,84 +320,84 @@ static void write_kept(struct audit_ledger *l, struct kept *k, const void *recor
     k->n++;
 }
 
-void audit_ledger_keep(struct audit_ledger *l, const struct audit_mark *m)
+void audit_disk_sort_keep(struct audit_disk_sort *l, const struct audit_mark *m)
 {
     write_kept(l, &l->open, m, sizeof(*m));
 }
 
-void audit_ledger_close(struct audit_ledger *l, const struct audit_mark *m)
+void audit_disk_sort_close(struct audit_disk_sort *l, const struct audit_mark *m)
 {
     struct closed c = {.detail = m->detail};
     memcpy(c.key, m->key, sizeof(c.key));
     write_kept(l, &l->done, &c, sizeof(c));
 }
 
-static void save_records(struct audit_state *s, struct kept *k, size_t size)
+static void save_records(struct audit_resume_file *s, struct kept *k, size_t size)
 {
     uint8_t block[8192];
     uint64_t left = k->n * size;
-    audit_state_bytes(s, &k->n, sizeof(k->n));
+    audit_resume_file_bytes(s, &k->n, sizeof(k->n));
     if (k->file != NULL && fseek(k->file, 0, SEEK_SET) != 0)
-        audit_state_fail(s);
-    while (left > 0 && !audit_state_failed(s)) {
+        audit_resume_file_fail(s);
+    while (left > 0 && !audit_resume_file_failed(s)) {
         const size_t n = left < sizeof(block) ? (size_t)left : sizeof(block);
         if (fread(block, 1, n, k->file) != n)
-            audit_state_fail(s);
-        audit_state_bytes(s, block, n);
+            audit_resume_file_fail(s);
+        audit_resume_file_bytes(s, block, n);
         left -= n;
     }
 }
 
-static struct run *restore_run(struct audit_ledger *l, struct audit_state *s, bool closed)
+static struct run *restore_run(struct audit_disk_sort *l, struct audit_resume_file *s, bool closed)
 {
     uint64_t n = 0;
     const size_t size = closed ? sizeof(struct closed) : sizeof(struct audit_mark);
-    audit_state_bytes(s, &n, sizeof(n));
-    const uint64_t offset = n > UINT64_MAX / size ? 0 : audit_state_skip(s, n * size);
+    audit_resume_file_bytes(s, &n, sizeof(n));
+    const uint64_t offset = n > UINT64_MAX / size ? 0 : audit_resume_file_skip(s, n * size);
     if (offset == 0 || n == 0)
         return NULL;
     struct run *r = add_run(l);
     if (r == NULL) {
-        audit_state_fail(s);
+        audit_resume_file_fail(s);
         return NULL;
     }
     *r = (struct run){.fd = l->earlier, .offset = offset, .closed = closed, .end = n};
     return r;
 }
 
-static void transfer_topics(struct audit_ledger *l, struct audit_state *s)
+static void transfer_topics(struct audit_disk_sort *l, struct audit_resume_file *s)
 {
     uint64_t n = l->n_topics;
-    audit_state_bytes(s, &n, sizeof(n));
-    if (audit_state_reads(s) && n > 0 && n <= TOPICS) {
+    audit_resume_file_bytes(s, &n, sizeof(n));
+    if (audit_resume_file_is_reading(s) && n > 0 && n <= TOPICS) {
         l->topics = cs_calloc((size_t)n, sizeof(*l->topics));
         l->n_topics = l->topics == NULL ? 0 : (size_t)n;
     }
     if (n != l->n_topics)
-        audit_state_fail(s);
+        audit_resume_file_fail(s);
     for (size_t i = 0; i < l->n_topics; i++)
-        audit_state_text(s, l->topics[i], TOPIC);
+        audit_resume_file_text(s, l->topics[i], TOPIC);
 }
 
-void audit_ledger_state(struct audit_ledger *l, struct audit_state *s, uint8_t closed)
+void audit_disk_sort_state(struct audit_disk_sort *l, struct audit_resume_file *s, uint8_t closed)
 {
     transfer_topics(l, s);
     l->closed_kind = closed;
-    if (!audit_state_reads(s)) {
+    if (!audit_resume_file_is_reading(s)) {
         if (l->lost)
-            audit_state_fail(s);
+            audit_resume_file_fail(s);
         save_records(s, &l->done, sizeof(struct closed));
         save_records(s, &l->open, sizeof(struct audit_mark));
         return;
     }
-    l->earlier = audit_state_file(s);
+    l->earlier = audit_resume_file_dup_fd(s);
     if (l->earlier < 0)
-        audit_state_fail(s);
+        audit_resume_file_fail(s);
     l->closed = restore_run(l, s, true);
     restore_run(l, s, false);
 }
 
-bool audit_ledger_closed(const struct audit_ledger *l, const uint8_t key[AUDIT_LEDGER_KEY])
+bool audit_disk_sort_closed(const struct audit_disk_sort *l, const uint8_t key[AUDIT_DISK_SORT_KEY])
 {
     struct closed c;
     uint64_t low = 0;

@@ -34,7 +34,7 @@ struct freeze_period {
 struct use {
     int64_t at_ms;
     struct audit_kept_place where;
-    struct audit_under under;
+    struct audit_use_scope under;
     struct audit_release release; /* all zero for a write-ahead record */
 };
 
@@ -56,7 +56,7 @@ void audit_frozen_done(struct audit_frozen *f)
     audit_table_free(f->spells);
     audit_table_free(f->recent[0]);
     audit_table_free(f->recent[1]);
-    reach_free(f->reach);
+    cs_thaw_scope_free(f->reach);
 }
 
 /* --- freeze periods --------------------------------------------------------------------------- */
@@ -110,8 +110,8 @@ static enum cs_rc record_freeze(struct audit_frozen *f, const struct audit_place
     const struct audit_version *then = audit_trust_at(f->trust, at_ms);
     struct freeze_period *now = find_open_period(f, m->id);
     if (then == NULL ||
-        cs_freeze_judge(then->trust, f->reach, (const Cs__Config__ConfigChanged *)e->message, m,
-                        now != NULL, NULL) != CS_OK)
+        cs_freeze_validate(then->trust, f->reach, (const Cs__Config__ConfigChanged *)e->message, m,
+                           now != NULL, NULL) != CS_OK)
         return CS_OK;
     if (m->thawed && now != NULL)
         now->until_ms = at_ms;
@@ -125,8 +125,8 @@ static enum cs_rc record_policy(struct audit_frozen *f, const struct cs_event *e
 {
     const struct audit_version *then = audit_trust_at(f->trust, e->header->occurred_at_ms);
     return then == NULL ? CS_OK
-                        : reach_add(&f->reach, then->trust,
-                                    (const Cs__Config__ConfigChanged *)e->message, m, err);
+                        : cs_thaw_scope_add(&f->reach, then->trust,
+                                            (const Cs__Config__ConfigChanged *)e->message, m, err);
 }
 
 enum cs_rc audit_frozen_event(struct audit_frozen *f, const struct audit_place *where,
@@ -150,7 +150,7 @@ enum cs_rc audit_frozen_event(struct audit_frozen *f, const struct audit_place *
 
 /* --- signing operations ----------------------------------------------------------------------- */
 
-static bool covers(const struct freeze_period *s, const struct audit_under *u)
+static bool covers(const struct freeze_period *s, const struct audit_use_scope *u)
 {
     const struct {
         const char *kind;
@@ -230,7 +230,8 @@ static void check_use(void *ctx, const void *key, size_t len, void *value)
     audit_table_each(f->spells, match_period, j);
     if (j->under == NULL || !CS_GUARD("audit-frozen") ||
         (f->recovered != NULL &&
-         audit_recovered_event(f->recovered, "cs.config.ConfigChanged"))) /* the thaw may be lost */
+         audit_declared_loss_explain_event(f->recovered,
+                                           "cs.config.ConfigChanged"))) /* the thaw may be lost */
         return;
     const struct audit_place where = audit_place_of(&j->use->where);
     cs_time_format(j->under->from_ms, since);
@@ -282,13 +283,13 @@ static enum cs_rc add_use(struct audit_frozen *f, const struct audit_place *wher
 }
 
 enum cs_rc audit_frozen_use(struct audit_frozen *f, const struct audit_place *where,
-                            const struct audit_under *under, int64_t at_ms, struct cs_err *err)
+                            const struct audit_use_scope *under, int64_t at_ms, struct cs_err *err)
 {
     return add_use(f, where, &(struct use){.at_ms = at_ms, .under = *under}, err);
 }
 
 enum cs_rc audit_frozen_release(struct audit_frozen *f, const struct audit_place *where,
-                                const struct audit_under *under,
+                                const struct audit_use_scope *under,
                                 const struct audit_release *release, struct cs_err *err)
 {
     const struct use use = {.at_ms = release->released_ms, .under = *under, .release = *release};
@@ -301,16 +302,17 @@ void audit_frozen_end(struct audit_frozen *f, int64_t settled_ms)
     check_uses(f, f->recent[0], settled_ms);
 }
 
-void audit_frozen_state(struct audit_frozen *f, struct audit_state *s)
+void audit_frozen_state(struct audit_frozen *f, struct audit_resume_file *s)
 {
     CS_AUTO_BUF reach = CS_BUF_INIT(REACH_MAX);
-    audit_state_table(s, f->spells);
-    audit_state_table(s, f->recent[0]);
-    audit_state_table(s, f->recent[1]);
-    audit_state_bytes(s, &f->turned_ms, sizeof(f->turned_ms));
-    if (!audit_state_reads(s) && reach_keep(f->reach, &reach, NULL) != CS_OK)
-        audit_state_fail(s);
-    audit_state_buf(s, &reach);
-    if (audit_state_reads(s) && reach_restore(cs_buf_view(&reach), &f->reach, NULL) != CS_OK)
-        audit_state_fail(s);
+    audit_resume_file_table(s, f->spells);
+    audit_resume_file_table(s, f->recent[0]);
+    audit_resume_file_table(s, f->recent[1]);
+    audit_resume_file_bytes(s, &f->turned_ms, sizeof(f->turned_ms));
+    if (!audit_resume_file_is_reading(s) && cs_thaw_scope_save(f->reach, &reach, NULL) != CS_OK)
+        audit_resume_file_fail(s);
+    audit_resume_file_buf(s, &reach);
+    if (audit_resume_file_is_reading(s) &&
+        cs_thaw_scope_restore(cs_buf_view(&reach), &f->reach, NULL) != CS_OK)
+        audit_resume_file_fail(s);
 }

@@ -13,22 +13,22 @@
 #include "base/uuid.h"
 #include "codec/types.h"
 
-struct reach;
+struct cs_thaw_scope;
 
 /* The state of the check. */
 struct audit_frozen {
     struct audit_report *report;
     const struct audit_trust *trust;
-    struct audit_recovered *recovered; /* declared losses, or NULL */
-    struct audit_table *spells;        /* (freeze, revision) -> period in effect */
-    struct audit_table *recent[2];     /* unchecked operations by leaf; [0] holds the newer ones */
-    struct reach *reach;               /* the keys that each signing policy has ever used */
-    int64_t turned_ms;                 /* when recent[0] was started */
+    struct audit_declared_loss *recovered; /* declared losses, or NULL */
+    struct audit_table *spells;            /* (freeze, revision) -> period in effect */
+    struct audit_table *recent[2]; /* unchecked operations by leaf; [0] holds the newer ones */
+    struct cs_thaw_scope *reach;   /* the keys that each signing policy has ever used */
+    int64_t turned_ms;             /* when recent[0] was started */
 };
 
 /* Everything through which a freeze can apply to a signing operation. The members are ids,
  * except for 'key', which is a SHA-256 in hexadecimal. */
-struct audit_under {
+struct audit_use_scope {
     char request[CS_UUID_TEXT];
     char policy[CS_UUID_TEXT];
     char project[CS_UUID_TEXT];
@@ -50,7 +50,7 @@ enum cs_rc audit_frozen_event(struct audit_frozen *f, const struct audit_place *
 /* Queues a signing operation for checking ("audit.frozen"). Call it for every operation of every
  * write-ahead record, in log order. Returns CS_NOMEM without memory. */
 enum cs_rc audit_frozen_use(struct audit_frozen *f, const struct audit_place *where,
-                            const struct audit_under *under, int64_t at_ms,
+                            const struct audit_use_scope *under, int64_t at_ms,
                             struct cs_err *err) CS_MUST_CHECK;
 
 /* The state of the lease when keyd released the signatures, according to its SignatureMade. */
@@ -65,7 +65,7 @@ struct audit_release {
  * freeze took effect. Call it for every job of every SignatureMade, in log order. Returns
  * CS_NOMEM without memory. */
 enum cs_rc audit_frozen_release(struct audit_frozen *f, const struct audit_place *where,
-                                const struct audit_under *under,
+                                const struct audit_use_scope *under,
                                 const struct audit_release *release,
                                 struct cs_err *err) CS_MUST_CHECK;
 
@@ -73,4 +73,4 @@ enum cs_rc audit_frozen_release(struct audit_frozen *f, const struct audit_place
 void audit_frozen_end(struct audit_frozen *f, int64_t settled_ms);
 
 /* Saves the state for a later audit, or restores it. */
-void audit_frozen_state(struct audit_frozen *f, struct audit_state *s);
+void audit_frozen_state(struct audit_frozen *f, struct audit_resume_file *s);

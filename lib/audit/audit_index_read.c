@@ -24,11 +24,11 @@ struct kept_tile {
     struct cs_hash hashes[CS_TLOG_TILE];
 };
 
-struct audit_pick {
+struct audit_index_read {
     struct cs_log_source *source;
     struct cs_tlog_head head;
     struct cs_arena *arena;
-    struct cs_log_places places;
+    struct cs_log_key_index places;
     struct cs_buf bundle;
     struct kept_tile tiles[TILES];
     size_t n_tiles;
@@ -37,7 +37,7 @@ struct audit_pick {
 static enum cs_rc read_tile(void *self, const struct cs_tlog_tile *t, struct cs_hash *out,
                             struct cs_err *err)
 {
-    struct audit_pick *p = self;
+    struct audit_index_read *p = self;
     const struct cs_tlog_tiles tiles = cs_log_source_tiles(p->source);
     for (size_t i = 0; i < p->n_tiles && i < TILES; i++) {
         const struct kept_tile *k = &p->tiles[i];
@@ -53,7 +53,7 @@ static enum cs_rc read_tile(void *self, const struct cs_tlog_tile *t, struct cs_
     return CS_OK;
 }
 
-static enum cs_rc prove(struct audit_pick *p, const struct audit_leaf *l, struct cs_err *err)
+static enum cs_rc prove(struct audit_index_read *p, const struct audit_leaf *l, struct cs_err *err)
 {
     const struct cs_tlog_tiles tiles = {.self = p, .read = read_tile};
     const struct cs_hash leaf = cs_tlog_leaf(l->bytes);
@@ -85,7 +85,7 @@ static bool wanted(const Cs__Audit__LogEntry *e, const char *key, struct cs_aren
 }
 
 /* Parses the leaf. Returns false if it is unreadable or does not match 'key'. */
-static bool parse_if_wanted(struct audit_pick *p, const char *key, struct audit_leaf *l)
+static bool parse_if_wanted(struct audit_index_read *p, const char *key, struct audit_leaf *l)
 {
     ProtobufCMessage *m = NULL;
     cs_arena_reset(p->arena);
@@ -102,11 +102,12 @@ static bool parse_if_wanted(struct audit_pick *p, const char *key, struct audit_
     return wanted(l->entry, key, p->arena);
 }
 
-enum cs_rc audit_pick(struct audit_pick *p, const char *key, void *self,
-                      enum cs_rc (*fn)(void *self, const struct audit_leaf *l, struct cs_err *err),
-                      struct cs_err *err)
+enum cs_rc audit_index_read(struct audit_index_read *p, const char *key, void *self,
+                            enum cs_rc (*fn)(void *self, const struct audit_leaf *l,
+                                             struct cs_err *err),
+                            struct cs_err *err)
 {
-    CS_TRY(cs_log_places_find(&p->places, key, p->head.size, err));
+    CS_TRY(cs_log_key_index_find(&p->places, key, p->head.size, err));
     for (size_t b = 0; b < p->places.n; b++) {
         struct cs_log_entries entries;
         const uint64_t bundle = p->places.bundles[b];
@@ -144,24 +145,24 @@ static enum cs_rc check_signature(struct audit_opened *o, const struct audit_que
                : cs_err_set(err, CS_DENIED, "the checkpoint is not signed as it should be");
 }
 
-static enum cs_rc prepare(struct audit_pick *p, const struct audit_question *q,
+static enum cs_rc prepare(struct audit_index_read *p, const struct audit_question *q,
                           struct audit_opened *o, struct cs_err *err)
 {
     CS_TRY(audit_open_begin(q, o, err));
     CS_TRY(cs_log_source_fetch(o->source, "checkpoint", &o->note, err));
     CS_TRY(cs_checkpoint_open(cs_buf_view(&o->note), NULL, &o->checkpoint, err));
     p->source = o->source;
-    cs_log_places_init(&p->places, p->source);
+    cs_log_key_index_init(&p->places, p->source);
     p->head = o->checkpoint.head;
-    CS_TRY(audit_pick(p, registries, o, collect_registry, err));
+    CS_TRY(audit_index_read(p, registries, o, collect_registry, err));
     CS_TRY(audit_registry(o, q, err));
     return check_signature(o, q, err);
 }
 
-enum cs_rc audit_pick_open(const struct audit_question *q, struct audit_opened *o,
-                           struct audit_pick **out, struct cs_err *err)
+enum cs_rc audit_index_read_open(const struct audit_question *q, struct audit_opened *o,
+                                 struct audit_index_read **out, struct cs_err *err)
 {
-    CS_AUTO(audit_pick) p = cs_calloc(1, sizeof(*p));
+    CS_AUTO(audit_index_read) p = cs_calloc(1, sizeof(*p));
     memset(o, 0, sizeof(*o));
     if (p == NULL || (p->arena = cs_arena_new(LEAF_ARENA)) == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -171,23 +172,23 @@ enum cs_rc audit_pick_open(const struct audit_question *q, struct audit_opened *
     return CS_OK;
 }
 
-void audit_pick_close(struct audit_pick *p)
+void audit_index_read_close(struct audit_index_read *p)
 {
     if (p == NULL)
         return;
     cs_arena_free(p->arena);
-    cs_log_places_done(&p->places);
+    cs_log_key_index_done(&p->places);
     cs_buf_done(&p->bundle);
     cs_free(p);
 }
 
-void audit_pick_freep(struct audit_pick **p)
+void audit_index_read_freep(struct audit_index_read **p)
 {
-    audit_pick_close(*p);
+    audit_index_read_close(*p);
     *p = NULL;
 }
 
-void audit_pick_gave_up(const struct audit_opened *o, const char *why)
+void audit_index_read_print_fallback(const struct audit_opened *o, const char *why)
 {
     if (o->checkpoint.head.size > 0)
         fprintf(stderr, "countersign: %s; reading all of the log\n", why);

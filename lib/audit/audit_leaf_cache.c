@@ -9,26 +9,27 @@
 
 enum { ARENA = 1 << 30 };
 
-enum cs_rc audit_kept_init(struct audit_kept *k, struct cs_err *err)
+enum cs_rc audit_leaf_cache_init(struct audit_leaf_cache *k, struct cs_err *err)
 {
-    *k = (struct audit_kept){.a = cs_arena_new(ARENA)};
+    *k = (struct audit_leaf_cache){.a = cs_arena_new(ARENA)};
     return k->a != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-void audit_kept_done(struct audit_kept *k)
+void audit_leaf_cache_done(struct audit_leaf_cache *k)
 {
     cs_arena_free(k->a);
     cs_free(k->leaves);
-    *k = (struct audit_kept){.a = NULL};
+    *k = (struct audit_leaf_cache){.a = NULL};
 }
 
-void audit_kept_forget(struct audit_kept *k)
+void audit_leaf_cache_clear(struct audit_leaf_cache *k)
 {
     k->n = 0;
     cs_arena_reset(k->a);
 }
 
-enum cs_rc audit_keep(struct audit_kept *k, const struct audit_leaf *l, struct cs_err *err)
+enum cs_rc audit_leaf_cache_add(struct audit_leaf_cache *k, const struct audit_leaf *l,
+                                struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
     const void *copy = cs_arena_memdup(k->a, l->bytes.ptr, l->bytes.len);
@@ -37,13 +38,13 @@ enum cs_rc audit_keep(struct audit_kept *k, const struct audit_leaf *l, struct c
     CS_TRY(cs_message_unpack(&cs__audit__log_entry__descriptor, cs_bytes(copy, l->bytes.len), k->a,
                              &m, err));
     if (k->n == k->room) {
-        struct audit_kept_leaf *grown = cs_realloc(k->leaves, 2 * k->room + 64, sizeof(*grown));
+        struct audit_cached_leaf *grown = cs_realloc(k->leaves, 2 * k->room + 64, sizeof(*grown));
         if (grown == NULL)
             return cs_err_set(err, CS_NOMEM, "no memory");
         k->leaves = grown;
         k->room = 2 * k->room + 64;
     }
     k->leaves[k->n++] =
-        (struct audit_kept_leaf){.index = l->index, .entry = (const Cs__Audit__LogEntry *)m};
+        (struct audit_cached_leaf){.index = l->index, .entry = (const Cs__Audit__LogEntry *)m};
     return CS_OK;
 }

@@ -13,7 +13,7 @@ enum { TILE_BYTES = CS_TLOG_TILE * 32 };
 struct reading {
     const struct audit_walk *w;
     struct cs_tlog_edge edge;
-    struct audit_ahead *ahead;
+    struct audit_prefetch *ahead;
     struct audit_bundle *bundle; /* the last one that was read */
     struct cs_buf tile;          /* of a higher level */
     size_t damages;
@@ -107,7 +107,7 @@ static void check_earlier(struct reading *r, const struct cs_tlog_head *old)
 static enum cs_rc one_leaf(struct reading *r, unsigned i, struct cs_err *err)
 {
     const struct cs_tlog_sink sink = {.self = r, .full = compare};
-    const struct audit_leaf *l = audit_ahead_leaf(r->ahead, r->bundle, i);
+    const struct audit_leaf *l = audit_prefetch_leaf(r->ahead, r->bundle, i);
     if (l->entry == NULL)
         damage(r, &l->place, "audit.entry", "the leaf holds no log entry");
     CS_TRY(r->w->leaf(r->w->self, l, err));
@@ -121,7 +121,7 @@ static enum cs_rc one_leaf(struct reading *r, unsigned i, struct cs_err *err)
 
 static enum cs_rc one_bundle(struct reading *r, struct cs_err *err)
 {
-    struct audit_bundle *b = r->bundle = audit_ahead_next(r->ahead);
+    struct audit_bundle *b = r->bundle = audit_prefetch_next(r->ahead);
     const uint64_t begin = b->index * CS_TLOG_TILE;
     const struct audit_place where = {.has_leaf = true, .leaf = begin};
     if (b->rc == CS_NOT_FOUND || b->rc == CS_LIMIT) {
@@ -195,20 +195,20 @@ enum cs_rc audit_walk(const struct audit_walk *w, struct cs_err *err)
     r->tile = CS_BUF_INIT(TILE_BYTES);
     if (w->below != NULL)
         r->edge = *w->below;
-    const struct audit_ahead_plan plan = {.source = w->source,
-                                          .size = w->head.size,
-                                          .first = r->edge.size,
-                                          .tiles = is_heard(w),
-                                          .self = w->self,
-                                          .prepare = w->prepare};
-    enum cs_rc rc = audit_ahead_start(&plan, &r->ahead, err);
+    const struct audit_prefetch_plan plan = {.source = w->source,
+                                             .size = w->head.size,
+                                             .first = r->edge.size,
+                                             .tiles = is_heard(w),
+                                             .self = w->self,
+                                             .prepare = w->prepare};
+    enum cs_rc rc = audit_prefetch_start(&plan, &r->ahead, err);
     if (rc == CS_OK)
         rc = read_all(r, err);
     if (rc == CS_OK && w->end != NULL)
         *w->end = r->edge;
     if (w->damages != NULL)
         *w->damages = r->damages;
-    audit_ahead_stop(r->ahead);
+    audit_prefetch_stop(r->ahead);
     cs_buf_done(&r->tile);
     cs_free(r);
     return rc;

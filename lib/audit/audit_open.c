@@ -160,7 +160,7 @@ enum cs_rc audit_signature(struct audit_opened *o, const struct audit_question *
 static const struct cs_tlog_head *remembered(const struct audit_opened *o,
                                              const struct audit_question *q)
 {
-    const struct audit_memory *m = q->memory;
+    const struct audit_resume *m = q->memory;
     return m != NULL && m->known && strcmp(m->origin, o->checkpoint.origin) == 0 ? &m->head : NULL;
 }
 
@@ -237,7 +237,7 @@ static bool read_new(const struct audit_question *q, struct audit_report *report
     struct cs_err why = {0};
     size_t damages = 0;
     const size_t registries = o->trust.n;
-    const struct audit_memory *m = q->memory;
+    const struct audit_resume *m = q->memory;
     if (cs_log_source_fetch(o->source, "checkpoint", &o->note, NULL) != CS_OK ||
         cs_checkpoint_open(cs_buf_view(&o->note), NULL, &o->checkpoint, NULL) != CS_OK ||
         strcmp(m->origin, o->checkpoint.origin) != 0 || o->checkpoint.head.size < m->head.size)

@@ -143,7 +143,7 @@ static void hole_finding(void *ctx, const void *key, size_t len, void *value)
     const struct audit_place where = audit_place_of(&h->behind);
     (void)key;
     (void)len;
-    if (o->recovered != NULL && audit_recovered_number(o->recovered, &where, h->first))
+    if (o->recovered != NULL && audit_declared_loss_explain_number(o->recovered, &where, h->first))
         return;
     audit_finding(o->report, AUDIT_INCOMPLETE, &where, "audit.sequence_gap",
                   "event number %llu of boot %s is missing before it",
@@ -159,10 +159,10 @@ void audit_order_end(struct audit_order *o)
                    (unsigned long long)o->repeats);
 }
 
-void audit_order_state(struct audit_order *o, struct audit_state *s)
+void audit_order_state(struct audit_order *o, struct audit_resume_file *s)
 {
-    audit_state_table(s, o->partitions);
-    audit_state_table(s, o->boots);
-    audit_state_table(s, o->holes);
-    audit_state_bytes(s, &o->repeats, sizeof(o->repeats));
+    audit_resume_file_table(s, o->partitions);
+    audit_resume_file_table(s, o->boots);
+    audit_resume_file_table(s, o->holes);
+    audit_resume_file_bytes(s, &o->repeats, sizeof(o->repeats));
 }

@@ -13,7 +13,7 @@ struct audit_order {
     struct audit_table *boots;      /* boot, topic, partition -> next number */
     struct audit_table *holes;      /* boot, topic, partition, number -> where it was missed */
     uint64_t repeats;
-    struct audit_recovered *recovered; /* borrowed; NULL: nobody declares losses */
+    struct audit_declared_loss *recovered; /* borrowed; NULL: nobody declares losses */
 };
 
 enum cs_rc audit_order_init(struct audit_order *o, struct audit_report *report,
@@ -31,4 +31,4 @@ enum cs_rc audit_order_boot(struct audit_order *o, const struct audit_place *whe
 void audit_order_end(struct audit_order *o);
 
 /* Everything above, for an audit that goes on from here: written, or read into a new one. */
-void audit_order_state(struct audit_order *o, struct audit_state *s);
+void audit_order_state(struct audit_order *o, struct audit_resume_file *s);

@@ -181,17 +181,18 @@ void audit_ownership_end(struct audit_ownership *o, int64_t settled_ms)
         audit_table_each(o->uses, check_group, &e);
 }
 
-void audit_ownership_state(struct audit_ownership *o, struct audit_state *s)
+void audit_ownership_state(struct audit_ownership *o, struct audit_resume_file *s)
 {
     uint64_t n = o->records.n;
-    audit_state_bytes(s, &n, sizeof(n));
-    for (uint64_t i = 0; i < n && !audit_state_failed(s); i++) {
+    audit_resume_file_bytes(s, &n, sizeof(n));
+    for (uint64_t i = 0; i < n && !audit_resume_file_failed(s); i++) {
         struct cs_key_record record = {.kind = CS_RECORD_ORGANIZATION};
-        if (!audit_state_reads(s))
+        if (!audit_resume_file_is_reading(s))
             record = o->records.list[i];
-        audit_state_bytes(s, &record, sizeof(record));
-        if (audit_state_reads(s) && cs_key_records_add(&o->records, &record, NULL) != CS_OK)
-            audit_state_fail(s);
+        audit_resume_file_bytes(s, &record, sizeof(record));
+        if (audit_resume_file_is_reading(s) &&
+            cs_key_records_add(&o->records, &record, NULL) != CS_OK)
+            audit_resume_file_fail(s);
     }
-    audit_state_table(s, o->uses);
+    audit_resume_file_table(s, o->uses);
 }

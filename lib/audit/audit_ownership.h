@@ -43,4 +43,4 @@ enum cs_rc audit_ownership_use(struct audit_ownership *o, const struct audit_pla
 void audit_ownership_end(struct audit_ownership *o, int64_t settled_ms);
 
 /* Saves or restores everything collected, for an audit that continues from here. */
-void audit_ownership_state(struct audit_ownership *o, struct audit_state *s);
+void audit_ownership_state(struct audit_ownership *o, struct audit_resume_file *s);

@@ -108,8 +108,8 @@ enum cs_rc audit_policies_event(struct audit_policies *p, const struct cs_event 
 }
 
 /* Only the latest authorization under each revision needs to be checked. */
-enum cs_rc audit_policies_rest(struct audit_policies *p, const struct audit_rest *r,
-                               struct cs_err *err)
+enum cs_rc audit_policies_add_authorization(struct audit_policies *p,
+                                            const struct audit_authorization *r, struct cs_err *err)
 {
     char key[KEY];
     write_key(r->policy, r->revision, key);
@@ -161,8 +161,8 @@ void audit_policies_end(struct audit_policies *p)
     audit_table_each(p->rested, check_authorization, p);
 }
 
-void audit_policies_state(struct audit_policies *p, struct audit_state *s)
+void audit_policies_state(struct audit_policies *p, struct audit_resume_file *s)
 {
-    audit_state_table(s, p->revisions);
-    audit_state_table(s, p->rested);
+    audit_resume_file_table(s, p->revisions);
+    audit_resume_file_table(s, p->rested);
 }

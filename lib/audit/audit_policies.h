@@ -25,17 +25,18 @@ void audit_policies_done(struct audit_policies *p);
 enum cs_rc audit_policies_event(struct audit_policies *p, const struct cs_event *e,
                                 struct cs_err *err) CS_MUST_CHECK;
 /* An authorization under a policy revision, and its position in the log. */
-struct audit_rest {
+struct audit_authorization {
     const struct audit_place *where;
     const char *policy;
     uint64_t revision;
     int64_t at_ms;
 };
 /* Records an authorization for the final check. Returns CS_NOMEM without memory. */
-enum cs_rc audit_policies_rest(struct audit_policies *p, const struct audit_rest *r,
-                               struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc audit_policies_add_authorization(struct audit_policies *p,
+                                            const struct audit_authorization *r,
+                                            struct cs_err *err) CS_MUST_CHECK;
 /* Runs the check and reports "audit.policy_misplaced" and "audit.policy_superseded". */
 void audit_policies_end(struct audit_policies *p);
 
 /* Saves the state for a later audit, or restores it. */
-void audit_policies_state(struct audit_policies *p, struct audit_state *s);
+void audit_policies_state(struct audit_policies *p, struct audit_resume_file *s);

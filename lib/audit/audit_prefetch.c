@@ -24,15 +24,15 @@ enum {
 };
 
 struct worker {
-    struct audit_ahead *a;
-    struct audit_hand hand;
+    struct audit_prefetch *a;
+    struct audit_thread_context hand;
     pthread_t thread;
 };
 
-struct audit_ahead {
-    struct audit_ahead_plan plan;
-    struct audit_hand mine; /* for the caller's thread */
-    struct cs_arena *late;  /* for leaves that the caller's thread parses */
+struct audit_prefetch {
+    struct audit_prefetch_plan plan;
+    struct audit_thread_context mine; /* for the caller's thread */
+    struct cs_arena *late;            /* for leaves that the caller's thread parses */
     struct cs_arena *judging;
     struct worker workers[THREADS];
     size_t n_workers;
@@ -66,7 +66,7 @@ static unsigned split(struct cs_bytes all, unsigned width, struct cs_bytes entri
     return n < width ? n : width - 1; /* trailing bytes: the last entry's end is uncertain */
 }
 
-static void parse_leaf(const struct audit_ahead *a, const struct audit_hand *hand,
+static void parse_leaf(const struct audit_prefetch *a, const struct audit_thread_context *hand,
                        struct cs_arena *kept, struct audit_leaf *l)
 {
     ProtobufCMessage *m = NULL;
@@ -85,7 +85,7 @@ static void parse_leaf(const struct audit_ahead *a, const struct audit_hand *han
     }
 }
 
-static void read_entries(const struct audit_ahead *a, const struct audit_hand *hand,
+static void read_entries(const struct audit_prefetch *a, const struct audit_thread_context *hand,
                          struct audit_bundle *b)
 {
     struct cs_bytes entries[CS_TLOG_TILE];
@@ -103,8 +103,8 @@ static void read_entries(const struct audit_ahead *a, const struct audit_hand *h
     }
 }
 
-static void fetch_bundle(const struct audit_ahead *a, const struct audit_hand *hand, uint64_t index,
-                         struct audit_bundle *b)
+static void fetch_bundle(const struct audit_prefetch *a, const struct audit_thread_context *hand,
+                         uint64_t index, struct audit_bundle *b)
 {
     const unsigned width = cs_tlog_width(a->plan.size, 0, index);
     const struct cs_tlog_tile entries = {.entries = true, .index = index, .width = width};
@@ -120,7 +120,7 @@ static void fetch_bundle(const struct audit_ahead *a, const struct audit_hand *h
         b->tile_rc = cs_log_source_tile(hand->source, hashes, &b->tile, &b->tile_err);
 }
 
-static uint64_t bundles(const struct audit_ahead *a)
+static uint64_t bundles(const struct audit_prefetch *a)
 {
     return a->plan.size / CS_TLOG_TILE + (a->plan.size % CS_TLOG_TILE != 0 ? 1 : 0);
 }
@@ -128,7 +128,7 @@ static uint64_t bundles(const struct audit_ahead *a)
 static void *run_worker(void *self)
 {
     const struct worker *w = self;
-    struct audit_ahead *a = w->a;
+    struct audit_prefetch *a = w->a;
     pthread_mutex_lock(&a->lock);
     for (;;) {
         /* The caller is still using one slot of the ring. */
@@ -157,7 +157,7 @@ static size_t processors(void)
 }
 
 /* Starts one worker per processor, or fewer if resources run out. */
-static void start_workers(struct audit_ahead *a)
+static void start_workers(struct audit_prefetch *a)
 {
     const size_t n = processors();
     while (a->n_workers < n && a->n_workers < bundles(a) - a->given) {
@@ -175,7 +175,7 @@ static void start_workers(struct audit_ahead *a)
     }
 }
 
-static enum cs_rc make_ring(struct audit_ahead *a, struct cs_err *err)
+static enum cs_rc make_ring(struct audit_prefetch *a, struct cs_err *err)
 {
     a->n_ring = 2 * processors() + 1;
     a->ring = cs_calloc(a->n_ring, sizeof(*a->ring));
@@ -191,14 +191,15 @@ static enum cs_rc make_ring(struct audit_ahead *a, struct cs_err *err)
     return made ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-enum cs_rc audit_ahead_start(const struct audit_ahead_plan *plan, struct audit_ahead **out,
-                             struct cs_err *err)
+enum cs_rc audit_prefetch_start(const struct audit_prefetch_plan *plan, struct audit_prefetch **out,
+                                struct cs_err *err)
 {
-    struct audit_ahead *a = cs_calloc(1, sizeof(*a));
+    struct audit_prefetch *a = cs_calloc(1, sizeof(*a));
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     a->plan = *plan;
-    a->mine = (struct audit_hand){.source = plan->source, .scratch = cs_arena_new(LEAF_ARENA)};
+    a->mine =
+        (struct audit_thread_context){.source = plan->source, .scratch = cs_arena_new(LEAF_ARENA)};
     a->late = cs_arena_new(LEAF_ARENA);
     a->judging = cs_arena_new(LEAF_ARENA);
     a->given = a->claimed = plan->first / CS_TLOG_TILE;
@@ -207,7 +208,7 @@ enum cs_rc audit_ahead_start(const struct audit_ahead_plan *plan, struct audit_a
     pthread_cond_init(&a->filled, NULL);
     const enum cs_rc rc = make_ring(a, err);
     if (rc != CS_OK) {
-        audit_ahead_stop(a);
+        audit_prefetch_stop(a);
         return rc;
     }
     start_workers(a);
@@ -215,7 +216,7 @@ enum cs_rc audit_ahead_start(const struct audit_ahead_plan *plan, struct audit_a
     return CS_OK;
 }
 
-void audit_ahead_stop(struct audit_ahead *a)
+void audit_prefetch_stop(struct audit_prefetch *a)
 {
     if (a == NULL)
         return;
@@ -244,7 +245,7 @@ void audit_ahead_stop(struct audit_ahead *a)
     cs_free(a);
 }
 
-struct audit_bundle *audit_ahead_next(struct audit_ahead *a)
+struct audit_bundle *audit_prefetch_next(struct audit_prefetch *a)
 {
     const size_t at = a->given % a->n_ring;
     if (a->n_workers == 0) {
@@ -261,7 +262,7 @@ struct audit_bundle *audit_ahead_next(struct audit_ahead *a)
     return &a->ring[at];
 }
 
-struct audit_leaf *audit_ahead_leaf(struct audit_ahead *a, struct audit_bundle *b, unsigned i)
+struct audit_leaf *audit_prefetch_leaf(struct audit_prefetch *a, struct audit_bundle *b, unsigned i)
 {
     struct audit_leaf *l = &b->leaves[i];
     if (!b->ready[i]) {

@@ -24,18 +24,18 @@ struct audit_leaf {
 };
 
 /* The resources that belong to one thread. */
-struct audit_hand {
+struct audit_thread_context {
     struct cs_log_source *source;
     struct cs_arena *scratch; /* reset after each leaf */
 };
 
 /* Does the work on a leaf that does not depend on order. Returns a result allocated in l->arena,
  * which lives until the leaf has been passed to the caller. Several threads call this at once. */
-typedef const void *audit_prepare(void *self, const struct audit_hand *hand,
+typedef const void *audit_prepare(void *self, const struct audit_thread_context *hand,
                                   const struct audit_leaf *l);
 
 /* Describes what to read. */
-struct audit_ahead_plan {
+struct audit_prefetch_plan {
     struct cs_log_source *source;
     uint64_t size;  /* number of leaves in the log */
     uint64_t first; /* index of the first leaf to process */
@@ -61,18 +61,19 @@ struct audit_bundle {
     struct cs_buf tile;
 };
 
-struct audit_ahead;
+struct audit_prefetch;
 
 /* Starts the worker threads. The plan is copied; what it points to is borrowed. If no thread or
  * no second connection to the source is available, the caller's thread does the work. Returns
  * CS_NOMEM without memory. */
-enum cs_rc audit_ahead_start(const struct audit_ahead_plan *plan, struct audit_ahead **out,
-                             struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc audit_prefetch_start(const struct audit_prefetch_plan *plan, struct audit_prefetch **out,
+                                struct cs_err *err) CS_MUST_CHECK;
 /* Stops the threads and frees the prefetcher. Accepts NULL. */
-void audit_ahead_stop(struct audit_ahead *a);
+void audit_prefetch_stop(struct audit_prefetch *a);
 
 /* Waits for the next bundle and returns it. It is valid until the next call. Check its 'rc', and
  * do not call this again after the last bundle. */
-struct audit_bundle *audit_ahead_next(struct audit_ahead *a);
+struct audit_bundle *audit_prefetch_next(struct audit_prefetch *a);
 /* Returns leaf 'i' of the bundle. The leaf's arena is empty and free for the caller to use. */
-struct audit_leaf *audit_ahead_leaf(struct audit_ahead *a, struct audit_bundle *b, unsigned i);
+struct audit_leaf *audit_prefetch_leaf(struct audit_prefetch *a, struct audit_bundle *b,
+                                       unsigned i);

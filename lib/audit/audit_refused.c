@@ -30,14 +30,14 @@ enum cs_rc audit_refused_init(struct audit_refused *r, struct audit_report *repo
                                 .quarantined = audit_table_new(1)};
     if (r->refused == NULL || r->quarantined == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    return audit_recovered_init(&r->recovered, report, err);
+    return audit_declared_loss_init(&r->recovered, report, err);
 }
 
 void audit_refused_done(struct audit_refused *r)
 {
     audit_table_free(r->refused);
     audit_table_free(r->quarantined);
-    audit_recovered_done(&r->recovered);
+    audit_declared_loss_done(&r->recovered);
 }
 
 static enum cs_rc key_of(const char *topic, int partition, int64_t offset, char out[KEY],
@@ -51,7 +51,7 @@ enum cs_rc audit_refused_add(struct audit_refused *r, const struct audit_leaf *l
 {
     char key[KEY];
     bool padding = false;
-    CS_TRY(audit_recovered_padding(&r->recovered, l, &padding, err));
+    CS_TRY(audit_declared_loss_padding(&r->recovered, l, &padding, err));
     if (padding)
         return CS_OK;
     CS_TRY(key_of(l->place.topic, l->place.partition, l->place.offset, key, err));
@@ -76,7 +76,7 @@ static enum cs_rc declared(struct audit_refused *r, const struct audit_leaf *l,
 {
     struct cs_err why = {0};
     const int64_t at_ms = q->at_ms > l->entry->timestamp_ms ? q->at_ms : l->entry->timestamp_ms;
-    const enum cs_rc rc = audit_recovered_declare(
+    const enum cs_rc rc = audit_declared_loss_declare(
         &r->recovered, q->code, cs_bytes(q->value.data, q->value.len), at_ms, &why);
     if (rc == CS_DENIED || rc == CS_INVALID)
         audit_finding(r->report, AUDIT_UNAUTHORIZED, &l->place, "audit.recovered",
@@ -104,7 +104,7 @@ static bool is_auditors(const Cs__Audit__Quarantined *q, const char *code)
 bool audit_declares_evidence(const struct audit_leaf *l)
 {
     const Cs__Audit__Quarantined *q = unpack(l);
-    return q != NULL && is_auditors(q, CS_MISSING);
+    return q != NULL && is_auditors(q, CS_LOST_EVIDENCE);
 }
 
 enum cs_rc audit_refused_quarantine(struct audit_refused *r, const struct audit_leaf *l,
@@ -112,11 +112,11 @@ enum cs_rc audit_refused_quarantine(struct audit_refused *r, const struct audit_
 {
     char key[KEY];
     bool padding = false;
-    CS_TRY(audit_recovered_padding(&r->recovered, l, &padding, err));
+    CS_TRY(audit_declared_loss_padding(&r->recovered, l, &padding, err));
     const Cs__Audit__Quarantined *q = padding ? NULL : unpack(l);
     if (q == NULL)
         return CS_OK;
-    if (is_auditors(q, CS_RECOVERED) || is_auditors(q, CS_MISSING))
+    if (is_auditors(q, CS_DECLARED_LOSS) || is_auditors(q, CS_LOST_EVIDENCE))
         return declared(r, l, q, err);
     /* The auditor's own alarms: about a use of a key that no record tells of, and about records
      * that it never saw. */
@@ -153,17 +153,17 @@ static void judge(void *ctx, const void *key, size_t len, void *value)
 
 void audit_refused_end(struct audit_refused *r)
 {
-    audit_recovered_end(&r->recovered);
+    audit_declared_loss_end(&r->recovered);
     audit_table_each(r->refused, judge, r);
     if (r->set_aside > 0)
         audit_fact(r->report, "quarantined", "%zu records that readers refused and set aside",
                    r->set_aside);
 }
 
-void audit_refused_state(struct audit_refused *r, struct audit_state *s)
+void audit_refused_state(struct audit_refused *r, struct audit_resume_file *s)
 {
-    audit_state_table(s, r->refused);
-    audit_state_table(s, r->quarantined);
-    audit_state_bytes(s, &r->set_aside, sizeof(r->set_aside));
-    audit_recovered_state(&r->recovered, s);
+    audit_resume_file_table(s, r->refused);
+    audit_resume_file_table(s, r->quarantined);
+    audit_resume_file_bytes(s, &r->set_aside, sizeof(r->set_aside));
+    audit_declared_loss_state(&r->recovered, s);
 }

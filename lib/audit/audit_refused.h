@@ -12,7 +12,7 @@ struct audit_refused {
     struct audit_table *refused; /* -> what is wrong */
     struct audit_table *quarantined;
     size_t set_aside;
-    struct audit_recovered recovered;
+    struct audit_declared_loss recovered;
 };
 
 enum cs_rc audit_refused_init(struct audit_refused *r, struct audit_report *report,
@@ -29,4 +29,4 @@ enum cs_rc audit_refused_quarantine(struct audit_refused *r, const struct audit_
 void audit_refused_end(struct audit_refused *r);
 
 /* Everything above, for an audit that goes on from here: written, or read into a new one. */
-void audit_refused_state(struct audit_refused *r, struct audit_state *s);
+void audit_refused_state(struct audit_refused *r, struct audit_resume_file *s);

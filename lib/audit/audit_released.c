@@ -13,7 +13,7 @@ enum { KEY = 128, FIRST_SCHEMA_WITH_LEASE = 7 };
 
 struct announcement {
     int64_t at_ms;
-    struct audit_under under;
+    struct audit_use_scope under;
 };
 
 struct audit_table *audit_released_new(void)
@@ -29,7 +29,7 @@ static enum cs_rc key_of(const struct cs_use *first, char out[KEY], struct cs_er
 }
 
 enum cs_rc audit_released_announce(struct audit_table *announced, const struct cs_event *e,
-                                   const struct audit_under *under, struct cs_err *err)
+                                   const struct audit_use_scope *under, struct cs_err *err)
 {
     struct cs_use first;
     char key[KEY];

@@ -10,7 +10,7 @@ struct audit_table *audit_released_new(void);
 /* Records that the SigningStarted 'e' announced signatures for the request in 'under'. Returns
  * CS_NOMEM without memory. */
 enum cs_rc audit_released_announce(struct audit_table *announced, const struct cs_event *e,
-                                   const struct audit_under *under,
+                                   const struct audit_use_scope *under,
                                    struct cs_err *err) CS_MUST_CHECK;
 
 /* Passes each job of the SignatureMade 'e' to 'frozen' and removes its announcement from the table.

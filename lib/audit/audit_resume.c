@@ -18,16 +18,16 @@ enum { BLOCK = 1 << 14 };
 
 static const char magic[] = "countersign audit verified 1\n";
 
-void audit_memory_free(struct audit_memory *m)
+void audit_resume_free(struct audit_resume *m)
 {
     if (m != NULL)
-        audit_state_free(m->state);
+        audit_resume_file_free(m->state);
     cs_free(m);
 }
 
-void audit_memory_freep(struct audit_memory **m)
+void audit_resume_freep(struct audit_resume **m)
 {
-    audit_memory_free(*m);
+    audit_resume_free(*m);
     *m = NULL;
 }
 
@@ -49,7 +49,7 @@ static enum cs_rc digest_file(const char *path, uint8_t out[CS_SHA256_SIZE], str
 
 /* Fills in what must be unchanged for an audit to resume: the program (another build may apply
  * other rules), the trust root, and the log's location (a copy elsewhere has never been read). */
-static enum cs_rc describe(const struct audit_question *q, struct audit_memory *m,
+static enum cs_rc describe(const struct audit_question *q, struct audit_resume *m,
                            struct cs_err *err)
 {
     CS_TRY(digest_file("/proc/self/exe", m->program, err));
@@ -63,42 +63,42 @@ static enum cs_rc describe(const struct audit_question *q, struct audit_memory *
     return rc;
 }
 
-static void transfer_edge(struct audit_state *s, struct cs_tlog_edge *e)
+static void transfer_edge(struct audit_resume_file *s, struct cs_tlog_edge *e)
 {
-    audit_state_bytes(s, &e->size, sizeof(e->size));
+    audit_resume_file_bytes(s, &e->size, sizeof(e->size));
     for (unsigned level = 0; level < CS_TLOG_LEVELS; level++)
-        audit_state_bytes(s, e->tiles[level],
-                          cs_tlog_edge_width(e, level) * sizeof(e->tiles[level][0]));
+        audit_resume_file_bytes(s, e->tiles[level],
+                                cs_tlog_edge_width(e, level) * sizeof(e->tiles[level][0]));
 }
 
-static void transfer_header(struct audit_state *s, struct audit_memory *m)
+static void transfer_header(struct audit_resume_file *s, struct audit_resume *m)
 {
     char begin[sizeof(magic)] = "";
     memcpy(begin, magic, sizeof(magic));
-    audit_state_bytes(s, begin, sizeof(begin));
+    audit_resume_file_bytes(s, begin, sizeof(begin));
     if (memcmp(begin, magic, sizeof(magic)) != 0)
-        audit_state_fail(s);
-    audit_state_bytes(s, m->program, sizeof(m->program));
-    audit_state_bytes(s, m->root, sizeof(m->root));
-    audit_state_text(s, m->origin, sizeof(m->origin));
-    audit_state_text(s, m->where, sizeof(m->where));
-    audit_state_bytes(s, &m->at_ms, sizeof(m->at_ms));
+        audit_resume_file_fail(s);
+    audit_resume_file_bytes(s, m->program, sizeof(m->program));
+    audit_resume_file_bytes(s, m->root, sizeof(m->root));
+    audit_resume_file_text(s, m->origin, sizeof(m->origin));
+    audit_resume_file_text(s, m->where, sizeof(m->where));
+    audit_resume_file_bytes(s, &m->at_ms, sizeof(m->at_ms));
     transfer_edge(s, &m->edge);
 }
 
-static const char *mismatch_reason(const struct audit_memory *m, const struct audit_memory *now)
+static const char *mismatch_reason(const struct audit_resume *m, const struct audit_resume *now)
 {
     if (memcmp(m->program, now->program, sizeof(m->program)) != 0)
         return "another build of this program made the last audit";
     return strcmp(m->where, now->where) != 0 ? "the last audit read the log at another place" : "";
 }
 
-static enum cs_rc read_head(const struct audit_question *q, struct audit_memory *m,
-                            const struct audit_memory *now, struct cs_err *err)
+static enum cs_rc read_head(const struct audit_question *q, struct audit_resume *m,
+                            const struct audit_resume *now, struct cs_err *err)
 {
-    CS_TRY(audit_state_open(q->remember, &m->state, err));
+    CS_TRY(audit_resume_file_open(q->remember, &m->state, err));
     transfer_header(m->state, m);
-    if (audit_state_failed(m->state))
+    if (audit_resume_file_failed(m->state))
         return cs_err_set(err, CS_INVALID, "%s is nothing that this program wrote", q->remember);
     if (memcmp(m->root, now->root, sizeof(m->root)) != 0)
         return cs_err_set(err, CS_INVALID, "the last audit had another trust root");
@@ -108,12 +108,12 @@ static enum cs_rc read_head(const struct audit_question *q, struct audit_memory 
     return CS_OK;
 }
 
-enum cs_rc audit_memory_open(const struct audit_question *q, struct audit_memory **out,
+enum cs_rc audit_resume_open(const struct audit_question *q, struct audit_resume **out,
                              struct cs_err *err)
 {
     struct cs_err why = {0};
-    CS_AUTO(audit_memory) m = cs_calloc(1, sizeof(*m));
-    CS_AUTO(audit_memory) now = cs_calloc(1, sizeof(*now));
+    CS_AUTO(audit_resume) m = cs_calloc(1, sizeof(*m));
+    CS_AUTO(audit_resume) now = cs_calloc(1, sizeof(*now));
     if (m == NULL || now == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     enum cs_rc rc = q->remember == NULL ? CS_NOT_FOUND : describe(q, now, &why);
@@ -122,25 +122,25 @@ enum cs_rc audit_memory_open(const struct audit_question *q, struct audit_memory
     if (rc != CS_OK && rc != CS_NOT_FOUND)
         cs_str_cut(m->why, sizeof(m->why), why.msg);
     if (rc != CS_OK || m->why[0] != '\0') {
-        audit_state_free(m->state);
+        audit_resume_file_free(m->state);
         m->state = NULL;
     }
     *out = CS_STEAL(m);
     return CS_OK;
 }
 
-enum cs_rc audit_memory_create(const struct audit_question *q, const char *origin,
-                               const struct cs_tlog_edge *edge, struct audit_state **out,
+enum cs_rc audit_resume_create(const struct audit_question *q, const char *origin,
+                               const struct cs_tlog_edge *edge, struct audit_resume_file **out,
                                struct cs_err *err)
 {
-    CS_AUTO(audit_memory) m = cs_calloc(1, sizeof(*m));
+    CS_AUTO(audit_resume) m = cs_calloc(1, sizeof(*m));
     if (m == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(describe(q, m, err));
     CS_TRY(cs_strf(m->origin, sizeof(m->origin), err, "%s", origin));
     m->at_ms = cs_now_ms();
     m->edge = *edge;
-    CS_TRY(audit_state_create(q->remember, out, err));
+    CS_TRY(audit_resume_file_create(q->remember, out, err));
     transfer_header(*out, m);
     return CS_OK;
 }

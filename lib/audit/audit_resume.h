@@ -13,10 +13,11 @@ struct audit_question;
 enum { AUDIT_WHERE = 4096 };
 
 /* What was read from the previous audit's file. */
-struct audit_memory {
-    bool known;                /* the last audit with this trust root left a checkpoint */
-    struct audit_state *state; /* positioned after the header; NULL if the whole log must be read */
-    char why[200];             /* why 'state' is NULL; "" if there was no earlier audit */
+struct audit_resume {
+    bool known; /* the last audit with this trust root left a checkpoint */
+    struct audit_resume_file
+        *state;    /* positioned after the header; NULL if the whole log must be read */
+    char why[200]; /* why 'state' is NULL; "" if there was no earlier audit */
     /* The file's header. 'program' and 'root' are the SHA-256 of the executable and of the trust
      * root; 'where' is the log's URL or path. */
     uint8_t program[32];
@@ -30,15 +31,15 @@ struct audit_memory {
 
 /* Reads the file q->remember. A missing or unusable file is not an error, because the audit can
  * start from the beginning. The only error is CS_NOMEM. */
-enum cs_rc audit_memory_open(const struct audit_question *q, struct audit_memory **out,
+enum cs_rc audit_resume_open(const struct audit_question *q, struct audit_resume **out,
                              struct cs_err *err) CS_MUST_CHECK;
 /* Frees 'm' and its resume file. Accepts NULL. */
-void audit_memory_free(struct audit_memory *m);
+void audit_resume_free(struct audit_resume *m);
 /* Frees *m and sets it to NULL, for CS_AUTO. */
-void audit_memory_freep(struct audit_memory **m);
+void audit_resume_freep(struct audit_resume **m);
 
 /* Starts a new resume file for the log in 'q' and writes its header with the tree 'edge'. The
  * caller writes the remaining state and commits the file. */
-enum cs_rc audit_memory_create(const struct audit_question *q, const char *origin,
-                               const struct cs_tlog_edge *edge, struct audit_state **out,
+enum cs_rc audit_resume_create(const struct audit_question *q, const char *origin,
+                               const struct cs_tlog_edge *edge, struct audit_resume_file **out,
                                struct cs_err *err) CS_MUST_CHECK;

@@ -14,12 +14,12 @@
 
 enum { BLOCK = 1 << 16, KEY_MAX = 4096 };
 
-struct audit_state {
-    struct cs_output out; /* used when writing */
-    bool writing;         /* 'out' is still open */
-    int fd;               /* used when reading; otherwise -1 */
-    uint64_t end;         /* offset of the trailing digest */
-    uint64_t at;          /* file offset just past the buffered block */
+struct audit_resume_file {
+    struct cs_atomic_output out; /* used when writing */
+    bool writing;                /* 'out' is still open */
+    int fd;                      /* used when reading; otherwise -1 */
+    uint64_t end;                /* offset of the trailing digest */
+    uint64_t at;                 /* file offset just past the buffered block */
     struct cs_sha256_stream *digest;
     bool failed;
     size_t used; /* bytes of the block written or consumed */
@@ -28,26 +28,26 @@ struct audit_state {
     uint8_t block[BLOCK];
 };
 
-void audit_state_free(struct audit_state *s)
+void audit_resume_file_free(struct audit_resume_file *s)
 {
     if (s == NULL)
         return;
     if (s->writing)
-        cs_ignore(cs_output_end(&s->out, false, NULL), "the output is discarded");
+        cs_ignore(cs_atomic_output_end(&s->out, false, NULL), "the output is discarded");
     cs_close_fd(&s->fd);
     cs_sha256_stream_free(s->digest);
     cs_free(s);
 }
 
-void audit_state_freep(struct audit_state **s)
+void audit_resume_file_freep(struct audit_resume_file **s)
 {
-    audit_state_free(*s);
+    audit_resume_file_free(*s);
     *s = NULL;
 }
 
-static enum cs_rc new_file(struct audit_state **out, struct cs_err *err)
+static enum cs_rc new_file(struct audit_resume_file **out, struct cs_err *err)
 {
-    struct audit_state *s = cs_calloc(1, sizeof(*s));
+    struct audit_resume_file *s = cs_calloc(1, sizeof(*s));
     if (s == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     s->fd = -1;
@@ -62,7 +62,7 @@ static enum cs_rc new_file(struct audit_state **out, struct cs_err *err)
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-static enum cs_rc check_digest(struct audit_state *s, const char *path, struct cs_err *err)
+static enum cs_rc check_digest(struct audit_resume_file *s, const char *path, struct cs_err *err)
 {
     uint8_t want[CS_SHA256_SIZE];
     uint8_t got[CS_SHA256_SIZE];
@@ -83,9 +83,10 @@ static enum cs_rc check_digest(struct audit_state *s, const char *path, struct c
     return CS_OK;
 }
 
-enum cs_rc audit_state_open(const char *path, struct audit_state **out, struct cs_err *err)
+enum cs_rc audit_resume_file_open(const char *path, struct audit_resume_file **out,
+                                  struct cs_err *err)
 {
-    CS_AUTO(audit_state) s = NULL;
+    CS_AUTO(audit_resume_file) s = NULL;
     CS_TRY(new_file(&s, err));
     s->fd = open(path, O_RDONLY | O_CLOEXEC);
     if (s->fd < 0)
@@ -96,7 +97,7 @@ enum cs_rc audit_state_open(const char *path, struct audit_state **out, struct c
     return CS_OK;
 }
 
-static void read_bytes(struct audit_state *s, uint8_t *p, size_t n)
+static void read_bytes(struct audit_resume_file *s, uint8_t *p, size_t n)
 {
     while (n > 0 && !s->failed) {
         if (s->used == s->have) {
@@ -118,24 +119,25 @@ static void read_bytes(struct audit_state *s, uint8_t *p, size_t n)
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-enum cs_rc audit_state_create(const char *path, struct audit_state **out, struct cs_err *err)
+enum cs_rc audit_resume_file_create(const char *path, struct audit_resume_file **out,
+                                    struct cs_err *err)
 {
-    CS_AUTO(audit_state) s = NULL;
+    CS_AUTO(audit_resume_file) s = NULL;
     CS_TRY(new_file(&s, err));
-    CS_TRY(cs_output_begin(&s->out, path, 0644, err));
+    CS_TRY(cs_atomic_output_begin(&s->out, path, 0644, err));
     s->writing = true;
     *out = CS_STEAL(s);
     return CS_OK;
 }
 
-static void flush(struct audit_state *s)
+static void flush(struct audit_resume_file *s)
 {
     cs_sha256_stream_add(s->digest, s->block, s->used);
     s->failed = s->failed || cs_fd_write_all(s->out.fd, s->block, s->used, NULL) != CS_OK;
     s->used = 0;
 }
 
-static void write_bytes(struct audit_state *s, const uint8_t *p, size_t n)
+static void write_bytes(struct audit_resume_file *s, const uint8_t *p, size_t n)
 {
     while (n > 0) {
         const size_t some = n < BLOCK - s->used ? n : BLOCK - s->used;
@@ -148,7 +150,7 @@ static void write_bytes(struct audit_state *s, const uint8_t *p, size_t n)
     }
 }
 
-enum cs_rc audit_state_commit(struct audit_state *s, struct cs_err *err)
+enum cs_rc audit_resume_file_commit(struct audit_resume_file *s, struct cs_err *err)
 {
     uint8_t digest[CS_SHA256_SIZE];
     flush(s);
@@ -156,99 +158,99 @@ enum cs_rc audit_state_commit(struct audit_state *s, struct cs_err *err)
     s->writing = false;
     if (!s->failed)
         s->failed = cs_fd_write_all(s->out.fd, digest, sizeof(digest), NULL) != CS_OK;
-    const enum cs_rc rc = cs_output_end(&s->out, !s->failed, err);
+    const enum cs_rc rc = cs_atomic_output_end(&s->out, !s->failed, err);
     return s->failed ? cs_err_set(err, CS_RETRY, "it could not be written as a whole") : rc;
 }
 
 /* --- transfers in either direction ------------------------------------------------------------ */
 
-bool audit_state_reads(const struct audit_state *s)
+bool audit_resume_file_is_reading(const struct audit_resume_file *s)
 {
     return s->fd >= 0;
 }
 
-bool audit_state_failed(const struct audit_state *s)
+bool audit_resume_file_failed(const struct audit_resume_file *s)
 {
     return s->failed;
 }
 
-void audit_state_fail(struct audit_state *s)
+void audit_resume_file_fail(struct audit_resume_file *s)
 {
     s->failed = true;
 }
 
-void audit_state_bytes(struct audit_state *s, void *p, size_t n)
+void audit_resume_file_bytes(struct audit_resume_file *s, void *p, size_t n)
 {
-    if (audit_state_reads(s))
+    if (audit_resume_file_is_reading(s))
         read_bytes(s, p, n);
     else
         write_bytes(s, p, n);
 }
 
-void audit_state_text(struct audit_state *s, char *text, size_t size)
+void audit_resume_file_text(struct audit_resume_file *s, char *text, size_t size)
 {
     uint32_t n = (uint32_t)strnlen(text, size - 1);
-    audit_state_bytes(s, &n, sizeof(n));
+    audit_resume_file_bytes(s, &n, sizeof(n));
     if (n >= size)
-        audit_state_fail(s);
+        audit_resume_file_fail(s);
     else
-        audit_state_bytes(s, text, n);
+        audit_resume_file_bytes(s, text, n);
     text[s->failed ? 0 : n] = '\0';
 }
 
-void audit_state_buf(struct audit_state *s, struct cs_buf *b)
+void audit_resume_file_buf(struct audit_resume_file *s, struct cs_buf *b)
 {
     uint64_t n = b->len;
-    audit_state_bytes(s, &n, sizeof(n));
-    if (audit_state_reads(s)) {
+    audit_resume_file_bytes(s, &n, sizeof(n));
+    if (audit_resume_file_is_reading(s)) {
         b->len = 0;
         if (n > b->max || cs_buf_reserve(b, (size_t)n, NULL) != CS_OK) {
-            audit_state_fail(s);
+            audit_resume_file_fail(s);
             return;
         }
         b->len = (size_t)n;
     }
-    audit_state_bytes(s, b->ptr, b->len);
+    audit_resume_file_bytes(s, b->ptr, b->len);
 }
 
 static void write_entry(void *ctx, const void *key, size_t len, void *value)
 {
-    struct audit_state *s = ctx;
+    struct audit_resume_file *s = ctx;
     const uint32_t n = (uint32_t)len;
     write_bytes(s, (const uint8_t *)&n, sizeof(n));
     write_bytes(s, key, len);
     write_bytes(s, value, s->value_size);
 }
 
-static void read_entry(struct audit_state *s, struct audit_table *t, size_t size)
+static void read_entry(struct audit_resume_file *s, struct audit_table *t, size_t size)
 {
     uint32_t n = 0;
     uint8_t key[KEY_MAX];
     read_bytes(s, (uint8_t *)&n, sizeof(n));
     if (n > sizeof(key)) {
-        audit_state_fail(s);
+        audit_resume_file_fail(s);
         return;
     }
     read_bytes(s, key, n);
     void *value = s->failed ? NULL : audit_table_add(t, key, n, NULL);
     if (value == NULL)
-        audit_state_fail(s);
+        audit_resume_file_fail(s);
     else
         read_bytes(s, value, size);
 }
 
-void audit_state_table(struct audit_state *s, struct audit_table *t)
+void audit_resume_file_table(struct audit_resume_file *s, struct audit_table *t)
 {
     const uint64_t size = audit_table_value_size(t);
     uint64_t there = size;
     uint64_t n = audit_table_count(t);
-    audit_state_bytes(s, &there, sizeof(there));
-    audit_state_bytes(s, &n, sizeof(n));
+    audit_resume_file_bytes(s, &there, sizeof(there));
+    audit_resume_file_bytes(s, &n, sizeof(n));
     if (there != size) { /* written by a different build */
-        audit_state_fail(s);
+        audit_resume_file_fail(s);
         return;
     }
-    if (!audit_state_reads(s)) {
+    if (!audit_resume_file_is_reading(s)) {
         s->value_size = (size_t)size;
         audit_table_each(t, write_entry, s);
         return;
@@ -257,11 +259,11 @@ void audit_state_table(struct audit_state *s, struct audit_table *t)
         read_entry(s, t, (size_t)size);
 }
 
-uint64_t audit_state_skip(struct audit_state *s, uint64_t n)
+uint64_t audit_resume_file_skip(struct audit_resume_file *s, uint64_t n)
 {
     const uint64_t offset = s->at - (s->have - s->used);
     if (n > s->end - offset) {
-        audit_state_fail(s);
+        audit_resume_file_fail(s);
         return 0;
     }
     s->at = offset + n;
@@ -269,7 +271,7 @@ uint64_t audit_state_skip(struct audit_state *s, uint64_t n)
     return offset;
 }
 
-int audit_state_file(const struct audit_state *s)
+int audit_resume_file_dup_fd(const struct audit_resume_file *s)
 {
     return fcntl(s->fd, F_DUPFD_CLOEXEC, 0);
 }

@@ -14,17 +14,17 @@ struct caused {
     char type[64];
 };
 
-enum cs_rc audit_numbers_init(struct audit_numbers *n, struct cs_err *err)
+enum cs_rc audit_sequence_init(struct audit_sequence *n, struct cs_err *err)
 {
-    *n = (struct audit_numbers){.ids = audit_table_new(1),
-                                .causes = audit_table_new(sizeof(struct caused)),
-                                .numbers = audit_table_new(1)};
+    *n = (struct audit_sequence){.ids = audit_table_new(1),
+                                 .causes = audit_table_new(sizeof(struct caused)),
+                                 .numbers = audit_table_new(1)};
     return n->ids != NULL && n->causes != NULL && n->numbers != NULL
                ? CS_OK
                : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-void audit_numbers_done(struct audit_numbers *n)
+void audit_sequence_done(struct audit_sequence *n)
 {
     audit_table_free(n->ids);
     audit_table_free(n->causes);
@@ -49,7 +49,8 @@ static bool has_cause(const struct cs_event *e)
                CS__EVENTS__STATE__STATE_COMPLETED;
 }
 
-enum cs_rc audit_numbers_note(struct audit_numbers *n, const struct cs_event *e, struct cs_err *err)
+enum cs_rc audit_sequence_add(struct audit_sequence *n, const struct cs_event *e,
+                              struct cs_err *err)
 {
     const Cs__Common__Header *h = e->header;
     const uint64_t number = e->role == CS_ROLE_SCHEDULER ? h->aggregate_sequence : 0;
@@ -74,7 +75,7 @@ enum cs_rc audit_numbers_note(struct audit_numbers *n, const struct cs_event *e,
     return full ? cs_err_set(err, CS_NOMEM, "no memory") : CS_OK;
 }
 
-uint64_t audit_numbers_missing(const struct audit_numbers *n)
+uint64_t audit_sequence_missing(const struct audit_sequence *n)
 {
     /* Numbers start at 1, so there is no gap if their count equals the highest one. */
     if (!CS_GUARD("audit-story-numbers") || audit_table_count(n->numbers) == n->last)
@@ -86,7 +87,7 @@ uint64_t audit_numbers_missing(const struct audit_numbers *n)
 }
 
 struct cause_search {
-    const struct audit_numbers *n;
+    const struct audit_sequence *n;
     const char *type;
 };
 
@@ -97,7 +98,7 @@ static void check_cause(void *ctx, const void *key, size_t len, void *value)
         a->type = ((const struct caused *)value)->type;
 }
 
-const char *audit_numbers_uncaused(const struct audit_numbers *n)
+const char *audit_sequence_uncaused(const struct audit_sequence *n)
 {
     struct cause_search a = {.n = n};
     if (CS_GUARD("audit-story-causes"))

@@ -6,7 +6,7 @@
 #include "trust/opener.h"
 
 /* The events of one request seen so far. */
-struct audit_numbers {
+struct audit_sequence {
     struct audit_table *ids;     /* ids of the events seen */
     struct audit_table *causes;  /* required event id -> type of the event it caused */
     struct audit_table *numbers; /* the scheduler's sequence numbers */
@@ -16,14 +16,14 @@ struct audit_numbers {
 };
 
 /* Initializes an empty set. Returns CS_NOMEM without memory. */
-enum cs_rc audit_numbers_init(struct audit_numbers *n, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc audit_sequence_init(struct audit_sequence *n, struct cs_err *err) CS_MUST_CHECK;
 /* Frees the set's contents. */
-void audit_numbers_done(struct audit_numbers *n);
+void audit_sequence_done(struct audit_sequence *n);
 
 /* Adds one event of the request, in any order. Returns CS_NOMEM without memory. */
-enum cs_rc audit_numbers_note(struct audit_numbers *n, const struct cs_event *e,
+enum cs_rc audit_sequence_add(struct audit_sequence *n, const struct cs_event *e,
                               struct cs_err *err) CS_MUST_CHECK;
 /* Returns the first missing sequence number, or 0 if there is no gap. */
-uint64_t audit_numbers_missing(const struct audit_numbers *n);
+uint64_t audit_sequence_missing(const struct audit_sequence *n);
 /* Returns the type of an event whose cause is missing, or NULL if there is none. */
-const char *audit_numbers_uncaused(const struct audit_numbers *n);
+const char *audit_sequence_uncaused(const struct audit_sequence *n);

@@ -16,7 +16,7 @@ enum { SEEN = 1 << 16 };
 
 enum cs_rc audit_trust_open(struct audit_trust *t, const char *root_path, struct cs_err *err)
 {
-    *t = (struct audit_trust){.root_text = CS_BUF_INIT(4096), .seen = cs_seen_new(SEEN)};
+    *t = (struct audit_trust){.root_text = CS_BUF_INIT(4096), .seen = cs_signature_cache_new(SEEN)};
     if (t->seen == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     return cs_file_read(root_path, &t->root_text, err);
@@ -29,7 +29,7 @@ void audit_trust_done(struct audit_trust *t)
         cs_trust_free(t->versions[i].trust);
     }
     t->n = 0;
-    cs_seen_free(t->seen);
+    cs_signature_cache_free(t->seen);
     t->seen = NULL;
     cs_buf_done(&t->root_text);
 }

@@ -14,7 +14,7 @@ struct audit_version {
 
 struct audit_trust {
     struct cs_buf root_text;
-    struct cs_seen *seen;                          /* signatures, for all openers */
+    struct cs_signature_cache *seen;               /* signatures, for all openers */
     struct audit_version versions[AUDIT_VERSIONS]; /* oldest first */
     size_t n;
     size_t refused; /* published, but not signed by the root key */

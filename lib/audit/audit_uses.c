@@ -20,9 +20,9 @@ enum kind { ANNOUNCED, MADE, COMPLETED, FINAL, CLOSED /* announced, and done */ 
 enum cs_rc audit_uses_init(struct audit_uses *u, struct audit_report *report, struct cs_err *err)
 {
     *u = (struct audit_uses){.report = report,
-                             .uses = audit_ledger_new(),
-                             .jobs = audit_ledger_new(),
-                             .finals = audit_ledger_new()};
+                             .uses = audit_disk_sort_new(),
+                             .jobs = audit_disk_sort_new(),
+                             .finals = audit_disk_sort_new()};
     if (u->uses == NULL || u->jobs == NULL || u->finals == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     return CS_OK;
@@ -30,20 +30,21 @@ enum cs_rc audit_uses_init(struct audit_uses *u, struct audit_report *report, st
 
 void audit_uses_done(struct audit_uses *u)
 {
-    audit_ledger_free(u->uses);
-    audit_ledger_free(u->jobs);
-    audit_ledger_free(u->finals);
+    audit_disk_sort_free(u->uses);
+    audit_disk_sort_free(u->jobs);
+    audit_disk_sort_free(u->finals);
 }
 
 /* Series, then number: the ledger hands a series out in the order of its numbers. */
-static enum cs_rc use_key(const struct cs_use *n, uint8_t out[AUDIT_LEDGER_KEY], struct cs_err *err)
+static enum cs_rc use_key(const struct cs_use *n, uint8_t out[AUDIT_DISK_SORT_KEY],
+                          struct cs_err *err)
 {
     char hex[2 * CS_SHA256_SIZE + 1] = "";
     char series[KEY];
     if (n->key_spki_sha256.len == CS_SHA256_SIZE)
         cs_hex_encode(n->key_spki_sha256.ptr, n->key_spki_sha256.len, hex);
     CS_TRY(cs_strf(series, sizeof(series), err, "%s %.40s", hex, n->boot));
-    audit_ledger_key(series, out);
+    audit_disk_sort_key(series, out);
     for (unsigned i = 0; i < 8; i++)
         out[SERIES + i] = (uint8_t)(n->number >> (56 - 8 * i));
     return CS_OK;
@@ -65,8 +66,8 @@ static enum cs_rc note_use(struct audit_uses *u, const struct audit_place *where
     char what[KEY];
     CS_TRY(use_key(n, m.key, err));
     CS_TRY(cs_strf(what, sizeof(what), err, "%.100s %.100s", n->job_id, n->item_id));
-    m.detail = audit_ledger_detail(what);
-    return audit_ledger_add(u->uses, &m, where, err);
+    m.detail = audit_disk_sort_detail(what);
+    return audit_disk_sort_add(u->uses, &m, where, err);
 }
 
 static enum cs_rc note_job(struct audit_uses *u, const struct audit_place *where,
@@ -74,8 +75,8 @@ static enum cs_rc note_job(struct audit_uses *u, const struct audit_place *where
                            struct cs_err *err)
 {
     struct audit_mark mark = {.kind = (uint8_t)kind, .at_ms = e->header->occurred_at_ms};
-    audit_ledger_key(job, mark.key);
-    return audit_ledger_add(u->jobs, &mark, where, err);
+    audit_disk_sort_key(job, mark.key);
+    return audit_disk_sort_add(u->jobs, &mark, where, err);
 }
 
 static enum cs_rc started(struct audit_uses *u, const struct audit_place *where,
@@ -132,9 +133,9 @@ static enum cs_rc changed(struct audit_uses *u, const struct audit_place *where,
     if (!is_final(m->state))
         return CS_OK;
     u->finished = u->finished || (u->request != NULL && strcmp(u->request, m->request_id) == 0);
-    audit_ledger_key(m->request_id, mark.key);
-    mark.detail = audit_ledger_detail(e->header->event_id);
-    return audit_ledger_add(u->finals, &mark, where, err);
+    audit_disk_sort_key(m->request_id, mark.key);
+    mark.detail = audit_disk_sort_detail(e->header->event_id);
+    return audit_disk_sort_add(u->finals, &mark, where, err);
 }
 
 enum cs_rc audit_uses_event(struct audit_uses *u, const struct audit_place *where,
@@ -192,11 +193,11 @@ static void judge_number(struct ending *e, const struct audit_mark *m)
     }
     /* Uses that follow each other may be in different partitions: of one Kafka took more. */
     while (e->u->recovered != NULL && e->whole + 1 < n && m->at_ms < e->settled_ms &&
-           audit_recovered_event(e->u->recovered, "cs.results.SigningStarted"))
+           audit_declared_loss_explain_event(e->u->recovered, "cs.results.SigningStarted"))
         e->whole++;
     if (CS_GUARD("audit-use-numbers") && n > e->whole + 1 && !e->hole_told && !e->u->some &&
         m->at_ms < e->settled_ms) {
-        const struct audit_place where = audit_ledger_place(e->u->uses, m);
+        const struct audit_place where = audit_disk_sort_place(e->u->uses, m);
         e->hole_told = true;
         audit_finding(e->u->report, AUDIT_INCOMPLETE, &where, "audit.use_numbers",
                       "use number %llu of this key is not in the log, later ones are",
@@ -210,25 +211,25 @@ static void judge_number(struct ending *e, const struct audit_mark *m)
 static void remember_use(struct ending *e)
 {
     const struct group *g = &e->g;
-    struct audit_ledger *l = e->u->uses;
+    struct audit_disk_sort *l = e->u->uses;
     const bool later = g->announced && g->done && g->announcement.leaf > g->what_was_done.leaf;
     if (g->announced && g->done && g->follows) {
-        audit_ledger_close(l, &g->announcement);
+        audit_disk_sort_close(l, &g->announcement);
         return;
     }
     if (g->done && later)
-        audit_ledger_keep(l, &g->what_was_done);
+        audit_disk_sort_keep(l, &g->what_was_done);
     if (g->announced)
-        audit_ledger_keep(l, &g->announcement);
+        audit_disk_sort_keep(l, &g->announcement);
     if (g->done && !later)
-        audit_ledger_keep(l, &g->what_was_done);
+        audit_disk_sort_keep(l, &g->what_was_done);
 }
 
 static void judge_use(void *ctx, const struct audit_mark *m, bool last)
 {
     struct ending *e = ctx;
     struct group *g = &e->g;
-    const struct audit_place where = audit_ledger_place(e->u->uses, m);
+    const struct audit_place where = audit_disk_sort_place(e->u->uses, m);
     if (CS_GUARD("audit-use-bound") && g->begun && g->detail != m->detail)
         audit_finding(e->u->report, AUDIT_UNAUTHORIZED, &where, "audit.use_reused",
                       "use number %llu of this key was announced for another job or item",
@@ -249,7 +250,7 @@ static void judge_use(void *ctx, const struct audit_mark *m, bool last)
         return;
     e->u->announced += g->announced ? 1 : 0;
     e->u->made += g->done ? 1 : 0;
-    const struct audit_place making = audit_ledger_place(e->u->uses, &g->what_was_done);
+    const struct audit_place making = audit_disk_sort_place(e->u->uses, &g->what_was_done);
     if (CS_GUARD("audit-use-announced") && g->done && !g->announced &&
         g->what_was_done.at_ms < e->settled_ms)
         audit_finding(e->u->report, AUDIT_INCOMPLETE, &making, "audit.use_not_announced",
@@ -270,15 +271,15 @@ static void judge_job(void *ctx, const struct audit_mark *m, bool last)
     if (!last)
         return;
     e->u->completed += g->done ? 1 : 0;
-    const struct audit_place where = audit_ledger_place(e->u->jobs, &g->what_was_done);
+    const struct audit_place where = audit_disk_sort_place(e->u->jobs, &g->what_was_done);
     if (CS_GUARD("audit-job-use") && g->done && !g->announced &&
         g->what_was_done.at_ms < e->settled_ms)
         audit_finding(e->u->report, AUDIT_INCOMPLETE, &where, "audit.job_without_use",
                       "a job was completed, and no use of a key was announced for it");
     if (g->announced && g->done)
-        audit_ledger_close(e->u->jobs, m);
+        audit_disk_sort_close(e->u->jobs, m);
     else
-        audit_ledger_keep(e->u->jobs, g->done ? &g->what_was_done : m);
+        audit_disk_sort_keep(e->u->jobs, g->done ? &g->what_was_done : m);
     *g = (struct group){0};
 }
 
@@ -286,24 +287,24 @@ static void judge_final(void *ctx, const struct audit_mark *m, bool last)
 {
     struct ending *e = ctx;
     struct group *g = &e->g;
-    const struct audit_place where = audit_ledger_place(e->u->finals, m);
+    const struct audit_place where = audit_disk_sort_place(e->u->finals, m);
     if (CS_GUARD("audit-one-final") && g->begun && g->detail != m->detail)
         audit_finding(e->u->report, AUDIT_UNAUTHORIZED, &where, "audit.two_finals",
                       "a request reached a second final state");
     g->detail = m->detail;
     g->begun = !last;
     if (last)
-        audit_ledger_close(e->u->finals, m);
+        audit_disk_sort_close(e->u->finals, m);
 }
 
 enum cs_rc audit_uses_end(struct audit_uses *u, int64_t settled_ms, struct cs_err *err)
 {
     struct ending e = {.u = u, .settled_ms = settled_ms};
-    CS_TRY(audit_ledger_each(u->uses, judge_use, &e, err));
+    CS_TRY(audit_disk_sort_each(u->uses, judge_use, &e, err));
     e.g = (struct group){0};
-    CS_TRY(audit_ledger_each(u->jobs, judge_job, &e, err));
+    CS_TRY(audit_disk_sort_each(u->jobs, judge_job, &e, err));
     e.g = (struct group){0};
-    CS_TRY(audit_ledger_each(u->finals, judge_final, &e, err));
+    CS_TRY(audit_disk_sort_each(u->finals, judge_final, &e, err));
     audit_fact(u->report, "key uses", "%llu announced, %llu signatures made, %llu jobs completed",
                (unsigned long long)u->announced, (unsigned long long)u->made,
                (unsigned long long)u->completed);
@@ -314,21 +315,21 @@ enum cs_rc audit_uses_end(struct audit_uses *u, int64_t settled_ms, struct cs_er
 
 void audit_uses_remember(struct audit_uses *u)
 {
-    audit_ledger_remember(u->uses);
-    audit_ledger_remember(u->jobs);
-    audit_ledger_remember(u->finals);
+    audit_disk_sort_enable_resume(u->uses);
+    audit_disk_sort_enable_resume(u->jobs);
+    audit_disk_sort_enable_resume(u->finals);
 }
 
-void audit_uses_state(struct audit_uses *u, struct audit_state *s)
+void audit_uses_state(struct audit_uses *u, struct audit_resume_file *s)
 {
-    audit_ledger_state(u->uses, s, CLOSED);
-    audit_ledger_state(u->jobs, s, CLOSED);
-    audit_ledger_state(u->finals, s, FINAL);
+    audit_disk_sort_state(u->uses, s, CLOSED);
+    audit_disk_sort_state(u->jobs, s, CLOSED);
+    audit_disk_sort_state(u->finals, s, FINAL);
 }
 
 bool audit_uses_ended(const struct audit_uses *u, const char *request)
 {
-    uint8_t key[AUDIT_LEDGER_KEY];
-    audit_ledger_key(request, key);
-    return audit_ledger_closed(u->finals, key);
+    uint8_t key[AUDIT_DISK_SORT_KEY];
+    audit_disk_sort_key(request, key);
+    return audit_disk_sort_closed(u->finals, key);
 }

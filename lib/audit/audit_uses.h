@@ -7,14 +7,14 @@
 #include "trust/opener.h"
 
 struct audit_uses {
-    struct audit_recovered *recovered; /* what is declared lost; NULL: nothing is */
+    struct audit_declared_loss *recovered; /* what is declared lost; NULL: nothing is */
     struct audit_report *report;
-    const char *request;       /* whose end is looked for; NULL: nobody's */
-    bool finished;             /* it was found */
-    bool some;                 /* not every use is at hand: numbers may be missing (a proof file) */
-    struct audit_ledger *uses; /* key, keyd boot, number: announced, made */
-    struct audit_ledger *jobs; /* announced, completed */
-    struct audit_ledger *finals; /* of requests */
+    const char *request; /* whose end is looked for; NULL: nobody's */
+    bool finished;       /* it was found */
+    bool some;           /* not every use is at hand: numbers may be missing (a proof file) */
+    struct audit_disk_sort *uses;   /* key, keyd boot, number: announced, made */
+    struct audit_disk_sort *jobs;   /* announced, completed */
+    struct audit_disk_sort *finals; /* of requests */
     uint64_t announced;
     uint64_t made;
     uint64_t completed;
@@ -36,6 +36,6 @@ enum cs_rc audit_uses_end(struct audit_uses *u, int64_t settled_ms,
 /* For an audit that goes on from here: asked for before audit_uses_end; then written, when that had
  * nothing to report; read into one that was just begun. */
 void audit_uses_remember(struct audit_uses *u);
-void audit_uses_state(struct audit_uses *u, struct audit_state *s);
+void audit_uses_state(struct audit_uses *u, struct audit_resume_file *s);
 /* Whether an earlier audit saw the end of this request. */
 bool audit_uses_ended(const struct audit_uses *u, const char *request);

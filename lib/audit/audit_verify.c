@@ -43,7 +43,8 @@ struct opened {
     const struct audit_weighed *use;
 };
 
-static const void *open_leaf(void *self, const struct audit_hand *hand, const struct audit_leaf *l)
+static const void *open_leaf(void *self, const struct audit_thread_context *hand,
+                             const struct audit_leaf *l)
 {
     const struct judge *j = self;
     const Cs__Audit__LogEntry *entry = l->entry;
@@ -141,7 +142,7 @@ static enum cs_rc judge_end(struct judge *j, const char *request, struct cs_err 
         cs_time_format(j->newest_ms, at);
         audit_fact(j->report, "newest", "%s: the last record that was logged", at);
     }
-    audit_recovered_settle(&j->refused.recovered);
+    audit_declared_loss_settle(&j->refused.recovered);
     audit_order_end(&j->order);
     CS_TRY(audit_uses_end(&j->uses, settled_ms, err));
     CS_TRY(audit_chain_end(&j->chain, settled_ms, err));
@@ -161,32 +162,32 @@ static void judge_done(struct judge *j)
 
 /* --- what the next audit goes on with --------------------------------------------------------- */
 
-static void pass_registries(struct audit_trust *t, struct audit_state *s)
+static void pass_registries(struct audit_trust *t, struct audit_resume_file *s)
 {
     uint64_t n = t->n;
-    audit_state_bytes(s, &n, sizeof(n));
-    for (uint64_t i = 0; i < n && !audit_state_failed(s); i++) {
+    audit_resume_file_bytes(s, &n, sizeof(n));
+    for (uint64_t i = 0; i < n && !audit_resume_file_failed(s); i++) {
         CS_AUTO_BUF envelope = CS_BUF_INIT(CS_ENVELOPE_MAX);
-        if (audit_state_reads(s)) {
-            audit_state_buf(s, &envelope);
+        if (audit_resume_file_is_reading(s)) {
+            audit_resume_file_buf(s, &envelope);
             if (audit_trust_add(t, cs_buf_view(&envelope), NULL) != CS_OK)
-                audit_state_fail(s);
+                audit_resume_file_fail(s);
             continue;
         }
         const struct cs_bytes known = cs_trust_registry_envelope(t->versions[i].trust);
         if (cs_buf_add(&envelope, known.ptr, known.len, NULL) != CS_OK)
-            audit_state_fail(s);
-        audit_state_buf(s, &envelope);
+            audit_resume_file_fail(s);
+        audit_resume_file_buf(s, &envelope);
     }
     if (t->n != n || t->refused > 0)
-        audit_state_fail(s);
+        audit_resume_file_fail(s);
 }
 
 /* Writes all that was learned of the log, or reads it. */
-static void judge_state(struct judge *j, struct audit_opened *o, struct audit_state *s)
+static void judge_state(struct judge *j, struct audit_opened *o, struct audit_resume_file *s)
 {
     pass_registries(&o->trust, s);
-    audit_state_bytes(s, &j->newest_ms, sizeof(j->newest_ms));
+    audit_resume_file_bytes(s, &j->newest_ms, sizeof(j->newest_ms));
     audit_order_state(&j->order, s);
     audit_refused_state(&j->refused, s);
     audit_backdate_state(&j->backdate, s);
@@ -200,13 +201,13 @@ static void remember(struct judge *j, struct audit_opened *o, const struct audit
                      const struct cs_tlog_edge *edge)
 {
     struct cs_err why = {0};
-    CS_AUTO(audit_state) s = NULL;
+    CS_AUTO(audit_resume_file) s = NULL;
     if (q->remember == NULL || !audit_is_clean(j->report))
         return;
-    enum cs_rc rc = audit_memory_create(q, o->checkpoint.origin, edge, &s, &why);
+    enum cs_rc rc = audit_resume_create(q, o->checkpoint.origin, edge, &s, &why);
     if (rc == CS_OK) {
         judge_state(j, o, s);
-        rc = audit_state_commit(s, &why);
+        rc = audit_resume_file_commit(s, &why);
     }
     if (rc != CS_OK)
         audit_fact(j->report, "warning", "the next audit begins anew: %s", why.msg);
@@ -214,7 +215,7 @@ static void remember(struct judge *j, struct audit_opened *o, const struct audit
 
 /* --- the audit -------------------------------------------------------------------------------- */
 
-static void note_read(const struct audit_opened *o, const struct audit_memory *m, bool all,
+static void note_read(const struct audit_opened *o, const struct audit_resume *m, bool all,
                       struct audit_report *report)
 {
     char at[CS_TIME_TEXT];
@@ -296,13 +297,13 @@ static enum cs_rc judge_all(struct judge *j, struct audit_opened *o, const struc
 static enum cs_rc judge_new(struct judge *j, struct audit_opened *o, const struct audit_question *q,
                             struct audit_report *report, bool *done, struct cs_err *err)
 {
-    const struct audit_memory *m = q->memory;
+    const struct audit_resume *m = q->memory;
     *done = false;
     if (audit_open_begin(q, o, err) != CS_OK)
         return CS_OK;
     CS_TRY(judge_init(j, o, report, err));
     judge_state(j, o, m->state);
-    if (audit_state_failed(m->state))
+    if (audit_resume_file_failed(m->state))
         return CS_OK;
     j->uses.finished = q->request != NULL && audit_uses_ended(&j->uses, q->request);
     if (!j->uses.finished)
@@ -318,11 +319,11 @@ static enum cs_rc judge_new(struct judge *j, struct audit_opened *o, const struc
 enum cs_rc audit_verify(const struct audit_question *q, struct audit_report *report,
                         struct cs_err *err)
 {
-    CS_AUTO(audit_memory) memory = NULL;
+    CS_AUTO(audit_resume) memory = NULL;
     struct audit_question mine = *q;
     struct judge j = {0};
     bool done = false;
-    CS_TRY(audit_memory_open(q, &memory, err));
+    CS_TRY(audit_resume_open(q, &memory, err));
     struct audit_opened *o = cs_calloc(1, sizeof(*o));
     if (o == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");

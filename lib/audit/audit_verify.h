@@ -8,7 +8,7 @@
 
 enum { AUDIT_WITNESSES = 16 };
 
-struct audit_memory;
+struct audit_resume;
 
 struct audit_question {
     const char *log;        /* directory or URL */
@@ -24,7 +24,7 @@ struct audit_question {
     size_t witness_quorum; /* how many must have cosigned; 0: all of them */
     const char *remember;  /* file of the last audit; NULL: every audit is the first one */
     bool full;             /* judge everything again, whatever was remembered */
-    const struct audit_memory *memory; /* inside audit_verify: what the file said */
+    const struct audit_resume *memory; /* inside audit_verify: what the file said */
 };
 
 /* The findings are in the report; an error means that verifying could not be done. */

@@ -61,7 +61,7 @@ static const char *purpose_name(uint32_t purpose)
 /* Returns why 'x' is unsuitable for the purpose, or NULL. As on Windows, a CA that is limited to
  * server certificates cannot issue a code signing certificate. MD5 is rejected because it has been
  * forged in practice (Flame, 2012). */
-static const char *check_certificate(const struct chain_question *q, X509 *x, bool leaf,
+static const char *check_certificate(const struct chain_params *q, X509 *x, bool leaf,
                                      struct cs_arena *a)
 {
     const uint32_t any = q->purpose == XKU_TIMESTAMP ? 0 : XKU_ANYEKU;
@@ -92,7 +92,7 @@ static const char *check_certificate(const struct chain_question *q, X509 *x, bo
 
 /* Checks each certificate of the chain. The root is trusted as it is, unless it is the signer's own
  * certificate. */
-static const char *check_certificates(const struct chain_question *q,
+static const char *check_certificates(const struct chain_params *q,
                                       const struct stack_st_X509 *chain, struct cs_arena *a,
                                       X509 **culprit)
 {
@@ -127,7 +127,7 @@ static const char *unknown_root(const struct stack_st_X509 *chain, struct cs_are
         chain_name(self ? X509_get_subject_name(top) : X509_get_issuer_name(top), a)));
 }
 
-static const char *explain(X509_STORE_CTX *ctx, struct cs_arena *a, struct chain_answer *out)
+static const char *explain(X509_STORE_CTX *ctx, struct cs_arena *a, struct chain_result *out)
 {
     const int error = X509_STORE_CTX_get_error(ctx);
     X509 *x = X509_STORE_CTX_get_current_cert(ctx);
@@ -157,10 +157,10 @@ static X509 *culprit_of(X509_STORE_CTX *ctx)
     return sk_X509_value(chain, depth);
 }
 
-static bool try_chain(const struct chain_question *q, X509_STORE_CTX *ctx, struct cs_arena *a,
-                      struct chain_answer *out, X509 **culprit)
+static bool try_chain(const struct chain_params *q, X509_STORE_CTX *ctx, struct cs_arena *a,
+                      struct chain_result *out, X509 **culprit)
 {
-    struct chain_answer now = {.root = ""};
+    struct chain_result now = {.root = ""};
     const bool ok = X509_verify_cert(ctx) == 1;
     const bool no_root = !ok && is_unknown_issuer(X509_STORE_CTX_get_error(ctx));
     const struct stack_st_X509 *chain = X509_STORE_CTX_get0_chain(ctx);
@@ -236,7 +236,7 @@ static void add_roots(struct chain_roots *r, const X509 *x, struct stack_st_X509
     }
 }
 
-static struct stack_st_X509 *find_roots(const struct chain_question *q)
+static struct stack_st_X509 *find_roots(const struct chain_params *q)
 {
     struct stack_st_X509 *found = sk_X509_new_null();
     if (found == NULL)
@@ -249,12 +249,12 @@ static struct stack_st_X509 *find_roots(const struct chain_question *q)
     return found;
 }
 
-bool chain_check(const struct chain_question *q, struct cs_arena *a, struct chain_answer *out)
+bool chain_check(const struct chain_params *q, struct cs_arena *a, struct chain_result *out)
 {
     struct stack_st_X509 *others = q->others == NULL ? sk_X509_new_null() : sk_X509_dup(q->others);
     struct stack_st_X509 *roots = find_roots(q);
     bool ok = false;
-    *out = (struct chain_answer){.root = "", .why = ""};
+    *out = (struct chain_result){.root = "", .why = ""};
     for (int i = 0; i < MAX_TRIES && !ok && others != NULL && roots != NULL; i++) {
         X509 *culprit = NULL;
         X509_STORE_CTX *ctx = X509_STORE_CTX_new();

@@ -25,7 +25,7 @@ void chain_roots_init(struct chain_roots *r, const struct cs_root *given, size_t
 void chain_roots_done(struct chain_roots *r);
 
 /* The inputs of chain_check(). */
-struct chain_question {
+struct chain_params {
     X509 *leaf;
     /* untrusted certificates in any order; some may be unrelated or forged */
     const struct stack_st_X509 *others;
@@ -35,7 +35,7 @@ struct chain_question {
 };
 
 /* The result of chain_check(). The strings are static or allocated in the arena. */
-struct chain_answer {
+struct chain_result {
     /* The subject of the trusted root that the chain ends in, even if the chain is invalid for
      * another reason; "" if it reaches none. */
     const char *root;
@@ -46,7 +46,7 @@ struct chain_answer {
 /* Returns true if q->leaf has a valid chain to a trusted root for q->purpose. After a failure it
  * retries without the offending certificate, up to 16 attempts in all, so cross-signed certificates
  * do not hide a valid path. */
-bool chain_check(const struct chain_question *q, struct cs_arena *a, struct chain_answer *out);
+bool chain_check(const struct chain_params *q, struct cs_arena *a, struct chain_result *out);
 
 /* Returns 'name' in RFC 2253 form as valid UTF-8 of at most 300 bytes, allocated in 'a'. Returns a
  * placeholder, never NULL, on failure. */

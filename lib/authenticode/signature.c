@@ -98,7 +98,7 @@ static void *unconst_md(const EVP_MD *md)
     return u.out;
 }
 
-bool signature_right(PKCS7 *p7, PKCS7_SIGNER_INFO *si, X509 *cert, struct cs_bytes content)
+bool signature_verify_signer(PKCS7 *p7, PKCS7_SIGNER_INFO *si, X509 *cert, struct cs_bytes content)
 {
     const EVP_MD *md = EVP_get_digestbyobj(si->digest_alg->algorithm);
     BIO *sink = BIO_new(BIO_s_null());
@@ -193,7 +193,8 @@ static const char *check_signature(const struct signature_judge *j, PKCS7 *p7,
         if (hash == NULL || signature_hash(si->digest_alg) == NULL)
             why = "its hash is none of SHA-1, SHA-256, SHA-384 and SHA-512";
         else if ((why = check_file_digest(j, hash, claimed)) == NULL &&
-                 (!has_content_type(si, indirect_data) || !signature_right(p7, si, cert, content)))
+                 (!has_content_type(si, indirect_data) ||
+                  !signature_verify_signer(p7, si, cert, content)))
             why = "the signature does not fit its certificate";
     }
     X509_SIG_free(info);
@@ -237,16 +238,16 @@ static const char *or_empty(const char *text)
 static void validate_trust(struct signature_judge *j, const PKCS7 *p7, X509 *cert,
                            const struct stamp *stamp, struct cs_existing_signer *s)
 {
-    struct chain_answer answer;
+    struct chain_result answer;
     const bool lifetime = is_lifetime_signing(cert);
     const bool stamped = stamp->by[0] != '\0';
-    const struct chain_question q = {.leaf = cert,
-                                     .others = p7->d.sign->cert,
-                                     .roots = {&j->code},
-                                     .purpose = XKU_CODE_SIGN,
-                                     .at_ms = stamped && !lifetime ? stamp->time_ms
-                                              : j->roots == NULL   ? 0
-                                                                   : j->roots->now_ms};
+    const struct chain_params q = {.leaf = cert,
+                                   .others = p7->d.sign->cert,
+                                   .roots = {&j->code},
+                                   .purpose = XKU_CODE_SIGN,
+                                   .at_ms = stamped && !lifetime ? stamp->time_ms
+                                            : j->roots == NULL   ? 0
+                                                                 : j->roots->now_ms};
     const char *more = "";
     s->trusted = chain_check(&q, j->arena, &answer);
     if (answer.expired && lifetime)

@@ -25,7 +25,7 @@ static void add_all(struct stack_st_X509 *to, const struct stack_st_X509 *from)
 static void validate_tsa(struct signature_judge *j, X509 *cert, const struct stack_st_X509 *own,
                          const PKCS7 *p7, struct stamp *s)
 {
-    struct chain_answer answer;
+    struct chain_result answer;
     struct stack_st_X509 *others = sk_X509_new_null();
     if (others == NULL) {
         s->why = "there is no memory to judge it";
@@ -33,11 +33,11 @@ static void validate_tsa(struct signature_judge *j, X509 *cert, const struct sta
     }
     add_all(others, own);
     add_all(others, p7->d.sign->cert);
-    const struct chain_question q = {.leaf = cert,
-                                     .others = others,
-                                     .roots = {&j->stamp, &j->code},
-                                     .purpose = XKU_TIMESTAMP,
-                                     .at_ms = s->time_ms};
+    const struct chain_params q = {.leaf = cert,
+                                   .others = others,
+                                   .roots = {&j->stamp, &j->code},
+                                   .purpose = XKU_TIMESTAMP,
+                                   .at_ms = s->time_ms};
     if (chain_check(&q, j->arena, &answer))
         s->by = chain_name(X509_get_subject_name(cert), j->arena);
     else
@@ -117,7 +117,8 @@ static void read_countersignature(struct signature_judge *j, PKCS7 *p7, const AS
     else if (cert == NULL)
         s->why = "its certificate is missing";
     else if (signature_hash(si->digest_alg) == NULL ||
-             !signature_right(p7, si, cert, cs_bytes(signature->data, (size_t)signature->length)))
+             !signature_verify_signer(p7, si, cert,
+                                      cs_bytes(signature->data, (size_t)signature->length)))
         s->why = "its signature is wrong";
     else
         validate_tsa(j, cert, NULL, p7, s);

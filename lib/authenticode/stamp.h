@@ -17,6 +17,6 @@ void stamp_read(struct signature_judge *j, PKCS7 *p7, PKCS7_SIGNER_INFO *si, str
 
 /* Returns true if 'si' is a valid signature by 'cert' over its signed attributes, and their
  * messageDigest matches 'content'. Used for signatures and countersignatures. */
-bool signature_right(PKCS7 *p7, PKCS7_SIGNER_INFO *si, X509 *cert, struct cs_bytes content);
+bool signature_verify_signer(PKCS7 *p7, PKCS7_SIGNER_INFO *si, X509 *cert, struct cs_bytes content);
 /* Returns the name of 'algorithm' if it is SHA-1, SHA-256, SHA-384 or SHA-512, or else NULL. */
 const char *signature_hash(const X509_ALGOR *algorithm);

@@ -2,6 +2,6 @@ cs_library(cs_base
   SOURCES arena.c buf.c clock.c err.c failpoint.c file.c guard.c hex.c log.c mem.c metric.c nearest.c network.c atomic_output.c file_slice.c memo.c str.c tls.c trace.c uuid.c wait.c
   PACKAGES PkgConfig::UUID)
 # A library of its own: only who compares names of files links libunistring.
-cs_library(cs_fold SOURCES casefold.c DEPS cs_base PACKAGES unistring)
+cs_library(cs_casefold SOURCES casefold.c DEPS cs_base PACKAGES unistring)
 # Background threads of the daemons.
 cs_library(cs_threads SOURCES wakeup.c periodic.c DEPS cs_base PACKAGES Threads::Threads)

@@ -41,8 +41,8 @@ static int descriptor_of(const char *path)
     return (int)strtol(number, NULL, 10);
 }
 
-enum cs_rc cs_output_follow(const char *path, char out[CS_OUTPUT_PATH], int *descriptor,
-                            struct cs_err *err)
+enum cs_rc cs_atomic_output_follow(const char *path, char out[CS_OUTPUT_PATH], int *descriptor,
+                                   struct cs_err *err)
 {
     CS_TRY(cs_strf(out, CS_OUTPUT_PATH, err, "%s", path));
     for (int i = 0; i < MAX_LINKS; i++) {
@@ -111,7 +111,7 @@ static int open_unlinked_file(void)
     return fd;
 }
 
-static enum cs_rc create_draft(struct cs_output *o, mode_t mode, struct cs_err *err)
+static enum cs_rc create_draft(struct cs_atomic_output *o, mode_t mode, struct cs_err *err)
 {
     const char *slash = strrchr(o->path, '/');
     const int folder = slash == NULL ? 0 : (int)(slash - o->path) + 1;
@@ -122,12 +122,13 @@ static enum cs_rc create_draft(struct cs_output *o, mode_t mode, struct cs_err *
     return o->fd >= 0 ? CS_OK : failed(o->path, err);
 }
 
-enum cs_rc cs_output_begin(struct cs_output *o, const char *path, mode_t mode, struct cs_err *err)
+enum cs_rc cs_atomic_output_begin(struct cs_atomic_output *o, const char *path, mode_t mode,
+                                  struct cs_err *err)
 {
     int descriptor = -1;
     o->fd = o->into = -1;
     o->draft[0] = '\0';
-    CS_TRY(cs_output_follow(path, o->path, &descriptor, err));
+    CS_TRY(cs_atomic_output_follow(path, o->path, &descriptor, err));
     CS_TRY(open_special(o->path, descriptor, &o->into, err));
     if (o->into < 0)
         return create_draft(o, mode, err);
@@ -139,7 +140,7 @@ enum cs_rc cs_output_begin(struct cs_output *o, const char *path, mode_t mode, s
     return rc;
 }
 
-static enum cs_rc copy_draft(struct cs_output *o, struct cs_err *err)
+static enum cs_rc copy_draft(struct cs_atomic_output *o, struct cs_err *err)
 {
     if (lseek(o->fd, 0, SEEK_SET) != 0)
         return failed(o->path, err);
@@ -152,7 +153,7 @@ static enum cs_rc copy_draft(struct cs_output *o, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc commit_draft(struct cs_output *o, struct cs_err *err)
+static enum cs_rc commit_draft(struct cs_atomic_output *o, struct cs_err *err)
 {
     if (o->into >= 0)
         return copy_draft(o, err);
@@ -162,7 +163,7 @@ static enum cs_rc commit_draft(struct cs_output *o, struct cs_err *err)
     return cs_fsync_parent(o->path, err);
 }
 
-enum cs_rc cs_output_end(struct cs_output *o, bool good, struct cs_err *err)
+enum cs_rc cs_atomic_output_end(struct cs_atomic_output *o, bool good, struct cs_err *err)
 {
     const enum cs_rc rc = good ? commit_draft(o, err) : CS_OK;
     cs_close_fd(&o->fd);

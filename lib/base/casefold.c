@@ -53,7 +53,7 @@ static const struct {
     {0xff21, 0xff3a, 32, 1},    /* Ａ */
 };
 
-uint32_t cs_fold(uint32_t c)
+uint32_t cs_casefold(uint32_t c)
 {
     if (c < 0x80)
         return c >= 'A' && c <= 'Z' ? c + 32 : c;
@@ -80,12 +80,12 @@ static uint32_t compose(uint32_t c, const char **s, const char *end)
     return c;
 }
 
-uint32_t cs_fold_next(const char **s, const char *end)
+uint32_t cs_casefold_next(const char **s, const char *end)
 {
     uint32_t c = 0;
     const size_t n = cs_utf8_next(*s, (size_t)(end - *s), &c);
     if (n == 0)
-        c = CS_FOLD_BYTE + (unsigned char)**s;
+        c = CS_CASEFOLD_BYTE + (unsigned char)**s;
     *s += n == 0 ? 1 : n;
-    return c == '\\' ? '/' : cs_fold(n == 0 ? c : compose(c, s, end));
+    return c == '\\' ? '/' : cs_casefold(n == 0 ? c : compose(c, s, end));
 }

@@ -115,11 +115,11 @@ enum cs_rc cs_fsync_parent(const char *path, struct cs_err *err)
 enum cs_rc cs_file_write_atomic(const char *path, const void *p, size_t n, mode_t mode,
                                 struct cs_err *err)
 {
-    struct cs_output o;
-    CS_TRY(cs_output_begin(&o, path, mode, err));
+    struct cs_atomic_output o;
+    CS_TRY(cs_atomic_output_begin(&o, path, mode, err));
     if (cs_fd_write_all(o.fd, p, n, err) == CS_OK)
-        return cs_output_end(&o, true, err);
-    cs_ignore(cs_output_end(&o, false, NULL), "the first failure counts");
+        return cs_atomic_output_end(&o, true, err);
+    cs_ignore(cs_atomic_output_end(&o, false, NULL), "the first failure counts");
     return cs_err_wrap(err, "%s", path);
 }
 

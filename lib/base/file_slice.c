@@ -8,20 +8,20 @@
 
 enum { CHUNK = 1 << 20 };
 
-struct cs_part cs_part_of(int fd)
+struct cs_file_slice cs_file_slice_of(int fd)
 {
     struct stat st;
     const bool known = fstat(fd, &st) == 0 && st.st_size > 0;
-    return (struct cs_part){.fd = fd, .size = known ? (uint64_t)st.st_size : 0};
+    return (struct cs_file_slice){.fd = fd, .size = known ? (uint64_t)st.st_size : 0};
 }
 
-static bool in_bounds(const struct cs_part *f, size_t n, uint64_t offset)
+static bool in_bounds(const struct cs_file_slice *f, size_t n, uint64_t offset)
 {
     return offset <= f->size && n <= f->size - offset;
 }
 
-enum cs_rc cs_part_read(const struct cs_part *f, void *p, size_t n, uint64_t offset,
-                        struct cs_err *err)
+enum cs_rc cs_file_slice_read(const struct cs_file_slice *f, void *p, size_t n, uint64_t offset,
+                              struct cs_err *err)
 {
     if (!in_bounds(f, n, offset))
         return cs_err_code(err, CS_INVALID, "io.short", "%zu bytes at offset %llu of %llu", n,
@@ -29,8 +29,8 @@ enum cs_rc cs_part_read(const struct cs_part *f, void *p, size_t n, uint64_t off
     return cs_fd_pread_full(f->fd, p, n, f->at + offset, err);
 }
 
-enum cs_rc cs_part_window(struct cs_window *w, const struct cs_part *f, uint64_t offset, size_t n,
-                          struct cs_err *err)
+enum cs_rc cs_file_slice_window(struct cs_window *w, const struct cs_file_slice *f, uint64_t offset,
+                                size_t n, struct cs_err *err)
 {
     if (!in_bounds(f, n, offset))
         return cs_err_code(err, CS_INVALID, "io.short", "%zu bytes at offset %llu of %llu", n,
@@ -38,13 +38,14 @@ enum cs_rc cs_part_window(struct cs_window *w, const struct cs_part *f, uint64_t
     return cs_window_move(w, f->fd, f->at + offset, n, err);
 }
 
-struct cs_part cs_part_within(const struct cs_part *f, uint64_t offset, uint64_t size)
+struct cs_file_slice cs_file_slice_within(const struct cs_file_slice *f, uint64_t offset,
+                                          uint64_t size)
 {
     if (offset > f->size)
         offset = f->size;
     if (size > f->size - offset)
         size = f->size - offset;
-    return (struct cs_part){.fd = f->fd, .at = f->at + offset, .size = size};
+    return (struct cs_file_slice){.fd = f->fd, .at = f->at + offset, .size = size};
 }
 
 enum cs_rc cs_spool_put(const struct cs_spool *s, uint64_t offset, const void *p, size_t n,
@@ -74,19 +75,19 @@ enum cs_rc cs_spool_add(struct cs_spool *s, const void *p, size_t n, struct cs_e
     return CS_OK;
 }
 
-enum cs_rc cs_spool_copy(struct cs_spool *s, const struct cs_part *from, struct cs_err *err)
+enum cs_rc cs_spool_copy(struct cs_spool *s, const struct cs_file_slice *from, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     for (uint64_t at = 0; at < from->size;) {
         const size_t n = from->size - at < CHUNK ? (size_t)(from->size - at) : CHUNK;
-        CS_TRY(cs_part_window(&w, from, at, n, err));
+        CS_TRY(cs_file_slice_window(&w, from, at, n, err));
         CS_TRY(cs_spool_add(s, w.p, n, err));
         at += n;
     }
     return CS_OK;
 }
 
-struct cs_part cs_spool_since(const struct cs_spool *s, uint64_t from)
+struct cs_file_slice cs_spool_since(const struct cs_spool *s, uint64_t from)
 {
-    return (struct cs_part){.fd = s->fd, .at = from, .size = s->end - from};
+    return (struct cs_file_slice){.fd = s->fd, .at = from, .size = s->end - from};
 }

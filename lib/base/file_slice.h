@@ -1,31 +1,32 @@
-/* Provides file slices and spools. A slice (struct cs_part) treats a range of an open file, such as
- * an archive entry, as a file of its own. A spool is a file that grows at its end and can be read
- * back; it holds entries that have to be extracted. Neither owns its descriptor.
+/* Provides file slices and spools. A slice (struct cs_file_slice) treats a range of an open file,
+ * such as an archive entry, as a file of its own. A spool is a file that grows at its end and can
+ * be read back; it holds entries that have to be extracted. Neither owns its descriptor.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/file.h"
 
 /* A range of bytes in an open file. */
-struct cs_part {
+struct cs_file_slice {
     int fd;
     uint64_t at;   /* offset of the slice in the file */
     uint64_t size; /* in bytes */
 };
 
 /* Returns a slice of the whole file. It is empty if the file's size cannot be determined. */
-struct cs_part cs_part_of(int fd);
+struct cs_file_slice cs_file_slice_of(int fd);
 /* Yields a pointer to a slice of the whole file, valid until the enclosing block ends. */
-#define CS_WHOLE(fd) ((const struct cs_part[]){cs_part_of(fd)})
+#define CS_WHOLE(fd) ((const struct cs_file_slice[]){cs_file_slice_of(fd)})
 /* Reads exactly n bytes at 'offset' of the slice. Returns CS_INVALID "io.short" if the slice ends
  * before that. */
-enum cs_rc cs_part_read(const struct cs_part *f, void *p, size_t n, uint64_t offset,
-                        struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_file_slice_read(const struct cs_file_slice *f, void *p, size_t n, uint64_t offset,
+                              struct cs_err *err) CS_MUST_CHECK;
 /* Calls cs_window_move() for n bytes at 'offset' of the slice. Returns CS_INVALID "io.short" if the
  * slice ends before that. */
-enum cs_rc cs_part_window(struct cs_window *w, const struct cs_part *f, uint64_t offset, size_t n,
-                          struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_file_slice_window(struct cs_window *w, const struct cs_file_slice *f, uint64_t offset,
+                                size_t n, struct cs_err *err) CS_MUST_CHECK;
 /* Returns a subrange of the slice, truncated at the slice's end. */
-struct cs_part cs_part_within(const struct cs_part *f, uint64_t offset, uint64_t size);
+struct cs_file_slice cs_file_slice_within(const struct cs_file_slice *f, uint64_t offset,
+                                          uint64_t size);
 
 /* Returns the limit for the total extracted size of an archive of 'size' bytes. */
 static inline uint64_t cs_unpacked_most(uint64_t size)
@@ -49,7 +50,7 @@ enum cs_rc cs_spool_add(struct cs_spool *s, const void *p, size_t n,
 enum cs_rc cs_spool_put(const struct cs_spool *s, uint64_t offset, const void *p, size_t n,
                         struct cs_err *err) CS_MUST_CHECK;
 /* Appends a copy of a slice. Fails like cs_spool_add(), or if the slice cannot be read. */
-enum cs_rc cs_spool_copy(struct cs_spool *s, const struct cs_part *from,
+enum cs_rc cs_spool_copy(struct cs_spool *s, const struct cs_file_slice *from,
                          struct cs_err *err) CS_MUST_CHECK;
 /* Returns the slice that was appended since s->end had the value 'from'. */
-struct cs_part cs_spool_since(const struct cs_spool *s, uint64_t from);
+struct cs_file_slice cs_spool_since(const struct cs_spool *s, uint64_t from);

@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-struct ticker {
+struct cs_periodic {
     int64_t (*tick)(void *ctx);
     void *ctx;
     pthread_t thread;
@@ -22,7 +22,7 @@ struct ticker {
 
 static void *run(void *arg)
 {
-    struct ticker *t = arg;
+    struct cs_periodic *t = arg;
     pthread_mutex_lock(&t->lock);
     while (!t->ending) {
         t->woken = false;
@@ -37,17 +37,17 @@ static void *run(void *arg)
     return NULL;
 }
 
-static void free_ticker(struct ticker *t)
+static void free_ticker(struct cs_periodic *t)
 {
     pthread_cond_destroy(&t->news);
     pthread_mutex_destroy(&t->lock);
     cs_free(t);
 }
 
-enum cs_rc ticker_start(int64_t (*tick)(void *ctx), void *ctx, struct ticker **out,
-                        struct cs_err *err)
+enum cs_rc cs_periodic_start(int64_t (*tick)(void *ctx), void *ctx, struct cs_periodic **out,
+                             struct cs_err *err)
 {
-    struct ticker *t = cs_calloc(1, sizeof(*t));
+    struct cs_periodic *t = cs_calloc(1, sizeof(*t));
     if (t == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     t->tick = tick;
@@ -63,7 +63,7 @@ enum cs_rc ticker_start(int64_t (*tick)(void *ctx), void *ctx, struct ticker **o
     return CS_OK;
 }
 
-void ticker_wake(struct ticker *t)
+void cs_periodic_wake(struct cs_periodic *t)
 {
     pthread_mutex_lock(&t->lock);
     t->woken = true;
@@ -71,7 +71,7 @@ void ticker_wake(struct ticker *t)
     pthread_mutex_unlock(&t->lock);
 }
 
-void ticker_stop(struct ticker *t)
+void cs_periodic_stop(struct cs_periodic *t)
 {
     if (t == NULL)
         return;

@@ -222,7 +222,7 @@ enum cs_rc cs_plain_link(enum cs_plain setting, const char *option, const char *
     va_end(ap);
     if (setting == CS_PLAIN_REFUSED)
         return cs_err_code(err, CS_INVALID, code, "%s (%s refuses it)", message, option);
-    if (setting == CS_PLAIN_UNSAID && is_first(option))
+    if (setting == CS_PLAIN_UNSET && is_first(option))
         cs_log_warn("link.plain", CS_KS("code", code), CS_KS("msg", message),
                     CS_KS("option", option),
                     CS_KS("advice", "set the option: true if this is meant, false to refuse it"));

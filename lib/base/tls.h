@@ -55,7 +55,7 @@ bool cs_hosts_local(const char *list);
 bool cs_url_local(const char *url);
 
 /* The value of an allow_plain option, which governs connections to other machines without TLS. */
-enum cs_plain { CS_PLAIN_UNSAID, CS_PLAIN_ALLOWED, CS_PLAIN_REFUSED };
+enum cs_plain { CS_PLAIN_UNSET, CS_PLAIN_ALLOWED, CS_PLAIN_REFUSED };
 
 /* Decides whether a connection without TLS may be used. If 'setting' refuses it, returns CS_INVALID
  * with 'code' and the formatted message. If the option is not set, allows it and logs the message

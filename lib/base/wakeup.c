@@ -4,20 +4,20 @@
 #include "base/clock.h"
 #include "base/wait.h"
 
-void bell_init(struct bell *b)
+void cs_wakeup_init(struct cs_wakeup *b)
 {
     b->rung = false;
     pthread_mutex_init(&b->lock, NULL);
     cs_cond_init(&b->heard);
 }
 
-void bell_done(struct bell *b)
+void cs_wakeup_destroy(struct cs_wakeup *b)
 {
     pthread_cond_destroy(&b->heard);
     pthread_mutex_destroy(&b->lock);
 }
 
-void bell_ring(struct bell *b)
+void cs_wakeup_signal(struct cs_wakeup *b)
 {
     pthread_mutex_lock(&b->lock);
     b->rung = true;
@@ -25,7 +25,7 @@ void bell_ring(struct bell *b)
     pthread_mutex_unlock(&b->lock);
 }
 
-void bell_wait(struct bell *b, int timeout_ms)
+void cs_wakeup_wait(struct cs_wakeup *b, int timeout_ms)
 {
     const int64_t until = cs_monotonic_ms() + timeout_ms;
     pthread_mutex_lock(&b->lock);

@@ -106,7 +106,7 @@ static bool key_made(const Cs__Results__KeyMade *m, struct cs_uses *at, struct c
     return next_keygen_item(at, m->uses, out);
 }
 
-bool cs_uses_announces(const struct ProtobufCMessage *m)
+bool cs_uses_is_write_ahead(const struct ProtobufCMessage *m)
 {
     return m->descriptor == &cs__results__signing_started__descriptor ||
            m->descriptor == &cs__results__key_making__descriptor;

@@ -53,7 +53,7 @@ size_t cs_uses_count(const struct ProtobufCMessage *m);
 size_t cs_uses_of(const struct ProtobufCMessage *m, const char *request_id, struct cs_use *first);
 /* Returns true if 'm' is a write-ahead record (SigningStarted or KeyMaking), as opposed to a
  * record of completed operations. */
-bool cs_uses_announces(const struct ProtobufCMessage *m);
+bool cs_uses_is_write_ahead(const struct ProtobufCMessage *m);
 
 /* Returns the SigningStarted or SignatureMade in 'envelope', or the SignatureMade embedded in
  * its SigningCompleted. The result is allocated in 'a' and is not verified. Returns NULL if

@@ -7,7 +7,7 @@ add_custom_command(
   VERBATIM)
 cs_library(cs_config
   SOURCES artifact/artifact.c artifact/attribute.c artifact/document.c artifact/inline.c artifact/pattern.c artifact/resolve.c artifact/schema.c ${CMAKE_CURRENT_BINARY_DIR}/artifact_xsd.h
-  DEPS cs_base cs_fold cs_model
+  DEPS cs_base cs_casefold cs_model
   PACKAGES PkgConfig::XML2)
 target_include_directories(cs_config PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 cs_library(cs_fields SOURCES fields.c DEPS cs_base cs_proto)

@@ -21,16 +21,16 @@ static void append_checksum(uint8_t whole[SECRET + CHECK])
     memcpy(whole + SECRET, hash, CHECK);
 }
 
-bool cs_token_make(char out[CS_TOKEN_TEXT])
+bool cs_api_token_generate(char out[CS_API_TOKEN_TEXT])
 {
     uint8_t whole[SECRET + CHECK];
     cs_random(whole, SECRET);
     append_checksum(whole);
     CS_AUTO_STR text = cs_base64url_encode(whole, sizeof(whole));
-    return text != NULL && cs_strf(out, CS_TOKEN_TEXT, NULL, "%s%s", prefix, text) == CS_OK;
+    return text != NULL && cs_strf(out, CS_API_TOKEN_TEXT, NULL, "%s%s", prefix, text) == CS_OK;
 }
 
-bool cs_token_mistyped(const char *text)
+bool cs_api_token_is_mistyped(const char *text)
 {
     CS_AUTO_BUF whole = CS_BUF_INIT(SECRET + CHECK);
     uint8_t check[SECRET + CHECK];

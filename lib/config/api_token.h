@@ -6,9 +6,9 @@
 #include <stdbool.h>
 
 /* The buffer size for a secret, with its prefix and the terminating NUL. */
-enum { CS_TOKEN_TEXT = 4 + 48 + 1 };
+enum { CS_API_TOKEN_TEXT = 4 + 48 + 1 };
 
 /* Writes a new random secret to 'out'. Returns false if out of memory. */
-bool cs_token_make(char out[CS_TOKEN_TEXT]);
+bool cs_api_token_generate(char out[CS_API_TOKEN_TEXT]);
 /* Returns true if 'text' starts with "cst_" but has a wrong length or checksum. */
-bool cs_token_mistyped(const char *text);
+bool cs_api_token_is_mistyped(const char *text);

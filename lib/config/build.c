@@ -14,18 +14,18 @@
 #include <stdio.h>
 #include <string.h>
 
-char *building_text(const char *s)
+char *build_text(const char *s)
 {
     return cs_field_text(s == NULL ? "" : s);
 }
 
-enum cs_rc building_nomem(struct cs_err *err)
+enum cs_rc build_nomem(struct cs_err *err)
 {
     return cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-enum cs_rc building_unknown(struct cs_build *b, const struct built *w, const char *where,
-                            const char *what, const char *slug, struct cs_err *err)
+enum cs_rc build_unknown_slug(struct cs_build *b, const struct built *w, const char *where,
+                              const char *what, const char *slug, struct cs_err *err)
 {
     struct cs_nearest near = {.typed = slug};
     const bool people = strcmp(what, "user") == 0;
@@ -42,14 +42,14 @@ enum cs_rc building_unknown(struct cs_build *b, const struct built *w, const cha
                       near.name == NULL ? "" : near.name, near.name == NULL ? "" : "'?");
 }
 
-enum cs_rc building_at(struct cs_build *b, const void *at, enum cs_rc rc)
+enum cs_rc build_error_at(struct cs_build *b, const void *at, enum cs_rc rc)
 {
     if (rc != CS_OK && b->at == NULL)
         b->at = at;
     return rc;
 }
 
-enum cs_rc building_go_on(struct cs_build *b, enum cs_rc rc, struct cs_err *err)
+enum cs_rc build_report_and_continue(struct cs_build *b, enum cs_rc rc, struct cs_err *err)
 {
     if (rc == CS_OK || b->port->wrong == NULL || rc == CS_NOMEM || rc == CS_RETRY || rc == CS_FATAL)
         return rc;
@@ -59,8 +59,8 @@ enum cs_rc building_go_on(struct cs_build *b, enum cs_rc rc, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc building_slot(struct cs_build *b, const struct building_list *list, const char *slug,
-                         const char *what, void **out, struct cs_err *err)
+enum cs_rc build_find_slot(struct cs_build *b, const struct build_list *list, const char *slug,
+                           const char *what, void **out, struct cs_err *err)
 {
     uint8_t *all = list->all;
     for (size_t i = 0; i < *list->n; i++) {
@@ -77,8 +77,8 @@ enum cs_rc building_slot(struct cs_build *b, const struct building_list *list, c
     return CS_OK;
 }
 
-enum cs_rc building_room(struct cs_build *b, const struct cs_organization *o, struct built *w,
-                         struct cs_err *err)
+enum cs_rc build_allocate_lists(struct cs_build *b, const struct cs_organization *o,
+                                struct built *w, struct cs_err *err)
 {
     const size_t more = (b->alone ? b->n_heads : 0) + 1;
     w->users = cs_arena_alloc(b->a, (o->n_users + more) * sizeof(*w->users));
@@ -86,11 +86,11 @@ enum cs_rc building_room(struct cs_build *b, const struct cs_organization *o, st
     w->projects = cs_arena_alloc(b->a, (o->n_projects + more) * sizeof(*w->projects));
     w->certificates = cs_arena_alloc(b->a, (o->n_certificates + more) * sizeof(*w->certificates));
     return w->users == NULL || w->groups == NULL || w->projects == NULL || w->certificates == NULL
-               ? building_nomem(err)
+               ? build_nomem(err)
                : CS_OK;
 }
 
-void building_warn(struct cs_build *b, const char *what, const char *fmt, ...)
+void build_warn(struct cs_build *b, const char *what, const char *fmt, ...)
 {
     char why[600];
     va_list ap;
@@ -101,12 +101,12 @@ void building_warn(struct cs_build *b, const char *what, const char *fmt, ...)
         b->port->tell(b->port->self, "warning", what, 0, why);
 }
 
-enum cs_rc building_id(struct cs_build *b, const char *kind, const char *parent, const char *slug,
-                       const char **out, struct cs_err *err)
+enum cs_rc build_derive_id(struct cs_build *b, const char *kind, const char *parent,
+                           const char *slug, const char **out, struct cs_err *err)
 {
     char *id = cs_arena_alloc(b->a, CS_UUID_TEXT);
     if (id == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     cs_entity_id(b->environment, kind, parent, slug, id);
     *out = id;
     return CS_OK;
@@ -121,8 +121,8 @@ static struct cs_build_head *find_head(struct cs_build *b, const char *id)
     return NULL;
 }
 
-const ProtobufCMessage *building_before(struct cs_build *b, const char *id,
-                                        const ProtobufCMessageDescriptor *d)
+const ProtobufCMessage *build_previous_body(struct cs_build *b, const char *id,
+                                            const ProtobufCMessageDescriptor *d)
 {
     ProtobufCMessage *m = NULL;
     const struct cs_build_head *h = find_head(b, id);
@@ -140,19 +140,19 @@ static enum cs_rc is_unchanged(struct cs_build *b, const struct cs_build_head *h
     if (h == NULL || h->deleted)
         return CS_OK;
     if (m->descriptor == &cs__config__signing_policy__descriptor) {
-        const ProtobufCMessage *before = building_before(b, h->id, m->descriptor);
+        const ProtobufCMessage *before = build_previous_body(b, h->id, m->descriptor);
         return before == NULL
                    ? CS_OK
-                   : cs_succession_same((const Cs__Config__SigningPolicy *)before,
-                                        (const Cs__Config__SigningPolicy *)m, b->a, out, err);
+                   : cs_revision_order_same((const Cs__Config__SigningPolicy *)before,
+                                            (const Cs__Config__SigningPolicy *)m, b->a, out, err);
     }
     CS_TRY(cs_message_pack(m, b->a, &bytes, err));
     *out = cs_bytes_eq(bytes, h->body);
     return CS_OK;
 }
 
-enum cs_rc building_put(struct cs_build *b, const struct building_entity *e, ProtobufCMessage *m,
-                        struct cs_err *err)
+enum cs_rc build_emit_revision(struct cs_build *b, const struct build_entity_ref *e,
+                               ProtobufCMessage *m, struct cs_err *err)
 {
     struct cs_bytes bytes;
     struct cs_build_head *h = find_head(b, e->id);
@@ -168,7 +168,7 @@ enum cs_rc building_put(struct cs_build *b, const struct building_entity *e, Pro
         Cs__Config__SigningPolicy *p = (Cs__Config__SigningPolicy *)m;
         const struct cs_bytes before = h == NULL ? cs_bytes(NULL, 0) : h->body;
         p->revision = have + 1;
-        CS_TRY(cs_succession_set(p, before, b->a, err));
+        CS_TRY(cs_revision_order_set(p, before, b->a, err));
     }
     CS_TRY(cs_message_pack(m, b->a, &bytes, err));
     /* As in "signing policy release"; slugs have no spaces. */
@@ -183,11 +183,11 @@ enum cs_rc building_put(struct cs_build *b, const struct building_entity *e, Pro
     return CS_OK;
 }
 
-enum cs_rc building_name(struct cs_build *b, const char *kind, const char *slug, const char **out,
-                         struct cs_err *err)
+enum cs_rc build_display_name(struct cs_build *b, const char *kind, const char *slug,
+                              const char **out, struct cs_err *err)
 {
     *out = cs_arena_printf(b->a, "%s %s", kind, slug);
-    return *out == NULL ? building_nomem(err) : CS_OK;
+    return *out == NULL ? build_nomem(err) : CS_OK;
 }
 
 /* Returns true if 'slug' is a user in these definitions or an existing user. */
@@ -197,52 +197,53 @@ static bool is_user(const struct cs_organization *o, const struct built *w, cons
         if (strcmp(o->users[i].slug, slug) == 0)
             return true;
     }
-    return building_find_user(w, slug) != NULL;
+    return build_find_user(w, slug) != NULL;
 }
 
-enum cs_rc building_organization(struct cs_build *b, const struct cs_organization *o,
-                                 const struct built *w, struct cs_err *err)
+enum cs_rc build_organization(struct cs_build *b, const struct cs_organization *o,
+                              const struct built *w, struct cs_err *err)
 {
     Cs__Config__Organization m = CS__CONFIG__ORGANIZATION__INIT;
     const char *what = NULL;
     const char *contact = NULL;
-    CS_TRY(building_name(b, "organization", o->slug, &what, err));
+    CS_TRY(build_display_name(b, "organization", o->slug, &what, err));
     if (o->contact != NULL && !is_user(o, w, o->contact))
-        return building_at(b, &o->contact,
-                           cs_err_set(err, CS_INVALID,
-                                      "%s: there is no user '%s' to be its contact", what,
-                                      o->contact));
+        return build_error_at(b, &o->contact,
+                              cs_err_set(err, CS_INVALID,
+                                         "%s: there is no user '%s' to be its contact", what,
+                                         o->contact));
     if (o->contact != NULL)
-        CS_TRY(building_id(b, "user", b->organization_id, o->contact, &contact, err));
-    m.id = building_text(b->organization_id);
-    m.slug = building_text(o->slug);
-    m.name = building_text(o->name);
-    m.contact_id = building_text(contact);
-    m.time_zone = building_text(o->time_zone);
+        CS_TRY(build_derive_id(b, "user", b->organization_id, o->contact, &contact, err));
+    m.id = build_text(b->organization_id);
+    m.slug = build_text(o->slug);
+    m.name = build_text(o->name);
+    m.contact_id = build_text(contact);
+    m.time_zone = build_text(o->time_zone);
     m.largest_file = (uint64_t)o->largest_file;
     m.requests_per_day = (uint32_t)o->requests_per_day;
     m.retention_days = (uint32_t)o->retention_days;
-    const struct building_entity e = {.kind = CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION,
-                                      .id = b->organization_id,
-                                      .what = what};
-    return building_put(b, &e, &m.base, err);
+    const struct build_entity_ref e = {.kind = CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION,
+                                       .id = b->organization_id,
+                                       .what = what};
+    return build_emit_revision(b, &e, &m.base, err);
 }
 
 static enum cs_rc build_all_entities(struct cs_build *b, const struct cs_organization *o,
                                      struct built *w, struct cs_err *err)
 {
     for (size_t i = 0; i < o->n_users; i++)
-        CS_TRY(building_go_on(b, building_user(b, &o->users[i], w, err), err));
+        CS_TRY(build_report_and_continue(b, build_user(b, &o->users[i], w, err), err));
     for (size_t i = 0; i < o->n_groups; i++)
-        CS_TRY(building_go_on(b, building_group(b, &o->groups[i], w, err), err));
+        CS_TRY(build_report_and_continue(b, build_group(b, &o->groups[i], w, err), err));
     for (size_t i = 0; i < o->n_tokens; i++)
-        CS_TRY(building_go_on(b, building_token(b, o, &o->tokens[i], w, err), err));
+        CS_TRY(build_report_and_continue(b, build_token(b, o, &o->tokens[i], w, err), err));
     for (size_t i = 0; i < o->n_certificates; i++)
-        CS_TRY(building_go_on(b, building_certificate(b, o, &o->certificates[i], w, err), err));
+        CS_TRY(build_report_and_continue(b, build_certificate(b, o, &o->certificates[i], w, err),
+                                         err));
     for (size_t i = 0; i < o->n_projects; i++)
-        CS_TRY(building_go_on(b, building_project(b, w, &o->projects[i], err), err));
+        CS_TRY(build_report_and_continue(b, build_project(b, w, &o->projects[i], err), err));
     for (size_t i = 0; i < o->n_webhooks; i++)
-        CS_TRY(building_go_on(b, building_webhook(b, &o->webhooks[i], w, err), err));
+        CS_TRY(build_report_and_continue(b, build_webhook(b, &o->webhooks[i], w, err), err));
     return CS_OK;
 }
 
@@ -250,8 +251,8 @@ enum cs_rc cs_build_organization(struct cs_build *b, const struct cs_organizatio
                                  struct cs_err *err)
 {
     struct built w = {0};
-    CS_TRY(building_room(b, o, &w, err));
-    CS_TRY(building_go_on(b, building_organization(b, o, &w, err), err));
+    CS_TRY(build_allocate_lists(b, o, &w, err));
+    CS_TRY(build_report_and_continue(b, build_organization(b, o, &w, err), err));
     CS_TRY(build_all_entities(b, o, &w, err));
     return b->n_wrong == 0 ? CS_OK
                            : cs_err_code(err, CS_INVALID, "config.invalid",

@@ -103,8 +103,8 @@ enum cs_rc cs_build_entity(struct cs_build *b, const struct cs_kind *k, const ch
 
 /* Fills 'definition' with the values that would produce the revision 'h'. It must be a zeroed
  * struct of the revision's kind. Its strings point into the arena and the heads. */
-enum cs_rc cs_build_words(struct cs_build *b, const struct cs_build_head *h, void *definition,
-                          struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_build_export(struct cs_build *b, const struct cs_build_head *h, void *definition,
+                           struct cs_err *err) CS_MUST_CHECK;
 /* Returns the slug of the project that contains 'h', or of the user who owns the token 'h'.
  * Returns "" for other kinds. */
 const char *cs_build_parent(struct cs_build *b, const struct cs_build_head *h);

@@ -33,16 +33,16 @@ static enum cs_rc read_chain(struct cs_build *b, const char *what, const char *n
         return cs_err_wrap(err, "%s: %s", what, path);
     m->chain = cs_arena_alloc(b->a, chain.n * sizeof(*m->chain));
     if (m->chain == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     for (size_t i = 0; i < chain.n; i++)
         m->chain[m->n_chain++] = cs_field_data(chain.list[i]);
     if (chain.others > 0)
-        building_warn(b, what,
-                      "%zu other certificates in %s are no part of its chain and are left out",
-                      chain.others, path);
+        build_warn(b, what,
+                   "%zu other certificates in %s are no part of its chain and are left out",
+                   chain.others, path);
     if (chain.private_key)
-        building_warn(b, what, "%s holds a private key, too: it is not needed here, take it out",
-                      path);
+        build_warn(b, what, "%s holds a private key, too: it is not needed here, take it out",
+                   path);
     return CS_OK;
 }
 
@@ -74,17 +74,17 @@ static enum cs_rc validate_certificate(struct cs_build *b, const struct cs_organ
         return cs_err_wrap(err, "%s", what);
     }
     if (rc != CS_OK && cs_certificate_check(&at->m, now, NULL, &why) == CS_OK)
-        building_warn(b, what, "unless its issuer is a root, nothing signed with it verifies: %s",
-                      why.msg);
+        build_warn(b, what, "unless its issuer is a root, nothing signed with it verifies: %s",
+                   why.msg);
     else if (rc != CS_OK)
-        building_warn(b, what, "nothing is signed with it: %s", why.msg);
+        build_warn(b, what, "nothing is signed with it: %s", why.msg);
     else if (cs_certificate_standing(&at->m, &why) != CS_OK)
-        building_warn(b, what, "nothing new is signed with it: %s", why.msg);
+        build_warn(b, what, "nothing new is signed with it: %s", why.msg);
     else if (left_ms < (int64_t)SOON_DAYS * DAY_MS)
-        building_warn(b, what, "it expires in %lld days: have a new one issued",
-                      (long long)(left_ms / DAY_MS));
+        build_warn(b, what, "it expires in %lld days: have a new one issued",
+                   (long long)(left_ms / DAY_MS));
     if (strcmp(at->facts.subject, at->facts.issuer) == 0 && strcmp(c->purpose, "test") != 0)
-        building_warn(
+        build_warn(
             b, what,
             "it is self-signed: signatures verify only where this very certificate is trusted");
     return CS_OK;
@@ -103,9 +103,9 @@ static enum cs_rc check_key(struct cs_build *b, const char *what, const struct b
             memcmp(other->facts.spki_sha256, at->facts.spki_sha256, CS_SHA256_SIZE) == 0)
             continue;
         if ((other->known && at->known) || other->facts.not_after_ms < now)
-            building_warn(b, what,
-                          "it and certificate %s name the key '%s', but are for different keys",
-                          other->slug, at->m.key_label);
+            build_warn(b, what,
+                       "it and certificate %s name the key '%s', but are for different keys",
+                       other->slug, at->m.key_label);
         else
             return cs_err_code(err, CS_INVALID, "certificate.other_key",
                                "%s: it does not belong to the key '%s' of pool %s, or certificate "
@@ -125,17 +125,17 @@ static enum cs_rc set_successor(struct cs_build *b, const struct cs_organization
     bool known = false;
     if (c->successor == NULL)
         return CS_OK;
-    CS_TRY(building_name(b, "certificate", c->slug, &what, err));
+    CS_TRY(build_display_name(b, "certificate", c->slug, &what, err));
     for (size_t i = 0; i < o->n_certificates; i++)
         known = known || strcmp(o->certificates[i].slug, c->successor) == 0;
     for (size_t i = 0; i < w->n_certificates; i++)
         known = known || strcmp(w->certificates[i].slug, c->successor) == 0;
     if (!known)
-        return building_unknown(b, w, what, "certificate", c->successor, err);
+        return build_unknown_slug(b, w, what, "certificate", c->successor, err);
     if (strcmp(c->slug, c->successor) == 0)
         return cs_err_set(err, CS_INVALID, "%s: it cannot follow itself", what);
-    CS_TRY(building_id(b, "certificate", b->organization_id, c->successor, &id, err));
-    m->successor_id = building_text(id);
+    CS_TRY(build_derive_id(b, "certificate", b->organization_id, c->successor, &id, err));
+    m->successor_id = build_text(id);
     m->successor_from_ms = 1;
     return c->takes_over == NULL ? CS_OK : cs_time_parse(c->takes_over, &m->successor_from_ms, err);
 }
@@ -157,54 +157,54 @@ static enum cs_rc set_revocation(struct cs_build *b, const struct cs_org_certifi
                                  Cs__Config__Certificate *m, struct cs_err *err)
 {
     if (c->revoked != NULL) {
-        CS_TRY(building_at(b, &c->revoked, cs_time_parse(c->revoked, &m->revoked_ms, err)));
+        CS_TRY(build_error_at(b, &c->revoked, cs_time_parse(c->revoked, &m->revoked_ms, err)));
         m->revoked_ms = m->revoked_ms == 0 ? 1 : m->revoked_ms;
     }
-    m->revocation_reason = building_text(c->revocation_reason);
+    m->revocation_reason = build_text(c->revocation_reason);
     if (cs_certificate_revocation(before, m, cs_now_ms(), err) == CS_OK) {
         if (before != NULL && before->revoked_ms != 0 && m->revoked_ms == 0)
-            building_warn(b, what,
-                          "its revocation is taken back: policies that name it sign with it again");
+            build_warn(b, what,
+                       "its revocation is taken back: policies that name it sign with it again");
         return CS_OK;
     }
-    return building_at(b, revocation_at(b, c, err->code), cs_err_wrap(err, "%s", what));
+    return build_error_at(b, revocation_at(b, c, err->code), cs_err_wrap(err, "%s", what));
 }
 
-enum cs_rc building_certificate(struct cs_build *b, const struct cs_organization *o,
-                                const struct cs_org_certificate *c, struct built *w,
-                                struct cs_err *err)
+enum cs_rc build_certificate(struct cs_build *b, const struct cs_organization *o,
+                             const struct cs_org_certificate *c, struct built *w,
+                             struct cs_err *err)
 {
     const char *id = NULL;
     const char *what = NULL;
     void *slot = NULL;
-    CS_TRY(building_name(b, "certificate", c->slug, &what, err));
-    CS_TRY(building_id(b, "certificate", b->organization_id, c->slug, &id, err));
-    CS_TRY(building_at(
-        b, &c->slug, building_slot(b, BUILDING_LIST(w, certificates), c->slug, what, &slot, err)));
+    CS_TRY(build_display_name(b, "certificate", c->slug, &what, err));
+    CS_TRY(build_derive_id(b, "certificate", b->organization_id, c->slug, &id, err));
+    CS_TRY(build_error_at(
+        b, &c->slug, build_find_slot(b, BUILD_LIST(w, certificates), c->slug, what, &slot, err)));
     struct built_certificate *out = slot;
     *out = (struct built_certificate){.slug = c->slug};
     cs__config__certificate__init(&out->m);
-    CS_TRY(building_at(b, &c->chain, read_chain(b, what, c->chain, &out->m, err)));
-    CS_TRY(building_at(
+    CS_TRY(build_error_at(b, &c->chain, read_chain(b, what, c->chain, &out->m, err)));
+    CS_TRY(build_error_at(
         b, &c->chain, cs_certificate_describe(cs_field_bytes(&out->m.chain[0]), &out->facts, err)));
-    out->m.id = building_text(id);
-    out->m.organization_id = building_text(b->organization_id);
-    out->m.slug = building_text(c->slug);
-    out->m.name = building_text(c->name);
-    out->m.pool = building_text(c->pool);
-    out->m.key_label = building_text(c->key);
+    out->m.id = build_text(id);
+    out->m.organization_id = build_text(b->organization_id);
+    out->m.slug = build_text(c->slug);
+    out->m.name = build_text(c->name);
+    out->m.pool = build_text(c->pool);
+    out->m.key_label = build_text(c->key);
     out->m.spki_sha256 =
         (ProtobufCBinaryData){.data = out->facts.spki_sha256, .len = CS_SHA256_SIZE};
     out->m.key_type = out->facts.key_type;
-    out->m.purpose = building_text(c->purpose);
-    const Cs__Config__Certificate *before = (const Cs__Config__Certificate *)building_before(
+    out->m.purpose = build_text(c->purpose);
+    const Cs__Config__Certificate *before = (const Cs__Config__Certificate *)build_previous_body(
         b, id, &cs__config__certificate__descriptor);
     out->known = cs_certificate_same(before, &out->m);
     CS_TRY(set_revocation(b, c, what, before, &out->m, err));
-    CS_TRY(building_at(b, &c->successor, set_successor(b, o, c, w, &out->m, err)));
-    CS_TRY(building_at(b, &c->chain, validate_certificate(b, o, c, what, out, err)));
-    CS_TRY(building_at(b, &c->key, check_key(b, what, w, out, err)));
-    const struct building_entity e = {
+    CS_TRY(build_error_at(b, &c->successor, set_successor(b, o, c, w, &out->m, err)));
+    CS_TRY(build_error_at(b, &c->chain, validate_certificate(b, o, c, what, out, err)));
+    CS_TRY(build_error_at(b, &c->key, check_key(b, what, w, out, err)));
+    const struct build_entity_ref e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, .id = id, .what = what};
-    return building_put(b, &e, &out->m.base, err);
+    return build_emit_revision(b, &e, &out->m.base, err);
 }

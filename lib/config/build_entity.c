@@ -52,11 +52,11 @@ static const struct {
 static enum cs_rc load_existing(struct cs_build *b, struct built *w, struct cs_err *err)
 {
     const struct cs_organization nothing = {0};
-    CS_TRY(building_room(b, &nothing, w, err));
+    CS_TRY(build_allocate_lists(b, &nothing, w, err));
     for (size_t i = 0; i < b->n_heads; i++) {
         for (size_t k = 0; k < sizeof(known) / sizeof(known[0]); k++) {
             const void *m = b->heads[i].kind == known[k].kind
-                                ? building_before(b, b->heads[i].id, known[k].body)
+                                ? build_previous_body(b, b->heads[i].id, known[k].body)
                                 : NULL;
             if (m != NULL)
                 known[k].load(w, m);
@@ -98,28 +98,28 @@ static bool project_references(const ProtobufCMessage *body, const char *id)
 static enum cs_rc rebuild_policy(struct cs_build *b, struct built *w, const struct cs_build_head *h,
                                  const char *id, struct cs_err *err)
 {
-    const ProtobufCMessage *m = building_before(b, h->id, &cs__config__signing_policy__descriptor);
+    const ProtobufCMessage *m =
+        build_previous_body(b, h->id, &cs__config__signing_policy__descriptor);
     struct cs_org_policy *definition = cs_arena_alloc(b->a, sizeof(*definition));
     if (definition == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     if (m == NULL || !policy_references(m, id))
         return CS_OK;
-    CS_TRY(cs_build_words(b, h, definition, err));
-    return building_policy(b, w, ((const Cs__Config__SigningPolicy *)m)->project_id, definition,
-                           err);
+    CS_TRY(cs_build_export(b, h, definition, err));
+    return build_policy(b, w, ((const Cs__Config__SigningPolicy *)m)->project_id, definition, err);
 }
 
 static enum cs_rc rebuild_project(struct cs_build *b, struct built *w,
                                   const struct cs_build_head *h, const char *id, struct cs_err *err)
 {
-    const ProtobufCMessage *m = building_before(b, h->id, &cs__config__project__descriptor);
+    const ProtobufCMessage *m = build_previous_body(b, h->id, &cs__config__project__descriptor);
     struct cs_org_project *definition = cs_arena_alloc(b->a, sizeof(*definition));
     if (definition == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     if (m == NULL || !project_references(m, id))
         return CS_OK;
-    CS_TRY(cs_build_words(b, h, definition, err));
-    return building_project(b, w, definition, err);
+    CS_TRY(cs_build_export(b, h, definition, err));
+    return build_project(b, w, definition, err);
 }
 
 static enum cs_rc rebuild_dependents(struct cs_build *b, struct built *w, const char *id,
@@ -148,15 +148,15 @@ static enum cs_rc build_one_certificate(struct cs_build *b,
     struct cs_org_project project = {.policies = &uses};
     const struct cs_organization o = {.projects = &project, .n_projects = 1};
     const char *id = NULL;
-    CS_TRY(building_id(b, "certificate", b->organization_id, definition->slug, &id, err));
+    CS_TRY(build_derive_id(b, "certificate", b->organization_id, definition->slug, &id, err));
     for (size_t i = 0; i < b->n_heads && project.n_policies == 0; i++) {
         const ProtobufCMessage *m =
             b->heads[i].kind == CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY
-                ? building_before(b, b->heads[i].id, &cs__config__signing_policy__descriptor)
+                ? build_previous_body(b, b->heads[i].id, &cs__config__signing_policy__descriptor)
                 : NULL;
         project.n_policies = m != NULL && policy_references(m, id) ? 1 : 0;
     }
-    return building_certificate(b, &o, definition, w, err);
+    return build_certificate(b, &o, definition, w, err);
 }
 
 static enum cs_rc build(struct cs_build *b, const struct cs_kind *k, const char *parent,
@@ -165,23 +165,23 @@ static enum cs_rc build(struct cs_build *b, const struct cs_kind *k, const char 
     const struct cs_organization nothing = {0};
     switch (k->kind) {
     case CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION:
-        return building_organization(b, definition, w, err);
+        return build_organization(b, definition, w, err);
     case CS__CONFIG__ENTITY_KIND__ENTITY_USER:
-        return building_user(b, definition, w, err);
+        return build_user(b, definition, w, err);
     case CS__CONFIG__ENTITY_KIND__ENTITY_GROUP:
-        return building_group(b, definition, w, err);
+        return build_group(b, definition, w, err);
     case CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN:
-        return building_token(b, &nothing, definition, w, err);
+        return build_token(b, &nothing, definition, w, err);
     case CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE:
         return build_one_certificate(b, definition, w, err);
     case CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT:
-        return building_project(b, w, definition, err);
+        return build_project(b, w, definition, err);
     case CS__CONFIG__ENTITY_KIND__ENTITY_ARTIFACT_CONFIGURATION:
-        return building_configuration(b, parent, definition, err);
+        return build_configuration(b, parent, definition, err);
     case CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY:
-        return building_policy(b, w, parent, definition, err);
+        return build_policy(b, w, parent, definition, err);
     case CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK:
-        return building_webhook(b, definition, w, err);
+        return build_webhook(b, definition, w, err);
     default:
         return cs_err_set(err, CS_UNSUPPORTED, "there are no words for a %s", k->word);
     }
@@ -201,6 +201,6 @@ enum cs_rc cs_build_entity(struct cs_build *b, const struct cs_kind *k, const ch
         k->kind != CS__CONFIG__ENTITY_KIND__ENTITY_GROUP &&
         k->kind != CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE)
         return CS_OK;
-    CS_TRY(building_id(b, k->id, b->organization_id, *slug, &id, err));
+    CS_TRY(build_derive_id(b, k->id, b->organization_id, *slug, &id, err));
     return rebuild_dependents(b, &w, id, err);
 }

@@ -23,7 +23,7 @@ static enum cs_rc set_address(struct cs_build *b, const char *id, const char *em
     uint8_t hash[CS_SHA256_SIZE];
     uint8_t salt[SALT];
     const Cs__Config__User *old =
-        (const Cs__Config__User *)building_before(b, id, &cs__config__user__descriptor);
+        (const Cs__Config__User *)build_previous_body(b, id, &cs__config__user__descriptor);
     if (old != NULL && old->address_salt.len > 0) {
         if (cs_address_hash(cs_field_bytes(&old->address_salt), email, hash) &&
             cs_bytes_eq(cs_bytes(hash, sizeof(hash)),
@@ -40,11 +40,10 @@ static enum cs_rc set_address(struct cs_build *b, const char *id, const char *em
     m->address_hash.len = sizeof(hash);
     m->address_salt.data = cs_arena_memdup(b->a, salt, sizeof(salt));
     m->address_salt.len = sizeof(salt);
-    return m->address_hash.data == NULL || m->address_salt.data == NULL ? building_nomem(err)
-                                                                        : CS_OK;
+    return m->address_hash.data == NULL || m->address_salt.data == NULL ? build_nomem(err) : CS_OK;
 }
 
-struct built_user *building_user_of(const struct built *w, const char *id)
+struct built_user *build_find_user_by_id(const struct built *w, const char *id)
 {
     for (size_t i = 0; i < w->n_users; i++) {
         if (w->users[i].m.id != NULL && strcmp(w->users[i].m.id, id) == 0)
@@ -53,7 +52,7 @@ struct built_user *building_user_of(const struct built *w, const char *id)
     return NULL;
 }
 
-struct built_user *building_find_user(const struct built *w, const char *slug)
+struct built_user *build_find_user(const struct built *w, const char *slug)
 {
     for (size_t i = 0; i < w->n_users; i++) {
         if (strcmp(w->users[i].slug, slug) == 0)
@@ -70,8 +69,8 @@ static enum cs_rc check_email(const char *what, const char *email, struct cs_err
                                                          : cs_err_wrap(err, "%s: email", what);
 }
 
-enum cs_rc building_still_there(const struct built_user *u, const char *what, const char *as,
-                                struct cs_err *err)
+enum cs_rc build_check_not_erased(const struct built_user *u, const char *what, const char *as,
+                                  struct cs_err *err)
 {
     return u->m.forgotten
                ? cs_err_set(err, CS_INVALID, "%s: '%s' is forgotten: name somebody else in %s",
@@ -98,9 +97,10 @@ static enum cs_rc check_role(struct cs_build *b, const char *id, const char *wha
         return CS_OK;
     for (size_t i = 0; cs_user_role(i) != NULL; i++)
         cs_nearest_try(&near, cs_user_role(i));
-    if (had_role((const Cs__Config__User *)building_before(b, id, &cs__config__user__descriptor),
-                 role)) {
-        building_warn(b, what, "there is no role '%s': it allows nothing", role);
+    if (had_role(
+            (const Cs__Config__User *)build_previous_body(b, id, &cs__config__user__descriptor),
+            role)) {
+        build_warn(b, what, "there is no role '%s': it allows nothing", role);
         return CS_OK;
     }
     return cs_err_code(err, CS_INVALID, "user.role", "%s: there is no role '%.60s'%s%s%s", what,
@@ -113,10 +113,10 @@ static enum cs_rc set_roles(struct cs_build *b, const struct cs_org_user *u, con
 {
     m->roles = cs_arena_alloc(b->a, (u->roles.n + 1) * sizeof(*m->roles));
     if (m->roles == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     for (size_t i = 0; i < u->roles.n; i++) {
-        CS_TRY(building_at(b, &u->roles, check_role(b, m->id, what, u->roles.list[i], err)));
-        m->roles[m->n_roles++] = building_text(u->roles.list[i]);
+        CS_TRY(build_error_at(b, &u->roles, check_role(b, m->id, what, u->roles.list[i], err)));
+        m->roles[m->n_roles++] = build_text(u->roles.list[i]);
     }
     return CS_OK;
 }
@@ -126,19 +126,21 @@ static enum cs_rc set_responsible(struct cs_build *b, const struct cs_org_user *
                                   struct cs_err *err)
 {
     if (u->ci && u->responsible == NULL)
-        return building_at(b, u,
-                           cs_err_set(err, CS_INVALID, "%s: a CI user needs 'responsible'", what));
+        return build_error_at(
+            b, u, cs_err_set(err, CS_INVALID, "%s: a CI user needs 'responsible'", what));
     if (u->responsible == NULL)
         return CS_OK;
-    const struct built_user *r = building_find_user(w, u->responsible);
+    const struct built_user *r = build_find_user(w, u->responsible);
     if (r == NULL)
-        return building_at(b, &u->responsible,
-                           cs_err_set(err, CS_INVALID,
-                                      b->alone ? "%s: there is no user '%s' to answer for it"
-                                               : "%s: the responsible user '%s' must stand before "
-                                                 "it in the file",
-                                      what, u->responsible));
-    CS_TRY(building_at(b, &u->responsible, building_still_there(r, what, "'responsible'", err)));
+        return build_error_at(b, &u->responsible,
+                              cs_err_set(err, CS_INVALID,
+                                         b->alone
+                                             ? "%s: there is no user '%s' to answer for it"
+                                             : "%s: the responsible user '%s' must stand before "
+                                               "it in the file",
+                                         what, u->responsible));
+    CS_TRY(
+        build_error_at(b, &u->responsible, build_check_not_erased(r, what, "'responsible'", err)));
     m->responsible_user_id = r->m.id;
     return CS_OK;
 }
@@ -156,40 +158,41 @@ static enum cs_rc check_no_group(struct cs_build *b, const struct built *w, cons
                       b->alone ? " already" : "");
 }
 
-enum cs_rc building_user(struct cs_build *b, const struct cs_org_user *u, struct built *w,
-                         struct cs_err *err)
+enum cs_rc build_user(struct cs_build *b, const struct cs_org_user *u, struct built *w,
+                      struct cs_err *err)
 {
     const char *id = NULL;
     const char *what = NULL;
     void *slot = NULL;
-    CS_TRY(building_name(b, "user", u->slug, &what, err));
-    CS_TRY(building_id(b, "user", b->organization_id, u->slug, &id, err));
-    CS_TRY(building_at(b, &u->slug,
-                       building_slot(b, BUILDING_LIST(w, users), u->slug, what, &slot, err)));
+    CS_TRY(build_display_name(b, "user", u->slug, &what, err));
+    CS_TRY(build_derive_id(b, "user", b->organization_id, u->slug, &id, err));
+    CS_TRY(build_error_at(b, &u->slug,
+                          build_find_slot(b, BUILD_LIST(w, users), u->slug, what, &slot, err)));
     struct built_user *out = slot;
     Cs__Config__User *m = &out->m;
     *out = (struct built_user){.slug = u->slug, .email = u->email == NULL ? "" : u->email};
     cs__config__user__init(m);
-    m->id = building_text(id);
-    m->organization_id = building_text(b->organization_id);
-    m->slug = building_text(u->slug);
+    m->id = build_text(id);
+    m->organization_id = build_text(b->organization_id);
+    m->slug = build_text(u->slug);
     m->is_ci = u->ci;
     m->disabled = u->disabled || u->forgotten;
     m->forgotten = u->forgotten;
     CS_TRY(set_roles(b, u, what, m, err));
-    CS_TRY(building_at(b, &u->slug, check_no_group(b, w, u->slug, what, err)));
+    CS_TRY(build_error_at(b, &u->slug, check_no_group(b, w, u->slug, what, err)));
     CS_TRY(set_responsible(b, u, w, what, m, err));
     if (!u->ci && u->email == NULL && !u->forgotten)
-        return building_at(b, u, cs_err_set(err, CS_INVALID, "%s: a person needs 'email'", what));
+        return build_error_at(b, u,
+                              cs_err_set(err, CS_INVALID, "%s: a person needs 'email'", what));
     if (u->email != NULL) {
-        CS_TRY(building_at(b, &u->email, check_email(what, u->email, err)));
+        CS_TRY(build_error_at(b, &u->email, check_email(what, u->email, err)));
         CS_TRY(set_address(b, id, u->email, m, err));
     }
     if (!u->forgotten)
         CS_TRY(b->port->person(b->port->self, id, u->name, u->email == NULL ? "" : u->email, err));
-    const struct building_entity e = {
+    const struct build_entity_ref e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_USER, .id = id, .what = what};
-    return building_put(b, &e, &m->base, err);
+    return build_emit_revision(b, &e, &m->base, err);
 }
 
 /* --- groups -------------------------------------------------------------------------------------
@@ -201,46 +204,46 @@ static enum cs_rc set_members(struct cs_build *b, const struct cs_org_group *g,
 {
     m->member_ids = cs_arena_alloc(b->a, (g->members.n + 1) * sizeof(*m->member_ids));
     if (m->member_ids == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     for (size_t i = 0; i < g->members.n; i++) {
-        const struct built_user *u = building_find_user(w, g->members.list[i]);
+        const struct built_user *u = build_find_user(w, g->members.list[i]);
         if (u == NULL)
-            return building_unknown(b, w, what, "user", g->members.list[i], err);
-        CS_TRY(building_still_there(u, what, "'members'", err));
+            return build_unknown_slug(b, w, what, "user", g->members.list[i], err);
+        CS_TRY(build_check_not_erased(u, what, "'members'", err));
         m->member_ids[m->n_member_ids++] = u->m.id;
     }
     return CS_OK;
 }
 
-enum cs_rc building_group(struct cs_build *b, const struct cs_org_group *g, struct built *w,
-                          struct cs_err *err)
+enum cs_rc build_group(struct cs_build *b, const struct cs_org_group *g, struct built *w,
+                       struct cs_err *err)
 {
     const char *id = NULL;
     const char *what = NULL;
     void *slot = NULL;
-    CS_TRY(building_name(b, "group", g->slug, &what, err));
-    CS_TRY(building_id(b, "group", b->organization_id, g->slug, &id, err));
-    CS_TRY(building_at(b, &g->slug,
-                       building_slot(b, BUILDING_LIST(w, groups), g->slug, what, &slot, err)));
+    CS_TRY(build_display_name(b, "group", g->slug, &what, err));
+    CS_TRY(build_derive_id(b, "group", b->organization_id, g->slug, &id, err));
+    CS_TRY(build_error_at(b, &g->slug,
+                          build_find_slot(b, BUILD_LIST(w, groups), g->slug, what, &slot, err)));
     struct built_group *out = slot;
     *out = (struct built_group){.slug = g->slug};
     cs__config__group__init(&out->m);
-    out->m.id = building_text(id);
-    out->m.organization_id = building_text(b->organization_id);
-    out->m.slug = building_text(g->slug);
-    out->m.name = building_text(g->name);
-    if (building_find_user(w, g->slug) != NULL)
-        return building_at(
+    out->m.id = build_text(id);
+    out->m.organization_id = build_text(b->organization_id);
+    out->m.slug = build_text(g->slug);
+    out->m.name = build_text(g->name);
+    if (build_find_user(w, g->slug) != NULL)
+        return build_error_at(
             b, &g->slug,
             cs_err_set(err, CS_INVALID, "%s: a user has this slug: take another one", what));
-    CS_TRY(building_at(b, &g->members, set_members(b, g, w, what, &out->m, err)));
-    const struct building_entity e = {
+    CS_TRY(build_error_at(b, &g->members, set_members(b, g, w, what, &out->m, err)));
+    const struct build_entity_ref e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_GROUP, .id = id, .what = what};
-    return building_put(b, &e, &out->m.base, err);
+    return build_emit_revision(b, &e, &out->m.base, err);
 }
 
 /* 'once' skips duplicates, which occur when a user is in several groups. */
-static void add_id(struct building_named *out, char *id, bool once)
+static void add_id(struct build_user_list *out, char *id, bool once)
 {
     size_t i = 0;
     while (once && i < out->n && strcmp(out->ids[i], id) != 0)
@@ -259,7 +262,7 @@ static const struct built_group *find_group(const struct built *w, const char *s
 
 /* Allocates enough room for every member of every named group. */
 static enum cs_rc allocate_user_list(struct cs_build *b, const struct built *w,
-                                     const struct cs_org_texts *slugs, struct building_named *out,
+                                     const struct cs_org_texts *slugs, struct build_user_list *out,
                                      struct cs_err *err)
 {
     size_t capacity = slugs->n + 1;
@@ -267,23 +270,23 @@ static enum cs_rc allocate_user_list(struct cs_build *b, const struct built *w,
         const struct built_group *g = find_group(w, slugs->list[i]);
         capacity += g == NULL ? 0 : g->m.n_member_ids;
     }
-    *out = (struct building_named){.ids = cs_arena_alloc(b->a, capacity * sizeof(*out->ids)),
-                                   .named = cs_arena_alloc(b->a, capacity * sizeof(*out->named))};
-    return out->ids == NULL || out->named == NULL ? building_nomem(err) : CS_OK;
+    *out = (struct build_user_list){.ids = cs_arena_alloc(b->a, capacity * sizeof(*out->ids)),
+                                    .named = cs_arena_alloc(b->a, capacity * sizeof(*out->named))};
+    return out->ids == NULL || out->named == NULL ? build_nomem(err) : CS_OK;
 }
 
-enum cs_rc building_named(struct cs_build *b, const struct built *w,
-                          const struct cs_org_texts *slugs, const char *where,
-                          struct building_named *out, struct cs_err *err)
+enum cs_rc build_resolve_users(struct cs_build *b, const struct built *w,
+                               const struct cs_org_texts *slugs, const char *where,
+                               struct build_user_list *out, struct cs_err *err)
 {
     bool grouped = false;
     CS_TRY(allocate_user_list(b, w, slugs, out, err));
     for (size_t i = 0; i < slugs->n; i++) {
-        const struct built_user *u = building_find_user(w, slugs->list[i]);
+        const struct built_user *u = build_find_user(w, slugs->list[i]);
         const struct built_group *g = u != NULL ? NULL : find_group(w, slugs->list[i]);
         if (u == NULL && g == NULL)
-            return building_at(b, slugs,
-                               building_unknown(b, w, where, "user", slugs->list[i], err));
+            return build_error_at(b, slugs,
+                                  build_unknown_slug(b, w, where, "user", slugs->list[i], err));
         if (u != NULL) {
             out->named[out->n_named++] = u->m.id;
             add_id(out, u->m.id, grouped);
@@ -304,10 +307,10 @@ enum cs_rc building_named(struct cs_build *b, const struct built *w,
 static enum cs_rc new_secret(struct cs_build *b, const struct cs_org_token *t,
                              ProtobufCBinaryData *sha256, struct cs_err *err)
 {
-    char *full = cs_arena_alloc(b->a, CS_TOKEN_TEXT);
+    char *full = cs_arena_alloc(b->a, CS_API_TOKEN_TEXT);
     uint8_t *hash = cs_arena_alloc(b->a, CS_SHA256_SIZE);
-    if (full == NULL || hash == NULL || !cs_token_make(full))
-        return building_nomem(err);
+    if (full == NULL || hash == NULL || !cs_api_token_generate(full))
+        return build_nomem(err);
     cs_sha256(full, strlen(full), hash);
     *sha256 = (ProtobufCBinaryData){.data = hash, .len = CS_SHA256_SIZE};
     return b->port->secret(b->port->self, t->name, full, err);
@@ -324,10 +327,10 @@ static enum cs_rc policy_id(struct cs_build *b, const struct cs_organization *o,
     const char *project_id = NULL;
     bool known = false;
     if (project != NULL) {
-        CS_TRY(building_id(b, "project", b->organization_id, project, &project_id, err));
-        CS_TRY(building_id(b, "signing-policy", project_id, slash + 1, out, err));
-        known =
-            b->alone && building_before(b, *out, &cs__config__signing_policy__descriptor) != NULL;
+        CS_TRY(build_derive_id(b, "project", b->organization_id, project, &project_id, err));
+        CS_TRY(build_derive_id(b, "signing-policy", project_id, slash + 1, out, err));
+        known = b->alone &&
+                build_previous_body(b, *out, &cs__config__signing_policy__descriptor) != NULL;
     }
     for (size_t i = 0; project != NULL && i < o->n_projects; i++) {
         const struct cs_org_project *p = &o->projects[i];
@@ -347,16 +350,16 @@ static enum cs_rc set_restrictions(struct cs_build *b, const struct cs_organizat
     m->policy_ids = cs_arena_alloc(b->a, (t->policies.n + 1) * sizeof(*m->policy_ids));
     m->networks = cs_arena_alloc(b->a, (t->networks.n + 1) * sizeof(*m->networks));
     if (m->policy_ids == NULL || m->networks == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     for (size_t i = 0; i < t->policies.n; i++) {
         const char *id = NULL;
-        CS_TRY(building_at(b, &t->policies, policy_id(b, o, t->policies.list[i], &id, err)));
-        m->policy_ids[m->n_policy_ids++] = building_text(id);
+        CS_TRY(build_error_at(b, &t->policies, policy_id(b, o, t->policies.list[i], &id, err)));
+        m->policy_ids[m->n_policy_ids++] = build_text(id);
     }
     for (size_t i = 0; i < t->networks.n; i++) {
         struct cs_network n;
-        CS_TRY(building_at(b, &t->networks, cs_network_read(t->networks.list[i], &n, err)));
-        m->networks[m->n_networks++] = building_text(t->networks.list[i]);
+        CS_TRY(build_error_at(b, &t->networks, cs_network_read(t->networks.list[i], &n, err)));
+        m->networks[m->n_networks++] = build_text(t->networks.list[i]);
     }
     return CS_OK;
 }
@@ -366,7 +369,7 @@ static enum cs_rc set_secret(struct cs_build *b, const struct cs_org_token *t,
                              const Cs__Config__Token *old, Cs__Config__Token *m, struct cs_err *err)
 {
     if (old == NULL)
-        return building_at(b, &t->name, new_secret(b, t, &m->sha256, err));
+        return build_error_at(b, &t->name, new_secret(b, t, &m->sha256, err));
     m->sha256 = old->sha256;
     m->former_sha256 = old->former_sha256;
     m->former_until_ms = old->former_until_ms;
@@ -377,29 +380,29 @@ static enum cs_rc set_secret(struct cs_build *b, const struct cs_org_token *t,
     return new_secret(b, t, &m->sha256, err);
 }
 
-enum cs_rc building_token(struct cs_build *b, const struct cs_organization *o,
-                          const struct cs_org_token *t, const struct built *w, struct cs_err *err)
+enum cs_rc build_token(struct cs_build *b, const struct cs_organization *o,
+                       const struct cs_org_token *t, const struct built *w, struct cs_err *err)
 {
     Cs__Config__Token m = CS__CONFIG__TOKEN__INIT;
     const char *id = NULL;
     const char *what = NULL;
-    const struct built_user *u = building_find_user(w, t->user);
-    CS_TRY(building_name(b, "token", t->name, &what, err));
+    const struct built_user *u = build_find_user(w, t->user);
+    CS_TRY(build_display_name(b, "token", t->name, &what, err));
     if (u == NULL)
-        return building_at(b, &t->user, building_unknown(b, w, what, "user", t->user, err));
-    CS_TRY(building_id(b, "token", u->m.id, t->name, &id, err));
+        return build_error_at(b, &t->user, build_unknown_slug(b, w, what, "user", t->user, err));
+    CS_TRY(build_derive_id(b, "token", u->m.id, t->name, &id, err));
     const Cs__Config__Token *old =
-        (const Cs__Config__Token *)building_before(b, id, &cs__config__token__descriptor);
-    m.id = building_text(id);
-    m.organization_id = building_text(b->organization_id);
+        (const Cs__Config__Token *)build_previous_body(b, id, &cs__config__token__descriptor);
+    m.id = build_text(id);
+    m.organization_id = build_text(b->organization_id);
     m.user_id = u->m.id;
-    m.name = building_text(t->name);
+    m.name = build_text(t->name);
     m.revoked = t->revoked;
     if (t->expires != NULL)
         CS_TRY(cs_time_parse(t->expires, &m.expires_at_ms, err));
     CS_TRY(set_restrictions(b, o, t, &m, err));
     CS_TRY(set_secret(b, t, old, &m, err));
-    const struct building_entity e = {
+    const struct build_entity_ref e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN, .id = id, .what = what};
-    return building_put(b, &e, &m.base, err);
+    return build_emit_revision(b, &e, &m.base, err);
 }

@@ -21,37 +21,38 @@ static uint32_t required_reader(struct cs_build *b, const ProtobufCBinaryData *x
                : 0;
 }
 
-enum cs_rc building_configuration(struct cs_build *b, const char *project_id,
-                                  const struct cs_org_configuration *c, struct cs_err *err)
+enum cs_rc build_configuration(struct cs_build *b, const char *project_id,
+                               const struct cs_org_configuration *c, struct cs_err *err)
 {
     Cs__Config__ArtifactConfiguration m = CS__CONFIG__ARTIFACT_CONFIGURATION__INIT;
     CS_AUTO_BUF file = CS_BUF_INIT(48 * 1024);
     const char *id = NULL;
     const char *what = NULL;
     const char *path = NULL;
-    CS_TRY(building_name(b, "artifact configuration", c->slug, &what, err));
-    CS_TRY(building_id(b, "artifact-configuration", project_id, c->slug, &id, err));
+    CS_TRY(build_display_name(b, "artifact configuration", c->slug, &what, err));
+    CS_TRY(build_derive_id(b, "artifact-configuration", project_id, c->slug, &id, err));
     if ((c->xml == NULL) == (c->file == NULL))
-        return building_at(b, c,
-                           cs_err_set(err, CS_INVALID, "%s: give either 'xml' or 'file'", what));
-    m.id = building_text(id);
-    m.organization_id = building_text(b->organization_id);
-    m.project_id = building_text(project_id);
-    m.slug = building_text(c->slug);
-    m.name = building_text(c->name);
+        return build_error_at(b, c,
+                              cs_err_set(err, CS_INVALID, "%s: give either 'xml' or 'file'", what));
+    m.id = build_text(id);
+    m.organization_id = build_text(b->organization_id);
+    m.project_id = build_text(project_id);
+    m.slug = build_text(c->slug);
+    m.name = build_text(c->name);
     m.is_default = c->is_default;
     if (c->file != NULL) {
-        CS_TRY(building_at(b, &c->file, b->port->read(b->port->self, c->file, &file, &path, err)));
+        CS_TRY(
+            build_error_at(b, &c->file, b->port->read(b->port->self, c->file, &file, &path, err)));
         if (cs_artifact_check(cs_buf_view(&file), err) != CS_OK)
-            return building_at(b, &c->file, cs_err_wrap(err, "%s: %s", what, path));
+            return build_error_at(b, &c->file, cs_err_wrap(err, "%s: %s", what, path));
         m.xml = cs_field_data(cs_buf_view(&file));
     } else {
         m.xml = cs_field_data(cs_bytes_str(c->xml));
     }
     m.reader = required_reader(b, &m.xml);
-    const struct building_entity e = {
+    const struct build_entity_ref e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_ARTIFACT_CONFIGURATION, .id = id, .what = what};
-    return building_put(b, &e, &m.base, err);
+    return build_emit_revision(b, &e, &m.base, err);
 }
 
 /* keyd uses the person hash to detect that two approvers are the same person. */
@@ -61,7 +62,7 @@ static enum cs_rc set_person_hash(struct cs_build *b, const char *policy_id, con
     out->person_hash.data = cs_arena_alloc(b->a, CS_SHA256_SIZE);
     out->person_hash.len = CS_SHA256_SIZE;
     if (out->person_hash.data == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     return cs_person_hash(policy_id, email == NULL ? "" : email, out->person_hash.data, err);
 }
 
@@ -78,23 +79,23 @@ static enum cs_rc set_approvers(struct cs_build *b, const struct built *w,
                                 const struct cs_org_policy *p, const char *what,
                                 Cs__Config__SigningPolicy *m, struct cs_err *err)
 {
-    struct building_named named;
-    CS_TRY(building_named(b, w, &p->approvers, what, &named, err));
+    struct build_user_list named;
+    CS_TRY(build_resolve_users(b, w, &p->approvers, what, &named, err));
     Cs__Config__Approver *all = cs_arena_alloc(b->a, (named.n + 1) * sizeof(*all));
     m->approvers = cs_arena_alloc(b->a, (named.n + 1) * sizeof(*m->approvers));
     if (all == NULL || m->approvers == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     m->named_approver_ids = named.named;
     m->n_named_approver_ids = named.n_named;
     for (size_t i = 0; i < named.n; i++) {
-        struct built_user *u = building_user_of(w, named.ids[i]);
+        struct built_user *u = build_find_user_by_id(w, named.ids[i]);
         if (u == NULL) /* a member of a group that itself has an error */
             continue;
         CS_TRY(load_address(b, u, err));
         if (u->m.is_ci)
             return cs_err_set(err, CS_INVALID, "%s: the CI user '%s' cannot approve", what,
                               u->slug);
-        CS_TRY(building_still_there(u, what, "'approvers'", err));
+        CS_TRY(build_check_not_erased(u, what, "'approvers'", err));
         cs__config__approver__init(&all[i]);
         all[i].user_id = u->m.id;
         all[i].address_hash = u->m.address_hash;
@@ -126,11 +127,12 @@ static enum cs_rc parse_assurance(const char *name, const char *what, Cs__Trust_
  * previous value. Otherwise it is "required". */
 static char *timestamp_policy_of(struct cs_build *b, const char *id)
 {
-    const Cs__Config__SigningPolicy *before = (const Cs__Config__SigningPolicy *)building_before(
-        b, id, &cs__config__signing_policy__descriptor);
-    return building_text(b->alone && before != NULL && before->timestamp_policy[0] != '\0'
-                             ? before->timestamp_policy
-                             : "required");
+    const Cs__Config__SigningPolicy *before =
+        (const Cs__Config__SigningPolicy *)build_previous_body(
+            b, id, &cs__config__signing_policy__descriptor);
+    return build_text(b->alone && before != NULL && before->timestamp_policy[0] != '\0'
+                          ? before->timestamp_policy
+                          : "required");
 }
 
 /* Returns the certificate that signs now, by following every successor that has taken over. */
@@ -152,43 +154,43 @@ static const struct built_certificate *current_certificate(const struct built *w
     return c; /* the successors form a cycle */
 }
 
-enum cs_rc building_policy(struct cs_build *b, const struct built *w, const char *project_id,
-                           const struct cs_org_policy *p, struct cs_err *err)
+enum cs_rc build_policy(struct cs_build *b, const struct built *w, const char *project_id,
+                        const struct cs_org_policy *p, struct cs_err *err)
 {
     Cs__Config__SigningPolicy m = CS__CONFIG__SIGNING_POLICY__INIT;
-    struct building_named submitters;
+    struct build_user_list submitters;
     const char *id = NULL;
     const char *what = NULL;
     const struct built_certificate *c = NULL;
-    CS_TRY(building_name(b, "signing policy", p->slug, &what, err));
-    CS_TRY(building_id(b, "signing-policy", project_id, p->slug, &id, err));
+    CS_TRY(build_display_name(b, "signing policy", p->slug, &what, err));
+    CS_TRY(build_derive_id(b, "signing-policy", project_id, p->slug, &id, err));
     for (size_t i = 0; i < w->n_certificates; i++) {
         if (strcmp(w->certificates[i].slug, p->certificate) == 0)
             c = &w->certificates[i];
     }
     if (c == NULL)
-        return building_at(b, &p->certificate,
-                           building_unknown(b, w, what, "certificate", p->certificate, err));
+        return build_error_at(b, &p->certificate,
+                              build_unknown_slug(b, w, what, "certificate", p->certificate, err));
     c = current_certificate(w, c);
-    m.id = building_text(id);
-    CS_TRY(building_at(b, &p->approvers, set_approvers(b, w, p, what, &m, err)));
-    CS_TRY(building_named(b, w, &p->submitters, what, &submitters, err));
+    m.id = build_text(id);
+    CS_TRY(build_error_at(b, &p->approvers, set_approvers(b, w, p, what, &m, err)));
+    CS_TRY(build_resolve_users(b, w, &p->submitters, what, &submitters, err));
     m.submitter_ids = submitters.ids;
     m.n_submitter_ids = submitters.n;
     m.named_submitter_ids = submitters.named;
     m.n_named_submitter_ids = submitters.n_named;
-    CS_TRY(building_trust(b, w, p, what, &m, err));
-    CS_TRY(
-        building_at(b, &p->assurance, parse_assurance(p->assurance, what, &m.min_assurance, err)));
+    CS_TRY(build_trusted_builds(b, w, p, what, &m, err));
+    CS_TRY(build_error_at(b, &p->assurance,
+                          parse_assurance(p->assurance, what, &m.min_assurance, err)));
     if ((uint64_t)p->quorum > m.n_approvers)
-        return building_at(b, &p->quorum,
-                           cs_err_set(err, CS_INVALID,
-                                      "%s: %lld people have to approve, and %zu may", what,
-                                      (long long)p->quorum, m.n_approvers));
-    m.organization_id = building_text(b->organization_id);
-    m.project_id = building_text(project_id);
-    m.slug = building_text(p->slug);
-    m.name = building_text(p->name);
+        return build_error_at(b, &p->quorum,
+                              cs_err_set(err, CS_INVALID,
+                                         "%s: %lld people have to approve, and %zu may", what,
+                                         (long long)p->quorum, m.n_approvers));
+    m.organization_id = build_text(b->organization_id);
+    m.project_id = build_text(project_id);
+    m.slug = build_text(p->slug);
+    m.name = build_text(p->name);
     m.certificate_id = c->m.id;
     m.certificate_sha256 = cs_field_data(cs_bytes(c->facts.sha256, CS_SHA256_SIZE));
     m.key_spki_sha256 = c->m.spki_sha256;
@@ -201,18 +203,19 @@ enum cs_rc building_policy(struct cs_build *b, const struct built *w, const char
     m.pool = c->m.pool;
     m.timestamp_policy = timestamp_policy_of(b, id);
     m.retention_days = (uint32_t)p->retention_days;
-    const struct building_entity e = {
+    const struct build_entity_ref e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, .id = id, .what = what};
-    return building_put(b, &e, &m.base, err);
+    return build_emit_revision(b, &e, &m.base, err);
 }
 
 static enum cs_rc build_children(struct cs_build *b, const struct built *w, const char *id,
                                  const struct cs_org_project *p, struct cs_err *err)
 {
     for (size_t i = 0; i < p->n_configurations; i++)
-        CS_TRY(building_go_on(b, building_configuration(b, id, &p->configurations[i], err), err));
+        CS_TRY(build_report_and_continue(b, build_configuration(b, id, &p->configurations[i], err),
+                                         err));
     for (size_t i = 0; i < p->n_policies; i++)
-        CS_TRY(building_go_on(b, building_policy(b, w, id, &p->policies[i], err), err));
+        CS_TRY(build_report_and_continue(b, build_policy(b, w, id, &p->policies[i], err), err));
     return CS_OK;
 }
 
@@ -220,10 +223,10 @@ static enum cs_rc set_project_users(struct cs_build *b, const struct built *w,
                                     const struct cs_org_project *p, const char *what,
                                     Cs__Config__Project *m, struct cs_err *err)
 {
-    struct building_named readers;
-    struct building_named configurators;
-    CS_TRY(building_named(b, w, &p->readers, what, &readers, err));
-    CS_TRY(building_named(b, w, &p->configurators, what, &configurators, err));
+    struct build_user_list readers;
+    struct build_user_list configurators;
+    CS_TRY(build_resolve_users(b, w, &p->readers, what, &readers, err));
+    CS_TRY(build_resolve_users(b, w, &p->configurators, what, &configurators, err));
     m->reader_ids = readers.ids;
     m->n_reader_ids = readers.n;
     m->named_reader_ids = readers.named;
@@ -235,28 +238,28 @@ static enum cs_rc set_project_users(struct cs_build *b, const struct built *w,
     return CS_OK;
 }
 
-enum cs_rc building_project(struct cs_build *b, struct built *w, const struct cs_org_project *p,
-                            struct cs_err *err)
+enum cs_rc build_project(struct cs_build *b, struct built *w, const struct cs_org_project *p,
+                         struct cs_err *err)
 {
     Cs__Config__Project m = CS__CONFIG__PROJECT__INIT;
     const char *id = NULL;
     const char *what = NULL;
     void *slot = NULL;
-    CS_TRY(building_name(b, "project", p->slug, &what, err));
-    CS_TRY(building_id(b, "project", b->organization_id, p->slug, &id, err));
-    CS_TRY(building_at(b, &p->slug,
-                       building_slot(b, BUILDING_LIST(w, projects), p->slug, what, &slot, err)));
+    CS_TRY(build_display_name(b, "project", p->slug, &what, err));
+    CS_TRY(build_derive_id(b, "project", b->organization_id, p->slug, &id, err));
+    CS_TRY(build_error_at(b, &p->slug,
+                          build_find_slot(b, BUILD_LIST(w, projects), p->slug, what, &slot, err)));
     *(struct built_project *)slot =
-        (struct built_project){.slug = p->slug, .id = building_text(id), .words = p};
-    CS_TRY(building_go_on(b, set_project_users(b, w, p, what, &m, err), err));
-    m.id = building_text(id);
-    m.organization_id = building_text(b->organization_id);
-    m.slug = building_text(p->slug);
-    m.name = building_text(p->name);
-    m.description = building_text(p->description);
-    m.repository_url = building_text(p->repository);
-    const struct building_entity e = {
+        (struct built_project){.slug = p->slug, .id = build_text(id), .words = p};
+    CS_TRY(build_report_and_continue(b, set_project_users(b, w, p, what, &m, err), err));
+    m.id = build_text(id);
+    m.organization_id = build_text(b->organization_id);
+    m.slug = build_text(p->slug);
+    m.name = build_text(p->name);
+    m.description = build_text(p->description);
+    m.repository_url = build_text(p->repository);
+    const struct build_entity_ref e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT, .id = id, .what = what};
-    CS_TRY(building_put(b, &e, &m.base, err));
+    CS_TRY(build_emit_revision(b, &e, &m.base, err));
     return b->alone ? CS_OK : build_children(b, w, id, p, err);
 }

@@ -59,7 +59,7 @@ static enum cs_rc parse_field(struct cs_build *b, const char **at, Cs__Config__T
         return cs_err_set(err, CS_INVALID, "%s= stands twice: write two lines", w->name);
     *member(r, w) = cs_arena_strndup(b->a, value, len);
     *at = value + len + quotes;
-    return *member(r, w) != NULL ? CS_OK : building_nomem(err);
+    return *member(r, w) != NULL ? CS_OK : build_nomem(err);
 }
 
 /* Anyone can create a repository on a public CI system, so the owner must not be a pattern. */
@@ -122,7 +122,7 @@ static enum cs_rc apply_restrictions(Cs__Config__TrustedBuild *r, struct cs_err 
     if ((r->event[0] != '\0' || r->workflow[0] != '\0' || r->protected_[0] != '\0') &&
         CS_GUARD("config-build-restricted")) {
         r->restricted_repository = r->repository;
-        r->repository = building_text("");
+        r->repository = build_text("");
     }
     return CS_OK;
 }
@@ -130,11 +130,11 @@ static enum cs_rc apply_restrictions(Cs__Config__TrustedBuild *r, struct cs_err 
 static enum cs_rc resolve_ci_user(struct cs_build *b, const struct built *w, const char *slug,
                                   char **id, struct cs_err *err)
 {
-    const struct built_user *u = building_find_user(w, slug);
+    const struct built_user *u = build_find_user(w, slug);
     if (slug[0] == '\0')
         return cs_err_set(err, CS_INVALID, "user= is expected: the CI user that the build acts as");
     if (u == NULL)
-        return building_unknown(b, w, "its CI user", "user", slug, err);
+        return build_unknown_slug(b, w, "its CI user", "user", slug, err);
     if (!u->m.is_ci)
         return cs_err_set(err, CS_INVALID, "'%s' is a person: name a CI user", slug);
     *id = u->m.id;
@@ -164,38 +164,39 @@ static bool is_submitter(const Cs__Config__SigningPolicy *m, const char *user_id
 
 /* A rule whose user is not a submitter causes only a warning, so that it never blocks removing
  * that user from the submitters. */
-enum cs_rc building_trust(struct cs_build *b, const struct built *w, const struct cs_org_policy *p,
-                          const char *what, Cs__Config__SigningPolicy *m, struct cs_err *err)
+enum cs_rc build_trusted_builds(struct cs_build *b, const struct built *w,
+                                const struct cs_org_policy *p, const char *what,
+                                Cs__Config__SigningPolicy *m, struct cs_err *err)
 {
     const size_t n = p->trusted_builds.n;
     Cs__Config__TrustedBuild *all = cs_arena_alloc(b->a, (n + 1) * sizeof(*all));
     m->trusted_builds = cs_arena_alloc(b->a, (n + 1) * sizeof(*m->trusted_builds));
     m->build_system_ids = cs_arena_alloc(b->a, (p->build_systems.n + 1) * sizeof(char *));
     if (all == NULL || m->trusted_builds == NULL || m->build_system_ids == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     for (size_t i = 0; i < n; i++) {
         if (read_rule(b, w, p->trusted_builds.list[i], &all[i], err) != CS_OK)
-            return building_at(b, &p->trusted_builds.list[i],
-                               cs_err_wrap(err, "%s: trusted build %zu", what, i + 1));
+            return build_error_at(b, &p->trusted_builds.list[i],
+                                  cs_err_wrap(err, "%s: trusted build %zu", what, i + 1));
         if (!is_submitter(m, all[i].user_id))
-            building_warn(b, what, "the user of trusted build %zu is none of the submitters",
-                          i + 1);
+            build_warn(b, what, "the user of trusted build %zu is none of the submitters", i + 1);
         m->trusted_builds[m->n_trusted_builds++] = &all[i];
     }
     for (size_t i = 0; i < p->build_systems.n; i++) {
         if (resolve_ci_user(b, w, p->build_systems.list[i], &m->build_system_ids[i], err) != CS_OK)
-            return building_at(b, &p->build_systems.list[i],
-                               cs_err_wrap(err, "%s: build-systems", what));
+            return build_error_at(b, &p->build_systems.list[i],
+                                  cs_err_wrap(err, "%s: build-systems", what));
         m->n_build_system_ids++;
     }
     return CS_OK;
 }
 
-const char *building_trust_words(const struct cs_build *b, const Cs__Config__TrustedBuild *rule)
+const char *build_format_trusted_build(const struct cs_build *b,
+                                       const Cs__Config__TrustedBuild *rule)
 {
     Cs__Config__TrustedBuild r = *rule;
     const char *line = "";
-    r.user_id = building_text(cs_build_slug(b, r.user_id));
+    r.user_id = build_text(cs_build_slug(b, r.user_id));
     if (r.restricted_repository[0] != '\0')
         r.repository = r.restricted_repository;
     for (size_t i = 0; i < RULE_FIELDS && line != NULL; i++) {

@@ -34,7 +34,7 @@ static enum cs_rc set_statuses(struct cs_build *b, const struct cs_org_webhook *
 {
     m->statuses = cs_arena_alloc(b->a, (h->statuses.n + 1) * sizeof(*m->statuses));
     if (m->statuses == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     for (size_t i = 0; i < h->statuses.n; i++) {
         struct cs_nearest near = {.typed = h->statuses.list[i]};
         size_t k = 0;
@@ -45,7 +45,7 @@ static enum cs_rc set_statuses(struct cs_build *b, const struct cs_org_webhook *
                               "%s: '%.60s' is none of Completed, Failed, Denied, Canceled%s%s%s",
                               what, near.typed, near.name == NULL ? "" : ", did you mean '",
                               near.name == NULL ? "" : near.name, near.name == NULL ? "" : "'?");
-        m->statuses[m->n_statuses++] = building_text(final_statuses[k]);
+        m->statuses[m->n_statuses++] = build_text(final_statuses[k]);
     }
     return CS_OK;
 }
@@ -56,38 +56,38 @@ static enum cs_rc set_projects(struct cs_build *b, const struct cs_org_webhook *
 {
     m->project_ids = cs_arena_alloc(b->a, (h->projects.n + 1) * sizeof(*m->project_ids));
     if (m->project_ids == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     for (size_t i = 0; i < h->projects.n; i++) {
         size_t k = 0;
         while (k < w->n_projects && strcmp(w->projects[k].slug, h->projects.list[i]) != 0)
             k++;
         if (k == w->n_projects)
-            return building_unknown(b, w, what, "project", h->projects.list[i], err);
+            return build_unknown_slug(b, w, what, "project", h->projects.list[i], err);
         m->project_ids[m->n_project_ids++] = w->projects[k].id;
     }
     return CS_OK;
 }
 
-enum cs_rc building_webhook(struct cs_build *b, const struct cs_org_webhook *h,
-                            const struct built *w, struct cs_err *err)
+enum cs_rc build_webhook(struct cs_build *b, const struct cs_org_webhook *h, const struct built *w,
+                         struct cs_err *err)
 {
     Cs__Config__Webhook m = CS__CONFIG__WEBHOOK__INIT;
     const char *id = NULL;
     const char *what = NULL;
-    CS_TRY(building_name(b, "webhook", h->slug, &what, err));
-    CS_TRY(building_id(b, "webhook", b->organization_id, h->slug, &id, err));
-    m.id = building_text(id);
-    m.organization_id = building_text(b->organization_id);
-    m.slug = building_text(h->slug);
-    m.name = building_text(h->name);
-    m.url = building_text(h->url);
+    CS_TRY(build_display_name(b, "webhook", h->slug, &what, err));
+    CS_TRY(build_derive_id(b, "webhook", b->organization_id, h->slug, &id, err));
+    m.id = build_text(id);
+    m.organization_id = build_text(b->organization_id);
+    m.slug = build_text(h->slug);
+    m.name = build_text(h->name);
+    m.url = build_text(h->url);
     m.disabled = h->disabled;
-    CS_TRY(building_at(b, &h->url, check_url(what, h->url, err)));
-    CS_TRY(building_at(b, &h->statuses, set_statuses(b, h, what, &m, err)));
-    CS_TRY(building_at(b, &h->projects, set_projects(b, h, w, what, &m, err)));
+    CS_TRY(build_error_at(b, &h->url, check_url(what, h->url, err)));
+    CS_TRY(build_error_at(b, &h->statuses, set_statuses(b, h, what, &m, err)));
+    CS_TRY(build_error_at(b, &h->projects, set_projects(b, h, w, what, &m, err)));
     if ((h->authorization != NULL || h->secret != NULL) && b->port->webhook != NULL)
         CS_TRY(b->port->webhook(b->port->self, id, h->authorization, h->secret, err));
-    const struct building_entity e = {
+    const struct build_entity_ref e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK, .id = id, .what = what};
-    return building_put(b, &e, &m.base, err);
+    return build_emit_revision(b, &e, &m.base, err);
 }

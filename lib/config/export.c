@@ -94,7 +94,7 @@ static enum cs_rc format_time(struct cs_build *b, int64_t ms, const char **out, 
         return CS_OK;
     cs_time_format(ms, text);
     *out = cs_arena_strdup(b->a, text);
-    return *out == NULL ? building_nomem(err) : CS_OK;
+    return *out == NULL ? build_nomem(err) : CS_OK;
 }
 
 /* Sets *out to "project/policy", or to "" if the policy is unknown. */
@@ -107,7 +107,7 @@ static enum cs_rc policy_name(struct cs_build *b, const char *id, const char **o
             *out =
                 cs_arena_printf(b->a, "%s/%s", cs_build_parent(b, &b->heads[i]), b->heads[i].slug);
     }
-    return *out == NULL ? building_nomem(err) : CS_OK;
+    return *out == NULL ? build_nomem(err) : CS_OK;
 }
 
 static enum cs_rc token(struct cs_build *b, const void *body, void *out, struct cs_err *err)
@@ -133,14 +133,14 @@ static enum cs_rc format_chain(struct cs_build *b, const Cs__Config__Certificate
     for (size_t i = 0; i < m->n_chain; i++) {
         CS_AUTO_STR text = cs_base64_encode(m->chain[i].data, m->chain[i].len);
         if (text == NULL)
-            return building_nomem(err);
+            return build_nomem(err);
         CS_TRY(cs_buf_add_str(&pem, "-----BEGIN CERTIFICATE-----\n", err));
         for (const char *p = text; *p != '\0'; p += strnlen(p, LINE))
             CS_TRY(cs_buf_addf(&pem, err, "%.*s\n", LINE, p));
         CS_TRY(cs_buf_add_str(&pem, "-----END CERTIFICATE-----\n", err));
     }
     *out = cs_arena_strndup(b->a, (const char *)pem.ptr, pem.len);
-    return *out == NULL ? building_nomem(err) : CS_OK;
+    return *out == NULL ? build_nomem(err) : CS_OK;
 }
 
 static enum cs_rc certificate(struct cs_build *b, const void *body, void *out, struct cs_err *err)
@@ -184,7 +184,7 @@ static enum cs_rc configuration(struct cs_build *b, const void *body, void *out,
     c->name = m->name;
     c->is_default = m->is_default;
     c->xml = cs_arena_strndup(b->a, (const char *)m->xml.data, m->xml.len);
-    return c->xml == NULL ? building_nomem(err) : CS_OK;
+    return c->xml == NULL ? build_nomem(err) : CS_OK;
 }
 
 static enum cs_rc policy(struct cs_build *b, const void *body, void *out, struct cs_err *err)
@@ -195,7 +195,7 @@ static enum cs_rc policy(struct cs_build *b, const void *body, void *out, struct
     struct cs_org_policy *p = out;
     char **approvers = cs_arena_alloc(b->a, (m->n_approvers + 1) * sizeof(*approvers));
     if (approvers == NULL)
-        return building_nomem(err);
+        return build_nomem(err);
     for (size_t i = 0; i < m->n_approvers; i++)
         approvers[i] = m->approvers[i]->user_id;
     p->slug = m->slug;
@@ -217,9 +217,9 @@ static enum cs_rc policy(struct cs_build *b, const void *body, void *out, struct
     p->revokes_older = m->revokes_older;
     ids_to_slugs(b, m->build_system_ids, m->n_build_system_ids, &p->build_systems);
     for (size_t i = 0; i < m->n_trusted_builds && i < CS_ORG_MAX; i++) {
-        p->trusted_builds.list[i] = building_trust_words(b, m->trusted_builds[i]);
+        p->trusted_builds.list[i] = build_format_trusted_build(b, m->trusted_builds[i]);
         if (p->trusted_builds.list[p->trusted_builds.n++] == NULL)
-            return building_nomem(err);
+            return build_nomem(err);
     }
     return CS_OK;
 }
@@ -257,8 +257,8 @@ static const struct {
              &cs__config__signing_policy__descriptor, policy},
             {CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK, &cs__config__webhook__descriptor, webhook}};
 
-enum cs_rc cs_build_words(struct cs_build *b, const struct cs_build_head *h, void *definition,
-                          struct cs_err *err)
+enum cs_rc cs_build_export(struct cs_build *b, const struct cs_build_head *h, void *definition,
+                           struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
     size_t i = 0;

@@ -16,7 +16,7 @@ static const void *value_of(const struct cs_field *f, const void *definition)
     return (const uint8_t *)definition + f->at;
 }
 
-void cs_duration_show(int64_t seconds, char out[CS_FIELD_SHORT])
+void cs_duration_format(int64_t seconds, char out[CS_FIELD_SHORT])
 {
     const bool days = seconds > DAY && seconds % DAY == 0;
     const int64_t unit = days ? DAY : seconds % HOUR == 0 ? HOUR : seconds % 60 == 0 ? 60 : 1;
@@ -27,7 +27,7 @@ void cs_duration_show(int64_t seconds, char out[CS_FIELD_SHORT])
                             : "s");
 }
 
-void cs_size_show(int64_t bytes, char out[CS_FIELD_SHORT])
+void cs_size_format(int64_t bytes, char out[CS_FIELD_SHORT])
 {
     static const char *const units[] = {"", "K", "M", "G", "T"};
     size_t i = 0;
@@ -44,9 +44,9 @@ static const char *format_number(const struct cs_field *f, int64_t v, struct cs_
     if (v == 0 && (f->flags & CS_FIELD_REQUIRED) == 0)
         return "";
     if (f->kind == CS_FIELD_DURATION)
-        cs_duration_show(v, text);
+        cs_duration_format(v, text);
     else if (f->kind == CS_FIELD_SIZE)
-        cs_size_show(v, text);
+        cs_size_format(v, text);
     else
         snprintf(text, sizeof(text), "%lld", (long long)v);
     return cs_arena_strdup(a, text);
@@ -60,7 +60,7 @@ static const char *format_texts(const struct cs_org_texts *t, struct cs_arena *a
     return all;
 }
 
-const char *cs_field_show(const struct cs_field *f, const void *definition, struct cs_arena *a)
+const char *cs_field_format(const struct cs_field *f, const void *definition, struct cs_arena *a)
 {
     const void *at = value_of(f, definition);
     const char *text = NULL;
@@ -171,7 +171,7 @@ static enum cs_rc write_field(const struct cs_field *f, const void *definition, 
                               struct cs_buf *out, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
-    const char *text = a == NULL ? NULL : cs_field_show(f, definition, a);
+    const char *text = a == NULL ? NULL : cs_field_format(f, definition, a);
     if (text == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (*text == '\0' && (f->flags & CS_FIELD_REQUIRED) == 0)

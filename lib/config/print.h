@@ -8,16 +8,16 @@
 /* Returns the value of field 'f' in 'definition' as organization.yaml would have it, with list
  * items separated by commas. Returns "" for an unset field, or NULL if out of memory. The result
  * points into 'a' or into the definition. */
-const char *cs_field_show(const struct cs_field *f, const void *definition, struct cs_arena *a);
+const char *cs_field_format(const struct cs_field *f, const void *definition, struct cs_arena *a);
 
 /* The buffer size for a formatted duration or size. */
 enum { CS_FIELD_SHORT = 24 };
 
 /* Formats a duration as a user would type it, such as "24h". */
-void cs_duration_show(int64_t seconds, char out[CS_FIELD_SHORT]);
+void cs_duration_format(int64_t seconds, char out[CS_FIELD_SHORT]);
 
 /* Formats a size as a user would type it, such as "500M". */
-void cs_size_show(int64_t bytes, char out[CS_FIELD_SHORT]);
+void cs_size_format(int64_t bytes, char out[CS_FIELD_SHORT]);
 
 /* Appends 'o' to *out as YAML, from which cs_organization_parse reads the same definitions.
  * Returns CS_UNSUPPORTED if a value other than XML contains "${", which would be read as a

@@ -9,11 +9,11 @@
 
 #define DAY_MS INT64_C(86400000)
 
-enum cs_rc cs_succession_set(Cs__Config__SigningPolicy *p, struct cs_bytes before,
-                             struct cs_arena *a, struct cs_err *err)
+enum cs_rc cs_revision_order_set(Cs__Config__SigningPolicy *p, struct cs_bytes before,
+                                 struct cs_arena *a, struct cs_err *err)
 {
     p->previous_sha256 = (ProtobufCBinaryData){0};
-    p->not_after_ms = (cs_now_ms() / DAY_MS + CS_SUCCESSION_DAYS + 1) * DAY_MS - 1;
+    p->not_after_ms = (cs_now_ms() / DAY_MS + CS_REVISION_SIGNING_DAYS + 1) * DAY_MS - 1;
     if (before.len == 0)
         return CS_OK;
     p->previous_sha256.data = cs_arena_alloc(a, CS_SHA256_SIZE);
@@ -24,7 +24,7 @@ enum cs_rc cs_succession_set(Cs__Config__SigningPolicy *p, struct cs_bytes befor
     return CS_OK;
 }
 
-bool cs_succession_follows(const Cs__Config__SigningPolicy *p, struct cs_bytes before)
+bool cs_revision_order_follows(const Cs__Config__SigningPolicy *p, struct cs_bytes before)
 {
     uint8_t hash[CS_SHA256_SIZE];
     if (p->previous_sha256.len == 0)
@@ -56,9 +56,9 @@ static enum cs_rc pack_comparable(const Cs__Config__SigningPolicy *p, bool perso
     return cs_message_pack(&m.base, a, out, err);
 }
 
-enum cs_rc cs_succession_same(const Cs__Config__SigningPolicy *old,
-                              const Cs__Config__SigningPolicy *fresh, struct cs_arena *a, bool *out,
-                              struct cs_err *err)
+enum cs_rc cs_revision_order_same(const Cs__Config__SigningPolicy *old,
+                                  const Cs__Config__SigningPolicy *fresh, struct cs_arena *a,
+                                  bool *out, struct cs_err *err)
 {
     struct cs_bytes was;
     struct cs_bytes is;

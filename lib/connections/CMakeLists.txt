@@ -1,1 +1,1 @@
-cs_library(cs_links SOURCES connections.c DEPS cs_base cs_service)
+cs_library(cs_connections SOURCES connections.c DEPS cs_base cs_service)

@@ -15,7 +15,7 @@ static const char *prefixed_option(const struct cs_options *o, const char *prefi
     return cs_option_text(o, whole);
 }
 
-struct cs_tls cs_link_tls(const struct cs_options *o, const char *prefix, bool on)
+struct cs_tls cs_connection_tls(const struct cs_options *o, const char *prefix, bool on)
 {
     return (struct cs_tls){.on = on,
                            .ca_file = prefixed_option(o, prefix, "ca_file"),
@@ -24,10 +24,10 @@ struct cs_tls cs_link_tls(const struct cs_options *o, const char *prefix, bool o
                            .key = prefixed_option(o, prefix, "key")};
 }
 
-enum cs_plain cs_link_plain(const struct cs_options *o, const char *name)
+enum cs_plain cs_connection_plain(const struct cs_options *o, const char *name)
 {
     if (cs_option_text(o, name)[0] == '\0')
-        return CS_PLAIN_UNSAID;
+        return CS_PLAIN_UNSET;
     return cs_option_number(o, name) != 0 ? CS_PLAIN_ALLOWED : CS_PLAIN_REFUSED;
 }
 
@@ -37,7 +37,7 @@ static const char *stable_instance_name(const struct cs_options *o)
     return cs_option_given(o, "service.instance") ? cs_option_text(o, "service.instance") : "";
 }
 
-struct cs_kafka_options cs_link_kafka(const struct cs_options *o, const char *client)
+struct cs_kafka_options cs_connection_kafka(const struct cs_options *o, const char *client)
 {
     return (struct cs_kafka_options){
         .bootstrap = cs_option_text(o, "kafka.bootstrap"),
@@ -46,11 +46,11 @@ struct cs_kafka_options cs_link_kafka(const struct cs_options *o, const char *cl
         .session_timeout_ms = (int)cs_option_number(o, "kafka.session_timeout"),
         .instance = stable_instance_name(o),
         .given_up = cs_option_text(o, "kafka.given_up"),
-        .tls = cs_link_tls(o, "kafka.", cs_option_number(o, "kafka.tls") != 0),
-        .plain = cs_link_plain(o, "kafka.allow_plain")};
+        .tls = cs_connection_tls(o, "kafka.", cs_option_number(o, "kafka.tls") != 0),
+        .plain = cs_connection_plain(o, "kafka.allow_plain")};
 }
 
-struct cs_db_options cs_link_mariadb(const struct cs_options *o)
+struct cs_db_options cs_connection_mariadb(const struct cs_options *o)
 {
     return (struct cs_db_options){
         .socket = cs_option_text(o, "mariadb.socket"),
@@ -60,12 +60,12 @@ struct cs_db_options cs_link_mariadb(const struct cs_options *o)
         .password = cs_option_text(o, "mariadb.password"),
         .database = cs_option_text(o, "mariadb.database"),
         .allow_weak = cs_option_number(o, "mariadb.allow_weak") != 0,
-        .tls = cs_link_tls(o, "mariadb.", cs_option_number(o, "mariadb.tls") != 0),
-        .plain = cs_link_plain(o, "mariadb.allow_plain")};
+        .tls = cs_connection_tls(o, "mariadb.", cs_option_number(o, "mariadb.tls") != 0),
+        .plain = cs_connection_plain(o, "mariadb.allow_plain")};
 }
 
-enum cs_rc cs_link_redis(const struct cs_options *o, const char *prefix,
-                         struct cs_redis_options *out, struct cs_err *err)
+enum cs_rc cs_connection_redis(const struct cs_options *o, const char *prefix,
+                               struct cs_redis_options *out, struct cs_err *err)
 {
     const struct cs_redis_options r = {.socket = cs_option_text(o, "redis.socket"),
                                        .host = cs_option_text(o, "redis.host"),

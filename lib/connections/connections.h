@@ -9,21 +9,21 @@
 #include "service/options.h"
 
 /* Returns the Kafka settings. 'client' becomes the client ID and is not copied. */
-struct cs_kafka_options cs_link_kafka(const struct cs_options *o, const char *client);
+struct cs_kafka_options cs_connection_kafka(const struct cs_options *o, const char *client);
 
 /* Returns the MariaDB settings. */
-struct cs_db_options cs_link_mariadb(const struct cs_options *o);
+struct cs_db_options cs_connection_mariadb(const struct cs_options *o);
 
 /* Fills *out with the Redis settings and the key prefix 'prefix'. Socket and host are both empty
  * if Redis is not configured. Returns CS_INVALID ("redis.plain") for a host on another machine,
  * unless redis.allow_plain is set. hiredis has no TLS, so a remote Redis must be reached through
  * a tunnel's socket. */
-enum cs_rc cs_link_redis(const struct cs_options *o, const char *prefix,
-                         struct cs_redis_options *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_connection_redis(const struct cs_options *o, const char *prefix,
+                               struct cs_redis_options *out, struct cs_err *err) CS_MUST_CHECK;
 
 /* Returns whether the option 'name', such as "kafka.allow_plain", is unset, true or false. */
-enum cs_plain cs_link_plain(const struct cs_options *o, const char *name);
+enum cs_plain cs_connection_plain(const struct cs_options *o, const char *name);
 
 /* Returns the TLS settings from the options ca_file, crl_file, certificate and key under
  * 'prefix', which includes its final dot. 'on' is copied into the result. */
-struct cs_tls cs_link_tls(const struct cs_options *o, const char *prefix, bool on);
+struct cs_tls cs_connection_tls(const struct cs_options *o, const char *prefix, bool on);

@@ -66,7 +66,7 @@ bool chain_issued(X509 *issuer, X509 *subject)
     return ok;
 }
 
-size_t chain_climb(STACK_OF(X509) * certs, X509 *chain[CS_CHAIN_MAX])
+size_t chain_add_issuers(STACK_OF(X509) * certs, X509 *chain[CS_CHAIN_MAX])
 {
     size_t n = 1;
     for (size_t at = 0; at < n; at++) {
@@ -251,7 +251,7 @@ static enum cs_rc find_tops(STACK_OF(X509) * all, X509_STORE *tops, struct cs_ch
     X509 *chain[CS_CHAIN_MAX] = {sk_X509_value(all, 0)};
     X509 *open_end = NULL;
     bool complete = false;
-    const size_t n = chain_climb(all, chain);
+    const size_t n = chain_add_issuers(all, chain);
     for (size_t i = 0; i < n; i++) {
         const bool is_root = chain_issued(chain[i], chain[i]);
         if (!is_root && has_issuer(chain, n, i))

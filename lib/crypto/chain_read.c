@@ -239,7 +239,7 @@ static enum cs_rc sort(STACK_OF(X509) * certs, struct cs_arena *a, struct cs_cha
 {
     X509 *chain[CS_CHAIN_MAX];
     CS_TRY(find_leaf(certs, &chain[0], err));
-    const size_t n = chain_climb(certs, chain);
+    const size_t n = chain_add_issuers(certs, chain);
     for (size_t i = 0; i < n; i++) {
         unsigned char *der = NULL;
         const int len = i2d_X509(chain[i], &der);

@@ -13,7 +13,7 @@ bool chain_issued(X509 *issuer, X509 *subject);
 /* Starting from chain[0], appends every certificate of 'certs' that issued one already in
  * 'chain'. A cross-signed CA can add two paths. Returns the resulting length. The pointers are
  * borrowed. */
-size_t chain_climb(STACK_OF(X509) * certs, X509 *chain[CS_CHAIN_MAX]);
+size_t chain_add_issuers(STACK_OF(X509) * certs, X509 *chain[CS_CHAIN_MAX]);
 /* Writes the common name to 'out', falling back to the organization or the unit. Truncates at a
  * character boundary. Returns 'out'. */
 const char *chain_common_name(const X509_NAME *name, char out[CHAIN_NAME]);

@@ -35,9 +35,9 @@ static size_t count_characters(const char *s)
 static enum cs_rc normalize(const char *password, gnutls_datum_t *out, struct cs_err *err)
 {
     const size_t n = strlen(password);
-    if (n > 4 * (size_t)CS_PASSWORD_MOST || count_characters(password) > CS_PASSWORD_MOST)
+    if (n > 4 * (size_t)CS_PASSWORD_MAX || count_characters(password) > CS_PASSWORD_MAX)
         return cs_err_code(err, CS_INVALID, "password.long", "at most %d characters",
-                           CS_PASSWORD_MOST);
+                           CS_PASSWORD_MAX);
     if (gnutls_utf8_password_normalize((const unsigned char *)password, (unsigned)n, out, 0) !=
         GNUTLS_E_SUCCESS)
         return cs_err_code(
@@ -53,15 +53,15 @@ static void wipe(gnutls_datum_t *d)
     gnutls_free(d->data);
 }
 
-enum cs_rc cs_password_fits(const char *password, struct cs_err *err)
+enum cs_rc cs_password_validate(const char *password, struct cs_err *err)
 {
     gnutls_datum_t plain = {0};
-    if (count_characters(password) < CS_PASSWORD_LEAST)
+    if (count_characters(password) < CS_PASSWORD_MIN)
         return cs_err_code(
             err, CS_INVALID, "password.short",
             "at least %d characters; three or four words that do not belong together "
             "are easy to remember",
-            CS_PASSWORD_LEAST);
+            CS_PASSWORD_MIN);
     CS_TRY(normalize(password, &plain, err));
     wipe(&plain);
     return CS_OK;
@@ -78,7 +78,7 @@ enum cs_rc cs_password_hash(const char *password, char out[CS_PASSWORD_HASH], st
     return rc == 0 ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory for the hash of a password");
 }
 
-bool cs_password_is(const char *password, const char *hash)
+bool cs_password_verify(const char *password, const char *hash)
 {
     gnutls_datum_t plain = {0};
     const bool has_hash = hash != NULL && hash[0] != '\0';
@@ -99,8 +99,8 @@ void cs_totp_text(const uint8_t secret[CS_TOTP_SECRET], char out[CS_TOTP_TEXT])
     free(text);
 }
 
-bool cs_totp_is(const uint8_t secret[CS_TOTP_SECRET], const char *code, int64_t now_ms,
-                uint64_t *step)
+bool cs_totp_verify(const uint8_t secret[CS_TOTP_SECRET], const char *code, int64_t now_ms,
+                    uint64_t *step)
 {
     char digits[DIGITS + 1];
     size_t n = 0;

@@ -72,8 +72,8 @@ static enum cs_rc split_response(const ANSWER *a, TS_STATUS_INFO **status, struc
                       (size_t)a->token->value.sequence->length, err);
 }
 
-enum cs_rc cs_token_answer(struct cs_bytes answer, TS_STATUS_INFO **status, struct cs_buf *token,
-                           struct cs_err *err)
+enum cs_rc cs_timestamp_response_parse(struct cs_bytes answer, TS_STATUS_INFO **status,
+                                       struct cs_buf *token, struct cs_err *err)
 {
     const unsigned char *p = answer.ptr;
     TS_STATUS_INFO *found = NULL;
@@ -127,7 +127,7 @@ static bool add_certificates(PKCS7 *p7, const STACK_OF(ASN1_TYPE) * set)
 
 /* The certificates are parsed separately, through the cache of cs_x509_read, because a TSA sends
  * the same ones with every token. */
-PKCS7 *cs_token_read(struct cs_bytes token)
+PKCS7 *cs_timestamp_token_parse(struct cs_bytes token)
 {
     const unsigned char *p = token.ptr;
     STACK_OF(ASN1_TYPE) *certificates = NULL;

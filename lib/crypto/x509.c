@@ -17,14 +17,14 @@ static void drop(void *x)
     X509_free(x);
 }
 
-static struct cs_recent recent = {.hold = hold, .drop = drop, .lock = PTHREAD_MUTEX_INITIALIZER};
+static struct cs_memo recent = {.hold = hold, .drop = drop, .lock = PTHREAD_MUTEX_INITIALIZER};
 
 X509 *cs_x509_read(struct cs_bytes der)
 {
     const unsigned char *p = der.ptr;
     if (der.len == 0 || der.len > CS_X509_MAX)
         return NULL;
-    X509 *x = cs_recent_find(&recent, der);
+    X509 *x = cs_memo_find(&recent, der);
     if (x != NULL)
         return x;
     x = d2i_X509(NULL, &p, (long)der.len);
@@ -34,7 +34,7 @@ X509 *cs_x509_read(struct cs_bytes der)
         return NULL;
     }
     if (x != NULL)
-        cs_recent_add(&recent, der, x);
+        cs_memo_add(&recent, der, x);
     return x;
 }
 

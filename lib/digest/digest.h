@@ -34,8 +34,8 @@ struct cs_second_digest {
  * of 'room' and is taken back. CS_INVALID with the format's code ("digest.pe", "digest.zip"), entry
  * and offset for whatever has no place in the rules; CS_LIMIT ("unpack.entries", "unpack.depth",
  * "spool.full"); "digest.items" when the items themselves make no sense. */
-enum cs_rc cs_second_read(const struct cs_part *f, const struct cs_second_item *items, size_t n,
-                          struct cs_spool *room, struct cs_second_digest *out,
+enum cs_rc cs_second_read(const struct cs_file_slice *f, const struct cs_second_item *items,
+                          size_t n, struct cs_spool *room, struct cs_second_digest *out,
                           struct cs_err *err) CS_MUST_CHECK;
 
 /* A signature that is in an item now and was not before, or an output: a file beside the item that
@@ -73,12 +73,12 @@ struct cs_second_claim {
  * every output right. Else CS_DENIED with "digest.changed", "digest.signature",
  * "digest.certificate", "digest.timestamp", "digest.lost", "digest.output", naming the item; or
  * what cs_second_read says. timestamps_ms (one for each signature, or NULL): when; 0: none. */
-enum cs_rc cs_second_verify(const struct cs_part *f, const struct cs_part *submitted,
+enum cs_rc cs_second_verify(const struct cs_file_slice *f, const struct cs_file_slice *submitted,
                             const struct cs_second_claim *claim, struct cs_spool *room,
                             int64_t *timestamps_ms, struct cs_err *err) CS_MUST_CHECK;
 
 /* The same for one PE file: for tests and benchmarks. */
-enum cs_rc cs_second_pe_digest(const struct cs_part *f, const char *algorithm,
+enum cs_rc cs_second_pe_digest(const struct cs_file_slice *f, const char *algorithm,
                                struct cs_second_digest *out, struct cs_err *err) CS_MUST_CHECK;
 struct cs_second_expect {
     const char *algorithm;
@@ -86,7 +86,7 @@ struct cs_second_expect {
     struct cs_bytes leaf;
     bool timestamp;
     bool append;
-    const struct cs_part *submitted; /* the file as it came; read only with 'append' */
+    const struct cs_file_slice *submitted; /* the file as it came; read only with 'append' */
 };
-enum cs_rc cs_second_pe_verify(const struct cs_part *f, const struct cs_second_expect *want,
+enum cs_rc cs_second_pe_verify(const struct cs_file_slice *f, const struct cs_second_expect *want,
                                int64_t *timestamp_ms, struct cs_err *err) CS_MUST_CHECK;

@@ -2,14 +2,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "digest/digest.h"
 
-enum cs_rc cs_second_pe_digest(const struct cs_part *f, const char *algorithm,
+enum cs_rc cs_second_pe_digest(const struct cs_file_slice *f, const char *algorithm,
                                struct cs_second_digest *out, struct cs_err *err)
 {
     const struct cs_second_item item = {.format = "pe-file", .algorithm = algorithm};
     return cs_second_read(f, &item, 1, NULL, out, err);
 }
 
-enum cs_rc cs_second_pe_verify(const struct cs_part *f, const struct cs_second_expect *want,
+enum cs_rc cs_second_pe_verify(const struct cs_file_slice *f, const struct cs_second_expect *want,
                                int64_t *timestamp_ms, struct cs_err *err)
 {
     const struct cs_second_item item = {.format = "pe-file"};

@@ -41,8 +41,8 @@ enum cs_rc second_signed_check(PKCS7 *p7, struct cs_bytes digest, const char *ti
                                struct cs_err *err) CS_MUST_CHECK;
 /* Verifies that 'der' is a signed TimeStampToken for the signature value 'value', and stores its
  * time in *ms. It does not check whether the TSA is trusted. */
-enum cs_rc second_stamp_check(const ASN1_STRING *der, struct cs_bytes value, int64_t *ms,
-                              struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc second_timestamp_check(const ASN1_STRING *der, struct cs_bytes value, int64_t *ms,
+                                  struct cs_err *err) CS_MUST_CHECK;
 /* Checks that 'value' is the signature value that keyd produced, if want->value_sha256 is set. */
 enum cs_rc second_value_check(const struct cs_second_signature *want, struct cs_bytes value,
                               struct cs_err *err) CS_MUST_CHECK;

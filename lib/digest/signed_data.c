@@ -267,7 +267,7 @@ static enum cs_rc check_unsigned(const PKCS7_SIGNER_INFO *si, const char *oid,
         return refuse(err, "digest.timestamp", "it has no timestamp, or several");
     if (CS_GUARD("digest-signature-unsigned") && n > (want->timestamp ? 1 : 0))
         return refuse(err, "digest.signature", "it carries something that nobody has signed");
-    return want->timestamp ? second_stamp_check(t->value.sequence, value, ms, err) : CS_OK;
+    return want->timestamp ? second_timestamp_check(t->value.sequence, value, ms, err) : CS_OK;
 }
 
 enum cs_rc second_signed_check(PKCS7 *p7, struct cs_bytes digest, const char *timestamp,

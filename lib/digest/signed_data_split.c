@@ -57,13 +57,13 @@ static void drop(void *x)
     X509_free(x);
 }
 
-static struct cs_recent recent = {.hold = hold, .drop = drop, .lock = PTHREAD_MUTEX_INITIALIZER};
+static struct cs_memo recent = {.hold = hold, .drop = drop, .lock = PTHREAD_MUTEX_INITIALIZER};
 
 static X509 *parse_certificate(const ASN1_STRING *der)
 {
     const unsigned char *p = der->data;
     const struct cs_bytes key = cs_bytes(der->data, (size_t)der->length);
-    X509 *x = cs_recent_find(&recent, key);
+    X509 *x = cs_memo_find(&recent, key);
     if (x != NULL)
         return x;
     x = d2i_X509(NULL, &p, der->length);
@@ -72,7 +72,7 @@ static X509 *parse_certificate(const ASN1_STRING *der)
         return NULL;
     }
     if (x != NULL)
-        cs_recent_add(&recent, key, x);
+        cs_memo_add(&recent, key, x);
     return x;
 }
 
@@ -96,18 +96,18 @@ static bool extract_certificates(STACK_OF(ASN1_TYPE) * from, STACK_OF(X509) * to
     return true;
 }
 
-void second_apart_done(struct second_apart *a)
+void second_signed_parts_done(struct second_signed_parts *a)
 {
     OPENSSL_free(a->rest);
     sk_X509_pop_free(a->certificates, X509_free);
-    *a = (struct second_apart){0};
+    *a = (struct second_signed_parts){0};
 }
 
-bool second_apart_read(const uint8_t **der, size_t n, struct second_apart *out)
+bool second_signed_split(const uint8_t **der, size_t n, struct second_signed_parts *out)
 {
     OUTSIDE *o =
         n > INT_MAX ? NULL : (OUTSIDE *)ASN1_item_d2i(NULL, der, (long)n, ASN1_ITEM_rptr(OUTSIDE));
-    *out = (struct second_apart){.certificates = sk_X509_new_null()};
+    *out = (struct second_signed_parts){.certificates = sk_X509_new_null()};
     if (o != NULL && out->certificates != NULL &&
         extract_certificates(o->data->certificates, out->certificates))
         out->n = ASN1_item_i2d((const ASN1_VALUE *)o, &out->rest, ASN1_ITEM_rptr(OUTSIDE));
@@ -115,21 +115,21 @@ bool second_apart_read(const uint8_t **der, size_t n, struct second_apart *out)
     ERR_clear_error();
     if (out->n > 0)
         return true;
-    second_apart_done(out);
+    second_signed_parts_done(out);
     return false;
 }
 
 PKCS7 *second_signed_read(const uint8_t **der, size_t n)
 {
-    struct second_apart a;
-    if (!second_apart_read(der, n, &a))
+    struct second_signed_parts a;
+    if (!second_signed_split(der, n, &a))
         return NULL;
     const unsigned char *p = a.rest;
     PKCS7 *p7 = d2i_PKCS7(NULL, &p, a.n);
     bool whole = p7 != NULL && PKCS7_type_is_signed(p7);
     for (int i = 0; whole && i < sk_X509_num(a.certificates); i++)
         whole = PKCS7_add_certificate(p7, sk_X509_value(a.certificates, i)) == 1;
-    second_apart_done(&a);
+    second_signed_parts_done(&a);
     ERR_clear_error();
     if (whole)
         return p7;

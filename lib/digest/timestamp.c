@@ -31,7 +31,7 @@ static void info_done(TS_TST_INFO **info)
 
 /* Uses OpenSSL's CMS parser, because the PKCS #7 parser rejects tokens that carry certificates
  * other than X.509. */
-static CMS_ContentInfo *parse(const struct second_apart *a)
+static CMS_ContentInfo *parse(const struct second_signed_parts *a)
 {
     const unsigned char *p = a->rest;
     CMS_ContentInfo *token = d2i_CMS_ContentInfo(NULL, &p, a->n);
@@ -99,8 +99,8 @@ static bool is_signed(CMS_ContentInfo *token, STACK_OF(X509) * certificates)
            sk_CMS_SignerInfo_num(signers) == 1 && names_signer(sk_CMS_SignerInfo_value(signers, 0));
 }
 
-static enum cs_rc check_token(const struct second_apart *a, struct cs_bytes value, int64_t *ms,
-                              struct cs_err *err)
+static enum cs_rc check_token(const struct second_signed_parts *a, struct cs_bytes value,
+                              int64_t *ms, struct cs_err *err)
 {
     CS_CLEANUP(token_done) CMS_ContentInfo *token = parse(a);
     CS_CLEANUP(info_done) TS_TST_INFO *info = token == NULL ? NULL : info_of(token);
@@ -115,12 +115,12 @@ static enum cs_rc check_token(const struct second_apart *a, struct cs_bytes valu
     return CS_OK;
 }
 
-enum cs_rc second_stamp_check(const ASN1_STRING *der, struct cs_bytes value, int64_t *ms,
-                              struct cs_err *err)
+enum cs_rc second_timestamp_check(const ASN1_STRING *der, struct cs_bytes value, int64_t *ms,
+                                  struct cs_err *err)
 {
     const unsigned char *p = ASN1_STRING_get0_data(der);
-    CS_CLEANUP(second_apart_done) struct second_apart a;
-    if (!second_apart_read(&p, (size_t)ASN1_STRING_length(der), &a))
+    CS_CLEANUP(second_signed_parts_done) struct second_signed_parts a;
+    if (!second_signed_split(&p, (size_t)ASN1_STRING_length(der), &a))
         return refuse(err, "its timestamp cannot be read");
     return check_token(&a, value, ms, err);
 }

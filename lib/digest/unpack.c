@@ -15,9 +15,9 @@ static enum cs_rc malformed(struct cs_err *err, const char *what)
 /* The state of inflating a raw deflate stream from the archive into the spool. */
 struct unpack {
     z_stream z;
-    struct cs_part from; /* the compressed bytes */
-    uint64_t at;         /* number of them passed to zlib */
-    uint64_t size;       /* the declared uncompressed size */
+    struct cs_file_slice from; /* the compressed bytes */
+    uint64_t at;               /* number of them passed to zlib */
+    uint64_t size;             /* the declared uncompressed size */
     uint64_t done;
     uint32_t crc;
     struct cs_spool *room;
@@ -38,7 +38,7 @@ static enum cs_rc refill(struct unpack *u, struct cs_err *err)
     const size_t n = left < SECOND_CHUNK ? (size_t)left : SECOND_CHUNK;
     if (u->z.avail_in != 0 || n == 0)
         return CS_OK;
-    CS_TRY(cs_part_read(&u->from, u->in, n, u->at, err));
+    CS_TRY(cs_file_slice_read(&u->from, u->in, n, u->at, err));
     u->z.next_in = u->in;
     u->z.avail_in = (uInt)n;
     u->at += n;
@@ -72,7 +72,7 @@ static enum cs_rc inflate_all(struct unpack *u, struct cs_err *err)
     return u->done == u->size ? CS_OK : malformed(err, "less is in it than the archive says");
 }
 
-static enum cs_rc inflate_entry(const struct cs_part *from, const struct second_entry *e,
+static enum cs_rc inflate_entry(const struct cs_file_slice *from, const struct second_entry *e,
                                 struct cs_spool *room, uint32_t *crc, struct cs_err *err)
 {
     CS_CLEANUP(unpack_free) struct unpack *u = cs_calloc(1, sizeof(*u));
@@ -86,7 +86,7 @@ static enum cs_rc inflate_entry(const struct cs_part *from, const struct second_
     return CS_OK;
 }
 
-static enum cs_rc crc_of_stored(const struct cs_part *from, uint32_t *crc, struct cs_err *err)
+static enum cs_rc crc_of_stored(const struct cs_file_slice *from, uint32_t *crc, struct cs_err *err)
 {
     CS_CLEANUP(cs_free_voidp) uint8_t *p = cs_calloc(1, SECOND_CHUNK);
     if (p == NULL)
@@ -94,17 +94,17 @@ static enum cs_rc crc_of_stored(const struct cs_part *from, uint32_t *crc, struc
     for (uint64_t at = 0; at < from->size; at += SECOND_CHUNK) {
         const uint64_t left = from->size - at;
         const size_t n = left < SECOND_CHUNK ? (size_t)left : SECOND_CHUNK;
-        CS_TRY(cs_part_read(from, p, n, at, err));
+        CS_TRY(cs_file_slice_read(from, p, n, at, err));
         *crc = (uint32_t)crc32(*crc, p, (uInt)n);
     }
     return CS_OK;
 }
 
 enum cs_rc second_zip_file(const struct second_zip *z, const struct second_entry *e, uint64_t data,
-                           struct cs_spool *room, struct cs_part *out, struct cs_err *err)
+                           struct cs_spool *room, struct cs_file_slice *out, struct cs_err *err)
 {
-    const struct cs_part from = cs_part_within(&z->f, data, e->packed);
-    struct cs_part plain = from;
+    const struct cs_file_slice from = cs_file_slice_within(&z->f, data, e->packed);
+    struct cs_file_slice plain = from;
     uint32_t crc = 0;
     if ((e->flags & ZIP_ENCRYPTED) != 0)
         return malformed(err, "it is encrypted: nobody can look into it");

@@ -76,7 +76,8 @@ static const struct directive *find_directive(const char *name)
 }
 
 /* Remembers the signatures that have to stay. */
-static enum cs_rc see_submitted(void *ctx, size_t item, const struct cs_part *f, struct cs_err *err)
+static enum cs_rc see_submitted(void *ctx, size_t item, const struct cs_file_slice *f,
+                                struct cs_err *err)
 {
     struct verify *v = ctx;
     const struct cs_second_signature *s =
@@ -129,7 +130,7 @@ static bool in_its_place(const struct had *h, const struct second_list *l,
 }
 
 /* 'digest' is what it has to be over now: of what changed below it nobody could announce that. */
-static enum cs_rc check_signed(struct verify *v, size_t item, const struct cs_part *f,
+static enum cs_rc check_signed(struct verify *v, size_t item, const struct cs_file_slice *f,
                                struct cs_bytes digest, struct cs_err *err)
 {
     const struct second_format *format = second_format_find(v->items[item].format);
@@ -162,7 +163,7 @@ static enum cs_rc check_digest(struct verify *v, uint32_t i, struct cs_bytes suf
     return CS_OK;
 }
 
-static enum cs_rc check_output(struct verify *v, size_t item, const struct cs_part *f,
+static enum cs_rc check_output(struct verify *v, size_t item, const struct cs_file_slice *f,
                                struct cs_err *err)
 {
     const uint32_t i = v->own[item];
@@ -174,7 +175,7 @@ static enum cs_rc check_output(struct verify *v, size_t item, const struct cs_pa
     if (f->size > MAX_OUTPUT || d == NULL)
         return refuse(err, "digest.output", "it is too large for a signature");
     CS_TRY(cs_buf_reserve(&b, (size_t)f->size, err));
-    CS_TRY(cs_part_read(f, b.ptr, (size_t)f->size, 0, err));
+    CS_TRY(cs_file_slice_read(f, b.ptr, (size_t)f->size, 0, err));
     b.len = (size_t)f->size;
     if (d->suffix != NULL)
         CS_TRY(d->suffix(cs_buf_view(&b), &suffix, err));
@@ -185,7 +186,7 @@ static enum cs_rc check_output(struct verify *v, size_t item, const struct cs_pa
 
 /* Nobody was to sign it. A container's signature is over what is in it: it goes when that changes.
  */
-static enum cs_rc check_changed(const struct verify *v, size_t item, const struct cs_part *f,
+static enum cs_rc check_changed(const struct verify *v, size_t item, const struct cs_file_slice *f,
                                 struct cs_err *err)
 {
     const struct second_format *format = second_format_find(v->items[item].format);
@@ -218,7 +219,8 @@ static enum cs_rc check_said(const struct verify *v, size_t item, struct cs_err 
                      v->items[item].name, err);
 }
 
-static enum cs_rc see_signed(void *ctx, size_t item, const struct cs_part *f, struct cs_err *err)
+static enum cs_rc see_signed(void *ctx, size_t item, const struct cs_file_slice *f,
+                             struct cs_err *err)
 {
     struct verify *v = ctx;
     const struct cs_second_digest *before = &v->before[item];
@@ -302,7 +304,7 @@ static enum cs_rc prepare(struct verify *v, struct cs_err *err)
     return place_all(v, err);
 }
 
-enum cs_rc cs_second_verify(const struct cs_part *f, const struct cs_part *submitted,
+enum cs_rc cs_second_verify(const struct cs_file_slice *f, const struct cs_file_slice *submitted,
                             const struct cs_second_claim *claim, struct cs_spool *room,
                             int64_t *timestamps_ms, struct cs_err *err)
 {

@@ -10,12 +10,12 @@
 
 enum { SHOWN = 200 }; /* bytes of a name shown in an error */
 
-static enum cs_rc file_content(struct second_walk *w, size_t item, const struct cs_part *f,
+static enum cs_rc file_content(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                                const struct second_hashes *h, struct cs_err *err)
 {
     (void)w;
     (void)item;
-    return second_feed(h, SECOND_ALL, f, 0, f->size, err);
+    return second_hash_range(h, SECOND_ALL, f, 0, f->size, err);
 }
 
 static const struct second_format second_format_file = {
@@ -37,7 +37,7 @@ const struct second_format *second_format_find(const char *name)
     return NULL;
 }
 
-const struct second_format *second_format_of(const struct cs_part *f)
+const struct second_format *second_format_of(const struct cs_file_slice *f)
 {
     for (size_t i = 0; i < ROWS; i++) {
         if (rows[i]->is != NULL && rows[i]->is(f))
@@ -46,7 +46,7 @@ const struct second_format *second_format_of(const struct cs_part *f)
     return NULL;
 }
 
-void second_put(const struct second_hashes *h, unsigned what, const void *p, size_t n)
+void second_hash_bytes(const struct second_hashes *h, unsigned what, const void *p, size_t n)
 {
     for (size_t i = 0; n > 0 && i < h->n; i++) {
         if ((h->takes[i] & what) != 0)
@@ -54,13 +54,14 @@ void second_put(const struct second_hashes *h, unsigned what, const void *p, siz
     }
 }
 
-enum cs_rc second_feed(const struct second_hashes *h, unsigned what, const struct cs_part *f,
-                       uint64_t from, uint64_t to, struct cs_err *err)
+enum cs_rc second_hash_range(const struct second_hashes *h, unsigned what,
+                             const struct cs_file_slice *f, uint64_t from, uint64_t to,
+                             struct cs_err *err)
 {
     while (from < to) {
         const size_t n = to - from < SECOND_CHUNK ? (size_t)(to - from) : SECOND_CHUNK;
-        CS_TRY(cs_part_read(f, h->chunk, n, from, err));
-        second_put(h, what, h->chunk, n);
+        CS_TRY(cs_file_slice_read(f, h->chunk, n, from, err));
+        second_hash_bytes(h, what, h->chunk, n);
         from += n;
     }
     return CS_OK;
@@ -114,7 +115,7 @@ static enum cs_rc append_list_hash(struct second_want *want, const char *name, s
 enum cs_rc second_want_next(const struct second_walk *w, size_t item, const char *name,
                             struct cs_err *err)
 {
-    const struct second_stretch wanted = second_walk_wants(w, item);
+    const struct second_range wanted = second_walk_wants(w, item);
     for (size_t i = 0; i < wanted.n; i++) {
         if (!w->wants[wanted.at[i]].plain)
             CS_TRY(append_list_hash(&w->wants[wanted.at[i]], name, err));
@@ -173,7 +174,7 @@ static enum cs_rc hashes_want(struct second_hashes *h, const struct second_forma
 static enum cs_rc hashes_begin(struct second_hashes *h, const struct second_format *format,
                                const struct second_walk *w, size_t item, struct cs_err *err)
 {
-    const struct second_stretch wanted = second_walk_wants(w, item);
+    const struct second_range wanted = second_walk_wants(w, item);
     h->chunk = w->chunk;
     h->at = cs_calloc(wanted.n + 2, sizeof(*h->at));
     h->takes = cs_calloc(wanted.n + 2, sizeof(*h->takes));
@@ -183,11 +184,11 @@ static enum cs_rc hashes_begin(struct second_hashes *h, const struct second_form
     CS_TRY(hashes_add(h, EVP_sha256(), SECOND_CONTENT, err));
     for (size_t i = 0; i < wanted.n; i++)
         CS_TRY(hashes_want(h, format, &w->wants[wanted.at[i]], err));
-    second_put(h, SECOND_CONTENT, format->name, strlen(format->name) + 1);
+    second_hash_bytes(h, SECOND_CONTENT, format->name, strlen(format->name) + 1);
     return CS_OK;
 }
 
-enum cs_rc second_walk_item(struct second_walk *w, size_t item, const struct cs_part *f,
+enum cs_rc second_walk_item(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                             struct cs_err *err)
 {
     CS_CLEANUP(hashes_done) struct second_hashes h = {0};
@@ -213,7 +214,7 @@ enum cs_rc second_walk_item(struct second_walk *w, size_t item, const struct cs_
     return w->seen == NULL ? CS_OK : w->seen(w->ctx, item, f, err);
 }
 
-enum cs_rc second_walk_entry(struct second_walk *w, uint32_t place, const struct cs_part *f,
+enum cs_rc second_walk_entry(struct second_walk *w, uint32_t place, const struct cs_file_slice *f,
                              struct cs_err *err)
 {
     const struct cs_second_item *first = &w->items[w->order[place]];
@@ -224,7 +225,7 @@ enum cs_rc second_walk_entry(struct second_walk *w, uint32_t place, const struct
             break;
         CS_TRY(second_walk_item(w, item, f, err));
         if (second_in_installer(w, item))
-            CS_TRY(second_said_hash(w, f, &w->said[item], err));
+            CS_TRY(second_facts_compute(w, f, &w->said[item], err));
         if (memcmp(w->out[item].content, content, 32) != 0)
             return cs_err_code(err, CS_INVALID, "digest.items",
                                "it is listed twice, and not as the same");
@@ -273,18 +274,18 @@ static size_t wanted_at(const struct second_walk *w, size_t place)
     return w->wants[w->wanted[place]].item;
 }
 
-struct second_stretch second_walk_children(const struct second_walk *w, size_t item)
+struct second_range second_walk_children(const struct second_walk *w, size_t item)
 {
     const size_t from = lower_bound(w, w->n - 1, container_at, item);
-    return (struct second_stretch){.at = w->order + from,
-                                   .n = lower_bound(w, w->n - 1, container_at, item + 1) - from};
+    return (struct second_range){.at = w->order + from,
+                                 .n = lower_bound(w, w->n - 1, container_at, item + 1) - from};
 }
 
-struct second_stretch second_walk_wants(const struct second_walk *w, size_t item)
+struct second_range second_walk_wants(const struct second_walk *w, size_t item)
 {
     const size_t from = lower_bound(w, w->n_wants, wanted_at, item);
-    return (struct second_stretch){.at = w->wanted + from,
-                                   .n = lower_bound(w, w->n_wants, wanted_at, item + 1) - from};
+    return (struct second_range){.at = w->wanted + from,
+                                 .n = lower_bound(w, w->n_wants, wanted_at, item + 1) - from};
 }
 
 static enum cs_rc prepare(struct second_walk *w, struct cs_err *err)
@@ -309,7 +310,7 @@ static enum cs_rc prepare(struct second_walk *w, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc second_walk(struct second_walk *w, const struct cs_part *f, struct cs_err *err)
+enum cs_rc second_walk(struct second_walk *w, const struct cs_file_slice *f, struct cs_err *err)
 {
     const uint64_t end = w->room == NULL ? 0 : w->room->end;
     w->directories_left = SECOND_DIRECTORIES;
@@ -341,11 +342,11 @@ static void reading_done(struct reading *r)
     cs_free(r->out);
 }
 
-static enum cs_rc finish_item_digest(void *ctx, size_t item, const struct cs_part *f,
+static enum cs_rc finish_item_digest(void *ctx, size_t item, const struct cs_file_slice *f,
                                      struct cs_err *err)
 {
     const struct reading *r = ctx;
-    const struct second_stretch wanted = second_walk_wants(&r->walk, item);
+    const struct second_range wanted = second_walk_wants(&r->walk, item);
     (void)f;
     (void)err;
     if (wanted.n > 0) {
@@ -357,8 +358,9 @@ static enum cs_rc finish_item_digest(void *ctx, size_t item, const struct cs_par
     return CS_OK;
 }
 
-enum cs_rc cs_second_read(const struct cs_part *f, const struct cs_second_item *items, size_t n,
-                          struct cs_spool *room, struct cs_second_digest *out, struct cs_err *err)
+enum cs_rc cs_second_read(const struct cs_file_slice *f, const struct cs_second_item *items,
+                          size_t n, struct cs_spool *room, struct cs_second_digest *out,
+                          struct cs_err *err)
 {
     CS_CLEANUP(reading_done)
     struct reading r = {.items = items,

@@ -52,13 +52,13 @@ struct second_wanted {
 };
 
 /* The values that one installer table records for a file: its size, or its hash as four numbers. */
-struct second_said {
+struct second_table_values {
     uint32_t n; /* number of values; 0 if the table has no row for the file */
     uint32_t at[4];
 };
 /* A file's values in the File and MsiFileHash tables, and its actual size and MD5 hash. */
 struct second_facts {
-    struct second_said of[2];
+    struct second_table_values of[2];
     uint32_t size;
     uint8_t md5[16];
 };
@@ -87,7 +87,7 @@ struct second_walk {
     struct cs_second_digest *out; /* results by item; the walk fills in all but 'image' */
     struct second_facts *said;    /* by item; filled in for files in an installer */
     /* Called for each item once its digests are known, innermost first. May be NULL. */
-    enum cs_rc (*seen)(void *ctx, size_t item, const struct cs_part *f, struct cs_err *err);
+    enum cs_rc (*seen)(void *ctx, size_t item, const struct cs_file_slice *f, struct cs_err *err);
     void *ctx;
     const struct second_format *other; /* used for items whose format is NULL; may be NULL */
     /* The remaining members are private to the walk. */
@@ -99,31 +99,32 @@ struct second_walk {
 };
 /* Walks the artifact 'f'. The caller first fills in the public members of 'w'. Fails like
  * cs_second_read(), or with the error of w->seen. */
-enum cs_rc second_walk(struct second_walk *w, const struct cs_part *f,
+enum cs_rc second_walk(struct second_walk *w, const struct cs_file_slice *f,
                        struct cs_err *err) CS_MUST_CHECK;
 /* Reads one item, whose bytes are 'f', and the items in it. */
-enum cs_rc second_walk_item(struct second_walk *w, size_t item, const struct cs_part *f,
+enum cs_rc second_walk_item(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                             struct cs_err *err) CS_MUST_CHECK;
 /* Reads the file 'f' of a container as the item at position 'place' of w->order, and again for each
  * following item that names the same file. Returns CS_INVALID "digest.items" unless all of them
  * have the same content digest. */
-enum cs_rc second_walk_entry(struct second_walk *w, uint32_t place, const struct cs_part *f,
+enum cs_rc second_walk_entry(struct second_walk *w, uint32_t place, const struct cs_file_slice *f,
                              struct cs_err *err) CS_MUST_CHECK;
 /* A range of w->order or w->wanted: n indexes of items or of requested digests. */
-struct second_stretch {
+struct second_range {
     const uint32_t *at;
     size_t n;
 };
 /* Returns the items directly in a container, sorted by name. */
-struct second_stretch second_walk_children(const struct second_walk *w, size_t item);
+struct second_range second_walk_children(const struct second_walk *w, size_t item);
 /* Returns the digests that were requested for an item. */
-struct second_stretch second_walk_wants(const struct second_walk *w, size_t item);
+struct second_range second_walk_wants(const struct second_walk *w, size_t item);
 
 /* Hashes the n bytes at 'p' into the digests of 'h' that 'what' selects. */
-void second_put(const struct second_hashes *h, unsigned what, const void *p, size_t n);
+void second_hash_bytes(const struct second_hashes *h, unsigned what, const void *p, size_t n);
 /* Like second_hash_bytes(), for the bytes of 'f' from offset 'from' up to, but excluding, 'to'. */
-enum cs_rc second_feed(const struct second_hashes *h, unsigned what, const struct cs_part *f,
-                       uint64_t from, uint64_t to, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc second_hash_range(const struct second_hashes *h, unsigned what,
+                             const struct cs_file_slice *f, uint64_t from, uint64_t to,
+                             struct cs_err *err) CS_MUST_CHECK;
 
 /* A comparison function for indexes, with its context. */
 struct second_order {
@@ -158,29 +159,30 @@ struct second_format {
     bool image;   /* it defines SECOND_IMAGE, either as its own digest or as all bytes */
     bool is_list; /* the signed message is a trust list, not SpcIndirectDataContent */
     /* Parses 'f' and passes each byte to the digests of 'h' that cover it. */
-    enum cs_rc (*content)(struct second_walk *w, size_t item, const struct cs_part *f,
+    enum cs_rc (*content)(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                           const struct second_hashes *h, struct cs_err *err);
     /* Checks the derived fields, which must be correct in a signed file. Returns CS_DENIED
      * "digest.changed" if they are not. NULL if 'content' already checks them. */
-    enum cs_rc (*derived)(const struct cs_part *f, struct cs_err *err);
+    enum cs_rc (*derived)(const struct cs_file_slice *f, struct cs_err *err);
     /* Appends everything in 'f' to 'out' as children of item 'in', either as "file" or as a
      * container with its own children. Set only for containers that can be signed. 'room' is used
      * to reassemble fragmented files. */
-    enum cs_rc (*files)(const struct cs_part *f, size_t in, struct cs_spool *room,
+    enum cs_rc (*files)(const struct cs_file_slice *f, size_t in, struct cs_spool *room,
                         struct second_found *out, struct cs_err *err);
     bool always; /* 'derived' also applies if only files in the container were signed */
     /* Appends the contents of the signature area to 'out'. NULL if the format has none. */
-    enum cs_rc (*signatures)(const struct cs_part *f, struct second_list *out, struct cs_err *err);
+    enum cs_rc (*signatures)(const struct cs_file_slice *f, struct second_list *out,
+                             struct cs_err *err);
     /* Returns whether 'f' looks like this format. Set only for formats that can be signed. */
-    bool (*is)(const struct cs_part *f);
+    bool (*is)(const struct cs_file_slice *f);
     /* Returns whether 'f' could be an unsigned file of this format. NULL if 'is' also recognizes
      * unsigned files. */
-    bool (*was)(const struct cs_part *f);
+    bool (*was)(const struct cs_file_slice *f);
 };
 /* Returns the format with this name, or NULL. */
 const struct second_format *second_format_find(const char *name);
 /* Detects the signable format of 'f'. Returns NULL if there is none. */
-const struct second_format *second_format_of(const struct cs_part *f);
+const struct second_format *second_format_of(const struct cs_file_slice *f);
 
 /* The formats, each defined in its own source file. */
 extern const struct second_format second_format_appx;
@@ -194,7 +196,7 @@ extern const struct second_format second_format_ps1, second_format_ps1xml, secon
 extern const struct second_format second_format_zip;
 
 /* Returns the little-endian number in the n bytes at 'p'. */
-static inline uint64_t second_number(const uint8_t *p, unsigned n)
+static inline uint64_t second_read_le(const uint8_t *p, unsigned n)
 {
     uint64_t v = 0;
     while (n-- > 0)

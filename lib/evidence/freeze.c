@@ -53,13 +53,13 @@ bool cs_freeze_well_formed(const Cs__Config__Freeze *f)
     return false;
 }
 
-unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct reach *reach,
+unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct cs_thaw_scope *reach,
                               const Cs__Config__Freeze *f)
 {
     uint8_t spki[CS_SHA256_SIZE];
     const struct cs_frozen_key key = {cs_bytes(spki, sizeof(spki)), ""};
     if (strcmp(f->kind, "key") != 0)
-        return reach_thaw_signatures(reach, trust, f);
+        return cs_thaw_scope_signatures(reach, trust, f);
     if (cs_hex_decode(f->target, spki, sizeof(spki), NULL) != CS_OK)
         return CS_THAW_SIGNATURES;
     return cs_thaw_signatures(trust, f->organization_id, &key, 1);
@@ -102,9 +102,9 @@ static unsigned count_signatures(const struct cs_trust *trust, const Cs__Config_
     return cs_evidence_administrators(trust, "Freeze", &copy, 0, NULL);
 }
 
-enum cs_rc cs_freeze_judge(const struct cs_trust *trust, const struct reach *reach,
-                           const Cs__Config__ConfigChanged *m, const Cs__Config__Freeze *f,
-                           bool frozen, struct cs_err *err)
+enum cs_rc cs_freeze_validate(const struct cs_trust *trust, const struct cs_thaw_scope *reach,
+                              const Cs__Config__ConfigChanged *m, const Cs__Config__Freeze *f,
+                              bool frozen, struct cs_err *err)
 {
     if (!has_matching_id(trust, m, f))
         return cs_err_code(err, CS_INVALID, "freeze.malformed",

@@ -6,7 +6,7 @@
 
 struct Cs__Config__ConfigChanged;
 struct Cs__Config__Freeze;
-struct reach;
+struct cs_thaw_scope;
 
 /* The number of administrators who must sign the thaw of a protected key. */
 enum { CS_THAW_SIGNATURES = 2 };
@@ -33,7 +33,7 @@ bool cs_freeze_well_formed(const struct Cs__Config__Freeze *f);
 
 /* Returns how many administrators must sign to lift this freeze. 'reach' lists the keys that
  * signing policies have used (thaw_scope.h). */
-unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct reach *reach,
+unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct cs_thaw_scope *reach,
                               const struct Cs__Config__Freeze *f);
 /* Validates a revision of a freeze that is newer than the last valid one. 'frozen' is the state
  * after that last one.
@@ -42,7 +42,7 @@ unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct reach *
  * target's freeze. Returns CS_EXISTS ("freeze.early") for a thaw of something that is not
  * frozen, because it would use up the revision number of a later freeze. Returns CS_DENIED
  * ("freeze.signatures") if a thaw has too few signatures. */
-enum cs_rc cs_freeze_judge(const struct cs_trust *trust, const struct reach *reach,
-                           const struct Cs__Config__ConfigChanged *m,
-                           const struct Cs__Config__Freeze *f, bool frozen,
-                           struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_freeze_validate(const struct cs_trust *trust, const struct cs_thaw_scope *reach,
+                              const struct Cs__Config__ConfigChanged *m,
+                              const struct Cs__Config__Freeze *f, bool frozen,
+                              struct cs_err *err) CS_MUST_CHECK;

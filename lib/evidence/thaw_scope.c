@@ -13,7 +13,7 @@
 #include <search.h>
 #include <string.h>
 
-/* One key that a policy has used. reach_keep writes these bytes as they are. */
+/* One key that a policy has used. cs_thaw_scope_save writes these bytes as they are. */
 struct policy_key {
     struct policy_key *next;
     char policy[CS_UUID_TEXT];
@@ -23,7 +23,7 @@ struct policy_key {
     uint8_t spki_sha256[CS_SHA256_SIZE];
 };
 
-struct reach {
+struct cs_thaw_scope {
     struct policy_key *first;
     void *index; /* a tsearch tree of the same entries, which finds duplicates */
 };
@@ -56,7 +56,7 @@ static int compare(const void *left, const void *right)
 
 /* Removes a policy's entries. This runs only when a test disables the guard, so that only the
  * newest revision is considered. */
-static void remove_policy(struct reach *list, const char *policy)
+static void remove_policy(struct cs_thaw_scope *list, const char *policy)
 {
     struct policy_key **at = &list->first;
     while (*at != NULL) {
@@ -71,7 +71,8 @@ static void remove_policy(struct reach *list, const char *policy)
     }
 }
 
-static enum cs_rc insert(struct reach **list, const struct policy_key *entry, struct cs_err *err)
+static enum cs_rc insert(struct cs_thaw_scope **list, const struct policy_key *entry,
+                         struct cs_err *err)
 {
     if (*list == NULL)
         *list = cs_calloc(1, sizeof(**list));
@@ -87,9 +88,9 @@ static enum cs_rc insert(struct reach **list, const struct policy_key *entry, st
     return CS_OK;
 }
 
-enum cs_rc reach_add(struct reach **list, const struct cs_trust *trust,
-                     const Cs__Config__ConfigChanged *m, const Cs__Config__SigningPolicy *policy,
-                     struct cs_err *err)
+enum cs_rc cs_thaw_scope_add(struct cs_thaw_scope **list, const struct cs_trust *trust,
+                             const Cs__Config__ConfigChanged *m,
+                             const Cs__Config__SigningPolicy *policy, struct cs_err *err)
 {
     struct policy_key fresh = {0};
     if (cs_evidence_binds(trust, m, policy, 0, NULL) != CS_OK)
@@ -100,19 +101,20 @@ enum cs_rc reach_add(struct reach **list, const struct cs_trust *trust,
     return insert(list, &fresh, err);
 }
 
-void reach_free(struct reach *list)
+void cs_thaw_scope_free(struct cs_thaw_scope *list)
 {
     if (list != NULL)
         tdestroy(list->index, cs_free);
     cs_free(list);
 }
 
-static const struct policy_key *first_of(const struct reach *list)
+static const struct policy_key *first_of(const struct cs_thaw_scope *list)
 {
     return list == NULL ? NULL : list->first;
 }
 
-enum cs_rc reach_keep(const struct reach *list, struct cs_buf *out, struct cs_err *err)
+enum cs_rc cs_thaw_scope_save(const struct cs_thaw_scope *list, struct cs_buf *out,
+                              struct cs_err *err)
 {
     for (const struct policy_key *r = first_of(list); r != NULL; r = r->next) {
         struct policy_key copy = *r;
@@ -122,7 +124,8 @@ enum cs_rc reach_keep(const struct reach *list, struct cs_buf *out, struct cs_er
     return CS_OK;
 }
 
-enum cs_rc reach_restore(struct cs_bytes kept, struct reach **list, struct cs_err *err)
+enum cs_rc cs_thaw_scope_restore(struct cs_bytes kept, struct cs_thaw_scope **list,
+                                 struct cs_err *err)
 {
     struct policy_key entry;
     if (kept.len % sizeof(entry) != 0)
@@ -145,8 +148,8 @@ static bool covers(const struct policy_key *r, const Cs__Config__Freeze *f)
     return strcmp(f->kind, "organization") == 0 && strcmp(f->target, r->organization) == 0;
 }
 
-unsigned reach_thaw_signatures(const struct reach *list, const struct cs_trust *trust,
-                               const Cs__Config__Freeze *freeze)
+unsigned cs_thaw_scope_signatures(const struct cs_thaw_scope *list, const struct cs_trust *trust,
+                                  const Cs__Config__Freeze *freeze)
 {
     for (const struct policy_key *r = first_of(list); r != NULL; r = r->next) {
         const struct cs_frozen_key key = {cs_bytes(r->spki_sha256, sizeof(r->spki_sha256)),

@@ -11,25 +11,26 @@
 #include "proto/config.pb-c.h"
 
 /* A set of policy keys. NULL is the empty set. */
-struct reach;
+struct cs_thaw_scope;
 
 /* Adds the key of a policy revision to *list, and creates the set if needed. Skips duplicates.
  * Also skips a revision that never took effect, because nothing is signed under it. Can fail
  * with CS_NOMEM. */
-enum cs_rc reach_add(struct reach **list, const struct cs_trust *trust,
-                     const Cs__Config__ConfigChanged *m, const Cs__Config__SigningPolicy *policy,
-                     struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_thaw_scope_add(struct cs_thaw_scope **list, const struct cs_trust *trust,
+                             const Cs__Config__ConfigChanged *m,
+                             const Cs__Config__SigningPolicy *policy,
+                             struct cs_err *err) CS_MUST_CHECK;
 /* Frees the set. Accepts NULL. */
-void reach_free(struct reach *list);
+void cs_thaw_scope_free(struct cs_thaw_scope *list);
 /* Appends the set to 'out' in a form that only the same program can read back. */
-enum cs_rc reach_keep(const struct reach *list, struct cs_buf *out,
-                      struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_thaw_scope_save(const struct cs_thaw_scope *list, struct cs_buf *out,
+                              struct cs_err *err) CS_MUST_CHECK;
 /* Adds the entries saved by cs_thaw_scope_save() to *list. Returns CS_INVALID if their length is
  * wrong. */
-enum cs_rc reach_restore(struct cs_bytes kept, struct reach **list,
-                         struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_thaw_scope_restore(struct cs_bytes kept, struct cs_thaw_scope **list,
+                                 struct cs_err *err) CS_MUST_CHECK;
 
 /* Returns how many administrators must sign to lift this freeze of a policy, project or
  * organization. Only the policies of the freeze's own organization count. */
-unsigned reach_thaw_signatures(const struct reach *list, const struct cs_trust *trust,
-                               const Cs__Config__Freeze *freeze);
+unsigned cs_thaw_scope_signatures(const struct cs_thaw_scope *list, const struct cs_trust *trust,
+                                  const Cs__Config__Freeze *freeze);

@@ -47,8 +47,8 @@ static enum cs_rc discard(void *ctx, const uint8_t *p, size_t n, struct cs_err *
     return CS_OK;
 }
 
-enum cs_rc cs_entry_open(const struct cs_container *c, const struct cs_part *in,
-                         const struct cs_entry *e, struct cs_spool *room, struct cs_part *out,
+enum cs_rc cs_entry_open(const struct cs_container *c, const struct cs_file_slice *in,
+                         const struct cs_entry *e, struct cs_spool *room, struct cs_file_slice *out,
                          struct cs_err *err)
 {
     const uint64_t from = room->end;

@@ -38,13 +38,13 @@ struct cs_entry {
     const char *path;
     struct cs_bytes name; /* the name as stored; unique in the container */
     bool folder;
-    bool link;           /* a symbolic link within the container; its content is the target */
-    uint64_t size;       /* unpacked size */
-    struct cs_part data; /* the stored, possibly compressed, bytes */
-    bool plain;          /* stored uncompressed, so 'data' is the file itself */
-    bool fixed;          /* container metadata, which cannot be signed or changed */
-    size_t number;       /* index in file order */
-    const void *own;     /* the format's private data for this entry */
+    bool link;                 /* a symbolic link within the container; its content is the target */
+    uint64_t size;             /* unpacked size */
+    struct cs_file_slice data; /* the stored, possibly compressed, bytes */
+    bool plain;                /* stored uncompressed, so 'data' is the file itself */
+    bool fixed;                /* container metadata, which cannot be signed or changed */
+    size_t number;             /* index in file order */
+    const void *own;           /* the format's private data for this entry */
 };
 
 /* The entries of a container, in file order. 'own' is the format's private data. */
@@ -77,11 +77,11 @@ struct cs_repack {
     /* Called for each entry in order. Sets *out to the entry's new content, which must stay
      * readable until the container is written, or leaves out->fd at -1 to keep the entry byte for
      * byte. */
-    enum cs_rc (*content)(void *ctx, const struct cs_entry *e, struct cs_part *out,
+    enum cs_rc (*content)(void *ctx, const struct cs_entry *e, struct cs_file_slice *out,
                           struct cs_err *err);
     /* Called after the last entry with i = 0, 1, ... until it returns a NULL *path. Each call
      * supplies one file to add. May be NULL. */
-    enum cs_rc (*added)(void *ctx, size_t i, const char **path, struct cs_part *out,
+    enum cs_rc (*added)(void *ctx, size_t i, const char **path, struct cs_file_slice *out,
                         struct cs_err *err);
 };
 
@@ -91,28 +91,29 @@ struct cs_container {
      * result is allocated in 'a', except that fragmented entries are joined at the end of 'room'.
      * Returns CS_INVALID for malformed input, with a format-specific code, the entry's name and the
      * offset, or CS_LIMIT ("unpack.entries", "unpack.bytes", "unpack.ratio"). */
-    enum cs_rc (*list)(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
-                       struct cs_arena *a, struct cs_entries *out, struct cs_err *err);
+    enum cs_rc (*list)(const struct cs_file_slice *in, struct cs_unpack *left,
+                       struct cs_spool *room, struct cs_arena *a, struct cs_entries *out,
+                       struct cs_err *err);
     /* Lists the files that users see, given the 'entries' from list(). NULL if users see the
      * entries themselves. Returns the same errors as list(). */
-    enum cs_rc (*inside)(const struct cs_part *in, const struct cs_entries *entries,
+    enum cs_rc (*inside)(const struct cs_file_slice *in, const struct cs_entries *entries,
                          struct cs_unpack *left, struct cs_arena *a, struct cs_inside *out,
                          struct cs_err *err);
     const char *closed; /* why files cannot be added; NULL if they can */
     /* Streams the unpacked bytes of 'e' to 'take', and verifies their length and checksum. */
-    enum cs_rc (*read)(const struct cs_part *in, const struct cs_entry *e,
+    enum cs_rc (*read)(const struct cs_file_slice *in, const struct cs_entry *e,
                        enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n,
                                           struct cs_err *err),
                        void *ctx, struct cs_err *err);
     /* Appends the complete new container to 'to'. Nothing else may append to 'to' during the call.
      * The same input always produces the same bytes. */
-    enum cs_rc (*repack)(const struct cs_part *in, const struct cs_entries *entries,
+    enum cs_rc (*repack)(const struct cs_file_slice *in, const struct cs_entries *entries,
                          const struct cs_repack *with, struct cs_spool *to, struct cs_err *err);
 };
 
 /* Sets *out to the verified, unpacked content of entry 'e' of the container 'in'. An uncompressed
  * entry is used in place; any other is unpacked to the end of 'room'. Returns the errors of
  * c->read(). */
-enum cs_rc cs_entry_open(const struct cs_container *c, const struct cs_part *in,
-                         const struct cs_entry *e, struct cs_spool *room, struct cs_part *out,
+enum cs_rc cs_entry_open(const struct cs_container *c, const struct cs_file_slice *in,
+                         const struct cs_entry *e, struct cs_spool *room, struct cs_file_slice *out,
                          struct cs_err *err) CS_MUST_CHECK;

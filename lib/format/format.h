@@ -50,11 +50,11 @@ struct cs_format {
     /* Reads the file once. 'algorithms' (n of them) name the format digests wanted. CS_INVALID with
      * a code ("pe.not_pe") and the offset when it is not this format. NULL: nothing is known of it
      * but what is in it. */
-    enum cs_rc (*inspect)(const struct cs_part *in, const char *const *algorithms, size_t n,
+    enum cs_rc (*inspect)(const struct cs_file_slice *in, const char *const *algorithms, size_t n,
                           struct cs_arena *a, struct cs_inspected *out, struct cs_err *err);
     /* Reads 'in' once and adds the new file, with the signature (DER ContentInfo) in it, to 'out'.
      * NULL: no signature goes into such a file. */
-    enum cs_rc (*assemble)(const struct cs_part *in, struct cs_spool *out,
+    enum cs_rc (*assemble)(const struct cs_file_slice *in, struct cs_spool *out,
                            const struct cs_format_signer *signer, struct cs_err *err);
     const struct cs_container *container; /* NULL: nothing is in it */
 };

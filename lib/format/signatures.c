@@ -80,7 +80,7 @@ void signatures_judge(struct signature_judge *judge, struct cs_bytes der, struct
 
 /* --- summary of the results ------------------------------------------------------------------- */
 
-size_t signatures_right(const struct cs_inspected *in)
+size_t signatures_count_valid(const struct cs_inspected *in)
 {
     size_t n = 0;
     for (size_t i = 0; i < in->n_signers; i++)
@@ -98,7 +98,8 @@ bool signatures_all_broken(const struct cs_inspected *in)
     return in->n_signers > 0;
 }
 
-const char *signatures_say(struct cs_arena *a, const struct cs_inspected *in, const char *where)
+const char *signatures_describe(struct cs_arena *a, const struct cs_inspected *in,
+                                const char *where)
 {
     const bool one = in->n_signers == 1;
     const char *which = one ? "The signature that it has" : "The signatures that it has";

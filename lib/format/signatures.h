@@ -15,11 +15,12 @@ void signatures_algorithms(struct cs_bytes der, const char *names[CS_MAX_DIGESTS
 void signatures_judge(struct signature_judge *judge, struct cs_bytes der, struct cs_inspected *out);
 
 /* Returns the number of valid signatures in in->signers. */
-size_t signatures_right(const struct cs_inspected *in);
+size_t signatures_count_valid(const struct cs_inspected *in);
 /* Returns true if the file has signatures and all are known to be invalid. A signature with an
  * unknown hash algorithm may be valid, so it makes the result false. */
 bool signatures_all_broken(const struct cs_inspected *in);
 /* Returns a sentence, allocated in 'a', that states whether the existing signatures are kept or
  * replaced. If they are kept, 'where' completes "The new one ...". Returns NULL if out of
  * memory. */
-const char *signatures_say(struct cs_arena *a, const struct cs_inspected *in, const char *where);
+const char *signatures_describe(struct cs_arena *a, const struct cs_inspected *in,
+                                const char *where);

@@ -47,7 +47,7 @@ static enum cs_rc hashes_begin(struct signed_hashes *h, bool file, const char *c
     return CS_OK;
 }
 
-void signed_put(const struct signed_hashes *h, unsigned what, const void *p, size_t n)
+void signed_hash_bytes(const struct signed_hashes *h, unsigned what, const void *p, size_t n)
 {
     if ((what & SIGNED_FILE) != 0 && h->file != NULL)
         EVP_DigestUpdate(h->file, p, n);
@@ -55,20 +55,21 @@ void signed_put(const struct signed_hashes *h, unsigned what, const void *p, siz
         EVP_DigestUpdate(h->image[i], p, n);
 }
 
-enum cs_rc signed_feed(const struct signed_hashes *h, unsigned what, const struct cs_part *f,
-                       uint64_t from, uint64_t to, struct cs_err *err)
+enum cs_rc signed_hash_range(const struct signed_hashes *h, unsigned what,
+                             const struct cs_file_slice *f, uint64_t from, uint64_t to,
+                             struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     while (from < to) {
         const size_t n = to - from < CHUNK ? (size_t)(to - from) : CHUNK;
-        CS_TRY(cs_part_window(&w, f, from, n, err));
-        signed_put(h, what, w.p, n);
+        CS_TRY(cs_file_slice_window(&w, f, from, n, err));
+        signed_hash_bytes(h, what, w.p, n);
         from += n;
     }
     return CS_OK;
 }
 
-enum cs_rc signed_next(const struct signed_hashes *h, const char *tag, struct cs_err *err)
+enum cs_rc signed_hash_next(const struct signed_hashes *h, const char *tag, struct cs_err *err)
 {
     const size_t text = strlen(tag);
     for (size_t i = 0; i < h->n; i++) {
@@ -122,7 +123,7 @@ static enum cs_rc resolve_existing(const struct signed_format *is, struct cs_are
                                              : "the first one, by which Windows judges the file, "
                                                "is not right");
     }
-    out->existing = signatures_say(a, out, "is nested in the first, where Windows looks");
+    out->existing = signatures_describe(a, out, "is nested in the first, where Windows looks");
     return out->existing != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
@@ -143,8 +144,8 @@ static void validate_existing(const struct signed_format *is, struct cs_bytes si
     memcpy(out->digests, digests, out->n_digests * sizeof(digests[0]));
 }
 
-enum cs_rc signed_inspect(const struct signed_question *q, struct cs_arena *a,
-                          struct cs_inspected *out, struct cs_err *err)
+enum cs_rc single_signature_inspect(const struct single_signature_input *q, struct cs_arena *a,
+                                    struct cs_inspected *out, struct cs_err *err)
 {
     const char *names[CS_MAX_DIGESTS];
     size_t n = q->n;
@@ -175,7 +176,7 @@ enum cs_rc signed_inspect(const struct signed_question *q, struct cs_arena *a,
 /* --- assembly -----------------------------------------------------------------------------------
  */
 
-static enum cs_rc digest_of(const struct signed_format *is, const struct cs_part *in,
+static enum cs_rc digest_of(const struct signed_format *is, const struct cs_file_slice *in,
                             const struct signed_file *file, const char *algorithm,
                             struct cs_format_digest *out, struct cs_err *err)
 {
@@ -188,9 +189,9 @@ static enum cs_rc digest_of(const struct signed_format *is, const struct cs_part
     return CS_OK;
 }
 
-enum cs_rc signed_assemble(const struct signed_format *is, const struct cs_part *in,
-                           struct cs_spool *out, const struct cs_format_signer *signer,
-                           struct cs_err *err)
+enum cs_rc single_signature_assemble(const struct signed_format *is, const struct cs_file_slice *in,
+                                     struct cs_spool *out, const struct cs_format_signer *signer,
+                                     struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     struct signed_file file = {.own = NULL};

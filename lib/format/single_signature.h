@@ -29,15 +29,16 @@ struct signed_hashes {
     struct cs_format_digest *lists; /* per algorithm, the output of signed_hash_next() */
 };
 /* Adds the n bytes at 'p' to the hashes that 'what' selects. */
-void signed_put(const struct signed_hashes *h, unsigned what, const void *p, size_t n);
+void signed_hash_bytes(const struct signed_hashes *h, unsigned what, const void *p, size_t n);
 /* Supports formats that sign a list of hashes (MSIX). For each algorithm, finishes the current
  * SIGNED_IMAGE hash, appends 'tag' and the hash to the list, and starts a new hash. Returns
  * CS_FATAL if the list is full, or CS_NOMEM. */
-enum cs_rc signed_next(const struct signed_hashes *h, const char *tag,
-                       struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc signed_hash_next(const struct signed_hashes *h, const char *tag,
+                            struct cs_err *err) CS_MUST_CHECK;
 /* Adds the bytes [from, to) of 'f' to the hashes that 'what' selects. Fails on a read error. */
-enum cs_rc signed_feed(const struct signed_hashes *h, unsigned what, const struct cs_part *f,
-                       uint64_t from, uint64_t to, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc signed_hash_range(const struct signed_hashes *h, unsigned what,
+                             const struct cs_file_slice *f, uint64_t from, uint64_t to,
+                             struct cs_err *err) CS_MUST_CHECK;
 
 /* The format-specific steps. */
 struct signed_format {
@@ -45,24 +46,24 @@ struct signed_format {
     bool catalog;     /* the file is a catalog; see struct signature_judge */
     /* Parses as much of 'f' as signing needs. Returns CS_INVALID with a format-specific code and
      * the offset if the file is malformed. */
-    enum cs_rc (*open)(const struct cs_part *f, struct cs_arena *a, struct signed_file *out,
+    enum cs_rc (*open)(const struct cs_file_slice *f, struct cs_arena *a, struct signed_file *out,
                        struct cs_err *err);
     /* Feeds every byte of the file to SIGNED_FILE, once and in order, and feeds the data that a
      * signature covers to SIGNED_IMAGE. */
-    enum cs_rc (*hash)(const struct cs_part *f, const struct signed_file *is,
+    enum cs_rc (*hash)(const struct cs_file_slice *f, const struct signed_file *is,
                        const struct signed_hashes *h, struct cs_err *err);
     /* Appends the file to 'out', with 'signature' in place of any existing signature. */
-    enum cs_rc (*write)(const struct cs_part *f, const struct signed_file *is,
+    enum cs_rc (*write)(const struct cs_file_slice *f, const struct signed_file *is,
                         struct cs_bytes signature, struct cs_spool *out, struct cs_err *err);
     /* Adds version information and other details for display to *out. May be NULL. */
-    enum cs_rc (*describe)(const struct cs_part *f, const struct signed_file *is,
+    enum cs_rc (*describe)(const struct cs_file_slice *f, const struct signed_file *is,
                            struct cs_arena *a, struct cs_inspected *out, struct cs_err *err);
 };
 
 /* The format to inspect a file as, and the inputs of cs_format.inspect. */
-struct signed_question {
+struct single_signature_input {
     const struct signed_format *is;
-    const struct cs_part *file;
+    const struct cs_file_slice *file;
     const char *const *algorithms;
     size_t n;
 };
@@ -70,11 +71,11 @@ struct signed_question {
  * ("<code>.cannot_append") if out->append is set and the first existing signature is invalid, or
  * there are more than CS_MAX_SIGNERS. If all existing signatures are broken, it clears out->append
  * instead. */
-enum cs_rc signed_inspect(const struct signed_question *q, struct cs_arena *a,
-                          struct cs_inspected *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc single_signature_inspect(const struct single_signature_input *q, struct cs_arena *a,
+                                    struct cs_inspected *out, struct cs_err *err) CS_MUST_CHECK;
 /* Implements cs_format.assemble: hashes 'in' if the signer needs a digest, obtains the signature,
  * and appends the signed file to 'out'. With signer->append, the new signature is nested in the
  * existing one. */
-enum cs_rc signed_assemble(const struct signed_format *is, const struct cs_part *in,
-                           struct cs_spool *out, const struct cs_format_signer *signer,
-                           struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc single_signature_assemble(const struct signed_format *is, const struct cs_file_slice *in,
+                                     struct cs_spool *out, const struct cs_format_signer *signer,
+                                     struct cs_err *err) CS_MUST_CHECK;

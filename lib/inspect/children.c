@@ -96,7 +96,7 @@ static enum cs_rc spawn(const struct child_question *q, const int fds[5], struct
 {
     const char *const argv[] = {q->path, q->verb, NULL};
     const size_t n = q->room > 0 ? 5 : q->out >= 0 ? 4 : 3;
-    return q->nursery != NULL ? cs_nursery_spawn(q->nursery, argv, fds, n, child, err)
+    return q->nursery != NULL ? cs_fork_server_spawn(q->nursery, argv, fds, n, child, err)
                               : cs_child_spawn(q->path, argv, fds, n, child, err);
 }
 
@@ -122,7 +122,8 @@ enum cs_rc child_ask(const struct child_question *q, struct cs_arena *a,
     enum cs_rc rc = converse(mine, deadline_ms, q, a, out, err);
     rc = bury(&child, rc, deadline_ms, err);
     if (rc != CS_OK && q->nursery != NULL && CS_GUARD("nursery-ends"))
-        cs_nursery_end(q->nursery); /* a wrong guess at an address is of no use to the next one */
+        cs_fork_server_end(
+            q->nursery); /* a wrong guess at an address is of no use to the next one */
     log_said(from, q);
     return rc;
 }

@@ -9,11 +9,11 @@ struct ProtobufCMessage;
 struct ProtobufCMessageDescriptor;
 
 struct child_question {
-    const char *path;           /* of the program */
-    struct cs_nursery *nursery; /* of that program, the calling thread's own; NULL: none */
-    const char *verb;           /* its one argument */
-    int in;                     /* becomes descriptor 0 */
-    int out;                    /* becomes descriptor 3 (child_io.h says what it is); -1: none */
+    const char *path;               /* of the program */
+    struct cs_fork_server *nursery; /* of that program, the calling thread's own; NULL: none */
+    const char *verb;               /* its one argument */
+    int in;                         /* becomes descriptor 0 */
+    int out;  /* becomes descriptor 3 (child_io.h says what it is); -1: none */
     int room; /* becomes descriptor 4, for what has to be unpacked; 0 or -1: none */
     const struct ProtobufCMessage *message;
     const struct ProtobufCMessageDescriptor *answer;

@@ -25,7 +25,7 @@ static bool is_file_error(enum cs_rc rc)
     return rc == CS_INVALID || rc == CS_UNSUPPORTED || rc == CS_LIMIT;
 }
 
-static enum cs_rc set_action(const struct run *r, struct glance *f, enum glance_fate fate,
+static enum cs_rc set_action(const struct run *r, struct detected_file *f, enum detect_action fate,
                              const char *text, struct cs_err *err)
 {
     f->fate = fate;
@@ -95,7 +95,7 @@ static const struct cs_format *format_of(const struct run *r, const struct kind 
 /* --- existing signatures ---------------------------------------------------------------------- */
 
 static enum cs_rc classify_signature(struct run *r, const struct cs_format *format,
-                                     const struct cs_part *part, struct glance *f,
+                                     const struct cs_file_slice *part, struct detected_file *f,
                                      struct cs_err *err)
 {
     static const char *const sha256[] = {"sha256"};
@@ -107,7 +107,7 @@ static enum cs_rc classify_signature(struct run *r, const struct cs_format *form
     if (is_file_error(rc) && strcmp(why.code, "pe.not_pe") == 0)
         return CS_OK; /* a DOS program, or starts with "MZ" by chance */
     if (is_file_error(rc))
-        return set_action(r, f, GLANCE_LEAVE, why.msg, err);
+        return set_action(r, f, DETECT_LEAVE, why.msg, err);
     if (rc != CS_OK) {
         if (err != NULL)
             *err = why;
@@ -119,10 +119,10 @@ static enum cs_rc classify_signature(struct run *r, const struct cs_format *form
         cs_ignore(cs_strf(text, sizeof(text), NULL, "the signature by %.120s is broken: %.120s",
                           in.signers[i].subject, in.signers[i].detail),
                   "there is room");
-        return set_action(r, f, GLANCE_LEAVE, text, err);
+        return set_action(r, f, DETECT_LEAVE, text, err);
     }
-    return in.n_signers == 0 ? set_action(r, f, GLANCE_SIGN, "", err)
-                             : set_action(r, f, GLANCE_VERIFY, in.signers[0].subject, err);
+    return in.n_signers == 0 ? set_action(r, f, DETECT_SIGN, "", err)
+                             : set_action(r, f, DETECT_VERIFY, in.signers[0].subject, err);
 }
 
 /* --- container contents ----------------------------------------------------------------------- */
@@ -140,16 +140,16 @@ static enum cs_rc collect_head(void *ctx, const uint8_t *p, size_t n, struct cs_
 /* An open container. */
 struct open_container {
     const struct cs_container *is;
-    const struct cs_part *part;
+    const struct cs_file_slice *part;
     unsigned depth;
 };
 
-static enum cs_rc scan_container(struct run *r, const struct open_container *in, struct glance *f,
-                                 struct cs_err *err);
+static enum cs_rc scan_container(struct run *r, const struct open_container *in,
+                                 struct detected_file *f, struct cs_err *err);
 
 /* A container that cannot be opened is left out, unless it can still be signed as a whole. */
-static enum cs_rc try_container(struct run *r, const struct open_container *in, struct glance *f,
-                                struct cs_err *err)
+static enum cs_rc try_container(struct run *r, const struct open_container *in,
+                                struct detected_file *f, struct cs_err *err)
 {
     struct cs_err why = {0};
     const struct cs_unpack left = r->left;
@@ -158,35 +158,36 @@ static enum cs_rc try_container(struct run *r, const struct open_container *in, 
     if (is_file_error(rc)) {
         r->left = left;
         f->n_files = 0;
-        return f->fate != GLANCE_STAYS
+        return f->fate != DETECT_IGNORE
                    ? CS_OK
-                   : set_action(r, f, GLANCE_LEAVE, deep ? "too deep" : why.msg, err);
+                   : set_action(r, f, DETECT_LEAVE, deep ? "too deep" : why.msg, err);
     }
     if (rc != CS_OK && err != NULL)
         *err = why;
-    if (rc == CS_OK && f->fate == GLANCE_STAYS && glance_holds(f))
-        f->fate = GLANCE_ARCHIVE;
+    if (rc == CS_OK && f->fate == DETECT_IGNORE && detect_has_content(f))
+        f->fate = DETECT_ARCHIVE;
     return rc;
 }
 
 static enum cs_rc classify_file(struct run *r, const struct cs_format *format,
-                                const struct open_container *in, struct glance *f,
+                                const struct open_container *in, struct detected_file *f,
                                 struct cs_err *err)
 {
     if (format->inspect != NULL)
         CS_TRY(classify_signature(r, format, in->part, f, err));
-    if (format->container != NULL && (f->fate == GLANCE_STAYS || f->fate == GLANCE_SIGN))
+    if (format->container != NULL && (f->fate == DETECT_IGNORE || f->fate == DETECT_SIGN))
         CS_TRY(try_container(r, in, f, err));
-    if (f->fate == GLANCE_STAYS)
+    if (f->fate == DETECT_IGNORE)
         f->element = "";
     return CS_OK;
 }
 
 static enum cs_rc classify_entry(struct run *r, const struct open_container *in,
-                                 const struct cs_entry *e, struct glance *f, struct cs_err *err)
+                                 const struct cs_entry *e, struct detected_file *f,
+                                 struct cs_err *err)
 {
     struct head h = {.n = 0};
-    struct cs_part part;
+    struct cs_file_slice part;
     struct cs_spool *room = r->s->room;
     const uint64_t from = room->end;
     const enum cs_rc peek = in->is->read(in->part, e, collect_head, &h, err);
@@ -206,22 +207,22 @@ static enum cs_rc classify_entry(struct run *r, const struct open_container *in,
 }
 
 static enum cs_rc classify_entries(struct run *r, const struct open_container *in,
-                                   const struct cs_entries *entries, struct glance *f,
+                                   const struct cs_entries *entries, struct detected_file *f,
                                    struct cs_err *err)
 {
     for (size_t i = 0; i < entries->n; i++) {
         const struct cs_entry *e = &entries->at[i];
         if (e->folder || e->link || e->fixed)
             continue;
-        struct glance *one = &f->files[f->n_files++];
-        *one = (struct glance){.path = e->path, .element = "", .note = ""};
+        struct detected_file *one = &f->files[f->n_files++];
+        *one = (struct detected_file){.path = e->path, .element = "", .note = ""};
         CS_TRY(classify_entry(r, in, e, one, err));
     }
     return CS_OK;
 }
 
-static enum cs_rc scan_container(struct run *r, const struct open_container *in, struct glance *f,
-                                 struct cs_err *err)
+static enum cs_rc scan_container(struct run *r, const struct open_container *in,
+                                 struct detected_file *f, struct cs_err *err)
 {
     struct cs_entries entries;
     struct cs_inside visible = {.n = 0};
@@ -245,8 +246,8 @@ static enum cs_rc scan_container(struct run *r, const struct open_container *in,
 
 /* --- the artifact ----------------------------------------------------------------------------- */
 
-enum cs_rc glance_make(const struct cs_suggest *s, struct cs_arena *a, struct glance *out,
-                       struct cs_err *err)
+enum cs_rc detect_artifact(const struct cs_suggest *s, struct cs_arena *a,
+                           struct detected_file *out, struct cs_err *err)
 {
     CS_AUTO(cs_arena) brief = cs_arena_new(BRIEF);
     struct run r = {.s = s,
@@ -257,8 +258,8 @@ enum cs_rc glance_make(const struct cs_suggest *s, struct cs_arena *a, struct gl
     struct head h = {.n = s->artifact->size < HEAD ? (size_t)s->artifact->size : HEAD};
     if (brief == NULL)
         return nomem(err);
-    *out = (struct glance){.path = s->name, .element = "", .note = ""};
-    CS_TRY(cs_part_read(s->artifact, h.bytes, h.n, 0, err));
+    *out = (struct detected_file){.path = s->name, .element = "", .note = ""};
+    CS_TRY(cs_file_slice_read(s->artifact, h.bytes, h.n, 0, err));
     const struct kind *kind = kind_of(&r, &h, s->name, true);
     const struct cs_format *format = format_of(&r, kind, s->name);
     struct open_container in = {.part = s->artifact, .depth = 1};
@@ -266,7 +267,7 @@ enum cs_rc glance_make(const struct cs_suggest *s, struct cs_arena *a, struct gl
     if (format != NULL && format->inspect == NULL) {
         in.is = format->container;
         out->element = kind->element;
-        out->fate = GLANCE_ARCHIVE;
+        out->fate = DETECT_ARCHIVE;
         return scan_container(&r, &in, out, err);
     }
     if (format != NULL) {
@@ -274,7 +275,7 @@ enum cs_rc glance_make(const struct cs_suggest *s, struct cs_arena *a, struct gl
         out->element = kind->element;
         CS_TRY(classify_file(&r, format, &in, out, err));
     }
-    return out->fate != GLANCE_STAYS
+    return out->fate != DETECT_IGNORE
                ? CS_OK
                : cs_err_code(err, CS_INVALID, "suggest.format",
                              "%.200s is no program, installer or script of Windows, and no ZIP "
@@ -283,19 +284,19 @@ enum cs_rc glance_make(const struct cs_suggest *s, struct cs_arena *a, struct gl
                              s->name);
 }
 
-bool glance_holds(const struct glance *f)
+bool detect_has_content(const struct detected_file *f)
 {
     size_t n = 0;
     for (size_t i = 0; i < f->n_files; i++)
-        n += glance_count(&f->files[i], GLANCE_SIGN) + glance_count(&f->files[i], GLANCE_VERIFY) +
-             glance_count(&f->files[i], GLANCE_LEAVE);
+        n += detect_count(&f->files[i], DETECT_SIGN) + detect_count(&f->files[i], DETECT_VERIFY) +
+             detect_count(&f->files[i], DETECT_LEAVE);
     return n > 0;
 }
 
-size_t glance_count(const struct glance *f, enum glance_fate fate)
+size_t detect_count(const struct detected_file *f, enum detect_action fate)
 {
     size_t n = f->fate == fate ? 1 : 0;
     for (size_t i = 0; i < f->n_files; i++)
-        n += glance_count(&f->files[i], fate);
+        n += detect_count(&f->files[i], fate);
     return n;
 }

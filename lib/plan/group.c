@@ -16,8 +16,8 @@ enum {
 };
 
 struct work {
-    const struct glance *archive;
-    struct group_of of;
+    const struct detected_file *archive;
+    struct group_filter of;
     bool *taken; /* by file: already covered by a pattern; may be NULL */
     const char *refused[REFUSED];
     size_t n_refused;
@@ -69,10 +69,10 @@ static void add_path(struct text *t, const char *s, size_t n, bool versions)
 
 /* --- evaluating a pattern --------------------------------------------------------------------- */
 
-static bool is_selected(const struct work *w, const struct glance *f)
+static bool is_selected(const struct work *w, const struct detected_file *f)
 {
     return f->fate == w->of.fate && strcmp(f->element, w->of.element) == 0 &&
-           glance_holds(f) == w->of.holds;
+           detect_has_content(f) == w->of.holds;
 }
 
 static bool was_refused(const struct work *w, const char *pattern)
@@ -99,7 +99,7 @@ static size_t count_matches(struct work *w, const char *pattern, size_t least, s
     if (was_refused(w, pattern))
         return 0;
     for (size_t i = 0; i < w->archive->n_files; i++) {
-        const struct glance *f = &w->archive->files[i];
+        const struct detected_file *f = &w->archive->files[i];
         if (!cs_artifact_matches(pattern, f->path))
             continue;
         if (!is_selected(w, f) || (w->taken != NULL && w->taken[i])) {
@@ -203,8 +203,8 @@ static enum cs_rc copy_pattern(const struct text *t, const char *path, struct cs
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-enum cs_rc group_files(const struct glance *archive, const struct group_of *of, struct cs_arena *a,
-                       struct group **out, size_t *n, struct cs_err *err)
+enum cs_rc group_files(const struct detected_file *archive, const struct group_filter *of,
+                       struct cs_arena *a, struct group **out, size_t *n, struct cs_err *err)
 {
     struct work w = {
         .archive = archive, .of = *of, .taken = cs_arena_alloc(a, archive->n_files + 1), .a = a};
@@ -214,7 +214,7 @@ enum cs_rc group_files(const struct glance *archive, const struct group_of *of, 
     if (w.taken == NULL || list == NULL)
         return nomem(err);
     for (size_t i = 0; i < archive->n_files; i++) {
-        const struct glance *f = &archive->files[i];
+        const struct detected_file *f = &archive->files[i];
         if (!is_selected(&w, f) || w.taken[i])
             continue;
         const size_t matched = choose_pattern(&w, f->path, &t);
@@ -230,11 +230,12 @@ enum cs_rc group_files(const struct glance *archive, const struct group_of *of, 
     return CS_OK;
 }
 
-enum cs_rc group_name(const struct glance *archive, size_t i, struct cs_arena *a, const char **out,
-                      struct cs_err *err)
+enum cs_rc group_name(const struct detected_file *archive, size_t i, struct cs_arena *a,
+                      const char **out, struct cs_err *err)
 {
-    const struct glance *f = &archive->files[i];
-    struct work w = {.archive = archive, .of = {f->element, f->fate, glance_holds(f)}, .a = a};
+    const struct detected_file *f = &archive->files[i];
+    struct work w = {
+        .archive = archive, .of = {f->element, f->fate, detect_has_content(f)}, .a = a};
     struct text t = {.n = 0};
     choose_name(&w, archive->files[i].path, &t);
     return copy_pattern(&t, archive->files[i].path, a, out, err);

@@ -11,8 +11,8 @@
 
 #include <string.h>
 
-struct look {
-    struct look *next;
+struct inspection {
+    struct inspection *next;
     const struct cs_format *format;
     const char *algorithm;
     bool append;       /* appending was requested */
@@ -34,14 +34,14 @@ static const struct cs_directive *find_directive(const struct cs_element *e, con
 
 /* Copies a string out of the scratch arena, reusing a recent copy if possible. Clears *ok if out of
  * memory. */
-static char *intern_string(struct looks *l, const char *s, bool *ok)
+static char *intern_string(struct inspect_cache *l, const char *s, bool *ok)
 {
     unsigned hash = 0;
     if (s == NULL || s[0] == '\0')
         return cs_field_text("");
     for (const char *c = s; *c != '\0'; c++)
         hash = hash * 31 + (unsigned char)*c;
-    char **known = &l->texts[hash % TEXTS];
+    char **known = &l->texts[hash % STRING_SLOTS];
     if (*known == NULL || strcmp(*known, s) != 0)
         *known = cs_arena_strdup(l->a, s);
     *ok = *ok && *known != NULL;
@@ -55,7 +55,7 @@ static ProtobufCBinaryData copy_bytes(struct cs_arena *a, const void *p, size_t 
     return (ProtobufCBinaryData){.data = copy, .len = copy == NULL ? 0 : n};
 }
 
-static bool put_digests(Item *it, struct looks *l, const struct cs_inspected *in)
+static bool put_digests(Item *it, struct inspect_cache *l, const struct cs_inspected *in)
 {
     struct cs_arena *a = l->a;
     Cs__Evidence__FormatDigest *d = cs_arena_alloc(a, in->n_digests * sizeof(*d) + 1);
@@ -70,7 +70,7 @@ static bool put_digests(Item *it, struct looks *l, const struct cs_inspected *in
     return ok && it->digests != NULL;
 }
 
-static bool put_version(Item *it, struct looks *l, const struct cs_inspected *in)
+static bool put_version(Item *it, struct inspect_cache *l, const struct cs_inspected *in)
 {
     Cs__Common__KeyValue *kv = cs_arena_alloc(l->a, in->n_version * sizeof(*kv) + 1);
     bool ok = kv != NULL;
@@ -84,7 +84,7 @@ static bool put_version(Item *it, struct looks *l, const struct cs_inspected *in
     return ok && it->version != NULL;
 }
 
-static bool put_signers(Item *it, struct looks *l, const struct cs_inspected *in)
+static bool put_signers(Item *it, struct inspect_cache *l, const struct cs_inspected *in)
 {
     Cs__Evidence__ExistingSigner *s = cs_arena_alloc(l->a, in->n_signers * sizeof(*s) + 1);
     bool ok = s != NULL;
@@ -108,7 +108,8 @@ static bool put_signers(Item *it, struct looks *l, const struct cs_inspected *in
     return ok && it->signers != NULL;
 }
 
-static enum cs_rc inspect(struct looks *l, const struct file *f, struct look *k, struct cs_err *err)
+static enum cs_rc inspect(struct inspect_cache *l, const struct file *f, struct inspection *k,
+                          struct cs_err *err)
 {
     struct cs_inspected in = {
         .roots = l->plan->roots, .append = k->append, .leave_out_sha256 = f->sha256 != NULL};
@@ -129,7 +130,8 @@ static enum cs_rc inspect(struct looks *l, const struct file *f, struct look *k,
                : nomem(err);
 }
 
-static bool cache_matches(const struct look *k, const struct look *want, const uint8_t *sha256)
+static bool cache_matches(const struct inspection *k, const struct inspection *want,
+                          const uint8_t *sha256)
 {
     return k->format == want->format && k->append == want->append &&
            (k->algorithm == want->algorithm || (k->algorithm != NULL && want->algorithm != NULL &&
@@ -137,16 +139,17 @@ static bool cache_matches(const struct look *k, const struct look *want, const u
            memcmp(k->facts->sha256.data, sha256, 32) == 0;
 }
 
-static enum cs_rc inspect_cached(struct looks *l, const struct file *f, const struct look *want,
-                                 const struct look **out, struct cs_err *err)
+static enum cs_rc inspect_cached(struct inspect_cache *l, const struct file *f,
+                                 const struct inspection *want, const struct inspection **out,
+                                 struct cs_err *err)
 {
-    struct look **list =
-        &l->seen[f->sha256 == NULL ? 0 : (f->sha256[0] | f->sha256[1] << 8) % LOOKS];
-    const struct look *k = f->sha256 == NULL ? NULL : *list;
+    struct inspection **list =
+        &l->seen[f->sha256 == NULL ? 0 : (f->sha256[0] | f->sha256[1] << 8) % CACHE_BUCKETS];
+    const struct inspection *k = f->sha256 == NULL ? NULL : *list;
     while (k != NULL && !cache_matches(k, want, f->sha256))
         k = k->next;
     if (k == NULL) {
-        struct look *new = cs_arena_alloc(l->a, sizeof(*new));
+        struct inspection *new = cs_arena_alloc(l->a, sizeof(*new));
         if (new == NULL)
             return nomem(err);
         *new = *want;
@@ -171,7 +174,7 @@ static const char *version_value(const Item *it, const char *name)
     return NULL;
 }
 
-static enum cs_rc check_restrictions(const struct looks *l, const struct file *f,
+static enum cs_rc check_restrictions(const struct inspect_cache *l, const struct file *f,
                                      struct cs_err *err)
 {
     const struct cs_restrictions *x = &f->match.include->restrictions;
@@ -213,7 +216,8 @@ static enum cs_rc not_trusted(const Cs__Evidence__ExistingSigner *s, struct cs_e
 }
 
 /* Implements authenticode-verify: the file must be signed, and every signature must be trusted. */
-static enum cs_rc verify_existing(const struct looks *l, const struct look *k, struct cs_err *err)
+static enum cs_rc verify_existing(const struct inspect_cache *l, const struct inspection *k,
+                                  struct cs_err *err)
 {
     if (k->facts->n_signers == 0)
         return cs_err_code(err, CS_INVALID, "signature.missing",
@@ -236,7 +240,8 @@ static enum cs_rc verify_existing(const struct looks *l, const struct look *k, s
 }
 
 /* Windows installs an app package only if its manifest names the signer as the publisher. */
-static enum cs_rc check_publisher(const struct looks *l, const struct file *f, struct cs_err *err)
+static enum cs_rc check_publisher(const struct inspect_cache *l, const struct file *f,
+                                  struct cs_err *err)
 {
     const char *publisher = version_value(f->item, "Publisher");
     const struct cs_bytes certificate = cs_field_bytes(&l->plan->job->certificate);
@@ -245,8 +250,9 @@ static enum cs_rc check_publisher(const struct looks *l, const struct file *f, s
                : cs_msix_publisher_check(publisher, certificate, err);
 }
 
-static enum cs_rc plan_signature(const struct looks *l, const struct file *f, const struct look *k,
-                                 const struct cs_directive *d, struct cs_err *err)
+static enum cs_rc plan_signature(const struct inspect_cache *l, const struct file *f,
+                                 const struct inspection *k, const struct cs_directive *d,
+                                 struct cs_err *err)
 {
     struct cs_directive as = *d;
     const char *text = NULL;
@@ -271,15 +277,15 @@ static void copy_results(Item *it, const Item *facts)
     it->n_signers = facts->n_signers;
 }
 
-enum cs_rc look_at(struct looks *l, const struct cs_format *format, const struct file *f,
-                   struct cs_err *err)
+enum cs_rc inspect_file(struct inspect_cache *l, const struct cs_format *format,
+                        const struct file *f, struct cs_err *err)
 {
     const struct cs_directive *d = find_directive(f->match.element, "authenticode-sign");
     const bool verify = find_directive(f->match.element, "authenticode-verify") != NULL;
-    const struct look want = {.format = format,
-                              .algorithm = d == NULL ? NULL : d->hash_algorithm,
-                              .append = d != NULL && d->append && !f->changes};
-    const struct look *k = NULL;
+    const struct inspection want = {.format = format,
+                                    .algorithm = d == NULL ? NULL : d->hash_algorithm,
+                                    .append = d != NULL && d->append && !f->changes};
+    const struct inspection *k = NULL;
     CS_TRY(inspect_cached(l, f, &want, &k, err));
     if (k->facts != f->item)
         copy_results(f->item, k->facts);

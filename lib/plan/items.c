@@ -9,15 +9,15 @@
 
 #include <stdio.h>
 
-struct made {
-    struct made *next;
+struct item_node {
+    struct item_node *next;
     char id[12];
     Item item;
 };
 
 Item *items_add(struct items *list)
 {
-    struct made *m = cs_arena_alloc(list->a, sizeof(*m));
+    struct item_node *m = cs_arena_alloc(list->a, sizeof(*m));
     if (m == NULL)
         return NULL;
     cs__evidence__manifest_item__init(&m->item);
@@ -62,7 +62,7 @@ enum cs_rc items_pack(const struct items *list, uint32_t rules, const Cs__Jobs__
     m.items = cs_arena_alloc(list->a, list->n * sizeof(*m.items));
     if (m.items == NULL)
         return nomem(err);
-    for (struct made *i = list->first; i != NULL; i = i->next)
+    for (struct item_node *i = list->first; i != NULL; i = i->next)
         m.items[m.n_items++] = &i->item;
     m.request_id = job->request_id;
     m.artifact_sha256 = m.items[0]->sha256;

@@ -12,8 +12,8 @@ typedef Cs__Evidence__ManifestItem Item;
 /* The items so far. Set 'a' and zero the other members. */
 struct items {
     struct cs_arena *a;
-    struct made *first;
-    struct made **last; /* where the next node is linked */
+    struct item_node *first;
+    struct item_node **last; /* where the next node is linked */
     size_t n;
 };
 

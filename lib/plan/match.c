@@ -120,7 +120,7 @@ static const char *descend(const struct names *names, const char *pattern, struc
         const size_t n = strcspn(pattern, "/");
         if (pattern[n] == '\0' || strcspn(pattern, "*?[") < n)
             return pattern;
-        *in = names_part(names, *in, pattern, n + 1);
+        *in = names_narrow(names, *in, pattern, n + 1);
         pattern += n + 1;
     }
 }
@@ -161,7 +161,7 @@ static enum cs_rc match_file_pattern(struct work *w, const struct cs_element *e,
     const char *rest = descend(w->names, pattern, &r);
     const bool plain = is_literal(rest);
     if (plain)
-        r = names_part(w->names, r, rest, strlen(rest) + 1);
+        r = names_narrow(w->names, r, rest, strlen(rest) + 1);
     CS_TRY(count_compared(w, r.to - r.from + 1));
     for (size_t k = r.from; k < r.to; k++) {
         const struct name *name = &w->names->at[k];
@@ -209,7 +209,7 @@ static enum cs_rc search_folders(struct work *w, const char *pattern, struct ran
             w->folder[n] = '\0';
             CS_TRY(count_compared(w, 1));
             if (cs_artifact_matches(pattern, w->folder))
-                CS_TRY(add_folder(w, list, names_part(w->names, r, key, n + 1)));
+                CS_TRY(add_folder(w, list, names_narrow(w->names, r, key, n + 1)));
         }
         before = key;
     }
@@ -230,7 +230,7 @@ static enum cs_rc match_folder_pattern(struct work *w, const struct cs_element *
         const char *with_slash = cs_arena_printf(w->a, "%s/", rest);
         if (with_slash == NULL)
             return nomem(w->err);
-        r = names_part(w->names, r, with_slash, strlen(with_slash));
+        r = names_narrow(w->names, r, with_slash, strlen(with_slash));
         if (r.from < r.to)
             CS_TRY(add_folder(w, list, r));
     } else {

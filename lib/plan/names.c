@@ -57,7 +57,7 @@ static size_t bound(const struct names *names, struct range in, const char *text
     return in.from;
 }
 
-struct range names_part(const struct names *names, struct range in, const char *text, size_t n)
+struct range names_narrow(const struct names *names, struct range in, const char *text, size_t n)
 {
     return (struct range){.from = bound(names, in, text, n, false),
                           .to = bound(names, in, text, n, true),

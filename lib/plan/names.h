@@ -34,7 +34,7 @@ static inline struct range names_all(const struct names *names)
 }
 /* Narrows 'in' to the names whose keys continue with the n bytes of 'text'. Include the terminating
  * NUL in n to match one exact name. */
-struct range names_part(const struct names *names, struct range in, const char *text, size_t n);
+struct range names_narrow(const struct names *names, struct range in, const char *text, size_t n);
 /* Returns the folder that 'r' represents in its original spelling, such as "lib/x64", or "" for the
  * whole container. The result is the first *n bytes of an entry's path, so it is not NUL-terminated
  * there. */

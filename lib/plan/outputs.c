@@ -50,9 +50,9 @@ static bool is_submitted(const struct names *names, const struct output *o, stru
 {
     const size_t n = strlen(o->key);
     const char *folder = cs_arena_printf(a, "%s/", o->key);
-    const struct range file = names_part(names, names_all(names), o->key, n + 1);
+    const struct range file = names_narrow(names, names_all(names), o->key, n + 1);
     const struct range in =
-        folder == NULL ? names_all(names) : names_part(names, names_all(names), folder, n + 1);
+        folder == NULL ? names_all(names) : names_narrow(names, names_all(names), folder, n + 1);
     return file.from < file.to || in.from < in.to;
 }
 

@@ -24,7 +24,7 @@ struct run {
     const struct cs_format *(*formats)(const char *name);
     struct cs_arena *a;
     struct items items;
-    struct looks looks;
+    struct inspect_cache looks;
     struct cs_unpack left;
     bool named; /* the error message already names its file */
 };
@@ -32,7 +32,7 @@ struct run {
 /* An open container. */
 struct container {
     const struct cs_container *is;
-    const struct cs_part *part;
+    const struct cs_file_slice *part;
     const Item *item;
     const char *path; /* prefix for the paths in it, such as "" or "lib/inner.zip/" */
     struct cs_entries entries;
@@ -54,7 +54,7 @@ static enum cs_rc name_file(struct run *r, const char *path, enum cs_rc rc, stru
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-static enum cs_rc hash_part(const struct cs_part *f, uint8_t out[CS_SHA256_SIZE],
+static enum cs_rc hash_part(const struct cs_file_slice *f, uint8_t out[CS_SHA256_SIZE],
                             struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
@@ -63,7 +63,7 @@ static enum cs_rc hash_part(const struct cs_part *f, uint8_t out[CS_SHA256_SIZE]
         return nomem(err);
     for (uint64_t at = 0; at < f->size;) {
         const size_t n = f->size - at < CHUNK ? (size_t)(f->size - at) : CHUNK;
-        CS_TRY(cs_part_window(&w, f, at, n, err));
+        CS_TRY(cs_file_slice_window(&w, f, at, n, err));
         cs_sha256_stream_add(s, w.p, n);
         at += n;
     }
@@ -87,7 +87,7 @@ static enum cs_rc hash_and_spool(void *ctx, const uint8_t *p, size_t n, struct c
  * not NULL, it receives the unpacked file, either in place or at the end of the scratch space. */
 static enum cs_rc read_entry(const struct run *r, const struct container *in,
                              const struct cs_entry *e, uint8_t sha256[CS_SHA256_SIZE],
-                             struct cs_part *out, struct cs_err *err)
+                             struct cs_file_slice *out, struct cs_err *err)
 {
     struct cs_spool *room = r->plan->room;
     const uint64_t from = room->end;
@@ -140,7 +140,7 @@ static enum cs_rc plan_file(struct run *r, const struct file *f, const char *pat
     if (format->inspect == NULL)
         return CS_OK;
     as.changes = *n_levels > 0;
-    CS_TRY(look_at(&r->looks, format, &as, err));
+    CS_TRY(inspect_file(&r->looks, format, &as, err));
     if (f->item->signing == NULL)
         return CS_OK;
     if (*n_levels > 0) /* the digest is unknown until the files in it are signed */
@@ -205,7 +205,7 @@ static enum cs_rc check_fixed(const struct cs_entry *e, const struct cs_element 
 
 /* Reads the entry once and adds its item. If 'part' is not NULL, it receives the unpacked file. */
 static enum cs_rc add_entry(struct run *r, const struct container *in, const struct cs_entry *e,
-                            struct cs_part *part, Item **out, struct cs_err *err)
+                            struct cs_file_slice *part, Item **out, struct cs_err *err)
 {
     uint8_t *sha256 = cs_arena_alloc(r->a, CS_SHA256_SIZE);
     const char *path = cs_arena_printf(r->a, "%s%s", in->path, e->path);
@@ -231,7 +231,7 @@ static enum cs_rc plan_entry(struct run *r, const struct container *in, size_t i
     const struct match *m = &in->matches[i];
     const bool wanted = m->element != NULL && strcmp(m->element->name, "file") != 0;
     const uint64_t from = r->plan->room->end;
-    struct cs_part part = {.fd = -1};
+    struct cs_file_slice part = {.fd = -1};
     Item *it = NULL;
     CS_TRY(add_entry(r, in, e, wanted ? &part : NULL, &it, err));
     if (m->element == NULL)
@@ -387,10 +387,10 @@ static enum cs_rc hash_artifact(const struct run *r, Item *it, struct cs_err *er
 }
 
 /* Detects a ZIP archive, which most builds upload even for a single program. */
-static bool is_archive(const struct cs_part *f)
+static bool is_archive(const struct cs_file_slice *f)
 {
     uint8_t head[4];
-    return cs_part_read(f, head, sizeof(head), 0, NULL) == CS_OK &&
+    return cs_file_slice_read(f, head, sizeof(head), 0, NULL) == CS_OK &&
            memcmp(head, "PK\3\4", sizeof(head)) == 0;
 }
 

@@ -24,7 +24,7 @@ enum {
 
 /* The inputs of cs_plan_make(). All pointers are borrowed. */
 struct cs_plan {
-    const struct cs_part *artifact;
+    const struct cs_file_slice *artifact;
     const Cs__Jobs__InspectionJob *job; /* name, configuration, parameters, certificate */
     /* trusted roots for existing signatures; NULL trusts none */
     const struct cs_roots *roots;

@@ -70,17 +70,17 @@ static enum cs_rc comment_signers(const struct writer *w, unsigned depth, const 
 }
 
 /* Writes the files with one element and action, as a single element or as a set. */
-static enum cs_rc write_files(const struct writer *w, unsigned depth, const struct glance *archive,
-                              const struct group_of *of)
+static enum cs_rc write_files(const struct writer *w, unsigned depth,
+                              const struct detected_file *archive, const struct group_filter *of)
 {
-    const char *directive = of->fate == GLANCE_SIGN ? "authenticode-sign" : "authenticode-verify";
+    const char *directive = of->fate == DETECT_SIGN ? "authenticode-sign" : "authenticode-verify";
     const int in = 2 * (int)depth;
     struct group *list = NULL;
     size_t n = 0;
     CS_TRY(group_files(archive, of, w->a, &list, &n, w->err));
     if (n == 0)
         return CS_OK;
-    if (of->fate == GLANCE_VERIFY)
+    if (of->fate == DETECT_VERIFY)
         CS_TRY(comment_signers(w, depth, list, n));
     if (n == 1) {
         CS_TRY(cs_buf_addf(w->xml, w->err, "%*s<%s", in, "", of->element));
@@ -98,13 +98,13 @@ static enum cs_rc write_files(const struct writer *w, unsigned depth, const stru
 }
 
 /* Writes each kind of element once, in order of first appearance in the archive. */
-static enum cs_rc write_all(const struct writer *w, unsigned depth, const struct glance *archive,
-                            enum glance_fate fate)
+static enum cs_rc write_all(const struct writer *w, unsigned depth,
+                            const struct detected_file *archive, enum detect_action fate)
 {
     const char *written[ELEMENTS];
     size_t n = 0;
     for (size_t i = 0; i < archive->n_files && n < ELEMENTS; i++) {
-        const struct group_of of = {.element = archive->files[i].element, .fate = fate};
+        const struct group_filter of = {.element = archive->files[i].element, .fate = fate};
         size_t k = 0;
         while (k < n && strcmp(written[k], of.element) != 0)
             k++;
@@ -118,12 +118,12 @@ static enum cs_rc write_all(const struct writer *w, unsigned depth, const struct
 
 /* Writes comments that name the programs left out and give the reason. */
 static enum cs_rc comment_left_out(const struct writer *w, unsigned depth,
-                                   const struct glance *archive)
+                                   const struct detected_file *archive)
 {
     size_t n_written = 0;
     for (size_t i = 0; i < archive->n_files && n_written < NOTED; i++) {
-        const struct glance *f = &archive->files[i];
-        if (f->fate != GLANCE_LEAVE)
+        const struct detected_file *f = &archive->files[i];
+        if (f->fate != DETECT_LEAVE)
             continue;
         const char *text = cs_arena_printf(w->a, "%s: %s", f->path, f->note);
         if (text == NULL)
@@ -137,15 +137,15 @@ static enum cs_rc comment_left_out(const struct writer *w, unsigned depth,
 /* --- containers ------------------------------------------------------------------------------- */
 
 static enum cs_rc write_content(const struct writer *w, unsigned depth,
-                                const struct glance *archive)
+                                const struct detected_file *archive)
 {
-    CS_TRY(write_all(w, depth, archive, GLANCE_SIGN));
-    CS_TRY(write_all(w, depth, archive, GLANCE_VERIFY));
+    CS_TRY(write_all(w, depth, archive, DETECT_SIGN));
+    CS_TRY(write_all(w, depth, archive, DETECT_VERIFY));
     return comment_left_out(w, depth, archive);
 }
 
-static enum cs_rc write_container(const struct writer *w, unsigned depth, const struct glance *f,
-                                  const struct group *g)
+static enum cs_rc write_container(const struct writer *w, unsigned depth,
+                                  const struct detected_file *f, const struct group *g)
 {
     const int in = 2 * (int)depth;
     CS_TRY(cs_buf_addf(w->xml, w->err, "%*s<%s", in, "", f->element));
@@ -155,21 +155,21 @@ static enum cs_rc write_container(const struct writer *w, unsigned depth, const 
     CS_TRY(write_content(w, depth + 1, f));
     for (size_t i = 0; i < f->n_files; i++) {
         struct group one = {.n = 1};
-        if (!glance_holds(&f->files[i]))
+        if (!detect_has_content(&f->files[i]))
             continue;
         CS_TRY(group_name(f, i, w->a, &one.pattern, w->err));
         CS_TRY(write_container(w, depth + 1, &f->files[i], &one));
     }
-    if (f->fate == GLANCE_SIGN)
+    if (f->fate == DETECT_SIGN)
         CS_TRY(write_line(w, depth + 1, "<authenticode-sign/>"));
     return cs_buf_addf(w->xml, w->err, "%*s</%s>\n", in, "", f->element);
 }
 
 /* --- the artifact ----------------------------------------------------------------------------- */
 
-static enum cs_rc write_single(const struct writer *w, const struct glance *f)
+static enum cs_rc write_single(const struct writer *w, const struct detected_file *f)
 {
-    if (f->fate == GLANCE_VERIFY)
+    if (f->fate == DETECT_VERIFY)
         CS_TRY(comment(w, 1,
                        "append=\"true\" would keep the signature that it has, instead of replacing "
                        "it: ",
@@ -177,11 +177,11 @@ static enum cs_rc write_single(const struct writer *w, const struct glance *f)
     return cs_buf_addf(w->xml, w->err, "  <%s><authenticode-sign/></%s>\n", f->element, f->element);
 }
 
-static enum cs_rc reject_nothing_to_sign(const struct glance *f, struct cs_err *err)
+static enum cs_rc reject_nothing_to_sign(const struct detected_file *f, struct cs_err *err)
 {
-    if (f->fate == GLANCE_LEAVE)
+    if (f->fate == DETECT_LEAVE)
         return cs_err_code(err, CS_INVALID, "suggest.nothing", "%.160s: %s", f->path, f->note);
-    const size_t signed_already = glance_count(f, GLANCE_VERIFY);
+    const size_t signed_already = detect_count(f, DETECT_VERIFY);
     return cs_err_code(err, CS_INVALID, "suggest.nothing",
                        "%.160s has no unsigned program of Windows in it (%zu %s signed already): "
                        "there is nothing to suggest. Any file in it can get a detached signature: "
@@ -195,14 +195,14 @@ enum cs_rc cs_plan_suggest(const struct cs_suggest *s, struct cs_arena *a, struc
 {
     const struct writer w = {.xml = xml, .a = a, .err = err};
     const size_t before = xml->len;
-    struct glance f = {.path = NULL};
-    CS_TRY(glance_make(s, a, &f, err));
-    if (f.fate == GLANCE_LEAVE || (f.fate == GLANCE_ARCHIVE && glance_count(&f, GLANCE_SIGN) == 0))
+    struct detected_file f = {.path = NULL};
+    CS_TRY(detect_artifact(s, a, &f, err));
+    if (f.fate == DETECT_LEAVE || (f.fate == DETECT_ARCHIVE && detect_count(&f, DETECT_SIGN) == 0))
         return reject_nothing_to_sign(&f, err);
     CS_TRY(write_line(&w, 0,
                       "<artifact-configuration "
                       "xmlns=\"http://signpath.io/artifact-configuration/v1\">"));
-    CS_TRY(glance_holds(&f) ? write_container(&w, 1, &f, NULL) : write_single(&w, &f));
+    CS_TRY(detect_has_content(&f) ? write_container(&w, 1, &f, NULL) : write_single(&w, &f));
     CS_TRY(write_line(&w, 0, "</artifact-configuration>"));
     if (xml->len - before <= CS_ARTIFACT_MAX_XML)
         return CS_OK;

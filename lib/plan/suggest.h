@@ -10,7 +10,7 @@ struct cs_format;
 
 /* The inputs of cs_plan_suggest(). 'room' and 'limits' are as in struct cs_plan. */
 struct cs_suggest {
-    const struct cs_part *artifact;
+    const struct cs_file_slice *artifact;
     const char *name; /* the artifact's file name */
     struct cs_spool *room;
     struct cs_unpack limits;

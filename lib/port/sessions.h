@@ -9,7 +9,7 @@
 
 /* The maximum size of a value in bytes, and the maximum number of one owner's sessions that list()
  * returns. */
-enum { CS_SESSION_VALUE = 4096, CS_SESSIONS_MOST = 200 };
+enum { CS_SESSION_VALUE = 4096, CS_SESSIONS_MAX = 200 };
 
 /* A session to store. It expires after ttl_ms. */
 struct cs_session_entry {

@@ -72,7 +72,7 @@ struct lane {
 struct cs_publisher {
     const struct cs_bus_producer *bus;
     const struct cs_signing_key *key; /* or live */
-    struct cs_live *live;
+    struct cs_reloader *live;
     char *environment;
     char *producer_id;
     char *instance_id;
@@ -180,7 +180,7 @@ static enum cs_rc seal(const struct cs_publisher *p, const struct cs_payload *pa
 {
     if (p->live == NULL)
         return cs_envelope_seal(p->key, payloads, n, a, out, err);
-    CS_AUTO(cs_signing_key) key = cs_live_key(p->live);
+    CS_AUTO(cs_signing_key) key = cs_reloader_key(p->live);
     return cs_envelope_seal(key, payloads, n, a, out, err);
 }
 

@@ -13,7 +13,7 @@ struct cs_publisher;
 struct cs_publisher_options {
     const struct cs_bus_producer *bus; /* borrowed */
     const struct cs_signing_key *key;  /* borrowed; for tests: a service says 'live' instead */
-    struct cs_live *live;              /* borrowed: each batch is signed with the key of its time */
+    struct cs_reloader *live;          /* borrowed: each batch is signed with the key of its time */
     const char *environment;           /* copied */
     const char *producer_id;           /* "gateway", "signer/default"; copied */
     const char *instance_id;           /* copied */

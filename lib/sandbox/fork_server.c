@@ -21,7 +21,7 @@ static const char server_argument[] = "nursery";
 /* The message that requests a child. */
 struct spawn_request {
     char argument[ARGUMENT];
-    _Alignas(struct cmsghdr) char rights[CMSG_SPACE(CS_NURSERY_FDS * sizeof(int))];
+    _Alignas(struct cmsghdr) char rights[CMSG_SPACE(CS_FORK_SERVER_FDS * sizeof(int))];
     struct iovec text;
     struct msghdr m;
 };
@@ -39,7 +39,7 @@ static void request_init(struct spawn_request *o, size_t n_fds)
 /* --- the parent --------------------------------------------------------------------------------
  */
 
-void cs_nursery_end(struct cs_nursery *n)
+void cs_fork_server_end(struct cs_fork_server *n)
 {
     if (n->process.pid > 0)
         close(n->sock);
@@ -47,7 +47,7 @@ void cs_nursery_end(struct cs_nursery *n)
     n->born = 0;
 }
 
-static bool start_server(struct cs_nursery *n, const char *path)
+static bool start_server(struct cs_fork_server *n, const char *path)
 {
     const char *const argv[] = {path, server_argument, NULL};
     const struct timeval timeout = {.tv_sec = ANSWER_S};
@@ -65,12 +65,12 @@ static bool start_server(struct cs_nursery *n, const char *path)
     return runs;
 }
 
-static bool request_child(const struct cs_nursery *n, const char *argument, const int *fds,
+static bool request_child(const struct cs_fork_server *n, const char *argument, const int *fds,
                           size_t n_fds, pid_t *out)
 {
     struct spawn_request o;
     ssize_t got = 0;
-    if (n_fds > CS_NURSERY_FDS || strlen(argument) >= ARGUMENT)
+    if (n_fds > CS_FORK_SERVER_FDS || strlen(argument) >= ARGUMENT)
         return false;
     request_init(&o, n_fds);
     memcpy(o.argument, argument, strlen(argument));
@@ -87,19 +87,19 @@ static bool request_child(const struct cs_nursery *n, const char *argument, cons
     return got == sizeof(*out) && *out > 0;
 }
 
-enum cs_rc cs_nursery_spawn(struct cs_nursery *n, const char *const argv[], const int *fds,
-                            size_t n_fds, struct cs_child *out, struct cs_err *err)
+enum cs_rc cs_fork_server_spawn(struct cs_fork_server *n, const char *const argv[], const int *fds,
+                                size_t n_fds, struct cs_child *out, struct cs_err *err)
 {
     pid_t pid = 0;
-    if (n->born == CS_NURSERY_CHILDREN)
-        cs_nursery_end(n);
+    if (n->born == CS_FORK_SERVER_CHILDREN)
+        cs_fork_server_end(n);
     if ((n->process.pid > 0 || start_server(n, argv[0])) &&
         request_child(n, argv[1], fds, n_fds, &pid)) {
         n->born++;
         out->pid = pid;
         return CS_OK;
     }
-    cs_nursery_end(n);
+    cs_fork_server_end(n);
     return cs_child_spawn(argv[0], argv, fds, n_fds, out, err);
 }
 
@@ -107,14 +107,14 @@ enum cs_rc cs_nursery_spawn(struct cs_nursery *n, const char *const argv[], cons
 
 /* Waits for a request and returns the number of descriptors received. Exits if the parent is
  * gone. */
-static size_t receive_request(struct spawn_request *o, int fds[CS_NURSERY_FDS])
+static size_t receive_request(struct spawn_request *o, int fds[CS_FORK_SERVER_FDS])
 {
-    request_init(o, CS_NURSERY_FDS);
+    request_init(o, CS_FORK_SERVER_FDS);
     if (recvmsg(STDIN_FILENO, &o->m, 0) <= 0)
         _exit(0);
     struct cmsghdr *c = CMSG_FIRSTHDR(&o->m);
     if (c == NULL || c->cmsg_type != SCM_RIGHTS || (o->m.msg_flags & MSG_CTRUNC) != 0 ||
-        c->cmsg_len > CMSG_LEN(CS_NURSERY_FDS * sizeof(int)))
+        c->cmsg_len > CMSG_LEN(CS_FORK_SERVER_FDS * sizeof(int)))
         _exit(1);
     memcpy(fds, CMSG_DATA(c), c->cmsg_len - CMSG_LEN(0));
     return (c->cmsg_len - CMSG_LEN(0)) / sizeof(int);
@@ -131,7 +131,7 @@ static bool peer_is_parent(pid_t parent)
 }
 
 /* Each child sends its own process ID, so no child can run without the parent learning of it. */
-const char *cs_nursery_main(const char *argument, void (*prepare)(void))
+const char *cs_fork_server_main(const char *argument, void (*prepare)(void))
 {
     static struct spawn_request o;
     const pid_t parent = getppid();
@@ -142,7 +142,7 @@ const char *cs_nursery_main(const char *argument, void (*prepare)(void))
     sandbox_leave_namespaces();
     prepare();
     for (;;) {
-        int fds[CS_NURSERY_FDS];
+        int fds[CS_FORK_SERVER_FDS];
         size_t n = receive_request(&o, fds);
         const long born = syscall(SYS_clone, CLONE_PARENT | SIGCHLD, 0L, 0L, 0L, 0L);
         const pid_t me = getpid();

@@ -10,11 +10,11 @@
 #include "sandbox/sandbox.h"
 
 /* The children that one server forks, and the descriptors that one child can receive. */
-enum { CS_NURSERY_CHILDREN = 256, CS_NURSERY_FDS = 5 };
+enum { CS_FORK_SERVER_CHILDREN = 256, CS_FORK_SERVER_FDS = 5 };
 
 /* A fork server for one program, used by one thread. Initialize it with zeros. The server
  * process exits when that thread does. */
-struct cs_nursery {
+struct cs_fork_server {
     struct cs_child process;
     int sock;
     unsigned born;
@@ -23,12 +23,13 @@ struct cs_nursery {
 /* Works like cs_child_spawn for a program with exactly one argument, and starts the server if
  * needed. The new process is the caller's own child, which the caller waits for or kills. If the
  * server cannot be used, executes the program directly. */
-enum cs_rc cs_nursery_spawn(struct cs_nursery *n, const char *const argv[], const int *fds,
-                            size_t n_fds, struct cs_child *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_fork_server_spawn(struct cs_fork_server *n, const char *const argv[], const int *fds,
+                                size_t n_fds, struct cs_child *out,
+                                struct cs_err *err) CS_MUST_CHECK;
 /* Kills the server process. The next cs_fork_server_spawn starts a new one. */
-void cs_nursery_end(struct cs_nursery *n);
+void cs_fork_server_end(struct cs_fork_server *n);
 
 /* The child program calls this first in main(), with its argument. Returns the argument that the
  * process should act on. If the program was started as a fork server, this calls 'prepare' once
  * and returns only in the forked children. */
-const char *cs_nursery_main(const char *argument, void (*prepare)(void));
+const char *cs_fork_server_main(const char *argument, void (*prepare)(void));

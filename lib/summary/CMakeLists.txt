@@ -1,2 +1,2 @@
-cs_library(cs_survey SOURCES compare.c find.c items.c names.c archive_part.c read.c
+cs_library(cs_summary SOURCES compare.c find.c items.c names.c archive_part.c read.c
   DEPS cs_base cs_codec cs_model cs_proto)

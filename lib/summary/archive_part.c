@@ -23,11 +23,11 @@ static void tally_insert(struct survey_tally *out, struct survey_text text, size
     size_t at = out->n;
     while (at > 0 && out->files[at - 1] < n)
         at--;
-    if (at == CS_SURVEY_COUNTS) {
+    if (at == CS_SUMMARY_COUNTS) {
         out->others += n;
         return;
     }
-    if (out->n == CS_SURVEY_COUNTS)
+    if (out->n == CS_SUMMARY_COUNTS)
         out->others += out->files[--out->n];
     memmove(&out->texts[at + 1], &out->texts[at], (out->n - at) * sizeof(out->texts[0]));
     memmove(&out->files[at + 1], &out->files[at], (out->n - at) * sizeof(out->files[0]));
@@ -77,7 +77,7 @@ static struct survey_text extension_of(const char *path)
 
 /* The items of the group being counted, and space for one string per item. */
 struct counting {
-    const struct cs_survey_item **items;
+    const struct cs_summary_item **items;
     size_t n;
     struct survey_text *texts;
 };
@@ -123,22 +123,22 @@ static enum cs_rc out_of_memory(struct cs_err *err)
 }
 
 static enum cs_rc copy_tally(const struct survey_tally *t, struct cs_arena *a,
-                             struct cs_survey_counts *out, struct cs_err *err)
+                             struct cs_summary_counts *out, struct cs_err *err)
 {
-    *out = (struct cs_survey_counts){.n = t->n, .others = t->others};
+    *out = (struct cs_summary_counts){.n = t->n, .others = t->others};
     for (size_t i = 0; i < t->n; i++) {
         const char *name = cs_arena_strndup(a, t->texts[i].at, t->texts[i].n);
         if (name == NULL)
             return out_of_memory(err);
-        out->at[i] = (struct cs_survey_count){.name = name, .n = t->files[i]};
+        out->at[i] = (struct cs_summary_count){.name = name, .n = t->files[i]};
     }
     return CS_OK;
 }
 
-enum cs_rc cs_survey_part(const struct cs_survey *s, enum cs_survey_group group, struct cs_arena *a,
-                          struct cs_survey_part *out, struct cs_err *err)
+enum cs_rc cs_summary_part(const struct cs_summary *s, enum cs_summary_group group,
+                           struct cs_arena *a, struct cs_summary_part *out, struct cs_err *err)
 {
-    struct cs_survey_part p = {0};
+    struct cs_summary_part p = {0};
     struct survey_tally tally;
     struct counting c = {0};
     CS_AUTO(cs_arena)
@@ -148,7 +148,7 @@ enum cs_rc cs_survey_part(const struct cs_survey *s, enum cs_survey_group group,
         (c.texts = cs_arena_alloc(scratch, (s->n + 1) * sizeof(*c.texts))) == NULL)
         return out_of_memory(err);
     for (size_t i = 0; i < s->n; i++) {
-        const struct cs_survey_item *it = &s->items[i];
+        const struct cs_summary_item *it = &s->items[i];
         if (it->group != group)
             continue;
         c.items[c.n++] = it;
@@ -160,7 +160,7 @@ enum cs_rc cs_survey_part(const struct cs_survey *s, enum cs_survey_group group,
     CS_TRY(copy_tally(&tally, a, &p.folders, err));
     count_kinds(&c, &tally);
     CS_TRY(copy_tally(&tally, a, &p.kinds, err));
-    if (group == CS_SURVEY_VERIFIED) {
+    if (group == CS_SUMMARY_VERIFIED) {
         count_signers(&c, &tally);
         CS_TRY(copy_tally(&tally, a, &p.signers, err));
     }

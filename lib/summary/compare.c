@@ -10,8 +10,8 @@
 /* An item that has no match yet. 'text' is the key by which it is matched. */
 struct side {
     const char *text;
-    struct cs_survey_item *now;          /* set if it is in the new release */
-    const struct cs_survey_item *before; /* set if it is in the previous release */
+    struct cs_summary_item *now;          /* set if it is in the new release */
+    const struct cs_summary_item *before; /* set if it is in the previous release */
     bool *found;
 };
 
@@ -30,7 +30,7 @@ static int by_text(const void *a, const void *b)
 
 /* Returns the length of the folder, such as "product-4.2/", that contains all files, or 0. The name
  * of that folder is ignored when files are matched. */
-static size_t top_folder(const struct cs_survey *s)
+static size_t top_folder(const struct cs_summary *s)
 {
     const char *slash = s->n == 0 ? NULL : strchr(s->items[0].path, '/');
     const size_t len = slash == NULL ? 0 : (size_t)(slash - s->items[0].path) + 1;
@@ -61,8 +61,8 @@ static const char *unversioned(const char *path, struct cs_arena *a)
 /* ---- matching files ---- */
 
 struct comparison {
-    struct cs_survey *now;
-    const struct cs_survey *before;
+    struct cs_summary *now;
+    const struct cs_summary *before;
     bool *found;        /* for each previous item, whether it has a match */
     struct side *sides; /* space for all items of both releases */
     struct cs_arena *a;
@@ -81,13 +81,13 @@ static bool collect_unmatched(const struct comparison *c, size_t *n_now, size_t 
 {
     size_t n = 0;
     for (size_t i = 0; i < c->now->n; i++) {
-        struct cs_survey_item *it = &c->now->items[i];
+        struct cs_summary_item *it = &c->now->items[i];
         if (it->before == NULL)
             c->sides[n++] = (struct side){.text = text_of(c, it->path, c->tops[0]), .now = it};
     }
     *n_now = n;
     for (size_t i = 0; i < c->before->n; i++) {
-        const struct cs_survey_item *it = &c->before->items[i];
+        const struct cs_summary_item *it = &c->before->items[i];
         if (!c->found[i])
             c->sides[n++] = (struct side){
                 .text = text_of(c, it->path, c->tops[1]), .before = it, .found = &c->found[i]};
@@ -124,25 +124,25 @@ static enum cs_rc match(const struct comparison *c, struct cs_err *err)
 
 /* ---- classifying changes ---- */
 
-static void classify_change(struct cs_survey_item *it)
+static void classify_change(struct cs_summary_item *it)
 {
-    const struct cs_survey_item *before = it->before;
+    const struct cs_summary_item *before = it->before;
     if (before == NULL) {
-        it->change = CS_SURVEY_NEW;
+        it->change = CS_SUMMARY_NEW;
         return;
     }
     const bool same =
         it->whole == before->whole && memcmp(it->sha256, before->sha256, sizeof(it->sha256)) == 0;
-    it->change = same ? CS_SURVEY_SAME : CS_SURVEY_CHANGED;
-    if (it->group == CS_SURVEY_SIGNED && before->group != CS_SURVEY_SIGNED)
-        it->marks |= CS_SURVEY_FIRST;
-    if (it->group == CS_SURVEY_KEPT && before->group == CS_SURVEY_SIGNED)
-        it->marks |= CS_SURVEY_DROPPED;
+    it->change = same ? CS_SUMMARY_SAME : CS_SUMMARY_CHANGED;
+    if (it->group == CS_SUMMARY_SIGNED && before->group != CS_SUMMARY_SIGNED)
+        it->marks |= CS_SUMMARY_FIRST;
+    if (it->group == CS_SUMMARY_KEPT && before->group == CS_SUMMARY_SIGNED)
+        it->marks |= CS_SUMMARY_DROPPED;
 }
 
 static enum cs_rc list_removed(struct comparison *c, struct cs_err *err)
 {
-    const struct cs_survey_item **removed =
+    const struct cs_summary_item **removed =
         cs_arena_alloc(c->a, (c->before->n + 1) * sizeof(*removed));
     if (removed == NULL)
         return cs_err_set(err, CS_NOMEM, "no room to compare two releases");
@@ -154,8 +154,8 @@ static enum cs_rc list_removed(struct comparison *c, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc cs_survey_compare(struct cs_survey *s, const struct cs_survey *before,
-                             struct cs_arena *a, struct cs_err *err)
+enum cs_rc cs_summary_compare(struct cs_summary *s, const struct cs_summary *before,
+                              struct cs_arena *a, struct cs_err *err)
 {
     struct comparison c = {.now = s,
                            .before = before,

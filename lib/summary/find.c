@@ -8,8 +8,8 @@
 
 static int by_importance(const void *a, const void *b)
 {
-    const struct cs_survey_item *x = *(const struct cs_survey_item *const *)a;
-    const struct cs_survey_item *y = *(const struct cs_survey_item *const *)b;
+    const struct cs_summary_item *x = *(const struct cs_summary_item *const *)a;
+    const struct cs_summary_item *y = *(const struct cs_summary_item *const *)b;
     if (x->group != y->group)
         return x->group < y->group ? -1 : 1;
     if ((x->marks != 0) != (y->marks != 0))
@@ -19,9 +19,9 @@ static int by_importance(const void *a, const void *b)
     return strcmp(x->path, y->path);
 }
 
-enum cs_rc survey_order(struct cs_survey *s, struct cs_arena *a, struct cs_err *err)
+enum cs_rc survey_order(struct cs_summary *s, struct cs_arena *a, struct cs_err *err)
 {
-    const struct cs_survey_item **order = cs_arena_alloc(a, (s->n + 1) * sizeof(*order));
+    const struct cs_summary_item **order = cs_arena_alloc(a, (s->n + 1) * sizeof(*order));
     if (order == NULL)
         return cs_err_set(err, CS_NOMEM, "no room to put what is in the artifact in order");
     for (size_t i = 0; i < s->n; i++)
@@ -42,15 +42,15 @@ static bool has_text(const char *path, const char *text)
     return n == 0;
 }
 
-static bool matches_filter(const struct cs_survey_item *i, const struct cs_survey_wish *w)
+static bool matches_filter(const struct cs_summary_item *i, const struct cs_summary_query *w)
 {
     return (w->group < 0 || (int)i->group == w->group) &&
            (w->change < 0 || (int)i->change == w->change) &&
            (w->text == NULL || has_text(i->path, w->text));
 }
 
-size_t cs_survey_find(const struct cs_survey *s, const struct cs_survey_wish *w,
-                      const struct cs_survey_item **out, size_t max)
+size_t cs_summary_find(const struct cs_summary *s, const struct cs_summary_query *w,
+                       const struct cs_summary_item **out, size_t max)
 {
     size_t found = 0;
     for (size_t i = 0; i < s->n; i++) {

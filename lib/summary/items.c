@@ -60,7 +60,7 @@ static bool read_field(struct cs_bytes *in, uint64_t *number, struct cs_bytes *v
     }
 }
 
-enum cs_rc survey_next(struct cs_bytes *rest, struct cs_bytes *item, struct cs_err *err)
+enum cs_rc summary_next_item(struct cs_bytes *rest, struct cs_bytes *item, struct cs_err *err)
 {
     const uint64_t items = protobuf_c_message_descriptor_get_field_by_name(
                                &cs__evidence__manifest__descriptor, "items")
@@ -86,16 +86,16 @@ static enum cs_rc open_item(struct cs_bytes message, struct cs_arena *a,
     return CS_OK;
 }
 
-enum cs_rc cs_survey_open(const struct cs_survey_item *i, struct cs_arena *a,
-                          const Cs__Evidence__ManifestItem **out, struct cs_err *err)
+enum cs_rc cs_summary_open(const struct cs_summary_item *i, struct cs_arena *a,
+                           const Cs__Evidence__ManifestItem **out, struct cs_err *err)
 {
     return open_item(i->message, a, out, err);
 }
 
-enum cs_rc cs_survey_first(struct cs_bytes manifest, struct cs_arena *a,
-                           const Cs__Evidence__ManifestItem **out, struct cs_err *err)
+enum cs_rc cs_summary_first(struct cs_bytes manifest, struct cs_arena *a,
+                            const Cs__Evidence__ManifestItem **out, struct cs_err *err)
 {
     struct cs_bytes item;
-    CS_TRY(survey_next(&manifest, &item, err));
+    CS_TRY(summary_next_item(&manifest, &item, err));
     return item.len == 0 ? malformed(err) : open_item(item, a, out, err);
 }

@@ -28,7 +28,7 @@ struct reading {
     struct cs_arena *scratch; /* holds the current item */
     const char *own_name;     /* common name of the signing certificate; NULL if unknown */
     const char *own_company;
-    struct cs_survey_item *items; /* [0] is the artifact itself */
+    struct cs_summary_item *items; /* [0] is the artifact itself */
     struct place *places;
     size_t n;
 };
@@ -38,7 +38,7 @@ static enum cs_rc out_of_memory(struct cs_err *err)
     return cs_err_set(err, CS_NOMEM, "the manifest has more in it than there is room for");
 }
 
-const char *survey_keep(struct cs_arena *a, const char *text, const char *last)
+const char *summary_intern(struct cs_arena *a, const char *text, const char *last)
 {
     if (text[0] == '\0')
         return "";
@@ -47,15 +47,15 @@ const char *survey_keep(struct cs_arena *a, const char *text, const char *last)
 
 /* ---- one item ---- */
 
-static enum cs_survey_group group_of(const Item *it)
+static enum cs_summary_group group_of(const Item *it)
 {
     const struct cs_directive_kind *kind =
         it->signing == NULL ? NULL : cs_directive_find(it->signing->directive);
     if (it->output_of[0] != '\0')
-        return CS_SURVEY_ADDED;
+        return CS_SUMMARY_ADDED;
     if (it->signing != NULL && (kind == NULL || kind->makes == CS_DIRECTIVE_SIGNATURE))
-        return CS_SURVEY_SIGNED;
-    return it->verified ? CS_SURVEY_VERIFIED : CS_SURVEY_KEPT;
+        return CS_SUMMARY_SIGNED;
+    return it->verified ? CS_SUMMARY_VERIFIED : CS_SUMMARY_KEPT;
 }
 
 static const char *version_value(const Item *it, const char *key)
@@ -102,26 +102,27 @@ static const char *signer_of(const struct reading *r, const Item *it)
 
 static enum cs_rc add_item(struct reading *r, struct cs_bytes message, struct cs_err *err)
 {
-    static const struct cs_survey_item none = {.signer = "", .company = "", .product = ""};
-    const struct cs_survey_item *last = r->n == 0 ? &none : &r->items[r->n - 1];
-    struct cs_survey_item *i = &r->items[r->n];
+    static const struct cs_summary_item none = {.signer = "", .company = "", .product = ""};
+    const struct cs_summary_item *last = r->n == 0 ? &none : &r->items[r->n - 1];
+    struct cs_summary_item *i = &r->items[r->n];
     struct place *p = &r->places[r->n];
     const Item *it = NULL;
-    *i = (struct cs_survey_item){.message = message};
+    *i = (struct cs_summary_item){.message = message};
     cs_arena_reset(r->scratch);
-    CS_TRY(cs_survey_open(i, r->scratch, &it, err));
-    i->path = survey_keep(r->a, it->path, NULL);
-    i->signer = survey_keep(r->a, signer_of(r, it), last->signer);
-    i->company = survey_keep(r->a, version_value(it, "CompanyName"), last->company);
-    i->product = survey_keep(r->a, version_value(it, "ProductName"), last->product);
+    CS_TRY(cs_summary_open(i, r->scratch, &it, err));
+    i->path = summary_intern(r->a, it->path, NULL);
+    i->signer = summary_intern(r->a, signer_of(r, it), last->signer);
+    i->company = summary_intern(r->a, version_value(it, "CompanyName"), last->company);
+    i->product = summary_intern(r->a, version_value(it, "ProductName"), last->product);
     i->group = group_of(it);
     i->whole = it->sha256.len == sizeof(i->sha256);
     if (i->whole)
         memcpy(i->sha256, it->sha256.data, sizeof(i->sha256));
-    if (i->group == CS_SURVEY_SIGNED && replaces_others(r, it))
-        i->marks = CS_SURVEY_REPLACED;
-    *p = (struct place){.id = survey_keep(r->a, it->item_id, NULL),
-                        .container = survey_keep(r->a, it->container, r->n == 0 ? NULL : p[-1].id),
+    if (i->group == CS_SUMMARY_SIGNED && replaces_others(r, it))
+        i->marks = CS_SUMMARY_REPLACED;
+    *p = (struct place){.id = summary_intern(r->a, it->item_id, NULL),
+                        .container =
+                            summary_intern(r->a, it->container, r->n == 0 ? NULL : p[-1].id),
                         .at = r->n};
     if (i->path == NULL || i->signer == NULL || i->company == NULL || i->product == NULL ||
         p->id == NULL || p->container == NULL)
@@ -144,11 +145,11 @@ static void mark_repacked(struct reading *r, const struct place *places, const s
     while (p->container[0] != '\0') {
         const struct place wanted = {.id = p->container};
         p = bsearch(&wanted, places, r->n, sizeof(*places), by_id);
-        if (p == NULL || r->items[p->at].group != CS_SURVEY_KEPT)
+        if (p == NULL || r->items[p->at].group != CS_SUMMARY_KEPT)
             return;
-        r->items[p->at].group = CS_SURVEY_REPACKED;
+        r->items[p->at].group = CS_SUMMARY_REPACKED;
         if (r->items[p->at].signer[0] != '\0')
-            r->items[p->at].marks = CS_SURVEY_REPLACED;
+            r->items[p->at].marks = CS_SUMMARY_REPLACED;
     }
 }
 
@@ -156,29 +157,29 @@ static void find_repacked(struct reading *r)
 {
     qsort(r->places, r->n, sizeof(*r->places), by_id);
     for (size_t i = 0; i < r->n; i++) {
-        const enum cs_survey_group g = r->items[r->places[i].at].group;
-        if (g == CS_SURVEY_SIGNED || g == CS_SURVEY_ADDED)
+        const enum cs_summary_group g = r->items[r->places[i].at].group;
+        if (g == CS_SUMMARY_SIGNED || g == CS_SUMMARY_ADDED)
             mark_repacked(r, r->places, &r->places[i]);
     }
 }
 
 /* ---- unusual companies and products ---- */
 
-static const char *company_of(const struct cs_survey_item *i)
+static const char *company_of(const struct cs_summary_item *i)
 {
     return i->company;
 }
 
-static const char *product_of(const struct cs_survey_item *i)
+static const char *product_of(const struct cs_summary_item *i)
 {
     return i->product;
 }
 
 /* If at least three quarters of the signed files that have a value share the same one, stores it in
  * *usual and marks the files that differ. */
-static enum cs_rc mark_outliers(struct cs_survey *s,
-                                const char *(*of)(const struct cs_survey_item *i),
-                                enum cs_survey_mark mark, const char **usual, struct cs_err *err)
+static enum cs_rc mark_outliers(struct cs_summary *s,
+                                const char *(*of)(const struct cs_summary_item *i),
+                                enum cs_summary_mark mark, const char **usual, struct cs_err *err)
 {
     struct survey_tally tally;
     CS_AUTO(cs_arena) scratch = cs_arena_new((s->n + 1) * sizeof(struct survey_text));
@@ -189,7 +190,7 @@ static enum cs_rc mark_outliers(struct cs_survey *s,
         return out_of_memory(err);
     for (size_t i = 0; i < s->n; i++) {
         const char *text = of(&s->items[i]);
-        if (s->items[i].group != CS_SURVEY_SIGNED || text[0] == '\0')
+        if (s->items[i].group != CS_SUMMARY_SIGNED || text[0] == '\0')
             continue;
         texts[n] = SURVEY_TEXT(text);
         n++;
@@ -199,8 +200,8 @@ static enum cs_rc mark_outliers(struct cs_survey *s,
         return CS_OK;
     *usual = tally.texts[0].at;
     for (size_t i = 0; i < s->n; i++) {
-        struct cs_survey_item *it = &s->items[i];
-        if (it->group == CS_SURVEY_SIGNED && of(it)[0] != '\0' && strcasecmp(of(it), *usual) != 0)
+        struct cs_summary_item *it = &s->items[i];
+        if (it->group == CS_SUMMARY_SIGNED && of(it)[0] != '\0' && strcasecmp(of(it), *usual) != 0)
             it->marks |= mark;
     }
     return CS_OK;
@@ -212,7 +213,7 @@ static enum cs_rc count_items(struct cs_bytes manifest, size_t *n, struct cs_err
 {
     struct cs_bytes item;
     for (*n = 0;; ++*n) {
-        CS_TRY(survey_next(&manifest, &item, err));
+        CS_TRY(summary_next_item(&manifest, &item, err));
         if (item.len == 0)
             return CS_OK;
     }
@@ -230,18 +231,18 @@ static enum cs_rc read_items(struct reading *r, struct cs_bytes manifest, struct
     if (r->items == NULL || r->places == NULL)
         return out_of_memory(err);
     while (r->n < n) {
-        CS_TRY(survey_next(&manifest, &item, err));
+        CS_TRY(summary_next_item(&manifest, &item, err));
         CS_TRY(add_item(r, item, err));
     }
     return CS_OK;
 }
 
-enum cs_rc cs_survey_read(struct cs_bytes manifest, const char *own, struct cs_arena *a,
-                          struct cs_survey *out, struct cs_err *err)
+enum cs_rc cs_summary_read(struct cs_bytes manifest, const char *own, struct cs_arena *a,
+                           struct cs_summary *out, struct cs_err *err)
 {
     CS_AUTO(cs_arena) scratch = cs_arena_new(SCRATCH);
     struct reading r = {.a = a, .scratch = scratch};
-    struct cs_survey s = {0};
+    struct cs_summary s = {0};
     if (scratch == NULL)
         return out_of_memory(err);
     if (own != NULL) {
@@ -253,8 +254,8 @@ enum cs_rc cs_survey_read(struct cs_bytes manifest, const char *own, struct cs_a
     s.file = r.items[0];
     s.items = r.items + 1;
     s.n = r.n - 1;
-    CS_TRY(mark_outliers(&s, company_of, CS_SURVEY_COMPANY, &s.company, err));
-    CS_TRY(mark_outliers(&s, product_of, CS_SURVEY_PRODUCT, &s.product, err));
+    CS_TRY(mark_outliers(&s, company_of, CS_SUMMARY_COMPANY, &s.company, err));
+    CS_TRY(mark_outliers(&s, product_of, CS_SUMMARY_PRODUCT, &s.product, err));
     CS_TRY(survey_order(&s, a, err));
     *out = s;
     return CS_OK;

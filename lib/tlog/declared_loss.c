@@ -18,7 +18,8 @@ static enum cs_rc malformed(struct cs_err *err, const char *what)
     return cs_err_code(err, CS_INVALID, "recovered.malformed", "declared losses: %s", what);
 }
 
-enum cs_rc cs_recovered_add(struct cs_buf *text, const struct cs_recovered *r, struct cs_err *err)
+enum cs_rc cs_declared_loss_add(struct cs_buf *text, const struct cs_declared_loss *r,
+                                struct cs_err *err)
 {
     if (text->len == 0)
         CS_TRY(cs_buf_add(text, head, HEAD, err));
@@ -26,7 +27,7 @@ enum cs_rc cs_recovered_add(struct cs_buf *text, const struct cs_recovered *r, s
                        r->first, r->last);
 }
 
-enum cs_rc cs_recovered_begin(struct cs_bytes *text, struct cs_err *err)
+enum cs_rc cs_declared_loss_begin(struct cs_bytes *text, struct cs_err *err)
 {
     if (text->len < HEAD || memcmp(text->ptr, head, HEAD) != 0)
         return malformed(err, "another kind of text");
@@ -36,7 +37,7 @@ enum cs_rc cs_recovered_begin(struct cs_bytes *text, struct cs_err *err)
 
 /* Parses a line leniently. The caller rejects malformed lines by formatting the result again and
  * comparing it with the input. */
-static bool read_line(const char *line, struct cs_recovered *out)
+static bool read_line(const char *line, struct cs_declared_loss *out)
 {
     char *end = NULL;
     const size_t n = strcspn(line, " ");
@@ -50,13 +51,14 @@ static bool read_line(const char *line, struct cs_recovered *out)
            out->last < OFFSET_MAX;
 }
 
-enum cs_rc cs_recovered_next(struct cs_bytes *text, struct cs_recovered *out, struct cs_err *err)
+enum cs_rc cs_declared_loss_next(struct cs_bytes *text, struct cs_declared_loss *out,
+                                 struct cs_err *err)
 {
     char line[LINE];
     char again[LINE];
     const uint8_t *end = text->len == 0 ? NULL : memchr(text->ptr, '\n', text->len);
     const size_t n = end == NULL ? LINE : (size_t)(end - text->ptr);
-    struct cs_recovered r = {0};
+    struct cs_declared_loss r = {0};
     if (n >= LINE)
         return malformed(err, "a line without an end");
     memcpy(line, text->ptr, n);

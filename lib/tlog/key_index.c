@@ -42,21 +42,21 @@ static uint32_t block_checksum(uint64_t bundle, struct cs_bytes marks)
     return load_le(digest, 4);
 }
 
-void cs_places_note(struct cs_places_marks *m, struct cs_bytes key)
+void cs_key_index_add_key(struct cs_key_index_marks *m, struct cs_bytes key)
 {
     const uint32_t mark = mark_of(key);
     for (size_t i = 0; i < m->n; i++) {
         if (m->marks[i] == mark)
             return;
     }
-    if (m->n < CS_PLACES_MARKS)
+    if (m->n < CS_KEY_INDEX_MARKS)
         m->marks[m->n++] = mark;
 }
 
-enum cs_rc cs_places_add(struct cs_buf *out, uint64_t bundle, const struct cs_places_marks *m,
-                         struct cs_err *err)
+enum cs_rc cs_key_index_append_block(struct cs_buf *out, uint64_t bundle,
+                                     const struct cs_key_index_marks *m, struct cs_err *err)
 {
-    uint8_t block[BLOCK_HEAD + 4 * CS_PLACES_MARKS];
+    uint8_t block[BLOCK_HEAD + 4 * CS_KEY_INDEX_MARKS];
     for (size_t i = 0; i < m->n; i++)
         store_le(block + BLOCK_HEAD + 4 * i, m->marks[i], 4);
     store_le(block, (uint32_t)m->n, 2);
@@ -80,8 +80,8 @@ static bool next_block(struct cs_bytes file, size_t *at, struct cs_bytes *marks)
 
 static bool has_head(struct cs_bytes file)
 {
-    return file.len >= CS_PLACES_HEAD_BYTES &&
-           memcmp(file.ptr, CS_PLACES_HEAD, CS_PLACES_HEAD_BYTES) == 0;
+    return file.len >= CS_KEY_INDEX_HEAD_BYTES &&
+           memcmp(file.ptr, CS_KEY_INDEX_HEAD, CS_KEY_INDEX_HEAD_BYTES) == 0;
 }
 
 /* Returns the number of the first block that is not intact; *bytes is where that block starts. */
@@ -96,29 +96,30 @@ static uint64_t skip_intact(struct cs_bytes file, uint64_t n, size_t at, size_t 
     return n;
 }
 
-uint64_t cs_places_whole(struct cs_bytes file, size_t *bytes)
+uint64_t cs_key_index_intact_blocks(struct cs_bytes file, size_t *bytes)
 {
     *bytes = 0;
-    return has_head(file) ? skip_intact(file, 0, CS_PLACES_HEAD_BYTES, bytes) : 0;
+    return has_head(file) ? skip_intact(file, 0, CS_KEY_INDEX_HEAD_BYTES, bytes) : 0;
 }
 
-uint64_t cs_places_whole_from(struct cs_bytes file, struct cs_places_block from, size_t *bytes)
+uint64_t cs_key_index_whole_from(struct cs_bytes file, struct cs_key_index_block from,
+                                 size_t *bytes)
 {
-    if (has_head(file) && from.at >= CS_PLACES_HEAD_BYTES && from.at < file.len) {
+    if (has_head(file) && from.at >= CS_KEY_INDEX_HEAD_BYTES && from.at < file.len) {
         const uint64_t n = skip_intact(file, from.bundle, (size_t)from.at, bytes);
         if (n > from.bundle)
             return n;
     }
-    return cs_places_whole(file, bytes);
+    return cs_key_index_intact_blocks(file, bytes);
 }
 
-uint64_t cs_places_find(struct cs_bytes file, struct cs_bytes key,
-                        void (*found)(void *self, uint64_t bundle), void *self)
+uint64_t cs_key_index_find(struct cs_bytes file, struct cs_bytes key,
+                           void (*found)(void *self, uint64_t bundle), void *self)
 {
     const uint32_t mark = mark_of(key);
     struct cs_bytes marks;
     uint64_t n = 0;
-    size_t at = CS_PLACES_HEAD_BYTES;
+    size_t at = CS_KEY_INDEX_HEAD_BYTES;
     if (!has_head(file))
         return 0;
     for (; next_block(file, &at, &marks); n++) {

@@ -7,14 +7,15 @@
 static const char head[] = "countersign/missing/v1\n";
 enum { HEAD = sizeof(head) - 1, DIGITS = 2 * CS_SHA256_SIZE };
 
-enum cs_rc cs_missing_add(struct cs_buf *text, const struct cs_missing *m, struct cs_err *err)
+enum cs_rc cs_lost_evidence_add(struct cs_buf *text, const struct cs_lost_evidence *m,
+                                struct cs_err *err)
 {
     if (text->len == 0)
         CS_TRY(cs_buf_add(text, head, HEAD, err));
     return cs_buf_addf(text, err, "%s\n", m->sha256);
 }
 
-enum cs_rc cs_missing_begin(struct cs_bytes *text, struct cs_err *err)
+enum cs_rc cs_lost_evidence_begin(struct cs_bytes *text, struct cs_err *err)
 {
     if (text->len < HEAD || memcmp(text->ptr, head, HEAD) != 0)
         return cs_err_code(err, CS_INVALID, "missing.malformed", "lost evidence: another text");
@@ -22,9 +23,10 @@ enum cs_rc cs_missing_begin(struct cs_bytes *text, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc cs_missing_next(struct cs_bytes *text, struct cs_missing *out, struct cs_err *err)
+enum cs_rc cs_lost_evidence_next(struct cs_bytes *text, struct cs_lost_evidence *out,
+                                 struct cs_err *err)
 {
-    struct cs_missing m = {0};
+    struct cs_lost_evidence m = {0};
     if (text->len > DIGITS)
         memcpy(m.sha256, text->ptr, DIGITS);
     if (strspn(m.sha256, "0123456789abcdef") != DIGITS || text->ptr[DIGITS] != '\n')

@@ -57,11 +57,11 @@ static enum cs_rc add_list(struct reader *r, const struct cs_yaml *role, const c
     if (list == NULL)
         return CS_OK;
     if (list->kind != CS_YAML_LIST)
-        return nodes_wrong(list, "a list of names was expected", err);
+        return nodes_invalid(list, "a list of names was expected", err);
     for (size_t i = 0; i < list->n; i++) {
         const char *name = cs_yaml_text(list->items[i]);
         if (*name == '\0')
-            return nodes_wrong(list->items[i], "a name was expected", err);
+            return nodes_invalid(list->items[i], "a name was expected", err);
         if (r->pool != NULL)
             CS_TRY(add_name(r, nodes_for_pool(r->arena, name, r->pool, r->pool_len), err));
         else
@@ -87,7 +87,7 @@ static enum cs_rc add_role(struct reader *r, const struct cs_yaml *role, struct 
     bool manages = false;
     const struct cs_yaml *manage = cs_yaml_member(role, "manage");
     if (manage != NULL && !cs_yaml_boolean(cs_yaml_text(manage), &manages))
-        return nodes_wrong(manage, "'manage' must be true or false", err);
+        return nodes_invalid(manage, "'manage' must be true or false", err);
     CS_TRY(add_common(r, manages, err));
     CS_TRY(add_list(r, role, "read", "TOPIC", "READ", err));
     CS_TRY(add_list(r, role, "write", "TOPIC", "WRITE", err));
@@ -97,10 +97,10 @@ static enum cs_rc add_role(struct reader *r, const struct cs_yaml *role, struct 
 static enum cs_rc read_role(struct reader *r, const struct cs_yaml *role, struct cs_err *err)
 {
     if (role->kind != CS_YAML_MAP)
-        return nodes_wrong(role, "each role is {name, principal, read, write, groups}", err);
+        return nodes_invalid(role, "each role is {name, principal, read, write, groups}", err);
     const char *principal = cs_yaml_text(cs_yaml_member(role, "principal"));
     if (!cs_str_starts(principal, "User:"))
-        return nodes_wrong(role, "'principal' is like User:gateway", err);
+        return nodes_invalid(role, "'principal' is like User:gateway", err);
     r->pool = NULL;
     if (strstr(principal, "POOL") == NULL) {
         r->principal = cs_arena_strdup(r->arena, principal);
@@ -120,7 +120,7 @@ static enum cs_rc read_document(struct reader *r, const struct cs_yaml *root, st
 {
     const struct cs_yaml *list = cs_yaml_member(root, "roles");
     if (list == NULL || list->kind != CS_YAML_LIST)
-        return nodes_wrong(root, "the file must hold 'roles', a list", err);
+        return nodes_invalid(root, "the file must hold 'roles', a list", err);
     for (size_t i = 0; i < list->n; i++)
         CS_TRY(read_role(r, list->items[i], err));
     return CS_OK;

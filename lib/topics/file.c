@@ -26,7 +26,7 @@ static enum cs_rc number(const struct cs_yaml *map, const char *name, int *out, 
     if (!cs_yaml_integer(cs_yaml_text(n), &v) || v < 1 || v > 10000) {
         char what[100];
         snprintf(what, sizeof(what), "'%s' must be a number from 1 to 10000", name);
-        return nodes_wrong(n == NULL ? map : n, what, err);
+        return nodes_invalid(n == NULL ? map : n, what, err);
     }
     *out = (int)v;
     return CS_OK;
@@ -48,7 +48,7 @@ static enum cs_rc retention(const struct cs_yaml *map, int64_t *out, struct cs_e
         if (strcmp(end, units[i].unit) == 0)
             *out = v * units[i].ms;
     }
-    return *out > 0 ? CS_OK : nodes_wrong(map, "'retention' is 'forever', or like '7d'", err);
+    return *out > 0 ? CS_OK : nodes_invalid(map, "'retention' is 'forever', or like '7d'", err);
 }
 
 static enum cs_rc add(struct reader *r, const struct cs_kafka_topic *t, struct cs_err *err)
@@ -77,10 +77,10 @@ static enum cs_rc read_topic(struct reader *r, const struct cs_yaml *n, struct c
 {
     struct cs_kafka_topic t = {.replication = r->replication, .min_insync = r->min_insync};
     if (n->kind != CS_YAML_MAP)
-        return nodes_wrong(n, "each topic is {name, partitions, retention}", err);
+        return nodes_invalid(n, "each topic is {name, partitions, retention}", err);
     const char *name = cs_yaml_text(cs_yaml_member(n, "name"));
     if (*name == '\0')
-        return nodes_wrong(n, "a topic without 'name'", err);
+        return nodes_invalid(n, "a topic without 'name'", err);
     CS_TRY(number(n, "partitions", &t.partitions, err));
     CS_TRY(retention(n, &t.retention_ms, err));
     struct expanding e = {.r = r, .t = &t};
@@ -90,14 +90,14 @@ static enum cs_rc read_topic(struct reader *r, const struct cs_yaml *n, struct c
 static enum cs_rc read_document(struct reader *r, const struct cs_yaml *root, struct cs_err *err)
 {
     if (root->kind != CS_YAML_MAP)
-        return nodes_wrong(root, "the file must hold 'topics'", err);
+        return nodes_invalid(root, "the file must hold 'topics'", err);
     CS_TRY(number(root, "replication", &r->replication, err));
     CS_TRY(number(root, "min_insync", &r->min_insync, err));
     if (r->development)
         r->replication = r->min_insync = 1;
     const struct cs_yaml *list = cs_yaml_member(root, "topics");
     if (list == NULL || list->kind != CS_YAML_LIST)
-        return nodes_wrong(list == NULL ? root : list, "'topics' must be a list", err);
+        return nodes_invalid(list == NULL ? root : list, "'topics' must be a list", err);
     for (size_t i = 0; i < list->n; i++)
         CS_TRY(read_topic(r, list->items[i], err));
     return CS_OK;

@@ -15,7 +15,7 @@ enum cs_rc nodes_load(struct cs_bytes text, struct cs_arena *a, const struct cs_
     return cs_err_set(err, rc, "%s", problems.n == 0 ? "no memory" : first.msg);
 }
 
-enum cs_rc nodes_wrong(const struct cs_yaml *n, const char *what, struct cs_err *err)
+enum cs_rc nodes_invalid(const struct cs_yaml *n, const char *what, struct cs_err *err)
 {
     return cs_err_set(err, CS_INVALID, "line %zu, column %zu: %s", n->line, n->column, what);
 }

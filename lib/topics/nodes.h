@@ -11,7 +11,7 @@ enum cs_rc nodes_load(struct cs_bytes text, struct cs_arena *a, const struct cs_
                       struct cs_err *err) CS_MUST_CHECK;
 /* Sets *err to CS_INVALID with the line and column of 'n' and the message 'what', and returns
  * that. */
-enum cs_rc nodes_wrong(const struct cs_yaml *n, const char *what, struct cs_err *err);
+enum cs_rc nodes_invalid(const struct cs_yaml *n, const char *what, struct cs_err *err);
 /* Calls 'each' once per pool in the comma-separated list 'pools', with POOL in 'name' replaced.
  * If 'name' has no POOL, calls it once with 'name'. The name passed to 'each' is allocated in
  * 'a', and is NULL if out of memory. */

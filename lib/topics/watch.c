@@ -146,7 +146,7 @@ enum cs_rc cs_topics_watch_start(struct cs_app *app, struct cs_topics_watch **ou
     }
     *out = w;
     w->app = app;
-    w->kafka = cs_link_kafka(o, "countersign-topics");
+    w->kafka = cs_connection_kafka(o, "countersign-topics");
     w->comparing = cs_option_text(o, "topics.file")[0] != '\0';
     init_wait(w);
     cs_app_check(app, "broker", false, "not asked yet");

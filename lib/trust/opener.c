@@ -17,15 +17,15 @@
 enum { REMEMBERED = 1024 };
 
 struct cs_opener {
-    struct cs_live *live;  /* NULL: the trust never changes */
-    struct cs_trust *held; /* of live */
-    unsigned generation;   /* of 'held' */
+    struct cs_reloader *live; /* NULL: the trust never changes */
+    struct cs_trust *held;    /* of live */
+    unsigned generation;      /* of 'held' */
     const struct cs_trust *trust;
-    struct cs_seen *seen;
-    struct cs_seen *own; /* 'seen', unless it is borrowed */
+    struct cs_signature_cache *seen;
+    struct cs_signature_cache *own; /* 'seen', unless it is borrowed */
 };
 
-struct cs_opener *cs_opener_share(const struct cs_trust *trust, struct cs_seen *seen)
+struct cs_opener *cs_opener_share(const struct cs_trust *trust, struct cs_signature_cache *seen)
 {
     struct cs_opener *o = cs_calloc(1, sizeof(*o));
     if (o != NULL) {
@@ -37,10 +37,10 @@ struct cs_opener *cs_opener_share(const struct cs_trust *trust, struct cs_seen *
 
 struct cs_opener *cs_opener_new(const struct cs_trust *trust)
 {
-    struct cs_seen *seen = cs_seen_new(REMEMBERED);
+    struct cs_signature_cache *seen = cs_signature_cache_new(REMEMBERED);
     struct cs_opener *o = seen == NULL ? NULL : cs_opener_share(trust, seen);
     if (o == NULL)
-        cs_seen_free(seen);
+        cs_signature_cache_free(seen);
     else
         o->own = seen;
     return o;
@@ -49,16 +49,16 @@ struct cs_opener *cs_opener_new(const struct cs_trust *trust)
 /* What was remembered was verified under the former registry, so it is forgotten with it. */
 static void follow(struct cs_opener *o)
 {
-    if (o->live == NULL || o->generation == cs_live_generation(o->live))
+    if (o->live == NULL || o->generation == cs_reloader_generation(o->live))
         return;
-    o->generation = cs_live_generation(o->live); /* before: a change in between is seen again */
-    struct cs_trust *now = cs_live_trust(o->live);
+    o->generation = cs_reloader_generation(o->live); /* before: a change in between is seen again */
+    struct cs_trust *now = cs_reloader_trust(o->live);
     cs_trust_free(o->held);
     o->trust = o->held = now;
-    cs_seen_clear(o->seen);
+    cs_signature_cache_clear(o->seen);
 }
 
-struct cs_opener *cs_opener_follow(struct cs_live *live)
+struct cs_opener *cs_opener_follow(struct cs_reloader *live)
 {
     struct cs_opener *o = cs_opener_new(NULL);
     if (o == NULL)
@@ -73,7 +73,7 @@ void cs_opener_free(struct cs_opener *o)
     if (o == NULL)
         return;
     cs_trust_free(o->held);
-    cs_seen_free(o->own);
+    cs_signature_cache_free(o->own);
     cs_free(o);
 }
 
@@ -90,7 +90,7 @@ static enum cs_rc find_key(struct cs_opener *o, const char *key_id, int64_t at_m
     struct cs_err why = {0};
     enum cs_rc rc = cs_trust_service_key(o->trust, key_id, at_ms, key, &why);
     if (CS_GUARD("trust-look-again") && rc != CS_OK && o->live != NULL) {
-        cs_live_look_now(o->live);
+        cs_reloader_poll_now(o->live);
         follow(o);
         rc = cs_trust_service_key(o->trust, key_id, at_ms, key, &why);
     }
@@ -102,7 +102,7 @@ static enum cs_rc find_key(struct cs_opener *o, const char *key_id, int64_t at_m
 static enum cs_rc check_key(const struct cs_opener *o, const struct cs_raw_envelope *raw,
                             const struct cs_trust_key *key, struct cs_err *err)
 {
-    if (CS_GUARD("envelope-signature") && !cs_seen_check(o->seen, raw, key->public_key))
+    if (CS_GUARD("envelope-signature") && !cs_signature_cache_check(o->seen, raw, key->public_key))
         return cs_err_code(err, CS_DENIED, "envelope.bad_signature",
                            "the signature by key %s is wrong", raw->key_id);
     return CS_OK;
@@ -191,7 +191,7 @@ enum cs_rc cs_open(struct cs_opener *o, struct cs_bytes envelope, const char *to
     ProtobufCMessage *m = NULL;
 
     if (o->live != NULL)
-        cs_live_look(o->live);
+        cs_reloader_poll(o->live);
     follow(o);
     CS_TRY(cs_envelope_parse(envelope, 0, a, &raw, err));
     if (CS_GUARD("envelope-signature") && raw.n_signatures != 1)

@@ -22,15 +22,15 @@ struct cs_event {
 };
 
 struct cs_opener;
-struct cs_seen;
+struct cs_signature_cache;
 
 /* The trust is borrowed and must outlive the opener. NULL without memory. */
 struct cs_opener *cs_opener_new(const struct cs_trust *trust);
 /* The same with signatures remembered in 'seen', which several openers may share. Borrowed. */
-struct cs_opener *cs_opener_share(const struct cs_trust *trust, struct cs_seen *seen);
+struct cs_opener *cs_opener_share(const struct cs_trust *trust, struct cs_signature_cache *seen);
 /* The same for a service: each cs_open looks into the registry that is in force then, and before it
  * refuses an unknown key it looks whether the file has changed. 'live' is borrowed. */
-struct cs_opener *cs_opener_follow(struct cs_live *live);
+struct cs_opener *cs_opener_follow(struct cs_reloader *live);
 void cs_opener_free(struct cs_opener *o);
 void cs_opener_freep(struct cs_opener **o);
 

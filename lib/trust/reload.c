@@ -24,7 +24,7 @@ struct file_stamp {
     off_t size;
 };
 
-struct cs_live {
+struct cs_reloader {
     struct cs_buf root_text;
     char *registry_path;
     char *key_path;
@@ -59,7 +59,8 @@ static bool same_stamp(const struct file_stamp *a, const struct file_stamp *b)
            a->modified.tv_sec == b->modified.tv_sec && a->modified.tv_nsec == b->modified.tv_nsec;
 }
 
-static enum cs_rc load_registry(const struct cs_live *l, struct cs_trust **out, struct cs_err *err)
+static enum cs_rc load_registry(const struct cs_reloader *l, struct cs_trust **out,
+                                struct cs_err *err)
 {
     CS_AUTO_BUF bytes = CS_BUF_INIT(CS_ENVELOPE_MAX);
     CS_TRY(cs_file_read(l->registry_path, &bytes, err));
@@ -70,7 +71,7 @@ static enum cs_rc load_registry(const struct cs_live *l, struct cs_trust **out, 
 
 /* Rejects a rollback. An attacker who stole an old key would want to restore a registry that
  * still lists it. */
-static enum cs_rc check_newer(const struct cs_live *l, const struct cs_trust *fresh,
+static enum cs_rc check_newer(const struct cs_reloader *l, const struct cs_trust *fresh,
                               struct cs_err *err)
 {
     const uint64_t now = cs_trust_version(l->trust);
@@ -89,7 +90,7 @@ static enum cs_rc check_newer(const struct cs_live *l, const struct cs_trust *fr
     return CS_OK;
 }
 
-static void reload_registry(struct cs_live *l)
+static void reload_registry(struct cs_reloader *l)
 {
     CS_AUTO(cs_trust) fresh = NULL;
     struct cs_err err = {0};
@@ -117,7 +118,7 @@ static void reload_registry(struct cs_live *l)
 }
 
 /* Checks that the current registry lists the key as valid for this service's role and pool. */
-static enum cs_rc check_service_key(const struct cs_live *l, const struct cs_signing_key *key,
+static enum cs_rc check_service_key(const struct cs_reloader *l, const struct cs_signing_key *key,
                                     struct cs_err *err)
 {
     struct cs_trust_key known;
@@ -134,7 +135,7 @@ static enum cs_rc check_service_key(const struct cs_live *l, const struct cs_sig
     return CS_OK;
 }
 
-static void reload_key(struct cs_live *l)
+static void reload_key(struct cs_reloader *l)
 {
     CS_AUTO(cs_signing_key) fresh = NULL;
     struct cs_err err = {0};
@@ -159,7 +160,7 @@ static void reload_key(struct cs_live *l)
         cs_log_info("trust.key_changed", CS_KS("key", cs_signing_key_id(l->key)));
 }
 
-static void log_if_key_invalid(struct cs_live *l)
+static void log_if_key_invalid(struct cs_reloader *l)
 {
     struct cs_err err = {0};
     if (l->told_invalid || check_service_key(l, l->key, &err) == CS_OK)
@@ -170,7 +171,7 @@ static void log_if_key_invalid(struct cs_live *l)
                                "(countersign trust rotate)"));
 }
 
-void cs_live_look_now(struct cs_live *l)
+void cs_reloader_poll_now(struct cs_reloader *l)
 {
     pthread_mutex_lock(&l->lock);
     reload_registry(l);
@@ -179,43 +180,43 @@ void cs_live_look_now(struct cs_live *l)
     pthread_mutex_unlock(&l->lock);
 }
 
-void cs_live_look(struct cs_live *l)
+void cs_reloader_poll(struct cs_reloader *l)
 {
     const long long now = cs_monotonic_ms();
     long long due = atomic_load(&l->next_look_ms);
     if (now >= due && atomic_compare_exchange_strong(&l->next_look_ms, &due, now + POLL_MS))
-        cs_live_look_now(l);
+        cs_reloader_poll_now(l);
 }
 
-unsigned cs_live_generation(const struct cs_live *l)
+unsigned cs_reloader_generation(const struct cs_reloader *l)
 {
     return atomic_load(&l->generation);
 }
 
-struct cs_trust *cs_live_trust(struct cs_live *l)
+struct cs_trust *cs_reloader_trust(struct cs_reloader *l)
 {
-    cs_live_look(l);
+    cs_reloader_poll(l);
     pthread_mutex_lock(&l->lock);
     struct cs_trust *t = cs_trust_ref(l->trust);
     pthread_mutex_unlock(&l->lock);
     return t;
 }
 
-struct cs_signing_key *cs_live_key(struct cs_live *l)
+struct cs_signing_key *cs_reloader_key(struct cs_reloader *l)
 {
-    cs_live_look(l);
+    cs_reloader_poll(l);
     pthread_mutex_lock(&l->lock);
     struct cs_signing_key *k = cs_signing_key_ref(l->key);
     pthread_mutex_unlock(&l->lock);
     return k;
 }
 
-const char *cs_live_environment(const struct cs_live *l)
+const char *cs_reloader_environment(const struct cs_reloader *l)
 {
     return l->environment;
 }
 
-static enum cs_rc load_first(struct cs_live *l, const char *root_path, struct cs_err *err)
+static enum cs_rc load_first(struct cs_reloader *l, const char *root_path, struct cs_err *err)
 {
     CS_TRY(cs_file_read(root_path, &l->root_text, err));
     stamp_of(l->registry_path, &l->registry_stamp);
@@ -227,9 +228,10 @@ static enum cs_rc load_first(struct cs_live *l, const char *root_path, struct cs
     return l->environment != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-enum cs_rc cs_live_open(const struct cs_live_options *o, struct cs_live **out, struct cs_err *err)
+enum cs_rc cs_reloader_open(const struct cs_reloader_options *o, struct cs_reloader **out,
+                            struct cs_err *err)
 {
-    CS_AUTO(cs_live) l = cs_calloc(1, sizeof(*l));
+    CS_AUTO(cs_reloader) l = cs_calloc(1, sizeof(*l));
     if (l == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     pthread_mutex_init(&l->lock, NULL);
@@ -246,7 +248,7 @@ enum cs_rc cs_live_open(const struct cs_live_options *o, struct cs_live **out, s
     return CS_OK;
 }
 
-void cs_live_close(struct cs_live *l)
+void cs_reloader_close(struct cs_reloader *l)
 {
     if (l == NULL)
         return;
@@ -261,8 +263,8 @@ void cs_live_close(struct cs_live *l)
     cs_free(l);
 }
 
-void cs_live_freep(struct cs_live **l)
+void cs_reloader_freep(struct cs_reloader **l)
 {
-    cs_live_close(*l);
+    cs_reloader_close(*l);
     *l = NULL;
 }

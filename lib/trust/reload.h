@@ -5,10 +5,10 @@
 #pragma once
 #include "trust/trust.h"
 
-struct cs_live;
+struct cs_reloader;
 
 /* The settings for cs_reloader_open(), which copies them. */
-struct cs_live_options {
+struct cs_reloader_options {
     const char *root_path; /* read once; the root never changes while the process runs */
     const char *registry_path;
     const char *key_path; /* the service's own key */
@@ -19,32 +19,32 @@ struct cs_live_options {
 /* Loads the trust root, the registry and the service's key. Can fail with CS_INVALID,
  * CS_NOT_FOUND or CS_DENIED ("trust.bad_signature", "trust.unknown_key", "trust.revoked_key",
  * "trust.expired_key", "trust.wrong_role"). The message names the file and the remedy. */
-enum cs_rc cs_live_open(const struct cs_live_options *o, struct cs_live **out,
-                        struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_reloader_open(const struct cs_reloader_options *o, struct cs_reloader **out,
+                            struct cs_err *err) CS_MUST_CHECK;
 /* Frees the reloader. Accepts NULL. */
-void cs_live_close(struct cs_live *l);
+void cs_reloader_close(struct cs_reloader *l);
 /* Frees *l and sets it to NULL, for CS_AUTO. */
-void cs_live_freep(struct cs_live **l);
+void cs_reloader_freep(struct cs_reloader **l);
 
 /* Returns the environment's name. It never changes and is valid until the reloader is closed. */
-const char *cs_live_environment(const struct cs_live *l);
+const char *cs_reloader_environment(const struct cs_reloader *l);
 /* Returns a reference to the current registry, which the caller must free.
  *
  * A new registry is accepted if the root key signed it for this environment, its version is
  * higher than the current one, and cs_trust_follows() allows it. Any other file is rejected and
  * logged once, and the current registry stays. */
-struct cs_trust *cs_live_trust(struct cs_live *l);
+struct cs_trust *cs_reloader_trust(struct cs_reloader *l);
 /* Returns a reference to the service's current signing key, which the caller must free.
  *
  * A new key is accepted once the current registry lists it as valid for this role and pool, so
  * the two files may arrive in either order. */
-struct cs_signing_key *cs_live_key(struct cs_live *l);
+struct cs_signing_key *cs_reloader_key(struct cs_reloader *l);
 
 /* Checks the files for changes, unless that was done within the last second. Errors are logged,
  * not returned. */
-void cs_live_look(struct cs_live *l);
+void cs_reloader_poll(struct cs_reloader *l);
 /* Checks the files immediately. Call this before rejecting a key as unknown. If nothing has
  * changed, it costs one stat() per file. */
-void cs_live_look_now(struct cs_live *l);
+void cs_reloader_poll_now(struct cs_reloader *l);
 /* Returns a number that changes whenever a new registry is accepted. */
-unsigned cs_live_generation(const struct cs_live *l);
+unsigned cs_reloader_generation(const struct cs_reloader *l);

@@ -14,15 +14,15 @@ struct set {
     uint8_t digests[WAYS][CS_SHA256_SIZE]; /* newest first; all zeros if unused */
 };
 
-struct cs_seen {
+struct cs_signature_cache {
     pthread_mutex_t locks[LOCKS]; /* each one guards every 16th set */
     size_t n;                     /* number of sets, a power of two */
     struct set *sets;
 };
 
-struct cs_seen *cs_seen_new(size_t n)
+struct cs_signature_cache *cs_signature_cache_new(size_t n)
 {
-    struct cs_seen *s = cs_calloc(1, sizeof(*s));
+    struct cs_signature_cache *s = cs_calloc(1, sizeof(*s));
     if (s == NULL)
         return NULL;
     for (s->n = LOCKS; s->n * WAYS < n;)
@@ -37,7 +37,7 @@ struct cs_seen *cs_seen_new(size_t n)
     return s;
 }
 
-void cs_seen_free(struct cs_seen *s)
+void cs_signature_cache_free(struct cs_signature_cache *s)
 {
     if (s == NULL)
         return;
@@ -47,7 +47,7 @@ void cs_seen_free(struct cs_seen *s)
     cs_free(s);
 }
 
-void cs_seen_clear(struct cs_seen *s)
+void cs_signature_cache_clear(struct cs_signature_cache *s)
 {
     for (size_t i = 0; i < s->n; i++) {
         pthread_mutex_lock(&s->locks[i % LOCKS]);
@@ -56,14 +56,14 @@ void cs_seen_clear(struct cs_seen *s)
     }
 }
 
-static size_t set_of(const struct cs_seen *s, const uint8_t digest[CS_SHA256_SIZE])
+static size_t set_of(const struct cs_signature_cache *s, const uint8_t digest[CS_SHA256_SIZE])
 {
     size_t at = 0;
     memcpy(&at, digest, sizeof(at));
     return at & (s->n - 1);
 }
 
-static bool find(struct cs_seen *s, const uint8_t digest[CS_SHA256_SIZE])
+static bool find(struct cs_signature_cache *s, const uint8_t digest[CS_SHA256_SIZE])
 {
     bool found = false;
     const size_t at = set_of(s, digest);
@@ -74,7 +74,7 @@ static bool find(struct cs_seen *s, const uint8_t digest[CS_SHA256_SIZE])
     return found;
 }
 
-static void add(struct cs_seen *s, const uint8_t digest[CS_SHA256_SIZE])
+static void add(struct cs_signature_cache *s, const uint8_t digest[CS_SHA256_SIZE])
 {
     const size_t at = set_of(s, digest);
     pthread_mutex_lock(&s->locks[at % LOCKS]);
@@ -84,8 +84,8 @@ static void add(struct cs_seen *s, const uint8_t digest[CS_SHA256_SIZE])
     pthread_mutex_unlock(&s->locks[at % LOCKS]);
 }
 
-bool cs_seen_check(struct cs_seen *s, const struct cs_raw_envelope *raw,
-                   const uint8_t public_key[CS_ED25519_PUBLIC])
+bool cs_signature_cache_check(struct cs_signature_cache *s, const struct cs_raw_envelope *raw,
+                              const uint8_t public_key[CS_ED25519_PUBLIC])
 {
     uint8_t digest[CS_SHA256_SIZE];
     const struct cs_bytes parts[] = {cs_bytes(public_key, CS_ED25519_PUBLIC),

@@ -41,7 +41,7 @@ static size_t unusual_space_column(struct cs_bytes line, uint32_t *which)
     for (size_t i = 0; i < line.len && line.ptr[i] != '#'; column++) {
         uint32_t v = 0;
         const size_t step = encoding_point(line.ptr + i, line.len - i, &v);
-        const bool odd = encoding_odd_blank(v) != NULL;
+        const bool odd = encoding_unusual_space(v) != NULL;
         *which = v;
         if (step == 0)
             return 0;
@@ -72,7 +72,7 @@ static bool report_unusual_space(const yaml_parser_t *p, struct cs_bytes text,
             snprintf(what, sizeof(what), "a tab: YAML indents with spaces only, replace it");
         else
             snprintf(what, sizeof(what), "%s (U+%04X): YAML wants an ordinary space, replace it",
-                     encoding_odd_blank(v), v);
+                     encoding_unusual_space(v), v);
         report(problems, line + 1, column, what);
         return true;
     }
@@ -188,9 +188,9 @@ static struct scalar_scan scan_scalar(const char *text)
         else if (i + step < n && quote_family(v) != NO_QUOTE &&
                  quote_family(v) == quote_family(l.first))
             l.quotes++;
-        if (word && before == ':' && encoding_odd_blank(v) != NULL)
+        if (word && before == ':' && encoding_unusual_space(v) != NULL)
             l.after_colon = v;
-        word = word && v != ' ' && encoding_odd_blank(v) == NULL;
+        word = word && v != ' ' && encoding_unusual_space(v) == NULL;
         i += step;
     }
     l.last = v;
@@ -202,13 +202,13 @@ static struct scalar_scan scan_scalar(const char *text)
 static uint32_t find_unusual_space(const struct scalar_scan *l, const char **where)
 {
     *where = "before";
-    if (encoding_odd_blank(l->first) != NULL)
+    if (encoding_unusual_space(l->first) != NULL)
         return l->first;
     *where = "after the colon in";
     if (l->after_colon != 0)
         return l->after_colon;
     *where = "after";
-    return encoding_odd_blank(l->last) != NULL ? l->last : 0;
+    return encoding_unusual_space(l->last) != NULL ? l->last : 0;
 }
 
 /* Returns whether typographic quotes were probably meant to delimit the scalar: they enclose all of
@@ -230,7 +230,7 @@ void advice_typography(const struct cs_yaml *at, struct cs_yaml_problems *proble
         cs_yaml_problem(problems, at,
                         "%s (U+%04X) %s '%.60s': YAML wants an ordinary space, replace it (or put "
                         "the text into quotes, if it is meant)",
-                        encoding_odd_blank(odd), odd, where, at->text);
+                        encoding_unusual_space(odd), odd, where, at->text);
     else if (strlen(at->text) > 3 && in_quotes(&l))
         cs_yaml_problem(problems, at,
                         "typographic quotes are a part of the text for YAML: %.60s; write \"...\" "

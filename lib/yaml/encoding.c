@@ -93,7 +93,7 @@ static size_t as_utf8(uint32_t v, uint8_t out[4])
     return n;
 }
 
-const char *encoding_odd_blank(uint32_t point)
+const char *encoding_unusual_space(uint32_t point)
 {
     static const struct {
         uint32_t v;

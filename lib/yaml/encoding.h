@@ -14,4 +14,4 @@ enum cs_rc encoding_read(struct cs_bytes file, struct cs_buf *out,
 size_t encoding_point(const uint8_t *s, size_t n, uint32_t *point);
 /* Returns a description, such as "a no-break space", of an invisible character or a space that YAML
  * does not treat as whitespace. Returns NULL for any other character. */
-const char *encoding_odd_blank(uint32_t point);
+const char *encoding_unusual_space(uint32_t point);

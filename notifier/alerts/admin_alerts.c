@@ -54,8 +54,8 @@ static bool is_event(enum mail_kind kind)
     return kind == MAIL_ROLES || kind == MAIL_FROZEN || kind == MAIL_THAWED || kind == MAIL_HELD;
 }
 
-enum cs_rc watch_ask(struct reader *r, const struct subject *s, const char *user_id,
-                     struct cs_err *err)
+enum cs_rc admin_alerts_queue_for(struct reader *r, const struct admin_alert *s,
+                                  const char *user_id, struct cs_err *err)
 {
     char id[CS_UUID_TEXT];
     const char *cause = cs_arena_printf(r->a, "%s %s", s->what, user_id);
@@ -70,20 +70,20 @@ enum cs_rc watch_ask(struct reader *r, const struct subject *s, const char *user
                                .payload = s->payload,
                                .timeless = !is_event(s->kind)};
     CS_TRY(delivery_add(r->db, &d, err));
-    bell_ring(&r->n->mails);
+    cs_wakeup_signal(&r->n->mails);
     return CS_OK;
 }
 
-static enum cs_rc queue_if_wanted(struct reader *r, const struct subject *s, const char *user_id,
-                                  struct cs_err *err)
+static enum cs_rc queue_if_wanted(struct reader *r, const struct admin_alert *s,
+                                  const char *user_id, struct cs_err *err)
 {
     const Cs__Store__Settings *chosen = NULL;
-    const struct wish wish = {.kind = s->kind, .policy_id = "", .own = true, .bad = true};
-    CS_TRY(choices_read(r->db, user_id, r->a, &chosen, err));
-    return wishes_want(chosen, &wish) ? watch_ask(r, s, user_id, err) : CS_OK;
+    const struct planned_mail wish = {.kind = s->kind, .policy_id = "", .own = true, .bad = true};
+    CS_TRY(preferences_read(r->db, user_id, r->a, &chosen, err));
+    return preferences_allow(chosen, &wish) ? admin_alerts_queue_for(r, s, user_id, err) : CS_OK;
 }
 
-enum cs_rc watch_tell(struct reader *r, const struct subject *s, struct cs_err *err)
+enum cs_rc admin_alerts_queue(struct reader *r, const struct admin_alert *s, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(s->organization_id),
@@ -97,7 +97,7 @@ enum cs_rc watch_tell(struct reader *r, const struct subject *s, struct cs_err *
         CS_TRY(
             cs_message_unpack(&cs__config__user__descriptor, cs_cell(&rows, i, 0), r->a, &m, err));
         const Cs__Config__User *u = (const Cs__Config__User *)m;
-        if (notice_hears(u, s->kind))
+        if (notice_is_recipient(u, s->kind))
             CS_TRY(queue_if_wanted(r, s, u->id, err));
     }
     return CS_OK;
@@ -124,12 +124,13 @@ static enum cs_rc check_certificate(struct alert_poller *w, const char *organiza
     if (policies.n == 0)
         return CS_OK;
     cs_hex_encode(f.sha256, sizeof(f.sha256), leaf);
-    const struct subject s = {.kind = MAIL_EXPIRING,
-                              .organization_id = organization_id,
-                              .about = c->id,
-                              .what = cs_arena_printf(w->r.a, "%s %s %u", c->id, leaf, days),
-                              .payload = envelope};
-    return s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : watch_tell(&w->r, &s, err);
+    const struct admin_alert s = {.kind = MAIL_EXPIRING,
+                                  .organization_id = organization_id,
+                                  .about = c->id,
+                                  .what = cs_arena_printf(w->r.a, "%s %s %u", c->id, leaf, days),
+                                  .payload = envelope};
+    return s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
+                          : admin_alerts_queue(&w->r, &s, err);
 }
 
 static enum cs_rc check_certificates(struct alert_poller *w, struct cs_err *err)
@@ -165,16 +166,18 @@ static enum cs_rc check_user_revision(struct alert_poller *w, const struct cs_ro
     const struct notice_roles changed = notice_roles_changed(before, deleted ? NULL : u);
     if (changed.n_given + changed.n_taken == 0)
         return CS_OK;
-    const struct subject s = {.kind = MAIL_ROLES,
-                              .organization_id = cs_cell_text(rows, i, 1),
-                              .about = u->id,
-                              .what = cs_arena_printf(w->r.a, "%s %" PRIu64, u->id, revision),
-                              .payload = cs_cell(rows, i, 4)};
-    return s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : watch_tell(&w->r, &s, err);
+    const struct admin_alert s = {.kind = MAIL_ROLES,
+                                  .organization_id = cs_cell_text(rows, i, 1),
+                                  .about = u->id,
+                                  .what = cs_arena_printf(w->r.a, "%s %" PRIu64, u->id, revision),
+                                  .payload = cs_cell(rows, i, 4)};
+    return s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
+                          : admin_alerts_queue(&w->r, &s, err);
 }
 
 /* seen_ms is INT64_MAX, so that the cleanup in check_blocked_requests() never deletes this row. */
-enum cs_rc watch_mark(struct reader *r, const char *name, int64_t *since_ms, struct cs_err *err)
+enum cs_rc admin_alerts_since(struct reader *r, const char *name, int64_t *since_ms,
+                              struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(name), CS_VI(cs_now_ms()), CS_VI(INT64_MAX)};
@@ -194,7 +197,7 @@ static enum cs_rc check_role_changes(struct alert_poller *w, struct cs_err *err)
     struct cs_rows rows;
     const int64_t now = cs_now_ms();
     int64_t from = 0;
-    CS_TRY(watch_mark(&w->r, ROLES, &from, err));
+    CS_TRY(admin_alerts_since(&w->r, ROLES, &from, err));
     const struct cs_value v[] = {CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_USER), CS_VI(from),
                                  CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_USER), CS_VI(from),
                                  CS_VI(CHANGES)};
@@ -245,17 +248,18 @@ static enum cs_rc check_request(struct alert_poller *w, const char *organization
     CS_TRY(cs_message_unpack(&cs__store__request_record__descriptor, record, w->r.a, &m, err));
     const Cs__Store__RequestRecord *r = (const Cs__Store__RequestRecord *)m;
     const int64_t began_ms = r->queued_at_ms != 0 ? r->queued_at_ms : r->submitted_at_ms;
-    if (r->waits_for[0] == '\0' || !notice_needs_somebody(r->waiting_code) ||
+    if (r->waits_for[0] == '\0' || !notice_needs_intervention(r->waiting_code) ||
         began_ms > cs_now_ms() - w->after_ms)
         return CS_OK;
     CS_TRY(record_condition(w, r->waits_for, &since_ms, err));
-    const struct subject s = {.kind = MAIL_STUCK,
-                              .organization_id = organization_id,
-                              .about = r->request_id,
-                              .what =
-                                  cs_arena_printf(w->r.a, "%s %" PRId64, r->waits_for, since_ms),
-                              .payload = cs_field_bytes(&r->request_envelope)};
-    return s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : watch_tell(&w->r, &s, err);
+    const struct admin_alert s = {
+        .kind = MAIL_STUCK,
+        .organization_id = organization_id,
+        .about = r->request_id,
+        .what = cs_arena_printf(w->r.a, "%s %" PRId64, r->waits_for, since_ms),
+        .payload = cs_field_bytes(&r->request_envelope)};
+    return s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
+                          : admin_alerts_queue(&w->r, &s, err);
 }
 
 static enum cs_rc check_blocked_requests(struct alert_poller *w, struct cs_err *err)
@@ -275,7 +279,7 @@ static enum cs_rc check_blocked_requests(struct alert_poller *w, struct cs_err *
 
 /* --- Alerts for every organization ----------------------------------------------------------- */
 
-static enum cs_rc queue_for_all_organizations(struct reader *r, const struct subject *s,
+static enum cs_rc queue_for_all_organizations(struct reader *r, const struct admin_alert *s,
                                               struct cs_err *err)
 {
     struct cs_rows rows;
@@ -285,9 +289,9 @@ static enum cs_rc queue_for_all_organizations(struct reader *r, const struct sub
                        "NOT deleted",
                        v, 1, r->a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++) {
-        struct subject one = *s;
+        struct admin_alert one = *s;
         one.organization_id = cs_cell_text(&rows, i, 0);
-        CS_TRY(watch_tell(r, &one, err));
+        CS_TRY(admin_alerts_queue(r, &one, err));
     }
     return CS_OK;
 }
@@ -300,7 +304,7 @@ enum cs_rc notice_quarantined(struct reader *r, const char *code, struct cs_byte
     if (what == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_event_id_derive(what, "quarantine", 0, id);
-    const struct subject s = {
+    const struct admin_alert s = {
         .kind = MAIL_QUARANTINED, .about = id, .what = what, .payload = quarantined};
     return queue_for_all_organizations(r, &s, err);
 }
@@ -313,7 +317,7 @@ enum cs_rc notice_alarm(struct reader *r, const struct cs_alarm *alarm, struct c
     if (what == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_event_id_derive(what, "alarm", 0, id);
-    const struct subject s = {.kind = MAIL_ALARM, .about = id, .what = what, .payload = note};
+    const struct admin_alert s = {.kind = MAIL_ALARM, .about = id, .what = what, .payload = note};
     return queue_for_all_organizations(r, &s, err);
 }
 
@@ -325,13 +329,13 @@ static enum cs_rc report_signin(struct alert_poller *w, const struct cs_rows *ro
 {
     const char *id = cs_cell_text(rows, i, 0);
     const char *organization_id = cs_cell_text(rows, i, 1);
-    const struct subject s = {.kind = MAIL_SIGNINS,
-                              .organization_id = organization_id,
-                              .about = id,
-                              .what = id,
-                              .payload = cs_bytes_str("")};
+    const struct admin_alert s = {.kind = MAIL_SIGNINS,
+                                  .organization_id = organization_id,
+                                  .about = id,
+                                  .what = id,
+                                  .payload = cs_bytes_str("")};
     CS_TRY(organization_id[0] == '\0' ? queue_for_all_organizations(&w->r, &s, err)
-                                      : watch_tell(&w->r, &s, err));
+                                      : admin_alerts_queue(&w->r, &s, err));
     const struct cs_value v[] = {CS_VT(id), CS_VI(cs_now_ms() - SIGNINS_MS), CS_VT(id)};
     return cs_db_exec(w->r.db,
                       "DELETE FROM failed_signins WHERE failure_id=? AND (at_ms<? OR NOT EXISTS("
@@ -359,7 +363,7 @@ static enum cs_rc poll_once(struct alert_poller *w, struct cs_err *err)
     cs_arena_reset(w->r.a);
     if (w->r.db == NULL)
         CS_TRY(notifier_open_db(w->r.n, &w->r.db, err));
-    enum cs_rc rc = stops_look(&w->r, err); /* freezes are the most urgent */
+    enum cs_rc rc = freeze_alerts_poll(&w->r, err); /* freezes are the most urgent */
     if (rc == CS_OK)
         rc = check_certificates(w, err);
     if (rc == CS_OK)
@@ -369,7 +373,7 @@ static enum cs_rc poll_once(struct alert_poller *w, struct cs_err *err)
     if (rc == CS_OK)
         rc = check_signins(w, err);
     if (rc == CS_OK)
-        rc = alarms_look(w->alarms, w->r.db, err);
+        rc = alarms_poll(w->alarms, w->r.db, err);
     if (rc != CS_INVALID && rc != CS_DENIED)
         return rc;
     if (!w->off)
@@ -391,11 +395,11 @@ static void poll_loop(struct alert_poller *w)
             cs_ignore(w->r.db == NULL ? CS_OK : cs_db_ping(w->r.db, NULL),
                       "the next poll reports it");
         }
-        bell_wait(&n->watching, POLL_MS);
+        cs_wakeup_wait(&n->watching, POLL_MS);
     }
 }
 
-void *watch_run(void *arg)
+void *admin_alerts_run(void *arg)
 {
     struct notifier *n = arg;
     struct alert_poller w = {
@@ -406,7 +410,7 @@ void *watch_run(void *arg)
     if (w.r.opener == NULL || w.r.a == NULL || w.alarms == NULL) {
         cs_err_set(&err, CS_NOMEM, "no memory");
         cs_app_fail(n->app, &err);
-    } else if (notifier_registry(n) && progress_known(n)) {
+    } else if (notifier_registry(n) && progress_await_catchup(n)) {
         poll_loop(&w);
     }
     cs_db_close(w.r.db);

@@ -4,10 +4,10 @@
 #include "mail/story.h"
 
 /* Runs the polling thread. 'arg' is the notifier. */
-void *watch_run(void *arg);
+void *admin_alerts_run(void *arg);
 
 /* Describes one alert. */
-struct subject {
+struct admin_alert {
     enum mail_kind kind;
     const char *organization_id;
     const char *about; /* id of a certificate, user, request or freeze */
@@ -16,14 +16,15 @@ struct subject {
 };
 /* Queues the alert for each administrator whose role and preferences call for it. Repeated
  * calls, from any notifier, queue it only once. */
-enum cs_rc watch_tell(struct reader *r, const struct subject *s, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc admin_alerts_queue(struct reader *r, const struct admin_alert *s,
+                              struct cs_err *err) CS_MUST_CHECK;
 /* Queues the alert once for one user, regardless of preferences. */
-enum cs_rc watch_ask(struct reader *r, const struct subject *s, const char *user_id,
-                     struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc admin_alerts_queue_for(struct reader *r, const struct admin_alert *s,
+                                  const char *user_id, struct cs_err *err) CS_MUST_CHECK;
 /* Sets *since_ms to the time of the first call with this name, which is stored in the database.
  * Callers ignore anything older. */
-enum cs_rc watch_mark(struct reader *r, const char *name, int64_t *since_ms,
-                      struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc admin_alerts_since(struct reader *r, const char *name, int64_t *since_ms,
+                              struct cs_err *err) CS_MUST_CHECK;
 
 /* Queues an alert about a quarantined record for the global administrators, once per code and
  * day. 'quarantined' is the serialized cs.audit.Quarantined. */

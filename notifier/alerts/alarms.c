@@ -52,7 +52,7 @@ enum cs_rc alarm_open(const struct notifier *n, struct cs_bytes note, struct cs_
 {
     struct cs_bytes text;
     struct cs_bytes lines;
-    CS_AUTO(cs_trust) trust = cs_live_trust(n->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(n->live);
     const enum cs_rc rc = cs_proof_note(note, trust, &text, err);
     if (rc != CS_OK && CS_GUARD("notifier-alarm-signed"))
         return rc;
@@ -89,10 +89,10 @@ static enum cs_rc find_range(const struct alarms *a, struct cs_kafka_stretch *s,
     int64_t known = 0;
     int64_t first = 0;
     CS_TRY(cs_kafka_producer_range(a->r.n->producer, s->topic, s->partition, &first, &s->end, err));
-    CS_TRY(marks_get(a->r.db, a->r.a, MARK_ALARMS, s->partition, &known, err));
+    CS_TRY(offset_rows_get(a->r.db, a->r.a, MARK_ALARMS, s->partition, &known, err));
     /* The topic deletes old records. */
     s->next = known < 0 ? s->end : known < first ? first : known;
-    return known < 0 ? marks_begin(a->r.db, MARK_ALARMS, s->partition, s->end, err) : CS_OK;
+    return known < 0 ? offset_rows_init(a->r.db, MARK_ALARMS, s->partition, s->end, err) : CS_OK;
 }
 
 static enum cs_rc scan_quarantine(struct alarms *a, struct cs_err *err)
@@ -101,7 +101,7 @@ static enum cs_rc scan_quarantine(struct alarms *a, struct cs_err *err)
     int64_t ends[NOTIFIER_PARTITIONS] = {0};
     int n = 0;
     const struct cs_bus_producer *bus = cs_kafka_producer_port(a->r.n->producer);
-    const struct cs_kafka_options k = cs_link_kafka(a->r.n->options, "countersign-notifier");
+    const struct cs_kafka_options k = cs_connection_kafka(a->r.n->options, "countersign-notifier");
     const struct cs_kafka_taker taker = {.take = handle_record, .ctx = a, .stop = &a->r.n->stop};
     CS_TRY(bus->partitions(bus->self, "cs.quarantine", &n, err));
     n = n < NOTIFIER_PARTITIONS ? n : NOTIFIER_PARTITIONS;
@@ -111,10 +111,10 @@ static enum cs_rc scan_quarantine(struct alarms *a, struct cs_err *err)
         ends[i] = news[i].next < news[i].end ? news[i].end : 0;
     }
     CS_TRY(cs_kafka_read(&k, news, (size_t)n, &taker, err));
-    return marks_put(a->r.db, MARK_ALARMS, ends, (size_t)n, err);
+    return offset_rows_put(a->r.db, MARK_ALARMS, ends, (size_t)n, err);
 }
 
-enum cs_rc alarms_look(struct alarms *a, struct cs_db *db, struct cs_err *err)
+enum cs_rc alarms_poll(struct alarms *a, struct cs_db *db, struct cs_err *err)
 {
     cs_arena_reset(a->r.a);
     a->r.db = db;

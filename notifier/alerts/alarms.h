@@ -14,7 +14,7 @@ void alarms_free(struct alarms *a);
 
 /* Reads the new records of cs.quarantine and queues a mail for each valid alarm. If Kafka's ACLs
  * or the database grants are outdated, logs that once and returns CS_OK. */
-enum cs_rc alarms_look(struct alarms *a, struct cs_db *db, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc alarms_poll(struct alarms *a, struct cs_db *db, struct cs_err *err) CS_MUST_CHECK;
 
 /* Parses the signed note of an alarm into *out. Returns CS_DENIED or CS_INVALID unless the note
  * is well-formed and signed by an auditor key in the current trust registry. */

@@ -167,7 +167,7 @@ static enum cs_rc load_stuck(struct reader *r, const struct delivery *d, struct 
 {
     struct cs_rows rows;
     CS_TRY(story_read(r, d->request_id, out, err));
-    if (!notice_needs_somebody(out->r->waiting_code))
+    if (!notice_needs_intervention(out->r->waiting_code))
         return cs_err_code(err, CS_CONFLICT, "notice.over", "it waits no more");
     const struct cs_value v[] = {CS_VT(out->r->policy_id)};
     CS_TRY(cs_db_query(r->db,
@@ -243,7 +243,7 @@ static enum cs_rc check_recipient(struct reader *r, const struct delivery *d, st
     const ProtobufCMessage *m = NULL;
     CS_TRY(open_head(r, d->recipient_id, &cs__config__user__descriptor, &m, err));
     const Cs__Config__User *u = (const Cs__Config__User *)m;
-    return strcmp(u->organization_id, d->organization_id) == 0 && notice_hears(u, d->kind)
+    return strcmp(u->organization_id, d->organization_id) == 0 && notice_is_recipient(u, d->kind)
                ? CS_OK
                : cs_err_code(err, CS_CONFLICT, "notice.role", "no such administrator any more");
 }
@@ -271,8 +271,8 @@ enum cs_rc notice_read(struct reader *r, const struct delivery *d, const struct 
     else if (d->kind == MAIL_EXPIRING)
         CS_TRY(load_expiring(r, d, out, n, err));
     else if (d->kind == MAIL_FROZEN || d->kind == MAIL_THAWED)
-        CS_TRY(
-            stop_notice(r, d, (const Cs__Config__ConfigChanged *)asked->message, &out->mail, err));
+        CS_TRY(freeze_data_for_admin(r, d, (const Cs__Config__ConfigChanged *)asked->message,
+                                     &out->mail, err));
     else
         CS_TRY(load_roles(r, (const Cs__Config__ConfigChanged *)asked->message, out, n, err));
     out->mail.notice = n;

@@ -37,12 +37,13 @@ static enum cs_rc alert_administrators(struct reader *r, const char *id, int64_t
     CS_TRY(freeze_read(r, id, revision, &s, err));
     if (s.turned.f == NULL || s.turned.m->revision != (uint64_t)revision)
         return CS_OK; /* the revision is a duplicate or invalid */
-    const struct subject about = {.kind = s.frozen ? MAIL_FROZEN : MAIL_THAWED,
-                                  .organization_id = s.turned.f->organization_id,
-                                  .about = id,
-                                  .what = cs_arena_printf(r->a, "%s %" PRId64, id, revision),
-                                  .payload = s.turned.envelope};
-    return about.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : watch_tell(r, &about, err);
+    const struct admin_alert about = {.kind = s.frozen ? MAIL_FROZEN : MAIL_THAWED,
+                                      .organization_id = s.turned.f->organization_id,
+                                      .about = id,
+                                      .what = cs_arena_printf(r->a, "%s %" PRId64, id, revision),
+                                      .payload = s.turned.envelope};
+    return about.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
+                              : admin_alerts_queue(r, &about, err);
 }
 
 static enum cs_rc mark_processed(struct reader *r, const char *event_id, int64_t at_ms,
@@ -77,23 +78,23 @@ static enum cs_rc poll_new_revisions(struct reader *r, int64_t begun_ms, struct 
 static enum cs_rc alert_requesters(struct reader *r, const struct freeze_state *s,
                                    struct cs_err *err)
 {
-    struct held *all = NULL;
+    struct frozen_requests *all = NULL;
     size_t n = 0;
     const Cs__Config__Freeze *f = s->turned.f;
     const char *what = cs_arena_printf(r->a, "%s %" PRIu64, f->id, f->revision);
     if (what == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(held_read(r, f, 1, &all, &n, err));
+    CS_TRY(frozen_requests_read(r, f, 1, &all, &n, err));
     for (size_t i = 0; i < n; i++) {
         bool wanted = false;
-        const struct subject about = {.kind = MAIL_HELD,
-                                      .organization_id = f->organization_id,
-                                      .about = f->id,
-                                      .what = what,
-                                      .payload = s->turned.envelope};
-        CS_TRY(held_is_wanted(r, &all[i], &wanted, err));
+        const struct admin_alert about = {.kind = MAIL_HELD,
+                                          .organization_id = f->organization_id,
+                                          .about = f->id,
+                                          .what = what,
+                                          .payload = s->turned.envelope};
+        CS_TRY(frozen_requests_should_mail(r, &all[i], &wanted, err));
         if (wanted)
-            CS_TRY(watch_ask(r, &about, all[i].requester, err));
+            CS_TRY(admin_alerts_queue_for(r, &about, all[i].requester, err));
     }
     return CS_OK;
 }
@@ -104,12 +105,12 @@ static enum cs_rc check_freeze(struct reader *r, const char *id, struct cs_bytes
 {
     ProtobufCMessage *m = NULL;
     struct freeze_state s;
-    struct held *all = NULL;
+    struct frozen_requests *all = NULL;
     size_t n = 0;
     if (cs_message_unpack(&cs__config__freeze__descriptor, body, r->a, &m, NULL) != CS_OK ||
         ((const Cs__Config__Freeze *)m)->thawed)
         return CS_OK;
-    CS_TRY(held_read(r, (const Cs__Config__Freeze *)m, 1, &all, &n, err));
+    CS_TRY(frozen_requests_read(r, (const Cs__Config__Freeze *)m, 1, &all, &n, err));
     if (n == 0)
         return CS_OK;
     CS_TRY(freeze_read(r, id, INT64_MAX, &s, err));
@@ -143,10 +144,10 @@ static enum cs_rc poll_waiting_requests(struct reader *r, int64_t begun_ms, stru
     return rc;
 }
 
-enum cs_rc stops_look(struct reader *r, struct cs_err *err)
+enum cs_rc freeze_alerts_poll(struct reader *r, struct cs_err *err)
 {
     int64_t begun_ms = 0;
-    CS_TRY(watch_mark(r, BEGUN, &begun_ms, err));
+    CS_TRY(admin_alerts_since(r, BEGUN, &begun_ms, err));
     CS_TRY(poll_new_revisions(r, begun_ms, err));
     return poll_waiting_requests(r, begun_ms, err);
 }

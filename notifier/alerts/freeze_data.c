@@ -142,10 +142,10 @@ static bool is_policy_frozen(const Cs__Config__SigningPolicy *p, const void *ctx
 static enum cs_rc load_affected(struct reader *r, const Cs__Config__Freeze *f,
                                 struct mail_stop *out, struct cs_err *err)
 {
-    struct held *all = NULL;
+    struct frozen_requests *all = NULL;
     struct notice_names policies;
     size_t n = 0;
-    CS_TRY(held_read(r, f, SIZE_MAX, &all, &n, err));
+    CS_TRY(frozen_requests_read(r, f, SIZE_MAX, &all, &n, err));
     for (size_t i = 0; i < n; i++)
         out->waiting += all[i].n;
     CS_TRY(notice_policies(r, f->organization_id, is_policy_frozen, f, &policies, err));
@@ -170,9 +170,9 @@ static enum cs_rc read_current_freeze(struct reader *r, const struct delivery *d
     return CS_OK;
 }
 
-enum cs_rc stop_notice(struct reader *r, const struct delivery *d,
-                       const Cs__Config__ConfigChanged *asked, struct mail_story *out,
-                       struct cs_err *err)
+enum cs_rc freeze_data_for_admin(struct reader *r, const struct delivery *d,
+                                 const Cs__Config__ConfigChanged *asked, struct mail_story *out,
+                                 struct cs_err *err)
 {
     struct freeze_state s;
     struct mail_stop *stop = cs_arena_alloc(r->a, sizeof(*stop));
@@ -199,22 +199,22 @@ enum cs_rc stop_notice(struct reader *r, const struct delivery *d,
 static enum cs_rc load_files(struct reader *r, const struct delivery *d,
                              const Cs__Config__Freeze *f, struct mail_stop *out, struct cs_err *err)
 {
-    struct held *all = NULL;
+    struct frozen_requests *all = NULL;
     size_t n = 0;
-    struct held_files files = {.at = cs_arena_alloc(r->a, FILES * sizeof(*files.at)),
-                               .room = FILES};
+    struct frozen_files files = {.at = cs_arena_alloc(r->a, FILES * sizeof(*files.at)),
+                                 .room = FILES};
     if (files.at == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(held_read(r, f, SIZE_MAX, &all, &n, err));
+    CS_TRY(frozen_requests_read(r, f, SIZE_MAX, &all, &n, err));
     for (size_t i = 0; i < n; i++) {
         bool wanted = false;
         if (strcmp(all[i].requester, d->recipient_id) != 0)
             continue;
-        CS_TRY(held_is_wanted(r, &all[i], &wanted, err));
+        CS_TRY(frozen_requests_should_mail(r, &all[i], &wanted, err));
         if (!wanted)
             continue;
         out->waiting += all[i].files;
-        CS_TRY(held_list(r, f, &all[i], &files, err));
+        CS_TRY(frozen_requests_list_files(r, f, &all[i], &files, err));
     }
     out->files = files.at;
     out->n_files = files.n;
@@ -223,8 +223,9 @@ static enum cs_rc load_files(struct reader *r, const struct delivery *d,
                : cs_err_code(err, CS_CONFLICT, "notice.over", "nothing of theirs waits any more");
 }
 
-enum cs_rc stop_of_files(struct reader *r, const struct delivery *d, const struct cs_event *asked,
-                         struct mail_story *out, struct cs_err *err)
+enum cs_rc freeze_data_for_submitter(struct reader *r, const struct delivery *d,
+                                     const struct cs_event *asked, struct mail_story *out,
+                                     struct cs_err *err)
 {
     struct freeze_state s;
     struct mail_stop *stop = cs_arena_alloc(r->a, sizeof(*stop));
@@ -241,7 +242,7 @@ enum cs_rc stop_of_files(struct reader *r, const struct delivery *d, const struc
 
 /* --- Mails to approvers ---------------------------------------------------------------------- */
 
-enum cs_rc stop_of_story(struct reader *r, struct story *out, struct cs_err *err)
+enum cs_rc freeze_data_for_approver(struct reader *r, struct story *out, struct cs_err *err)
 {
     struct freeze_revision v;
     CS_TRY(freeze_of_request(r, out, &v, err));

@@ -45,7 +45,7 @@ struct policy_scan {
     const struct cs_trust *trust;
     const Cs__Config__Freeze *f;
     struct cs_arena *a;
-    struct reach *reach;
+    struct cs_thaw_scope *reach;
     char after[CS_UUID_TEXT]; /* cursor: the last policy id and revision read */
     int64_t revision;
     bool over;
@@ -61,8 +61,8 @@ static enum cs_rc add_policy(struct policy_scan *w, struct cs_bytes envelope, st
     if (rc == CS_NOMEM)
         return cs_err_set(err, CS_NOMEM, "%s", why.msg);
     return rc != CS_OK ? CS_OK
-                       : reach_add(&w->reach, w->trust, v.m,
-                                   (const Cs__Config__SigningPolicy *)v.body, err);
+                       : cs_thaw_scope_add(&w->reach, w->trust, v.m,
+                                           (const Cs__Config__SigningPolicy *)v.body, err);
 }
 
 static enum cs_rc scan_page(struct policy_scan *w, struct cs_err *err)
@@ -105,7 +105,7 @@ static enum cs_rc scan_policies(struct policy_scan *w, struct cs_err *err)
 /* Collects the policy history that matters for this freeze. None is needed for the freeze of a
  * key or an API token. The caller frees *out. */
 static enum cs_rc read_thaw_scope(struct reader *r, const struct cs_trust *trust,
-                                  const Cs__Config__Freeze *f, struct reach **out,
+                                  const Cs__Config__Freeze *f, struct cs_thaw_scope **out,
                                   struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(PAGE_ARENA);
@@ -119,7 +119,7 @@ static enum cs_rc read_thaw_scope(struct reader *r, const struct cs_trust *trust
     if (rc == CS_OK)
         *out = w.reach;
     else
-        reach_free(w.reach);
+        cs_thaw_scope_free(w.reach);
     return rc;
 }
 
@@ -135,11 +135,11 @@ bool freeze_is_key(const ProtobufCBinaryData *spki_sha256, const char *target)
 enum cs_rc freeze_signatures(struct reader *r, const Cs__Config__Freeze *f, unsigned *out,
                              struct cs_err *err)
 {
-    struct reach *reach = NULL;
-    CS_AUTO(cs_trust) trust = cs_live_trust(r->n->live);
+    struct cs_thaw_scope *reach = NULL;
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(r->n->live);
     CS_TRY(read_thaw_scope(r, trust, f, &reach, err));
     *out = cs_freeze_signatures(trust, reach, f);
-    reach_free(reach);
+    cs_thaw_scope_free(reach);
     return CS_OK;
 }
 
@@ -168,15 +168,15 @@ static enum cs_rc validate_thaw(struct reader *r, const struct freeze_revision *
                                 struct cs_err *err)
 {
     uint8_t sha256[CS_SHA256_SIZE];
-    struct reach *reach = NULL;
-    const unsigned generation = cs_live_generation(r->n->live);
+    struct cs_thaw_scope *reach = NULL;
+    const unsigned generation = cs_reloader_generation(r->n->live);
     cs_sha256(v->envelope.ptr, v->envelope.len, sha256);
     if (is_cached(&r->thaws, generation, sha256))
         return CS_OK;
-    CS_AUTO(cs_trust) trust = cs_live_trust(r->n->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(r->n->live);
     CS_TRY(read_thaw_scope(r, trust, v->f, &reach, err));
-    const enum cs_rc rc = cs_freeze_judge(trust, reach, v->m, v->f, true, err);
-    reach_free(reach);
+    const enum cs_rc rc = cs_freeze_validate(trust, reach, v->m, v->f, true, err);
+    cs_thaw_scope_free(reach);
     if (rc == CS_OK)
         cache_thaw(&r->thaws, sha256);
     return rc;
@@ -189,8 +189,8 @@ static enum cs_rc validate_revision(struct reader *r, const struct freeze_revisi
 {
     if (v->f->thawed && frozen)
         return validate_thaw(r, v, err);
-    CS_AUTO(cs_trust) trust = cs_live_trust(r->n->live);
-    return cs_freeze_judge(trust, NULL, v->m, v->f, frozen, err);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(r->n->live);
+    return cs_freeze_validate(trust, NULL, v->m, v->f, frozen, err);
 }
 
 static enum cs_rc apply_revision(struct reader *r, const struct freeze_revision *v,
@@ -247,7 +247,7 @@ static enum cs_rc find_freeze(struct reader *r, const struct story *s, const cha
     struct freeze_state state;
     if (target == NULL || target[0] == '\0')
         return CS_OK;
-    cs_entity_id(cs_live_environment(r->n->live), kind, s->r->organization_id, target, id);
+    cs_entity_id(cs_reloader_environment(r->n->live), kind, s->r->organization_id, target, id);
     CS_TRY(freeze_read(r, id, INT64_MAX, &state, err));
     if (state.frozen)
         *out = state.froze;

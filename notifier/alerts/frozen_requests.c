@@ -63,7 +63,7 @@ struct token_scan {
     bool over;
 };
 
-static enum cs_rc count_page(struct reader *r, struct token_scan *c, struct held *h,
+static enum cs_rc count_page(struct reader *r, struct token_scan *c, struct frozen_requests *h,
                              struct cs_err *err)
 {
     struct cs_rows rows;
@@ -89,7 +89,7 @@ static enum cs_rc count_page(struct reader *r, struct token_scan *c, struct held
 }
 
 static enum cs_rc count_of_token(struct reader *r, const char *token_id, size_t enough,
-                                 struct held *h, struct cs_err *err)
+                                 struct frozen_requests *h, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(PAGE_ARENA);
     struct token_scan c = {.token_id = token_id, .a = a};
@@ -103,7 +103,7 @@ static enum cs_rc count_of_token(struct reader *r, const char *token_id, size_t 
 
 /* The fields shared by all requests of one submitter under one policy revision. */
 struct group {
-    struct held h;
+    struct frozen_requests h;
     const char *project_id;
     const char *request_id; /* any one request of the group */
 };
@@ -160,8 +160,8 @@ static enum cs_rc owner_of(struct reader *r, const Cs__Config__Freeze *f, const 
     return CS_OK;
 }
 
-enum cs_rc held_read(struct reader *r, const Cs__Config__Freeze *f, size_t enough,
-                     struct held **out, size_t *n, struct cs_err *err)
+enum cs_rc frozen_requests_read(struct reader *r, const Cs__Config__Freeze *f, size_t enough,
+                                struct frozen_requests **out, size_t *n, struct cs_err *err)
 {
     struct cs_rows rows;
     const char *user_id = "";
@@ -173,7 +173,7 @@ enum cs_rc held_read(struct reader *r, const Cs__Config__Freeze *f, size_t enoug
                        "organization_id=? AND state IN (4, 5) GROUP BY policy_id, "
                        "policy_revision, submitter_id, project_id",
                        v, 1, r->a, &rows, err));
-    struct held *all = cs_arena_alloc(r->a, (rows.rows + 1) * sizeof(*all));
+    struct frozen_requests *all = cs_arena_alloc(r->a, (rows.rows + 1) * sizeof(*all));
     if (all == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     *n = 0;
@@ -196,15 +196,16 @@ enum cs_rc held_read(struct reader *r, const Cs__Config__Freeze *f, size_t enoug
     return CS_OK;
 }
 
-enum cs_rc held_is_wanted(struct reader *r, const struct held *h, bool *out, struct cs_err *err)
+enum cs_rc frozen_requests_should_mail(struct reader *r, const struct frozen_requests *h, bool *out,
+                                       struct cs_err *err)
 {
     const Cs__Store__Settings *chosen = NULL;
-    const struct wish w = {.kind = MAIL_HELD, .policy_id = h->policy_id, .own = true};
+    const struct planned_mail w = {.kind = MAIL_HELD, .policy_id = h->policy_id, .own = true};
     *out = false;
     if (h->files == 0 || h->requester[0] == '\0')
         return CS_OK;
-    CS_TRY(choices_read(r->db, h->requester, r->a, &chosen, err));
-    *out = wishes_want(chosen, &w);
+    CS_TRY(preferences_read(r->db, h->requester, r->a, &chosen, err));
+    *out = preferences_allow(chosen, &w);
     return CS_OK;
 }
 
@@ -220,7 +221,7 @@ static const char *policy_name(struct reader *r, const struct waiting *w)
 }
 
 static struct mail_held describe_file(struct reader *r, const struct waiting *w,
-                                      const struct held *h)
+                                      const struct frozen_requests *h)
 {
     struct mail_held f = {.request_id = w->r->request_id,
                           .file = w->q->artifact == NULL ? "" : w->q->artifact->file_name,
@@ -231,8 +232,9 @@ static struct mail_held describe_file(struct reader *r, const struct waiting *w,
     return f;
 }
 
-enum cs_rc held_list(struct reader *r, const Cs__Config__Freeze *f, const struct held *h,
-                     struct held_files *out, struct cs_err *err)
+enum cs_rc frozen_requests_list_files(struct reader *r, const Cs__Config__Freeze *f,
+                                      const struct frozen_requests *h, struct frozen_files *out,
+                                      struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(h->policy_id), CS_VI(h->policy_revision),

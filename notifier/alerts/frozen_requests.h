@@ -4,7 +4,7 @@
 #include "mail/story.h"
 
 /* The blocked requests of one submitter under one revision of a signing policy. */
-struct held {
+struct frozen_requests {
     const char *policy_id;
     int64_t policy_revision;
     const char *submitter_id;
@@ -16,17 +16,19 @@ struct held {
 /* Sets *out to the *n groups of requests that the freeze blocks, allocated in the reader's
  * arena. For a frozen API token the requests must be read one by one, so counting stops in each
  * group after 'enough' files or 1000 requests. */
-enum cs_rc held_read(struct reader *r, const Cs__Config__Freeze *f, size_t enough,
-                     struct held **out, size_t *n, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc frozen_requests_read(struct reader *r, const Cs__Config__Freeze *f, size_t enough,
+                                struct frozen_requests **out, size_t *n,
+                                struct cs_err *err) CS_MUST_CHECK;
 /* Sets *out to true if the group contains files and its requester's preferences allow the mail. */
-enum cs_rc held_is_wanted(struct reader *r, const struct held *h, bool *out,
-                          struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc frozen_requests_should_mail(struct reader *r, const struct frozen_requests *h, bool *out,
+                                       struct cs_err *err) CS_MUST_CHECK;
 /* A caller-allocated list of blocked files with 'n' of 'room' entries in use. */
-struct held_files {
+struct frozen_files {
     struct mail_held *at;
     size_t n;
     size_t room;
 };
 /* Appends the group's files to 'out', oldest first, until it is full. */
-enum cs_rc held_list(struct reader *r, const Cs__Config__Freeze *f, const struct held *h,
-                     struct held_files *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc frozen_requests_list_files(struct reader *r, const Cs__Config__Freeze *f,
+                                      const struct frozen_requests *h, struct frozen_files *out,
+                                      struct cs_err *err) CS_MUST_CHECK;

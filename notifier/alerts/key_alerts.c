@@ -28,7 +28,7 @@ static const char *alert_of(const struct cs_trust *trust, const struct cs_key_re
 
 enum cs_rc key_alerts_queue(struct reader *r, struct cs_err *err)
 {
-    CS_AUTO(cs_trust) trust = cs_live_trust(r->n->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(r->n->live);
     CS_AUTO_KEY_RECORDS records = {0};
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE)};
@@ -44,13 +44,14 @@ enum cs_rc key_alerts_queue(struct reader *r, struct cs_err *err)
         const Cs__Config__Certificate *c = (const Cs__Config__Certificate *)m;
         if (alert_of(trust, &records, c, &why) == NULL)
             continue;
-        const struct subject s = {
+        const struct admin_alert s = {
             .kind = MAIL_KEY_OWNER,
             .organization_id = c->organization_id,
             .about = c->id,
             .what = cs_arena_printf(r->a, "%s %s %" PRId64, c->id, why.code, cs_now_ms() / WEEK_MS),
             .payload = cs_bytes_str("")};
-        CS_TRY(s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : watch_tell(r, &s, err));
+        CS_TRY(s.what == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
+                              : admin_alerts_queue(r, &s, err));
     }
     return CS_OK;
 }
@@ -58,7 +59,7 @@ enum cs_rc key_alerts_queue(struct reader *r, struct cs_err *err)
 enum cs_rc key_alerts_text(struct reader *r, const Cs__Config__Certificate *c, const char **text,
                            struct cs_err *err)
 {
-    CS_AUTO(cs_trust) trust = cs_live_trust(r->n->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(r->n->live);
     CS_AUTO_KEY_RECORDS records = {0};
     struct cs_err why = {0};
     CS_TRY(cs_key_owners_load(r->db, trust, cs_field_bytes(&c->spki_sha256), &records, err));

@@ -21,7 +21,7 @@ unsigned notice_expiry_days(int64_t not_after_ms, int64_t revoked_ms, int64_t no
     return 0;
 }
 
-bool notice_needs_somebody(const char *waiting_code)
+bool notice_needs_intervention(const char *waiting_code)
 {
     return waiting_code[0] != '\0' && strcmp(waiting_code, "keys.rate_limited") != 0;
 }
@@ -40,7 +40,7 @@ static bool has_role(const Cs__Config__User *u, const char *role)
     return false;
 }
 
-bool notice_hears(const Cs__Config__User *u, enum mail_kind kind)
+bool notice_is_recipient(const Cs__Config__User *u, enum mail_kind kind)
 {
     if (has_role(u, CS_GLOBAL_ADMINISTRATOR))
         return true;

@@ -13,11 +13,11 @@ struct document;
 unsigned notice_expiry_days(int64_t not_after_ms, int64_t revoked_ms, int64_t now_ms);
 
 /* Returns true if requests with this waiting code stay blocked until a person intervenes. */
-bool notice_needs_somebody(const char *waiting_code);
+bool notice_needs_intervention(const char *waiting_code);
 
 /* Returns true if the user should get alerts of this kind: an active person (not a CI user) with
  * a relevant administrator role. */
-bool notice_hears(const Cs__Config__User *u, enum mail_kind kind);
+bool notice_is_recipient(const Cs__Config__User *u, enum mail_kind kind);
 
 enum { NOTICE_ROLES = 8 };
 /* The administrator roles that a user gained ('given') and lost ('taken'). */

@@ -86,7 +86,7 @@ static void add_affected_policies(struct document *d, const struct mail_stop *s)
                      cs_arena_printf(d->arena, "and %zu more", s->n_policies - (size_t)LISTED));
 }
 
-void stop_frozen(struct document *d, const struct mail_stop *s, const char *link)
+void freeze_text_frozen(struct document *d, const struct mail_stop *s, const char *link)
 {
     const char *what = clean(d, s->what, 250);
     const char *why = format_reason(d, "frozen", s->by, s->reason);
@@ -110,7 +110,7 @@ void stop_frozen(struct document *d, const struct mail_stop *s, const char *link
                  "");
 }
 
-void stop_thawed(struct document *d, const struct mail_stop *s, const char *link)
+void freeze_text_thawed(struct document *d, const struct mail_stop *s, const char *link)
 {
     const char *why = format_reason(d, "thawed", s->thawed_by, s->thawed_reason);
     d->tone = TONE_GOOD;
@@ -148,7 +148,7 @@ static void add_file(struct document *d, const struct mail_held *f)
                                  clean(d, f->policy, 200), sender, until));
 }
 
-void stop_held(struct document *d, const struct mail_stop *s, const char *link)
+void freeze_text_held(struct document *d, const struct mail_stop *s, const char *link)
 {
     const bool one = s->waiting == 1;
     const char *many = one ? "A file of yours waits"
@@ -176,14 +176,14 @@ void stop_held(struct document *d, const struct mail_stop *s, const char *link)
 
 /* --- Additions to mails about one request ---------------------------------------------------- */
 
-void stop_note(struct document *d, const struct mail_stop *s, const char *what_now)
+void freeze_text_note(struct document *d, const struct mail_stop *s, const char *what_now)
 {
     if (s != NULL)
         document_addf(d, BLOCK_NOTICE, "Signing is stopped (%s). %s",
                       format_reason(d, "frozen", s->by, s->reason), what_now);
 }
 
-void stop_revoked(struct document *d, const char *code, const char *policy)
+void freeze_text_revoked(struct document *d, const char *code, const char *policy)
 {
     if (strcmp(code, "keys.policy_revoked") == 0)
         document_addf(d, BLOCK_PARAGRAPH,
@@ -211,7 +211,7 @@ static bool is_plain(char c)
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
 }
 
-const char *stop_page(struct cs_arena *a, const char *command)
+const char *freeze_page_path(struct cs_arena *a, const char *command)
 {
     char *page = cs_arena_printf(a, "/stop/%s", command);
     for (char *c = page == NULL ? NULL : page + strlen("/stop/"); c != NULL && *c != '\0'; c++) {

@@ -9,22 +9,22 @@ struct document;
 /* Writes the subject, the title and everything after the greeting of the mail that reports a
  * freeze to administrators. 'link' leads to the freeze's page; it is NULL if the recipient
  * cannot sign in. */
-void stop_frozen(struct document *d, const struct mail_stop *s, const char *link);
+void freeze_text_frozen(struct document *d, const struct mail_stop *s, const char *link);
 /* Like freeze_text_frozen(), for the mail that reports a thaw. */
-void stop_thawed(struct document *d, const struct mail_stop *s, const char *link);
+void freeze_text_thawed(struct document *d, const struct mail_stop *s, const char *link);
 /* Like freeze_text_frozen(), for the mail that tells a submitter which files are waiting for a
  * thaw. 'link' leads to the waiting requests. */
-void stop_held(struct document *d, const struct mail_stop *s, const char *link);
+void freeze_text_held(struct document *d, const struct mail_stop *s, const char *link);
 
 /* Adds one line to a mail about a frozen request: who froze signing and why, followed by
  * 'what_now'. Adds nothing if 's' is NULL. */
-void stop_note(struct document *d, const struct mail_stop *s, const char *what_now);
+void freeze_text_note(struct document *d, const struct mail_stop *s, const char *what_now);
 /* If the failure code means that the policy revision or the API token was revoked, adds a
  * paragraph that explains this and what to do. Adds nothing for other codes. The caller must
  * have sanitized 'policy'. */
-void stop_revoked(struct document *d, const char *code, const char *policy);
+void freeze_text_revoked(struct document *d, const char *code, const char *policy);
 
 /* Returns the path of a freeze's page, relative to the public URL. For example, "policy
  * hello/release-signing" becomes "/stop/policy/hello/release-signing". Returns NULL if the arena
  * is full. */
-const char *stop_page(struct cs_arena *a, const char *command);
+const char *freeze_page_path(struct cs_arena *a, const char *command);

@@ -81,8 +81,8 @@ static void ask(struct document *d, const struct words *w)
         document_addf(d, BLOCK_NOTICE, "You stand in for %s, who is away until %s.",
                       document_user(d->arena, &w->o->stands_in_for, ""),
                       section_moment(d->arena, w->o->away_until_ms));
-    stop_note(d, w->s->stop,
-              "Your decision counts all the same, and the file is signed after the thaw.");
+    freeze_text_note(d, w->s->stop,
+                     "Your decision counts all the same, and the file is signed after the thaw.");
     document_add(d, BLOCK_SPACE, "", "");
     document_add(d, BLOCK_LINK, "Look at it and decide", w->o->link);
     document_add(d, BLOCK_CODES, code_text(d->arena, w->o->approve),
@@ -189,8 +189,8 @@ static void decided_at_last(struct document *d, const struct words *w, bool no)
                      : "The request has all the approvals it needs and will be signed now. Links "
                        "and codes of earlier mails no longer work.",
                  "");
-    stop_note(d, no ? NULL : w->s->stop,
-              "The file is signed after the thaw, and nobody has to do anything for it.");
+    freeze_text_note(d, no ? NULL : w->s->stop,
+                     "The file is signed after the thaw, and nobody has to do anything for it.");
 }
 
 /* Where people who can sign in see the rest. */
@@ -237,7 +237,7 @@ static void failed(struct document *d, const struct words *w)
     greet(d, w);
     document_add(d, BLOCK_PARAGRAPH, "The request has ended and nothing was signed.", "");
     if (w->s->failure != NULL)
-        stop_revoked(d, w->s->failure->code, w->policy);
+        freeze_text_revoked(d, w->s->failure->code, w->policy);
     look(d, w, "Look at the request");
     section_failure(d, w->s->failure);
     section_artifact(d, w->s);
@@ -255,7 +255,7 @@ static void expired(struct document *d, const struct words *w)
                  "earlier mails no longer work. If the signature is still needed, the request has "
                  "to be submitted again.",
                  "");
-    stop_note(d, w->s->stop, "Until the thaw nothing new is taken.");
+    freeze_text_note(d, w->s->stop, "Until the thaw nothing new is taken.");
     look(d, w, "Look at the request");
     section_failure(d, w->s->failure);
     section_votes(d, w->s->votes, w->s->n_votes);
@@ -342,19 +342,19 @@ static void stuck(struct document *d, const struct words *w)
 static void frozen(struct document *d, const struct words *w)
 {
     greet(d, w);
-    stop_frozen(d, w->s->stop, w->o->link);
+    freeze_text_frozen(d, w->s->stop, w->o->link);
 }
 
 static void thawed(struct document *d, const struct words *w)
 {
     greet(d, w);
-    stop_thawed(d, w->s->stop, w->o->link);
+    freeze_text_thawed(d, w->s->stop, w->o->link);
 }
 
 static void held(struct document *d, const struct words *w)
 {
     greet(d, w);
-    stop_held(d, w->s->stop, w->o->link);
+    freeze_text_held(d, w->s->stop, w->o->link);
 }
 
 static void quarantined(struct document *d, const struct words *w)

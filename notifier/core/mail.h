@@ -9,7 +9,7 @@
 struct Cs__Evidence__ManifestItem;
 struct Cs__Common__Failure;
 struct Cs__Common__KeyValue;
-struct cs_survey;
+struct cs_summary;
 
 enum mail_kind {
     MAIL_APPROVAL,
@@ -123,7 +123,7 @@ struct mail_story {
     uint64_t size;
     const uint8_t *sha256;                         /* 32 bytes */
     const struct Cs__Evidence__ManifestItem *file; /* what inspection found in it */
-    const struct cs_survey *inside;                /* of an archive, else NULL */
+    const struct cs_summary *inside;               /* of an archive, else NULL */
     struct mail_certificate certificate;
     struct Cs__Common__KeyValue *const *origin;
     size_t n_origin;

@@ -5,12 +5,12 @@
 #include <string.h>
 
 /* Returns true for the mails that ask for a decision, without which a request cannot proceed. */
-static bool asks_for_decision(const struct wish *w)
+static bool asks_for_decision(const struct planned_mail *w)
 {
     return w->kind == MAIL_APPROVAL || w->kind == MAIL_REMINDER;
 }
 
-bool wishes_want(const Cs__Store__Settings *settings, const struct wish *w)
+bool preferences_allow(const Cs__Store__Settings *settings, const struct planned_mail *w)
 {
     if (settings == NULL || w->kind == MAIL_INVITED || w->kind == MAIL_RESET)
         return true;
@@ -24,19 +24,20 @@ bool wishes_want(const Cs__Store__Settings *settings, const struct wish *w)
     return level != CS__STORE__MAILS__MAILS_NONE || (asks_for_decision(w) && w->coded);
 }
 
-bool wishes_away(const Cs__Store__Settings *settings, int64_t now_ms)
+bool preferences_is_absent(const Cs__Store__Settings *settings, int64_t now_ms)
 {
     return settings != NULL && settings->away_from_ms <= now_ms && now_ms < settings->away_until_ms;
 }
 
-bool wishes_covered(const struct wisher *all, size_t n, size_t who, size_t missing, int64_t now_ms)
+bool preferences_has_substitute(const struct approver_settings *all, size_t n, size_t who,
+                                size_t missing, int64_t now_ms)
 {
     size_t here = 0;
     bool stands_in = false;
-    if (!wishes_away(all[who].settings, now_ms))
+    if (!preferences_is_absent(all[who].settings, now_ms))
         return false;
     for (size_t i = 0; i < n; i++) {
-        if (i == who || wishes_away(all[i].settings, now_ms))
+        if (i == who || preferences_is_absent(all[i].settings, now_ms))
             continue;
         here++;
         stands_in = stands_in || strcmp(all[i].user_id, all[who].settings->substitute_id) == 0;

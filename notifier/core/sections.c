@@ -146,8 +146,8 @@ static void item_block(struct document *d, const Cs__Evidence__ManifestItem *ite
  */
 
 /* "272 in bin/, 8 in tools/, 3 others"; each of 'words' takes a number and a name. */
-static const char *counted(struct cs_arena *a, const struct cs_survey_counts *c, const char *before,
-                           const char *none)
+static const char *counted(struct cs_arena *a, const struct cs_summary_counts *c,
+                           const char *before, const char *none)
 {
     const char *text = "";
     for (size_t i = 0; i < c->n && text != NULL; i++) {
@@ -171,26 +171,27 @@ static void odd_one(struct document *d, bool odd, const char *what, const char *
 }
 
 /* On lines of their own: whoever chose the file's name did not write them. */
-static void one_file(struct document *d, const struct cs_survey *s, const struct cs_survey_item *i)
+static void one_file(struct document *d, const struct cs_summary *s,
+                     const struct cs_summary_item *i)
 {
     document_add(d, BLOCK_FACT, i->marks != 0 ? "Look at" : "File",
                  document_clean(d->arena, i->path, 120));
-    if ((i->marks & CS_SURVEY_REPLACED) != 0)
+    if ((i->marks & CS_SUMMARY_REPLACED) != 0)
         document_add(d, BLOCK_FACT, "Why",
                      cs_arena_printf(d->arena, "it loses the signature of %s",
                                      document_clean(d->arena, i->signer, 60)));
-    odd_one(d, (i->marks & CS_SURVEY_COMPANY) != 0, "company", i->company, s->company);
-    odd_one(d, (i->marks & CS_SURVEY_PRODUCT) != 0, "product", i->product, s->product);
+    odd_one(d, (i->marks & CS_SUMMARY_COMPANY) != 0, "company", i->company, s->company);
+    odd_one(d, (i->marks & CS_SUMMARY_PRODUCT) != 0, "product", i->product, s->product);
 }
 
 /* All of a few, else what is odd. */
-static void some_files(struct document *d, const struct cs_survey *s, enum cs_survey_group group,
-                       const struct cs_survey_part *p)
+static void some_files(struct document *d, const struct cs_summary *s, enum cs_summary_group group,
+                       const struct cs_summary_part *p)
 {
-    const struct cs_survey_item *files[FILES_MAX];
-    const struct cs_survey_wish w = {.group = (int)group, .change = -1};
+    const struct cs_summary_item *files[FILES_MAX];
+    const struct cs_summary_query w = {.group = (int)group, .change = -1};
     const size_t named = p->n <= FILES_MAX ? p->n : p->marked;
-    cs_survey_find(s, &w, files, FILES_MAX);
+    cs_summary_find(s, &w, files, FILES_MAX);
     for (size_t i = 0; i < named && i < FILES_MAX; i++)
         one_file(d, s, files[i]);
     if (named > FILES_MAX)
@@ -198,18 +199,18 @@ static void some_files(struct document *d, const struct cs_survey *s, enum cs_su
                      cs_arena_printf(d->arena, "%zu more like these", named - FILES_MAX));
 }
 
-static void one_group(struct document *d, const struct cs_survey *s, enum cs_survey_group group)
+static void one_group(struct document *d, const struct cs_summary *s, enum cs_summary_group group)
 {
     static const char *const words[][2] = {
-        [CS_SURVEY_SIGNED] = {"file gets a signature", "files get a signature"},
-        [CS_SURVEY_VERIFIED] = {"file is signed already, by somebody who is trusted",
-                                "files are signed already, by somebody who is trusted"},
-        [CS_SURVEY_ADDED] = {"signature is added as a file", "signatures are added as files"},
-        [CS_SURVEY_REPACKED] = {"archive in it is packed anew, with what is signed",
-                                "archives in it are packed anew, with what is signed"},
-        [CS_SURVEY_KEPT] = {"file stays as it is", "files stay as they are"}};
-    struct cs_survey_part p;
-    if (cs_survey_part(s, group, d->arena, &p, NULL) != CS_OK) {
+        [CS_SUMMARY_SIGNED] = {"file gets a signature", "files get a signature"},
+        [CS_SUMMARY_VERIFIED] = {"file is signed already, by somebody who is trusted",
+                                 "files are signed already, by somebody who is trusted"},
+        [CS_SUMMARY_ADDED] = {"signature is added as a file", "signatures are added as files"},
+        [CS_SUMMARY_REPACKED] = {"archive in it is packed anew, with what is signed",
+                                 "archives in it are packed anew, with what is signed"},
+        [CS_SUMMARY_KEPT] = {"file stays as it is", "files stay as they are"}};
+    struct cs_summary_part p;
+    if (cs_summary_part(s, group, d->arena, &p, NULL) != CS_OK) {
         d->overflow = true;
         return;
     }
@@ -222,13 +223,13 @@ static void one_group(struct document *d, const struct cs_survey *s, enum cs_sur
         document_add(d, BLOCK_FACT, "Kinds",
                      counted(d->arena, &p.kinds, ".", "without an extension"));
     }
-    if (group == CS_SURVEY_VERIFIED)
+    if (group == CS_SUMMARY_VERIFIED)
         document_add(d, BLOCK_FACT, "Signed by", counted(d->arena, &p.signers, "by ", "by nobody"));
     some_files(d, s, group, &p);
 }
 
 void section_contents(struct document *d, const struct Cs__Evidence__ManifestItem *file,
-                      const struct cs_survey *inside)
+                      const struct cs_summary *inside)
 {
     if (file == NULL)
         return;
@@ -239,8 +240,8 @@ void section_contents(struct document *d, const struct Cs__Evidence__ManifestIte
         return;
     document_addf(d, BLOCK_PARAGRAPH, "It has %zu file%s in it.", inside->n,
                   inside->n == 1 ? "" : "s");
-    for (int g = 0; g < CS_SURVEY_GROUPS; g++)
-        one_group(d, inside, (enum cs_survey_group)g);
+    for (int g = 0; g < CS_SUMMARY_GROUPS; g++)
+        one_group(d, inside, (enum cs_summary_group)g);
     document_add(d, BLOCK_NOTICE,
                  "The page shows every file, and what changed since the last signed release.", "");
 }

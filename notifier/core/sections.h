@@ -8,7 +8,7 @@
 void section_artifact(struct document *d, const struct mail_story *s);
 /* Everything about a file; an archive in groups, whose size does not matter. */
 void section_contents(struct document *d, const struct Cs__Evidence__ManifestItem *file,
-                      const struct cs_survey *inside);
+                      const struct cs_summary *inside);
 void section_certificate(struct document *d, const struct mail_certificate *c);
 void section_origin(struct document *d, struct Cs__Common__KeyValue *const *origin, size_t n,
                     const char *verified_by);

@@ -16,7 +16,7 @@ enum { MAX_LINK = 2048 };
 static enum cs_rc unseal(struct reader *r, const Cs__Commands__AccountLinkIssued *m,
                          const char **out, struct cs_err *err)
 {
-    CS_AUTO(cs_signing_key) own = cs_live_key(r->n->live);
+    CS_AUTO(cs_signing_key) own = cs_reloader_key(r->n->live);
     CS_AUTO_BUF plain = CS_BUF_INIT(MAX_LINK);
     for (size_t i = 0; i < m->n_links; i++) {
         if (strcmp(m->links[i]->key_id, cs_signing_key_id(own)) != 0)
@@ -29,8 +29,8 @@ static enum cs_rc unseal(struct reader *r, const Cs__Commands__AccountLinkIssued
                        "the link was sealed for another key of the notifiers: ask for a new one");
 }
 
-enum cs_rc link_open(struct reader *r, const Cs__Events__AccountLinkToMail *m, const char *user_id,
-                     struct link_to_mail *out, struct cs_err *err)
+enum cs_rc password_link_open(struct reader *r, const Cs__Events__AccountLinkToMail *m,
+                              const char *user_id, struct password_link *out, struct cs_err *err)
 {
     struct cs_event e;
     CS_TRY(cs_open(r->opener, cs_field_bytes(&m->link_envelope), NULL, -1, r->a, &e, err));
@@ -43,7 +43,7 @@ enum cs_rc link_open(struct reader *r, const Cs__Events__AccountLinkToMail *m, c
     if (cs_now_ms() >= issued->expires_at_ms)
         return cs_err_code(err, CS_CONFLICT, "notifier.link", "the link's time is over");
     *out =
-        (struct link_to_mail){.by = story_user(r, issued->by == NULL ? NULL : issued->by->user_id),
-                              .expires_at_ms = issued->expires_at_ms};
+        (struct password_link){.by = story_user(r, issued->by == NULL ? NULL : issued->by->user_id),
+                               .expires_at_ms = issued->expires_at_ms};
     return unseal(r, issued, &out->url, err);
 }

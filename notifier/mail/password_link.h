@@ -6,7 +6,7 @@
 struct Cs__Events__AccountLinkToMail;
 
 /* A decrypted link, allocated in the reader's arena. */
-struct link_to_mail {
+struct password_link {
     const char *url;
     struct mail_user by; /* the user who sent the invitation */
     int64_t expires_at_ms;
@@ -15,6 +15,6 @@ struct link_to_mail {
 /* Verifies and decrypts the link for 'user_id'. Returns CS_DENIED if no gateway signed it or it
  * is for another user. Returns CS_CONFLICT if it has expired or was not encrypted for this
  * notifier's current key. */
-enum cs_rc link_open(struct reader *r, const struct Cs__Events__AccountLinkToMail *m,
-                     const char *user_id, struct link_to_mail *out,
-                     struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc password_link_open(struct reader *r, const struct Cs__Events__AccountLinkToMail *m,
+                              const char *user_id, struct password_link *out,
+                              struct cs_err *err) CS_MUST_CHECK;

@@ -12,8 +12,8 @@
 
 #include <string.h>
 
-enum cs_rc choices_read(struct cs_db *db, const char *user_id, struct cs_arena *a,
-                        const Cs__Store__Settings **out, struct cs_err *err)
+enum cs_rc preferences_read(struct cs_db *db, const char *user_id, struct cs_arena *a,
+                            const Cs__Store__Settings **out, struct cs_err *err)
 {
     struct cs_rows rows;
     ProtobufCMessage *m = NULL;
@@ -36,11 +36,11 @@ static bool is_asked(const Cs__Store__Invitation *inv)
     return inv->open || inv->envelope.len == 0;
 }
 
-static enum cs_rc read_approvers(const struct choices *c, struct wisher **out, size_t *n,
-                                 struct cs_err *err)
+static enum cs_rc read_approvers(const struct approver_lookup *c, struct approver_settings **out,
+                                 size_t *n, struct cs_err *err)
 {
     const Cs__Store__RequestRecord *r = c->r;
-    struct wisher *all = cs_arena_alloc(c->a, (r->n_invitations + 1) * sizeof(*all));
+    struct approver_settings *all = cs_arena_alloc(c->a, (r->n_invitations + 1) * sizeof(*all));
     if (all == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     *n = 0;
@@ -48,7 +48,7 @@ static enum cs_rc read_approvers(const struct choices *c, struct wisher **out, s
         if (!is_asked(r->invitations[i]))
             continue;
         all[*n].user_id = r->invitations[i]->approver_id;
-        CS_TRY(choices_read(c->db, all[*n].user_id, c->a, &all[*n].settings, err));
+        CS_TRY(preferences_read(c->db, all[*n].user_id, c->a, &all[*n].settings, err));
         ++*n;
     }
     *out = all;
@@ -78,7 +78,7 @@ static bool wants_code(const Cs__Store__RequestRecord *r, struct cs_arena *a)
            CS__TRUST__ASSURANCE__ASSURANCE_EMAIL_TOKEN;
 }
 
-static size_t index_of(const struct wisher *all, size_t n, const char *user_id)
+static size_t index_of(const struct approver_settings *all, size_t n, const char *user_id)
 {
     size_t i = 0;
     while (i < n && strcmp(all[i].user_id, user_id) != 0)
@@ -86,41 +86,42 @@ static size_t index_of(const struct wisher *all, size_t n, const char *user_id)
     return i;
 }
 
-enum cs_rc choices_ask(const struct choices *c, enum mail_kind kind, bool *out, struct cs_err *err)
+enum cs_rc preferences_should_mail(const struct approver_lookup *c, enum mail_kind kind, bool *out,
+                                   struct cs_err *err)
 {
-    const struct wish w = {
+    const struct planned_mail w = {
         .kind = kind, .policy_id = c->r->policy_id, .coded = wants_code(c->r, c->a)};
     const Cs__Store__Settings *own = NULL;
     const char *absent = NULL;
     int64_t until_ms = 0;
-    struct wisher *all = NULL;
+    struct approver_settings *all = NULL;
     size_t n = 0;
     *out = true;
-    CS_TRY(choices_read(c->db, c->approver_id, c->a, &own, err));
+    CS_TRY(preferences_read(c->db, c->approver_id, c->a, &own, err));
     if (own == NULL)
         return CS_OK;
     CS_TRY(read_approvers(c, &all, &n, err));
     const size_t who = index_of(all, n, c->approver_id);
-    if (who < n && wishes_covered(all, n, who, approvals_needed(c->r), cs_now_ms())) {
+    if (who < n && preferences_has_substitute(all, n, who, approvals_needed(c->r), cs_now_ms())) {
         *out = false;
         return CS_OK;
     }
-    if (wishes_want(own, &w))
+    if (preferences_allow(own, &w))
         return CS_OK;
-    CS_TRY(choices_absent(c, &absent, &until_ms, err));
+    CS_TRY(preferences_absent_approver(c, &absent, &until_ms, err));
     *out = absent != NULL; /* a substitute is asked regardless of preferences */
     return CS_OK;
 }
 
-enum cs_rc choices_absent(const struct choices *c, const char **out, int64_t *until_ms,
-                          struct cs_err *err)
+enum cs_rc preferences_absent_approver(const struct approver_lookup *c, const char **out,
+                                       int64_t *until_ms, struct cs_err *err)
 {
-    struct wisher *all = NULL;
+    struct approver_settings *all = NULL;
     size_t n = 0;
     *out = NULL;
     CS_TRY(read_approvers(c, &all, &n, err));
     for (size_t i = 0; i < n; i++) {
-        if (!wishes_covered(all, n, i, approvals_needed(c->r), cs_now_ms()) ||
+        if (!preferences_has_substitute(all, n, i, approvals_needed(c->r), cs_now_ms()) ||
             strcmp(all[i].settings->substitute_id, c->approver_id) != 0)
             continue;
         *out = all[i].user_id;

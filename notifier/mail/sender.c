@@ -67,8 +67,8 @@ static enum cs_rc read_floor(const struct sender *s, const struct story *story,
                              struct recipient_evidence *e, struct cs_err *err)
 {
     struct cs_floor floor;
-    cs_live_look_now(s->r.n->live);
-    CS_AUTO(cs_trust) trust = cs_live_trust(s->r.n->live);
+    cs_reloader_poll_now(s->r.n->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(s->r.n->live);
     const Cs__Config__SigningPolicy *p = story->policy;
     CS_TRY(cs_trust_floor(trust, p->organization_id, p->pool,
                           cs_bytes(p->key_spki_sha256.data, p->key_spki_sha256.len), &floor, err));
@@ -209,9 +209,9 @@ static enum cs_rc put_absent(struct sender *s, struct letter *l, const struct de
                              struct cs_err *err)
 {
     const char *absent = NULL;
-    const struct choices c = {
+    const struct approver_lookup c = {
         .db = s->r.db, .a = s->r.a, .r = l->story.r, .approver_id = d->recipient_id};
-    CS_TRY(choices_absent(&c, &absent, &l->order.away_until_ms, err));
+    CS_TRY(preferences_absent_approver(&c, &absent, &l->order.away_until_ms, err));
     if (absent != NULL)
         l->order.stands_in_for = story_user(&s->r, absent);
     return CS_OK;
@@ -229,7 +229,7 @@ static enum cs_rc put_secrets(struct sender *s, struct letter *l, const struct d
     CS_TRY(secrets_derive(s->r.n->secret, created->invitation_id, &l->secrets, err));
     CS_TRY(put_link(s, l, d, l->secrets.view_token, err));
     CS_TRY(put_absent(s, l, d, err));
-    CS_TRY(stop_of_story(&s->r, &l->story, err));
+    CS_TRY(freeze_data_for_approver(&s->r, &l->story, err));
     l->order.approve = l->secrets.approve;
     l->order.deny = l->secrets.deny;
     l->order.again = l->order.again || inv->generation > 1;
@@ -242,7 +242,7 @@ static enum cs_rc put_news_link(struct sender *s, struct letter *l, const struct
     CS_TRY(check_user(s, l, d->recipient_id, err));
     if (d->kind == MAIL_DECIDED ||
         d->kind == MAIL_EXPIRED) /* what they say to do may have to wait */
-        CS_TRY(stop_of_story(&s->r, &l->story, err));
+        CS_TRY(freeze_data_for_approver(&s->r, &l->story, err));
     return put_link(s, l, d, NULL, err);
 }
 
@@ -305,10 +305,10 @@ static enum cs_rc write_invitation(struct sender *s, const struct delivery *d,
                                    struct cs_err *err)
 {
     const Cs__Events__AccountLinkToMail *m = (const Cs__Events__AccountLinkToMail *)asked->message;
-    struct link_to_mail link;
+    struct password_link link;
     CS_TRY(address_letter(s, d, l, err));
     CS_TRY(check_user(s, l, d->recipient_id, err));
-    CS_TRY(link_open(&s->r, m, d->recipient_id, &link, err));
+    CS_TRY(password_link_open(&s->r, m, d->recipient_id, &link, err));
     CS_TRY(cs_strf(l->link, sizeof(l->link), err, "%s", link.url));
     l->order.link = l->link;
     l->story.mail =
@@ -326,7 +326,7 @@ static enum cs_rc write_notice(struct sender *s, const struct delivery *d,
     CS_TRY(address_letter(s, d, l, err));
     CS_TRY(check_user(s, l, d->recipient_id, err));
     if (l->story.mail.stop != NULL)
-        return put_page(s, l, d, stop_page(s->r.a, l->story.mail.stop->command), err);
+        return put_page(s, l, d, freeze_page_path(s->r.a, l->story.mail.stop->command), err);
     return d->kind == MAIL_STUCK ? put_link(s, l, d, NULL, err) : CS_OK;
 }
 
@@ -334,7 +334,7 @@ static enum cs_rc write_notice(struct sender *s, const struct delivery *d,
 static enum cs_rc write_held(struct sender *s, const struct delivery *d,
                              const struct cs_event *asked, struct letter *l, struct cs_err *err)
 {
-    CS_TRY(stop_of_files(&s->r, d, asked, &l->story.mail, err));
+    CS_TRY(freeze_data_for_submitter(&s->r, d, asked, &l->story.mail, err));
     CS_TRY(address_letter(s, d, l, err));
     CS_TRY(check_user(s, l, d->recipient_id, err));
     const struct mail_stop *stop = l->story.mail.stop;
@@ -460,7 +460,7 @@ static enum cs_rc settle(struct sender *s, const struct delivery *d, enum cs_rc 
                 CS_KS("request", d->request_id), CS_KS("kind", mail_kind_name(d->kind)),
                 CS_KS("code", why->code), CS_KS("detail", why->msg));
     cs_metric_add(&notifier_metrics[NOTIFIER_MAILS], CS_LABEL(sent ? "sent" : "not_sent"), 1);
-    bell_ring(&s->r.n->reports);
+    cs_wakeup_signal(&s->r.n->reports);
     return CS_OK;
 }
 
@@ -540,7 +540,7 @@ static enum cs_rc sender_open(struct sender *s, struct notifier *n, struct cs_ar
                                          .name = n->host,
                                          .user = cs_option_text(o, "smtp.user"),
                                          .password = cs_option_text(o, "smtp.password"),
-                                         .tls = cs_link_tls(o, "smtp.", true),
+                                         .tls = cs_connection_tls(o, "smtp.", true),
                                          .require_tls =
                                              cs_option_number(o, "smtp.allow_plain") == 0,
                                          .timeout_ms = 30000};
@@ -595,7 +595,7 @@ static void work(struct sender *s)
         }
         look_at_queue(s);
         if (rc != CS_OK)
-            bell_wait(&n->mails, IDLE_MS);
+            cs_wakeup_wait(&n->mails, IDLE_MS);
     }
 }
 
@@ -605,7 +605,7 @@ void *sender_run(void *arg)
     struct sender s = {.steady_ms = cs_monotonic_ms()};
     struct cs_err err = {0};
     CS_AUTO(cs_arena) lasting = cs_arena_new(1 << 16);
-    if (!notifier_registry(n) || !progress_known(n))
+    if (!notifier_registry(n) || !progress_await_catchup(n))
         return NULL;
     if (sender_open(&s, n, lasting, &err) == CS_OK)
         work(&s);

@@ -162,12 +162,12 @@ const char *story_entity_name(struct reader *r, const char *id, const ProtobufCM
 /* The bytes live as long as what is told of them: in the arena. */
 static enum cs_rc read_manifest(struct reader *r, struct story *s, struct cs_bytes bytes)
 {
-    struct cs_survey *inside = cs_arena_alloc(r->a, sizeof(*inside));
+    struct cs_summary *inside = cs_arena_alloc(r->a, sizeof(*inside));
     if (inside == NULL)
         return cs_err_set(&s->unread, CS_NOMEM, "no room for the manifest");
-    CS_TRY(cs_survey_read(bytes, s->mail.certificate.subject, r->a, inside, &s->unread));
+    CS_TRY(cs_summary_read(bytes, s->mail.certificate.subject, r->a, inside, &s->unread));
     s->mail.inside = inside->n == 0 ? NULL : inside;
-    return cs_survey_open(&inside->file, r->a, &s->mail.file, &s->unread);
+    return cs_summary_open(&inside->file, r->a, &s->mail.file, &s->unread);
 }
 
 static void put_manifest(struct reader *r, struct story *s)

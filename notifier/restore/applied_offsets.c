@@ -31,9 +31,9 @@ static enum cs_rc find_start(struct notifier *n, struct cs_bus_position *p, stru
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(ensure_connection(n, err));
-    CS_TRY(marks_get(n->progress.db, a, MARK_EVENTS, p->partition, &known, err));
+    CS_TRY(offset_rows_get(n->progress.db, a, MARK_EVENTS, p->partition, &known, err));
     CS_TRY(cs_kafka_consumer_committed(n->consumer, p->topic, p->partition, &committed, err));
-    if (!CS_GUARD("notifier-restore") || !marks_lead(known, committed))
+    if (!CS_GUARD("notifier-restore") || !offset_rows_override_group(known, committed))
         return CS_OK;
     CS_TRY(cs_kafka_producer_end(n->producer, p->topic, p->partition, &end, err));
     if (known > end)
@@ -64,7 +64,7 @@ void progress_revoked(void *ctx, const struct cs_bus_position *p, size_t n, bool
     struct notifier *me = ctx;
     (void)p, (void)n;
     if (!lost)
-        progress_tell(me, true);
+        progress_commit(me, true);
     memset(me->progress.applied, 0, sizeof(me->progress.applied)); /* other notifiers take over */
 }
 
@@ -79,7 +79,7 @@ static enum cs_rc save_offsets(struct notifier *n, struct cs_err *err)
     struct progress *p = &n->progress;
     if (p->off)
         return CS_OK;
-    const enum cs_rc rc = marks_put(p->db, MARK_EVENTS, p->applied, NOTIFIER_PARTITIONS, err);
+    const enum cs_rc rc = offset_rows_put(p->db, MARK_EVENTS, p->applied, NOTIFIER_PARTITIONS, err);
     if (rc != CS_DENIED)
         return rc;
     p->off = true;
@@ -98,7 +98,7 @@ static enum cs_rc flush_to_database(struct notifier *n, struct cs_err *err)
 
 /* The database is written first. It can then be ahead of the consumer group, but it is behind
  * only after a restore. */
-void progress_tell(struct notifier *n, bool now)
+void progress_commit(struct notifier *n, bool now)
 {
     struct progress *p = &n->progress;
     const struct cs_bus_consumer *c = cs_kafka_consumer_port(n->consumer);
@@ -140,7 +140,7 @@ enum cs_rc progress_reported(struct notifier *n, struct cs_db *db, struct cs_err
         if (end > p->reported[i])
             news[i] = end;
     }
-    const enum cs_rc rc = marks_put(db, MARK_NOTICES, news, NOTIFIER_PARTITIONS, err);
+    const enum cs_rc rc = offset_rows_put(db, MARK_NOTICES, news, NOTIFIER_PARTITIONS, err);
     if (rc == CS_DENIED)
         return CS_OK; /* save_offsets() logs the outdated grants */
     for (size_t i = 0; rc == CS_OK && i < NOTIFIER_PARTITIONS; i++)

@@ -8,7 +8,7 @@
 /* Blocks until the database contains all delivery reports and the requests are up to date with
  * cs.events. Every thread calls this before it handles a mail; one does the work while the
  * others wait. Returns false if the notifier stops first. */
-bool progress_known(struct notifier *n);
+bool progress_await_catchup(struct notifier *n);
 
 /* --- For the thread that reads cs.events ----------------------------------------------------- */
 
@@ -22,7 +22,7 @@ void progress_revoked(void *ctx, const struct cs_bus_position *p, size_t n, bool
 void progress_applied(struct notifier *n, int partition, int64_t next);
 /* Writes the applied offsets to the database, then commits them to Kafka. Does so at most once
  * per second unless 'now' is set. */
-void progress_tell(struct notifier *n, bool now);
+void progress_commit(struct notifier *n, bool now);
 
 /* --- For the thread that publishes delivery reports ------------------------------------------ */
 

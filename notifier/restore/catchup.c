@@ -35,9 +35,9 @@ static enum cs_rc find_range(struct catchup *c, int partition, struct cs_err *er
     struct cs_kafka_stretch *s = &c->news[partition];
     *s = (struct cs_kafka_stretch){.topic = "cs.notices", .partition = partition};
     CS_TRY(cs_kafka_producer_end(c->n->producer, s->topic, partition, &s->end, err));
-    CS_TRY(marks_get(c->db, c->a, MARK_NOTICES, partition, &known, err));
+    CS_TRY(offset_rows_get(c->db, c->a, MARK_NOTICES, partition, &known, err));
     s->next = known < 0 ? s->end : known;
-    return known < 0 ? marks_begin(c->db, MARK_NOTICES, partition, s->end, err) : CS_OK;
+    return known < 0 ? offset_rows_init(c->db, MARK_NOTICES, partition, s->end, err) : CS_OK;
 }
 
 static enum cs_rc apply_report(void *ctx, const struct cs_record *r, struct cs_err *err)
@@ -66,7 +66,7 @@ static enum cs_rc read_reports(struct catchup *c, struct cs_err *err)
 {
     int64_t ends[NOTIFIER_PARTITIONS] = {0};
     const struct cs_bus_producer *bus = cs_kafka_producer_port(c->n->producer);
-    const struct cs_kafka_options k = cs_link_kafka(c->n->options, "countersign-notifier");
+    const struct cs_kafka_options k = cs_connection_kafka(c->n->options, "countersign-notifier");
     const struct cs_kafka_taker taker = {.take = apply_report, .ctx = c, .stop = &c->n->stop};
     CS_TRY(bus->partitions(bus->self, "cs.notices", &c->partitions, err));
     if (c->partitions > NOTIFIER_PARTITIONS)
@@ -79,7 +79,7 @@ static enum cs_rc read_reports(struct catchup *c, struct cs_err *err)
     if (c->told > 0)
         cs_log_warn("mails.known", CS_KI("mails", c->told),
                     CS_KS("msg", "they were over already, and the database did not know"));
-    const enum cs_rc rc = marks_put(c->db, MARK_NOTICES, ends, (size_t)c->partitions, err);
+    const enum cs_rc rc = offset_rows_put(c->db, MARK_NOTICES, ends, (size_t)c->partitions, err);
     return rc == CS_DENIED ? CS_OK : rc;
 }
 
@@ -91,11 +91,11 @@ static enum cs_rc is_behind(struct catchup *c, int partitions, bool *out, struct
     for (int i = 0; i < partitions && i < NOTIFIER_PARTITIONS; i++) {
         int64_t known = 0;
         int64_t committed = 0;
-        CS_TRY(marks_get(c->db, c->a, MARK_EVENTS, i, &known, err));
+        CS_TRY(offset_rows_get(c->db, c->a, MARK_EVENTS, i, &known, err));
         CS_TRY(cs_kafka_consumer_committed(c->n->consumer, "cs.events", i, &committed, err));
         if (known < 0)
-            CS_TRY(marks_begin(c->db, MARK_EVENTS, i, committed < 0 ? 0 : committed, err));
-        *out = *out || marks_lead(known, committed);
+            CS_TRY(offset_rows_init(c->db, MARK_EVENTS, i, committed < 0 ? 0 : committed, err));
+        *out = *out || offset_rows_override_group(known, committed);
     }
     return CS_OK;
 }
@@ -114,7 +114,7 @@ static enum cs_rc await_schedulers(struct catchup *c, struct cs_err *err)
         int64_t known = 0;
         if (*end == 0)
             CS_TRY(cs_kafka_producer_end(c->n->producer, "cs.events", i, end, err));
-        CS_TRY(marks_get(c->db, c->a, "cs.events", i, &known, err));
+        CS_TRY(offset_rows_get(c->db, c->a, "cs.events", i, &known, err));
         if (*end > 0 && known < *end)
             return cs_err_code(err, CS_RETRY, "notifier.behind",
                                "the database is older than Kafka: mails wait until a scheduler has "
@@ -152,7 +152,7 @@ static enum cs_rc catch_up(struct notifier *n, struct cs_err *err)
     return rc;
 }
 
-bool progress_known(struct notifier *n)
+bool progress_await_catchup(struct notifier *n)
 {
     struct progress *p = &n->progress;
     pthread_mutex_lock(&p->lock);

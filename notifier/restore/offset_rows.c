@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "offset_rows.h"
 
-enum cs_rc marks_get(struct cs_db *db, struct cs_arena *a, const char *name, int partition,
-                     int64_t *out, struct cs_err *err)
+enum cs_rc offset_rows_get(struct cs_db *db, struct cs_arena *a, const char *name, int partition,
+                           int64_t *out, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(name), CS_VI(partition)};
@@ -19,8 +19,8 @@ enum cs_rc marks_get(struct cs_db *db, struct cs_arena *a, const char *name, int
     return CS_OK;
 }
 
-enum cs_rc marks_put(struct cs_db *db, const char *name, const int64_t *next, size_t n,
-                     struct cs_err *err)
+enum cs_rc offset_rows_put(struct cs_db *db, const char *name, const int64_t *next, size_t n,
+                           struct cs_err *err)
 {
     enum cs_rc rc = CS_OK;
     bool any = false;
@@ -45,8 +45,8 @@ enum cs_rc marks_put(struct cs_db *db, const char *name, const int64_t *next, si
     return rc;
 }
 
-enum cs_rc marks_begin(struct cs_db *db, const char *name, int partition, int64_t next,
-                       struct cs_err *err)
+enum cs_rc offset_rows_init(struct cs_db *db, const char *name, int partition, int64_t next,
+                            struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(name), CS_VI(partition), CS_VI(next)};
     const enum cs_rc rc = cs_db_exec(db,

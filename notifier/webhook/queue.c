@@ -41,12 +41,13 @@ enum cs_rc hook_add(struct cs_db *db, const struct hook_delivery *d, int64_t end
                       v, 8, NULL, err);
 }
 
-enum cs_rc hook_turns(struct cs_db *db, struct cs_arena *a, const char *out[HOOK_TURNS], size_t *n,
-                      int64_t *next_ms, struct cs_err *err)
+enum cs_rc hook_due_webhooks(struct cs_db *db, struct cs_arena *a,
+                             const char *out[HOOK_DUE_WEBHOOKS], size_t *n, int64_t *next_ms,
+                             struct cs_err *err)
 {
     struct cs_rows rows;
     const int64_t now = cs_now_ms();
-    const struct cs_value v[] = {CS_VI(HOOK_TURNS)};
+    const struct cs_value v[] = {CS_VI(HOOK_DUE_WEBHOOKS)};
     CS_TRY(cs_db_query(db,
                        "SELECT webhook_id, MIN(due_at_ms) AS first FROM webhook_deliveries WHERE "
                        "state='due' GROUP BY webhook_id ORDER BY first LIMIT ?",
@@ -131,8 +132,8 @@ enum cs_rc hook_claim(struct cs_db *db, const char *webhook_id, size_t most, str
     return rows.rows == 0 ? CS_OK : claim_rows(db, &rows, out, err);
 }
 
-enum cs_rc hook_over(struct cs_db *db, const struct hook_delivery *d, bool sent,
-                     const struct hook_result *r, struct cs_err *err)
+enum cs_rc hook_finish(struct cs_db *db, const struct hook_delivery *d, bool sent,
+                       const struct hook_result *r, struct cs_err *err)
 {
     char detail[DETAIL];
     cs_str_cut(detail, sizeof(detail), r->detail);
@@ -145,7 +146,7 @@ enum cs_rc hook_over(struct cs_db *db, const struct hook_delivery *d, bool sent,
 }
 
 /* Updates the row only if our claim still stands. Another notifier may have taken it over. */
-enum cs_rc hook_again(struct cs_db *db, const struct hook_delivery *d, int64_t due_at_ms,
+enum cs_rc hook_retry(struct cs_db *db, const struct hook_delivery *d, int64_t due_at_ms,
                       const struct hook_result *r, struct cs_err *err)
 {
     char detail[DETAIL];
@@ -177,8 +178,8 @@ enum cs_rc hooks_waiting(struct cs_db *db, struct cs_arena *a, int64_t *n, struc
     return CS_OK;
 }
 
-enum cs_rc hooks_untold(struct cs_db *db, struct cs_arena *a, struct hook_report out[HOOK_REPORTS],
-                        size_t *n, struct cs_err *err)
+enum cs_rc hooks_unreported(struct cs_db *db, struct cs_arena *a,
+                            struct hook_report out[HOOK_REPORTS], size_t *n, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(HOOK_REPORTS)};
@@ -199,7 +200,7 @@ enum cs_rc hooks_untold(struct cs_db *db, struct cs_arena *a, struct hook_report
     return CS_OK;
 }
 
-enum cs_rc hook_told(struct cs_db *db, const struct hook_report *r, struct cs_err *err)
+enum cs_rc hook_mark_reported(struct cs_db *db, const struct hook_report *r, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(r->sent ? "done" : "failed"), CS_VT(r->d.id)};
     return cs_db_exec(db, "UPDATE webhook_deliveries SET state=? WHERE delivery_id=?", v, 2, NULL,
@@ -239,7 +240,7 @@ enum cs_rc hook_reported(struct cs_db *db, const Cs__Notices__DeliveryReported *
 
 /* Rows outlive KEPT_DAYS, so an event that is read again after the purge is too old for
  * hook_add(). */
-enum cs_rc hooks_forget(struct cs_db *db, struct cs_err *err)
+enum cs_rc hooks_purge(struct cs_db *db, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VI(cs_now_ms() - (int64_t)(KEPT_DAYS + 2) * 24 * HOUR_MS),
                                  CS_VI(PURGE_BATCH)};

@@ -33,7 +33,7 @@ struct call_slot {
     char *url; /* owned while it is FLYING; the response may quote it */
     int64_t began_us;
     int64_t at_ms;
-    struct cs_webhook_answer answer;
+    struct cs_webhook_result answer;
 };
 
 struct webhook_sender {
@@ -159,7 +159,7 @@ static void send_delivery(struct webhook_sender *w, const struct receiver *r,
     const enum cs_rc rc = start_call(w, r, s, &err);
     if (rc != CS_OK) {
         s->state = ANSWERED;
-        s->answer = (struct cs_webhook_answer){.rc = rc, .why = err};
+        s->answer = (struct cs_webhook_result){.rc = rc, .why = err};
     }
 }
 
@@ -206,11 +206,11 @@ static int until_next(int64_t next_ms)
 
 static enum cs_rc send_all_due(struct webhook_sender *w, int *wait_ms, struct cs_err *err)
 {
-    const char *turns[HOOK_TURNS];
+    const char *turns[HOOK_DUE_WEBHOOKS];
     size_t n = 0;
     size_t begun = 0;
     int64_t next_ms = 0;
-    CS_TRY(hook_turns(w->db, w->a, turns, &n, &next_ms, err));
+    CS_TRY(hook_due_webhooks(w->db, w->a, turns, &n, &next_ms, err));
     idle_receivers_first(w, turns, n);
     for (size_t i = 0; i < n; i++)
         CS_TRY(send_due(w, turns[i], &begun, err));
@@ -222,7 +222,7 @@ static enum cs_rc send_all_due(struct webhook_sender *w, int *wait_ms, struct cs
 
 /* Writes the start of the response body in a form that is safe to display, or else the error
  * message. */
-static void describe_response(const struct cs_webhook_answer *a, struct cs_buf *out)
+static void describe_response(const struct cs_webhook_result *a, struct cs_buf *out)
 {
     const size_t n = cs_utf8_fit(a->text, a->n, sizeof(a->text));
     if (cs_text_show(out, a->text, n, NULL) != CS_OK || out->len == 0)
@@ -233,25 +233,25 @@ static enum cs_rc store_response(struct webhook_sender *w, const struct call_slo
                                  struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(8192);
-    const struct cs_webhook_answer *a = &s->answer;
+    const struct cs_webhook_result *a = &s->answer;
     const int64_t now = cs_now_ms();
     const bool last = now >= s->d.until_ms || strcmp(a->why.code, "webhook.gone") == 0;
     describe_response(a, &text);
     const struct hook_result r = {
         .at_ms = s->at_ms, .answer = a->status, .detail = cs_buf_cstr(&text)};
     if (a->rc == CS_OK || last) {
-        CS_TRY(hook_over(w->db, &s->d, a->rc == CS_OK, &r, err));
+        CS_TRY(hook_finish(w->db, &s->d, a->rc == CS_OK, &r, err));
         cs_metric_add(&notifier_metrics[NOTIFIER_HOOKS],
                       CS_LABEL(a->rc == CS_OK ? "delivered" : "given_up"), 1);
         cs_log_info(a->rc == CS_OK ? "webhook.sent" : "webhook.given_up",
                     CS_KS("delivery", s->d.id), CS_KS("webhook", s->d.webhook_id),
                     CS_KS("request", s->d.request_id), CS_KI("status", a->status),
                     CS_KS("code", a->why.code));
-        bell_ring(&w->n->reports);
+        cs_wakeup_signal(&w->n->reports);
         return CS_OK;
     }
     const int64_t due = now + hook_pause_ms(s->d.attempts, a->retry_after_ms);
-    CS_TRY(hook_again(w->db, &s->d, due < s->d.until_ms ? due : s->d.until_ms, &r, err));
+    CS_TRY(hook_retry(w->db, &s->d, due < s->d.until_ms ? due : s->d.until_ms, &r, err));
     cs_metric_add(&notifier_metrics[NOTIFIER_HOOKS_AGAIN],
                   CS_LABEL(a->why.code[0] != '\0' ? a->why.code : cs_rc_name(a->rc)), 1);
     cs_log_info("webhook.again", CS_KS("delivery", s->d.id), CS_KS("webhook", s->d.webhook_id),
@@ -274,8 +274,8 @@ static enum cs_rc store_responses(struct webhook_sender *w, struct cs_err *err)
 
 static void collect_responses(struct webhook_sender *w, int wait_ms)
 {
-    struct cs_webhook_answer answer;
-    while (cs_webhooks_take(w->n->webhooks, wait_ms, &answer)) {
+    struct cs_webhook_result answer;
+    while (cs_webhooks_next_result(w->n->webhooks, wait_ms, &answer)) {
         struct call_slot *s = answer.ctx;
         if (CS_GUARD("notifier-webhook-url-redacted"))
             cs_webhook_url_redact(s->url, answer.text, answer.n);
@@ -296,7 +296,7 @@ static void maintain_queue(struct webhook_sender *w)
     if (cs_monotonic_ms() - w->looked_ms < LOOK_MS)
         return;
     w->looked_ms = cs_monotonic_ms();
-    if (hooks_forget(w->db, &err) != CS_OK || hooks_waiting(w->db, w->a, &n, &err) != CS_OK)
+    if (hooks_purge(w->db, &err) != CS_OK || hooks_waiting(w->db, w->a, &n, &err) != CS_OK)
         cs_log_debug("webhooks.later", CS_KERR(&err));
     else
         cs_metric_set(&notifier_metrics[NOTIFIER_HOOKS_WAITING], CS_NO_LABEL, n);
@@ -365,7 +365,7 @@ void *hooks_run(void *arg)
     if (w.opener == NULL || w.a == NULL) {
         cs_err_set(&err, CS_NOMEM, "no memory");
         cs_app_fail(n->app, &err);
-    } else if (notifier_registry(n) && progress_known(n)) {
+    } else if (notifier_registry(n) && progress_await_catchup(n)) {
         run_loop(&w);
         drain(&w);
     }

@@ -128,8 +128,8 @@ enum cs_rc hooks_flush(struct notifier *n, struct cs_db *db, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc hooks_told(struct notifier *n, struct cs_db *db, const struct cs_event *e,
-                      struct cs_err *err)
+enum cs_rc hooks_add_event(struct notifier *n, struct cs_db *db, const struct cs_event *e,
+                           struct cs_err *err)
 {
     const Cs__Events__RequestStateChanged *m = (const Cs__Events__RequestStateChanged *)e->message;
     const char *status = hook_status(m->state);

@@ -4,7 +4,7 @@
 
 #include "base/str.h"
 
-const char *trouble_part(const struct cs_err *err)
+const char *readiness_cause(const struct cs_err *err)
 {
     static const struct {
         const char *code;

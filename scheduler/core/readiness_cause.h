@@ -7,4 +7,4 @@
 /* Returns "mariadb", "clock", "artifacts" (a full disk or an unreadable file in the artifact
  * store), or "scheduler" for any other error. Returns NULL for CS_CONFLICT, because a deadlock
  * or a concurrent change is not a fault. */
-const char *trouble_part(const struct cs_err *err);
+const char *readiness_cause(const struct cs_err *err);

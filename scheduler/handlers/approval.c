@@ -131,7 +131,7 @@ static enum cs_rc emit_inspection(struct batch *b, struct request *q,
     m.key_label = certificate->key_label;
     m.key_spki_sha256 = certificate->spki_sha256;
     m.deadline_ms = q->r->deadline_ms;
-    m.returnable = waits_ready(b);
+    m.returnable = deferred_jobs_enabled(b);
     if (certificate->n_chain > 0 && configuration->reader >= PACKAGES &&
         size_of(s, configuration) + certificate->chain[0].len <= CS_INSPECTION_ROOM)
         m.certificate = certificate->chain[0];

@@ -96,7 +96,7 @@ static enum cs_rc key_is_used(struct batch *b, const struct request *q, bool *ou
     if (q->r->manifest_rules > 0 && CS_GUARD("scheduler-cancel-archive"))
         return CS_OK;
     *out = true;
-    if (!waits_ready(b) || (q->r->answering && CS_GUARD("scheduler-cancel-answering")))
+    if (!deferred_jobs_enabled(b) || (q->r->answering && CS_GUARD("scheduler-cancel-answering")))
         return CS_OK; /* nobody knows: as if it was */
     CS_TRY(store_keys_used(b, err));
     CS_TRY(cs_db_query(b->s->db,
@@ -186,8 +186,8 @@ static enum cs_rc resume_keys(struct batch *b, const struct cs_event *e, int par
     resume.pool = m->pool;
     cs_log_info("keys.resume", CS_KS("pool", m->pool),
                 CS_KS("by", m->principal == NULL ? "" : m->principal->user_id));
-    CS_TRY(waits_retry(b, m->pool, err));
-    CS_TRY(keys_retry(b, m->pool, err));
+    CS_TRY(deferred_jobs_retry(b, m->pool, err));
+    CS_TRY(keygen_jobs_retry(b, m->pool, err));
     return batch_emit_about(b, &about, &resume.base, &h, NULL, err);
 }
 
@@ -228,7 +228,7 @@ enum cs_rc commands_apply(struct batch *b, const struct cs_event *e, int partiti
     if (strcmp(type, "cs.commands.KeysResumeRequested") == 0)
         return resume_keys(b, e, partition, err);
     if (strcmp(type, "cs.commands.KeyRequested") == 0)
-        return keys_asked(b, e, partition, err);
+        return keygen_jobs_requested(b, e, partition, err);
     if (strcmp(type, "cs.commands.AccountLinkIssued") == 0)
         return mail_link(b, e, partition, err);
     return CS_OK;

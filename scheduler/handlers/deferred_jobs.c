@@ -19,7 +19,7 @@ enum { FIRST_MS = 1000, MAX_RESUMED = 200, DUE = 16, TABLE_CHECK_MS = 60000, CLO
 /* The retry time of a group that waits until cs.config lifts its freeze. */
 #define UNTIL_UNFROZEN (INT64_MAX / 2)
 
-bool waits_ready(struct batch *b)
+bool deferred_jobs_enabled(struct batch *b)
 {
     struct sched *s = b->s;
     struct cs_rows rows;
@@ -71,8 +71,8 @@ static enum cs_rc schedule_next_retry(struct batch *b, const struct request *q, 
                       v, 3, NULL, err);
 }
 
-enum cs_rc waits_begin(struct batch *b, struct request *q, const Cs__Common__Failure *why,
-                       struct cs_err *err)
+enum cs_rc deferred_jobs_add(struct batch *b, struct request *q, const Cs__Common__Failure *why,
+                             struct cs_err *err)
 {
     Cs__Store__RequestRecord *r = q->r;
     char *id = cs_arena_alloc(b->a, CS_UUID_TEXT);
@@ -112,7 +112,7 @@ static enum cs_rc leave_group(struct batch *b, struct request *q, struct cs_err 
     return cs_db_exec(b->s->db, "DELETE FROM waiting WHERE request_id=?", v, 1, NULL, err);
 }
 
-enum cs_rc waits_passed(struct batch *b, struct request *q, struct cs_err *err)
+enum cs_rc deferred_jobs_release_group(struct batch *b, struct request *q, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(q->r->waits_for)};
     if (q->r->waits_for[0] == '\0')
@@ -130,7 +130,7 @@ enum cs_rc waits_passed(struct batch *b, struct request *q, struct cs_err *err)
     return leave_group(b, q, err);
 }
 
-enum cs_rc waits_left(struct batch *b, struct request *q, struct cs_err *err)
+enum cs_rc deferred_jobs_remove(struct batch *b, struct request *q, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(q->r->waits_for), CS_VT(q->r->request_id)};
     if (q->r->waits_for[0] == '\0')
@@ -140,20 +140,20 @@ enum cs_rc waits_left(struct batch *b, struct request *q, struct cs_err *err)
     return leave_group(b, q, err);
 }
 
-enum cs_rc waits_forget(struct batch *b, const char *request_id, struct cs_err *err)
+enum cs_rc deferred_jobs_remove_by_id(struct batch *b, const char *request_id, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VT(request_id)};
-    if (!waits_ready(b))
+    if (!deferred_jobs_enabled(b))
         return CS_OK;
     CS_TRY(cs_db_exec(b->s->db, "UPDATE waits SET probe_id='' WHERE probe_id=?", v, 1, NULL, err));
     return cs_db_exec(b->s->db, "DELETE FROM waiting WHERE request_id=?", v, 1, NULL, err);
 }
 
-enum cs_rc waits_retry(struct batch *b, const char *pool, struct cs_err *err)
+enum cs_rc deferred_jobs_retry(struct batch *b, const char *pool, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VI(b->now_ms), pool == NULL ? CS_VNULL : CS_VT(pool),
                                  pool == NULL ? CS_VNULL : CS_VT(pool)};
-    if (!waits_ready(b))
+    if (!deferred_jobs_enabled(b))
         return CS_OK;
     /* This includes groups with a retry in progress, which may have begun before the correction. */
     return cs_db_exec(b->s->db, "UPDATE waits SET retry_at_ms=?, tries=0 WHERE ? IS NULL OR pool=?",
@@ -178,13 +178,13 @@ static enum cs_rc retry_changed_policies(struct batch *b, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc waits_config_changed(struct batch *b, struct cs_err *err)
+enum cs_rc deferred_jobs_config_changed(struct batch *b, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VI(b->now_ms), CS_VI(UNTIL_UNFROZEN)};
-    if (!waits_ready(b))
+    if (!deferred_jobs_enabled(b))
         return CS_OK;
     if (leases_registry_changed(b->s->leases) || !CS_GUARD("scheduler-retry-own-changes"))
-        return waits_retry(b, NULL, err);
+        return deferred_jobs_retry(b, NULL, err);
     CS_TRY(cs_db_exec(b->s->db, "UPDATE waits SET retry_at_ms=? WHERE retry_at_ms=?", v, 2, NULL,
                       err));
     return retry_changed_policies(b, err);
@@ -277,11 +277,11 @@ static enum cs_rc retry_group(struct batch *b, const char *wait_id, struct cs_er
                         : batch_step(b, request_id, send_unless_frozen, err);
 }
 
-enum cs_rc waits_run(struct batch *b, struct cs_err *err)
+enum cs_rc deferred_jobs_run(struct batch *b, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(b->now_ms), CS_VI(DUE)};
-    if (!waits_ready(b))
+    if (!deferred_jobs_enabled(b))
         return CS_OK;
     CS_TRY(resume_released(b, err));
     CS_TRY(cs_db_query(b->s->db,

@@ -10,23 +10,26 @@
 
 /* Returns whether the database has the tables of migration 002_waits.sql. Without them, waiting
  * jobs stay with their signers and keep their queue slots. */
-bool waits_ready(struct batch *b);
+bool deferred_jobs_enabled(struct batch *b);
 /* Adds a request whose job was returned to the group for the reason 'why'. The caller changes
  * the request's state. */
-enum cs_rc waits_begin(struct batch *b, struct request *q, const Cs__Common__Failure *why,
-                       struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc deferred_jobs_add(struct batch *b, struct request *q, const Cs__Common__Failure *why,
+                             struct cs_err *err) CS_MUST_CHECK;
 /* Records that a signer completed the request's job, and releases its group. Under an hourly
  * limit, only the next request of the group is retried. */
-enum cs_rc waits_passed(struct batch *b, struct request *q, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc deferred_jobs_release_group(struct batch *b, struct request *q,
+                                       struct cs_err *err) CS_MUST_CHECK;
 /* Removes a request that ends without a result, for example by cancellation or expiry. If it was
  * being retried, another request of its group takes over. */
-enum cs_rc waits_left(struct batch *b, struct request *q, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc deferred_jobs_remove(struct batch *b, struct request *q,
+                                struct cs_err *err) CS_MUST_CHECK;
 /* Removes a request by its ID, for use when its record cannot be read. */
-enum cs_rc waits_forget(struct batch *b, const char *request_id, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc deferred_jobs_remove_by_id(struct batch *b, const char *request_id,
+                                      struct cs_err *err) CS_MUST_CHECK;
 /* Makes every group of the pool due at once, after a correction. A NULL 'pool' means all pools. */
-enum cs_rc waits_retry(struct batch *b, const char *pool, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc deferred_jobs_retry(struct batch *b, const char *pool, struct cs_err *err) CS_MUST_CHECK;
 /* Handles new records on cs.config. It checks the frozen groups again and retries the groups whose
  * policy has changed. After a change of the trust registry it retries every group. */
-enum cs_rc waits_config_changed(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc deferred_jobs_config_changed(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
 /* Resumes the requests of released groups, and retries one request of each group that is due. */
-enum cs_rc waits_run(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc deferred_jobs_run(struct batch *b, struct cs_err *err) CS_MUST_CHECK;

@@ -28,8 +28,8 @@ static const char *topic_of(struct batch *b, const Cs__Store__RequestRecord *r)
     return cs_arena_printf(b->a, "cs.jobs.%s.%s", r->pool, r->lane);
 }
 
-static enum cs_rc send_job(struct batch *b, struct request *q, const struct carried *evidence,
-                           struct cs_err *err)
+static enum cs_rc send_job(struct batch *b, struct request *q,
+                           const struct inline_evidence *evidence, struct cs_err *err)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Jobs__SigningJob m = CS__JOBS__SIGNING_JOB__INIT;
@@ -53,7 +53,7 @@ static enum cs_rc send_job(struct batch *b, struct request *q, const struct carr
     m.signing_time_ms = r->signing_time_ms;
     m.deadline_ms = r->deadline_ms;
     m.attempt = r->attempt;
-    m.returnable = waits_ready(b);
+    m.returnable = deferred_jobs_enabled(b);
     m.evidence = cs_field_data(evidence->own);
     m.shared_evidence_sha256 = cs_field_data(evidence->shared_sha256);
     if (r->manifest_rules > 0) /* an older signer holds it */
@@ -82,7 +82,7 @@ static bool is_waited_for(const struct request *q)
 enum cs_rc dispatch_one(struct batch *b, struct request *q, struct cs_err *err)
 {
     bool stands = false;
-    struct carried evidence;
+    struct inline_evidence evidence;
     char *cause = cs_arena_alloc(b->a, CS_UUID_TEXT);
     if (cause == NULL || q->r->state != CS__EVENTS__STATE__STATE_QUEUED)
         return cs_err_set(err, CS_CONFLICT, "request %s is not queued", q->r->request_id);
@@ -101,7 +101,7 @@ enum cs_rc dispatch_one(struct batch *b, struct request *q, struct cs_err *err)
 
 enum cs_rc dispatch_repeat(struct batch *b, struct request *q, struct cs_err *err)
 {
-    struct carried evidence;
+    struct inline_evidence evidence;
     char *cause = cs_arena_alloc(b->a, CS_UUID_TEXT);
     if (cause == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -154,8 +154,8 @@ static enum cs_rc take_place(struct batch *b, Cs__Store__RequestRecord *r, struc
             CS_TRY(count_places(b, p, err));
     }
     if (p->free-- > 0)
-        r->job_place = 1 + (unsigned)spread_send(&b->s->spread, r->request_id, p->topic,
-                                                 p->partitions, b->now_ms);
+        r->job_place = 1 + (unsigned)pick_partition_for_job(&b->s->spread, r->request_id, p->topic,
+                                                            p->partitions, b->now_ms);
     return CS_OK;
 }
 
@@ -163,7 +163,7 @@ enum cs_rc dispatch_at_once(struct batch *b, struct request *q, struct cs_err *e
 {
     Cs__Store__RequestRecord *r = q->r;
     if (b->restoring)
-        r->job_place = restore_job_place(b, r->request_id);
+        r->job_place = restore_job_partition(b, r->request_id);
     else if (is_waited_for(q) && evidence_is_ready(b, q))
         CS_TRY(take_place(b, r, err));
     q->begun = r->job_place > 0;
@@ -283,7 +283,8 @@ static enum cs_rc load_waiting(struct batch *b, struct choice *c, struct cs_err 
 /* A store that takes no evidence holds up who is to be signed, and nobody else: false. */
 static bool is_stored(struct batch *b, enum cs_rc rc, const struct cs_err *err)
 {
-    const char *part = rc == CS_RETRY && CS_GUARD("scheduler-store-alone") ? trouble_part(err) : "";
+    const char *part =
+        rc == CS_RETRY && CS_GUARD("scheduler-store-alone") ? readiness_cause(err) : "";
     if (part == NULL || strcmp(part, "artifacts") != 0)
         return true;
     b->s->unsent = *err;

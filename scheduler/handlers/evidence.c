@@ -133,7 +133,7 @@ static enum cs_rc reload_certificate(struct batch *b, Cs__Store__RequestRecord *
     return CS_OK;
 }
 
-enum cs_rc evidence_store(struct batch *b, struct request *q, struct carried *out,
+enum cs_rc evidence_store(struct batch *b, struct request *q, struct inline_evidence *out,
                           struct cs_err *err)
 {
     Cs__Evidence__EvidenceBundle *e = NULL;
@@ -152,11 +152,11 @@ enum cs_rc evidence_store(struct batch *b, struct request *q, struct carried *ou
     }
     CS_TRY(cs_message_pack(&e->base, b->a, &parts[0], err));
     cs_sha256_parts(parts, 2, sha256);
-    *out = (struct carried){.own = {0}};
+    *out = (struct inline_evidence){.own = {0}};
     if (s == NULL)
         CS_TRY(store_bundle(b, sha256, parts[0], err));
     else
-        *out = (struct carried){parts[0], cs_bytes(s->sha256, sizeof(s->sha256))};
+        *out = (struct inline_evidence){parts[0], cs_bytes(s->sha256, sizeof(s->sha256))};
     q->r->evidence_sha256 = cs_field_data(cs_bytes(sha256, CS_SHA256_SIZE));
     return CS_OK;
 }

@@ -12,9 +12,9 @@ static enum cs_rc check_now(struct batch *b, const struct cs_key_access *access,
 {
     struct sched *s = b->s;
     if (s->live != NULL)
-        cs_live_look_now(s->live);
+        cs_reloader_poll_now(s->live);
     CS_AUTO(cs_trust) trust =
-        s->live != NULL ? cs_live_trust(s->live) : cs_trust_ref(s->batch_trust);
+        s->live != NULL ? cs_reloader_trust(s->live) : cs_trust_ref(s->batch_trust);
     return cs_key_owners_check(s->db, trust, access, status, err);
 }
 

@@ -109,7 +109,8 @@ static enum cs_rc send_if_permitted(struct batch *b, const Cs__Commands__KeyRequ
                       v, 3, NULL, err);
 }
 
-enum cs_rc keys_asked(struct batch *b, const struct cs_event *e, int partition, struct cs_err *err)
+enum cs_rc keygen_jobs_requested(struct batch *b, const struct cs_event *e, int partition,
+                                 struct cs_err *err)
 {
     const Cs__Commands__KeyRequested *m = (const Cs__Commands__KeyRequested *)e->message;
     const void *envelope = cs_arena_memdup(b->a, e->envelope.ptr, e->envelope.len);
@@ -151,7 +152,7 @@ enum cs_rc keys_asked(struct batch *b, const struct cs_event *e, int partition, 
 
 /* Only the requested pool may answer. e->pool is the pool that the trust registry lists for the
  * key that signed the event. */
-enum cs_rc keys_made(struct batch *b, const struct cs_event *e, struct cs_err *err)
+enum cs_rc keygen_jobs_completed(struct batch *b, const struct cs_event *e, struct cs_err *err)
 {
     const Cs__Results__KeyMade *m = (const Cs__Results__KeyMade *)e->message;
     const struct cs_value v[] = {CS_VB(e->envelope), CS_VT(m->key_id), CS_VT(e->pool)};
@@ -168,7 +169,7 @@ enum cs_rc keys_made(struct batch *b, const struct cs_event *e, struct cs_err *e
     return CS_OK;
 }
 
-enum cs_rc keys_failed(struct batch *b, const struct cs_event *e, struct cs_err *err)
+enum cs_rc keygen_jobs_failed(struct batch *b, const struct cs_event *e, struct cs_err *err)
 {
     const Cs__Results__KeyFailed *m = (const Cs__Results__KeyFailed *)e->message;
     if (!has_table(b) || m->failure == NULL)
@@ -182,7 +183,7 @@ enum cs_rc keys_failed(struct batch *b, const struct cs_event *e, struct cs_err 
 }
 
 /* The retry delay doubles with each attempt. An event about an earlier attempt is ignored. */
-enum cs_rc keys_deferred(struct batch *b, const struct cs_event *e, struct cs_err *err)
+enum cs_rc keygen_jobs_deferred(struct batch *b, const struct cs_event *e, struct cs_err *err)
 {
     const Cs__Results__JobDeferred *m = (const Cs__Results__JobDeferred *)e->message;
     if (!has_table(b) || m->reason == NULL)
@@ -198,7 +199,7 @@ enum cs_rc keys_deferred(struct batch *b, const struct cs_event *e, struct cs_er
                       v, 9, NULL, err);
 }
 
-enum cs_rc keys_retry(struct batch *b, const char *pool, struct cs_err *err)
+enum cs_rc keygen_jobs_retry(struct batch *b, const char *pool, struct cs_err *err)
 {
     const struct cs_value v[] = {CS_VI(b->now_ms), CS_VT(pool)};
     if (!has_table(b))
@@ -237,7 +238,7 @@ static enum cs_rc send_again(struct batch *b, const struct key_job *k, struct cs
     return send_job(b, k, err);
 }
 
-enum cs_rc keys_run(struct batch *b, struct cs_err *err)
+enum cs_rc keygen_jobs_run(struct batch *b, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(b->now_ms), CS_VI(sched_owned(b->s)), CS_VI(DUE)};

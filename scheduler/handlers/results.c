@@ -37,7 +37,7 @@ static enum cs_rc inspected(struct batch *b, const struct cs_event *e, struct cs
     const void *envelope = cs_arena_memdup(b->a, e->envelope.ptr, e->envelope.len);
     if (envelope == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(waits_passed(b, q, err));
+    CS_TRY(deferred_jobs_release_group(b, q, err));
     q->r->manifest_sha256 = m->manifest_sha256;
     q->r->manifest_rules = m->rules;
     q->r->inspection_envelope = cs_field_data(cs_bytes(envelope, e->envelope.len));
@@ -51,7 +51,7 @@ static enum cs_rc failed(struct batch *b, const char *request_id, const char *jo
     CS_TRY(waiting_for(b, request_id, job_id, state, &q, err));
     if (q == NULL)
         return CS_OK;
-    CS_TRY(waits_passed(b, q, err));
+    CS_TRY(deferred_jobs_release_group(b, q, err));
     if (f != NULL)
         return batch_fail(b, q, f, err);
     return batch_end(b, q, EV_FAIL, "signer.failed", "the signer gave no reason", err);
@@ -64,7 +64,7 @@ static enum cs_rc signing_completed(struct batch *b, const struct cs_event *e, s
     CS_TRY(waiting_for(b, m->request_id, m->job_id, CS__EVENTS__STATE__STATE_SIGNING, &q, err));
     if (q == NULL)
         return CS_OK;
-    CS_TRY(waits_passed(b, q, err));
+    CS_TRY(deferred_jobs_release_group(b, q, err));
     q->r->signed_artifact = m->signed_artifact;
     q->r->signature = m->signature;
     return batch_transition(b, q, EV_SIGNED, err);
@@ -93,7 +93,7 @@ static enum cs_rc given_back(struct batch *b, struct request *q, const Cs__Resul
     const bool signing = q->r->state == CS__EVENTS__STATE__STATE_SIGNING;
     if (signing && m->attempt < q->r->attempt && CS_GUARD("scheduler-job-attempt"))
         return CS_OK;
-    CS_TRY(waits_begin(b, q, m->reason, err));
+    CS_TRY(deferred_jobs_add(b, q, m->reason, err));
     if (!signing)
         CS_TRY(wait_longer(b, q, err));
     return batch_transition(b, q, signing ? EV_RETURN : EV_WAIT, err);
@@ -105,11 +105,11 @@ static enum cs_rc deferred(struct batch *b, const struct cs_event *e, struct cs_
     struct request *q = NULL;
     CS_TRY(batch_request(b, m->request_id, &q, err));
     if (q == NULL)
-        return keys_deferred(b, e, err);
+        return keygen_jobs_deferred(b, e, err);
     if (strcmp(q->r->job_id, m->job_id) != 0 || m->reason == NULL ||
         machine_next(q->r->state, EV_WAIT) == CS__EVENTS__STATE__STATE_UNSPECIFIED)
         return CS_OK;
-    if (m->given_back && waits_ready(b))
+    if (m->given_back && deferred_jobs_enabled(b))
         return given_back(b, q, m, err);
     if (q->r->waits_for[0] != '\0')
         return CS_OK; /* a retry that is delayed at its signer: the request already shows a reason
@@ -123,7 +123,7 @@ static enum cs_rc key_used(struct batch *b, const struct cs_event *e, struct cs_
 {
     struct cs_use use;
     size_t job = SIZE_MAX;
-    if (!waits_ready(b))
+    if (!deferred_jobs_enabled(b))
         return CS_OK;
     for (struct cs_uses at = {0}; cs_uses_next(e->message, &at, &use); job = use.job) {
         if (use.job == job || use.evidence.len > 0) /* a hash is over a moment later */
@@ -161,8 +161,8 @@ enum cs_rc results_apply(struct batch *b, const struct cs_event *e, int partitio
     if (strcmp(type, "cs.results.SigningStarted") == 0)
         return key_used(b, e, err);
     if (strcmp(type, "cs.results.KeyMade") == 0)
-        return keys_made(b, e, err);
+        return keygen_jobs_completed(b, e, err);
     if (strcmp(type, "cs.results.KeyFailed") == 0)
-        return keys_failed(b, e, err);
+        return keygen_jobs_failed(b, e, err);
     return CS_OK; /* SignatureMade and KeyMaking are for the log */
 }

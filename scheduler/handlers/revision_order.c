@@ -34,7 +34,8 @@ static void add_to_cache(struct sched *s, const Cs__Config__SigningPolicy *p)
     memcpy(k->previous, p->previous_sha256.data, sizeof(k->previous));
 }
 
-enum cs_rc succession_check(struct batch *b, const Cs__Config__SigningPolicy *p, struct cs_err *err)
+enum cs_rc revision_order_check(struct batch *b, const Cs__Config__SigningPolicy *p,
+                                struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(p->id), CS_VI((int64_t)p->revision - 1)};
@@ -46,7 +47,7 @@ enum cs_rc succession_check(struct batch *b, const Cs__Config__SigningPolicy *p,
                        b->a, &rows, err));
     if (rows.rows == 0 && p->revision > 1) /* a restored database may lack it; leases still check */
         return CS_OK;
-    if (!cs_succession_follows(p, rows.rows == 0 ? cs_bytes(NULL, 0) : cs_cell(&rows, 0, 0)))
+    if (!cs_revision_order_follows(p, rows.rows == 0 ? cs_bytes(NULL, 0) : cs_cell(&rows, 0, 0)))
         return cs_err_code(err, CS_DENIED, "policy.misplaced",
                            "revision %llu of signing policy '%.100s' follows another one than the "
                            "revision before: let administrators sign it anew",

@@ -6,14 +6,14 @@
 
 enum { MAX_PER_CERTIFICATE = 200 };
 
-enum cs_rc revoked_find(struct batch *b, struct revoked *out, struct cs_err *err)
+enum cs_rc revoked_certificate_list(struct batch *b, struct id_list *out, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE)};
     CS_TRY(cs_db_query(b->s->db,
                        "SELECT body FROM config_revisions WHERE is_head AND kind=? AND NOT deleted",
                        v, 1, b->a, &rows, err));
-    *out = (struct revoked){.ids = cs_arena_alloc(b->a, (rows.rows + 1) * sizeof(*out->ids))};
+    *out = (struct id_list){.ids = cs_arena_alloc(b->a, (rows.rows + 1) * sizeof(*out->ids))};
     if (out->ids == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < rows.rows; i++) {
@@ -31,10 +31,10 @@ enum cs_rc revoked_find(struct batch *b, struct revoked *out, struct cs_err *err
 /* The query searches the encoded policy for the certificate's ID, which no other ID can equal. A
  * request in inspection is checked when the inspection ends, and one that is being signed is
  * left to its signer. */
-enum cs_rc revoked_waiting(struct batch *b, const struct revoked *r, int partition,
-                           struct revoked *out, struct cs_err *err)
+enum cs_rc revoked_certificate_requests(struct batch *b, const struct id_list *r, int partition,
+                                        struct id_list *out, struct cs_err *err)
 {
-    *out = (struct revoked){
+    *out = (struct id_list){
         .ids = cs_arena_alloc(b->a, (r->n * MAX_PER_CERTIFICATE + 1) * sizeof(*out->ids))};
     if (out->ids == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");

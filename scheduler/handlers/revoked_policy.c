@@ -28,7 +28,7 @@ static enum cs_rc check_revokes_older(struct batch *b, const char *policy_id, ui
     const Cs__Config__SigningPolicy *p = (const Cs__Config__SigningPolicy *)at->entity;
     if (at->change->deleted)
         return CS_OK;
-    return p->revokes_older ? succession_check(b, p, err) : CS_NOT_FOUND;
+    return p->revokes_older ? revision_order_check(b, p, err) : CS_NOT_FOUND;
 }
 
 /* Finds a later revision that revokes 'revision'. Sets at->change to NULL if there is none. */
@@ -87,7 +87,7 @@ static enum cs_rc fail_revoked_requests(struct batch *b, const char *policy_id, 
     const struct cs_value v[] = {CS_VT(policy_id), CS_VI(revision), CS_VI(sched_owned(b->s)),
                                  CS_VI(MAX_PER_TICK)};
     CS_TRY(cs_db_query(b->s->db,
-                       waits_ready(b)
+                       deferred_jobs_enabled(b)
                            ? "SELECT request_id, partition_no FROM requests WHERE policy_id=? AND "
                              "policy_revision=? AND ((? >> partition_no) & 1) = 1 AND state IN "
                              "(5,6) AND (state=5 OR key_used_at_ms IS NULL) ORDER BY partition_no "

@@ -30,18 +30,18 @@ struct entity {
 struct organization {
     struct restriction_list list;
     void *entities; /* a tsearch tree */
-    struct reach *reach;
+    struct cs_thaw_scope *reach;
 };
 
-struct standing {
+struct deny_list {
     void *organizations; /* a tsearch tree */
     struct restriction_list *lists;
     char *environment; /* freeze ids derive from it; NULL before the first revision */
 };
 
-struct standing *standing_new(void)
+struct deny_list *deny_list_new(void)
 {
-    return cs_calloc(1, sizeof(struct standing));
+    return cs_calloc(1, sizeof(struct deny_list));
 }
 
 static void free_entity(void *node)
@@ -55,11 +55,11 @@ static void free_organization(void *node)
 {
     struct organization *o = node;
     tdestroy(o->entities, free_entity);
-    reach_free(o->reach);
+    cs_thaw_scope_free(o->reach);
     cs_free(o);
 }
 
-void standing_free(struct standing *s)
+void deny_list_free(struct deny_list *s)
 {
     if (s == NULL)
         return;
@@ -68,9 +68,9 @@ void standing_free(struct standing *s)
     cs_free(s);
 }
 
-void standing_freep(struct standing **s)
+void deny_list_freep(struct deny_list **s)
 {
-    standing_free(*s);
+    deny_list_free(*s);
     *s = NULL;
 }
 
@@ -99,7 +99,7 @@ static int compare_entities(const void *left, const void *right)
     return strcmp(a->id, b->id);
 }
 
-static struct organization *find_organization(const struct standing *s, const char *id)
+static struct organization *find_organization(const struct deny_list *s, const char *id)
 {
     struct organization key = {0};
     cs_str_cut(key.list.organization_id, CS_UUID_TEXT, id);
@@ -108,7 +108,7 @@ static struct organization *find_organization(const struct standing *s, const ch
 }
 
 /* Finds or adds the organization. Returns NULL without memory. */
-static struct organization *add_organization(struct standing *s, const char *id)
+static struct organization *add_organization(struct deny_list *s, const char *id)
 {
     struct organization *o = find_organization(s, id);
     if (o != NULL)
@@ -223,7 +223,7 @@ static enum cs_rc apply_policy(struct organization *o, const struct cs_trust *tr
     if (p == NULL)
         return nomem(err);
     if (!m->deleted)
-        CS_TRY(reach_add(&o->reach, trust, m, b, err));
+        CS_TRY(cs_thaw_scope_add(&o->reach, trust, m, b, err));
     if (m->revision <= p->revision)
         return CS_OK;
     const bool misplaced = !m->deleted && is_misplaced(p, m, b);
@@ -267,7 +267,7 @@ static enum cs_rc apply_freeze(struct organization *o, const struct cs_trust *tr
         return nomem(err);
     if (m->revision <= e->revision)
         return CS_OK;
-    const enum cs_rc rc = cs_freeze_judge(trust, o->reach, m, b, e->link != NULL, err);
+    const enum cs_rc rc = cs_freeze_validate(trust, o->reach, m, b, e->link != NULL, err);
     if (rc != CS_OK)
         return rc == CS_EXISTS ? CS_OK : rc;
     deactivate(o, e); /* its size changes with its texts */
@@ -296,8 +296,8 @@ static const ProtobufCMessageDescriptor *descriptor_of(Cs__Config__EntityKind ki
     }
 }
 
-enum cs_rc standing_apply(struct standing *s, const struct cs_trust *trust,
-                          const Cs__Config__ConfigChanged *m, struct cs_err *err)
+enum cs_rc deny_list_apply(struct deny_list *s, const struct cs_trust *trust,
+                           const Cs__Config__ConfigChanged *m, struct cs_err *err)
 {
     ProtobufCMessage *body = NULL;
     const ProtobufCMessageDescriptor *d = descriptor_of(m->kind);
@@ -322,7 +322,7 @@ enum cs_rc standing_apply(struct standing *s, const struct cs_trust *trust,
 
 /* --- lookups ---------------------------------------------------------------------------------- */
 
-const struct restriction_list *standing_lists(const struct standing *s)
+const struct restriction_list *deny_list_organizations(const struct deny_list *s)
 {
     return s->lists;
 }
@@ -345,7 +345,7 @@ static const struct restriction *find_revocation(const struct organization *o,
         find_entity(o, RESTRICTION_MISPLACED, scope->policy_id, scope->policy_revision));
 }
 
-const struct restriction *standing_find(const struct standing *s, const struct cs_scope *scope)
+const struct restriction *deny_list_find(const struct deny_list *s, const struct cs_scope *scope)
 {
     const struct organization *o = find_organization(s, scope->organization_id);
     if (o == NULL || o->list.count == 0)

@@ -7,7 +7,7 @@
 
 #include "proto/config.pb-c.h"
 
-struct standing;
+struct deny_list;
 
 enum restriction_kind {
     RESTRICTION_FREEZE,
@@ -44,11 +44,11 @@ struct restriction_list {
 };
 
 /* Returns an empty deny list, or NULL if memory runs out. */
-struct standing *standing_new(void);
+struct deny_list *deny_list_new(void);
 /* Frees the deny list, which may be NULL. */
-void standing_free(struct standing *s);
+void deny_list_free(struct deny_list *s);
 /* Frees *s and sets it to NULL, for use as a cleanup function. */
-void standing_freep(struct standing **s);
+void deny_list_freep(struct deny_list **s);
 
 /* Applies one revision from cs.config. Older and repeated revisions change nothing.
  *
@@ -56,13 +56,13 @@ void standing_freep(struct standing **s);
  * administrators' signatures; the freeze then stays. Returns CS_DENIED "policy.misplaced" for a
  * policy revision that does not follow its predecessor, and denies that revision. Returns
  * CS_INVALID "freeze.malformed" or "message.malformed" if the body is unreadable. */
-enum cs_rc standing_apply(struct standing *s, const struct cs_trust *trust,
-                          const Cs__Config__ConfigChanged *m, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc deny_list_apply(struct deny_list *s, const struct cs_trust *trust,
+                           const Cs__Config__ConfigChanged *m, struct cs_err *err) CS_MUST_CHECK;
 
 /* Returns the first of the organizations' lists, or NULL. The lists are valid until the next
  * deny_list_apply. */
-const struct restriction_list *standing_lists(const struct standing *s);
+const struct restriction_list *deny_list_organizations(const struct deny_list *s);
 
 /* Returns a restriction that covers the scope, or NULL if signing is allowed. A revocation takes
  * precedence over a freeze. The result is valid until the next deny_list_apply. */
-const struct restriction *standing_find(const struct standing *s, const struct cs_scope *scope);
+const struct restriction *deny_list_find(const struct deny_list *s, const struct cs_scope *scope);

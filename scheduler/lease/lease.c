@@ -48,7 +48,7 @@ bool leases_is_frozen(struct leases *l, const struct cs_scope *scope)
     if (l == NULL)
         return false;
     pthread_mutex_lock(&l->standing_lock);
-    const struct restriction *r = standing_find(l->issuer.standing, scope);
+    const struct restriction *r = deny_list_find(l->issuer.standing, scope);
     const bool frozen = r != NULL && r->kind == RESTRICTION_FREEZE;
     pthread_mutex_unlock(&l->standing_lock);
     return frozen;
@@ -71,8 +71,8 @@ static void apply_record(struct leases *l, const struct cs_record *r)
                 : cs_open(l->opener, r->value, r->topic, r->partition, l->issuer.arena, &e, &err);
     if (rc == CS_OK && !padding && strcmp(e.type->name, "cs.config.ConfigChanged") == 0) {
         pthread_mutex_lock(&l->standing_lock);
-        rc = standing_apply(l->issuer.standing, l->trust,
-                            (const Cs__Config__ConfigChanged *)e.message, &err);
+        rc = deny_list_apply(l->issuer.standing, l->trust,
+                             (const Cs__Config__ConfigChanged *)e.message, &err);
         pthread_mutex_unlock(&l->standing_lock);
     }
     if (rc != CS_OK)
@@ -99,11 +99,11 @@ static void log_failure(struct leases *l, const struct cs_err *err)
  * administrator who was added a moment ago. */
 static void refresh_trust(struct leases *l)
 {
-    cs_live_look_now(l->s->live);
+    cs_reloader_poll_now(l->s->live);
     cs_trust_free(l->trust);
     cs_signing_key_free(l->key);
-    l->trust = cs_live_trust(l->s->live);
-    l->issuer.key = l->key = cs_live_key(l->s->live);
+    l->trust = cs_reloader_trust(l->s->live);
+    l->issuer.key = l->key = cs_reloader_key(l->s->live);
     l->issuer.registry_version = cs_trust_least(l->trust);
 }
 
@@ -114,20 +114,20 @@ static void rebuild_after_registry_change(struct leases *l)
 {
     struct cs_err err = {0};
     const struct cs_bus_consumer *c = l->issuer.in;
-    const unsigned now = cs_live_generation(l->s->live);
+    const unsigned now = cs_reloader_generation(l->s->live);
     int64_t low = 0;
     int64_t high = 0;
     if (now == l->judged || !CS_GUARD("scheduler-judges-again"))
         return;
-    struct standing *fresh = standing_new();
+    struct deny_list *fresh = deny_list_new();
     if (fresh == NULL || c->watermarks(c->self, "cs.config", 0, &low, &high, &err) != CS_OK ||
         c->seek(c->self, "cs.config", 0, low, &err) != CS_OK) {
         log_failure(l, &err);
-        standing_free(fresh);
+        deny_list_free(fresh);
         return;
     }
     pthread_mutex_lock(&l->standing_lock);
-    standing_free(l->issuer.standing);
+    deny_list_free(l->issuer.standing);
     l->issuer.standing = fresh;
     pthread_mutex_unlock(&l->standing_lock);
     atomic_store(&l->registry_changed, true);
@@ -190,7 +190,7 @@ static enum cs_rc open_all(struct leases *l, struct cs_err *err)
 {
     const struct cs_options *o = l->s->options;
     const struct cs_bus_position p = {.topic = "cs.config", .start = CS_BUS_BEGINNING};
-    const struct cs_kafka_options k = cs_link_kafka(o, "countersign-scheduler-leases");
+    const struct cs_kafka_options k = cs_connection_kafka(o, "countersign-scheduler-leases");
     if (l->issuer.db == NULL)
         CS_TRY(sched_open_database(l->s, &l->issuer.db, err));
     if (l->consumer == NULL)
@@ -223,11 +223,11 @@ enum cs_rc leases_start(struct sched *s, struct leases **out, struct cs_err *err
     atomic_store(&l->registry_changed, true);
     l->s = s;
     l->issuer.s = s;
-    l->issuer.environment = cs_live_environment(s->live);
-    l->judged = cs_live_generation(s->live);
+    l->issuer.environment = cs_reloader_environment(s->live);
+    l->judged = cs_reloader_generation(s->live);
     l->opener = cs_opener_follow(s->live);
     l->issuer.arena = cs_arena_new(ARENA);
-    l->issuer.standing = standing_new();
+    l->issuer.standing = deny_list_new();
     if (l->opener == NULL || l->issuer.arena == NULL || l->issuer.standing == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (pthread_create(&l->thread, NULL, lease_thread, l) != 0)
@@ -249,7 +249,7 @@ void leases_stop(struct leases *l)
     cs_trust_free(l->trust);
     cs_signing_key_free(l->key);
     cs_arena_free(l->issuer.arena);
-    standing_free(l->issuer.standing);
+    deny_list_free(l->issuer.standing);
     lease_contents_done(&l->issuer.contents);
     pthread_mutex_destroy(&l->standing_lock);
     cs_free(l);

@@ -138,17 +138,17 @@ static int compare_sizes(const void *left, const void *right)
     return strcmp(a->organization_id, b->organization_id);
 }
 
-static enum cs_rc select_lists(const struct standing *s, struct cs_arena *a, struct selection *out,
+static enum cs_rc select_lists(const struct deny_list *s, struct cs_arena *a, struct selection *out,
                                struct cs_err *err)
 {
     size_t n = 0;
     size_t bytes = 0;
-    for (const struct restriction_list *l = standing_lists(s); l != NULL; l = l->next)
+    for (const struct restriction_list *l = deny_list_organizations(s); l != NULL; l = l->next)
         n++;
     *out = (struct selection){.lists = cs_arena_alloc(a, (n + 1) * sizeof(*out->lists))};
     if (out->lists == NULL)
         return nomem(err);
-    for (const struct restriction_list *l = standing_lists(s); l != NULL; l = l->next) {
+    for (const struct restriction_list *l = deny_list_organizations(s); l != NULL; l = l->next) {
         if (l->count > 0)
             out->lists[out->n++] = l;
     }
@@ -268,7 +268,7 @@ static void set_status(const struct restriction *r, Cs__Leases__ScopeStatus *out
 
 /* Leaving a scope out is always safe, because keyd then holds its jobs. An allowed scope stays in
  * the lease while there is room, so that its next request does not wait. */
-static enum cs_rc fill_scopes(struct lease_contents *c, const struct standing *s,
+static enum cs_rc fill_scopes(struct lease_contents *c, const struct deny_list *s,
                               struct cs_arena *a, Cs__Leases__Lease *out, struct cs_err *err)
 {
     size_t bytes = 0;
@@ -281,7 +281,7 @@ static enum cs_rc fill_scopes(struct lease_contents *c, const struct standing *s
         const struct recent_scope *recent = &c->scopes[i];
         if (!lease_contents_needs_scopes(c, recent->scope.organization_id))
             continue;
-        const struct restriction *r = standing_find(s, &recent->scope);
+        const struct restriction *r = deny_list_find(s, &recent->scope);
         if (r != NULL && c->round - recent->round > STOPPED_ROUNDS)
             continue;
         cs__leases__scope_status__init(&all[i]);
@@ -296,7 +296,7 @@ static enum cs_rc fill_scopes(struct lease_contents *c, const struct standing *s
     return CS_OK;
 }
 
-enum cs_rc lease_contents_fill(struct lease_contents *c, const struct standing *s,
+enum cs_rc lease_contents_fill(struct lease_contents *c, const struct deny_list *s,
                                struct cs_arena *a, Cs__Leases__Lease *out, struct cs_err *err)
 {
     struct selection chosen;

@@ -41,6 +41,6 @@ enum cs_rc lease_contents_add_scope(struct lease_contents *c, const struct cs_sc
 
 /* Fills the freezes, revoked tokens, revoked policies and scopes of the lease. The results live
  * in the arena or are borrowed until the next deny_list_apply. Fails only with CS_NOMEM. */
-enum cs_rc lease_contents_fill(struct lease_contents *c, const struct standing *s,
+enum cs_rc lease_contents_fill(struct lease_contents *c, const struct deny_list *s,
                                struct cs_arena *a, Cs__Leases__Lease *out,
                                struct cs_err *err) CS_MUST_CHECK;

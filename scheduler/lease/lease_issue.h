@@ -13,7 +13,7 @@ struct lease_issuer {
     const struct sched *s;
     struct cs_db *db;
     const struct cs_bus_consumer *in; /* of cs.config */
-    struct standing *standing;
+    struct deny_list *standing;
     struct cs_arena *arena;
     const char *environment;
     const struct cs_signing_key *key; /* the scheduler's current service key */

@@ -48,7 +48,7 @@ static enum cs_rc check_revision_stored(void *ctx, const struct cs_record *r, st
                        "back when it starts; does one run?");
 }
 
-enum cs_rc behind_configuration(struct sched *s, struct cs_err *err)
+enum cs_rc config_lag_check(struct sched *s, struct cs_err *err)
 {
     struct cs_kafka_stretch all = {.topic = "cs.config"};
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);

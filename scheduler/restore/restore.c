@@ -63,7 +63,7 @@ struct restore {
     bool unmarked; /* an older version did not record the database's offset in cs.events */
     bool restored; /* Kafka has events that the database did not know, or the jobs were lost */
     bool placed;   /* 'restored' is recorded in the database, for a scheduler that takes over */
-    struct settling settling;
+    struct restore_finish settling;
 };
 
 static void input_free(struct input *in)
@@ -89,7 +89,7 @@ static void restore_done(struct restore *r)
     cs_kafka_consumer_close(r->inputs.consumer);
     cs_arena_free(r->scratch);
     cs_arena_free(r->group_arena);
-    settle_done(&r->settling);
+    restore_finish_done(&r->settling);
 }
 
 /* Sets *out to the database's next offset for the partition, or to -1 if it has none. */
@@ -292,7 +292,7 @@ const Cs__Events__RequestStateChanged *restore_published(const struct batch *b,
     return newest;
 }
 
-unsigned restore_job_place(const struct batch *b, const char *request_id)
+unsigned restore_job_partition(const struct batch *b, const char *request_id)
 {
     for (const struct recorded *e = b->recorded; e != NULL; e = e->next) {
         const Cs__Events__RequestAuthorized *m =
@@ -406,7 +406,7 @@ static enum cs_rc adopt_published_state(struct batch *b, const Cs__Events__Reque
     q->finished = machine_final(m->state);
     q->r->finished_at_ms = 0;
     if (q->finished) {
-        CS_TRY(waits_left(b, q, err));
+        CS_TRY(deferred_jobs_remove(b, q, err));
         q->r->finished_at_ms = b->now_ms;
         memcpy(q->final_event_id, m->header->event_id, sizeof(q->final_event_id));
     }
@@ -536,7 +536,7 @@ static enum cs_rc handle_event(struct restore *r, size_t topic, const struct cs_
     if (r->group != NULL &&
         strcmp(r->group->event.header->cause_event_id, e.header->cause_event_id) != 0)
         CS_TRY(end_group(r, false, err));
-    if (settle_seen(&r->settling, event_id))
+    if (restore_finish_mark_sent(&r->settling, event_id))
         return CS_OK; /* it is in the outbox, so the database has applied its cause */
     struct recorded *entry = cs_arena_alloc(r->group_arena, sizeof(*entry));
     const void *copy = cs_arena_memdup(r->group_arena, record->value.ptr, record->value.len);
@@ -594,7 +594,7 @@ static enum cs_rc collect_answers(struct restore *r, struct cs_err *err)
     for (size_t i = 0; i < BUCKETS; i++) {
         for (const struct input *in = r->buckets[i]; in != NULL; in = in->next) {
             if (in->job_id[0] != '\0')
-                CS_TRY(settle_answered(&r->settling, in->job_id, err));
+                CS_TRY(restore_finish_mark_answered(&r->settling, in->job_id, err));
         }
     }
     return CS_OK;
@@ -622,8 +622,8 @@ static enum cs_rc catch_up(struct restore *r, struct cs_err *err)
     r->placed = r->restored;
     if (is_at_end(&r->events) && !r->restored)
         return r->unmarked ? save_end(r, err) : CS_OK;
-    CS_TRY(behind_configuration(r->s, err));
-    CS_TRY(settle_begin(&r->settling, r->s, r->partition, err));
+    CS_TRY(config_lag_check(r->s, err));
+    CS_TRY(restore_finish_begin(&r->settling, r->s, r->partition, err));
     CS_TRY(begin_reading(r, &r->inputs, input_topics, INPUTS, err));
     while (!is_at_end(&r->events))
         CS_TRY(read_some(r, &r->events, handle_event, err));
@@ -638,7 +638,7 @@ static enum cs_rc catch_up(struct restore *r, struct cs_err *err)
         cs_log_warn("restore.caught_up", CS_KI("partition", r->partition),
                     CS_KI("applied", (int64_t)r->applied),
                     CS_KS("msg", "the database was behind Kafka: was a backup restored?"));
-    CS_TRY(settle_run(&r->settling, r->restored, err));
+    CS_TRY(restore_finish_run(&r->settling, r->restored, err));
     return save_end(r, err);
 }
 

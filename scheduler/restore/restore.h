@@ -17,14 +17,14 @@ const struct Cs__Events__RequestStateChanged *restore_published(const struct bat
                                                                 const char *request_id);
 /* Returns 1 + the job partition in the request's published RequestAuthorized event. Returns 0 if
  * there is no such event, or if the request was queued instead of dispatched. */
-unsigned restore_job_place(const struct batch *b, const char *request_id);
+unsigned restore_job_partition(const struct batch *b, const char *request_id);
 /* Returns the policy's revision in the published authorization bodies, or 0 if they name none. */
 uint64_t restore_policy_revision(struct batch *b, const char *policy_id);
 
 /* Returns CS_RETRY "restore.configuration" while the database lacks a revision of a signing
  * policy, certificate or artifact configuration that is on cs.config. A gateway copies those
  * back. Defined in config_lag.c. */
-enum cs_rc behind_configuration(struct sched *s, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc config_lag_check(struct sched *s, struct cs_err *err) CS_MUST_CHECK;
 
 /* Applies one record in the batch, as normal processing does. Defined in apply.c. */
 enum cs_rc apply_event(struct batch *b, const struct cs_record *r,

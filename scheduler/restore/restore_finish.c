@@ -26,8 +26,8 @@ static const char *job_of(const struct cs_event *e)
     return "";
 }
 
-static void read_row(const struct settling *st, const struct cs_rows *rows, size_t i,
-                     struct cs_arena *a, struct unsent *out)
+static void read_row(const struct restore_finish *st, const struct cs_rows *rows, size_t i,
+                     struct cs_arena *a, struct outbox_row *out)
 {
     struct cs_event e;
     out->id = cs_cell_int(rows, i, 0);
@@ -42,13 +42,14 @@ static void read_row(const struct settling *st, const struct cs_rows *rows, size
         memcpy(out->job_id, job_of(&e), sizeof(out->job_id));
 }
 
-enum cs_rc settle_begin(struct settling *st, struct sched *s, int partition, struct cs_err *err)
+enum cs_rc restore_finish_begin(struct restore_finish *st, struct sched *s, int partition,
+                                struct cs_err *err)
 {
     CS_AUTO(cs_arena) all = cs_arena_new(ARENA);
     CS_AUTO(cs_arena) one = cs_arena_new(RECORD);
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(partition)};
-    *st = (struct settling){.s = s, .partition = partition};
+    *st = (struct restore_finish){.s = s, .partition = partition};
     if (all == NULL || one == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(cs_db_query(s->db,
@@ -64,14 +65,14 @@ enum cs_rc settle_begin(struct settling *st, struct sched *s, int partition, str
     return CS_OK;
 }
 
-void settle_done(struct settling *st)
+void restore_finish_done(struct restore_finish *st)
 {
     cs_free(st->unsent);
     cs_free(st->answered);
-    *st = (struct settling){0};
+    *st = (struct restore_finish){0};
 }
 
-bool settle_seen(struct settling *st, const char *event_id)
+bool restore_finish_mark_sent(struct restore_finish *st, const char *event_id)
 {
     for (size_t i = 0; i < st->n_unsent; i++) {
         if (strcmp(st->unsent[i].event_id, event_id) == 0) {
@@ -82,7 +83,8 @@ bool settle_seen(struct settling *st, const char *event_id)
     return false;
 }
 
-enum cs_rc settle_answered(struct settling *st, const char *job_id, struct cs_err *err)
+enum cs_rc restore_finish_mark_answered(struct restore_finish *st, const char *job_id,
+                                        struct cs_err *err)
 {
     if (st->n_answered == st->room) {
         const size_t room = st->room == 0 ? 64 : 2 * st->room;
@@ -99,7 +101,7 @@ enum cs_rc settle_answered(struct settling *st, const char *job_id, struct cs_er
     return CS_OK;
 }
 
-static bool is_answered(const struct settling *st, const char *job_id)
+static bool is_answered(const struct restore_finish *st, const char *job_id)
 {
     size_t i = 0;
     while (i < st->n_answered && strcmp(st->answered[i], job_id) != 0)
@@ -107,7 +109,7 @@ static bool is_answered(const struct settling *st, const char *job_id)
     return i < st->n_answered && CS_GUARD("scheduler-restore-answered");
 }
 
-static const struct unsent *find_job(const struct settling *st, const char *job_id)
+static const struct outbox_row *find_job(const struct restore_finish *st, const char *job_id)
 {
     for (size_t i = 0; i < st->n_unsent; i++) {
         if (job_id[0] != '\0' && strcmp(st->unsent[i].job_id, job_id) == 0)
@@ -160,7 +162,7 @@ static enum cs_rc fail_lost_request(struct batch *b, struct request *q, struct c
 
 /* A job that is still in the outbox is sent from there. A returned job is retried by
  * deferred_jobs.c. */
-static enum cs_rc repeat_job(const struct settling *st, struct batch *b, struct request *q,
+static enum cs_rc repeat_job(const struct restore_finish *st, struct batch *b, struct request *q,
                              struct cs_err *err)
 {
     if (find_job(st, q->r->job_id) != NULL)
@@ -173,7 +175,7 @@ static enum cs_rc repeat_job(const struct settling *st, struct batch *b, struct 
                                               : approval_again(b, q, err);
 }
 
-static enum cs_rc recover_request(const struct settling *st, struct batch *b,
+static enum cs_rc recover_request(const struct restore_finish *st, struct batch *b,
                                   const char *request_id, struct cs_err *err)
 {
     struct request *q = NULL;
@@ -189,7 +191,7 @@ static enum cs_rc recover_request(const struct settling *st, struct batch *b,
 }
 
 /* Each request has its own transaction. One whose job cannot be resent expires at its deadline. */
-static enum cs_rc recover_requests(struct settling *st, struct cs_err *err)
+static enum cs_rc recover_requests(struct restore_finish *st, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     struct cs_rows rows;
@@ -217,8 +219,8 @@ static enum cs_rc recover_requests(struct settling *st, struct cs_err *err)
 }
 
 /* Sets *out to whether the request still waits for exactly this job. */
-static enum cs_rc is_wanted(const struct settling *st, struct batch *b, const struct unsent *u,
-                            bool *out, struct cs_err *err)
+static enum cs_rc is_wanted(const struct restore_finish *st, struct batch *b,
+                            const struct outbox_row *u, bool *out, struct cs_err *err)
 {
     struct request *q = NULL;
     CS_TRY(batch_request(b, u->request_id, &q, err));
@@ -228,12 +230,13 @@ static enum cs_rc is_wanted(const struct settling *st, struct batch *b, const st
     return CS_OK;
 }
 
-static enum cs_rc drop_rows(struct settling *st, struct batch *b, bool restored, struct cs_err *err)
+static enum cs_rc drop_rows(struct restore_finish *st, struct batch *b, bool restored,
+                            struct cs_err *err)
 {
     int64_t dropped = 0;
     CS_TRY(store_check_owner(b, st->partition, err));
     for (size_t i = 0; i < st->n_unsent; i++) {
-        struct unsent *u = &st->unsent[i];
+        struct outbox_row *u = &st->unsent[i];
         const struct cs_value v[] = {CS_VI(u->id)};
         bool wanted = true;
         if (restored && u->job_id[0] != '\0')
@@ -250,7 +253,7 @@ static enum cs_rc drop_rows(struct settling *st, struct batch *b, bool restored,
     return CS_OK;
 }
 
-enum cs_rc settle_run(struct settling *st, bool restored, struct cs_err *err)
+enum cs_rc restore_finish_run(struct restore_finish *st, bool restored, struct cs_err *err)
 {
     struct batch b;
     batch_begin(&b, st->s);

@@ -6,7 +6,7 @@
 #include "scheduler.h"
 
 /* An outbox row that existed when the restore began. */
-struct unsent {
+struct outbox_row {
     int64_t id;
     char event_id[CS_UUID_TEXT];
     char job_id[CS_UUID_TEXT]; /* "" unless the row is a job */
@@ -16,10 +16,10 @@ struct unsent {
 };
 
 /* The state for one partition. */
-struct settling {
+struct restore_finish {
     struct sched *s;
     int partition;
-    struct unsent *unsent;
+    struct outbox_row *unsent;
     size_t n_unsent;
     char (*answered)[CS_UUID_TEXT]; /* jobs whose results have yet to be applied */
     size_t n_answered;
@@ -28,18 +28,19 @@ struct settling {
 
 /* Initializes *st and loads the partition's outbox rows. The caller calls restore_finish_done,
  * also after an error. */
-enum cs_rc settle_begin(struct settling *st, struct sched *s, int partition,
-                        struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc restore_finish_begin(struct restore_finish *st, struct sched *s, int partition,
+                                struct cs_err *err) CS_MUST_CHECK;
 /* Frees the memory that 'st' owns. */
-void settle_done(struct settling *st);
+void restore_finish_done(struct restore_finish *st);
 /* Records that cs.events has this event. Returns false if the event is not in the outbox, which
  * means that its scheduler worked on a later state of the database. */
-bool settle_seen(struct settling *st, const char *event_id);
+bool restore_finish_mark_sent(struct restore_finish *st, const char *event_id);
 /* Records that a signer has answered this job. Fails only with CS_NOMEM. */
-enum cs_rc settle_answered(struct settling *st, const char *job_id,
-                           struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc restore_finish_mark_answered(struct restore_finish *st, const char *job_id,
+                                        struct cs_err *err) CS_MUST_CHECK;
 /* Deletes the outbox rows that Kafka already has. If 'restored' is set, it also deletes obsolete
  * jobs and records for cs.leases, resends unanswered jobs under their original IDs, and fails
  * requests whose files are gone with "artifact.lost". Returns CS_RETRY "blob.empty" if a file is
  * missing and the artifact store is empty, because the store may not be mounted yet. */
-enum cs_rc settle_run(struct settling *st, bool restored, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc restore_finish_run(struct restore_finish *st, bool restored,
+                              struct cs_err *err) CS_MUST_CHECK;

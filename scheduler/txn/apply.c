@@ -114,7 +114,7 @@ static enum cs_rc finish(struct batch *b, struct cs_err *err)
         CS_TRY(store_save_requests(b, err));
     }
     CS_TRY(store_keys_used(b, err));
-    CS_TRY(relay_forget(b->s, err));
+    CS_TRY(relay_delete_acknowledged(b->s, err));
     return store_save_outbox(b, err);
 }
 
@@ -176,7 +176,7 @@ static enum cs_rc apply_one(struct batch *b, const struct taking *t, struct cs_e
 static enum cs_rc apply_all(struct batch *b, struct taking *t, bool *again, struct cs_err *err)
 {
     *again = false;
-    CS_TRY(clock_agrees(b, err));
+    CS_TRY(clock_check_skew(b, err));
     CS_TRY(check_owners(b, t->records, t->n, err));
     CS_FAILPOINT("scheduler.batch.begun");
     if (!t->one_by_one)
@@ -365,16 +365,16 @@ static enum cs_rc due_requests(struct batch *b, int partition, struct cs_rows *r
         v, 4, b->a, rows, err);
 }
 
-static enum cs_rc partition_timers(struct batch *b, int partition, struct revoked *revoked,
+static enum cs_rc partition_timers(struct batch *b, int partition, struct id_list *revoked,
                                    struct cs_err *err)
 {
     struct cs_rows rows;
-    struct revoked waiting;
+    struct id_list waiting;
     bool ready = false;
     if (b->s->owned[partition].passed > 0)
         CS_TRY(store_offset(b, "cs.results", partition, b->s->owned[partition].passed, err));
     CS_TRY(due_requests(b, partition, &rows, err));
-    CS_TRY(revoked_waiting(b, revoked, partition, &waiting, err));
+    CS_TRY(revoked_certificate_requests(b, revoked, partition, &waiting, err));
     if (rows.rows + waiting.n == 0)
         return CS_OK;
     CS_TRY(store_check_owner(b, partition, err));
@@ -390,18 +390,18 @@ static enum cs_rc partition_timers(struct batch *b, int partition, struct revoke
 
 static enum cs_rc timers(struct batch *b, bool corrected, struct cs_err *err)
 {
-    struct revoked revoked = {0};
-    CS_TRY(clock_agrees(b, err));
+    struct id_list revoked = {0};
+    CS_TRY(clock_check_skew(b, err));
     if (corrected || b->s->revoked_wait)
-        CS_TRY(revoked_find(b, &revoked, err));
+        CS_TRY(revoked_certificate_list(b, &revoked, err));
     for (int p = 0; p < SCHED_PARTITIONS; p++) {
         if (b->s->owned[p].mine)
             CS_TRY(partition_timers(b, p, &revoked, err));
     }
     b->s->revoked_wait = revoked.more;
     CS_TRY(revoked_run(b, err));
-    CS_TRY(waits_run(b, err));
-    CS_TRY(keys_run(b, err));
+    CS_TRY(deferred_jobs_run(b, err));
+    CS_TRY(keygen_jobs_run(b, err));
     b->dispatch_due = b->dispatch_due || b->s->backlog;
     return finish(b, err);
 }
@@ -413,7 +413,7 @@ static enum cs_rc try_timers(struct sched *s, bool corrected, struct faults *f, 
     b->faults = f;
     CS_TRY(cs_db_begin(s->db, err));
     if (corrected)
-        CS_TRY(waits_config_changed(b, err));
+        CS_TRY(deferred_jobs_config_changed(b, err));
     return timers(b, corrected, err);
 }
 
@@ -465,7 +465,7 @@ enum cs_rc apply_when_due(struct sched *s, struct cs_err *err)
     struct batch b;
     batch_begin(&b, s);
     if (b.now_ms < s->rest_until_ms && !atomic_load(&s->corrected))
-        return clock_agrees(&b, err);
+        return clock_check_skew(&b, err);
     s->rest_until_ms = 0;
     CS_TRY(apply_timers(s, err));
     batch_begin(&b, s);
@@ -507,9 +507,9 @@ enum cs_rc apply_sweep(struct sched *s, struct cs_err *err)
     s->next_sweep_ms = now + SWEEP_MS;
     batch_begin(&b, s);
     CS_TRY(current_partitions(&b, &partitions, err));
-    CS_TRY(forget_events(s->db, b.now_ms, partitions, &events, err));
-    CS_TRY(forget_invitations(s->db, b.now_ms, b.a, &invitations, err));
-    if (events == FORGOTTEN || invitations == FORGOTTEN)
+    CS_TRY(retention_delete_inbox(s->db, b.now_ms, partitions, &events, err));
+    CS_TRY(retention_delete_invitations(s->db, b.now_ms, b.a, &invitations, err));
+    if (events == RETENTION_STEP_ROWS || invitations == RETENTION_STEP_ROWS)
         s->next_sweep_ms = now;
     return CS_OK;
 }

@@ -161,7 +161,7 @@ static enum cs_rc put_aside(struct batch *b, const struct fault *f, struct cs_er
                                  CS_VT(f->request_id)};
     cs_log_error("request.stuck", CS_KS("request", f->request_id), CS_KS("code", f->why.code),
                  CS_KERR(&f->why));
-    CS_TRY(waits_forget(b, f->request_id, err));
+    CS_TRY(deferred_jobs_remove_by_id(b, f->request_id, err));
     return cs_db_exec(b->s->db,
                       "UPDATE requests SET timer_at_ms=?, queued_at_ms=NULL, policy_revision=? "
                       "WHERE request_id=?",
@@ -374,10 +374,10 @@ enum cs_rc batch_transition(struct batch *b, struct request *q, enum machine_eve
     r->version++;
     r->answering = false;
     if (r->is_hash && next != CS__EVENTS__STATE__STATE_SIGNING)
-        spread_answered(&b->s->spread, r->request_id);
+        pick_partition_forget_job(&b->s->spread, r->request_id);
     q->dirty = true;
     if (machine_final(next))
-        CS_TRY(waits_left(b, q, err));
+        CS_TRY(deferred_jobs_remove(b, q, err));
     if (event != EV_WAIT && r->waits_for[0] == '\0')
         r->waiting_code = r->waiting_message = cs_field_text("");
     if (machine_final(next)) {

@@ -268,7 +268,7 @@ enum cs_rc relay_send(struct sched *s, struct cs_err *err)
 }
 
 /* Two statements, however many rows: so not with each of many small batches. */
-enum cs_rc relay_forget(struct sched *s, struct cs_err *err)
+enum cs_rc relay_delete_acknowledged(struct sched *s, struct cs_err *err)
 {
     struct relay *r = s->relay;
     if (r == NULL || !has_arrived(r) || cs_monotonic_ms() - r->forgot_ms < FORGET_MS)

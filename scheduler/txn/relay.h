@@ -10,7 +10,7 @@
 enum cs_rc relay_send(struct sched *s, struct cs_err *err) CS_MUST_CHECK;
 /* Deletes the acknowledged rows in the current batch's transaction. It does not wait for Kafka, and
  * does nothing within 20 ms of the last deletion. */
-enum cs_rc relay_forget(struct sched *s, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc relay_delete_acknowledged(struct sched *s, struct cs_err *err) CS_MUST_CHECK;
 /* Reports the end of a transaction, so that the relay knows whether its deletions were
  * committed. Call it after every batch's transaction. */
 void relay_ended(struct sched *s, bool committed);

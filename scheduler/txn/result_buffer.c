@@ -11,13 +11,14 @@ static bool copy(struct cs_arena *a, struct cs_bytes *b)
     return b->len == 0 || b->ptr != NULL;
 }
 
-bool hold_add(struct hold *h, const struct cs_record *records, size_t n, int64_t now_ms)
+bool result_buffer_add(struct result_buffer *h, const struct cs_record *records, size_t n,
+                       int64_t now_ms)
 {
-    if (h->n + n > HOLD_RECORDS)
+    if (h->n + n > RESULT_BUFFER_RECORDS)
         return false;
     if (h->n == 0) {
         cs_arena_reset(h->a);
-        h->due_ms = now_ms + HOLD_MS;
+        h->due_ms = now_ms + RESULT_BUFFER_MS;
     }
     for (size_t i = 0; i < n; i++) {
         struct cs_record *r = &h->records[h->n + i];
@@ -30,19 +31,19 @@ bool hold_add(struct hold *h, const struct cs_record *records, size_t n, int64_t
     return true;
 }
 
-int hold_left_ms(const struct hold *h, int64_t now_ms, int most_ms)
+int result_buffer_left_ms(const struct result_buffer *h, int64_t now_ms, int most_ms)
 {
     if (h->n == 0 || h->due_ms - now_ms > most_ms)
         return most_ms;
     return h->due_ms > now_ms ? (int)(h->due_ms - now_ms) : 0;
 }
 
-bool hold_is_late(const struct hold *h, int64_t now_ms)
+bool result_buffer_is_late(const struct result_buffer *h, int64_t now_ms)
 {
-    return h->n > 0 && now_ms >= h->due_ms + HOLD_MS;
+    return h->n > 0 && now_ms >= h->due_ms + RESULT_BUFFER_MS;
 }
 
-size_t hold_put_last(struct cs_record *records, size_t n, const char *topic)
+size_t result_buffer_move_last(struct cs_record *records, size_t n, const char *topic)
 {
     size_t others = 0;
     for (size_t i = 0; i < n; i++) {
@@ -55,7 +56,7 @@ size_t hold_put_last(struct cs_record *records, size_t n, const char *topic)
     return others;
 }
 
-size_t hold_release(struct hold *h, struct cs_record *records, size_t n)
+size_t result_buffer_release(struct result_buffer *h, struct cs_record *records, size_t n)
 {
     const size_t held = h->n;
     memmove(records + held, records, n * sizeof(*records));

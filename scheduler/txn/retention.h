@@ -5,14 +5,14 @@
 #include "adapter/mariadb/mariadb.h"
 
 /* The maximum number of rows that one call deletes. If *n equals it, more rows may be due. */
-enum { FORGOTTEN = 100 };
+enum { RETENTION_STEP_ROWS = 100 };
 
 /* Deletes inbox rows older than 14 days in the partitions whose bits are set in 'partitions'.
  * Sets *n to the number of deleted rows. Returns the database's error. */
-enum cs_rc forget_events(struct cs_db *db, int64_t now_ms, int64_t partitions, uint64_t *n,
-                         struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc retention_delete_inbox(struct cs_db *db, int64_t now_ms, int64_t partitions, uint64_t *n,
+                                  struct cs_err *err) CS_MUST_CHECK;
 /* Deletes invitations that expired more than 30 days ago. Their links are then reported as
  * unknown instead of expired. Sets *n to the number of deleted rows. Returns the database's
  * error. */
-enum cs_rc forget_invitations(struct cs_db *db, int64_t now_ms, struct cs_arena *a, uint64_t *n,
-                              struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc retention_delete_invitations(struct cs_db *db, int64_t now_ms, struct cs_arena *a,
+                                        uint64_t *n, struct cs_err *err) CS_MUST_CHECK;

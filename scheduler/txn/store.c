@@ -424,7 +424,7 @@ static enum cs_rc usable(struct batch *b, struct cs_bytes envelope, const char *
         return CS_OK;
     const Cs__Config__SigningPolicy *p = (const Cs__Config__SigningPolicy *)out->entity;
     CS_TRY(cs_evidence_binds(b->s->batch_trust, out->change, p, b->now_ms, err));
-    return succession_check(b, p, err);
+    return revision_order_check(b, p, err);
 }
 
 /* Said once. */

@@ -39,8 +39,8 @@ enum cs_rc store_config_open(struct batch *b, struct cs_bytes envelope, struct c
                              struct cs_err *err) CS_MUST_CHECK;
 /* Returns CS_DENIED "policy.misplaced" if the policy revision does not follow the stored
  * revision before it. Defined in revision_order.c. */
-enum cs_rc succession_check(struct batch *b, const Cs__Config__SigningPolicy *p,
-                            struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc revision_order_check(struct batch *b, const Cs__Config__SigningPolicy *p,
+                                struct cs_err *err) CS_MUST_CHECK;
 /* Adds the event to the inbox, and sets *again if it was already there. */
 enum cs_rc store_seen(struct batch *b, const char *event_id, int partition, bool *again,
                       struct cs_err *err) CS_MUST_CHECK;
@@ -63,7 +63,7 @@ enum cs_rc store_requests(struct batch *b, const char *const *ids, size_t n, str
 /* Returns CS_RETRY "scheduler.clock" while this host's clock and the database's differ by more
  * than 10 s. A successful comparison is reused for a second, unless the clock is stepped.
  * Defined in clock_check.c. */
-enum cs_rc clock_agrees(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc clock_check_skew(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
 /* Returns CS_FATAL "scheduler.epoch" if another scheduler now owns the partition. The owner's row
  * stays locked until the transaction ends. */
 enum cs_rc store_check_owner(struct batch *b, int partition, struct cs_err *err) CS_MUST_CHECK;

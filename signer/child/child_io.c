@@ -36,7 +36,7 @@ static void prepare(void)
 
 const char *child_verb(const char *argument)
 {
-    return cs_nursery_main(argument, prepare);
+    return cs_fork_server_main(argument, prepare);
 }
 
 static uint64_t input_size(void)

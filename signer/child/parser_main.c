@@ -86,7 +86,7 @@ static enum cs_rc write_signed(const Cs__Signer__AssembleRequest *q, struct cs_a
     struct ProtobufCMessage *m = NULL;
     struct cs_spool out = {.fd = CHILD_OUT};
     struct cs_spool room = {.fd = CHILD_ROOM, .max = child_room()};
-    const struct cs_part all = cs_part_of(CHILD_ROOM);
+    const struct cs_file_slice all = cs_file_slice_of(CHILD_ROOM);
     struct rebuild_signature *signatures =
         cs_arena_alloc(a, (q->n_signatures + 1) * sizeof(*signatures));
     if (signatures == NULL)
@@ -94,7 +94,7 @@ static enum cs_rc write_signed(const Cs__Signer__AssembleRequest *q, struct cs_a
     for (size_t i = 0; i < q->n_signatures; i++)
         signatures[i] = (struct rebuild_signature){
             .item = q->signatures[i]->item,
-            .bytes = cs_part_within(&all, q->signatures[i]->at, q->signatures[i]->size)};
+            .bytes = cs_file_slice_within(&all, q->signatures[i]->at, q->signatures[i]->size)};
     room.end = all.size; /* behind the signatures */
     CS_TRY(cs_message_unpack(&cs__evidence__manifest__descriptor, cs_field_bytes(&q->manifest), a,
                              &m, err));

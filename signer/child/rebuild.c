@@ -108,13 +108,13 @@ static const struct rebuild_signature *signature_of(const struct rebuild *r, siz
 
 /* --- writing one file ------------------------------------------------------------------------- */
 
-static enum cs_rc embed_signature(const struct cs_format *format, const struct cs_part *in,
-                                  const struct cs_part *bytes, bool append, struct cs_spool *out,
-                                  struct cs_err *err)
+static enum cs_rc embed_signature(const struct cs_format *format, const struct cs_file_slice *in,
+                                  const struct cs_file_slice *bytes, bool append,
+                                  struct cs_spool *out, struct cs_err *err)
 {
     CS_AUTO_BUF signature = CS_BUF_INIT(MAX_SIGNATURE);
     CS_TRY(cs_buf_reserve(&signature, (size_t)bytes->size, err));
-    CS_TRY(cs_part_read(bytes, signature.ptr, (size_t)bytes->size, 0, err));
+    CS_TRY(cs_file_slice_read(bytes, signature.ptr, (size_t)bytes->size, 0, err));
     signature.len = (size_t)bytes->size;
     const struct cs_bytes made = cs_buf_view(&signature);
     const struct cs_format_signer signer = cs_format_signed(&made, append);
@@ -122,14 +122,15 @@ static enum cs_rc embed_signature(const struct cs_format *format, const struct c
 }
 
 /* Appends the new file to 'out', after any intermediate data, and sets *made to its range. */
-static enum cs_rc rebuild_file(struct rebuild *r, size_t item, const struct cs_part *in,
-                               struct cs_spool *out, struct cs_part *made, struct cs_err *err);
+static enum cs_rc rebuild_file(struct rebuild *r, size_t item, const struct cs_file_slice *in,
+                               struct cs_spool *out, struct cs_file_slice *made,
+                               struct cs_err *err);
 
 /* A container that is being repacked. Its changed entries are written before repacking starts. */
 struct repack_context {
     const struct rebuild *r;
-    struct cs_part *contents; /* new contents by entry index; fd -1 means unchanged */
-    long outputs;             /* the first detached signature added to it */
+    struct cs_file_slice *contents; /* new contents by entry index; fd -1 means unchanged */
+    long outputs;                   /* the first detached signature added to it */
 };
 
 static bool is_entry(const Cs__Evidence__ManifestItem *it, const struct cs_entry *e)
@@ -137,7 +138,7 @@ static bool is_entry(const Cs__Evidence__ManifestItem *it, const struct cs_entry
     return cs_bytes_eq(cs_field_bytes(&it->name), e->name);
 }
 
-static enum cs_rc content(void *ctx, const struct cs_entry *e, struct cs_part *out,
+static enum cs_rc content(void *ctx, const struct cs_entry *e, struct cs_file_slice *out,
                           struct cs_err *err)
 {
     const struct repack_context *h = ctx;
@@ -147,7 +148,7 @@ static enum cs_rc content(void *ctx, const struct cs_entry *e, struct cs_part *o
 }
 
 /* Supplies the i-th new detached signature. These follow all existing entries. */
-static enum cs_rc added(void *ctx, size_t i, const char **path, struct cs_part *out,
+static enum cs_rc added(void *ctx, size_t i, const char **path, struct cs_file_slice *out,
                         struct cs_err *err)
 {
     const struct repack_context *h = ctx;
@@ -177,16 +178,16 @@ static bool is_output(const struct rebuild *r, size_t container, const struct cs
 }
 
 /* Rebuilds the entries that change. The manifest lists files in the order of the entries. */
-static enum cs_rc rebuild_entries(struct rebuild *r, size_t container, const struct cs_part *in,
-                                  const struct cs_entries *entries, struct cs_part *contents,
-                                  struct cs_err *err)
+static enum cs_rc rebuild_entries(struct rebuild *r, size_t container,
+                                  const struct cs_file_slice *in, const struct cs_entries *entries,
+                                  struct cs_file_slice *contents, struct cs_err *err)
 {
     const struct cs_container *c = cs_format_find(r->m->items[container]->format)->container;
     long item = r->first_file[container];
     for (size_t i = 0; i < entries->n; i++) {
         const struct cs_entry *e = &entries->at[i];
-        struct cs_part plain;
-        contents[i] = (struct cs_part){.fd = -1};
+        struct cs_file_slice plain;
+        contents[i] = (struct cs_file_slice){.fd = -1};
         if (e->folder || (item == NONE && is_output(r, container, e)))
             continue;
         if (item == NONE || !is_entry(r->m->items[item], e) || e->number != i)
@@ -200,8 +201,9 @@ static enum cs_rc rebuild_entries(struct rebuild *r, size_t container, const str
     return item == NONE ? CS_OK : mismatch_error(err, r->m->items[item]->path);
 }
 
-static enum cs_rc rebuild_container(struct rebuild *r, size_t item, const struct cs_part *in,
-                                    struct cs_spool *out, struct cs_part *made, struct cs_err *err)
+static enum cs_rc rebuild_container(struct rebuild *r, size_t item, const struct cs_file_slice *in,
+                                    struct cs_spool *out, struct cs_file_slice *made,
+                                    struct cs_err *err)
 {
     const struct cs_container *c = cs_format_find(r->m->items[item]->format)->container;
     struct cs_unpack left = {.entries = CS_UNPACK_ENTRIES, .bytes = UINT64_MAX, .keys = true};
@@ -220,8 +222,8 @@ static enum cs_rc rebuild_container(struct rebuild *r, size_t item, const struct
 }
 
 /* An item either gets a signature itself or is a container with changed contents. */
-static enum cs_rc rebuild_file(struct rebuild *r, size_t item, const struct cs_part *in,
-                               struct cs_spool *out, struct cs_part *made, struct cs_err *err)
+static enum cs_rc rebuild_file(struct rebuild *r, size_t item, const struct cs_file_slice *in,
+                               struct cs_spool *out, struct cs_file_slice *made, struct cs_err *err)
 {
     const Cs__Evidence__ManifestItem *it = r->m->items[item];
     const struct cs_format *format = cs_format_find(it->format);
@@ -244,7 +246,7 @@ static enum cs_rc rebuild_file(struct rebuild *r, size_t item, const struct cs_p
     return CS_OK;
 }
 
-enum cs_rc rebuild_run(const struct rebuild_plan *plan, const struct cs_part *artifact,
+enum cs_rc rebuild_run(const struct rebuild_plan *plan, const struct cs_file_slice *artifact,
                        struct cs_spool *out, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
@@ -253,7 +255,7 @@ enum cs_rc rebuild_run(const struct rebuild_plan *plan, const struct cs_part *ar
                         .n = plan->n,
                         .room = plan->room,
                         .a = a};
-    struct cs_part made;
+    struct cs_file_slice made;
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (r.m->n_items == 0)

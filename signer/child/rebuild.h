@@ -9,7 +9,7 @@
 /* A signature to embed in an item, or the contents of an item that is a detached signature. */
 struct rebuild_signature {
     size_t item; /* index into the manifest's items */
-    struct cs_part bytes;
+    struct cs_file_slice bytes;
 };
 
 /* The input of rebuild_run. All pointers are borrowed. */
@@ -22,5 +22,5 @@ struct rebuild_plan {
 /* Appends the signed artifact to 'out'. The same input always produces the same bytes. Returns
  * CS_INVALID "rebuild.entry" if the artifact does not match the manifest, or the error of a
  * format module. */
-enum cs_rc rebuild_run(const struct rebuild_plan *plan, const struct cs_part *artifact,
+enum cs_rc rebuild_run(const struct rebuild_plan *plan, const struct cs_file_slice *artifact,
                        struct cs_spool *out, struct cs_err *err) CS_MUST_CHECK;

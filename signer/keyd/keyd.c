@@ -30,11 +30,11 @@ enum {
 /* A rotated registry or key takes effect without a restart, at the next request. */
 static void renew_trust(struct keyd *k)
 {
-    cs_live_look_now(k->live); /* two stats a signature: a revocation counts at once */
+    cs_reloader_poll_now(k->live); /* two stats a signature: a revocation counts at once */
     cs_trust_free(k->trust);
     cs_signing_key_free(k->service_key);
-    k->trust = cs_live_trust(k->live);
-    k->service_key = cs_live_key(k->live);
+    k->trust = cs_reloader_trust(k->live);
+    k->service_key = cs_reloader_key(k->live);
     k->lease.registry_version = cs_trust_version(k->trust);
 }
 
@@ -53,12 +53,12 @@ enum cs_rc keyd_init(struct keyd *k, const struct keyd_options *o, const struct 
     cs_uuid_random(k->boot_id);
     keyd_pin_begin(k);
     CS_TRY(cs_strf(k->producer_id, sizeof(k->producer_id), err, "keyd/%s", o->pool));
-    const struct cs_live_options live = {.root_path = o->trust_root,
-                                         .registry_path = o->trust_registry,
-                                         .key_path = o->key_file,
-                                         .role = CS_ROLE_KEYD,
-                                         .pool = o->pool};
-    CS_TRY(cs_live_open(&live, &k->live, err));
+    const struct cs_reloader_options live = {.root_path = o->trust_root,
+                                             .registry_path = o->trust_registry,
+                                             .key_path = o->key_file,
+                                             .role = CS_ROLE_KEYD,
+                                             .pool = o->pool};
+    CS_TRY(cs_reloader_open(&live, &k->live, err));
     renew_trust(k);
     k->opener = cs_opener_follow(k->live);
     begin_limits(k);
@@ -81,11 +81,11 @@ void keyd_done(struct keyd *k)
     cs_free(k->uses);
     keyd_limits_done(&k->limits);
     keyd_seen_forget(&k->seen);
-    cs_nursery_end(&k->digests);
+    cs_fork_server_end(&k->digests);
     cs_opener_free(k->opener);
     cs_trust_free(k->trust);
     cs_signing_key_free(k->service_key);
-    cs_live_close(k->live);
+    cs_reloader_close(k->live);
 }
 
 static struct keyd_pending *find_pending(struct keyd *k, const char *job_id, const char *item_id)
@@ -284,7 +284,8 @@ static enum cs_rc begin_use(struct keyd *k, const Cs__Signer__KeydRequest *q, co
     for (size_t i = 0; i < p->n; i++) {
         struct keyd_part *part = &p->parts[i];
         const size_t n = keyd_use_count(part->use);
-        CS_TRY(keyd_limits_take(&k->limits, keyd_use_authorized(part->use), n, cs_now_ms(), err));
+        CS_TRY(
+            keyd_limits_consume(&k->limits, keyd_use_authorized(part->use), n, cs_now_ms(), err));
         CS_TRY(keyd_next_uses(k, keyd_use_key(part->use), n, &part->use_number, err));
     }
     CS_TRY(keyd_tell_started(k, p, a, answer, err));

@@ -85,7 +85,7 @@ struct keyd_seen {
 struct keyd {
     struct keyd_options o;
     const struct cs_keys *keys;
-    struct cs_live *live;
+    struct cs_reloader *live;
     struct cs_opener *opener;
     struct cs_trust *trust;             /* in force for the request in hand, and */
     struct cs_signing_key *service_key; /* what its events are signed with */
@@ -101,7 +101,7 @@ struct keyd {
     struct keyd_making makings[KEYD_MAKINGS];
     struct cs_chain_memory chains; /* certificates that were good */
     struct keyd_seen seen;
-    struct cs_nursery digests;
+    struct cs_fork_server digests;
     struct keyd_lease lease;
     struct keyd_limits limits;
     bool pin_refused;

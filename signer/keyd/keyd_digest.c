@@ -23,7 +23,7 @@ struct looking {
     const struct keyd_files *files;
     unsigned level;
     struct cs_arena *a; /* of this look */
-    struct second_items items;
+    struct digest_items items;
     const struct cs_authorized_item *all;
     size_t n;
     int current; /* descriptor of the artifact as it is */
@@ -82,7 +82,7 @@ static enum cs_rc not_made(struct cs_err *err, const char *why)
 
 /* By keyd's own signed word for it, of whatever boot. */
 static enum cs_rc note_made(const struct looking *l, const struct cs_event *e,
-                            struct second_made *made, struct cs_err *err)
+                            struct digest_signature *made, struct cs_err *err)
 {
     char job[CS_UUID_TEXT];
     struct cs_use use;
@@ -105,7 +105,8 @@ static enum cs_rc note_made(const struct looking *l, const struct cs_event *e,
     return CS_OK;
 }
 
-static enum cs_rc read_made(const struct looking *l, struct second_made *made, struct cs_err *err)
+static enum cs_rc read_made(const struct looking *l, struct digest_signature *made,
+                            struct cs_err *err)
 {
     for (size_t i = 0; i < l->files->n_made; i++) {
         struct cs_event e;
@@ -127,11 +128,11 @@ static enum cs_rc check_signed(const struct looking *l, struct cs_err *err)
 {
     Cs__Signer__DigestRequest q = CS__SIGNER__DIGEST_REQUEST__INIT;
     const Cs__Signer__DigestAnswer *answer = NULL;
-    struct second_made *made = cs_arena_alloc(l->a, l->n * sizeof(*made));
+    struct digest_signature *made = cs_arena_alloc(l->a, l->n * sizeof(*made));
     if (made == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(read_made(l, made, err));
-    CS_TRY(second_question(l->authorized, &l->items, made, l->a, &q, err));
+    CS_TRY(digest_request_verify(l->authorized, &l->items, made, l->a, &q, err));
     return ask(l, "verify", &q, &answer, err);
 }
 
@@ -239,8 +240,8 @@ static enum cs_rc look(struct looking *l, struct keyd_digest *out, struct cs_err
 {
     CS_CLEANUP(keyd_copy_done) struct keyd_copy submitted = {.fd = -1};
     CS_CLEANUP(keyd_copy_done) struct keyd_copy current = {.fd = -1};
-    CS_TRY(second_items_of(cs_authorized_manifest(l->authorized),
-                           cs_authorized_links(l->authorized), l->a, &l->items, err));
+    CS_TRY(digest_request_items(cs_authorized_manifest(l->authorized),
+                                cs_authorized_links(l->authorized), l->a, &l->items, err));
     if (cs_authorized_manifest(l->authorized)->rules == 0 && l->level == 0)
         return digest_items(l, out, err);
     CS_TRY(keyd_copy(l->k, l->files->fds[0], &submitted, err));

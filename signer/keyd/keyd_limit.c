@@ -272,8 +272,8 @@ bool keyd_limits_apply(const struct cs_authorized *use)
            cs_authorized_policy_signatures_per_hour(use) != 0;
 }
 
-enum cs_rc keyd_limits_take(struct keyd_limits *l, const struct cs_authorized *use, size_t n,
-                            int64_t now_ms, struct cs_err *err)
+enum cs_rc keyd_limits_consume(struct keyd_limits *l, const struct cs_authorized *use, size_t n,
+                               int64_t now_ms, struct cs_err *err)
 {
     struct limit limits[2];
     CS_TRY(limits_of(use, n, limits, err));

@@ -40,5 +40,5 @@ bool keyd_limits_apply(const struct cs_authorized *use);
  * and the time to wait. Returns CS_RETRY "keys.limits" if the file cannot be locked, read or
  * written, or has no room for another bucket. Returns CS_INVALID "keys.limit_too_low" if n
  * exceeds a limit, so that waiting cannot help. */
-enum cs_rc keyd_limits_take(struct keyd_limits *l, const struct cs_authorized *use, size_t n,
-                            int64_t now_ms, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc keyd_limits_consume(struct keyd_limits *l, const struct cs_authorized *use, size_t n,
+                               int64_t now_ms, struct cs_err *err) CS_MUST_CHECK;

@@ -178,21 +178,21 @@ void assemble_forget(struct signing *s)
 static enum cs_rc verify_here(const struct signing *s, struct cs_err *err)
 {
     Cs__Signer__DigestRequest q = CS__SIGNER__DIGEST_REQUEST__INIT;
-    struct second_items items;
+    struct digest_items items;
     struct ProtobufCMessage *m = NULL;
-    struct second_made *made = cs_arena_alloc(s->h->arena, s->n * sizeof(*made));
+    struct digest_signature *made = cs_arena_alloc(s->h->arena, s->n * sizeof(*made));
     uint8_t *hashes = cs_arena_alloc(s->h->arena, s->n * CS_SHA256_SIZE);
     if (made == NULL || hashes == NULL)
         return nomem(err);
     for (size_t i = 0; i < s->n; i++) {
         uint8_t *sha256 = hashes + i * CS_SHA256_SIZE;
         cs_sha256(s->made[i].value.ptr, s->made[i].value.len, sha256);
-        made[i] = (struct second_made){.value_sha256 = cs_bytes(sha256, CS_SHA256_SIZE),
-                                       .digest = s->made[i].digest};
+        made[i] = (struct digest_signature){.value_sha256 = cs_bytes(sha256, CS_SHA256_SIZE),
+                                            .digest = s->made[i].digest};
     }
-    CS_TRY(second_items_of(cs_authorized_manifest(s->authorized),
-                           cs_authorized_links(s->authorized), s->h->arena, &items, err));
-    CS_TRY(second_question(s->authorized, &items, made, s->h->arena, &q, err));
+    CS_TRY(digest_request_items(cs_authorized_manifest(s->authorized),
+                                cs_authorized_links(s->authorized), s->h->arena, &items, err));
+    CS_TRY(digest_request_verify(s->authorized, &items, made, s->h->arena, &q, err));
     const struct child_question question = {.path = s->h->w->digest_path,
                                             .nursery = &s->h->digests,
                                             .verb = "verify",

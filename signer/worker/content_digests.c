@@ -29,7 +29,7 @@ static bool is_signed_as_submitted(const Cs__Evidence__ManifestItem *it)
     return it->signing != NULL && it->output_of[0] == '\0' && it->level == 0;
 }
 
-static enum cs_rc request_digests(const Cs__Evidence__Manifest *m, const struct second_items *items,
+static enum cs_rc request_digests(const Cs__Evidence__Manifest *m, const struct digest_items *items,
                                   struct cs_arena *a, Cs__Signer__DigestRequest *q,
                                   struct cs_err *err)
 {
@@ -58,7 +58,7 @@ static bool has_digest(const Cs__Evidence__ManifestItem *it, const ProtobufCBina
     return false;
 }
 
-static enum cs_rc apply_answer(const Cs__Evidence__Manifest *m, const struct second_items *items,
+static enum cs_rc apply_answer(const Cs__Evidence__Manifest *m, const struct digest_items *items,
                                const Cs__Signer__DigestAnswer *answer, struct cs_err *err)
 {
     size_t w = 0;
@@ -78,15 +78,16 @@ static enum cs_rc apply_answer(const Cs__Evidence__Manifest *m, const struct sec
     return CS_OK;
 }
 
-enum cs_rc contents_add(const struct contents_reader *by, int artifact, int room,
-                        const Cs__Evidence__Manifest *m, struct cs_arena *a, struct cs_err *err)
+enum cs_rc content_digests_add(const struct digest_program *by, int artifact, int room,
+                               const Cs__Evidence__Manifest *m, struct cs_arena *a,
+                               struct cs_err *err)
 {
     Cs__Signer__DigestRequest q = CS__SIGNER__DIGEST_REQUEST__INIT;
     struct cs_manifest_links links;
-    struct second_items items;
+    struct digest_items items;
     struct ProtobufCMessage *p = NULL;
     CS_TRY(cs_manifest_link(m, a, &links, err));
-    CS_TRY(second_items_of(m, &links, a, &items, err));
+    CS_TRY(digest_request_items(m, &links, a, &items, err));
     CS_TRY(request_digests(m, &items, a, &q, err));
     q.items = items.items;
     q.n_items = items.n;

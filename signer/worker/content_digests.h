@@ -8,9 +8,9 @@
 #include "proto/evidence.pb-c.h"
 
 /* The path and the fork server of countersign-digest, as child_ask needs them. */
-struct contents_reader {
+struct digest_program {
     const char *path;
-    struct cs_nursery *nursery;
+    struct cs_fork_server *nursery;
 };
 
 /* Has countersign-digest read the descriptor 'artifact', with 'room' as its scratch file. Sets
@@ -18,6 +18,6 @@ struct contents_reader {
  * both implementations computed the same digests. The new values live in the arena. Returns
  * CS_INVALID "inspection.disagree" if they differ, or the child's error if it rejects the
  * artifact. */
-enum cs_rc contents_add(const struct contents_reader *by, int artifact, int room,
-                        const Cs__Evidence__Manifest *m, struct cs_arena *a,
-                        struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc content_digests_add(const struct digest_program *by, int artifact, int room,
+                               const Cs__Evidence__Manifest *m, struct cs_arena *a,
+                               struct cs_err *err) CS_MUST_CHECK;

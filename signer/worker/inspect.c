@@ -96,8 +96,8 @@ static enum cs_rc look_into(struct hand *h, const Cs__Jobs__InspectionJob *job, 
     CS_TRY(read_manifest(h, job, out->bytes, &out->m, err));
     if (out->m->rules == 0)
         return CS_OK;
-    const struct contents_reader by = {h->w->digest_path, &h->digests};
-    CS_TRY(contents_add(&by, fd, room, out->m, h->arena, err));
+    const struct digest_program by = {h->w->digest_path, &h->digests};
+    CS_TRY(content_digests_add(&by, fd, room, out->m, h->arena, err));
     return cs_message_pack(&out->m->base, h->arena, &out->bytes, err);
 }
 
@@ -117,7 +117,7 @@ static enum cs_rc check_key(const struct hand *h, const Cs__Jobs__InspectionJob 
     if (!CS_GUARD("signer-inspection-key") || job->key_label[0] == '\0' ||
         keyd_client_look(h->w->keyd, &q, &why) == CS_OK)
         return CS_OK;
-    missing_key(h->w->missing, q.organization_id, q.label, q.spki_sha256, &why);
+    readiness_report_key(h->w->missing, q.organization_id, q.label, q.spki_sha256, &why);
     if (strcmp(why.code, "keyd.other_key") != 0 && strcmp(why.code, "keys.not_found") != 0)
         return CS_OK;
     *err = why;

@@ -240,7 +240,7 @@ static void leave(struct hand *h, struct job *j, const struct result_of *of)
 
 bool jobs_was_canceled(const struct worker *w, const char *job_id)
 {
-    return CS_GUARD("signer-canceled") && recent_has(w->canceled, job_id);
+    return CS_GUARD("signer-canceled") && recent_ids_has(w->canceled, job_id);
 }
 
 /* The same for each copy of a hash request's job, and another one after it was given back, or
@@ -258,8 +258,9 @@ bool jobs_was_answered(const struct worker *w, const struct cs_event *e)
 {
     char name[CS_UUID_TEXT];
     return name_job(e, name) &&
-           ((CS_GUARD("signer-answered") && recent_has(w->answered, name)) ||
-            recall_has(w->recall, e->header, ((const Cs__Jobs__SigningJob *)e->message)->job_id));
+           ((CS_GUARD("signer-answered") && recent_ids_has(w->answered, name)) ||
+            result_replay_has(w->recall, e->header,
+                              ((const Cs__Jobs__SigningJob *)e->message)->job_id));
 }
 
 void jobs_done(const struct hand *h, struct job *j, const struct cs_event *e,
@@ -268,7 +269,7 @@ void jobs_done(const struct hand *h, struct job *j, const struct cs_event *e,
     const struct kind *k = kind_of(e);
     char name[CS_UUID_TEXT];
     if (name_job(e, name))
-        recent_add(h->w->answered, name);
+        recent_ids_add(h->w->answered, name);
     cs_log_info("job.done", CS_KS("request", of->request_id), CS_KS("type", e->type->name),
                 CS_KI("ms", (cs_monotonic_us() - started_us) / 1000));
     cs_metric_add(&signer_metrics[SIGNER_JOBS], CS_LABEL("done"), 1);

@@ -122,7 +122,7 @@ static void apply_record(struct lease_feed *f, const struct cs_record *r)
         cs_log_error("lease.ignored", CS_KI("offset", r->offset), CS_KS("code", err.code),
                      CS_KERR(&err));
     else if (strcmp(e.type->name, "cs.leases.JobCanceled") == 0)
-        recent_add(f->w->canceled, ((const Cs__Leases__JobCanceled *)e.message)->job_id);
+        recent_ids_add(f->w->canceled, ((const Cs__Leases__JobCanceled *)e.message)->job_id);
     else if (strcmp(e.type->name, "cs.leases.KeysResume") == 0)
         resume_keys(f, (const Cs__Leases__KeysResume *)e.message);
     else
@@ -149,7 +149,8 @@ static void handle_record(struct lease_feed *f, const struct cs_record *r)
 static enum cs_rc open_consumer(struct lease_feed *f, struct cs_err *err)
 {
     struct cs_bus_position p = {.topic = "cs.leases", .start = CS_BUS_BEGINNING};
-    const struct cs_kafka_options k = cs_link_kafka(f->w->options, "countersign-signer-leases");
+    const struct cs_kafka_options k =
+        cs_connection_kafka(f->w->options, "countersign-signer-leases");
     int64_t from = 0;
     CS_TRY(cs_kafka_producer_range(f->w->producer, p.topic, 0, &from, &f->history_end, err));
     if (f->history_end - from > HISTORY_RECORDS && CS_GUARD("signer-lease-history")) {

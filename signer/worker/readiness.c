@@ -117,8 +117,8 @@ static void record_problem(struct missing *m, const struct key_problem *key,
     pthread_mutex_unlock(&m->lock);
 }
 
-void missing_key(struct missing *m, const char *organization_id, const char *label,
-                 struct cs_bytes spki_sha256, const struct cs_err *why)
+void readiness_report_key(struct missing *m, const char *organization_id, const char *label,
+                          struct cs_bytes spki_sha256, const struct cs_err *why)
 {
     struct key_problem key = {.wanted_ms = cs_monotonic_ms()};
     if (spki_sha256.len != SPKI ||
@@ -141,7 +141,7 @@ static void record_tsa_status(struct missing *m, int64_t since_ms, const char *w
     pthread_mutex_unlock(&m->lock);
 }
 
-void missing_timestamp(struct missing *m, const struct cs_err *why)
+void readiness_report_timestamp(struct missing *m, const struct cs_err *why)
 {
     record_tsa_status(m, why == NULL ? 0 : cs_monotonic_ms(), why == NULL ? "" : why->msg);
 }
@@ -217,7 +217,7 @@ static void *recheck_thread(void *arg)
     return NULL;
 }
 
-enum cs_rc missing_start(struct worker *w, struct missing **out, struct cs_err *err)
+enum cs_rc readiness_start(struct worker *w, struct missing **out, struct cs_err *err)
 {
     struct missing *m = cs_calloc(1, sizeof(*m));
     if (m == NULL)
@@ -235,7 +235,7 @@ enum cs_rc missing_start(struct worker *w, struct missing **out, struct cs_err *
     return CS_OK;
 }
 
-void missing_stop(struct missing *m)
+void readiness_stop(struct missing *m)
 {
     if (m == NULL)
         return;

@@ -8,13 +8,14 @@
 struct missing;
 
 /* Starts the thread. The caller passes *out to readiness_stop, also after an error. */
-enum cs_rc missing_start(struct worker *w, struct missing **out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc readiness_start(struct worker *w, struct missing **out,
+                           struct cs_err *err) CS_MUST_CHECK;
 /* Stops the thread and frees 'm', which may be NULL. */
-void missing_stop(struct missing *m);
+void readiness_stop(struct missing *m);
 
 /* Records the outcome of a job's attempt to use a key. 'why' is the error, or NULL if the key
  * worked. Errors that concern neither the key nor the HSM token are ignored. */
-void missing_key(struct missing *m, const char *organization_id, const char *label,
-                 struct cs_bytes spki_sha256, const struct cs_err *why);
+void readiness_report_key(struct missing *m, const char *organization_id, const char *label,
+                          struct cs_bytes spki_sha256, const struct cs_err *why);
 /* Records the outcome of a timestamp request. 'why' is the error, or NULL if a TSA succeeded. */
-void missing_timestamp(struct missing *m, const struct cs_err *why);
+void readiness_report_timestamp(struct missing *m, const struct cs_err *why);

@@ -17,7 +17,7 @@ struct recent {
     unsigned marks[]; /* hashes of the IDs, which are faster to scan */
 };
 
-struct recent *recent_new(size_t room)
+struct recent *recent_ids_new(size_t room)
 {
     struct recent *r = cs_calloc(1, sizeof(*r) + room * sizeof(r->marks[0]));
     if (r == NULL || (r->ids = cs_calloc(room, sizeof(*r->ids))) == NULL) {
@@ -29,7 +29,7 @@ struct recent *recent_new(size_t room)
     return r;
 }
 
-void recent_free(struct recent *r)
+void recent_ids_free(struct recent *r)
 {
     if (r == NULL)
         return;
@@ -38,7 +38,7 @@ void recent_free(struct recent *r)
     cs_free(r);
 }
 
-void recent_add(struct recent *r, const char *id)
+void recent_ids_add(struct recent *r, const char *id)
 {
     if (!cs_uuid_valid(id))
         return;
@@ -49,7 +49,7 @@ void recent_add(struct recent *r, const char *id)
     pthread_mutex_unlock(&r->lock);
 }
 
-bool recent_has(struct recent *r, const char *id)
+bool recent_ids_has(struct recent *r, const char *id)
 {
     const unsigned mark = cs_murmur2(id, strlen(id));
     size_t i = 0;

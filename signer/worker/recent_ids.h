@@ -8,10 +8,10 @@
 struct recent;
 
 /* Returns a set that holds the newest 'room' IDs, or NULL if memory runs out. */
-struct recent *recent_new(size_t room);
+struct recent *recent_ids_new(size_t room);
 /* Frees the set, which may be NULL. */
-void recent_free(struct recent *r);
+void recent_ids_free(struct recent *r);
 /* Adds the ID, replacing the oldest one if the set is full. Ignores a string that is not a UUID. */
-void recent_add(struct recent *r, const char *id);
+void recent_ids_add(struct recent *r, const char *id);
 /* Returns whether the ID is in the set. */
-bool recent_has(struct recent *r, const char *id);
+bool recent_ids_has(struct recent *r, const char *id);

@@ -39,10 +39,10 @@ struct reading {
     size_t found;
 };
 
-struct recall *recall_new(struct worker *w)
+struct recall *result_replay_new(struct worker *w)
 {
     struct recall *r = cs_calloc(1, sizeof(*r));
-    if (r == NULL || (r->answered = recent_new(MAX_RESULTS)) == NULL) {
+    if (r == NULL || (r->answered = recent_ids_new(MAX_RESULTS)) == NULL) {
         cs_free(r);
         return NULL;
     }
@@ -50,14 +50,14 @@ struct recall *recall_new(struct worker *w)
     return r;
 }
 
-void recall_free(struct recall *r)
+void result_replay_free(struct recall *r)
 {
     if (r != NULL)
-        recent_free(r->answered);
+        recent_ids_free(r->answered);
     cs_free(r);
 }
 
-void recall_assigned(struct recall *r)
+void result_replay_on_assign(struct recall *r)
 {
     r->from_ms = cs_now_ms() + CLOCK_SKEW_MS;
     atomic_store(&r->until_ms, r->from_ms);
@@ -78,7 +78,7 @@ static enum cs_rc remember_result(void *reading, const struct cs_record *record,
         return CS_OK;
     cs_event_id_derive(e.header->cause_event_id,
                        ((const Cs__Results__SigningCompleted *)e.message)->job_id, 0, name);
-    recent_add(g->r->answered, name);
+    recent_ids_add(g->r->answered, name);
     g->found++;
     return CS_OK;
 }
@@ -88,7 +88,7 @@ static enum cs_rc read_since(struct recall *r, int64_t since_ms, struct cs_err *
     struct worker *w = r->w;
     struct cs_kafka_stretch all[PARTITIONS];
     const struct cs_bus_producer *bus = cs_kafka_producer_port(w->producer);
-    const struct cs_kafka_options k = cs_link_kafka(w->options, "countersign-signer-recall");
+    const struct cs_kafka_options k = cs_connection_kafka(w->options, "countersign-signer-recall");
     CS_AUTO(cs_opener) opener = cs_opener_follow(w->live);
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     struct reading g = {r, opener, a, cs_monotonic_ms() + READ_MS, 0};
@@ -106,7 +106,7 @@ static enum cs_rc read_since(struct recall *r, int64_t since_ms, struct cs_err *
     return cs_kafka_read(&k, all, n, &(struct cs_kafka_taker){remember_result, &g, &w->stop}, err);
 }
 
-void recall_before(struct recall *r, const struct cs_record *job)
+void result_replay_read(struct recall *r, const struct cs_record *job)
 {
     struct cs_err err = {0};
     if (job->timestamp_ms >= r->from_ms || !CS_GUARD("signer-recall"))
@@ -116,11 +116,11 @@ void recall_before(struct recall *r, const struct cs_record *job)
         cs_log_warn("recall.incomplete", CS_KERR(&err));
 }
 
-bool recall_has(struct recall *r, const Cs__Common__Header *job, const char *job_id)
+bool result_replay_has(struct recall *r, const Cs__Common__Header *job, const char *job_id)
 {
     char name[CS_UUID_TEXT];
     if (job->occurred_at_ms >= atomic_load(&r->until_ms))
         return false;
     cs_event_id_derive(job->event_id, job_id, 0, name);
-    return recent_has(r->answered, name);
+    return recent_ids_has(r->answered, name);
 }

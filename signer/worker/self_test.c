@@ -53,7 +53,7 @@ static enum cs_rc run_child(const char *path, struct cs_err *err)
     const Cs__Signer__DigestRequest request = CS__SIGNER__DIGEST_REQUEST__INIT;
     struct ProtobufCMessage *answer = NULL;
     uint8_t sha256[CS_SHA256_SIZE];
-    CS_CLEANUP(cs_nursery_end) struct cs_nursery nursery = {0};
+    CS_CLEANUP(cs_fork_server_end) struct cs_fork_server nursery = {0};
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     CS_AUTO_FD in = memfd_create("self-test", MFD_CLOEXEC);
     if (a == NULL || in < 0)

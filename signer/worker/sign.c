@@ -132,8 +132,8 @@ static enum cs_rc load(struct signing *s, struct cs_err *err)
 {
     const Cs__Jobs__SigningJob *job = s->job;
     uint64_t size = 0;
-    cs_live_look_now(s->h->w->live);
-    CS_AUTO(cs_trust) trust = cs_live_trust(s->h->w->live);
+    cs_reloader_poll_now(s->h->w->live);
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(s->h->w->live);
     CS_TRY(sign_evidence(s->h, job, &(struct cs_bytes){0}, &s->bundle, err));
     CS_TRY(get_manifest(s, err));
     const int64_t told_ms = lease_feed_now_ms(s->h->w);

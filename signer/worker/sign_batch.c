@@ -26,7 +26,7 @@ enum {
     CLOCK_SKEW_MS = 2000
 };
 
-static enum cs_rc signature_name(const struct signing *s, const struct together *t,
+static enum cs_rc signature_name(const struct signing *s, const struct sign_batch *t,
                                  const char *more, char out[BLOB_NAME], struct cs_err *err)
 {
     return cs_strf(out, BLOB_NAME, err, "signatures/%s-%s%s", s->job->job_id,
@@ -50,7 +50,7 @@ static enum cs_rc copy_to_arena(const struct signing *s, struct cs_bytes from,
 
 /* Records the signatures of a new or stored keyd response in s->made. Older versions stored a
  * single signature and no digest. */
-static enum cs_rc record_signatures(struct signing *s, const struct together *t,
+static enum cs_rc record_signatures(struct signing *s, const struct sign_batch *t,
                                     const Cs__Signer__KeydAnswer *kept, struct cs_err *err)
 {
     const bool older = kept->n_signatures == 0 && t->n == 1;
@@ -69,7 +69,7 @@ static enum cs_rc record_signatures(struct signing *s, const struct together *t,
 
 /* Records keyd's response and encodes the blob to store. The blob holds the signatures and
  * keyd's signed SignatureMade event. */
-static enum cs_rc record_response(struct signing *s, const struct together *t,
+static enum cs_rc record_response(struct signing *s, const struct sign_batch *t,
                                   const struct keyd_made *made, struct cs_bytes *blob,
                                   struct cs_err *err)
 {
@@ -98,7 +98,7 @@ static bool is_hash(const struct signing *s)
 /* The context of store_signatures. */
 struct store_context {
     struct signing *s;
-    const struct together *t;
+    const struct sign_batch *t;
     const char *name;
     struct cs_blob_draft room;
 };
@@ -129,7 +129,7 @@ static bool use_matches(const struct cs_use *use, const struct signing *s, size_
 }
 
 /* Checks that keyd's signed event lists exactly these signatures for exactly this job. */
-static enum cs_rc verify_stored(const struct signing *s, const struct together *t,
+static enum cs_rc verify_stored(const struct signing *s, const struct sign_batch *t,
                                 const Cs__Signer__KeydAnswer *kept, int64_t *made_ms,
                                 struct cs_err *err)
 {
@@ -172,7 +172,8 @@ static enum cs_rc read_stored(const struct signing *s, const char *name,
 }
 
 /* Loads the signatures of an earlier attempt. Returns CS_NOT_FOUND if there are none to reuse. */
-static enum cs_rc reuse_signatures(struct signing *s, const struct together *t, struct cs_err *err)
+static enum cs_rc reuse_signatures(struct signing *s, const struct sign_batch *t,
+                                   struct cs_err *err)
 {
     struct ProtobufCMessage *m = NULL;
     int64_t made_ms = 0;
@@ -190,7 +191,7 @@ static enum cs_rc reuse_signatures(struct signing *s, const struct together *t, 
 
 /* Reserves the blob's space before the key is used. Otherwise a full disk would waste one
  * signing operation on every retry. */
-static enum cs_rc sign_with_keyd(struct signing *s, const struct together *t, struct cs_err *err)
+static enum cs_rc sign_with_keyd(struct signing *s, const struct sign_batch *t, struct cs_err *err)
 {
     const struct keyd_job job = {.bundle = s->bundle,
                                  .carried = sign_carried(s->job),
@@ -212,14 +213,14 @@ static enum cs_rc sign_with_keyd(struct signing *s, const struct together *t, st
     const enum cs_rc rc = keyd_client_sign(s->h->w->keyd, &job, store_signatures, &k, err);
     pthread_mutex_lock(&s->lock);
     cs_span_end(&span, rc == CS_OK ? NULL : err->code);
-    missing_key(s->h->w->missing, cs_authorized_organization_id(s->authorized),
-                cs_authorized_key_label(s->authorized),
-                cs_authorized_key_spki_sha256(s->authorized), rc == CS_OK ? NULL : err);
+    readiness_report_key(s->h->w->missing, cs_authorized_organization_id(s->authorized),
+                         cs_authorized_key_label(s->authorized),
+                         cs_authorized_key_spki_sha256(s->authorized), rc == CS_OK ? NULL : err);
     cs_blob_abort(&k.room);
     return rc;
 }
 
-enum cs_rc together_sign(struct signing *s, const struct together *t, struct cs_err *err)
+enum cs_rc sign_batch_sign(struct signing *s, const struct sign_batch *t, struct cs_err *err)
 {
     const enum cs_rc rc = reuse_signatures(s, t, err);
     return rc == CS_NOT_FOUND ? sign_with_keyd(s, t, err) : rc;
@@ -238,7 +239,7 @@ static void record_latest_time(struct signing *s, int64_t time_ms, const char *a
 }
 
 /* Collects the signatures that need a timestamp. Some formats have no place for one. */
-static size_t to_be_stamped(const struct signing *s, const struct together *t,
+static size_t to_be_stamped(const struct signing *s, const struct sign_batch *t,
                             struct cs_bytes out[CS_SIGNED_TOGETHER])
 {
     size_t n = 0;
@@ -261,12 +262,12 @@ static enum cs_rc request_timestamps(struct signing *s, const struct cs_bytes *v
     pthread_mutex_lock(&s->lock);
     cs_metric_since(&signer_metrics[SIGNER_TIMESTAMPS], CS_LABEL(rc == CS_OK ? "ok" : "failed"),
                     began);
-    missing_timestamp(s->h->w->missing, rc == CS_OK ? NULL : err);
+    readiness_report_timestamp(s->h->w->missing, rc == CS_OK ? NULL : err);
     cs_span_end(&span, rc == CS_OK ? NULL : err->code);
     return rc;
 }
 
-static enum cs_rc record_timestamps(struct signing *s, const struct together *t,
+static enum cs_rc record_timestamps(struct signing *s, const struct sign_batch *t,
                                     const struct cs_tsa_stamp *stamps, struct cs_err *err)
 {
     for (size_t i = 0, k = 0; i < t->n; i++) {
@@ -281,7 +282,7 @@ static enum cs_rc record_timestamps(struct signing *s, const struct together *t,
     return CS_OK;
 }
 
-static void hash_values(const struct signing *s, const struct together *t,
+static void hash_values(const struct signing *s, const struct sign_batch *t,
                         uint8_t out[CS_SHA256_SIZE])
 {
     struct cs_bytes parts[CS_SIGNED_TOGETHER];
@@ -292,7 +293,7 @@ static void hash_values(const struct signing *s, const struct together *t,
 
 /* Stored timestamp tokens that belong to other signatures are deleted and reported as
  * CS_NOT_FOUND. */
-static enum cs_rc reuse_timestamps(struct signing *s, const struct together *t, const char *name,
+static enum cs_rc reuse_timestamps(struct signing *s, const struct sign_batch *t, const char *name,
                                    struct cs_err *err)
 {
     struct ProtobufCMessage *m = NULL;
@@ -312,7 +313,7 @@ static enum cs_rc reuse_timestamps(struct signing *s, const struct together *t, 
     return CS_OK;
 }
 
-static enum cs_rc store_timestamps(struct signing *s, const struct together *t, const char *name,
+static enum cs_rc store_timestamps(struct signing *s, const struct sign_batch *t, const char *name,
                                    const struct cs_tsa_stamp *last, struct cs_err *err)
 {
     Cs__Signer__KeptTimestamps kept = CS__SIGNER__KEPT_TIMESTAMPS__INIT;
@@ -342,7 +343,7 @@ static bool must_store_timestamps(const struct signing *s)
     return cs_authorized_manifest(s->authorized)->rules > 0;
 }
 
-enum cs_rc together_stamp(struct signing *s, const struct together *t, struct cs_err *err)
+enum cs_rc sign_batch_timestamp(struct signing *s, const struct sign_batch *t, struct cs_err *err)
 {
     char name[BLOB_NAME];
     struct cs_bytes values[CS_SIGNED_TOGETHER];

@@ -8,7 +8,7 @@
 #include "sign.h"
 
 /* The items of one batch. */
-struct together {
+struct sign_batch {
     size_t at[CS_SIGNED_TOGETHER]; /* indexes into s->items */
     size_t n;
 };
@@ -16,9 +16,9 @@ struct together {
 /* Has keyd sign the batch and records the signatures in s->made. The signatures of a file
  * request are also written to the artifact store. Returns CS_DENIED "signature.changed" if a
  * stored signature is not the one that keyd made, or the error of keyd or the store. */
-enum cs_rc together_sign(struct signing *s, const struct together *t,
-                         struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc sign_batch_sign(struct signing *s, const struct sign_batch *t,
+                           struct cs_err *err) CS_MUST_CHECK;
 /* Gets a timestamp token for each signature of the batch that needs one, and records it in
  * s->made. Returns the error of the TSA or the store. */
-enum cs_rc together_stamp(struct signing *s, const struct together *t,
-                          struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc sign_batch_timestamp(struct signing *s, const struct sign_batch *t,
+                                struct cs_err *err) CS_MUST_CHECK;

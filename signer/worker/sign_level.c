@@ -18,7 +18,7 @@ struct level {
     struct cs_err err;
 };
 
-static bool next_batch(struct level *l, struct together *t)
+static bool next_batch(struct level *l, struct sign_batch *t)
 {
     if (l->rc != CS_OK)
         return false;
@@ -28,7 +28,7 @@ static bool next_batch(struct level *l, struct together *t)
     return t->n > 0;
 }
 
-static enum cs_rc sign_and_stamp(struct level *l, const struct together *t, struct cs_err *err)
+static enum cs_rc sign_and_stamp(struct level *l, const struct sign_batch *t, struct cs_err *err)
 {
     struct signing *s = l->s;
     while (l->signing == l->keys && l->rc == CS_OK)
@@ -36,17 +36,17 @@ static enum cs_rc sign_and_stamp(struct level *l, const struct together *t, stru
     if (l->rc != CS_OK)
         return l->rc;
     l->signing++;
-    const enum cs_rc rc = together_sign(s, t, err);
+    const enum cs_rc rc = sign_batch_sign(s, t, err);
     l->signing--;
     pthread_cond_broadcast(&l->ended);
     CS_TRY(rc);
-    return s->artifact >= 0 ? together_stamp(s, t, err) : CS_OK;
+    return s->artifact >= 0 ? sign_batch_timestamp(s, t, err) : CS_OK;
 }
 
 static void *level_thread(void *ctx)
 {
     struct level *l = ctx;
-    struct together t;
+    struct sign_batch t;
     pthread_mutex_lock(&l->s->lock);
     while (next_batch(l, &t)) {
         struct cs_err err = {0};
@@ -65,7 +65,7 @@ static void *level_thread(void *ctx)
 static void run_threads(struct level *l)
 {
     pthread_t threads[MAX_THREADS];
-    struct together t;
+    struct sign_batch t;
     size_t n = 0;
     size_t from = 0;
     while (n < l->keys + TIMESTAMP_THREADS && n <= MAX_THREADS) {

@@ -61,7 +61,7 @@ static void note_failed_commits(const struct worker *w)
 static void assigned(void *ctx, struct cs_bus_position *p, size_t n)
 {
     (void)p, (void)n;
-    recall_assigned(((struct worker *)ctx)->recall);
+    result_replay_on_assign(((struct worker *)ctx)->recall);
 }
 
 static void revoked(void *ctx, const struct cs_bus_position *p, size_t n, bool lost)
@@ -77,7 +77,7 @@ static void take_records(struct worker *w, const struct cs_record *records, size
     struct cs_err err = {0};
     for (size_t i = 0; i < n; i++) {
         if (strcmp(records[i].topic, w->hashes_topic) == 0)
-            recall_before(w->recall, &records[i]);
+            result_replay_read(w->recall, &records[i]);
         while (queue_add(w->queue, &records[i], &err) != CS_OK && !atomic_load(&w->stop))
             usleep(100000); /* no memory: what is in hand frees some */
     }
@@ -88,7 +88,7 @@ static enum cs_rc join_group(struct worker *w, struct cs_err *err)
 {
     char group[100];
     CS_TRY(cs_strf(group, sizeof(group), err, "signer-%s", w->pool));
-    struct cs_kafka_options k = cs_link_kafka(w->options, "countersign-signer");
+    struct cs_kafka_options k = cs_connection_kafka(w->options, "countersign-signer");
     k.group = group;
     const struct cs_bus_rebalance rb = {.ctx = w, .assigned = assigned, .revoked = revoked};
     return cs_kafka_consumer_join(&k, w->topic_list, w->n_topics, &rb, &w->consumer, err);
@@ -144,8 +144,8 @@ static void *consume(void *arg)
 static void hand_done(struct hand *h)
 {
     cs_opener_free(h->opener);
-    cs_nursery_end(&h->parsers);
-    cs_nursery_end(&h->digests);
+    cs_fork_server_end(&h->parsers);
+    cs_fork_server_end(&h->digests);
     cs_arena_free(h->arena);
 }
 
@@ -168,8 +168,8 @@ static enum cs_rc open_tsa(struct worker *w, struct cs_err *err)
                                      .parallel = (int)cs_option_number(w->options, "tsa.parallel"),
                                      .per_second =
                                          (int)cs_option_number(w->options, "tsa.per_second"),
-                                     .tls = cs_link_tls(w->options, "tsa.tls_", true),
-                                     .plain = cs_link_plain(w->options, "tsa.allow_plain")};
+                                     .tls = cs_connection_tls(w->options, "tsa.tls_", true),
+                                     .plain = cs_connection_plain(w->options, "tsa.allow_plain")};
     return cs_tsa_open(&o, &w->tsa, err);
 }
 
@@ -263,9 +263,9 @@ static enum cs_rc choose_topics(struct worker *w, struct cs_err *err)
     if (w->n_topics == 0)
         return cs_err_set(err, CS_INVALID, "lanes and inspections: nothing to do");
     w->queue = queue_new(w->topic_list, w->n_topics);
-    w->canceled = recent_new(RECENT_JOBS);
-    w->answered = recent_new(RECENT_JOBS);
-    w->recall = recall_new(w);
+    w->canceled = recent_ids_new(RECENT_JOBS);
+    w->answered = recent_ids_new(RECENT_JOBS);
+    w->recall = result_replay_new(w);
     if (w->queue == NULL || w->canceled == NULL || w->answered == NULL || w->recall == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(cs_strf(w->hashes_topic, sizeof(w->hashes_topic), err, "cs.jobs.%s.%s", w->pool,
@@ -282,12 +282,12 @@ static enum cs_rc open_trust(struct worker *w, struct cs_err *err)
     CS_TRY(cs_strf(w->producer_id, sizeof(w->producer_id), err, "signer/%s", w->pool));
     CS_TRY(child_path("countersign-parser", w->parser_path, sizeof(w->parser_path), err));
     CS_TRY(child_path("countersign-digest", w->digest_path, sizeof(w->digest_path), err));
-    const struct cs_live_options live = {.root_path = cs_option_text(o, "trust.root"),
-                                         .registry_path = cs_option_text(o, "trust.registry"),
-                                         .key_path = cs_option_text(o, "service.key"),
-                                         .role = CS_ROLE_SIGNER,
-                                         .pool = w->pool};
-    CS_TRY(cs_live_open(&live, &w->live, err));
+    const struct cs_reloader_options live = {.root_path = cs_option_text(o, "trust.root"),
+                                             .registry_path = cs_option_text(o, "trust.registry"),
+                                             .key_path = cs_option_text(o, "service.key"),
+                                             .role = CS_ROLE_SIGNER,
+                                             .pool = w->pool};
+    CS_TRY(cs_reloader_open(&live, &w->live, err));
     CS_TRY(roots_open(cs_option_text(o, "signer.trusted_roots"), cs_option_text(o, "tsa.ca_file"),
                       &w->roots, err));
     return cs_blobs_attach(cs_option_text(o, "blob.directory"), &w->blobs, err);
@@ -296,11 +296,11 @@ static enum cs_rc open_trust(struct worker *w, struct cs_err *err)
 static enum cs_rc open_bus(struct worker *w, struct cs_err *err)
 {
     const struct cs_options *o = w->options;
-    const struct cs_kafka_options k = cs_link_kafka(o, "countersign-signer");
+    const struct cs_kafka_options k = cs_connection_kafka(o, "countersign-signer");
     CS_TRY(cs_kafka_producer_open(&k, &w->producer, err));
     const struct cs_publisher_options p = {.bus = cs_kafka_producer_port(w->producer),
                                            .live = w->live,
-                                           .environment = cs_live_environment(w->live),
+                                           .environment = cs_reloader_environment(w->live),
                                            .producer_id = w->producer_id,
                                            .instance_id = cs_option_text(o, "service.instance")};
     return cs_publisher_open(&p, &w->publisher, err);
@@ -417,7 +417,7 @@ enum cs_rc worker_start(struct cs_app *app, void **state, struct cs_err *err)
     CS_TRY(open_bus(w, err));
     CS_TRY(open_keyd(w, err));
     CS_TRY(lease_feed_start(w, &w->leases, err));
-    CS_TRY(missing_start(w, &w->missing, err));
+    CS_TRY(readiness_start(w, &w->missing, err));
     return start_threads(w, err);
 }
 
@@ -452,7 +452,7 @@ void worker_stop(void *state)
         queue_stop(w->queue);
     end_threads(w);
     self_test_stop(w->self_test);
-    missing_stop(w->missing);
+    readiness_stop(w->missing);
     lease_feed_stop(w->leases);
     cs_kafka_consumer_close(w->consumer);
     keyd_client_close(w->keyd);
@@ -461,10 +461,10 @@ void worker_stop(void *state)
     cs_tsa_close(w->tsa);
     cs_blobs_close(w->blobs);
     roots_close(w->roots);
-    cs_live_close(w->live);
+    cs_reloader_close(w->live);
     queue_free(w->queue);
-    recent_free(w->canceled);
-    recent_free(w->answered);
-    recall_free(w->recall);
+    recent_ids_free(w->canceled);
+    recent_ids_free(w->answered);
+    result_replay_free(w->recall);
     cs_free(w);
 }

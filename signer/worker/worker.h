@@ -30,7 +30,7 @@ struct worker {
     struct cs_topics_watch *topics_watch;
     const struct cs_options *options;
     const char *pool;
-    struct cs_live *live;
+    struct cs_reloader *live;
     struct cs_blobs *blobs;
     struct cs_tsa *tsa; /* all threads ask by this one: its limits are the signer's */
     struct cs_kafka_producer *producer;
@@ -65,8 +65,8 @@ struct hand {
     struct cs_opener *opener;
     struct cs_arena *arena; /* reset after each job */
     struct cs_span span;    /* of the job in hand */
-    struct cs_nursery parsers;
-    struct cs_nursery digests;
+    struct cs_fork_server parsers;
+    struct cs_fork_server digests;
 };
 
 enum cs_rc worker_start(struct cs_app *app, void **state, struct cs_err *err) CS_MUST_CHECK;

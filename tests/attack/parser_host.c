@@ -106,7 +106,7 @@ static void ask(const char *path, struct child_question q)
 int main(int argc, char **argv)
 {
     struct rusage use;
-    struct cs_nursery nursery = {0};
+    struct cs_fork_server nursery = {0};
     if (argc < 5)
         return 64;
     cs_log_init("parser_host", CS_LOG_INFO);
@@ -115,7 +115,7 @@ int main(int argc, char **argv)
                                              .nursery = &nursery,
                                              .verb = argv[2],
                                              .timeout_ms = atoi(argv[3])});
-    cs_nursery_end(&nursery);
+    cs_fork_server_end(&nursery);
     getrusage(RUSAGE_CHILDREN, &use);
     printf("largest\t%ld\n", use.ru_maxrss);
     return 0;

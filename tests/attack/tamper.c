@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit/audit_verify.h"
 #include "index/index.h"
-#include "mail/story.h"
+#include "story.h"
 
 #include "base/file.h"
 #include "base/str.h"
@@ -290,11 +290,11 @@ static void use_counter(struct drill *d)
     assert_ok(store_open(log, "countersign/audit-test", d->s->keys[STORY_AUDITOR], &store, &err),
               &err);
     assert_ok(index_open(&o, store, &x, &err), &err);
-    const struct uses_totals t = uses_total(index_uses(x), "*");
-    const struct uses_base base = {.key = "*"};
+    const struct key_usage_totals t = key_usage_total(index_uses(x), "*");
+    const struct key_usage_baseline base = {.key = "*"};
     assert_int_equal(t.made, 2);
-    assert_int_equal(uses_beyond(&base, t.made, &t, &t), 0);
-    const bool noticed = uses_beyond(&base, t.made + 1, &t, &t) == 1;
+    assert_int_equal(key_usage_discrepancy(&base, t.made, &t, &t), 0);
+    const bool noticed = key_usage_discrepancy(&base, t.made + 1, &t, &t) == 1;
     index_close(x);
     store_close(store);
     if (noticed)

@@ -49,7 +49,7 @@ static bool is_away(enum cs_rc rc, const struct cs_err *err)
 
 static enum cs_rc connect_db(const struct cs_options *o, struct cs_db **db, struct cs_err *err)
 {
-    struct cs_db_options d = cs_link_mariadb(o);
+    struct cs_db_options d = cs_connection_mariadb(o);
     const struct timespec pause = {.tv_nsec = 500 * 1000000L};
     const int64_t began = cs_monotonic_ms();
     const int64_t wait_ms = cs_option_number(o, "migrate.wait");

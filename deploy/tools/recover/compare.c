@@ -14,14 +14,14 @@
 
 enum { TAIL = 64 };
 
-static bool is_audit(const struct place *p)
+static bool is_audit(const struct recovery_partition *p)
 {
     return strcmp(p->topic, "cs.audit") == 0;
 }
 
 /* Reads only the end of cs.audit. That topic merely repeats the leaves, and its readers drop
  * duplicates. */
-static int64_t begin_at(const struct place *p)
+static int64_t begin_at(const struct recovery_partition *p)
 {
     return is_audit(p) && p->high - TAIL > p->low ? p->high - TAIL : p->low;
 }
@@ -30,7 +30,7 @@ static enum cs_rc read_watermarks(struct recovery *r, const struct cs_bus_consum
                                   struct cs_err *err)
 {
     for (size_t i = 0; i < r->places.n; i++) {
-        struct place *p = r->places.all[i];
+        struct recovery_partition *p = r->places.all[i];
         if (p->there)
             CS_TRY(port->watermarks(port->self, p->topic, p->partition, &p->low, &p->high, err));
         p->to = p->high;
@@ -65,16 +65,16 @@ static enum cs_rc note_newer(struct recovery *r, const struct cs_record *rec, st
     if (strcmp(rec->topic, "cs.quarantine") == 0 &&
         cs_message_unpack(&cs__audit__quarantined__descriptor, rec->value, r->scratch, &m, NULL) ==
             CS_OK)
-        r->declared |= strcmp(((const Cs__Audit__Quarantined *)m)->code, CS_RECOVERED) == 0;
+        r->declared |= strcmp(((const Cs__Audit__Quarantined *)m)->code, CS_DECLARED_LOSS) == 0;
     return CS_OK;
 }
 
 static enum cs_rc compare_record(void *ctx, const struct cs_record *rec, struct cs_err *err)
 {
     struct recovery *r = ctx;
-    struct place *p = places_find(&r->places, rec->topic, rec->partition);
+    struct recovery_partition *p = partitions_find(&r->places, rec->topic, rec->partition);
     struct cs_bytes entry;
-    const uint64_t want = place_at(p, rec->offset);
+    const uint64_t want = partition_mark_at(p, rec->offset);
     cs_arena_reset(r->scratch);
     if (is_audit(p)) {
         note_audited(r, rec);
@@ -83,8 +83,8 @@ static enum cs_rc compare_record(void *ctx, const struct cs_record *rec, struct 
     if (want > MARK_THERE) {
         CS_TRY(cs_log_entry_encode(rec, r->scratch, &entry, err));
         const struct cs_hash leaf = cs_tlog_leaf(entry);
-        if (place_mark(leaf.b, (want & MARK_DIGEST) != 0) == want) {
-            place_has(p, rec->offset);
+        if (partition_mark(leaf.b, (want & MARK_DIGEST) != 0) == want) {
+            partition_set_present(p, rec->offset);
             return CS_OK;
         }
     }
@@ -92,7 +92,7 @@ static enum cs_rc compare_record(void *ctx, const struct cs_record *rec, struct 
         return CS_OK;
     if (CS_GUARD("recover-same-records") && want != MARK_NONE)
         return mismatch_error(rec, err);
-    place_has(p, rec->offset);
+    partition_set_present(p, rec->offset);
     return rec->offset >= p->next ? note_newer(r, rec, err) : CS_OK;
 }
 
@@ -114,7 +114,7 @@ enum cs_rc compare_run(struct recovery *r, struct cs_err *err)
     if (all == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < r->places.n; i++) {
-        const struct place *p = r->places.all[i];
+        const struct recovery_partition *p = r->places.all[i];
         if (p->there && !p->orders && p->high > p->low)
             all[n++] = (struct cs_kafka_stretch){
                 .topic = p->topic, .partition = p->partition, .next = begin_at(p), .end = p->high};

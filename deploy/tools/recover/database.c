@@ -25,12 +25,12 @@ enum cs_rc database_ends(struct recovery *r, struct cs_err *err)
     CS_TRY(cs_db_query(r->db, "SELECT topic, partition_no, next_offset FROM consumed_offsets", NULL,
                        0, a, &rows, err));
     for (size_t i = 0; i < rows.rows && CS_GUARD("recover-database-ends"); i++) {
-        struct place *p = NULL;
+        struct recovery_partition *p = NULL;
         const char *name = cs_cell_text(&rows, i, 0); /* "cs.events" or "notifier:cs.events" */
         const char *colon = strchr(name, ':');
         const int64_t next = cs_cell_int(&rows, i, 2);
-        CS_TRY(places_get(&r->places, colon == NULL ? name : colon + 1,
-                          (int)cs_cell_int(&rows, i, 1), &p, err));
+        CS_TRY(partitions_get(&r->places, colon == NULL ? name : colon + 1,
+                              (int)cs_cell_int(&rows, i, 1), &p, err));
         if (next > p->end)
             p->end = next;
         if (strcmp(name, "notifier:cs.events") == 0)
@@ -98,7 +98,7 @@ static enum cs_rc send_configuration(struct recovery *r, size_t *sent, struct cs
 static enum cs_rc mark_jobs(struct recovery *r, struct cs_err *err)
 {
     for (size_t i = 0; i < r->places.n; i++) {
-        const struct place *p = r->places.all[i];
+        const struct recovery_partition *p = r->places.all[i];
         if (strcmp(p->topic, "cs.commands") == 0)
             CS_TRY(cs_cluster_lose_jobs(r->db, p->partition, err));
     }

@@ -28,7 +28,7 @@ static enum cs_rc publish(struct declaration *d, struct cs_err *err)
     Cs__Audit__Quarantined m = CS__AUDIT__QUARANTINED__INIT;
     struct cs_record rec = {.topic = "cs.quarantine", .key = cs_bytes_str("auditor")};
     CS_AUTO_BUF note = CS_BUF_INIT(CS_NOTE_MAX);
-    CS_AUTO(cs_signing_key) key = cs_live_key(d->r->live);
+    CS_AUTO(cs_signing_key) key = cs_reloader_key(d->r->live);
     if (d->text.len == 0)
         return CS_OK;
     CS_TRY(cs_note_sign(log_origin(d->r->log), key, cs_buf_view(&d->text), &note, err));
@@ -41,7 +41,7 @@ static enum cs_rc publish(struct declaration *d, struct cs_err *err)
     m.partition = -1;
     m.offset = -1;
     m.reader = cs_field_text("auditor");
-    m.code = cs_field_text(CS_RECOVERED);
+    m.code = cs_field_text(CS_DECLARED_LOSS);
     m.reason = cs_field_text(reason);
     m.at_ms = cs_now_ms();
     m.value = cs_field_data(cs_buf_view(&note));
@@ -52,24 +52,25 @@ static enum cs_rc publish(struct declaration *d, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc add_range(struct declaration *d, const struct place *p, int64_t first,
-                            int64_t end, struct cs_err *err)
+static enum cs_rc add_range(struct declaration *d, const struct recovery_partition *p,
+                            int64_t first, int64_t end, struct cs_err *err)
 {
-    struct cs_recovered range = {.partition = p->partition, .first = first, .last = end - 1};
+    struct cs_declared_loss range = {.partition = p->partition, .first = first, .last = end - 1};
     CS_TRY(cs_strf(range.topic, sizeof(range.topic), err, "%s", p->topic));
     if (d->text.len > TEXT_MAX)
         CS_TRY(publish(d, err));
     fprintf(stderr, "countersign-recover: lost: %s/%d, offsets %lld to %lld\n", p->topic,
             p->partition, (long long)first, (long long)end - 1);
     d->lost += (size_t)(end - first);
-    return cs_recovered_add(&d->text, &range, err);
+    return cs_declared_loss_add(&d->text, &range, err);
 }
 
-static enum cs_rc add_partition(struct declaration *d, const struct place *p, struct cs_err *err)
+static enum cs_rc add_partition(struct declaration *d, const struct recovery_partition *p,
+                                struct cs_err *err)
 {
     for (int64_t at = p->first < 0 ? 0 : p->first; at < p->to; at++) {
         const int64_t first = at;
-        while (at < p->to && place_lost(p, at))
+        while (at < p->to && partition_is_lost(p, at))
             at++;
         if (at > first)
             CS_TRY(add_range(d, p, first, at, err));
@@ -80,8 +81,8 @@ static enum cs_rc add_partition(struct declaration *d, const struct place *p, st
 static enum cs_rc declare(struct declaration *d, struct cs_err *err)
 {
     for (size_t i = 0; i < d->r->places.n; i++) {
-        const struct place *p = d->r->places.all[i];
-        if (p->there && !p->orders && p != places_find(&d->r->places, "cs.audit", 0))
+        const struct recovery_partition *p = d->r->places.all[i];
+        if (p->there && !p->orders && p != partitions_find(&d->r->places, "cs.audit", 0))
             CS_TRY(add_partition(d, p, err));
     }
     CS_TRY(publish(d, err));

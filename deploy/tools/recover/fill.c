@@ -25,7 +25,7 @@ struct fill {
     const struct cs_bus_producer *bus;
     size_t records; /* sent since the last flush */
     size_t bytes;
-    struct place *audit; /* cs.audit, or NULL if there is none */
+    struct recovery_partition *audit; /* cs.audit, or NULL if there is none */
     pthread_mutex_t lock;
     struct cs_err failed; /* the first error; its rc is CS_OK if there was none */
 };
@@ -33,7 +33,8 @@ struct fill {
 /* This is a global because the acknowledgement callback receives only the partition. */
 static struct fill fill = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
-static void fail(const struct place *p, enum cs_rc rc, const char *what, int64_t offset)
+static void fail(const struct recovery_partition *p, enum cs_rc rc, const char *what,
+                 int64_t offset)
 {
     pthread_mutex_lock(&fill.lock);
     if (fill.failed.rc == CS_OK)
@@ -56,7 +57,7 @@ static enum cs_rc failed(struct cs_err *err)
  * offset. */
 static void acknowledged(void *ctx, enum cs_rc rc, int64_t offset, const char *detail)
 {
-    struct place *p = ctx;
+    struct recovery_partition *p = ctx;
     const int64_t want = atomic_fetch_add(&p->acknowledged, 1);
     if (rc != CS_OK)
         fail(p, rc, detail, want);
@@ -72,7 +73,8 @@ static enum cs_rc wait_for_all(struct cs_err *err)
     return rc;
 }
 
-static enum cs_rc send_one(struct place *p, const struct cs_record *rec, struct cs_err *err)
+static enum cs_rc send_one(struct recovery_partition *p, const struct cs_record *rec,
+                           struct cs_err *err)
 {
     if (fill.records >= BATCH_RECORDS || fill.bytes >= BATCH_BYTES)
         CS_TRY(wait_for_all(err));
@@ -83,7 +85,7 @@ static enum cs_rc send_one(struct place *p, const struct cs_record *rec, struct 
     return CS_OK;
 }
 
-static enum cs_rc pad(struct place *p, int64_t end, struct cs_err *err)
+static enum cs_rc pad(struct recovery_partition *p, int64_t end, struct cs_err *err)
 {
     const struct cs_record padding = {
         .topic = p->topic, .partition = p->partition, .key = cs_bytes_str(CS_PADDING)};
@@ -105,17 +107,17 @@ static enum cs_rc audit_leaf(const struct leaf *l, struct cs_err *err)
 }
 
 /* If the log has an offset twice, only the later record is the one that Kafka last held. */
-static bool is_last(const struct place *p, const struct leaf *l)
+static bool is_last(const struct recovery_partition *p, const struct leaf *l)
 {
     const Cs__Audit__LogEntry *e = l->record;
-    return !p->began_anew ||
-           place_at(p, e->offset) == place_mark(cs_tlog_leaf(l->bytes).b, e->value_sha256.len > 0);
+    return !p->began_anew || partition_mark_at(p, e->offset) ==
+                                 partition_mark(cs_tlog_leaf(l->bytes).b, e->value_sha256.len > 0);
 }
 
 static enum cs_rc fill_leaf(struct recovery *r, const struct leaf *l, struct cs_err *err)
 {
     const Cs__Audit__LogEntry *e = l->record;
-    struct place *p = places_find(&r->places, e->topic, e->partition);
+    struct recovery_partition *p = partitions_find(&r->places, e->topic, e->partition);
     CS_TRY(audit_leaf(l, err));
     if (p != NULL && e->timestamp_ms < r->newest_ms - RECENT_MS)
         p->recent = e->offset + 1;
@@ -140,7 +142,7 @@ static enum cs_rc delete_unneeded(struct recovery *r, struct cs_err *err)
     if (below == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < r->places.n; i++) {
-        const struct place *p = r->places.all[i];
+        const struct recovery_partition *p = r->places.all[i];
         const int64_t to = p->orders ? p->to : p->older || p->first < 0 ? 0 : p->first;
         if (p->there && to > p->low)
             below[n++] = (struct cs_bus_position){
@@ -168,7 +170,7 @@ enum cs_rc fill_run(struct recovery *r, struct cs_err *err)
     struct cs_kafka_options k = r->kafka;
     k.message_timeout_ms = MESSAGE_TIMEOUT_MS;
     fill.r = r;
-    fill.audit = places_find(&r->places, "cs.audit", 0);
+    fill.audit = partitions_find(&r->places, "cs.audit", 0);
     CS_TRY(cs_kafka_producer_open(&k, &fill.producer, err));
     fill.bus = cs_kafka_producer_port(fill.producer);
     const enum cs_rc rc = fill_all(r, err);

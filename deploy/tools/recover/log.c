@@ -126,7 +126,7 @@ static enum cs_rc ignore_tile(void *self, unsigned level, uint64_t index,
 /* The state of one pass over the log. */
 struct walk {
     struct recovery *r;
-    take_leaf *take;
+    leaf_visitor *take;
     struct cs_tlog_edge *edge; /* NULL if the log is already verified */
 };
 
@@ -181,7 +181,7 @@ static enum cs_rc walk_all(struct walk *w, const char *what, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc log_walk(struct recovery *r, bool verify, const char *what, take_leaf *take,
+enum cs_rc log_walk(struct recovery *r, bool verify, const char *what, leaf_visitor *take,
                     struct cs_err *err)
 {
     struct walk w = {.r = r, .take = take};

@@ -35,19 +35,19 @@ static const struct cs_option *const tables[] = {own,
 static enum cs_rc open_all(struct recovery *r, struct cs_err *err)
 {
     const struct cs_options *o = r->options;
-    const struct cs_db_options db = cs_link_mariadb(o);
-    const struct cs_live_options live = {.root_path = cs_option_text(o, "trust.root"),
-                                         .registry_path = cs_option_text(o, "trust.registry"),
-                                         .key_path = cs_option_text(o, "service.key"),
-                                         .role = CS_ROLE_AUDITOR,
-                                         .pool = ""};
-    r->kafka = cs_link_kafka(o, "countersign-recover");
+    const struct cs_db_options db = cs_connection_mariadb(o);
+    const struct cs_reloader_options live = {.root_path = cs_option_text(o, "trust.root"),
+                                             .registry_path = cs_option_text(o, "trust.registry"),
+                                             .key_path = cs_option_text(o, "service.key"),
+                                             .role = CS_ROLE_AUDITOR,
+                                             .pool = ""};
+    r->kafka = cs_connection_kafka(o, "countersign-recover");
     r->scratch = cs_arena_new(SCRATCH);
     if (r->scratch == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     if (cs_option_text(o, "topics.file")[0] == '\0')
         return cs_err_set(err, CS_INVALID, "topics.file: where is topics.yaml?");
-    CS_TRY(cs_live_open(&live, &r->live, err));
+    CS_TRY(cs_reloader_open(&live, &r->live, err));
     CS_TRY(log_open(cs_option_text(o, "log.directory"), &r->log, err));
     CS_TRY(cs_db_open(&db, &r->db, err));
     CS_TRY(cs_kafka_cluster_id(&r->kafka, r->cluster, err));
@@ -56,11 +56,11 @@ static enum cs_rc open_all(struct recovery *r, struct cs_err *err)
 
 static void close_all(struct recovery *r)
 {
-    places_done(&r->places);
+    partitions_done(&r->places);
     cs_free(r->config);
     cs_db_close(r->db);
     log_close(r->log);
-    cs_live_close(r->live);
+    cs_reloader_close(r->live);
     cs_arena_free(r->scratch);
 }
 
@@ -69,9 +69,10 @@ static void close_all(struct recovery *r)
 static enum cs_rc scan_leaf(struct recovery *r, const struct leaf *l, struct cs_err *err)
 {
     const Cs__Audit__LogEntry *e = l->record;
-    struct place *p = NULL;
-    CS_TRY(places_get(&r->places, e->topic, e->partition, &p, err));
-    CS_TRY(place_note(p, e->offset, place_mark(l->hash.b, e->value_sha256.len > 0), err));
+    struct recovery_partition *p = NULL;
+    CS_TRY(partitions_get(&r->places, e->topic, e->partition, &p, err));
+    CS_TRY(
+        partition_set_mark(p, e->offset, partition_mark(l->hash.b, e->value_sha256.len > 0), err));
     if (e->timestamp_ms > r->newest_ms)
         r->newest_ms = e->timestamp_ms;
     return strcmp(e->topic, "cs.config") == 0 ? database_note(r, cs_field_bytes(&e->value), err)
@@ -80,12 +81,12 @@ static enum cs_rc scan_leaf(struct recovery *r, const struct leaf *l, struct cs_
 
 static enum cs_rc scan_log(struct recovery *r, struct cs_err *err)
 {
-    struct place *audit = NULL;
+    struct recovery_partition *audit = NULL;
     CS_TRY(log_walk(r, true, "verifying the audit log", scan_leaf, err));
-    CS_TRY(places_get(&r->places, "cs.audit", 0, &audit, err));
+    CS_TRY(partitions_get(&r->places, "cs.audit", 0, &audit, err));
     CS_TRY(database_ends(r, err));
     for (size_t i = 0; i < r->places.n; i++) {
-        struct place *p = r->places.all[i];
+        struct recovery_partition *p = r->places.all[i];
         if (p->next > p->end)
             p->end = p->next;
     }
@@ -96,7 +97,7 @@ static enum cs_rc scan_log(struct recovery *r, struct cs_err *err)
 
 static void mark_existing(void *ctx, const char *topic, int partitions)
 {
-    struct places *all = ctx;
+    struct partitions *all = ctx;
     for (size_t i = 0; i < all->n; i++) {
         if (strcmp(all->all[i]->topic, topic) == 0)
             all->all[i]->there = all->all[i]->partition < partitions;
@@ -119,7 +120,7 @@ static enum cs_rc make_topics(struct recovery *r, struct cs_err *err)
     }
     CS_TRY(cs_kafka_topics(&r->kafka, "cs.", mark_existing, &r->places, err));
     for (size_t i = 0; i < r->places.n; i++) {
-        const struct place *p = r->places.all[i];
+        const struct recovery_partition *p = r->places.all[i];
         if (!p->there && !p->orders)
             return cs_err_code(err, CS_INVALID, "recover.partitions",
                                "%s had a partition %d, and %s gives it fewer: write as many as it "
@@ -141,7 +142,7 @@ static enum cs_rc set_consumer_offsets(struct recovery *r, struct cs_err *err)
     if (at == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < r->places.n; i++) {
-        const struct place *p = r->places.all[i];
+        const struct recovery_partition *p = r->places.all[i];
         if (strcmp(p->topic, "cs.events") == 0)
             at[n++] =
                 (struct cs_bus_position){.topic = p->topic,

@@ -9,22 +9,22 @@
 
 enum { HOLE_MAX = 100000000 };
 
-void places_done(struct places *p)
+void partitions_done(struct partitions *p)
 {
     for (size_t i = 0; i < p->n; i++) {
         cs_free(p->all[i]->marks);
         cs_free(p->all[i]);
     }
     cs_free(p->all);
-    *p = (struct places){0};
+    *p = (struct partitions){0};
 }
 
-static bool is_partition(const struct place *p, const char *topic, int partition)
+static bool is_partition(const struct recovery_partition *p, const char *topic, int partition)
 {
     return p->partition == partition && strcmp(p->topic, topic) == 0;
 }
 
-struct place *places_find(struct places *p, const char *topic, int partition)
+struct recovery_partition *partitions_find(struct partitions *p, const char *topic, int partition)
 {
     if (p->last < p->n && is_partition(p->all[p->last], topic, partition))
         return p->all[p->last];
@@ -37,17 +37,18 @@ struct place *places_find(struct places *p, const char *topic, int partition)
     return NULL;
 }
 
-enum cs_rc places_get(struct places *p, const char *topic, int partition, struct place **out,
-                      struct cs_err *err)
+enum cs_rc partitions_get(struct partitions *p, const char *topic, int partition,
+                          struct recovery_partition **out, struct cs_err *err)
 {
-    *out = places_find(p, topic, partition);
+    *out = partitions_find(p, topic, partition);
     if (*out != NULL)
         return CS_OK;
-    struct place **grown = cs_realloc(p->all, p->n + 1, sizeof(struct place *));
+    struct recovery_partition **grown =
+        cs_realloc(p->all, p->n + 1, sizeof(struct recovery_partition *));
     if (grown == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory for partitions");
     p->all = grown;
-    struct place *fresh = cs_calloc(1, sizeof(*fresh));
+    struct recovery_partition *fresh = cs_calloc(1, sizeof(*fresh));
     if (fresh == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory for partitions");
     fresh->partition = partition;
@@ -58,7 +59,7 @@ enum cs_rc places_get(struct places *p, const char *topic, int partition, struct
     return cs_strf(fresh->topic, sizeof(fresh->topic), err, "%s", topic);
 }
 
-uint64_t place_mark(const uint8_t hash[32], bool digest)
+uint64_t partition_mark(const uint8_t hash[32], bool digest)
 {
     uint64_t m = 0;
     memcpy(&m, hash, sizeof(m));
@@ -66,7 +67,7 @@ uint64_t place_mark(const uint8_t hash[32], bool digest)
     return (m <= MARK_THERE ? ~(uint64_t)MARK_DIGEST : m) | (digest ? MARK_DIGEST : 0);
 }
 
-static enum cs_rc reserve(struct place *p, size_t n, struct cs_err *err)
+static enum cs_rc reserve(struct recovery_partition *p, size_t n, struct cs_err *err)
 {
     size_t room = p->room == 0 ? 1024 : p->room;
     if (n <= p->room)
@@ -83,7 +84,8 @@ static enum cs_rc reserve(struct place *p, size_t n, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc place_note(struct place *p, int64_t offset, uint64_t mark, struct cs_err *err)
+enum cs_rc partition_set_mark(struct recovery_partition *p, int64_t offset, uint64_t mark,
+                              struct cs_err *err)
 {
     if (p->first >= 0 && offset < p->next) { /* Kafka was once replaced without a recovery */
         const int64_t kept = offset > p->first ? offset - p->first : 0;
@@ -102,13 +104,13 @@ enum cs_rc place_note(struct place *p, int64_t offset, uint64_t mark, struct cs_
     return CS_OK;
 }
 
-uint64_t place_at(const struct place *p, int64_t offset)
+uint64_t partition_mark_at(const struct recovery_partition *p, int64_t offset)
 {
     return p->first < 0 || offset < p->first || offset >= p->next ? MARK_NONE
                                                                   : p->marks[offset - p->first];
 }
 
-void place_has(struct place *p, int64_t offset)
+void partition_set_present(struct recovery_partition *p, int64_t offset)
 {
     if (offset >= p->next)
         p->real = offset + 1;
@@ -118,11 +120,12 @@ void place_has(struct place *p, int64_t offset)
         p->marks[offset - p->first] = MARK_THERE;
 }
 
-bool place_lost(const struct place *p, int64_t offset)
+bool partition_is_lost(const struct recovery_partition *p, int64_t offset)
 {
     if (p->first >= 0 && offset < p->first)
         return false; /* it predates the log */
     if (offset >= p->next)
         return offset >= p->real;
-    return place_at(p, offset) == MARK_NONE || (place_at(p, offset) & MARK_DIGEST) != 0;
+    return partition_mark_at(p, offset) == MARK_NONE ||
+           (partition_mark_at(p, offset) & MARK_DIGEST) != 0;
 }

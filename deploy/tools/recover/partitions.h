@@ -7,7 +7,7 @@
 #include <stdatomic.h>
 
 /* The recovery state of one partition. */
-struct place {
+struct recovery_partition {
     char topic[128];
     int partition;
     bool orders;     /* holds jobs or inspections, which must never be read again */
@@ -29,8 +29,8 @@ struct place {
 };
 
 /* All partitions. Zero-initialize it. */
-struct places {
-    struct place **all;
+struct partitions {
+    struct recovery_partition **all;
     size_t n;
     size_t last; /* index of the last match, which is often needed again */
 };
@@ -41,22 +41,22 @@ struct places {
 enum { MARK_NONE = 0, MARK_DIGEST = 1, MARK_THERE = 2 };
 
 /* Frees all partitions. */
-void places_done(struct places *p);
+void partitions_done(struct partitions *p);
 /* Returns the partition, or NULL if it is unknown. */
-struct place *places_find(struct places *p, const char *topic, int partition);
+struct recovery_partition *partitions_find(struct partitions *p, const char *topic, int partition);
 /* Sets *out to the partition, adding it if it is unknown. */
-enum cs_rc places_get(struct places *p, const char *topic, int partition, struct place **out,
-                      struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc partitions_get(struct partitions *p, const char *topic, int partition,
+                          struct recovery_partition **out, struct cs_err *err) CS_MUST_CHECK;
 
 /* Computes a leaf's mark from its hash. Bit 0 is set if the leaf holds only the record's digest. */
-uint64_t place_mark(const uint8_t hash[32], bool digest);
+uint64_t partition_mark(const uint8_t hash[32], bool digest);
 /* Stores the mark of the log's record at this offset. Returns CS_LIMIT if the gap before it is
  * too large to pad. */
-enum cs_rc place_note(struct place *p, int64_t offset, uint64_t mark,
-                      struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc partition_set_mark(struct recovery_partition *p, int64_t offset, uint64_t mark,
+                              struct cs_err *err) CS_MUST_CHECK;
 /* Returns the mark at this offset, or MARK_NONE. */
-uint64_t place_at(const struct place *p, int64_t offset);
+uint64_t partition_mark_at(const struct recovery_partition *p, int64_t offset);
 /* Notes that Kafka already has a real record at this offset. */
-void place_has(struct place *p, int64_t offset);
+void partition_set_present(struct recovery_partition *p, int64_t offset);
 /* Returns true if neither the log nor Kafka has the offset's record, so that it holds padding. */
-bool place_lost(const struct place *p, int64_t offset);
+bool partition_is_lost(const struct recovery_partition *p, int64_t offset);

@@ -21,11 +21,11 @@ struct recovery {
     const struct cs_options *options;
     struct cs_kafka_options kafka;
     char cluster[CS_KAFKA_CLUSTER];
-    struct cs_live *live; /* holds the auditor's key, which signs the losses */
+    struct cs_reloader *live; /* holds the auditor's key, which signs the losses */
     struct cs_db *db;
     struct log *log;
     struct cs_arena *scratch; /* reset for each record */
-    struct places places;
+    struct partitions places;
     struct config_event *config;
     size_t n_config;
     int64_t newest_ms; /* newest timestamp in the log */
@@ -42,7 +42,7 @@ struct leaf {
     const Cs__Audit__LogEntry *record; /* parsed from 'bytes' */
 };
 /* Receives one leaf. Any result other than CS_OK stops the walk. */
-typedef enum cs_rc take_leaf(struct recovery *r, const struct leaf *l, struct cs_err *err);
+typedef enum cs_rc leaf_visitor(struct recovery *r, const struct leaf *l, struct cs_err *err);
 /* Opens the auditor's directory and takes the same lock as an auditor (log.c). Returns
  * CS_CONFLICT ("recover.in_use") if the lock is held. The caller closes *out even after a
  * failure. */
@@ -56,7 +56,7 @@ const char *log_origin(const struct log *l);
 /* Passes every leaf to the callback in order. 'what' labels the progress messages. With
  * 'verify', also checks that the leaves produce the root in the auditor's state. Returns
  * CS_INVALID ("recover.log") if the log is damaged. */
-enum cs_rc log_walk(struct recovery *r, bool verify, const char *what, take_leaf *take,
+enum cs_rc log_walk(struct recovery *r, bool verify, const char *what, leaf_visitor *take,
                     struct cs_err *err) CS_MUST_CHECK;
 
 /* Compares the cluster's existing records with the log (compare.c). Returns CS_CONFLICT

@@ -52,7 +52,7 @@ static enum cs_rc check_topic(const struct cs_kafka_options *o, const struct cs_
 
 static enum cs_rc all(const struct cs_options *options, bool apply, struct cs_err *err)
 {
-    const struct cs_kafka_options o = cs_link_kafka(options, "countersign-topics");
+    const struct cs_kafka_options o = cs_connection_kafka(options, "countersign-topics");
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
     struct cs_topics list;
     size_t weak = 0;
@@ -126,7 +126,7 @@ static enum cs_rc settle(const struct cs_kafka_options *o, const struct cs_acls 
 
 static enum cs_rc acl(const struct cs_options *options, bool apply, struct cs_err *err)
 {
-    const struct cs_kafka_options o = cs_link_kafka(options, "countersign-topics");
+    const struct cs_kafka_options o = cs_connection_kafka(options, "countersign-topics");
     const char *file = cs_option_text(options, "acl.file");
     CS_AUTO(cs_arena) a = cs_arena_new(8 << 20);
     CS_AUTO_BUF text = CS_BUF_INIT(1 << 20);

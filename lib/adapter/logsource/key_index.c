@@ -13,12 +13,12 @@ enum {
     MAX_LAG = 64 /* how many bundles the index may lag; every lookup includes them */
 };
 
-void cs_log_places_init(struct cs_log_places *p, struct cs_log_source *source)
+void cs_log_key_index_init(struct cs_log_key_index *p, struct cs_log_source *source)
 {
-    *p = (struct cs_log_places){.source = source, .index = CS_BUF_INIT(INDEX_MAX)};
+    *p = (struct cs_log_key_index){.source = source, .index = CS_BUF_INIT(INDEX_MAX)};
 }
 
-void cs_log_places_done(struct cs_log_places *p)
+void cs_log_key_index_done(struct cs_log_key_index *p)
 {
     cs_buf_done(&p->index);
     cs_free(p->bundles);
@@ -27,7 +27,7 @@ void cs_log_places_done(struct cs_log_places *p)
 
 static void add_bundle(void *self, uint64_t bundle)
 {
-    struct cs_log_places *p = self;
+    struct cs_log_key_index *p = self;
     if (p->n > 0 && bundle <= p->bundles[p->n - 1])
         return;
     uint64_t *grown = cs_realloc(p->bundles, p->n + 1, sizeof(*grown));
@@ -45,7 +45,7 @@ static enum cs_rc malformed(struct cs_err *err)
 }
 
 /* Parses "leaves\nbundle\nbundle\n": the number of indexed leaves, then the matching bundles. */
-static enum cs_rc parse_response(struct cs_log_places *p, uint64_t *through, struct cs_err *err)
+static enum cs_rc parse_response(struct cs_log_key_index *p, uint64_t *through, struct cs_err *err)
 {
     const char *at = cs_buf_cstr(&p->index);
     char *end = NULL;
@@ -61,7 +61,7 @@ static enum cs_rc parse_response(struct cs_log_places *p, uint64_t *through, str
 
 /* The auditor serves a query per key. A copy of its directory, local or served over HTTP, has
  * only the index file. */
-static enum cs_rc query_index(struct cs_log_places *p, const char *key, uint64_t *through,
+static enum cs_rc query_index(struct cs_log_key_index *p, const char *key, uint64_t *through,
                               struct cs_err *err)
 {
     char name[160];
@@ -74,13 +74,13 @@ static enum cs_rc query_index(struct cs_log_places *p, const char *key, uint64_t
             return cs_err_set(err, CS_NOT_FOUND, "the log has no index");
         p->has_file = true;
     }
-    *through = cs_places_find(cs_buf_view(&p->index), cs_bytes_str(key), add_bundle, p);
+    *through = cs_key_index_find(cs_buf_view(&p->index), cs_bytes_str(key), add_bundle, p);
     return CS_OK;
 }
 
 /* The result is the index's matches plus all bundles that the index does not cover yet. */
-enum cs_rc cs_log_places_find(struct cs_log_places *p, const char *key, uint64_t size,
-                              struct cs_err *err)
+enum cs_rc cs_log_key_index_find(struct cs_log_key_index *p, const char *key, uint64_t size,
+                                 struct cs_err *err)
 {
     uint64_t through = 0;
     const uint64_t all = (size + CS_TLOG_TILE - 1) / CS_TLOG_TILE;

@@ -6,7 +6,7 @@
 #include "tlog/tile.h"
 
 /* Holds the result of the last lookup, and the state that later lookups reuse. */
-struct cs_log_places {
+struct cs_log_key_index {
     struct cs_log_source *source;
     uint64_t *bundles; /* the result: bundle numbers in ascending order */
     size_t n;
@@ -16,14 +16,14 @@ struct cs_log_places {
 };
 
 /* Initializes 'p' for lookups in 'source', which must outlive it. */
-void cs_log_places_init(struct cs_log_places *p, struct cs_log_source *source);
+void cs_log_key_index_init(struct cs_log_key_index *p, struct cs_log_source *source);
 
 /* Frees the memory that 'p' holds. */
-void cs_log_places_done(struct cs_log_places *p);
+void cs_log_key_index_done(struct cs_log_key_index *p);
 
 /* Sets p->bundles and p->n to every bundle that may hold records with 'key', in a log of 'size'
  * leaves. Bundles that the index does not cover yet are always included. Returns CS_NOT_FOUND if
  * the log has no usable index, or if the index ends more than 64 bundles before the log does.
  * The index is trusted: records that it omits go unnoticed. */
-enum cs_rc cs_log_places_find(struct cs_log_places *p, const char *key, uint64_t size,
-                              struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_log_key_index_find(struct cs_log_key_index *p, const char *key, uint64_t size,
+                                 struct cs_err *err) CS_MUST_CHECK;

@@ -128,8 +128,8 @@ json_t *id_token_unverified(const char *token)
     return claims;
 }
 
-enum cs_rc id_token_signed(const char *token, const json_t *keys, json_t **claims,
-                           struct cs_err *err)
+enum cs_rc id_token_verify_signature(const char *token, const json_t *keys, json_t **claims,
+                                     struct cs_err *err)
 {
     json_t *jws = split_token(token);
     if (jws == NULL)
@@ -143,7 +143,7 @@ enum cs_rc id_token_signed(const char *token, const json_t *keys, json_t **claim
 enum cs_rc id_token_read(const char *token, const json_t *keys, const struct token_rules *r,
                          json_t **claims, struct cs_err *err)
 {
-    CS_TRY(id_token_signed(token, keys, claims, err));
+    CS_TRY(id_token_verify_signature(token, keys, claims, err));
     const enum cs_rc rc = check_claims(*claims, r, err);
     if (rc != CS_OK) {
         json_decref(*claims);

@@ -38,8 +38,8 @@ struct token_rules {
 enum cs_rc id_token_read(const char *token, const json_t *keys, const struct token_rules *r,
                          json_t **claims, struct cs_err *err) CS_MUST_CHECK;
 /* Works like id_token_read, but verifies only the signature and not the claims. */
-enum cs_rc id_token_signed(const char *token, const json_t *keys, json_t **claims,
-                           struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc id_token_verify_signature(const char *token, const json_t *keys, json_t **claims,
+                                     struct cs_err *err) CS_MUST_CHECK;
 /* Returns the claims of 'token' without verifying anything, so they may be forged. Returns NULL
  * if the token is malformed. The caller releases the result with json_decref. */
 json_t *id_token_unverified(const char *token);
@@ -47,5 +47,5 @@ json_t *id_token_unverified(const char *token);
 /* Checks the issuer, audience and validity period of a CI job's token whose signature has been
  * verified, and copies its claims into the arena. Returns CS_DENIED ("identity.*") if a check
  * fails. */
-enum cs_rc job_judge(json_t *claims, const struct token_rules *r, struct cs_arena *a,
-                     struct cs_openid_claims *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc job_validate_claims(json_t *claims, const struct token_rules *r, struct cs_arena *a,
+                               struct cs_openid_claims *out, struct cs_err *err) CS_MUST_CHECK;

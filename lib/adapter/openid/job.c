@@ -85,8 +85,8 @@ static enum cs_rc copy_claims(json_t *claims, struct cs_arena *a, struct cs_open
     return CS_OK;
 }
 
-enum cs_rc job_judge(json_t *claims, const struct token_rules *r, struct cs_arena *a,
-                     struct cs_openid_claims *out, struct cs_err *err)
+enum cs_rc job_validate_claims(json_t *claims, const struct token_rules *r, struct cs_arena *a,
+                               struct cs_openid_claims *out, struct cs_err *err)
 {
     const char *issuer = json_string_value(json_object_get(claims, "iss"));
     if (issuer == NULL || strcmp(issuer, r->issuer) != 0)

@@ -151,8 +151,8 @@ static enum cs_rc add_pairs(const struct pair *pairs, size_t n, struct cs_buf *o
     return CS_OK;
 }
 
-enum cs_rc cs_openid_address(struct cs_openid *p, const struct cs_openid_journey *j,
-                             struct cs_arena *a, const char **out, struct cs_err *err)
+enum cs_rc cs_openid_authorization_url(struct cs_openid *p, const struct cs_openid_login *j,
+                                       struct cs_arena *a, const char **out, struct cs_err *err)
 {
     CS_AUTO_BUF url = CS_BUF_INIT(2 * MAX_URL);
     uint8_t sha256[CS_SHA256_SIZE];
@@ -197,7 +197,7 @@ static bool wants_post(const json_t *discovery)
 }
 
 static enum cs_rc exchange_code(const struct cs_openid *p, const json_t *discovery,
-                                const struct cs_openid_journey *j, const char *code, json_t **out,
+                                const struct cs_openid_login *j, const char *code, json_t **out,
                                 struct cs_err *err)
 {
     CS_AUTO_BUF form = CS_BUF_INIT(2 * MAX_URL);
@@ -281,9 +281,8 @@ static enum cs_rc merge_userinfo(const struct cs_openid *p, const json_t *discov
     return CS_OK;
 }
 
-enum cs_rc cs_openid_redeem(struct cs_openid *p, const struct cs_openid_journey *j,
-                            const char *code, struct cs_arena *a, struct cs_openid_person *out,
-                            struct cs_err *err)
+enum cs_rc cs_openid_redeem(struct cs_openid *p, const struct cs_openid_login *j, const char *code,
+                            struct cs_arena *a, struct cs_openid_person *out, struct cs_err *err)
 {
     json_t *response = NULL;
     json_t *claims = NULL;
@@ -333,8 +332,8 @@ static enum cs_rc keys_for_job(struct cs_openid *p, bool again, json_t **keys, s
     return rc;
 }
 
-enum cs_rc cs_openid_job(struct cs_openid *p, const char *token, struct cs_arena *a,
-                         struct cs_openid_claims *out, struct cs_err *err)
+enum cs_rc cs_openid_verify_job_token(struct cs_openid *p, const char *token, struct cs_arena *a,
+                                      struct cs_openid_claims *out, struct cs_err *err)
 {
     const struct token_rules r = {.issuer = p->issuer, .client_id = p->client_id};
     json_t *claims = NULL;
@@ -342,7 +341,7 @@ enum cs_rc cs_openid_job(struct cs_openid *p, const char *token, struct cs_arena
     for (int again = 0; again < 2 && rc == CS_NOT_FOUND; again++) {
         json_t *keys = NULL;
         CS_TRY(keys_for_job(p, again != 0, &keys, err));
-        rc = id_token_signed(token, keys, &claims, NULL);
+        rc = id_token_verify_signature(token, keys, &claims, NULL);
         json_decref(keys);
     }
     if (rc != CS_OK)
@@ -350,7 +349,7 @@ enum cs_rc cs_openid_job(struct cs_openid *p, const char *token, struct cs_arena
                            "this identity token is not signed with a key that %.200s publishes: "
                            "send a new one, whole and unchanged",
                            p->issuer);
-    rc = job_judge(claims, &r, a, out, err);
+    rc = job_validate_claims(claims, &r, a, out, err);
     json_decref(claims);
     return rc;
 }

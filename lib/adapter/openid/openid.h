@@ -31,7 +31,7 @@ void cs_openid_free(struct cs_openid *p);
 
 /* One sign-in attempt. The caller keeps these values until the browser returns from the
  * provider. */
-struct cs_openid_journey {
+struct cs_openid_login {
     const char *redirect_uri;
     const char *state;
     const char *nonce;
@@ -41,9 +41,9 @@ struct cs_openid_journey {
 /* Sets *out to the provider URL to which the browser is redirected, allocated in 'a'. Returns
  * CS_RETRY ("provider.away") if the provider is unreachable or its response is invalid.
  * Thread-safe. */
-enum cs_rc cs_openid_address(struct cs_openid *p, const struct cs_openid_journey *j,
-                             struct cs_arena *a, const char **out,
-                             struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_openid_authorization_url(struct cs_openid *p, const struct cs_openid_login *j,
+                                       struct cs_arena *a, const char **out,
+                                       struct cs_err *err) CS_MUST_CHECK;
 
 /* The address's status according to the claims email_verified and xms_edov (Microsoft Entra ID). */
 enum cs_openid_email_status {
@@ -66,8 +66,8 @@ struct cs_openid_person {
  * allocated in 'a'. Returns CS_DENIED with "provider.refused" if the provider rejects the code,
  * or with "provider.token" if the ID token is invalid. Returns CS_RETRY if the provider is
  * unavailable. Thread-safe. */
-enum cs_rc cs_openid_redeem(struct cs_openid *p, const struct cs_openid_journey *j,
-                            const char *code, struct cs_arena *a, struct cs_openid_person *out,
+enum cs_rc cs_openid_redeem(struct cs_openid *p, const struct cs_openid_login *j, const char *code,
+                            struct cs_arena *a, struct cs_openid_person *out,
                             struct cs_err *err) CS_MUST_CHECK;
 
 /* One claim of the identity token that a CI system issues to a job. */
@@ -87,7 +87,8 @@ const char *cs_openid_issuer_of(const char *token, struct cs_arena *a);
 /* Verifies a CI job's identity token and returns its claims in *out, allocated in 'a'. The
  * token's audience must be the client_id of 'p'. Returns CS_DENIED ("identity.*") with advice on
  * what to change, or CS_RETRY if the provider is unavailable. Thread-safe. */
-enum cs_rc cs_openid_job(struct cs_openid *p, const char *token, struct cs_arena *a,
-                         struct cs_openid_claims *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_openid_verify_job_token(struct cs_openid *p, const char *token, struct cs_arena *a,
+                                      struct cs_openid_claims *out,
+                                      struct cs_err *err) CS_MUST_CHECK;
 /* Returns the value of the claim 'name', or "" if there is no such claim. */
 const char *cs_openid_claim(const struct cs_openid_claims *c, const char *name);

@@ -97,7 +97,7 @@ static enum cs_rc list(void *self, const char *owner, struct cs_arena *a, struct
     redisReply *reply = NULL;
     CS_TRY(redis_key(self, "sessions-of:", owner, owner_key, err));
     CS_TRY(redis_key(self, "session:", "", key_prefix, err));
-    CS_TRY(cs_strf(limit, sizeof(limit), err, "%d", CS_SESSIONS_MOST));
+    CS_TRY(cs_strf(limit, sizeof(limit), err, "%d", CS_SESSIONS_MAX));
     const struct cs_bytes args[] = {cs_bytes_str("EVAL"),     cs_bytes_str(list_script),
                                     cs_bytes_str("1"),        cs_bytes_str(owner_key),
                                     cs_bytes_str(key_prefix), cs_bytes_str(limit)};

@@ -17,7 +17,7 @@
 enum { CONNECT_MS = 15000, SILENT_S = 60, PIECE = 256 * 1024, MAX_ERROR_BODY = 65536 };
 
 struct cs_retriever {
-    struct cs_reach reach;
+    struct cs_address_filter reach;
     struct cs_tls_copy tls;
     int64_t timeout_ms;
     atomic_bool stopped;
@@ -32,7 +32,7 @@ enum cs_rc cs_retriever_open(const struct cs_retriever_options *o, struct cs_ret
         return cs_err_set(err, CS_NOMEM, "no memory");
     r->timeout_ms = o->timeout_ms;
     r->reach.allow_plain = o->allow_plain;
-    if (cs_reach_parse(o->networks, &r->reach, err) != CS_OK)
+    if (cs_address_filter_parse(o->networks, &r->reach, err) != CS_OK)
         return cs_err_wrap(err, "retrieval.networks");
     CS_TRY(cs_tls_check(&o->tls, "retrieval.", err));
     CS_TRY(cs_tls_copy(&o->tls, &r->tls, err));
@@ -112,7 +112,7 @@ static void hop_done(struct hop *h)
 static curl_socket_t open_socket(void *ctx, curlsocktype purpose, struct curl_sockaddr *a)
 {
     struct hop *h = ctx;
-    const char *why = cs_reach_refuses(&h->j->r->reach, &a->addr, h->j->target.plain);
+    const char *why = cs_address_filter_refusal(&h->j->r->reach, &a->addr, h->j->target.plain);
     (void)purpose;
     if (CS_GUARD("retrieval-address") && why != NULL) {
         h->refused = why;

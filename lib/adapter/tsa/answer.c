@@ -50,11 +50,11 @@ static enum cs_rc read_time(PKCS7 *token, int64_t *time_ms, struct cs_err *err)
  * For any other status, quotes the TSA's own text. */
 static enum cs_rc check_status(const TS_STATUS_INFO *status, struct cs_err *err)
 {
-    CS_AUTO_BUF text = CS_BUF_INIT(TSA_WORDS);
+    CS_AUTO_BUF text = CS_BUF_INIT(TSA_ERROR_TEXT);
     const long n = ASN1_INTEGER_get(TS_STATUS_INFO_get0_status(status));
     if (n == TS_STATUS_GRANTED || n == TS_STATUS_GRANTED_WITH_MODS || !CS_GUARD("tsa-answer"))
         return CS_OK;
-    tsa_tell_status(status, &text);
+    tsa_describe_status(status, &text);
     return cs_err_code(err, CS_RETRY, "tsa.bad_answer", "it refused: %.*s", (int)text.len,
                        (const char *)text.ptr);
 }
@@ -66,7 +66,7 @@ static enum cs_rc validate_response(const struct cs_tsa *t, TS_REQ *req,
     CS_TRY(check_status(status, err));
     if (token.len == 0)
         return cs_err_code(err, CS_RETRY, "tsa.bad_answer", "it granted a timestamp and sent none");
-    PKCS7 *p7 = cs_token_read(token);
+    PKCS7 *p7 = cs_timestamp_token_parse(token);
     if (p7 == NULL)
         return cs_err_code(err, CS_RETRY, "tsa.bad_answer", "its token cannot be read");
     enum cs_rc rc = check_token(t, req, p7, err);
@@ -81,7 +81,7 @@ enum cs_rc tsa_take(const struct cs_tsa *t, TS_REQ *req, struct cs_bytes respons
 {
     TS_STATUS_INFO *status = NULL;
     const size_t before = token->len;
-    if (cs_token_answer(response, &status, token, NULL) != CS_OK)
+    if (cs_timestamp_response_parse(response, &status, token, NULL) != CS_OK)
         return cs_err_code(err, CS_RETRY, "tsa.bad_answer", "the answer is not a TimeStampResp");
     const enum cs_rc rc = validate_response(
         t, req, status, cs_bytes(token->ptr + before, token->len - before), time_ms, err);

@@ -43,7 +43,7 @@ static void quote(struct cs_buf *out, const struct cs_buf *text)
 
 /* --- PKIStatusInfo (RFC 3161, 2.4.2) ---------------------------------------------------------- */
 
-void tsa_tell_status(const TS_STATUS_INFO *status, struct cs_buf *out)
+void tsa_describe_status(const TS_STATUS_INFO *status, struct cs_buf *out)
 {
     static const struct {
         int bit;
@@ -129,8 +129,8 @@ static bool is_text(struct cs_bytes page)
     return page.len > 0 && memchr(page.ptr, '\0', page.len) == NULL;
 }
 
-void tsa_tell_page(const char *status_line, const char *type, struct cs_bytes page,
-                   struct cs_buf *out)
+void tsa_describe_page(const char *status_line, const char *type, struct cs_bytes page,
+                       struct cs_buf *out)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(1 << 18);
     add_clean(out, out->len, status_line, strcspn(status_line, "\r\n"));

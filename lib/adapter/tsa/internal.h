@@ -12,11 +12,11 @@ enum {
     TSA_AUTHORITIES = 8,
     TSA_PARALLEL = 64, /* upper limit of the option tsa.parallel */
     TSA_ANSWER = 256 * 1024,
-    TSA_WORDS = 400 /* bytes of error text kept from a TSA */
+    TSA_ERROR_TEXT = 400 /* bytes of error text kept from a TSA */
 };
 
 /* The current load on one TSA. */
-struct tsa_door {
+struct tsa_limit {
     int open;              /* requests in progress */
     int64_t next_us;       /* earliest time for the next request (monotonic) */
     int64_t rest_until_ms; /* end of the back-off that the TSA asked for (monotonic) */
@@ -34,7 +34,7 @@ struct cs_tsa {
     int per_second;
     pthread_mutex_t lock;   /* guards the members below */
     pthread_cond_t changed; /* signaled when a request finishes */
-    struct tsa_door doors[TSA_AUTHORITIES];
+    struct tsa_limit doors[TSA_AUTHORITIES];
     CURL *idle[TSA_PARALLEL]; /* unused handles, with their open connections */
     size_t n_idle;
 };
@@ -55,23 +55,23 @@ enum cs_rc tsa_ask(const struct cs_tsa *t, CURL *curl, struct tsa_question *q,
 
 /* Whether a request may be sent to a TSA now. FULL means that the limits shared by all threads
  * are reached. BACKOFF means that the TSA asked for a pause. */
-enum tsa_door_is { TSA_DOOR_OPEN, TSA_DOOR_FULL, TSA_DOOR_RESTS };
+enum tsa_limit_state { TSA_LIMIT_ACQUIRED, TSA_LIMIT_FULL, TSA_LIMIT_BACKOFF };
 /* Tries to reserve a request slot at TSA number 'authority'. The caller holds t->lock. After
  * TSA_LIMIT_ACQUIRED, the caller sends its request at once and calls tsa_limit_release when it
  * has finished. Otherwise *until_ms is the time to try again, unless t->changed is signaled
  * earlier. */
-enum tsa_door_is tsa_door_enter(struct cs_tsa *t, size_t authority, int64_t *until_ms);
+enum tsa_limit_state tsa_limit_acquire(struct cs_tsa *t, size_t authority, int64_t *until_ms);
 
 /* Releases the slot and wakes waiting threads. A positive 'rest_ms' starts a back-off of at most
  * 60 seconds. The caller holds t->lock. */
-void tsa_door_leave(struct cs_tsa *t, size_t authority, int64_t rest_ms);
+void tsa_limit_release(struct cs_tsa *t, size_t authority, int64_t rest_ms);
 
 /* Returns a pooled libcurl handle, which may have open connections, or a new one. Returns NULL
  * if out of memory. Thread-safe. */
-CURL *tsa_line_take(struct cs_tsa *t);
+CURL *tsa_handle_acquire(struct cs_tsa *t);
 
 /* Returns 'curl', which may be NULL, to the pool, or frees it if the pool is full. Thread-safe. */
-void tsa_line_give(struct cs_tsa *t, CURL *curl);
+void tsa_handle_release(struct cs_tsa *t, CURL *curl);
 
 /* Posts the request 'der' to q->url, stores the response body in *answer and sets q->rest_ms.
  * Follows redirects within the same host, and reports any other redirect with its target.
@@ -82,11 +82,11 @@ enum cs_rc tsa_post(const struct cs_tsa *t, CURL *curl, struct tsa_question *q, 
 
 /* Appends a readable description of a rejection to *out: the TSA's text, and the meaning of its
  * failure bits. */
-void tsa_tell_status(const TS_STATUS_INFO *status, struct cs_buf *out);
+void tsa_describe_status(const TS_STATUS_INFO *status, struct cs_buf *out);
 /* Appends a description of an HTTP response to *out: the status line, the content type (which
  * may be NULL) and, if 'page' is text, its beginning. */
-void tsa_tell_page(const char *status_line, const char *type, struct cs_bytes page,
-                   struct cs_buf *out);
+void tsa_describe_page(const char *status_line, const char *type, struct cs_bytes page,
+                       struct cs_buf *out);
 
 /* Validates 'answer' as the response to 'req', appends its token unchanged to *token, and sets
  * *time_ms to the token's time. Returns CS_RETRY ("tsa.bad_answer") if it is invalid. */

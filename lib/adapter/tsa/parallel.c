@@ -50,18 +50,18 @@ static enum cs_rc choose_tsa(struct run *r, size_t *authority, int64_t *until_ms
     enum cs_rc rc = CS_NOT_FOUND;
     for (size_t i = 0; i < r->t->n; i++) {
         int64_t until = 0;
-        const enum tsa_door_is state =
-            r->of[i].failed ? TSA_DOOR_RESTS : tsa_door_enter(r->t, i, &until);
-        if (state == TSA_DOOR_RESTS && !r->of[i].failed)
+        const enum tsa_limit_state state =
+            r->of[i].failed ? TSA_LIMIT_BACKOFF : tsa_limit_acquire(r->t, i, &until);
+        if (state == TSA_LIMIT_BACKOFF && !r->of[i].failed)
             check_backoff(r, i, until);
         if (r->of[i].failed)
             continue;
         *authority = i;
-        if (state == TSA_DOOR_OPEN)
+        if (state == TSA_LIMIT_ACQUIRED)
             return CS_OK;
         *until_ms = rc == CS_NOT_FOUND || until < *until_ms ? until : *until_ms;
         rc = CS_RETRY;
-        if (state == TSA_DOOR_FULL)
+        if (state == TSA_LIMIT_FULL)
             break;
     }
     return rc;
@@ -111,7 +111,7 @@ static bool request_token(struct run *r, CURL *curl, size_t i, size_t authority)
         o->why = err;
         o->failed = o->failed || q.rest_ms == 0;
     }
-    tsa_door_leave(r->t, authority, q.rest_ms);
+    tsa_limit_release(r->t, authority, q.rest_ms);
     return rc == CS_OK;
 }
 
@@ -126,7 +126,7 @@ static size_t claim_next(struct run *r)
 static void *work(void *arg)
 {
     struct run *r = arg;
-    CURL *curl = tsa_line_take(r->t);
+    CURL *curl = tsa_handle_acquire(r->t);
     size_t authority = 0;
     bool usable = curl != NULL;
     pthread_mutex_lock(&r->t->lock);
@@ -135,7 +135,7 @@ static void *work(void *arg)
             continue;
     }
     pthread_mutex_unlock(&r->t->lock);
-    tsa_line_give(r->t, curl);
+    tsa_handle_release(r->t, curl);
     return NULL;
 }
 

@@ -138,7 +138,7 @@ static int64_t retry_after_ms(const struct exchange *x)
 
 static enum cs_rc check_response(const struct exchange *x, struct cs_err *err)
 {
-    CS_AUTO_BUF text = CS_BUF_INIT(TSA_WORDS);
+    CS_AUTO_BUF text = CS_BUF_INIT(TSA_ERROR_TEXT);
     const struct cs_bytes body = cs_buf_view(x->answer);
     const char *type = NULL;
     const char *to = NULL;
@@ -149,7 +149,7 @@ static enum cs_rc check_response(const struct exchange *x, struct cs_err *err)
     const bool good = status / 100 == 2;
     if (good && body.len > 0 && body.ptr[0] == 0x30) /* a DER SEQUENCE, so not a web page */
         return CS_OK;
-    tsa_tell_page(x->status_line, type, to == NULL ? body : cs_bytes(NULL, 0), &text);
+    tsa_describe_page(x->status_line, type, to == NULL ? body : cs_bytes(NULL, 0), &text);
     if (to != NULL)
         return cs_err_code(err, CS_RETRY, "tsa.unreachable",
                            "%.*s: it sends us to %.200s; if that is its new address, write it into "

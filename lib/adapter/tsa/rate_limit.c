@@ -12,32 +12,32 @@ enum {
     MAX_BACKOFF_MS = 60000 /* cap on Retry-After: the TSA may recover sooner */
 };
 
-enum tsa_door_is tsa_door_enter(struct cs_tsa *t, size_t authority, int64_t *until_ms)
+enum tsa_limit_state tsa_limit_acquire(struct cs_tsa *t, size_t authority, int64_t *until_ms)
 {
-    struct tsa_door *d = &t->doors[authority];
+    struct tsa_limit *d = &t->doors[authority];
     const int64_t now_us = cs_monotonic_us();
     const int64_t now_ms = now_us / 1000;
     if (d->rest_until_ms > now_ms) {
         *until_ms = d->rest_until_ms;
-        return TSA_DOOR_RESTS;
+        return TSA_LIMIT_BACKOFF;
     }
     if (d->open >= t->parallel) {
         *until_ms = now_ms + RECHECK_MS;
-        return TSA_DOOR_FULL;
+        return TSA_LIMIT_FULL;
     }
     if (d->next_us > now_us) {
         *until_ms = d->next_us / 1000 + 1;
-        return TSA_DOOR_FULL;
+        return TSA_LIMIT_FULL;
     }
     if (t->per_second > 0)
         d->next_us = now_us + (SECOND_US + t->per_second - 1) / t->per_second;
     d->open++;
-    return TSA_DOOR_OPEN;
+    return TSA_LIMIT_ACQUIRED;
 }
 
-void tsa_door_leave(struct cs_tsa *t, size_t authority, int64_t rest_ms)
+void tsa_limit_release(struct cs_tsa *t, size_t authority, int64_t rest_ms)
 {
-    struct tsa_door *d = &t->doors[authority];
+    struct tsa_limit *d = &t->doors[authority];
     const int64_t until = cs_monotonic_ms() + (rest_ms < MAX_BACKOFF_MS ? rest_ms : MAX_BACKOFF_MS);
     d->open--;
     if (rest_ms > 0 && until > d->rest_until_ms)
@@ -45,7 +45,7 @@ void tsa_door_leave(struct cs_tsa *t, size_t authority, int64_t rest_ms)
     pthread_cond_broadcast(&t->changed);
 }
 
-CURL *tsa_line_take(struct cs_tsa *t)
+CURL *tsa_handle_acquire(struct cs_tsa *t)
 {
     CURL *curl = NULL;
     pthread_mutex_lock(&t->lock);
@@ -55,7 +55,7 @@ CURL *tsa_line_take(struct cs_tsa *t)
     return curl == NULL ? curl_easy_init() : curl;
 }
 
-void tsa_line_give(struct cs_tsa *t, CURL *curl)
+void tsa_handle_release(struct cs_tsa *t, CURL *curl)
 {
     bool kept = false;
     pthread_mutex_lock(&t->lock);

@@ -82,10 +82,11 @@ static bool parse_network(const char *text, struct cs_network *out)
     return true;
 }
 
-enum cs_rc cs_reach_parse(const char *networks, struct cs_reach *out, struct cs_err *err)
+enum cs_rc cs_address_filter_parse(const char *networks, struct cs_address_filter *out,
+                                   struct cs_err *err)
 {
     static const char *const separators = ", \t";
-    struct cs_reach r = {.allow_plain = out->allow_plain};
+    struct cs_address_filter r = {.allow_plain = out->allow_plain};
     for (const char *p = networks + strspn(networks, separators); *p != '\0';) {
         char one[INET6_ADDRSTRLEN + 4];
         const size_t n = strcspn(p, separators);
@@ -136,7 +137,7 @@ static const char *not_public(const uint8_t address[ADDRESS])
 
 /* An IPv6 network such as "::/0" does not match IPv4 addresses, although it contains their
  * mapped form. */
-static bool is_listed(const struct cs_reach *r, const uint8_t address[ADDRESS])
+static bool is_listed(const struct cs_address_filter *r, const uint8_t address[ADDRESS])
 {
     const unsigned min_bits = within(address, &v4) ? V4_BITS : 0;
     for (size_t i = 0; i < r->n; i++) {
@@ -154,7 +155,8 @@ static bool is_loopback(const uint8_t address[ADDRESS])
     return within(address, &v4_loopback) || within(address, &v6_loopback);
 }
 
-const char *cs_reach_refuses(const struct cs_reach *r, const struct sockaddr *to, bool plain)
+const char *cs_address_filter_refusal(const struct cs_address_filter *r, const struct sockaddr *to,
+                                      bool plain)
 {
     uint8_t address[ADDRESS];
     if (!read_address(to, address))

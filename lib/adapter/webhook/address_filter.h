@@ -21,7 +21,7 @@ struct cs_network {
 enum { CS_NETWORKS = 32 };
 
 /* The non-public networks that the operator allows, and whether plain http is allowed. */
-struct cs_reach {
+struct cs_address_filter {
     struct cs_network listed[CS_NETWORKS];
     size_t n;
     bool allow_plain; /* allow http to a loopback address */
@@ -29,10 +29,11 @@ struct cs_reach {
 
 /* Parses a list such as "10.1.0.0/16, fd12::/32, 127.0.0.1" into *out, and keeps
  * out->allow_plain. "" is an empty list. Returns CS_INVALID and names the problem. */
-enum cs_rc cs_reach_parse(const char *networks, struct cs_reach *out,
-                          struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cs_address_filter_parse(const char *networks, struct cs_address_filter *out,
+                                   struct cs_err *err) CS_MUST_CHECK;
 
 /* Returns NULL if a connection to 'to' is allowed, or else the reason as a static string. 'to'
  * must be the address that is actually connected to. 'plain' is true if the connection will not
  * use TLS. */
-const char *cs_reach_refuses(const struct cs_reach *r, const struct sockaddr *to, bool plain);
+const char *cs_address_filter_refusal(const struct cs_address_filter *r, const struct sockaddr *to,
+                                      bool plain);

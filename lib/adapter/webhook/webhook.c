@@ -19,7 +19,7 @@ enum { MAX_RESPONSE = 65536, CONNECTION_S = 600, HEADER_ROOM = 4096 };
 
 struct cs_webhooks {
     CURLM *multi;
-    struct cs_reach reach;
+    struct cs_address_filter reach;
     struct cs_tls_copy tls;
     int64_t timeout_ms;
     struct transfer *active[CS_WEBHOOKS];
@@ -64,7 +64,7 @@ enum cs_rc cs_webhooks_open(const struct cs_webhooks_options *o, struct cs_webho
         return cs_err_set(err, CS_NOMEM, "webhooks");
     w->timeout_ms = o->timeout_ms;
     w->reach.allow_plain = o->allow_plain;
-    if (cs_reach_parse(o->networks, &w->reach, err) != CS_OK)
+    if (cs_address_filter_parse(o->networks, &w->reach, err) != CS_OK)
         return cs_err_wrap(err, "webhook.networks");
     CS_TRY(cs_tls_check(&o->tls, "webhook.", err));
     CS_TRY(cs_tls_copy(&o->tls, &w->tls, err));
@@ -114,7 +114,7 @@ void cs_webhooks_freep(struct cs_webhooks **w)
 static curl_socket_t open_socket(void *ctx, curlsocktype purpose, struct curl_sockaddr *a)
 {
     struct transfer *f = ctx;
-    const char *why = cs_reach_refuses(&f->w->reach, &a->addr, f->plain);
+    const char *why = cs_address_filter_refusal(&f->w->reach, &a->addr, f->plain);
     (void)purpose;
     if (why != NULL) {
         f->refused = why;
@@ -252,11 +252,11 @@ static enum cs_rc check_result(const struct transfer *f, CURLcode code, unsigned
                        "%.300s", message);
 }
 
-static void fill_result(const struct transfer *f, CURLcode code, struct cs_webhook_answer *out)
+static void fill_result(const struct transfer *f, CURLcode code, struct cs_webhook_result *out)
 {
     long status = 0;
     curl_off_t seconds = 0;
-    *out = (struct cs_webhook_answer){.ctx = f->ctx, .n = f->n};
+    *out = (struct cs_webhook_result){.ctx = f->ctx, .n = f->n};
     curl_easy_getinfo(f->curl, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(f->curl, CURLINFO_RETRY_AFTER, &seconds);
     out->status = status >= 200 && status < 600 ? (unsigned)status : 0;
@@ -265,7 +265,7 @@ static void fill_result(const struct transfer *f, CURLcode code, struct cs_webho
     out->rc = check_result(f, code, out->status, &out->why);
 }
 
-static bool collect_finished(struct cs_webhooks *w, struct cs_webhook_answer *out)
+static bool collect_finished(struct cs_webhooks *w, struct cs_webhook_result *out)
 {
     int left = 0;
     for (CURLMsg *m = curl_multi_info_read(w->multi, &left); m != NULL;
@@ -281,7 +281,7 @@ static bool collect_finished(struct cs_webhooks *w, struct cs_webhook_answer *ou
     return false;
 }
 
-bool cs_webhooks_take(struct cs_webhooks *w, int wait_ms, struct cs_webhook_answer *out)
+bool cs_webhooks_next_result(struct cs_webhooks *w, int wait_ms, struct cs_webhook_result *out)
 {
     const int64_t until = cs_monotonic_ms() + wait_ms;
     for (;;) {

@@ -32,7 +32,7 @@ struct cs_webhook {
 enum { CS_WEBHOOKS = 32, CS_WEBHOOK_TEXT = 200 };
 
 /* The result of one request. */
-struct cs_webhook_answer {
+struct cs_webhook_result {
     void *ctx;
     enum cs_rc rc;              /* CS_OK if the receiver responded with 2xx */
     struct cs_err why;          /* otherwise the error code and message */
@@ -59,6 +59,6 @@ enum cs_rc cs_webhooks_begin(struct cs_webhooks *w, const struct cs_webhook *h, 
                              struct cs_err *err) CS_MUST_CHECK;
 /* Drives all requests until one finishes, then fills *out and returns true. Returns false after
  * 'wait_ms', or when cs_webhooks_wake is called. */
-bool cs_webhooks_take(struct cs_webhooks *w, int wait_ms, struct cs_webhook_answer *out);
+bool cs_webhooks_next_result(struct cs_webhooks *w, int wait_ms, struct cs_webhook_result *out);
 /* Interrupts the current or the next wait in cs_webhooks_next_result. Thread-safe. */
 void cs_webhooks_wake(struct cs_webhooks *w);

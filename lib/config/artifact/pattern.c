@@ -36,11 +36,11 @@ static bool in_class(const char **p, const char *end, uint32_t c)
     if (negate)
         s++;
     for (bool first = true; *s != ']' || first; first = false) {
-        const uint32_t from = cs_fold_next(&s, end);
+        const uint32_t from = cs_casefold_next(&s, end);
         uint32_t to = from;
         if (s[0] == '-' && s[1] != ']') {
             s++;
-            to = cs_fold_next(&s, end);
+            to = cs_casefold_next(&s, end);
         }
         hit = hit || (c >= from && c <= to);
     }
@@ -53,7 +53,7 @@ static bool in_class(const char **p, const char *end, uint32_t c)
 static bool match_one(const char **p, const char *p_end, const char *last, const char **s,
                       const char *s_end)
 {
-    const uint32_t c = cs_fold_next(s, s_end);
+    const uint32_t c = cs_casefold_next(s, s_end);
     if (*p == p_end)
         return false;
     if (**p == '?') {
@@ -64,7 +64,7 @@ static bool match_one(const char **p, const char *p_end, const char *last, const
         (*p)++;
         return in_class(p, p_end, c);
     }
-    return cs_fold_next(p, p_end) == c;
+    return cs_casefold_next(p, p_end) == c;
 }
 
 static bool name_matches(struct segment pattern, struct segment name)
@@ -81,7 +81,7 @@ static bool name_matches(struct segment pattern, struct segment name)
         } else if (!match_one(&p, pattern.end, last, &s, name.end)) {
             if (star == NULL)
                 return false;
-            cs_fold_next(&retry, name.end);
+            cs_casefold_next(&retry, name.end);
             p = star;
             s = retry;
         }
@@ -128,11 +128,11 @@ char *cs_artifact_fold(const char *path, size_t n, struct cs_arena *a)
     char *out = cs_arena_alloc(a, n + 1);
     size_t at = 0;
     while (out != NULL && path < end) {
-        const uint32_t c = cs_fold_next(&path, end);
-        if (c < CS_FOLD_BYTE)
+        const uint32_t c = cs_casefold_next(&path, end);
+        if (c < CS_CASEFOLD_BYTE)
             at += cs_utf8_put(c, out + at);
         else
-            out[at++] = (char)(c - CS_FOLD_BYTE);
+            out[at++] = (char)(c - CS_CASEFOLD_BYTE);
     }
     return out;
 }

@@ -45,14 +45,14 @@ static void report(struct comparing *c, struct cs_compared found)
         c->how->tell(c->how->ctx, &found);
 }
 
-void comparing_differs(struct comparing *c, const char *what, int64_t offset)
+void comparing_report_difference(struct comparing *c, const char *what, int64_t offset)
 {
     report(c, (struct cs_compared){
                   .as = CS_COMPARED_DIFFERENT, .what = what, .signer = "", .offset = offset});
 }
 
-void comparing_found(struct comparing *c, enum cs_compared_as as, const char *what,
-                     struct cs_bytes signer, int64_t timestamp_ms)
+void comparing_report_signature(struct comparing *c, enum cs_compared_as as, const char *what,
+                                struct cs_bytes signer, int64_t timestamp_ms)
 {
     char name[MAX_NAME];
     subject_of(signer, name);
@@ -61,11 +61,11 @@ void comparing_found(struct comparing *c, enum cs_compared_as as, const char *wh
                .as = as, .what = what, .signer = name, .timestamp_ms = timestamp_ms, .offset = -1});
 }
 
-enum cs_rc comparing_refused(struct comparing *c, enum cs_rc rc, const struct cs_err *why,
-                             struct cs_err *err)
+enum cs_rc comparing_handle_error(struct comparing *c, enum cs_rc rc, const struct cs_err *why,
+                                  struct cs_err *err)
 {
     if (rc == CS_INVALID || rc == CS_DENIED || rc == CS_UNSUPPORTED) {
-        comparing_differs(c, why->msg, -1);
+        comparing_report_difference(c, why->msg, -1);
         return CS_OK;
     }
     if (err != NULL)
@@ -90,16 +90,17 @@ void comparing_leave(struct comparing *c, size_t before)
 
 /* ---- bytes ---- */
 
-enum cs_rc comparing_same(struct comparing *c, const struct cs_part *f, const struct cs_part *s,
-                          uint64_t most, uint64_t *out, struct cs_err *err)
+enum cs_rc comparing_common_prefix(struct comparing *c, const struct cs_file_slice *f,
+                                   const struct cs_file_slice *s, uint64_t most, uint64_t *out,
+                                   struct cs_err *err)
 {
     uint8_t *const a = c->chunks;
     uint8_t *const b = c->chunks + SECOND_CHUNK;
     uint64_t at = 0;
     while (at < most) {
         const size_t n = most - at < SECOND_CHUNK ? (size_t)(most - at) : SECOND_CHUNK;
-        CS_TRY(cs_part_read(f, a, n, at, err));
-        CS_TRY(cs_part_read(s, b, n, at, err));
+        CS_TRY(cs_file_slice_read(f, a, n, at, err));
+        CS_TRY(cs_file_slice_read(s, b, n, at, err));
         if (memcmp(a, b, n) != 0) {
             size_t i = 0;
             while (a[i] == b[i])
@@ -124,8 +125,8 @@ static bool header_id(const struct second_zip *z, const struct second_entry *e,
     const struct second_hashes h = {.at = &ctx, .takes = &takes, .n = 1};
     const bool ok = ctx != NULL && EVP_DigestInit_ex(ctx, EVP_sha256(), NULL) == 1;
     if (ok) {
-        second_zip_put_local(&h, l);
-        second_zip_put_record(&h, z, e);
+        second_zip_hash_local(&h, l);
+        second_zip_hash_record(&h, z, e);
         EVP_DigestFinal_ex(ctx, out, NULL);
     }
     EVP_MD_CTX_free(ctx);
@@ -137,29 +138,30 @@ struct pair {
     struct second_zip *z;
     struct second_entry *e;
     struct second_local l;
-    struct cs_part stored; /* from the local header to the descriptor */
+    struct cs_file_slice stored; /* from the local header to the descriptor */
     uint8_t header[32];
 };
 
 static enum cs_rc open_entry(struct pair *p, struct cs_err *err)
 {
     CS_TRY(second_zip_local(p->z, p->e->place, &p->l, err));
-    p->stored = cs_part_within(&p->z->f, p->e->at, p->l.end - p->e->at);
+    p->stored = cs_file_slice_within(&p->z->f, p->e->at, p->l.end - p->e->at);
     return header_id(p->z, p->e, &p->l, p->header) ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
 static enum cs_rc compare_unpacked(struct comparing *c, const struct pair *a, const struct pair *b,
                                    bool *same, struct cs_err *err)
 {
-    struct cs_part f;
-    struct cs_part s = {0};
+    struct cs_file_slice f;
+    struct cs_file_slice s = {0};
     struct cs_err why = {0};
     struct cs_spool *room = c->how->room;
     const uint64_t end = room->end;
     enum cs_rc rc = second_zip_file(a->z, a->e, a->l.data, room, &f, &why);
     if (rc == CS_OK)
         rc = second_zip_file(b->z, b->e, b->l.data, room, &s, &why);
-    rc = rc == CS_OK ? comparing_files(c, &f, &s, same, err) : comparing_refused(c, rc, &why, err);
+    rc = rc == CS_OK ? comparing_files(c, &f, &s, same, err)
+                     : comparing_handle_error(c, rc, &why, err);
     room->end = end;
     return rc;
 }
@@ -176,11 +178,12 @@ static enum cs_rc compare_entry(struct comparing *c, struct pair *a, struct pair
     if (rc == CS_OK)
         rc = open_entry(b, &why);
     if (rc != CS_OK)
-        return comparing_refused(c, rc, &why, err);
+        return comparing_handle_error(c, rc, &why, err);
     if (memcmp(a->header, b->header, sizeof(a->header)) != 0)
-        comparing_differs(c, "its time, attributes or comment in the archive have changed", -1);
+        comparing_report_difference(
+            c, "its time, attributes or comment in the archive have changed", -1);
     if (a->stored.size == b->stored.size) {
-        CS_TRY(comparing_same(c, &a->stored, &b->stored, a->stored.size, &n, err));
+        CS_TRY(comparing_common_prefix(c, &a->stored, &b->stored, a->stored.size, &n, err));
         same = n == a->stored.size;
     }
     if (!same)
@@ -214,7 +217,7 @@ static void report_missing(struct comparing *c, const struct second_zip *s, stru
                      (int)shown.len, (const char *)shown.ptr);
         }
     }
-    comparing_differs(c, what, -1);
+    comparing_report_difference(c, what, -1);
 }
 
 /* Returns whether the common entries have the same order in both archives, both in the file and in
@@ -265,14 +268,14 @@ static enum cs_rc compare_new(struct comparing *c, struct second_zip *s, bool la
         if (e->item != SECOND_NONE)
             continue;
         const size_t before = comparing_enter(c, second_zip_name(s, e));
-        CS_TRY(comparing_added(c, s, e, last, err));
+        CS_TRY(comparing_added_entry(c, s, e, last, err));
         comparing_leave(c, before);
     }
     return CS_OK;
 }
 
-static enum cs_rc compare_archives(struct comparing *c, const struct cs_part *f,
-                                   const struct cs_part *s, struct cs_err *err)
+static enum cs_rc compare_archives(struct comparing *c, const struct cs_file_slice *f,
+                                   const struct cs_file_slice *s, struct cs_err *err)
 {
     CS_CLEANUP(second_zip_done) struct second_zip a = {0};
     CS_CLEANUP(second_zip_done) struct second_zip b = {0};
@@ -281,29 +284,29 @@ static enum cs_rc compare_archives(struct comparing *c, const struct cs_part *f,
     if (rc == CS_OK)
         rc = second_zip_open(s, &c->directories_left, &b, &why);
     if (rc != CS_OK)
-        return comparing_refused(c, rc, &why, err);
+        return comparing_handle_error(c, rc, &why, err);
     CS_TRY(compare_old(c, &a, &b, err));
     CS_TRY(compare_new(c, &b, false, err));
     CS_TRY(compare_new(c, &b, true, err));
     if (!same_order(&a, &b))
-        comparing_differs(c, "what is in it stands in another order", -1);
+        comparing_report_difference(c, "what is in it stands in another order", -1);
     if (!cs_bytes_eq(a.comment, b.comment))
-        comparing_differs(c, "the archive's comment has changed", -1);
+        comparing_report_difference(c, "the archive's comment has changed", -1);
     return CS_OK;
 }
 
 /* ---- any two files ---- */
 
-static bool is_archive(const struct cs_part *f)
+static bool is_archive(const struct cs_file_slice *f)
 {
     uint8_t p[4];
-    return cs_part_read(f, p, sizeof(p), 0, NULL) == CS_OK &&
+    return cs_file_slice_read(f, p, sizeof(p), 0, NULL) == CS_OK &&
            (memcmp(p, "PK\3\4", 4) == 0 || memcmp(p, "PK\5\6", 4) == 0);
 }
 
 /* Returns whether 'f' has the given format. Scripts are recognized only once they are signed, so an
  * unsigned one needs format->was. */
-static bool had_format(const struct second_format *format, const struct cs_part *f)
+static bool had_format(const struct second_format *format, const struct cs_file_slice *f)
 {
     const struct second_format *is = second_format_of(f);
     return is == format || (is == NULL && format->was != NULL && format->was(f));
@@ -321,12 +324,12 @@ static enum cs_rc compare_structure(struct comparing *c, const struct comparing_
     return CS_OK;
 }
 
-enum cs_rc comparing_files(struct comparing *c, const struct cs_part *f, const struct cs_part *s,
-                           bool *same, struct cs_err *err)
+enum cs_rc comparing_files(struct comparing *c, const struct cs_file_slice *f,
+                           const struct cs_file_slice *s, bool *same, struct cs_err *err)
 {
     const uint64_t most = f->size < s->size ? f->size : s->size;
     struct comparing_pair of = {.before = f, .after = s};
-    CS_TRY(comparing_same(c, f, s, most, &of.at, err));
+    CS_TRY(comparing_common_prefix(c, f, s, most, &of.at, err));
     *same = of.at == f->size && of.at == s->size;
     if (*same)
         return CS_OK;
@@ -335,8 +338,8 @@ enum cs_rc comparing_files(struct comparing *c, const struct cs_part *f, const s
     const bool same_kind = had_format(of.format, f) && is_archive(f) == is_archive(s);
     if (c->depth < SECOND_DEPTH && same_kind && (archives || of.format != NULL))
         return compare_structure(c, &of, of.format == NULL, err);
-    comparing_differs(c, same_kind ? "its bytes have changed" : "it is another kind of file",
-                      (int64_t)of.at);
+    comparing_report_difference(
+        c, same_kind ? "its bytes have changed" : "it is another kind of file", (int64_t)of.at);
     return CS_OK;
 }
 
@@ -348,7 +351,7 @@ static void comparing_done(struct comparing *c)
     cs_free(c->chunks);
 }
 
-enum cs_rc cs_compare(const struct cs_part *f, const struct cs_part *signed_file,
+enum cs_rc cs_compare(const struct cs_file_slice *f, const struct cs_file_slice *signed_file,
                       const struct cs_compare *how, struct cs_compare_result *out,
                       struct cs_err *err)
 {
@@ -361,7 +364,7 @@ enum cs_rc cs_compare(const struct cs_part *f, const struct cs_part *signed_file
     if (c.chunks == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (size_t i = 0; i < how->n_certificates; i++)
-        comparing_signer(&c, how->certificates[i]);
+        comparing_add_signer(&c, how->certificates[i]);
     CS_TRY(comparing_files(&c, f, signed_file, &same, err));
     c.result.same += same;
     *out = c.result;

@@ -7,7 +7,7 @@
 /* The kind of a finding. */
 enum cs_compared_as {
     CS_COMPARED_SIGNED,   /* the file has a new embedded signature */
-    CS_COMPARED_BESIDE,   /* the file is new, and is a detached signature of another file */
+    CS_COMPARED_DETACHED, /* the file is new, and is a detached signature of another file */
     CS_COMPARED_DIFFERENT /* any other difference */
 };
 /* One finding. All strings are safe to display and are valid only during the callback. */
@@ -41,6 +41,6 @@ struct cs_compare_result {
 /* Compares 'f' with 'signed_file', passes each finding to how->tell and stores the totals in 'out'.
  * Returns CS_OK even if the files differ. Returns CS_LIMIT ("unpack.entries", "spool.full"),
  * CS_RETRY or CS_NOMEM if the comparison could not be completed. */
-enum cs_rc cs_compare(const struct cs_part *f, const struct cs_part *signed_file,
+enum cs_rc cs_compare(const struct cs_file_slice *f, const struct cs_file_slice *signed_file,
                       const struct cs_compare *how, struct cs_compare_result *out,
                       struct cs_err *err) CS_MUST_CHECK;

@@ -12,10 +12,10 @@
 
 /* One of the two containers: its files, and copies of those that differ from the other side. */
 struct side {
-    const struct cs_part *file;
+    const struct cs_file_slice *file;
     struct second_found found; /* [0] is the container itself */
     struct cs_second_digest *digests;
-    struct cs_part *changed; /* indexed like inside.items */
+    struct cs_file_slice *changed; /* indexed like inside.items */
     struct second_facts *said;
 };
 struct inside {
@@ -108,22 +108,23 @@ static enum cs_rc find_changed(struct inside *in, struct cs_err *err)
 
 /* ---- changed files and the container around them ---- */
 
-static enum cs_rc no_content(struct second_walk *w, size_t item, const struct cs_part *f,
+static enum cs_rc no_content(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                              const struct second_hashes *h, struct cs_err *err)
 {
     (void)w;
     (void)item;
-    return second_feed(h, SECOND_FILE, f, 0, f->size, err);
+    return second_hash_range(h, SECOND_FILE, f, 0, f->size, err);
 }
 static const struct second_format opaque_format = {.name = "", .content = no_content};
 
 struct copy_state {
     const struct inside *in;
-    struct cs_part *changed;
+    struct cs_file_slice *changed;
     struct cs_spool to;
 };
 
-static enum cs_rc copy_changed(void *ctx, size_t item, const struct cs_part *f, struct cs_err *err)
+static enum cs_rc copy_changed(void *ctx, size_t item, const struct cs_file_slice *f,
+                               struct cs_err *err)
 {
     struct copy_state *k = ctx;
     const uint64_t from = k->to.end;
@@ -178,7 +179,7 @@ static enum cs_rc compare_changed(const struct inside *in, struct cs_err *err)
         const size_t before = enter_path(in, &in->items[i]);
         CS_TRY(comparing_files(in->c, &in->before.changed[i], &in->after.changed[i], &same, err));
         if (!second_said_right(&in->after.said[i]))
-            comparing_differs(in->c, "the installer says another size or hash of it", -1);
+            comparing_report_difference(in->c, "the installer says another size or hash of it", -1);
         comparing_leave(in->c, before);
     }
     return CS_OK;

@@ -17,7 +17,7 @@ static void p7_free(PKCS7 **p7)
     PKCS7_free(*p7);
 }
 
-bool comparing_signer(struct comparing *c, struct cs_bytes der)
+bool comparing_add_signer(struct comparing *c, struct cs_bytes der)
 {
     for (size_t i = 0; i < c->n_signers; i++) {
         if (cs_bytes_eq(cs_buf_view(&c->signers[i]), der))
@@ -33,7 +33,7 @@ bool comparing_signer(struct comparing *c, struct cs_bytes der)
     return true;
 }
 
-bool comparing_claim(PKCS7 *p7, struct cs_buf *leaf, struct cs_second_signature *out)
+bool comparing_read_claim(PKCS7 *p7, struct cs_buf *leaf, struct cs_second_signature *out)
 {
     PKCS7_SIGNER_INFO *si = sk_PKCS7_SIGNER_INFO_value(PKCS7_get_signer_info(p7), 0);
     X509 *x = si == NULL ? NULL : PKCS7_cert_from_signer_info(p7, si);
@@ -56,7 +56,7 @@ bool comparing_claim(PKCS7 *p7, struct cs_buf *leaf, struct cs_second_signature 
 
 /* ---- embedded signatures ---- */
 
-static enum cs_rc digest_of(const struct second_format *format, const struct cs_part *f,
+static enum cs_rc digest_of(const struct second_format *format, const struct cs_file_slice *f,
                             const char *algorithm, struct cs_second_digest *out, struct cs_err *err)
 {
     const struct cs_second_item item = {.format = format->name, .algorithm = algorithm};
@@ -76,13 +76,13 @@ static enum cs_rc report_pe_difference(struct comparing *c, const struct compari
     const uint64_t to[] = {a.checksum, a.entry, end};
     uint64_t at = end;
     for (size_t i = 0; i < 3 && at == end; i++) {
-        const struct cs_part x = cs_part_within(of->before, from[i], to[i] - from[i]);
-        const struct cs_part y = cs_part_within(of->after, from[i], to[i] - from[i]);
+        const struct cs_file_slice x = cs_file_slice_within(of->before, from[i], to[i] - from[i]);
+        const struct cs_file_slice y = cs_file_slice_within(of->after, from[i], to[i] - from[i]);
         uint64_t n = 0;
-        CS_TRY(comparing_same(c, &x, &y, x.size, &n, err));
+        CS_TRY(comparing_common_prefix(c, &x, &y, x.size, &n, err));
         at = n < x.size ? from[i] + n : end;
     }
-    comparing_differs(c, "the program has changed, not only its signatures", (int64_t)at);
+    comparing_report_difference(c, "the program has changed, not only its signatures", (int64_t)at);
     return CS_OK;
 }
 
@@ -95,17 +95,17 @@ static enum cs_rc check_new_signature(struct comparing *c, const struct comparin
     struct cs_err why = {0};
     int64_t ms = 0;
     CS_AUTO_BUF leaf = CS_BUF_INIT(MAX_CERTIFICATE);
-    if (l->p7 == NULL || !comparing_claim(l->p7, &leaf, &claim)) {
-        comparing_differs(c, "something is new among its signatures that is none", -1);
+    if (l->p7 == NULL || !comparing_read_claim(l->p7, &leaf, &claim)) {
+        comparing_report_difference(c, "something is new among its signatures that is none", -1);
         return CS_OK;
     }
     CS_TRY(digest_of(of->format, of->after, claim.algorithm, &d, err));
     claim.digest = cs_bytes(d.image, d.image_len);
     const enum cs_rc rc = second_authenticode_check(of->format, l, &claim, &ms, &why);
     if (rc != CS_OK)
-        return comparing_refused(c, rc, &why, err);
-    comparing_signer(c, claim.leaf);
-    comparing_found(c, CS_COMPARED_SIGNED, replaces ? "replaced" : "", claim.leaf, ms);
+        return comparing_handle_error(c, rc, &why, err);
+    comparing_add_signer(c, claim.leaf);
+    comparing_report_signature(c, CS_COMPARED_SIGNED, replaces ? "replaced" : "", claim.leaf, ms);
     return CS_OK;
 }
 
@@ -141,10 +141,11 @@ static enum cs_rc check_new_signatures(struct comparing *c, const struct compari
         return CS_OK;
     if (after.n > kept || changed_inside)
         return of->format->derived == NULL ? CS_OK : of->format->derived(of->after, err);
-    comparing_differs(c,
-                      kept < before.n ? "a signature that it had is gone"
-                                      : "fields have changed that only a new signature changes",
-                      -1);
+    comparing_report_difference(c,
+                                kept < before.n
+                                    ? "a signature that it had is gone"
+                                    : "fields have changed that only a new signature changes",
+                                -1);
     return CS_OK;
 }
 
@@ -165,18 +166,18 @@ enum cs_rc comparing_signed(struct comparing *c, const struct comparing_pair *of
     struct cs_err why = {0};
     enum cs_rc rc = of->format->files == NULL ? CS_OK : comparing_inside(c, of, &inside, &why);
     if (rc != CS_OK && rc != CS_INVALID && rc != CS_UNSUPPORTED)
-        return comparing_refused(c, rc, &why, err);
+        return comparing_handle_error(c, rc, &why, err);
     bool same = inside != COMPARING_OTHER;
     if (inside == COMPARING_UNREAD)
         CS_TRY(same_content(of, &same, err));
     if (!same && of->format == &second_format_pe)
         return report_pe_difference(c, of, err);
     if (!same) {
-        comparing_differs(c, "it has changed, not only its signatures", (int64_t)of->at);
+        comparing_report_difference(c, "it has changed, not only its signatures", (int64_t)of->at);
         return CS_OK;
     }
     rc = check_new_signatures(c, of, inside == COMPARING_CHANGED_INSIDE, &why);
-    return rc == CS_OK ? CS_OK : comparing_refused(c, rc, &why, err);
+    return rc == CS_OK ? CS_OK : comparing_handle_error(c, rc, &why, err);
 }
 
 /* ---- new files ---- */
@@ -207,8 +208,8 @@ static void collect_cms_signer(struct comparing *c, struct detached *b)
     const unsigned char *p = text ? plain.ptr : b->file.ptr;
     CS_CLEANUP(p7_free) PKCS7 *p7 = d2i_PKCS7(NULL, &p, (long)(text ? plain.len : b->file.len));
     ERR_clear_error();
-    if (p7 != NULL && PKCS7_type_is_signed(p7) && comparing_claim(p7, &leaf, &claim)) {
-        comparing_signer(c, claim.leaf);
+    if (p7 != NULL && PKCS7_type_is_signed(p7) && comparing_read_claim(p7, &leaf, &claim)) {
+        comparing_add_signer(c, claim.leaf);
         b->timestamp = claim.timestamp;
     }
 }
@@ -225,7 +226,7 @@ static bool verifies_in_any_format(struct detached *b, struct cs_second_signatur
     return false;
 }
 
-static bool signs(const struct comparing *c, struct detached *b, const struct cs_part *f,
+static bool signs(const struct comparing *c, struct detached *b, const struct cs_file_slice *f,
                   const char *algorithm)
 {
     const struct cs_second_item item = {
@@ -251,7 +252,7 @@ static enum cs_rc try_neighbor(const struct comparing *c, struct second_zip *z,
                                struct cs_err *err)
 {
     struct second_local l;
-    struct cs_part f;
+    struct cs_file_slice f;
     struct cs_spool *room = c->how->room;
     const uint64_t end = room->end;
     enum cs_rc rc = second_zip_local(z, e->place, &l, err);
@@ -296,7 +297,7 @@ static enum cs_rc identify_detached(struct comparing *c, struct second_zip *z,
     if (name.ptr == NULL)
         return CS_OK;
     CS_TRY(cs_text_show(&shown, (const char *)name.ptr, name.len, err));
-    comparing_found(c, CS_COMPARED_BESIDE, cs_buf_cstr(&shown), b->signer, b->ms);
+    comparing_report_signature(c, CS_COMPARED_DETACHED, cs_buf_cstr(&shown), b->signer, b->ms);
     e->item = DETACHED;
     return CS_OK;
 }
@@ -305,7 +306,7 @@ static enum cs_rc load_entry(const struct comparing *c, struct second_zip *z,
                              const struct second_entry *e, struct cs_buf *out, struct cs_err *err)
 {
     struct second_local l;
-    struct cs_part f;
+    struct cs_file_slice f;
     struct cs_spool *room = c->how->room;
     const uint64_t end = room->end;
     CS_TRY(second_zip_local(z, e->place, &l, err));
@@ -313,29 +314,30 @@ static enum cs_rc load_entry(const struct comparing *c, struct second_zip *z,
     if (rc == CS_OK)
         rc = cs_buf_reserve(out, (size_t)f.size + 1, err);
     if (rc == CS_OK)
-        rc = cs_part_read(&f, out->ptr, (size_t)f.size, 0, err);
+        rc = cs_file_slice_read(&f, out->ptr, (size_t)f.size, 0, err);
     room->end = end;
     out->len = rc == CS_OK ? (size_t)f.size : 0;
     return rc;
 }
 
-enum cs_rc comparing_added(struct comparing *c, struct second_zip *z, struct second_entry *e,
-                           bool last, struct cs_err *err)
+enum cs_rc comparing_added_entry(struct comparing *c, struct second_zip *z, struct second_entry *e,
+                                 bool last, struct cs_err *err)
 {
     struct cs_err why = {0};
     CS_AUTO_BUF file = CS_BUF_INIT(MAX_DETACHED + 1);
     CS_CLEANUP(detached_done) struct detached b = {.suffix = CS_BUF_INIT(MAX_DETACHED)};
     const enum cs_rc rc = e->size > MAX_DETACHED ? CS_OK : load_entry(c, z, e, &file, &why);
     if (rc != CS_OK)
-        return last ? comparing_refused(c, rc, &why, err) : CS_OK;
+        return last ? comparing_handle_error(c, rc, &why, err) : CS_OK;
     b.file = cs_buf_view(&file);
     const bool openpgp = second_openpgp_suffix(b.file, &b.suffix, NULL) == CS_OK;
     CS_TRY(identify_detached(c, z, e, &b, err));
     if (last && e->item != DETACHED)
-        comparing_differs(c,
-                          openpgp ? "it is new, an OpenPGP signature: to have it checked, name the "
-                                    "certificate of its key"
-                                  : "it is new, and no signature of a file beside it",
-                          -1);
+        comparing_report_difference(
+            c,
+            openpgp ? "it is new, an OpenPGP signature: to have it checked, name the "
+                      "certificate of its key"
+                    : "it is new, and no signature of a file beside it",
+            -1);
     return CS_OK;
 }

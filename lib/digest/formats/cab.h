@@ -19,14 +19,15 @@ struct second_cab {
 
 /* Hashes the content of a cabinet that contains items into 'to', and walks those items. 'item' is
  * the cabinet's own index. Needs w->room for decompression. */
-enum cs_rc second_cab_inside(struct second_walk *w, size_t item, const struct cs_part *f,
-                             const struct second_cab *c, const struct second_hashes *to,
-                             struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc second_cab_hash_with_items(struct second_walk *w, size_t item,
+                                      const struct cs_file_slice *f, const struct second_cab *c,
+                                      const struct second_hashes *to,
+                                      struct cs_err *err) CS_MUST_CHECK;
 /* Appends the cabinet's files to 'out' as children of 'item'. Implements second_format.files. */
-enum cs_rc second_cab_files(const struct cs_part *f, const struct second_cab *c, size_t item,
+enum cs_rc second_cab_files(const struct cs_file_slice *f, const struct second_cab *c, size_t item,
                             struct second_found *out, struct cs_err *err) CS_MUST_CHECK;
 /* Sets the error "digest.cab" with the message 'what' and the offset 'at'. Returns CS_INVALID. */
-enum cs_rc second_cab_odd(struct cs_err *err, uint64_t at, const char *what);
+enum cs_rc second_cab_malformed(struct cs_err *err, uint64_t at, const char *what);
 
 /* An LZX decompressor for one folder. */
 struct second_lzx;

@@ -32,7 +32,7 @@ struct file {
 struct inside {
     struct second_walk *walk;
     const struct second_hashes *to;
-    const struct cs_part *f;
+    const struct cs_file_slice *f;
     const struct second_cab *c;
     uint8_t *table;
     struct folder *folders;
@@ -61,7 +61,7 @@ static void hash_number(const struct inside *in, uint64_t v, unsigned n)
     uint8_t p[8];
     for (unsigned i = 0; i < n; i++)
         p[i] = (uint8_t)(v >> 8 * i);
-    second_put(in->to, SECOND_CONTENT, p, n);
+    second_hash_bytes(in->to, SECOND_CONTENT, p, n);
 }
 
 static struct cs_bytes name_of(const struct file *f)
@@ -77,12 +77,12 @@ static enum cs_rc read_file(struct inside *in, uint32_t i, const uint8_t *p, siz
     const size_t most = left < RECORD ? 0 : left - RECORD;
     const uint8_t *end =
         most == 0 ? NULL : memchr(p + RECORD, 0, most < MAX_NAME ? most : (size_t)MAX_NAME);
-    if (end == NULL || second_number(p + 8, 2) >= in->c->folders)
-        return second_cab_odd(err, in->end, "a file has no end, or no folder");
+    if (end == NULL || second_read_le(p + 8, 2) >= in->c->folders)
+        return second_cab_malformed(err, in->end, "a file has no end, or no folder");
     in->files[i] = (struct file){.record = cs_bytes(p, (size_t)(end - p) + 1),
-                                 .folder = (uint32_t)second_number(p + 8, 2),
-                                 .offset = (uint32_t)second_number(p + 4, 4),
-                                 .size = (uint32_t)second_number(p, 4),
+                                 .folder = (uint32_t)second_read_le(p + 8, 2),
+                                 .offset = (uint32_t)second_read_le(p + 4, 4),
+                                 .size = (uint32_t)second_read_le(p, 4),
                                  .place = SECOND_NONE};
     in->named[i] = in->listed[i] = in->placed[i] = i;
     in->end += (uint32_t)in->files[i].record.len;
@@ -94,8 +94,8 @@ static enum cs_rc read_files(struct inside *in, struct cs_err *err)
     const uint32_t at = CAB_HEADER + in->c->optional + in->c->folders * CAB_FOLDER;
     const size_t most = in->n * (size_t)(RECORD + MAX_NAME);
     const size_t size = most < in->c->end - at ? most : in->c->end - at;
-    if (second_number(in->c->header + 16, 4) != at)
-        return second_cab_odd(err, 16, "its files do not stand behind its folders");
+    if (second_read_le(in->c->header + 16, 4) != at)
+        return second_cab_malformed(err, 16, "its files do not stand behind its folders");
     if (size > in->walk->directories_left)
         return cs_err_code(err, CS_LIMIT, "unpack.entries", "too many files are in cabinets");
     in->walk->directories_left -= size;
@@ -103,7 +103,7 @@ static enum cs_rc read_files(struct inside *in, struct cs_err *err)
     in->table = cs_calloc(1, size + 1);
     if (in->table == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_part_read(in->f, in->table, size, at, err));
+    CS_TRY(cs_file_slice_read(in->f, in->table, size, at, err));
     in->end = at;
     for (uint32_t i = 0; i < in->n; i++) {
         const size_t done = in->end - at;
@@ -117,16 +117,16 @@ static enum cs_rc read_folder(struct inside *in, struct folder *o, struct cs_err
     uint8_t head[BLOCK];
     uint64_t size = 0;
     o->end = o->at;
-    for (uint64_t i = second_number(o->head, 2); i > 0; i--) {
+    for (uint64_t i = second_read_le(o->head, 2); i > 0; i--) {
         if (in->c->end - o->end < BLOCK)
-            return second_cab_odd(err, o->end, "a folder of it is cut off");
-        CS_TRY(cs_part_read(in->f, head, BLOCK, o->end, err));
-        if (second_number(head + 4, 2) > in->c->end - o->end - BLOCK)
-            return second_cab_odd(err, o->end, "a folder of it is cut off");
-        if (second_number(head + 6, 2) > MAX_BLOCK)
-            return second_cab_odd(err, o->end, "a block is too large");
-        o->end += BLOCK + (uint32_t)second_number(head + 4, 2);
-        size += second_number(head + 6, 2);
+            return second_cab_malformed(err, o->end, "a folder of it is cut off");
+        CS_TRY(cs_file_slice_read(in->f, head, BLOCK, o->end, err));
+        if (second_read_le(head + 4, 2) > in->c->end - o->end - BLOCK)
+            return second_cab_malformed(err, o->end, "a folder of it is cut off");
+        if (second_read_le(head + 6, 2) > MAX_BLOCK)
+            return second_cab_malformed(err, o->end, "a block is too large");
+        o->end += BLOCK + (uint32_t)second_read_le(head + 4, 2);
+        size += second_read_le(head + 6, 2);
     }
     o->size = (uint32_t)size;
     return CS_OK;
@@ -138,19 +138,19 @@ static enum cs_rc read_folders(struct inside *in, struct cs_err *err)
     uint32_t at = in->end;
     for (uint32_t i = 0; i < in->c->folders; i++) {
         struct folder *o = &in->folders[i];
-        CS_TRY(cs_part_read(in->f, head, CAB_FOLDER,
-                            CAB_HEADER + in->c->optional + i * (uint64_t)CAB_FOLDER, err));
+        CS_TRY(cs_file_slice_read(in->f, head, CAB_FOLDER,
+                                  CAB_HEADER + in->c->optional + i * (uint64_t)CAB_FOLDER, err));
         memcpy(o->head, head + 4, 4);
         o->at = at;
-        if (CS_GUARD("digest-cab-hidden") && second_number(o->head, 2) != 0 &&
-            second_number(head, 4) != at)
-            return second_cab_odd(err, at, "bytes between its folders belong to nothing");
+        if (CS_GUARD("digest-cab-hidden") && second_read_le(o->head, 2) != 0 &&
+            second_read_le(head, 4) != at)
+            return second_cab_malformed(err, at, "bytes between its folders belong to nothing");
         CS_TRY(read_folder(in, o, err));
         at = o->end;
     }
     return !CS_GUARD("digest-cab-hidden") || at == in->c->end
                ? CS_OK
-               : second_cab_odd(err, at, "bytes behind its folders belong to nothing");
+               : second_cab_malformed(err, at, "bytes behind its folders belong to nothing");
 }
 
 /* ---- matching items to files ---- */
@@ -183,7 +183,7 @@ static enum cs_rc sort_files(struct inside *in, struct cs_err *err)
     for (uint32_t i = 1; i < in->n; i++) {
         if (CS_GUARD("digest-cab-one-name") &&
             by_name(in->files, in->named[i - 1], in->named[i]) == 0)
-            return second_named(second_cab_odd(err, in->end, "two files have one name"),
+            return second_named(second_cab_malformed(err, in->end, "two files have one name"),
                                 name_of(&in->files[in->named[i]]), err);
     }
     return CS_OK;
@@ -210,7 +210,7 @@ static struct file *find_file(const struct inside *in, struct cs_bytes name)
 static enum cs_rc match_items(struct inside *in, size_t item, struct cs_err *err)
 {
     const struct second_walk *w = in->walk;
-    const struct second_stretch c = second_walk_children(w, item);
+    const struct second_range c = second_walk_children(w, item);
     for (size_t i = 0; i < c.n; i++) {
         const struct cs_bytes name = w->items[c.at[i]].name;
         struct file *f = find_file(in, name);
@@ -251,7 +251,7 @@ static void unpack_free(struct unpack **u)
 static uint32_t checksum(const uint8_t *p, size_t n, uint32_t sum)
 {
     for (; n >= 4; p += 4, n -= 4)
-        sum ^= (uint32_t)second_number(p, 4);
+        sum ^= (uint32_t)second_read_le(p, 4);
     uint32_t rest = 0;
     for (size_t i = 0; i < n; i++)
         rest = rest << 8 | p[i];
@@ -288,17 +288,18 @@ static enum cs_rc unpack_block(const struct inside *in, const struct folder *o, 
                                uint32_t *at, struct cs_err *err)
 {
     uint8_t head[BLOCK];
-    const uint64_t method = second_number(o->head + 2, 2);
-    CS_TRY(cs_part_read(in->f, head, BLOCK, *at, err));
-    const size_t packed = (size_t)second_number(head + 4, 2);
-    const size_t size = (size_t)second_number(head + 6, 2);
-    const uint64_t sum = second_number(head, 4);
-    CS_TRY(cs_part_read(in->f, u->packed, packed, *at + BLOCK, err));
+    const uint64_t method = second_read_le(o->head + 2, 2);
+    CS_TRY(cs_file_slice_read(in->f, head, BLOCK, *at, err));
+    const size_t packed = (size_t)second_read_le(head + 4, 2);
+    const size_t size = (size_t)second_read_le(head + 6, 2);
+    const uint64_t sum = second_read_le(head, 4);
+    CS_TRY(cs_file_slice_read(in->f, u->packed, packed, *at + BLOCK, err));
     if (!unpack_bytes(u, method, packed, size))
-        return second_cab_odd(err, *at, "it is packed in a way that nobody knows, or damaged");
+        return second_cab_malformed(err, *at,
+                                    "it is packed in a way that nobody knows, or damaged");
     if (CS_GUARD("digest-cab-checksum") && sum != 0 &&
         sum != checksum(head + 4, 4, checksum(u->packed, packed, 0)))
-        return second_cab_odd(err, *at, "a checksum is wrong: the cabinet is damaged");
+        return second_cab_malformed(err, *at, "a checksum is wrong: the cabinet is damaged");
     CS_TRY(cs_spool_add(in->walk->room, u->plain + MAX_BLOCK, size, err));
     memmove(u->plain, u->plain + size, MAX_BLOCK);
     u->known = u->known + size < MAX_BLOCK ? u->known + size : MAX_BLOCK;
@@ -307,7 +308,7 @@ static enum cs_rc unpack_block(const struct inside *in, const struct folder *o, 
 }
 
 /* Decompresses a folder to the end of the spool. */
-static enum cs_rc unpack(const struct inside *in, const struct folder *o, struct cs_part *out,
+static enum cs_rc unpack(const struct inside *in, const struct folder *o, struct cs_file_slice *out,
                          struct cs_err *err)
 {
     CS_CLEANUP(unpack_free) struct unpack *u = cs_calloc(1, sizeof(*u));
@@ -315,7 +316,7 @@ static enum cs_rc unpack(const struct inside *in, const struct folder *o, struct
     uint32_t at = o->at;
     if (u == NULL || inflateInit2(&u->z, -MAX_WBITS) != Z_OK)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    const uint64_t method = second_number(o->head + 2, 2);
+    const uint64_t method = second_read_le(o->head + 2, 2);
     if ((method & 0xff) == 3 && method >> 8 >= 15 && method >> 8 <= 21) {
         u->lzx = second_lzx_new((unsigned)method >> 8);
         if (u->lzx == NULL)
@@ -337,12 +338,12 @@ static enum cs_rc check_covered(const struct inside *in, uint32_t k, uint32_t i,
         const struct file *f = &in->files[in->placed[i]];
         const uint64_t end = (uint64_t)f->offset + f->size;
         if (end > o->size || (CS_GUARD("digest-cab-covered") && f->offset > reached))
-            return second_cab_odd(err, o->at, "a folder has other bytes than its files");
+            return second_cab_malformed(err, o->at, "a folder has other bytes than its files");
         reached = end > reached ? end : reached;
     }
     return !CS_GUARD("digest-cab-covered") || reached == o->size
                ? CS_OK
-               : second_cab_odd(err, o->at, "a folder has other bytes than its files");
+               : second_cab_malformed(err, o->at, "a folder has other bytes than its files");
 }
 
 static enum cs_rc hash_folder_files(const struct inside *in, uint32_t k, uint32_t *i,
@@ -350,22 +351,22 @@ static enum cs_rc hash_folder_files(const struct inside *in, uint32_t k, uint32_
 {
     struct second_walk *w = in->walk;
     const uint64_t end = w->room->end;
-    struct cs_part plain;
+    struct cs_file_slice plain;
     CS_TRY(check_covered(in, k, *i, err));
     CS_TRY(unpack(in, &in->folders[k], &plain, err));
     for (; *i < in->n && in->files[in->listed[*i]].folder == k; ++*i) {
         const struct file *f = &in->files[in->listed[*i]];
-        const struct cs_part part = cs_part_within(&plain, f->offset, f->size);
+        const struct cs_file_slice part = cs_file_slice_within(&plain, f->offset, f->size);
         hash_number(in, f->place == SECOND_NONE ? TAG_OTHER_FILE : TAG_ITEM, 1);
         if (f->place == SECOND_NONE) {
             hash_number(in, f->size, 4);
-            CS_TRY(second_feed(in->to, SECOND_CONTENT, &part, 0, f->size, err));
+            CS_TRY(second_hash_range(in->to, SECOND_CONTENT, &part, 0, f->size, err));
             continue;
         }
         const enum cs_rc rc = second_walk_entry(w, f->place, &part, err);
         if (rc != CS_OK)
             return second_named(rc, name_of(f), err);
-        second_put(in->to, SECOND_CONTENT, w->out[w->order[f->place]].content, 32);
+        second_hash_bytes(in->to, SECOND_CONTENT, w->out[w->order[f->place]].content, 32);
     }
     w->room->end = end;
     return CS_OK;
@@ -376,16 +377,16 @@ static enum cs_rc hash_content(struct inside *in, struct cs_err *err)
     static const uint8_t none[8];
     const uint8_t *h = in->c->header;
     uint32_t i = 0;
-    second_put(in->to, SECOND_CONTENT, h, 8);
-    second_put(in->to, SECOND_CONTENT, h + 12, 4);
-    second_put(in->to, SECOND_CONTENT, h + 20, 10);
-    second_put(in->to, SECOND_CONTENT, h + 32, 4);
+    second_hash_bytes(in->to, SECOND_CONTENT, h, 8);
+    second_hash_bytes(in->to, SECOND_CONTENT, h + 12, 4);
+    second_hash_bytes(in->to, SECOND_CONTENT, h + 20, 10);
+    second_hash_bytes(in->to, SECOND_CONTENT, h + 32, 4);
     for (uint32_t k = 0; k < in->n; k++) {
         const struct file *f = &in->files[k];
         hash_number(in, TAG_FILE_RECORD, 1);
-        second_put(in->to, SECOND_CONTENT, in->folders[f->folder].has_item ? none : f->record.ptr,
-                   8);
-        second_put(in->to, SECOND_CONTENT, f->record.ptr + 8, f->record.len - 8);
+        second_hash_bytes(in->to, SECOND_CONTENT,
+                          in->folders[f->folder].has_item ? none : f->record.ptr, 8);
+        second_hash_bytes(in->to, SECOND_CONTENT, f->record.ptr + 8, f->record.len - 8);
     }
     for (uint32_t k = 0; k < in->c->folders; k++) {
         const struct folder *o = &in->folders[k];
@@ -394,9 +395,9 @@ static enum cs_rc hash_content(struct inside *in, struct cs_err *err)
             continue;
         }
         hash_number(in, TAG_FOLDER, 1);
-        second_put(in->to, SECOND_CONTENT, o->head, 4);
+        second_hash_bytes(in->to, SECOND_CONTENT, o->head, 4);
         hash_number(in, o->end - o->at, 4);
-        CS_TRY(second_feed(in->to, SECOND_CONTENT, in->f, o->at, o->end, err));
+        CS_TRY(second_hash_range(in->to, SECOND_CONTENT, in->f, o->at, o->end, err));
         while (i < in->n && in->files[in->listed[i]].folder == k)
             i++;
     }
@@ -421,7 +422,7 @@ static enum cs_rc check_total_size(const struct inside *in, struct cs_err *err)
 static enum cs_rc open_inside(struct inside *in, struct cs_err *err)
 {
     const struct second_cab *c = in->c;
-    in->n = (uint32_t)second_number(c->header + 28, 2);
+    in->n = (uint32_t)second_read_le(c->header + 28, 2);
     in->folders = cs_calloc(c->folders + 1, sizeof(*in->folders));
     in->files = cs_calloc(in->n + 1, sizeof(*in->files));
     in->named = cs_calloc(in->n + 1, sizeof(*in->named));
@@ -433,7 +434,7 @@ static enum cs_rc open_inside(struct inside *in, struct cs_err *err)
     return read_files(in, err);
 }
 
-enum cs_rc second_cab_files(const struct cs_part *f, const struct second_cab *c, size_t item,
+enum cs_rc second_cab_files(const struct cs_file_slice *f, const struct second_cab *c, size_t item,
                             struct second_found *out, struct cs_err *err)
 {
     struct second_walk w = {.directories_left = SECOND_DIRECTORIES};
@@ -447,9 +448,9 @@ enum cs_rc second_cab_files(const struct cs_part *f, const struct second_cab *c,
     return CS_OK;
 }
 
-enum cs_rc second_cab_inside(struct second_walk *w, size_t item, const struct cs_part *f,
-                             const struct second_cab *c, const struct second_hashes *to,
-                             struct cs_err *err)
+enum cs_rc second_cab_hash_with_items(struct second_walk *w, size_t item,
+                                      const struct cs_file_slice *f, const struct second_cab *c,
+                                      const struct second_hashes *to, struct cs_err *err)
 {
     CS_CLEANUP(inside_done) struct inside in = {.walk = w, .to = to, .f = f, .c = c};
     if (w->room == NULL)

@@ -33,17 +33,17 @@ static enum cs_rc malformed(struct cs_err *err, uint64_t at, const char *what)
 
 /* Returns the offset of the value of the DER element at 'at', and stores its end in *end. Returns 0
  * if the tag differs, the length is not minimally encoded or the element is truncated. */
-static uint64_t value_of(const struct cs_part *f, uint64_t at, int tag, uint64_t *end)
+static uint64_t value_of(const struct cs_file_slice *f, uint64_t at, int tag, uint64_t *end)
 {
     uint8_t b[2];
     uint8_t digits[4];
-    if (cs_part_read(f, b, 2, at, NULL) != CS_OK || b[0] != tag)
+    if (cs_file_slice_read(f, b, 2, at, NULL) != CS_OK || b[0] != tag)
         return 0;
     uint64_t n = b[1];
     unsigned more = 0;
     if (n >= 0x80) {
         more = (unsigned)n - 0x80;
-        if (more == 0 || more > 4 || cs_part_read(f, digits, more, at + 2, NULL) != CS_OK)
+        if (more == 0 || more > 4 || cs_file_slice_read(f, digits, more, at + 2, NULL) != CS_OK)
             return 0;
         n = 0;
         for (unsigned i = 0; i < more; i++)
@@ -56,7 +56,7 @@ static uint64_t value_of(const struct cs_part *f, uint64_t at, int tag, uint64_t
 }
 
 /* Like value_of(), for an element that must end at 'end', where its parent ends. */
-static uint64_t last_of(const struct cs_part *f, uint64_t at, int tag, uint64_t end)
+static uint64_t last_of(const struct cs_file_slice *f, uint64_t at, int tag, uint64_t end)
 {
     uint64_t own = 0;
     const uint64_t value = at == 0 ? 0 : value_of(f, at, tag, &own);
@@ -64,22 +64,23 @@ static uint64_t last_of(const struct cs_part *f, uint64_t at, int tag, uint64_t 
 }
 
 /* Returns the offset after the n bytes 'want' at 'at', or 0 if other bytes are there. */
-static uint64_t expect_bytes(const struct cs_part *f, uint64_t at, const char *want, size_t n)
+static uint64_t expect_bytes(const struct cs_file_slice *f, uint64_t at, const char *want, size_t n)
 {
     char have[OUTSIDE];
-    return at != 0 && cs_part_read(f, have, n, at, NULL) == CS_OK && memcmp(have, want, n) == 0
+    return at != 0 && cs_file_slice_read(f, have, n, at, NULL) == CS_OK &&
+                   memcmp(have, want, n) == 0
                ? at + n
                : 0;
 }
 
 /* Returns the offset after an optional element, or 'at' if it is absent. */
-static uint64_t skip_optional(const struct cs_part *f, uint64_t at, int tag)
+static uint64_t skip_optional(const struct cs_file_slice *f, uint64_t at, int tag)
 {
     uint64_t end = 0;
     return value_of(f, at, tag, &end) == 0 ? at : end;
 }
 
-static enum cs_rc read_catalog(const struct cs_part *f, struct catalog *c, struct cs_err *err)
+static enum cs_rc read_catalog(const struct cs_file_slice *f, struct catalog *c, struct cs_err *err)
 {
     const int set = V_ASN1_SET | CONSTRUCTED;
     const int sequence = V_ASN1_SEQUENCE | CONSTRUCTED;
@@ -101,20 +102,20 @@ static enum cs_rc read_catalog(const struct cs_part *f, struct catalog *c, struc
                            : malformed(err, c->list_end, "what follows its list is no signature");
 }
 
-static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_part *f,
+static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                           const struct second_hashes *h, struct cs_err *err)
 {
     struct catalog c;
     (void)w;
     (void)item;
     CS_TRY(read_catalog(f, &c, err));
-    CS_TRY(second_feed(h, SECOND_FILE, f, 0, c.list, err));
-    CS_TRY(second_feed(h, SECOND_ALL, f, c.list, c.list_end, err));
-    return second_feed(h, SECOND_FILE, f, c.list_end, f->size, err);
+    CS_TRY(second_hash_range(h, SECOND_FILE, f, 0, c.list, err));
+    CS_TRY(second_hash_range(h, SECOND_ALL, f, c.list, c.list_end, err));
+    return second_hash_range(h, SECOND_FILE, f, c.list_end, f->size, err);
 }
 
 /* Builds a copy of the SignedData without the trust list. */
-static enum cs_rc copy_without_list(const struct cs_part *f, const struct catalog *c,
+static enum cs_rc copy_without_list(const struct cs_file_slice *f, const struct catalog *c,
                                     struct cs_buf *out, struct cs_err *err)
 {
     const int head = (int)(c->content - c->version);
@@ -129,17 +130,18 @@ static enum cs_rc copy_without_list(const struct cs_part *f, const struct catalo
     p += OID;
     ASN1_put_object(&p, 1, inner, 0, V_ASN1_CONTEXT_SPECIFIC);
     ASN1_put_object(&p, 1, data, V_ASN1_SEQUENCE, V_ASN1_UNIVERSAL);
-    CS_TRY(cs_part_read(f, p, (size_t)head, c->version, err));
+    CS_TRY(cs_file_slice_read(f, p, (size_t)head, c->version, err));
     p += head;
     ASN1_put_object(&p, 1, OID, V_ASN1_SEQUENCE, V_ASN1_UNIVERSAL);
     memcpy(p, TRUST_LIST, OID);
     p += OID;
-    CS_TRY(cs_part_read(f, p, (size_t)tail, c->list_end, err));
+    CS_TRY(cs_file_slice_read(f, p, (size_t)tail, c->list_end, err));
     out->len = (size_t)(p + tail - out->ptr);
     return CS_OK;
 }
 
-static enum cs_rc signatures(const struct cs_part *f, struct second_list *out, struct cs_err *err)
+static enum cs_rc signatures(const struct cs_file_slice *f, struct second_list *out,
+                             struct cs_err *err)
 {
     struct catalog c;
     CS_AUTO_BUF der = CS_BUF_INIT(MAX_SIGNATURE + 2 * OUTSIDE);
@@ -152,7 +154,7 @@ static enum cs_rc signatures(const struct cs_part *f, struct second_list *out, s
     return second_list_add(out, der.ptr, der.len, err);
 }
 
-static bool is_catalog(const struct cs_part *f)
+static bool is_catalog(const struct cs_file_slice *f)
 {
     struct catalog c;
     return read_catalog(f, &c, NULL) == CS_OK;

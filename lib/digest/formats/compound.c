@@ -22,7 +22,7 @@ static enum cs_rc malformed(struct cs_err *err, uint64_t at, const char *what)
 
 static uint32_t u32(const uint8_t *p)
 {
-    return (uint32_t)second_number(p, 4);
+    return (uint32_t)second_read_le(p, 4);
 }
 
 static uint64_t offset(const struct second_compound *c, uint32_t sector)
@@ -48,7 +48,7 @@ static enum cs_rc read_numbers(const struct second_compound *c, uint32_t sector,
     if (sector >= c->large.n || offset(c, sector) + c->sector > c->f->size ||
         c->large.used[sector] == TABLE_SECTOR)
         return malformed(err, offset(c, sector), "a table is not where it should be");
-    CS_TRY(cs_part_read(c->f, bytes, c->sector, offset(c, sector), err));
+    CS_TRY(cs_file_slice_read(c->f, bytes, c->sector, offset(c, sector), err));
     for (uint32_t i = 0; i < c->sector / 4; i++)
         to[i] = u32(bytes + (size_t)4 * i);
     c->large.used[sector] = TABLE_SECTOR;
@@ -141,7 +141,7 @@ static uint64_t sector_offset(const struct second_compound *c, bool small, uint3
 }
 
 enum cs_rc second_compound_next(const struct second_compound *c, const struct second_stream *s,
-                                struct second_place *p, struct cs_err *err)
+                                struct second_extent *p, struct cs_err *err)
 {
     const bool small = s->size < SMALL;
     const uint32_t unit = small ? UNIT : c->sector;
@@ -159,13 +159,13 @@ enum cs_rc second_compound_next(const struct second_compound *c, const struct se
                : malformed(err, p->at, "a stream does not lie in the file");
 }
 
-enum cs_rc second_compound_feed(const struct second_compound *c, const struct second_stream *s,
+enum cs_rc second_compound_hash(const struct second_compound *c, const struct second_stream *s,
                                 const struct second_hashes *h, unsigned what, struct cs_err *err)
 {
-    struct second_place p = {.left = s->size, .sector = second_compound_start(s)};
+    struct second_extent p = {.left = s->size, .sector = second_compound_start(s)};
     while (p.left > 0) {
         CS_TRY(second_compound_next(c, s, &p, err));
-        CS_TRY(second_feed(h, what, c->f, p.at, p.at + p.n, err));
+        CS_TRY(second_hash_range(h, what, c->f, p.at, p.at + p.n, err));
     }
     return CS_OK;
 }
@@ -174,10 +174,10 @@ enum cs_rc second_compound_load(const struct second_compound *c, const struct se
                                 void *out, struct cs_err *err)
 {
     uint8_t *to = out;
-    struct second_place p = {.left = s->size, .sector = second_compound_start(s)};
+    struct second_extent p = {.left = s->size, .sector = second_compound_start(s)};
     while (p.left > 0) {
         CS_TRY(second_compound_next(c, s, &p, err));
-        CS_TRY(cs_part_read(c->f, to, p.n, p.at, err));
+        CS_TRY(cs_file_slice_read(c->f, to, p.n, p.at, err));
         to += p.n;
     }
     return CS_OK;
@@ -186,7 +186,7 @@ enum cs_rc second_compound_load(const struct second_compound *c, const struct se
 static enum cs_rc mark_stream(struct second_compound *c, struct second_stream *s,
                               struct cs_err *err)
 {
-    const uint64_t size = second_number(s->record + START + 4, c->sector == SMALL ? 8 : 4);
+    const uint64_t size = second_read_le(s->record + START + 4, c->sector == SMALL ? 8 : 4);
     const uint32_t unit = size < SMALL ? UNIT : c->sector;
     uint32_t n = 0;
     if (size > c->f->size)
@@ -212,13 +212,13 @@ static bool sorts_before(const struct second_stream *a, const struct second_stre
     uint32_t i = 0;
     if (a->name_len != b->name_len)
         return a->name_len < b->name_len;
-    while (i < a->name_len && to_upper((uint32_t)second_number(a->record + i, 2)) ==
-                                  to_upper((uint32_t)second_number(b->record + i, 2)))
+    while (i < a->name_len && to_upper((uint32_t)second_read_le(a->record + i, 2)) ==
+                                  to_upper((uint32_t)second_read_le(b->record + i, 2)))
         i += 2;
     if (i == a->name_len)
         return false;
-    const uint32_t x = to_upper((uint32_t)second_number(a->record + i, 2));
-    const uint32_t y = to_upper((uint32_t)second_number(b->record + i, 2));
+    const uint32_t x = to_upper((uint32_t)second_read_le(a->record + i, 2));
+    const uint32_t y = to_upper((uint32_t)second_read_le(b->record + i, 2));
     return x < y || (x >= 0x80 && x < 0x3800) || (y >= 0x80 && y < 0x3800);
 }
 
@@ -238,9 +238,9 @@ struct search {
 
 static bool read_name(struct second_stream *s)
 {
-    const uint32_t n = (uint32_t)second_number(s->record + NAME_LEN, 2);
+    const uint32_t n = (uint32_t)second_read_le(s->record + NAME_LEN, 2);
     s->name_len = n - 2;
-    return n >= 4 && n <= 64 && n % 2 == 0 && second_number(s->record + n - 2, 2) == 0;
+    return n >= 4 && n <= 64 && n % 2 == 0 && second_read_le(s->record + n - 2, 2) == 0;
 }
 
 static enum cs_rc visit_entry(struct search *s, uint32_t storage, const struct tree_node *l,
@@ -328,14 +328,14 @@ static enum cs_rc read_directory(struct second_compound *c, struct cs_err *err)
     if (c->streams == NULL || c->found == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     for (uint32_t i = 0; i < c->n; i++) {
-        CS_TRY(cs_part_read(c->f, c->streams[i].record, SECOND_RECORD,
-                            offset(c, sector) + (uint64_t)(i % per) * SECOND_RECORD, err));
+        CS_TRY(cs_file_slice_read(c->f, c->streams[i].record, SECOND_RECORD,
+                                  offset(c, sector) + (uint64_t)(i % per) * SECOND_RECORD, err));
         sector = (i + 1) % per == 0 ? c->large.next[sector] : sector;
     }
     return read_storages(c, err);
 }
 
-enum cs_rc second_compound_read(const struct cs_part *f, struct second_compound *out,
+enum cs_rc second_compound_read(const struct cs_file_slice *f, struct second_compound *out,
                                 struct cs_err *err)
 {
     static const uint8_t begins[] = {0xd0, 0xcf, 0x11, 0xe0, 0xa1, 0xb1, 0x1a, 0xe1};
@@ -343,12 +343,12 @@ enum cs_rc second_compound_read(const struct cs_part *f, struct second_compound 
     *out = (struct second_compound){.f = f};
     const uint8_t *h = out->header;
     if (f->size < sizeof(out->header) || f->size > LARGEST ||
-        cs_part_read(f, out->header, sizeof(out->header), 0, NULL) != CS_OK ||
+        cs_file_slice_read(f, out->header, sizeof(out->header), 0, NULL) != CS_OK ||
         memcmp(h, begins, sizeof(begins)) != 0)
         return malformed(err, 0, "it is no compound file, or a too large one");
     out->sector = h[26] == 3 ? 512 : SMALL;
     if ((h[26] != 3 && h[26] != 4) || h[27] != 0 || 1U << (h[30] & 15) != out->sector ||
-        h[31] != 0 || second_number(h + 32, 2) != 6 || u32(h + 56) != SMALL)
+        h[31] != 0 || second_read_le(h + 32, 2) != 6 || u32(h + 56) != SMALL)
         return malformed(err, 26, "its version is unknown");
     CS_TRY(read_fat(out, err));
     CS_TRY(read_mini_fat(out, err));

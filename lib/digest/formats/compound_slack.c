@@ -17,7 +17,7 @@ static enum cs_rc find_nonzero(const struct second_compound *c, uint64_t from, u
     for (; *at == 0 && from < to; from += sizeof(chunk)) {
         const size_t n = to - from < sizeof(chunk) ? (size_t)(to - from) : sizeof(chunk);
         size_t i = 0;
-        CS_TRY(cs_part_read(c->f, chunk, n, from, err));
+        CS_TRY(cs_file_slice_read(c->f, chunk, n, from, err));
         while (i < n && chunk[i] == 0)
             i++;
         *at = i < n ? from + i : 0;
@@ -61,7 +61,7 @@ static enum cs_rc check_stream_slack(const struct second_compound *c, const stru
                                      uint64_t *at, struct cs_err *err)
 {
     const uint32_t unit = s->size < SMALL ? UNIT : c->sector;
-    struct second_place p = {.left = s->size, .sector = second_compound_start(s)};
+    struct second_extent p = {.left = s->size, .sector = second_compound_start(s)};
     while (p.left > 0)
         CS_TRY(second_compound_next(c, s, &p, err));
     const uint64_t end = p.at + p.n;
@@ -79,15 +79,15 @@ static bool all_zero(const uint8_t *p, size_t n)
 static bool is_clean_entry(const struct second_stream *s)
 {
     const uint8_t *r = s->record;
-    const uint64_t start = second_number(r + START, 4);
+    const uint64_t start = second_read_le(r + START, 4);
     if (!s->is_there)
         return all_zero(r, LEFT) && all_zero(r + LEFT + 12, SECOND_RECORD - LEFT - 12);
     if (!all_zero(r + s->name_len, NAME - s->name_len) || r[67] > 1)
         return false;
     if (r[66] == SECOND_ROOT)
-        return second_number(r + LEFT, 8) == UINT64_MAX && all_zero(r + SIZE + 4, 4);
+        return second_read_le(r + LEFT, 8) == UINT64_MAX && all_zero(r + SIZE + 4, 4);
     if (r[66] == SECOND_STREAM)
-        return second_number(r + LEFT + 8, 4) == SECOND_NONE && all_zero(r + SIZE + 4, 4) &&
+        return second_read_le(r + LEFT + 8, 4) == SECOND_NONE && all_zero(r + SIZE + 4, 4) &&
                (s->size > 0 || start == 0 || start == 0xfffffffeU);
     return all_zero(r + START, 12);
 }
@@ -97,13 +97,14 @@ static bool is_clean_header(const struct second_compound *c)
     const uint8_t *h = c->header;
     const uint32_t per = c->sector / 4;
     const uint32_t tables = (c->large.n + per - 1) / per;
-    return all_zero(h + 8, 16) && second_number(h + 28, 2) == 0xfffe && all_zero(h + 34, 6) &&
-           second_number(h + 40, 4) == (c->sector == SMALL ? c->n / (SMALL / SECOND_RECORD) : 0) &&
-           second_number(h + 44, 4) == tables && all_zero(h + 52, 4) &&
-           second_number(h + 64, 4) == c->small.n / per;
+    return all_zero(h + 8, 16) && second_read_le(h + 28, 2) == 0xfffe && all_zero(h + 34, 6) &&
+           second_read_le(h + 40, 4) == (c->sector == SMALL ? c->n / (SMALL / SECOND_RECORD) : 0) &&
+           second_read_le(h + 44, 4) == tables && all_zero(h + 52, 4) &&
+           second_read_le(h + 64, 4) == c->small.n / per;
 }
 
-enum cs_rc second_compound_unused(const struct second_compound *c, uint64_t *at, struct cs_err *err)
+enum cs_rc second_compound_check_slack(const struct second_compound *c, uint64_t *at,
+                                       struct cs_err *err)
 {
     *at = is_clean_header(c) ? 0 : 8;
     CS_TRY(find_nonzero(c, sizeof(c->header), c->sector, at, err));

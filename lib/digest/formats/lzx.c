@@ -163,9 +163,9 @@ static void open_block(struct second_lzx *z)
         if (z->bad)
             return;
         const uint8_t *r = z->in + z->bit / 8;
-        z->r0 = (uint32_t)second_number(r, 4);
-        z->r1 = (uint32_t)second_number(r + 4, 4);
-        z->r2 = (uint32_t)second_number(r + 8, 4);
+        z->r0 = (uint32_t)second_read_le(r, 4);
+        z->r1 = (uint32_t)second_read_le(r + 4, 4);
+        z->r2 = (uint32_t)second_read_le(r + 8, 4);
         z->bit += 96;
         return;
     }
@@ -249,7 +249,7 @@ static void untranslate(const struct second_lzx *z, uint8_t *p, size_t n, uint64
     for (size_t i = 0; i < n - 10; i++) {
         if (p[i] != 0xe8)
             continue;
-        const int64_t v = (int32_t)second_number(p + i + 1, 4);
+        const int64_t v = (int32_t)second_read_le(p + i + 1, 4);
         const int64_t here = (int64_t)(at + i);
         const int64_t to = v >= 0 ? v - here : v + z->translated;
         for (unsigned k = 0; v >= -here && v < z->translated && k < 4; k++)

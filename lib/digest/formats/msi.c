@@ -30,7 +30,7 @@ static bool is_named(const struct second_stream *s, const char *name)
     const size_t n = strlen(name);
     bool same = s->name_len == 2 * n && s->record[66] == SECOND_STREAM;
     for (size_t i = 0; same && i < n; i++)
-        same = second_number(s->record + 2 * i, 2) == (uint8_t)name[i];
+        same = second_read_le(s->record + 2 * i, 2) == (uint8_t)name[i];
     return same;
 }
 
@@ -76,9 +76,10 @@ static void hash_record(const struct hash_pass *t, const struct second_stream *s
 {
     uint8_t head[3] = {s->record[66], (uint8_t)s->name_len, 0};
     const bool root = s == t->c->streams;
-    second_put(t->h, SECOND_CONTENT, head, sizeof(head));
-    second_put(t->h, SECOND_CONTENT, s->record, s->name_len);
-    second_put(t->h, SECOND_CONTENT, s->record + STATE, root ? TIMES - STATE : START - STATE);
+    second_hash_bytes(t->h, SECOND_CONTENT, head, sizeof(head));
+    second_hash_bytes(t->h, SECOND_CONTENT, s->record, s->name_len);
+    second_hash_bytes(t->h, SECOND_CONTENT, s->record + STATE,
+                      root ? TIMES - STATE : START - STATE);
 }
 
 /* Returns the bytes that replace the stream in the content: an item's content digest, or a table
@@ -107,9 +108,9 @@ static enum cs_rc hash_stream(const struct hash_pass *t, const struct second_str
     if (is_extended(s))
         return CS_OK;
     if (!is_item)
-        second_put(t->h, SECOND_CONTENT, size, sizeof(size));
-    second_put(t->h, SECOND_CONTENT, other.ptr, other.len);
-    return second_compound_feed(t->c, s, t->h,
+        second_hash_bytes(t->h, SECOND_CONTENT, size, sizeof(size));
+    second_hash_bytes(t->h, SECOND_CONTENT, other.ptr, other.len);
+    return second_compound_hash(t->c, s, t->h,
                                 other.len > 0 ? SECOND_IMAGE : SECOND_CONTENT | SECOND_IMAGE, err);
 }
 
@@ -137,8 +138,8 @@ static enum cs_rc hash_storage(const struct hash_pass *t, uint32_t storage, stru
     }
     if (t->names != NULL)
         return CS_OK;
-    second_put(t->h, SECOND_IMAGE, in->record + STATE, CLASS_ID);
-    second_put(t->h, SECOND_CONTENT, &end, 1);
+    second_hash_bytes(t->h, SECOND_IMAGE, in->record + STATE, CLASS_ID);
+    second_hash_bytes(t->h, SECOND_CONTENT, &end, 1);
     return CS_OK;
 }
 
@@ -169,12 +170,12 @@ static enum cs_rc hash_installer(const struct hash_pass *t, struct cs_err *err)
         CS_TRY(names_digest(c, md, names, err));
         EVP_DigestUpdate(h->at[i], names, (size_t)EVP_MD_get_size(md));
     }
-    CS_TRY(second_feed(h, SECOND_FILE, c->f, 0, c->f->size, err));
-    second_put(h, SECOND_CONTENT, c->header + 24, 4);
+    CS_TRY(second_hash_range(h, SECOND_FILE, c->f, 0, c->f->size, err));
+    second_hash_bytes(h, SECOND_CONTENT, c->header + 24, 4);
     return hash_storage(t, 0, err);
 }
 
-static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_part *f,
+static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                           const struct second_hashes *h, struct cs_err *err)
 {
     CS_CLEANUP(second_compound_done) struct second_compound c = {.f = NULL};
@@ -212,13 +213,13 @@ static enum cs_rc check_extended(const struct second_compound *c, struct cs_err 
                              "the digest of the names in it is another one than the file says");
 }
 
-static enum cs_rc derived(const struct cs_part *f, struct cs_err *err)
+static enum cs_rc derived(const struct cs_file_slice *f, struct cs_err *err)
 {
     CS_CLEANUP(second_compound_done) struct second_compound c = {.f = NULL};
     uint64_t at = 0;
     CS_TRY(second_compound_read(f, &c, err));
     CS_TRY(check_extended(&c, err));
-    CS_TRY(second_compound_unused(&c, &at, err));
+    CS_TRY(second_compound_check_slack(&c, &at, err));
     if (!CS_GUARD("digest-msi-unused") || at == 0)
         return CS_OK;
     return cs_err_code(err, CS_DENIED, "digest.changed",
@@ -226,7 +227,8 @@ static enum cs_rc derived(const struct cs_part *f, struct cs_err *err)
                        (unsigned long long)at);
 }
 
-static enum cs_rc signatures(const struct cs_part *f, struct second_list *out, struct cs_err *err)
+static enum cs_rc signatures(const struct cs_file_slice *f, struct second_list *out,
+                             struct cs_err *err)
 {
     CS_CLEANUP(second_compound_done) struct second_compound c = {.f = NULL};
     CS_TRY(second_compound_read(f, &c, err));
@@ -242,7 +244,7 @@ static enum cs_rc signatures(const struct cs_part *f, struct second_list *out, s
     return second_list_add(out, der, s->size, err);
 }
 
-static enum cs_rc files(const struct cs_part *f, size_t item, struct cs_spool *room,
+static enum cs_rc files(const struct cs_file_slice *f, size_t item, struct cs_spool *room,
                         struct second_found *out, struct cs_err *err)
 {
     CS_CLEANUP(second_compound_done) struct second_compound c = {.f = NULL};
@@ -250,7 +252,7 @@ static enum cs_rc files(const struct cs_part *f, size_t item, struct cs_spool *r
     return second_installer_files(&c, item, room, out, err);
 }
 
-static bool is_installer(const struct cs_part *f)
+static bool is_installer(const struct cs_file_slice *f)
 {
     CS_CLEANUP(second_compound_done) struct second_compound c = {.f = NULL};
     return second_compound_read(f, &c, NULL) == CS_OK;

@@ -31,7 +31,7 @@ struct second_sectors {
 
 /* A parsed compound file. */
 struct second_compound {
-    const struct cs_part *f;
+    const struct cs_file_slice *f;
     uint8_t header[512];
     uint32_t sector; /* sector size in bytes */
     struct second_sectors large;
@@ -46,14 +46,14 @@ struct second_compound {
 /* Parses the header, allocation tables and directory of 'f', which must outlive 'out'. Returns
  * CS_INVALID "digest.msi" if it is not a well-formed installer. Call second_compound_done() even
  * after a failure. */
-enum cs_rc second_compound_read(const struct cs_part *f, struct second_compound *out,
+enum cs_rc second_compound_read(const struct cs_file_slice *f, struct second_compound *out,
                                 struct cs_err *err) CS_MUST_CHECK;
 /* Frees the members of 'c'. */
 void second_compound_done(struct second_compound *c);
 
 /* An iterator over the extents of a stream, the runs of bytes that are contiguous in the file.
  * Initialize 'left' with the stream's size and 'sector' with second_compound_start(). */
-struct second_place {
+struct second_extent {
     uint32_t left; /* bytes not yet visited */
     uint32_t sector;
     uint64_t at; /* file offset of the current extent, which has n bytes */
@@ -64,9 +64,9 @@ uint32_t second_compound_start(const struct second_stream *s);
 /* Advances 'p' to the next extent; call it while p->left > 0. Returns CS_INVALID "digest.msi" if
  * the extent lies outside the file. */
 enum cs_rc second_compound_next(const struct second_compound *c, const struct second_stream *s,
-                                struct second_place *p, struct cs_err *err) CS_MUST_CHECK;
+                                struct second_extent *p, struct cs_err *err) CS_MUST_CHECK;
 /* Hashes the stream's bytes into the digests of 'h' that 'what' selects. */
-enum cs_rc second_compound_feed(const struct second_compound *c, const struct second_stream *s,
+enum cs_rc second_compound_hash(const struct second_compound *c, const struct second_stream *s,
                                 const struct second_hashes *h, unsigned what,
                                 struct cs_err *err) CS_MUST_CHECK;
 
@@ -111,12 +111,12 @@ size_t second_stream_name(struct cs_bytes name, char out[SECOND_STREAM_NAME]);
 /* Returns whether the item is a file in a cabinet that is embedded in an installer. */
 bool second_in_installer(const struct second_walk *w, size_t item);
 /* Stores the actual size and MD5 hash of 'f' in 'out', for comparison with the tables. */
-enum cs_rc second_said_hash(const struct second_walk *w, const struct cs_part *f,
-                            struct second_facts *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc second_facts_compute(const struct second_walk *w, const struct cs_file_slice *f,
+                                struct second_facts *out, struct cs_err *err) CS_MUST_CHECK;
 /* Returns whether the values from the tables match the file's actual size and hash. */
 bool second_said_right(const struct second_facts *f);
 
 /* Checks that all unused space has its required value, usually zero. Sets *at to 0 if it does,
  * otherwise to the offset of the first bad byte or of the header field for the bad structure. */
-enum cs_rc second_compound_unused(const struct second_compound *c, uint64_t *at,
-                                  struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc second_compound_check_slack(const struct second_compound *c, uint64_t *at,
+                                       struct cs_err *err) CS_MUST_CHECK;

@@ -36,14 +36,14 @@ static uint32_t find_stream(const struct second_compound *c, struct cs_bytes nam
 /* Sets 'out' to the stream's bytes. A contiguous stream is used in place; a fragmented one is
  * reassembled at the end of the spool. */
 static enum cs_rc open_stream(const struct second_compound *c, const struct second_stream *s,
-                              struct cs_spool *room, struct cs_part *out, struct cs_err *err)
+                              struct cs_spool *room, struct cs_file_slice *out, struct cs_err *err)
 {
-    struct second_place p = {.left = s->size, .sector = second_compound_start(s)};
+    struct second_extent p = {.left = s->size, .sector = second_compound_start(s)};
     const uint64_t from = room->end;
-    *out = (struct cs_part){.fd = c->f->fd};
+    *out = (struct cs_file_slice){.fd = c->f->fd};
     while (p.left > 0) {
         CS_TRY(second_compound_next(c, s, &p, err));
-        const struct cs_part piece = cs_part_within(c->f, p.at, p.n);
+        const struct cs_file_slice piece = cs_file_slice_within(c->f, p.at, p.n);
         if (p.n == s->size) {
             *out = piece;
             return CS_OK;
@@ -60,7 +60,7 @@ static enum cs_rc read_item(struct second_walk *w, uint32_t place, const struct 
     const struct cs_bytes name = w->items[w->order[place]].name;
     const uint32_t i = find_stream(c, name);
     const uint64_t end = w->room->end;
-    struct cs_part part;
+    struct cs_file_slice part;
     if (w->order[place] >= w->counted)
         return cs_err_code(err, CS_DENIED, "digest.output", "no file can be added to an installer");
     if (i == SECOND_NONE)
@@ -134,9 +134,9 @@ static enum cs_rc index_strings(struct string_pool *t, const uint8_t *pool, uint
     uint64_t end = 0;
     for (uint32_t i = 1; i < places; i++) {
         const uint8_t *p = pool + (size_t)4 * i;
-        uint64_t n = second_number(p, 2);
-        if (n == 0 && second_number(p + 2, 2) != 0 && i + 1 < places) {
-            n = second_number(p + 4, 4);
+        uint64_t n = second_read_le(p, 2);
+        if (n == 0 && second_read_le(p + 2, 2) != 0 && i + 1 < places) {
+            n = second_read_le(p + 4, 4);
             i++;
         }
         end += n;
@@ -172,7 +172,7 @@ static enum cs_rc read_database(const struct second_compound *c, struct database
 static struct cs_bytes string_at(const struct database *d, const uint8_t *p)
 {
     const struct string_pool *t = &d->texts;
-    const uint64_t i = second_number(p, t->wide);
+    const uint64_t i = second_read_le(p, t->wide);
     return i == 0 || i > t->n ? cs_bytes(NULL, 0)
                               : cs_bytes(t->bytes + t->ends[i - 1], t->ends[i] - t->ends[i - 1]);
 }
@@ -213,10 +213,10 @@ static enum cs_rc find_columns(const struct database *d, const struct table *t,
         const struct cs_bytes name = string_at(d, d->columns + (text + 2) * n + text * i);
         if (!cs_bytes_eq(string_at(d, d->columns + text * i), cs_bytes_str(t->name)))
             continue;
-        const uint64_t at = (second_number(d->columns + text * n + 2 * i, 2) ^ 0x8000) - 1;
+        const uint64_t at = (second_read_le(d->columns + text * n + 2 * i, 2) ^ 0x8000) - 1;
         if (at >= COLUMNS || wide[at] != 0)
             return malformed(err, "a table of it has columns that nobody can tell apart");
-        wide[at] = width(d, second_number(d->columns + (2 * text + 2) * n + 2 * i, 2) ^ 0x8000);
+        wide[at] = width(d, second_read_le(d->columns + (2 * text + 2) * n + 2 * i, 2) ^ 0x8000);
         for (size_t k = 0; k < t->n; k++)
             number[k] = cs_bytes_eq(name, cs_bytes_str(t->columns[k])) ? (uint32_t)at : number[k];
     }
@@ -251,12 +251,12 @@ static enum cs_rc locate_columns(const struct database *d, struct table *t, uint
 
 /* Finds the position in walk.order of the item with this name in any cabinet, or SECOND_NONE. A
  * name that matches items in two cabinets is an error. */
-static enum cs_rc find_file(const struct second_walk *w, struct second_stretch cabinets,
+static enum cs_rc find_file(const struct second_walk *w, struct second_range cabinets,
                             struct cs_bytes name, uint32_t *out, struct cs_err *err)
 {
     *out = SECOND_NONE;
     for (size_t i = 0; i < cabinets.n; i++) {
-        const struct second_stretch files = second_walk_children(w, cabinets.at[i]);
+        const struct second_range files = second_walk_children(w, cabinets.at[i]);
         size_t from = 0;
         size_t to = files.n;
         while (from < to) {
@@ -278,19 +278,19 @@ static enum cs_rc find_file(const struct second_walk *w, struct second_stretch c
 /* Moves a row's numbers to 'said', for later comparison with the file, and zeroes them in the
  * table. */
 static enum cs_rc extract_row(const struct table *t, uint8_t *bytes, uint32_t row,
-                              struct second_said *said, struct cs_err *err)
+                              struct second_table_values *said, struct cs_err *err)
 {
     if (said->n != 0)
         return malformed(err, "a table of it has two rows for one file");
     for (size_t k = 1; k < t->n; k++) {
         uint8_t *p = bytes + (size_t)t->at[k].from * t->rows + (size_t)LARGE * row;
-        said->at[said->n++] = (uint32_t)second_number(p, LARGE) ^ 0x80000000U;
+        said->at[said->n++] = (uint32_t)second_read_le(p, LARGE) ^ 0x80000000U;
         memset(p, 0, LARGE);
     }
     return CS_OK;
 }
 
-static enum cs_rc read_table(const struct second_walk *w, struct second_stretch cabinets,
+static enum cs_rc read_table(const struct second_walk *w, struct second_range cabinets,
                              const struct database *d, struct table *t, struct second_table *out,
                              struct cs_err *err)
 {
@@ -313,7 +313,7 @@ static enum cs_rc read_table(const struct second_walk *w, struct second_stretch 
 /* ---- reading the installer ---- */
 
 /* Reads the File and MsiFileHash tables. */
-static enum cs_rc read_tables(struct second_walk *w, struct second_stretch cabinets,
+static enum cs_rc read_tables(struct second_walk *w, struct second_range cabinets,
                               const struct second_compound *c, struct second_installer *out,
                               struct cs_err *err)
 {
@@ -331,7 +331,7 @@ enum cs_rc second_installer_read(struct second_walk *w, size_t item,
                                  const struct second_compound *c, struct second_installer *out,
                                  struct cs_err *err)
 {
-    const struct second_stretch cabinets = second_walk_children(w, item);
+    const struct second_range cabinets = second_walk_children(w, item);
     const size_t size = c->large.n * (size_t)5 + c->n * sizeof(*c->streams);
     *out = (struct second_installer){.place = cs_calloc(c->n, sizeof(*out->place))};
     if (out->place == NULL)
@@ -363,7 +363,7 @@ size_t second_stream_name(struct cs_bytes name, char out[SECOND_STREAM_NAME])
 {
     size_t n = 0;
     for (size_t i = 0; i + 1 < name.len; i += 2) {
-        const uint32_t unit = (uint32_t)second_number(name.ptr + i, 2);
+        const uint32_t unit = (uint32_t)second_read_le(name.ptr + i, 2);
         if (unit >= 0x3800 && unit < 0x4840) {
             out[n++] = letters[(unit - 0x3800) % 64];
             if (unit < 0x4800)
@@ -383,12 +383,12 @@ enum cs_rc second_installer_files(const struct second_compound *c, size_t item,
     for (uint32_t i = root->first; i < root->first + root->n; i++) {
         const struct second_stream *s = &c->streams[c->found[i]];
         const size_t cabinet = out->n;
-        struct cs_part part = {.size = 0};
+        struct cs_file_slice part = {.size = 0};
         uint8_t head[4] = {0};
         if (s->record[66] == SECOND_STREAM && s->size > sizeof(head))
             CS_TRY(open_stream(c, s, room, &part, err));
         if (part.size > 0)
-            CS_TRY(cs_part_read(&part, head, sizeof(head), 0, err));
+            CS_TRY(cs_file_slice_read(&part, head, sizeof(head), 0, err));
         if (memcmp(head, "MSCF", sizeof(head)) != 0)
             continue;
         const struct cs_second_item one = {
@@ -408,14 +408,14 @@ bool second_in_installer(const struct second_walk *w, size_t item)
            strcmp(w->items[w->items[in].in].format, "msi-file") == 0;
 }
 
-enum cs_rc second_said_hash(const struct second_walk *w, const struct cs_part *f,
-                            struct second_facts *out, struct cs_err *err)
+enum cs_rc second_facts_compute(const struct second_walk *w, const struct cs_file_slice *f,
+                                struct second_facts *out, struct cs_err *err)
 {
     EVP_MD_CTX *md5 = EVP_MD_CTX_new();
     uint8_t takes = SECOND_FILE;
     const struct second_hashes h = {.at = &md5, .takes = &takes, .n = 1, .chunk = w->chunk};
     enum cs_rc rc = md5 != NULL && EVP_DigestInit_ex(md5, EVP_md5(), NULL) == 1
-                        ? second_feed(&h, SECOND_FILE, f, 0, f->size, err)
+                        ? second_hash_range(&h, SECOND_FILE, f, 0, f->size, err)
                         : cs_err_set(err, CS_NOMEM, "no memory");
     if (rc == CS_OK && EVP_DigestFinal_ex(md5, out->md5, NULL) != 1)
         rc = cs_err_set(err, CS_NOMEM, "no memory");
@@ -428,6 +428,6 @@ bool second_said_right(const struct second_facts *f)
 {
     bool right = f->of[0].n == 0 || f->of[0].at[0] == f->size;
     for (size_t i = 0; i < f->of[1].n; i++)
-        right = right && f->of[1].at[i] == second_number(f->md5 + 4 * i, 4);
+        right = right && f->of[1].at[i] == second_read_le(f->md5 + 4 * i, 4);
     return right;
 }

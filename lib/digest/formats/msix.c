@@ -96,8 +96,8 @@ static enum cs_rc hash_types(struct package *p, EVP_MD_CTX *to, struct cs_err *e
     p->stale = p->inside != NULL && drop_integrity(&t, &is_tag);
     if (p->stale && (!is_tag || drop_integrity(&t, &is_tag) ||
                      (find_text(&t, SIGNATURE_PART_NAME, 0) != SIZE_MAX) != p->has_type))
-        return second_msix_odd(err, p->zip.entries[p->types].at,
-                               "[Content_Types].xml has no tag, or several, for the catalog");
+        return second_msix_malformed(err, p->zip.entries[p->types].at,
+                                     "[Content_Types].xml has no tag, or several, for the catalog");
     for (size_t at = find_text(&t, root_end, 0); at != SIZE_MAX;
          at = find_text(&t, root_end, at + 1))
         last = at;
@@ -132,10 +132,10 @@ static void store_le(uint8_t *p, unsigned n, uint64_t v)
 static void patch(const struct patch *p, uint32_t crc, uint64_t size, uint64_t packed)
 {
     const uint64_t now[VALUES] = {crc, size, packed};
-    const uint8_t bits[VALUES] = {ZIP_SAYS_CRC, ZIP_SAYS_SIZE, ZIP_SAYS_PACKED};
+    const uint8_t bits[VALUES] = {ZIP_LOCAL_HAS_CRC, ZIP_LOCAL_HAS_SIZE, ZIP_LOCAL_HAS_PACKED};
     uint8_t *wide = p->wide;
     for (size_t i = 0; i < VALUES; i++) {
-        const bool elsewhere = i > 0 && second_number(p->outside[i], 4) == UINT32_MAX;
+        const bool elsewhere = i > 0 && second_read_le(p->outside[i], 4) == UINT32_MAX;
         const uint64_t v = (p->present & bits[i]) != 0 ? now[i] : 0;
         if (!elsewhere)
             store_le(p->outside[i], 4, v);
@@ -183,9 +183,9 @@ static enum cs_rc make_entry(struct package *p, const struct second_local *l, st
 {
     const struct second_entry *e = &p->zip.entries[p->types];
     const struct second_record r = second_zip_record(&p->zip, e);
-    const size_t head = ZIP_LOCAL + l->name.len + (size_t)second_number(l->head + 28, 2);
+    const size_t head = ZIP_LOCAL + l->name.len + (size_t)second_read_le(l->head + 28, 2);
     const size_t record =
-        ZIP_RECORD + r.name.len + (size_t)second_number(r.head + 30, 2) + r.comment.len;
+        ZIP_RECORD + r.name.len + (size_t)second_read_le(r.head + 30, 2) + r.comment.len;
     const uint32_t crc = (uint32_t)crc32_z(0, p->text.ptr, p->text.len);
     CS_AUTO_BUF packed = CS_BUF_INIT(MSIX_PART_MAX);
     CS_TRY(add_packed(&packed, &p->text, e->method == ZIP_DEFLATED, err));
@@ -200,7 +200,7 @@ static enum cs_rc make_entry(struct package *p, const struct second_local *l, st
     h = p->record.ptr;
     patch(&(struct patch){.outside = {h + 16, h + 24, h + 20},
                           .wide = wide_in(h, r.head, r.extra.wide),
-                          .present = ZIP_SAYS_CRC | ZIP_SAYS_SIZE | ZIP_SAYS_PACKED},
+                          .present = ZIP_LOCAL_HAS_CRC | ZIP_LOCAL_HAS_SIZE | ZIP_LOCAL_HAS_PACKED},
           crc, p->text.len, packed.len);
     const uint64_t now[VALUES] = {crc, p->text.len, packed.len};
     CS_TRY(cs_buf_add(&p->entry, packed.ptr, packed.len, err));
@@ -218,8 +218,8 @@ static enum cs_rc insert_signature_type(struct package *p, const struct second_l
     if (p->has_type)
         return CS_OK;
     if (p->inserted == SIZE_MAX || p->zip.entries[p->types].place != last)
-        return second_msix_odd(err, p->zip.entries[p->types].at,
-                               "no signature can be entered into [Content_Types].xml");
+        return second_msix_malformed(err, p->zip.entries[p->types].at,
+                                     "no signature can be entered into [Content_Types].xml");
     const size_t rest = t->len - p->inserted;
     CS_TRY(cs_buf_reserve(t, n, err));
     memmove(t->ptr + p->inserted + n, t->ptr + p->inserted, rest);
@@ -252,8 +252,8 @@ static void hash_end_records(const struct package *p, uint32_t n, uint64_t direc
     store_le(end + 12, 4, wide ? UINT64_MAX : size);
     store_le(end + 16, 4, wide ? UINT64_MAX : directory);
     store_le(end + 20, 2, p->zip.comment.len);
-    second_put(p->to, SECOND_IMAGE, wide ? b : end, wide ? sizeof(b) : END);
-    second_put(p->to, SECOND_IMAGE, p->zip.comment.ptr, p->zip.comment.len);
+    second_hash_bytes(p->to, SECOND_IMAGE, wide ? b : end, wide ? sizeof(b) : END);
+    second_hash_bytes(p->to, SECOND_IMAGE, p->zip.comment.ptr, p->zip.comment.len);
 }
 
 static enum cs_rc hash_directory(struct package *p, uint64_t at, struct cs_err *err)
@@ -270,7 +270,7 @@ static enum cs_rc hash_directory(struct package *p, uint64_t at, struct cs_err *
             from = p->record.ptr;
             n = p->record.len;
         }
-        second_put(p->to, SECOND_IMAGE, from, n);
+        second_hash_bytes(p->to, SECOND_IMAGE, from, n);
         size += n;
     }
     hash_end_records(p, z->n - (p->signature != SECOND_NONE), at, size);
@@ -282,13 +282,13 @@ static enum cs_rc hash_part(struct package *p, const char *name, const char *tag
 {
     CS_AUTO_BUF part = CS_BUF_INIT(MSIX_PART_MAX);
     CS_TRY(second_msix_part(&p->zip, name, &part, err));
-    second_put(p->to, SECOND_IMAGE, part.ptr, part.len);
+    second_hash_bytes(p->to, SECOND_IMAGE, part.ptr, part.len);
     return second_want_next(p->walk, p->item, tag, err);
 }
 
 static enum cs_rc hash_parts(struct package *p, struct cs_err *err)
 {
-    second_put(p->to, SECOND_IMAGE, p->text.ptr, p->text.len);
+    second_hash_bytes(p->to, SECOND_IMAGE, p->text.ptr, p->text.len);
     CS_TRY(second_want_next(p->walk, p->item, "AXCT", err));
     CS_TRY(hash_part(p, MSIX_BLOCKS, "AXBM", err));
     return second_zip_find(&p->zip, cs_bytes_str(MSIX_INTEGRITY)) == SECOND_NONE
@@ -311,20 +311,20 @@ static enum cs_rc hash_types_entry(struct package *p, const struct second_local 
         EVP_DigestFinal_ex(ctx, c, NULL);
     EVP_MD_CTX_free(ctx);
     CS_TRY(rc);
-    second_zip_put_local(p->to, l);
-    second_put(p->to, SECOND_CONTENT, c, sizeof(c));
+    second_zip_hash_local(p->to, l);
+    second_hash_bytes(p->to, SECOND_CONTENT, c, sizeof(c));
     CS_TRY(insert_signature_type(p, l, err));
     const bool changed = p->entry.len > 0;
-    second_put(p->to, SECOND_IMAGE, p->entry.ptr, p->entry.len);
+    second_hash_bytes(p->to, SECOND_IMAGE, p->entry.ptr, p->entry.len);
     *at += changed ? p->entry.len : l->end - e->at;
-    return second_feed(p->to, changed ? SECOND_FILE : SECOND_FILE | SECOND_IMAGE, &p->zip.f, e->at,
-                       l->end, err);
+    return second_hash_range(p->to, changed ? SECOND_FILE : SECOND_FILE | SECOND_IMAGE, &p->zip.f,
+                             e->at, l->end, err);
 }
 
 static bool left_out(const struct package *p, uint32_t entry)
 {
     return entry == p->signature ||
-           (p->inside != NULL && second_msix_inside_leaves_out(p->inside, entry));
+           (p->inside != NULL && second_msix_inside_excludes(p->inside, entry));
 }
 
 static enum cs_rc hash_entry(struct package *p, uint32_t i, uint64_t *at, struct cs_err *err)
@@ -338,20 +338,20 @@ static enum cs_rc hash_entry(struct package *p, uint32_t i, uint64_t *at, struct
         return hash_types_entry(p, &l, at, err);
     if (z->order[i] == p->signature)
         return CS_GUARD("digest-msix-last") && i + 1 != z->n
-                   ? second_msix_odd(err, e->at, "files stand behind the signature")
-                   : second_feed(p->to, SECOND_FILE, &z->f, e->at, l.end, err);
+                   ? second_msix_malformed(err, e->at, "files stand behind the signature")
+                   : second_hash_range(p->to, SECOND_FILE, &z->f, e->at, l.end, err);
     *at += l.end - e->at;
     bool there = false;
     if (p->inside != NULL)
-        CS_TRY(second_msix_inside_put(p->inside, p->to, e, &l, &there, err));
+        CS_TRY(second_msix_inside_hash_entry(p->inside, p->to, e, &l, &there, err));
     if (there || left_out(p, z->order[i]))
-        return second_feed(p->to, SECOND_FILE | SECOND_IMAGE, &z->f, e->at, l.end, err);
+        return second_hash_range(p->to, SECOND_FILE | SECOND_IMAGE, &z->f, e->at, l.end, err);
     store_le(head + 1, 8, l.end - e->at);
-    second_put(p->to, SECOND_CONTENT, head, sizeof(head));
-    return second_feed(p->to, SECOND_ALL, &z->f, e->at, l.end, err);
+    second_hash_bytes(p->to, SECOND_CONTENT, head, sizeof(head));
+    return second_hash_range(p->to, SECOND_ALL, &z->f, e->at, l.end, err);
 }
 
-static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_part *f,
+static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                           const struct second_hashes *h, struct cs_err *err)
 {
     CS_CLEANUP(package_done)
@@ -371,14 +371,14 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
     for (uint32_t i = 0; i < p.zip.n; i++)
         CS_TRY(hash_entry(&p, i, &at, err));
     CS_TRY(second_want_next(w, item, "APPXAXPC", err));
-    CS_TRY(second_feed(h, SECOND_FILE, f, p.zip.directory_at, f->size, err));
+    CS_TRY(second_hash_range(h, SECOND_FILE, f, p.zip.directory_at, f->size, err));
     for (uint32_t i = 0; i < p.zip.n; i++) {
         if (!left_out(&p, i))
-            second_zip_put_record(h, &p.zip, &p.zip.entries[i]);
+            second_zip_hash_record(h, &p.zip, &p.zip.entries[i]);
     }
-    second_zip_put_end(h, &p.zip);
+    second_zip_hash_end(h, &p.zip);
     if (p.inside != NULL)
-        w->out[item].settled = !p.stale && second_msix_inside_right(p.inside);
+        w->out[item].settled = !p.stale && second_msix_inside_consistent(p.inside);
     CS_TRY(hash_directory(&p, at, err));
     return hash_parts(&p, err);
 }

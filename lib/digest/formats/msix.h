@@ -13,7 +13,7 @@ enum { MSIX_PART_MAX = 64 << 20 /* size limit for a part that is read into memor
 #define MSIX_BUNDLE "AppxMetadata/AppxBundleManifest.xml"
 
 /* Sets the error "digest.msix" with the message 'what' and the offset 'at'. Returns CS_INVALID. */
-enum cs_rc second_msix_odd(struct cs_err *err, uint64_t at, const char *what);
+enum cs_rc second_msix_malformed(struct cs_err *err, uint64_t at, const char *what);
 /* Appends the uncompressed bytes of the entry 'name' to 'out'. Returns CS_INVALID if the entry is
  * missing, too large or corrupt. */
 enum cs_rc second_msix_part(struct second_zip *z, const char *name, struct cs_buf *out,
@@ -21,12 +21,12 @@ enum cs_rc second_msix_part(struct second_zip *z, const char *name, struct cs_bu
 
 /* These four functions implement the members 'signatures', 'files', 'derived' and 'is' of struct
  * second_format. */
-enum cs_rc second_msix_signatures(const struct cs_part *f, struct second_list *out,
+enum cs_rc second_msix_signatures(const struct cs_file_slice *f, struct second_list *out,
                                   struct cs_err *err) CS_MUST_CHECK;
-enum cs_rc second_msix_files(const struct cs_part *f, size_t in, struct cs_spool *room,
+enum cs_rc second_msix_files(const struct cs_file_slice *f, size_t in, struct cs_spool *room,
                              struct second_found *out, struct cs_err *err) CS_MUST_CHECK;
-enum cs_rc second_msix_derived(const struct cs_part *f, struct cs_err *err) CS_MUST_CHECK;
-bool second_msix_is(const struct cs_part *f);
+enum cs_rc second_msix_derived(const struct cs_file_slice *f, struct cs_err *err) CS_MUST_CHECK;
+bool second_msix_is(const struct cs_file_slice *f);
 
 /* The state for reading a package that contains items. It hashes the items, and checks what the
  * block map and the bundle manifest record about them. */
@@ -40,13 +40,14 @@ enum cs_rc second_msix_inside_open(struct second_walk *w, size_t item, struct se
                                    struct cs_err *err) CS_MUST_CHECK;
 /* Returns whether the entry is CodeIntegrity.cat, which is removed when a file changes and is
  * therefore not content. */
-bool second_msix_inside_leaves_out(const struct second_msix_inside *in, uint32_t entry);
+bool second_msix_inside_excludes(const struct second_msix_inside *in, uint32_t entry);
 /* Must be called for each entry in file order. If the entry is an item, the block map or the bundle
  * manifest, hashes it into 'to' as content and sets *put. Otherwise clears *put and leaves the
  * entry to the caller. */
-enum cs_rc second_msix_inside_put(struct second_msix_inside *in, const struct second_hashes *to,
-                                  const struct second_entry *e, const struct second_local *l,
-                                  bool *put, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc second_msix_inside_hash_entry(struct second_msix_inside *in,
+                                         const struct second_hashes *to,
+                                         const struct second_entry *e, const struct second_local *l,
+                                         bool *put, struct cs_err *err) CS_MUST_CHECK;
 /* Returns whether the package describes its items correctly and no longer contains
  * CodeIntegrity.cat. Call it after the last entry. */
-bool second_msix_inside_right(const struct second_msix_inside *in);
+bool second_msix_inside_consistent(const struct second_msix_inside *in);

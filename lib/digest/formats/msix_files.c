@@ -269,8 +269,8 @@ static bool is_item(const struct second_msix_inside *in, uint32_t entry)
 
 static enum cs_rc malformed_block_map(const struct second_msix_inside *in, struct cs_err *err)
 {
-    return second_msix_odd(err, in->zip->entries[in->blocks_entry].at,
-                           "its block map says several things of one file, or has no end");
+    return second_msix_malformed(err, in->zip->entries[in->blocks_entry].at,
+                                 "its block map says several things of one file, or has no end");
 }
 
 static enum cs_rc read_blocks(struct second_msix_inside *in, struct cs_err *err)
@@ -323,8 +323,8 @@ static enum cs_rc read_method(struct second_msix_inside *in, struct cs_err *err)
         root.len > 0 && memmem(root.ptr, root.len, b4_namespace, sizeof(b4_namespace) - 1) != NULL;
     in->files = root.len == 0 ? 0 : (size_t)(root.ptr - in->blocks.ptr) + root.len;
     return in->md != NULL ? CS_OK
-                          : second_msix_odd(err, in->zip->entries[in->blocks_entry].at,
-                                            "its block map has hashes that nobody knows");
+                          : second_msix_malformed(err, in->zip->entries[in->blocks_entry].at,
+                                                  "its block map has hashes that nobody knows");
 }
 
 /* Matches a block map element against its expected text, from left to right. */
@@ -394,8 +394,8 @@ static bool unpacks(const struct second_msix_inside *in, size_t packed, size_t n
 /* An entry whose uncompressed bytes are available. */
 struct entry {
     const struct second_entry *is;
-    struct cs_part stored;
-    const struct cs_part *plain;
+    struct cs_file_slice stored;
+    const struct cs_file_slice *plain;
     uint64_t at; /* read position in 'stored' */
 };
 
@@ -414,7 +414,7 @@ static enum cs_rc expect_block(const struct second_msix_inside *in, struct match
         r->ok = r->ok && packed <= e->stored.size - e->at;
         if (!r->ok)
             return CS_OK;
-        CS_TRY(cs_part_read(&e->stored, in->packed, packed, e->at, err));
+        CS_TRY(cs_file_slice_read(&e->stored, in->packed, packed, e->at, err));
         r->ok = unpacks(in, packed, n);
         e->at += packed;
         expect_text(r, "\"");
@@ -432,7 +432,7 @@ static enum cs_rc expect_final_block(struct matcher *r, const struct entry *e, s
         return CS_OK;
     r->ok = e->stored.size - e->at == sizeof(behind);
     if (r->ok)
-        CS_TRY(cs_part_read(&e->stored, behind, sizeof(behind), e->at, err));
+        CS_TRY(cs_file_slice_read(&e->stored, behind, sizeof(behind), e->at, err));
     r->ok = r->ok && memcmp(behind, empty, sizeof(behind)) == 0;
     return CS_OK;
 }
@@ -444,7 +444,7 @@ static enum cs_rc expect_each_block(const struct second_msix_inside *in, struct 
     for (uint64_t at = 0; r->ok && at < e->plain->size; at += BLOCK) {
         const uint64_t left = e->plain->size - at;
         const size_t n = left < BLOCK ? (size_t)left : BLOCK;
-        CS_TRY(cs_part_read(e->plain, in->plain, n, at, err));
+        CS_TRY(cs_file_slice_read(e->plain, in->plain, n, at, err));
         EVP_DigestUpdate(whole, in->plain, n);
         CS_TRY(expect_block(in, r, e, n, err));
     }
@@ -474,13 +474,13 @@ static enum cs_rc expect_blocks(const struct second_msix_inside *in, struct matc
 
 /* Checks the entry's element in the block map, and sets in->wrong on a mismatch. */
 static enum cs_rc check_blocks(struct second_msix_inside *in, const struct second_entry *e,
-                               const struct second_local *l, const struct cs_part *plain,
+                               const struct second_local *l, const struct cs_file_slice *plain,
                                struct cs_err *err)
 {
     const struct description *t = &in->described[e - in->zip->entries];
     struct matcher r = {.left = t->blocks, .ok = true};
     struct entry is = {
-        .is = e, .stored = cs_part_within(&in->zip->f, l->data, e->packed), .plain = plain};
+        .is = e, .stored = cs_file_slice_within(&in->zip->f, l->data, e->packed), .plain = plain};
     if (in->wrong)
         return CS_OK;
     if (t->blocks.ptr == NULL) { /* packages in a bundle have their own block maps */
@@ -527,8 +527,9 @@ static enum cs_rc read_manifest(struct second_msix_inside *in, struct cs_err *er
             continue;
         struct description *t = &in->described[entry];
         if (!has_digits_only(offset) || !has_digits_only(size) || t->offset.ptr != NULL)
-            return second_msix_odd(err, in->zip->entries[in->manifest_entry].at,
-                                   "the bundle's manifest does not say once where a package is");
+            return second_msix_malformed(
+                err, in->zip->entries[in->manifest_entry].at,
+                "the bundle's manifest does not say once where a package is");
         t->offset = offset;
         t->size = size;
         const struct cs_bytes *first = offset.ptr < size.ptr ? &offset : &size;
@@ -547,7 +548,7 @@ static bool is_number(struct cs_bytes text, uint64_t v)
     return r.ok && r.left.len == 0;
 }
 
-bool second_msix_inside_right(const struct second_msix_inside *in)
+bool second_msix_inside_consistent(const struct second_msix_inside *in)
 {
     bool ok = !in->wrong && in->integrity == SECOND_NONE;
     for (uint32_t i = 0; i < in->zip->n && ok; i++) {
@@ -577,7 +578,7 @@ static void zip_done(struct second_zip *z)
     second_zip_done(z);
 }
 
-enum cs_rc second_msix_files(const struct cs_part *f, size_t in, struct cs_spool *room,
+enum cs_rc second_msix_files(const struct cs_file_slice *f, size_t in, struct cs_spool *room,
                              struct second_found *out, struct cs_err *err)
 {
     (void)room;
@@ -596,7 +597,7 @@ enum cs_rc second_msix_files(const struct cs_part *f, size_t in, struct cs_spool
 static enum cs_rc match_items(struct second_msix_inside *in, size_t item, struct cs_err *err)
 {
     const struct second_walk *w = in->walk;
-    const struct second_stretch c = second_walk_children(w, item);
+    const struct second_range c = second_walk_children(w, item);
     for (size_t i = 0; i < c.n; i++) {
         const struct cs_bytes name = w->items[c.at[i]].name;
         const uint32_t e = second_zip_find(in->zip, name);
@@ -657,7 +658,7 @@ enum cs_rc second_msix_inside_open(struct second_walk *w, size_t item, struct se
     return CS_OK;
 }
 
-bool second_msix_inside_leaves_out(const struct second_msix_inside *in, uint32_t entry)
+bool second_msix_inside_excludes(const struct second_msix_inside *in, uint32_t entry)
 {
     return entry == in->integrity;
 }
@@ -666,7 +667,7 @@ static enum cs_rc read_item(struct second_msix_inside *in, const struct second_e
                             const struct second_local *l, uint8_t c[32], struct cs_err *err)
 {
     struct second_walk *w = in->walk;
-    struct cs_part plain;
+    struct cs_file_slice plain;
     const uint64_t room = w->room->end;
     CS_TRY(second_zip_file(in->zip, e, l->data, w->room, &plain, err));
     CS_TRY(check_blocks(in, e, l, &plain, err));
@@ -680,9 +681,10 @@ static enum cs_rc read_item(struct second_msix_inside *in, const struct second_e
     return CS_OK;
 }
 
-enum cs_rc second_msix_inside_put(struct second_msix_inside *in, const struct second_hashes *to,
-                                  const struct second_entry *e, const struct second_local *l,
-                                  bool *put, struct cs_err *err)
+enum cs_rc second_msix_inside_hash_entry(struct second_msix_inside *in,
+                                         const struct second_hashes *to,
+                                         const struct second_entry *e, const struct second_local *l,
+                                         bool *put, struct cs_err *err)
 {
     const uint32_t entry = (uint32_t)(e - in->zip->entries);
     uint8_t c[32];
@@ -690,13 +692,13 @@ enum cs_rc second_msix_inside_put(struct second_msix_inside *in, const struct se
     *put = entry == in->blocks_entry || is_item(in, entry);
     if (!*put)
         return CS_OK;
-    second_zip_put_local(to, l);
+    second_zip_hash_local(to, l);
     memcpy(c, in->blocks_c, sizeof(c));
     if (entry != in->blocks_entry) {
         const enum cs_rc rc = read_item(in, e, l, c, err);
         if (rc != CS_OK)
             return second_named(rc, second_zip_name(in->zip, e), err);
     }
-    second_put(to, SECOND_CONTENT, c, sizeof(c));
+    second_hash_bytes(to, SECOND_CONTENT, c, sizeof(c));
     return CS_OK;
 }

@@ -12,7 +12,7 @@
 
 enum { MAGIC = 4, END = 22, VERSION_DEFAULT = 20, VERSION_ZIP64 = 45 };
 
-enum cs_rc second_msix_odd(struct cs_err *err, uint64_t at, const char *what)
+enum cs_rc second_msix_malformed(struct cs_err *err, uint64_t at, const char *what)
 {
     cs_err_code(err, CS_INVALID, "digest.msix", "second reading: %s (offset %llu)", what,
                 (unsigned long long)at);
@@ -43,12 +43,12 @@ enum cs_rc second_msix_part(struct second_zip *z, const char *name, struct cs_bu
                            name);
     const struct second_entry *e = &z->entries[i];
     if (e->size > MSIX_PART_MAX || e->packed > MSIX_PART_MAX)
-        return second_msix_odd(err, e->at, "a part that describes the package is too large");
+        return second_msix_malformed(err, e->at, "a part that describes the package is too large");
     CS_TRY(second_zip_local(z, e->place, &l, err));
     CS_CLEANUP(cs_free_voidp) uint8_t *packed = cs_calloc(1, (size_t)e->packed + 1);
     if (packed == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_part_read(&z->f, packed, (size_t)e->packed, l.data, err));
+    CS_TRY(cs_file_slice_read(&z->f, packed, (size_t)e->packed, l.data, err));
     CS_TRY(cs_buf_reserve(out, (size_t)e->size + 1, err));
     uint8_t *plain = out->ptr + out->len;
     const bool stored = e->method == ZIP_STORED && e->packed == e->size;
@@ -56,9 +56,9 @@ enum cs_rc second_msix_part(struct second_zip *z, const char *name, struct cs_bu
         memcpy(plain, packed, (size_t)e->size);
     else if (e->method != ZIP_DEFLATED ||
              !inflate_exact(cs_bytes(packed, (size_t)e->packed), out, (size_t)e->size))
-        return second_msix_odd(err, e->at, "a part that describes the package is damaged");
+        return second_msix_malformed(err, e->at, "a part that describes the package is damaged");
     if ((e->flags & ZIP_ENCRYPTED) != 0 || crc32_z(0, plain, (size_t)e->size) != e->crc)
-        return second_msix_odd(err, e->at, "a part that describes the package is damaged");
+        return second_msix_malformed(err, e->at, "a part that describes the package is damaged");
     out->len += (size_t)e->size;
     return CS_OK;
 }
@@ -68,7 +68,7 @@ static void zip_done(struct second_zip *z)
     second_zip_done(z);
 }
 
-enum cs_rc second_msix_signatures(const struct cs_part *f, struct second_list *out,
+enum cs_rc second_msix_signatures(const struct cs_file_slice *f, struct second_list *out,
                                   struct cs_err *err)
 {
     size_t left = SECOND_DIRECTORIES; /* must outlive 'z' */
@@ -88,11 +88,11 @@ enum cs_rc second_msix_signatures(const struct cs_part *f, struct second_list *o
 static bool valid_end_record(const struct second_zip *z)
 {
     uint8_t b[END];
-    if (cs_part_read(&z->f, b, END, z->f.size - z->comment.len - END, NULL) != CS_OK)
+    if (cs_file_slice_read(&z->f, b, END, z->f.size - z->comment.len - END, NULL) != CS_OK)
         return false;
     const bool refers =
-        second_number(b + 8, 8) == UINT64_MAX && second_number(b + 16, 4) == UINT32_MAX;
-    return second_number(b + 4, 4) == 0 && refers == z->wide;
+        second_read_le(b + 8, 8) == UINT64_MAX && second_read_le(b + 16, 4) == UINT32_MAX;
+    return second_read_le(b + 4, 4) == 0 && refers == z->wide;
 }
 
 /* Checks the signature's directory record. Every field is fixed or derived, and the time is that of
@@ -118,12 +118,12 @@ static bool valid_entry(struct second_zip *z, const struct second_entry *e)
     struct second_local l;
     return e->place + 1 == z->n && e == &z->entries[z->n - 1] && valid_record(z, e) &&
            second_zip_local(z, e->place, &l, NULL) == CS_OK &&
-           second_number(l.head + 4, 2) == VERSION_DEFAULT &&
+           second_read_le(l.head + 4, 2) == VERSION_DEFAULT &&
            memcmp(l.head + 10, z->directory + e->record + 12, 4) == 0 &&
-           second_number(l.head + 28, 2) == 0;
+           second_read_le(l.head + 28, 2) == 0;
 }
 
-enum cs_rc second_msix_derived(const struct cs_part *f, struct cs_err *err)
+enum cs_rc second_msix_derived(const struct cs_file_slice *f, struct cs_err *err)
 {
     size_t left = SECOND_DIRECTORIES; /* must outlive 'z' */
     CS_CLEANUP(zip_done) struct second_zip z = {0};
@@ -136,7 +136,7 @@ enum cs_rc second_msix_derived(const struct cs_part *f, struct cs_err *err)
                        "its signature does not stand where it has to, or says more than it needs");
 }
 
-bool second_msix_is(const struct cs_part *f)
+bool second_msix_is(const struct cs_file_slice *f)
 {
     size_t left = SECOND_DIRECTORIES; /* must outlive 'z' */
     CS_CLEANUP(zip_done) struct second_zip z = {0};

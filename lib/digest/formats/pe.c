@@ -32,16 +32,16 @@ static enum cs_rc malformed(struct cs_err *err, uint64_t at, const char *what)
 
 /* No section may begin in the certificate table, because Windows would load bytes that the
  * signature does not cover. */
-static enum cs_rc check_sections(const struct cs_part *f, uint64_t at, uint64_t n,
+static enum cs_rc check_sections(const struct cs_file_slice *f, uint64_t at, uint64_t n,
                                  const struct second_image *im, struct cs_err *err)
 {
     uint8_t sections[MAX_SECTIONS * SECTION];
     if (n > MAX_SECTIONS || at + n * SECTION > im->table)
         return malformed(err, at, "its sections' headers are too many, or not all there");
-    CS_TRY(cs_part_read(f, sections, (size_t)n * SECTION, at, err));
+    CS_TRY(cs_file_slice_read(f, sections, (size_t)n * SECTION, at, err));
     for (uint64_t i = 0; i < n; i++) {
-        const uint64_t size = second_number(sections + i * SECTION + 16, 4);
-        const uint64_t from = second_number(sections + i * SECTION + 20, 4);
+        const uint64_t size = second_read_le(sections + i * SECTION + 16, 4);
+        const uint64_t from = second_read_le(sections + i * SECTION + 20, 4);
         if (CS_GUARD("digest-pe-section") && size != 0 &&
             (from >= im->table || from + size > im->table + MAX_OVERHANG))
             return malformed(err, at + i * SECTION,
@@ -54,36 +54,37 @@ static enum cs_rc check_sections(const struct cs_part *f, uint64_t at, uint64_t 
  * end the file is ignored: it is left over from a tool that changed the file. */
 static uint64_t table_of(const uint8_t entry[8], uint64_t size)
 {
-    const uint64_t at = second_number(entry, 4);
-    const uint64_t n = second_number(entry + 4, 4);
+    const uint64_t at = second_read_le(entry, 4);
+    const uint64_t n = second_read_le(entry + 4, 4);
     return at != 0 && n != 0 && at + n == size ? at : size;
 }
 
-enum cs_rc second_image_read(const struct cs_part *f, struct second_image *im, struct cs_err *err)
+enum cs_rc second_image_read(const struct cs_file_slice *f, struct second_image *im,
+                             struct cs_err *err)
 {
     uint8_t dos[DOS_HEADER];
     uint8_t nt[HEAD];
     if (f->size < DOS_HEADER || f->size > UINT32_MAX)
         return malformed(err, 0, "too short or too long for a PE file");
-    CS_TRY(cs_part_read(f, dos, sizeof(dos), 0, err));
-    const uint64_t at = second_number(dos + 60, 4);
-    if (second_number(dos, 2) != 0x5a4d || at + HEAD > f->size)
+    CS_TRY(cs_file_slice_read(f, dos, sizeof(dos), 0, err));
+    const uint64_t at = second_read_le(dos + 60, 4);
+    if (second_read_le(dos, 2) != 0x5a4d || at + HEAD > f->size)
         return malformed(err, 0, "no MZ header, or one that points outside");
-    CS_TRY(cs_part_read(f, nt, sizeof(nt), at, err));
-    if (second_number(nt, 4) != 0x4550)
+    CS_TRY(cs_file_slice_read(f, nt, sizeof(nt), at, err));
+    if (second_read_le(nt, 4) != 0x4550)
         return malformed(err, at, "no PE signature");
-    const uint64_t magic = second_number(nt + OPTIONAL, 2);
+    const uint64_t magic = second_read_le(nt + OPTIONAL, 2);
     const uint64_t directories = DIRECTORIES + (magic == 0x20b ? 16 : 0);
-    const uint64_t optional = second_number(nt + OPTIONAL_SIZE, 2);
+    const uint64_t optional = second_read_le(nt + OPTIONAL_SIZE, 2);
     if ((magic != 0x10b && magic != 0x20b) || OPTIONAL + optional < directories + 5 * 8 ||
-        second_number(nt + directories - 4, 4) < 5)
+        second_read_le(nt + directories - 4, 4) < 5)
         return malformed(err, at + OPTIONAL, "no room for a certificate directory");
-    const uint64_t subsystem = second_number(nt + SUBSYSTEM, 2);
+    const uint64_t subsystem = second_read_le(nt + SUBSYSTEM, 2);
     const struct second_image found = {.checksum = at + CHECKSUM,
                                        .entry = at + directories + 4 * 8,
                                        .table = table_of(nt + directories + 4 * 8, f->size),
                                        .firmware = subsystem >= 10 && subsystem <= 13};
-    CS_TRY(check_sections(f, at + OPTIONAL + optional, second_number(nt + N_SECTIONS, 2), &found,
+    CS_TRY(check_sections(f, at + OPTIONAL + optional, second_read_le(nt + N_SECTIONS, 2), &found,
                           err));
     *im = found;
     return CS_OK;
@@ -92,7 +93,7 @@ enum cs_rc second_image_read(const struct cs_part *f, struct second_image *im, s
 /* Hashes everything except the checksum, the directory entry and the certificate table. The result
  * is padded with zeros to a multiple of 8, where a signature would begin, so that signing does not
  * change the digest. */
-static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_part *f,
+static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                           const struct second_hashes *h, struct cs_err *err)
 {
     static const uint8_t zeros[8];
@@ -100,13 +101,13 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
     (void)w;
     (void)item;
     CS_TRY(second_image_read(f, &im, err));
-    CS_TRY(second_feed(h, SECOND_ALL, f, 0, im.checksum, err));
-    CS_TRY(second_feed(h, SECOND_FILE, f, im.checksum, im.checksum + 4, err));
-    CS_TRY(second_feed(h, SECOND_ALL, f, im.checksum + 4, im.entry, err));
-    CS_TRY(second_feed(h, SECOND_FILE, f, im.entry, im.entry + 8, err));
-    CS_TRY(second_feed(h, SECOND_ALL, f, im.entry + 8, im.table, err));
-    CS_TRY(second_feed(h, SECOND_FILE, f, im.table, f->size, err));
-    second_put(h, SECOND_CONTENT | SECOND_IMAGE, zeros, (size_t)(-im.table & 7));
+    CS_TRY(second_hash_range(h, SECOND_ALL, f, 0, im.checksum, err));
+    CS_TRY(second_hash_range(h, SECOND_FILE, f, im.checksum, im.checksum + 4, err));
+    CS_TRY(second_hash_range(h, SECOND_ALL, f, im.checksum + 4, im.entry, err));
+    CS_TRY(second_hash_range(h, SECOND_FILE, f, im.entry, im.entry + 8, err));
+    CS_TRY(second_hash_range(h, SECOND_ALL, f, im.entry + 8, im.table, err));
+    CS_TRY(second_hash_range(h, SECOND_FILE, f, im.table, f->size, err));
+    second_hash_bytes(h, SECOND_CONTENT | SECOND_IMAGE, zeros, (size_t)(-im.table & 7));
     return CS_OK;
 }
 
@@ -129,7 +130,7 @@ static uint64_t fold(uint64_t sum)
 /* Computes the checksum: the ones' complement sum of all words, with the CheckSum field as zero,
  * plus the file size. The field is subtracted by adding its complement. This is done byte by byte,
  * because the field may be at an odd offset. */
-static enum cs_rc compute_checksum(const struct cs_part *f, const struct second_image *im,
+static enum cs_rc compute_checksum(const struct cs_file_slice *f, const struct second_image *im,
                                    uint32_t *out, uint32_t *field, struct cs_err *err)
 {
     CS_CLEANUP(cs_free_voidp) uint8_t *p = cs_calloc(1, SECOND_CHUNK);
@@ -137,20 +138,20 @@ static enum cs_rc compute_checksum(const struct cs_part *f, const struct second_
     uint64_t sum = 0;
     if (p == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_part_read(f, own, sizeof(own), im->checksum, err));
+    CS_TRY(cs_file_slice_read(f, own, sizeof(own), im->checksum, err));
     for (uint64_t at = 0; at < f->size; at += SECOND_CHUNK) {
         const size_t n = f->size - at < SECOND_CHUNK ? (size_t)(f->size - at) : SECOND_CHUNK;
-        CS_TRY(cs_part_read(f, p, n, at, err));
+        CS_TRY(cs_file_slice_read(f, p, n, at, err));
         sum = add_words(sum, p, n);
     }
     for (size_t i = 0; i < sizeof(own); i++)
         sum += 0xffff - fold((uint64_t)own[i] << 8 * ((im->checksum + i) & 1));
     *out = (uint32_t)(fold(sum) + f->size);
-    *field = (uint32_t)second_number(own, sizeof(own));
+    *field = (uint32_t)second_read_le(own, sizeof(own));
     return CS_OK;
 }
 
-static enum cs_rc derived(const struct cs_part *f, struct cs_err *err)
+static enum cs_rc derived(const struct cs_file_slice *f, struct cs_err *err)
 {
     struct second_image im;
     uint32_t right = 0;
@@ -167,7 +168,7 @@ static enum cs_rc derived(const struct cs_part *f, struct cs_err *err)
     return CS_OK;
 }
 
-static bool is_image(const struct cs_part *f)
+static bool is_image(const struct cs_file_slice *f)
 {
     struct second_image im;
     return second_image_read(f, &im, NULL) == CS_OK;

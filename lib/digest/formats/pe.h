@@ -11,10 +11,10 @@ struct second_image {
     bool firmware;  /* the image is loaded by firmware, not by Windows */
 };
 /* Parses the headers of 'f' into 'im'. Returns CS_INVALID "digest.pe" if they are malformed. */
-enum cs_rc second_image_read(const struct cs_part *f, struct second_image *im,
+enum cs_rc second_image_read(const struct cs_file_slice *f, struct second_image *im,
                              struct cs_err *err) CS_MUST_CHECK;
 
 /* Appends the contents of the certificate table to 'out'. Returns CS_DENIED "digest.signature" if
  * the table is too large or is not a sequence of entries. */
-enum cs_rc second_list_read(const struct cs_part *f, struct second_list *out,
+enum cs_rc second_list_read(const struct cs_file_slice *f, struct second_list *out,
                             struct cs_err *err) CS_MUST_CHECK;

@@ -21,10 +21,10 @@ static bool all_zero(const uint8_t *p, size_t n)
 static enum cs_rc add_entry(struct second_list *l, const uint8_t *p, size_t n, struct cs_err *err)
 {
     struct second_listed *s = &l->at[l->n];
-    if (second_number(p + 6, 2) != SIGNATURE)
+    if (second_read_le(p + 6, 2) != SIGNATURE)
         return second_list_add_other(l, p, n, err);
     CS_TRY(second_list_add(l, p + HEAD, n - HEAD, err));
-    s->alone = s->alone && second_number(p + 4, 2) == REVISION;
+    s->alone = s->alone && second_read_le(p + 4, 2) == REVISION;
     return CS_OK;
 }
 
@@ -33,8 +33,8 @@ static enum cs_rc list_entries(const uint8_t *t, size_t size, struct second_list
                                struct cs_err *err)
 {
     size_t at = 0;
-    while (at < size && size - at >= HEAD && second_number(t + at, 4) != 0) {
-        const size_t n = (size_t)second_number(t + at, 4);
+    while (at < size && size - at >= HEAD && second_read_le(t + at, 4) != 0) {
+        const size_t n = (size_t)second_read_le(t + at, 4);
         if (n <= HEAD || n > size - at)
             return refuse(err, "an entry is larger than the table");
         CS_TRY(add_entry(out, t + at, n, err));
@@ -45,7 +45,8 @@ static enum cs_rc list_entries(const uint8_t *t, size_t size, struct second_list
                                                      : refuse(err, "bytes in it are no entry");
 }
 
-enum cs_rc second_list_read(const struct cs_part *f, struct second_list *out, struct cs_err *err)
+enum cs_rc second_list_read(const struct cs_file_slice *f, struct second_list *out,
+                            struct cs_err *err)
 {
     struct second_image im;
     CS_TRY(second_image_read(f, &im, err));
@@ -58,6 +59,6 @@ enum cs_rc second_list_read(const struct cs_part *f, struct second_list *out, st
     CS_CLEANUP(cs_free_voidp) uint8_t *t = cs_calloc(1, size);
     if (t == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_part_read(f, t, size, im.table, err));
+    CS_TRY(cs_file_slice_read(f, t, size, im.table, err));
     return list_entries(t, size, out, err);
 }

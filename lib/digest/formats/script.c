@@ -142,7 +142,7 @@ static enum cs_rc find_block(struct script *s, struct cs_err *err)
     if (s->block == NULL)
         return malformed(err, s->from, "its signature is too large");
     for (size_t i = 0; i < n; i++) {
-        const uint64_t c = second_number(s->p + s->from + i * s->unit, (unsigned)s->unit);
+        const uint64_t c = second_read_le(s->p + s->from + i * s->unit, (unsigned)s->unit);
         s->block[i] = c > 0 && c < 0x80 ? (char)c : '?';
     }
     return read_block(s, &der)
@@ -150,8 +150,8 @@ static enum cs_rc find_block(struct script *s, struct cs_err *err)
                : malformed(err, s->from, "its signature has bytes that belong to nothing");
 }
 
-static enum cs_rc read_script(const struct kind *kind, const struct cs_part *f, struct script *s,
-                              struct cs_err *err)
+static enum cs_rc read_script(const struct kind *kind, const struct cs_file_slice *f,
+                              struct script *s, struct cs_err *err)
 {
     *s = (struct script){.kind = kind, .n = (size_t)f->size, .unit = 1};
     if (f->size > MAX_SCRIPT + 2 * MAX_SIGNATURE || f->size < 4)
@@ -159,7 +159,7 @@ static enum cs_rc read_script(const struct kind *kind, const struct cs_part *f, 
     s->p = cs_calloc(1, s->n);
     if (s->p == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_part_read(f, s->p, s->n, 0, err));
+    CS_TRY(cs_file_slice_read(f, s->p, s->n, 0, err));
     if (memcmp(s->p, "\xef\xbb\xbf", 3) == 0)
         s->mark = 3;
     else if (memcmp(s->p, "\xff\xfe", 2) == 0)
@@ -185,7 +185,7 @@ struct text {
 static void append_unit(struct text *t, uint32_t unit)
 {
     if (t->n == BUFFER) {
-        second_put(t->h, SECOND_IMAGE, t->buffer, t->n);
+        second_hash_bytes(t->h, SECOND_IMAGE, t->buffer, t->n);
         t->n = 0;
     }
     t->buffer[t->n++] = (uint8_t)unit;
@@ -206,7 +206,7 @@ static void append_checked(struct text *t, uint32_t unit)
 static void append_characters(struct text *t, const struct script *s, size_t from, size_t to)
 {
     while (from < to && !t->wrong) {
-        uint32_t c = (uint32_t)second_number(s->p + from, (unsigned)s->unit);
+        uint32_t c = (uint32_t)second_read_le(s->p + from, (unsigned)s->unit);
         size_t n = s->unit;
         if (n == 1 && c >= 0x80) {
             n = s->mark == 0 ? 0 : cs_utf8_next((const char *)s->p + from, to - from, &c);
@@ -238,13 +238,13 @@ static enum cs_rc hash_script(const struct script *s, const struct second_hashes
         append_unit(&t, before & 0xffff);
         append_unit(&t, before >> 16);
     }
-    second_put(h, SECOND_IMAGE, t.buffer, t.n);
+    second_hash_bytes(h, SECOND_IMAGE, t.buffer, t.n);
     return CS_OK;
 }
 
 /* ---- the format's functions ---- */
 
-static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_part *f,
+static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                           const struct second_hashes *h, struct cs_err *err)
 {
     CS_CLEANUP(script_done) struct script s = {.n = 0};
@@ -253,9 +253,9 @@ static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_pa
         kind++;
     CS_TRY(read_script(&kinds[kind], f, &s, err));
     CS_TRY(hash_script(&s, h, err));
-    second_put(h, SECOND_CONTENT, s.p, s.from);
-    second_put(h, SECOND_CONTENT, s.p + s.to, s.n - s.to);
-    second_put(h, SECOND_FILE, s.p, s.n);
+    second_hash_bytes(h, SECOND_CONTENT, s.p, s.from);
+    second_hash_bytes(h, SECOND_CONTENT, s.p + s.to, s.n - s.to);
+    second_hash_bytes(h, SECOND_FILE, s.p, s.n);
     return CS_OK;
 }
 
@@ -270,7 +270,8 @@ static bool is_single_der_value(const struct cs_buf *der)
 }
 
 /* Checks that a new signature has the canonical form, with lines of 64 characters. */
-static enum cs_rc derived_of(const struct kind *kind, const struct cs_part *f, struct cs_err *err)
+static enum cs_rc derived_of(const struct kind *kind, const struct cs_file_slice *f,
+                             struct cs_err *err)
 {
     CS_CLEANUP(script_done) struct script s = {.n = 0};
     CS_AUTO_BUF der = CS_BUF_INIT(MAX_SIGNATURE);
@@ -293,7 +294,7 @@ static enum cs_rc derived_of(const struct kind *kind, const struct cs_part *f, s
                              "its signature is written in another way than ours");
 }
 
-static enum cs_rc signatures_of(const struct kind *kind, const struct cs_part *f,
+static enum cs_rc signatures_of(const struct kind *kind, const struct cs_file_slice *f,
                                 struct second_list *out, struct cs_err *err)
 {
     CS_CLEANUP(script_done) struct script s = {.n = 0};
@@ -303,7 +304,7 @@ static enum cs_rc signatures_of(const struct kind *kind, const struct cs_part *f
                                                    : CS_OK;
 }
 
-static bool is_script(const struct kind *kind, const struct cs_part *f, bool has_signature)
+static bool is_script(const struct kind *kind, const struct cs_file_slice *f, bool has_signature)
 {
     CS_CLEANUP(script_done) struct script s = {.n = 0};
     const struct second_hashes none = {.n = 0};
@@ -314,20 +315,20 @@ static bool is_script(const struct kind *kind, const struct cs_part *f, bool has
 /* The callbacks of struct second_format do not receive their format, so each script format needs
  * its own wrappers. */
 #define SCRIPT(id, number, format_name)                                                            \
-    static enum cs_rc id##_derived(const struct cs_part *f, struct cs_err *err)                    \
+    static enum cs_rc id##_derived(const struct cs_file_slice *f, struct cs_err *err)              \
     {                                                                                              \
         return derived_of(&kinds[number], f, err);                                                 \
     }                                                                                              \
-    static enum cs_rc id##_signatures(const struct cs_part *f, struct second_list *out,            \
+    static enum cs_rc id##_signatures(const struct cs_file_slice *f, struct second_list *out,      \
                                       struct cs_err *err)                                          \
     {                                                                                              \
         return signatures_of(&kinds[number], f, out, err);                                         \
     }                                                                                              \
-    static bool id##_is(const struct cs_part *f)                                                   \
+    static bool id##_is(const struct cs_file_slice *f)                                             \
     {                                                                                              \
         return is_script(&kinds[number], f, true);                                                 \
     }                                                                                              \
-    static bool id##_was(const struct cs_part *f)                                                  \
+    static bool id##_was(const struct cs_file_slice *f)                                            \
     {                                                                                              \
         return is_script(&kinds[number], f, false);                                                \
     }                                                                                              \

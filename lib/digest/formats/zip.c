@@ -59,7 +59,7 @@ static enum cs_rc find_end(const uint8_t *tail, size_t n, uint64_t from, size_t 
     for (size_t i = n < END ? 0 : n - END + 1; i-- > 0;) {
         if (tail[i] != 'P' || !has_signature(tail + i, "PK\5\6"))
             continue;
-        const bool fits = i + END + second_number(tail + i + 20, 2) == n;
+        const bool fits = i + END + second_read_le(tail + i + 20, 2) == n;
         if (found == SIZE_MAX && !fits)
             return malformed(err, from + i, "the archive's end record does not end the file");
         if (CS_GUARD("digest-zip-one-end") && found != SIZE_MAX && fits)
@@ -75,7 +75,7 @@ static enum cs_rc find_end(const uint8_t *tail, size_t n, uint64_t from, size_t 
 /* Returns whether a field of the classic end record equals its zip64 value or has all bits set. */
 static bool agrees(const uint8_t *old, unsigned n, uint64_t wide)
 {
-    const uint64_t v = second_number(old, n);
+    const uint64_t v = second_read_le(old, n);
     return v == wide || v == (n == 2 ? 0xffff : UINT32_MAX);
 }
 
@@ -85,13 +85,14 @@ static bool read_end64(const uint8_t *p, uint64_t at, struct end *out)
 {
     const uint8_t *wide = p - LOCATOR - END64;
     *out = (struct end){.at = at - LOCATOR - END64,
-                        .entries = second_number(wide + 32, 8),
-                        .size = second_number(wide + 40, 8),
-                        .offset = second_number(wide + 48, 8)};
-    return has_signature(wide, "PK\6\6") && second_number(wide + 4, 8) == END64 - 12 &&
-           second_number(wide + 16, 8) == 0 && second_number(wide + 24, 8) == out->entries &&
-           second_number(p - LOCATOR + 4, 4) == 0 && second_number(p - LOCATOR + 8, 8) == out->at &&
-           second_number(p - LOCATOR + 16, 4) == 1 && agrees(p + 4, 2, 0) && agrees(p + 6, 2, 0) &&
+                        .entries = second_read_le(wide + 32, 8),
+                        .size = second_read_le(wide + 40, 8),
+                        .offset = second_read_le(wide + 48, 8)};
+    return has_signature(wide, "PK\6\6") && second_read_le(wide + 4, 8) == END64 - 12 &&
+           second_read_le(wide + 16, 8) == 0 && second_read_le(wide + 24, 8) == out->entries &&
+           second_read_le(p - LOCATOR + 4, 4) == 0 &&
+           second_read_le(p - LOCATOR + 8, 8) == out->at &&
+           second_read_le(p - LOCATOR + 16, 4) == 1 && agrees(p + 4, 2, 0) && agrees(p + 6, 2, 0) &&
            agrees(p + 8, 2, out->entries) && agrees(p + 10, 2, out->entries) &&
            agrees(p + 12, 4, out->size) && agrees(p + 16, 4, out->offset);
 }
@@ -105,7 +106,7 @@ static enum cs_rc read_end(struct second_zip *z, struct end *out, struct cs_err 
     z->tail = cs_calloc(1, n + 1);
     if (z->tail == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_part_read(&z->f, z->tail, n, from, err));
+    CS_TRY(cs_file_slice_read(&z->f, z->tail, n, from, err));
     CS_TRY(find_end(z->tail, n, from, &i, err));
     const uint8_t *p = z->tail + i;
     z->comment = cs_bytes(p + END, n - i - END);
@@ -119,10 +120,10 @@ static enum cs_rc read_end(struct second_zip *z, struct end *out, struct cs_err 
         return CS_OK;
     }
     *out = (struct end){.at = from + i,
-                        .entries = second_number(p + 10, 2),
-                        .size = second_number(p + 12, 4),
-                        .offset = second_number(p + 16, 4)};
-    return second_number(p + 4, 4) == 0 && second_number(p + 8, 2) == out->entries
+                        .entries = second_read_le(p + 10, 2),
+                        .size = second_read_le(p + 12, 4),
+                        .offset = second_read_le(p + 16, 4)};
+    return second_read_le(p + 4, 4) == 0 && second_read_le(p + 8, 2) == out->entries
                ? CS_OK
                : malformed(err, from + i, "it is one of several volumes");
 }
@@ -135,10 +136,10 @@ static bool split_extra(struct cs_bytes all, struct second_extra *out)
     bool found = false;
     *out = (struct second_extra){.before = all};
     while (all.len - at >= 4) {
-        const size_t n = 4 + (size_t)second_number(all.ptr + at + 2, 2);
+        const size_t n = 4 + (size_t)second_read_le(all.ptr + at + 2, 2);
         if (n > all.len - at)
             break;
-        if (second_number(all.ptr + at, 2) == ZIP64_ID) {
+        if (second_read_le(all.ptr + at, 2) == ZIP64_ID) {
             if (found)
                 return false;
             found = true;
@@ -158,7 +159,7 @@ static bool widen(struct cs_bytes *wide, uint64_t *v)
         return true;
     if (wide->len < 8)
         return false;
-    *v = second_number(wide->ptr, 8);
+    *v = second_read_le(wide->ptr, 8);
     *wide = cs_bytes(wide->ptr + 8, wide->len - 8);
     return true;
 }
@@ -166,19 +167,19 @@ static bool widen(struct cs_bytes *wide, uint64_t *v)
 /* Checks that the disk number is 0, in the record or in the zip64 field. Some tools write both. */
 static bool first_disk(struct cs_bytes wide, uint64_t disk)
 {
-    const bool there = wide.len == 4 && second_number(wide.ptr, 4) == 0;
+    const bool there = wide.len == 4 && second_read_le(wide.ptr, 4) == 0;
     return disk == 0xffff ? there : disk == 0 && (there || wide.len == 0);
 }
 
 struct second_record second_zip_record(const struct second_zip *z, const struct second_entry *e)
 {
     const uint8_t *p = z->directory + e->record;
-    const size_t name = (size_t)second_number(p + 28, 2);
-    const size_t extra = (size_t)second_number(p + 30, 2);
+    const size_t name = (size_t)second_read_le(p + 28, 2);
+    const size_t extra = (size_t)second_read_le(p + 30, 2);
     struct second_record r = {
         .head = p,
         .name = cs_bytes(p + ZIP_RECORD, name),
-        .comment = cs_bytes(p + ZIP_RECORD + name + extra, (size_t)second_number(p + 32, 2))};
+        .comment = cs_bytes(p + ZIP_RECORD + name + extra, (size_t)second_read_le(p + 32, 2))};
     split_extra(cs_bytes(p + ZIP_RECORD + name, extra), &r.extra);
     return r;
 }
@@ -192,22 +193,22 @@ static enum cs_rc read_record(const struct second_zip *z, size_t *at, struct sec
     const size_t left = z->directory_size - *at;
     if (left < ZIP_RECORD || !has_signature(p, "PK\1\2"))
         return malformed(err, z->directory_at + *at, "a record of the directory should be here");
-    const size_t name = (size_t)second_number(p + 28, 2);
+    const size_t name = (size_t)second_read_le(p + 28, 2);
     const size_t n =
-        ZIP_RECORD + name + (size_t)second_number(p + 30, 2) + (size_t)second_number(p + 32, 2);
+        ZIP_RECORD + name + (size_t)second_read_le(p + 30, 2) + (size_t)second_read_le(p + 32, 2);
     if (n > left)
         return malformed(err, z->directory_at + *at, "a record is longer than the directory");
-    *out = (struct second_entry){.at = second_number(p + 42, 4),
-                                 .packed = second_number(p + 20, 4),
-                                 .size = second_number(p + 24, 4),
-                                 .crc = (uint32_t)second_number(p + 16, 4),
+    *out = (struct second_entry){.at = second_read_le(p + 42, 4),
+                                 .packed = second_read_le(p + 20, 4),
+                                 .size = second_read_le(p + 24, 4),
+                                 .crc = (uint32_t)second_read_le(p + 16, 4),
                                  .record = (uint32_t)*at,
                                  .item = SECOND_NONE,
-                                 .flags = (uint16_t)second_number(p + 8, 2),
-                                 .method = (uint16_t)second_number(p + 10, 2)};
-    if (!split_extra(cs_bytes(p + ZIP_RECORD + name, (size_t)second_number(p + 30, 2)), &extra) ||
+                                 .flags = (uint16_t)second_read_le(p + 8, 2),
+                                 .method = (uint16_t)second_read_le(p + 10, 2)};
+    if (!split_extra(cs_bytes(p + ZIP_RECORD + name, (size_t)second_read_le(p + 30, 2)), &extra) ||
         !widen(&extra.wide, &out->size) || !widen(&extra.wide, &out->packed) ||
-        !widen(&extra.wide, &out->at) || !first_disk(extra.wide, second_number(p + 34, 2)))
+        !widen(&extra.wide, &out->at) || !first_disk(extra.wide, second_read_le(p + 34, 2)))
         return malformed(err, z->directory_at + *at, "a record's sizes make no sense");
     if (out->at >= z->directory_at || out->packed > z->directory_at)
         return malformed(err, z->directory_at + *at,
@@ -219,7 +220,7 @@ static enum cs_rc read_record(const struct second_zip *z, size_t *at, struct sec
 struct cs_bytes second_zip_name(const struct second_zip *z, const struct second_entry *e)
 {
     const uint8_t *p = z->directory + e->record;
-    return cs_bytes(p + ZIP_RECORD, (size_t)second_number(p + 28, 2));
+    return cs_bytes(p + ZIP_RECORD, (size_t)second_read_le(p + 28, 2));
 }
 
 static int by_offset(const void *zip, uint32_t a, uint32_t b)
@@ -261,7 +262,7 @@ static enum cs_rc read_directory(struct second_zip *z, struct cs_err *err)
     z->local = cs_calloc(1, MAX_LOCAL);
     if (z->entries == NULL || z->named == NULL || z->order == NULL || z->local == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_part_read(&z->f, z->directory, z->directory_size, z->directory_at, err));
+    CS_TRY(cs_file_slice_read(&z->f, z->directory, z->directory_size, z->directory_at, err));
     for (uint32_t i = 0; i < z->n; i++)
         CS_TRY(read_record(z, &at, &z->entries[i], err));
     if (CS_GUARD("digest-zip-directory-end") && at != z->directory_size)
@@ -274,7 +275,7 @@ static enum cs_rc read_directory(struct second_zip *z, struct cs_err *err)
                : CS_OK;
 }
 
-enum cs_rc second_zip_open(const struct cs_part *f, size_t *left, struct second_zip *out,
+enum cs_rc second_zip_open(const struct cs_file_slice *f, size_t *left, struct second_zip *out,
                            struct cs_err *err)
 {
     struct end end;
@@ -342,7 +343,7 @@ static bool valid_descriptor(const struct second_zip *z, const struct second_ent
             want[len++] = (uint8_t)(values[i] >> 8 * k);
     }
     l->form |= (mark == 0 ? 0 : ZIP_MARKED) | (wide || width == 4 ? 0 : ZIP_WIDENED);
-    return n == len && cs_part_read(&z->f, have, len, behind, err) == CS_OK &&
+    return n == len && cs_file_slice_read(&z->f, have, len, behind, err) == CS_OK &&
            memcmp(have, want, len) == 0;
 }
 
@@ -351,7 +352,7 @@ static bool valid_descriptor(const struct second_zip *z, const struct second_ent
 static bool local_sizes(const struct second_local *l, uint64_t *packed, uint64_t *size)
 {
     struct cs_bytes wide = l->extra.wide;
-    const uint64_t outside[] = {second_number(l->head + 22, 4), second_number(l->head + 18, 4)};
+    const uint64_t outside[] = {second_read_le(l->head + 22, 4), second_read_le(l->head + 18, 4)};
     *size = wide.len == 16 ? UINT32_MAX : outside[0];
     *packed = wide.len == 16 ? UINT32_MAX : outside[1];
     return widen(&wide, size) && widen(&wide, packed) && wide.len == 0 &&
@@ -368,7 +369,7 @@ static bool same_values(const struct second_entry *e, struct second_local *l)
     if (!local_sizes(l, &packed, &size))
         return false;
     const bool follow = (e->flags & ZIP_DESCRIPTOR) != 0;
-    const uint64_t declared[] = {second_number(l->head + 14, 4), packed, size};
+    const uint64_t declared[] = {second_read_le(l->head + 14, 4), packed, size};
     const uint64_t right[] = {e->crc, e->packed, e->size};
     for (unsigned i = 0; i < 3; i++) {
         if (declared[i] != right[i] && !(follow && declared[i] == 0))
@@ -383,8 +384,8 @@ static bool same_header(const struct second_zip *z, const struct second_entry *e
                         struct second_local *l)
 {
     return cs_bytes_eq(l->name, second_zip_name(z, e)) &&
-           second_number(l->head + 6, 2) == e->flags &&
-           second_number(l->head + 8, 2) == e->method && same_values(e, l);
+           second_read_le(l->head + 6, 2) == e->flags &&
+           second_read_le(l->head + 8, 2) == e->method && same_values(e, l);
 }
 
 enum cs_rc second_zip_local(struct second_zip *z, uint32_t i, struct second_local *out,
@@ -395,21 +396,21 @@ enum cs_rc second_zip_local(struct second_zip *z, uint32_t i, struct second_loca
     struct second_local l = {.head = z->local, .end = next};
     if (next - e->at < ZIP_LOCAL)
         return malformed(err, e->at, "its local header overlaps with the next one");
-    CS_TRY(cs_part_read(&z->f, z->local, ZIP_LOCAL, e->at, err));
-    const size_t name = (size_t)second_number(z->local + 26, 2);
-    const size_t extra = (size_t)second_number(z->local + 28, 2);
+    CS_TRY(cs_file_slice_read(&z->f, z->local, ZIP_LOCAL, e->at, err));
+    const size_t name = (size_t)second_read_le(z->local + 26, 2);
+    const size_t extra = (size_t)second_read_le(z->local + 28, 2);
     l.name = cs_bytes(z->local + ZIP_LOCAL, name);
     l.data = e->at + ZIP_LOCAL + name + extra;
     if (!has_signature(z->local, "PK\3\4") || l.data > next || e->packed > next - l.data)
         return malformed(err, e->at, "its local header is not here, or too long");
-    CS_TRY(cs_part_read(&z->f, z->local + ZIP_LOCAL, name + extra, e->at + ZIP_LOCAL, err));
+    CS_TRY(cs_file_slice_read(&z->f, z->local + ZIP_LOCAL, name + extra, e->at + ZIP_LOCAL, err));
     if (!split_extra(cs_bytes(z->local + ZIP_LOCAL + name, extra), &l.extra) ||
         (CS_GUARD("digest-zip-headers") && !same_header(z, e, &l)))
         return malformed(err, e->at, "its local header and the directory disagree");
     if (CS_GUARD("digest-zip-between") && !valid_descriptor(z, e, &l, err))
         return malformed(err, l.data + e->packed,
                          "bytes behind it belong to no entry, or do not fit it");
-    e->needed = (uint16_t)second_number(l.head + 4, 2);
+    e->needed = (uint16_t)second_read_le(l.head + 4, 2);
     *out = l;
     return CS_OK;
 }

@@ -32,7 +32,7 @@ struct second_entry {
 
 /* An open archive. */
 struct second_zip {
-    struct cs_part f;
+    struct cs_file_slice f;
     uint64_t directory_at;
     uint8_t *directory;
     size_t directory_size;
@@ -52,7 +52,7 @@ struct second_zip {
  * may follow the entries. *left is the memory budget for all open directories and must outlive the
  * archive; exceeding it gives CS_LIMIT "unpack.entries". Call second_zip_done() even after a
  * failure. */
-enum cs_rc second_zip_open(const struct cs_part *f, size_t *left, struct second_zip *out,
+enum cs_rc second_zip_open(const struct cs_file_slice *f, size_t *left, struct second_zip *out,
                            struct cs_err *err) CS_MUST_CHECK;
 /* Frees the members of 'z' and returns its directory's size to the budget. */
 void second_zip_done(struct second_zip *z);
@@ -75,9 +75,9 @@ struct second_extra {
 /* The bits of second_local.form, which record how a local header and its data descriptor store the
  * CRC and sizes. ZIP_LOCAL_HAS_* means that the header holds the value itself. */
 enum {
-    ZIP_SAYS_CRC = 1,
-    ZIP_SAYS_PACKED = 2,
-    ZIP_SAYS_SIZE = 4,
+    ZIP_LOCAL_HAS_CRC = 1,
+    ZIP_LOCAL_HAS_PACKED = 2,
+    ZIP_LOCAL_HAS_SIZE = 4,
     /* The descriptor begins with its optional signature. */
     ZIP_MARKED = 8,
     ZIP_WIDENED = 16 /* the descriptor has 8-byte sizes although it need not */
@@ -110,14 +110,14 @@ struct second_record second_zip_record(const struct second_zip *z, const struct 
  * entry is used in place; a deflated one is extracted to the end of 'room'. Checks the CRC, and
  * never extracts more than the declared size. */
 enum cs_rc second_zip_file(const struct second_zip *z, const struct second_entry *e, uint64_t data,
-                           struct cs_spool *room, struct cs_part *out,
+                           struct cs_spool *room, struct cs_file_slice *out,
                            struct cs_err *err) CS_MUST_CHECK;
 
 /* Hashes the content fields (RULES.md, "zip-file") of an item's local header. */
-void second_zip_put_local(const struct second_hashes *to, const struct second_local *l);
+void second_zip_hash_local(const struct second_hashes *to, const struct second_local *l);
 /* Hashes the content fields of an entry's directory record. second_zip_local() must have been
  * called for the entry. */
-void second_zip_put_record(const struct second_hashes *to, const struct second_zip *z,
-                           const struct second_entry *e);
+void second_zip_hash_record(const struct second_hashes *to, const struct second_zip *z,
+                            const struct second_entry *e);
 /* Hashes the content fields of the end records. */
-void second_zip_put_end(const struct second_hashes *to, const struct second_zip *z);
+void second_zip_hash_end(const struct second_hashes *to, const struct second_zip *z);

@@ -24,12 +24,12 @@ static void hash_number(const struct second_hashes *to, uint64_t v, unsigned n)
     uint8_t p[8];
     for (unsigned i = 0; i < n; i++)
         p[i] = (uint8_t)(v >> 8 * i);
-    second_put(to, SECOND_CONTENT, p, n);
+    second_hash_bytes(to, SECOND_CONTENT, p, n);
 }
 
 static void hash_bytes(const struct second_hashes *to, struct cs_bytes b)
 {
-    second_put(to, SECOND_CONTENT, b.ptr, b.len);
+    second_hash_bytes(to, SECOND_CONTENT, b.ptr, b.len);
 }
 
 static void hash_extra(const struct second_hashes *to, const struct second_extra *x)
@@ -48,7 +48,7 @@ static void hash_extra_size(const struct second_hashes *to, const struct second_
 static enum cs_rc match_items(struct archive *a, size_t item, struct cs_err *err)
 {
     const struct second_walk *w = a->walk;
-    const struct second_stretch c = second_walk_children(w, item);
+    const struct second_range c = second_walk_children(w, item);
     a->counted = a->zip.n;
     for (size_t i = 0; i < c.n; i++) {
         const struct cs_bytes name = w->items[c.at[i]].name;
@@ -93,10 +93,10 @@ static enum cs_rc check_outputs(const struct archive *a, struct cs_err *err)
     return CS_OK;
 }
 
-void second_zip_put_local(const struct second_hashes *to, const struct second_local *l)
+void second_zip_hash_local(const struct second_hashes *to, const struct second_local *l)
 {
     hash_number(to, TAG_ITEM, 1);
-    second_put(to, SECOND_CONTENT, l->head + 4, 10); /* version, flags, method, time, date */
+    second_hash_bytes(to, SECOND_CONTENT, l->head + 4, 10); /* version, flags, method, time, date */
     hash_number(to, l->name.len, 2);
     hash_extra_size(to, &l->extra);
     hash_number(to, l->form, 1);
@@ -125,31 +125,31 @@ static bool valid_output_headers(const struct archive *a, const struct second_en
         ascii = ascii && r.name.ptr[i] < 0x80;
     return l->extra.before.len + l->extra.after.len == 0 && r.comment.len == 0 &&
            r.extra.before.len + r.extra.after.len == 0 &&
-           second_number(r.head + 4, 2) == (UNIX << 8 | DEFLATES) &&
-           second_number(r.head + 6, 2) == DEFLATES && e->needed == DEFLATES &&
+           second_read_le(r.head + 4, 2) == (UNIX << 8 | DEFLATES) &&
+           second_read_le(r.head + 6, 2) == DEFLATES && e->needed == DEFLATES &&
            e->flags == (ascii ? 0 : ZIP_UTF8) && e->method == ZIP_DEFLATED &&
-           memcmp(l->head + 10, r.head + 12, 4) == 0 && second_number(r.head + 36, 2) == 0 &&
-           second_number(r.head + 38, 4) == PLAIN_FILE && has_existing_time(a, &r);
+           memcmp(l->head + 10, r.head + 12, 4) == 0 && second_read_le(r.head + 36, 2) == 0 &&
+           second_read_le(r.head + 38, 4) == PLAIN_FILE && has_existing_time(a, &r);
 }
 
 static enum cs_rc read_item(struct archive *a, const struct second_entry *e,
                             const struct second_local *l, struct cs_err *err)
 {
     struct second_walk *w = a->walk;
-    struct cs_part plain;
+    struct cs_file_slice plain;
     const bool output = is_output(a, e);
     const uint64_t end = w->room->end;
-    CS_TRY(second_feed(a->to, SECOND_FILE, &a->zip.f, e->at, l->end, err));
+    CS_TRY(second_hash_range(a->to, SECOND_FILE, &a->zip.f, e->at, l->end, err));
     if (CS_GUARD("digest-output-header") && output && !valid_output_headers(a, e, l))
         return cs_err_code(err, CS_DENIED, "digest.output",
                            "its entry says more than an added file needs");
     if (!output)
-        second_zip_put_local(a->to, l);
+        second_zip_hash_local(a->to, l);
     CS_TRY(second_zip_file(&a->zip, e, l->data, w->room, &plain, err));
     CS_TRY(second_walk_entry(w, e->item, &plain, err));
     w->room->end = end;
     if (!output)
-        second_put(a->to, SECOND_CONTENT, w->out[w->order[e->item]].content, 32);
+        second_hash_bytes(a->to, SECOND_CONTENT, w->out[w->order[e->item]].content, 32);
     return CS_OK;
 }
 
@@ -162,39 +162,39 @@ static enum cs_rc read_entry(struct archive *a, uint32_t i, struct cs_err *err)
         return read_item(a, e, &l, err);
     hash_number(a->to, TAG_OTHER_ENTRY, 1);
     hash_number(a->to, l.end - e->at, 8);
-    return second_feed(a->to, SECOND_FILE | SECOND_CONTENT, &a->zip.f, e->at, l.end, err);
+    return second_hash_range(a->to, SECOND_FILE | SECOND_CONTENT, &a->zip.f, e->at, l.end, err);
 }
 
 /* Returns the "version needed" to hash. It is 0 if the value is derived: equal to the local
  * header's, or 4.5 because of a zip64 field that was added when the archive grew. */
 static uint64_t own_version(const struct second_entry *e, const struct second_record *r)
 {
-    const uint64_t needed = second_number(r->head + 6, 2);
+    const uint64_t needed = second_read_le(r->head + 6, 2);
     const bool follows = needed == e->needed || (needed == 45 && r->extra.wide.len != 0);
     return follows ? 0 : needed;
 }
 
-void second_zip_put_record(const struct second_hashes *to, const struct second_zip *z,
-                           const struct second_entry *e)
+void second_zip_hash_record(const struct second_hashes *to, const struct second_zip *z,
+                            const struct second_entry *e)
 {
     const struct second_record r = second_zip_record(z, e);
     hash_number(to, TAG_RECORD, 1);
-    second_put(to, SECOND_CONTENT, r.head + 4, 2); /* version made by */
+    second_hash_bytes(to, SECOND_CONTENT, r.head + 4, 2); /* version made by */
     hash_number(to, own_version(e, &r), 2);
-    second_put(to, SECOND_CONTENT, r.head + 8, 8); /* flags, method, time, date */
+    second_hash_bytes(to, SECOND_CONTENT, r.head + 8, 8); /* flags, method, time, date */
     hash_number(to, r.name.len, 2);
     hash_extra_size(to, &r.extra);
     hash_number(to, r.comment.len, 2);
-    second_put(to, SECOND_CONTENT, r.head + 36, 6); /* attributes */
+    second_hash_bytes(to, SECOND_CONTENT, r.head + 36, 6); /* attributes */
     hash_bytes(to, r.name);
     hash_extra(to, &r.extra);
     hash_bytes(to, r.comment);
 }
 
-void second_zip_put_end(const struct second_hashes *to, const struct second_zip *z)
+void second_zip_hash_end(const struct second_hashes *to, const struct second_zip *z)
 {
     hash_number(to, TAG_END, 1);
-    second_put(to, SECOND_CONTENT, z->versions, sizeof(z->versions));
+    second_hash_bytes(to, SECOND_CONTENT, z->versions, sizeof(z->versions));
     hash_number(to, z->comment.len, 2);
     hash_bytes(to, z->comment);
 }
@@ -207,11 +207,11 @@ static enum cs_rc hash_archive(struct archive *a, struct cs_err *err)
         if (rc != CS_OK)
             return second_named(rc, second_zip_name(z, &z->entries[z->order[i]]), err);
     }
-    CS_TRY(second_feed(a->to, SECOND_FILE, &z->f, z->directory_at, z->f.size, err));
+    CS_TRY(second_hash_range(a->to, SECOND_FILE, &z->f, z->directory_at, z->f.size, err));
     for (uint32_t i = 0; i < a->counted; i++) {
-        second_zip_put_record(a->to, z, &z->entries[i]);
+        second_zip_hash_record(a->to, z, &z->entries[i]);
     }
-    second_zip_put_end(a->to, z);
+    second_zip_hash_end(a->to, z);
     return CS_OK;
 }
 
@@ -220,7 +220,7 @@ static void archive_done(struct archive *a)
     second_zip_done(&a->zip);
 }
 
-static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_part *f,
+static enum cs_rc content(struct second_walk *w, size_t item, const struct cs_file_slice *f,
                           const struct second_hashes *h, struct cs_err *err)
 {
     CS_CLEANUP(archive_done)

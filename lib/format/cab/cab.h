@@ -35,8 +35,8 @@ struct cab_layout {
 /* Parses and validates the header and folder table of 'f', allocating in 'a'. Returns CS_INVALID
  * with cab.not_cab, cab.truncated, cab.volumes, cab.flags, cab.reserve, cab.trailing_data or
  * cab.signature. */
-enum cs_rc cab_read_layout(const struct cs_part *f, struct cs_arena *a, struct cab_layout *out,
-                           struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc cab_read_layout(const struct cs_file_slice *f, struct cs_arena *a,
+                           struct cab_layout *out, struct cs_err *err) CS_MUST_CHECK;
 
 /* A sequence of adjacent blocks that are compressed as one stream. */
 struct cab_folder {
@@ -82,7 +82,7 @@ struct cab_place {
 
 /* A range of bytes in an unpacked folder. */
 struct cab_range {
-    const struct cs_part *in;
+    const struct cs_file_slice *in;
     const struct cab_cabinet *cabinet;
     const struct cab_folder *folder;
     const char *path; /* the entry to name in error messages */
@@ -112,12 +112,12 @@ bool cab_lzx_unpack(struct cab_lzx *z, struct cs_bytes in, uint8_t *out, size_t 
 uint32_t cab_checksum(const uint8_t *p, size_t n, uint32_t before);
 
 /* These three functions implement struct cs_container; see container.h. */
-enum cs_rc cab_list(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
+enum cs_rc cab_list(const struct cs_file_slice *in, struct cs_unpack *left, struct cs_spool *room,
                     struct cs_arena *a, struct cs_entries *out, struct cs_err *err) CS_MUST_CHECK;
-enum cs_rc cab_read(const struct cs_part *in, const struct cs_entry *e,
+enum cs_rc cab_read(const struct cs_file_slice *in, const struct cs_entry *e,
                     enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n, struct cs_err *err),
                     void *ctx, struct cs_err *err) CS_MUST_CHECK;
-enum cs_rc cab_repack(const struct cs_part *in, const struct cs_entries *entries,
+enum cs_rc cab_repack(const struct cs_file_slice *in, const struct cs_entries *entries,
                       const struct cs_repack *with, struct cs_spool *to,
                       struct cs_err *err) CS_MUST_CHECK;
 

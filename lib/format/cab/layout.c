@@ -21,10 +21,11 @@ static enum cs_rc reject(struct cs_err *err, const char *code, uint64_t at, cons
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
 }
 
-static enum cs_rc read_header(const struct cs_part *f, struct cab_layout *l, struct cs_err *err)
+static enum cs_rc read_header(const struct cs_file_slice *f, struct cab_layout *l,
+                              struct cs_err *err)
 {
     const uint8_t *h = l->header;
-    if (f->size < CAB_HEADER || cs_part_read(f, l->header, CAB_HEADER, 0, NULL) != CS_OK ||
+    if (f->size < CAB_HEADER || cs_file_slice_read(f, l->header, CAB_HEADER, 0, NULL) != CS_OK ||
         memcmp(h, "MSCF", 4) != 0)
         return reject(err, "cab.not_cab", 0, "it does not begin like a cabinet: MSCF is expected");
     l->end = cab_u32(h + 8);
@@ -44,10 +45,11 @@ static enum cs_rc read_header(const struct cs_part *f, struct cab_layout *l, str
 
 /* Signing replaces the reserved area. Some tools leave it zeroed for a signature; any other content
  * would be lost, so it is rejected. */
-static enum cs_rc check_unused(const struct cs_part *f, uint32_t at, uint32_t n, struct cs_err *err)
+static enum cs_rc check_unused(const struct cs_file_slice *f, uint32_t at, uint32_t n,
+                               struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
-    CS_TRY(cs_part_window(&w, f, at, n, err));
+    CS_TRY(cs_file_slice_window(&w, f, at, n, err));
     for (uint32_t i = 0; i < n; i++) {
         if (w.p[i] != 0)
             return reject(
@@ -58,7 +60,8 @@ static enum cs_rc check_unused(const struct cs_part *f, uint32_t at, uint32_t n,
     return CS_OK;
 }
 
-static enum cs_rc read_reserve(const struct cs_part *f, struct cab_layout *l, struct cs_err *err)
+static enum cs_rc read_reserve(const struct cs_file_slice *f, struct cab_layout *l,
+                               struct cs_err *err)
 {
     uint8_t sizes[RESERVE];
     uint8_t area[SIGNATURE_RESERVE];
@@ -67,7 +70,7 @@ static enum cs_rc read_reserve(const struct cs_part *f, struct cab_layout *l, st
         return CS_OK;
     const uint32_t at = CAB_HEADER + RESERVE;
     if (l->end >= at)
-        CS_TRY(cs_part_read(f, sizes, sizeof(sizes), CAB_HEADER, err));
+        CS_TRY(cs_file_slice_read(f, sizes, sizeof(sizes), CAB_HEADER, err));
     const uint32_t n = l->end >= at ? cab_u16(sizes) : 0;
     if (l->end < at + n)
         return reject(err, "cab.truncated", CAB_HEADER,
@@ -80,7 +83,7 @@ static enum cs_rc read_reserve(const struct cs_part *f, struct cab_layout *l, st
             "it without them");
     if (n != SIGNATURE_RESERVE)
         return check_unused(f, at, n, err);
-    CS_TRY(cs_part_read(f, area, sizeof(area), at, err));
+    CS_TRY(cs_file_slice_read(f, area, sizeof(area), at, err));
     if (cab_u32(area) != 0x00100000)
         return check_unused(f, at, n, err);
     l->signature_at = cab_u32(area + 4);
@@ -88,7 +91,8 @@ static enum cs_rc read_reserve(const struct cs_part *f, struct cab_layout *l, st
     return check_unused(f, at + 12, n - 12, err);
 }
 
-static enum cs_rc check_end(const struct cs_part *f, const struct cab_layout *l, struct cs_err *err)
+static enum cs_rc check_end(const struct cs_file_slice *f, const struct cab_layout *l,
+                            struct cs_err *err)
 {
     static const uint8_t zeros[MAX_PADDING];
     uint8_t padding[MAX_PADDING];
@@ -102,7 +106,7 @@ static enum cs_rc check_end(const struct cs_part *f, const struct cab_layout *l,
             "cut off, or changed. Make it again");
     const uint64_t rest = f->size - end;
     if (rest > 0 && rest <= MAX_PADDING)
-        CS_TRY(cs_part_read(f, padding, (size_t)rest, end, err));
+        CS_TRY(cs_file_slice_read(f, padding, (size_t)rest, end, err));
     if (CS_GUARD("cab-trailing-data") && rest > 0 &&
         (!is_signed || rest > MAX_PADDING || memcmp(padding, zeros, (size_t)rest) != 0))
         return reject(
@@ -111,8 +115,8 @@ static enum cs_rc check_end(const struct cs_part *f, const struct cab_layout *l,
     return CS_OK;
 }
 
-static enum cs_rc read_folders(const struct cs_part *f, struct cs_arena *a, struct cab_layout *l,
-                               struct cs_err *err)
+static enum cs_rc read_folders(const struct cs_file_slice *f, struct cs_arena *a,
+                               struct cab_layout *l, struct cs_err *err)
 {
     const uint32_t size = l->n_folders * CAB_FOLDER;
     const uint32_t files = cab_u32(l->header + 16);
@@ -124,7 +128,7 @@ static enum cs_rc read_folders(const struct cs_part *f, struct cs_arena *a, stru
     l->folders = cs_arena_alloc(a, size);
     if (l->folders == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_part_read(f, l->folders, size, l->folders_at, err));
+    CS_TRY(cs_file_slice_read(f, l->folders, size, l->folders_at, err));
     for (unsigned i = 0; i < l->n_folders; i++) {
         const uint8_t *folder = l->folders + i * (size_t)CAB_FOLDER;
         const uint32_t data = cab_u32(folder);
@@ -135,8 +139,8 @@ static enum cs_rc read_folders(const struct cs_part *f, struct cs_arena *a, stru
     return CS_OK;
 }
 
-enum cs_rc cab_read_layout(const struct cs_part *f, struct cs_arena *a, struct cab_layout *out,
-                           struct cs_err *err)
+enum cs_rc cab_read_layout(const struct cs_file_slice *f, struct cs_arena *a,
+                           struct cab_layout *out, struct cs_err *err)
 {
     *out = (struct cab_layout){.end = 0};
     CS_TRY(read_header(f, out, err));

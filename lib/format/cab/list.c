@@ -17,7 +17,7 @@ enum {
 };
 
 struct listing {
-    const struct cs_part *in;
+    const struct cs_file_slice *in;
     struct cs_arena *arena;
     struct cs_unpack left;
     struct cab_cabinet *cabinet;
@@ -63,7 +63,7 @@ static enum cs_rc read_folder(const struct listing *l, const uint8_t *entry, str
     for (uint32_t i = 0; i < f->blocks; i++) {
         if (end - f->end < CAB_BLOCK)
             return reject(err, "cab.truncated", f->end, "a folder ends behind the cabinet");
-        CS_TRY(cs_part_read(l->in, head, sizeof(head), f->end, err));
+        CS_TRY(cs_file_slice_read(l->in, head, sizeof(head), f->end, err));
         const uint32_t size = cab_u16(head + 6);
         if (cab_u16(head + 4) > end - f->end - CAB_BLOCK)
             return reject(err, "cab.truncated", f->end, "a folder ends behind the cabinet");
@@ -134,7 +134,7 @@ static enum cs_rc read_name(struct listing *l, struct cs_bytes name, unsigned at
                            "entry \"%s\" says that its name is UTF-8, which it is not: rename it",
                            zip_show(name).text);
     }
-    CS_TRY(zip_path_of("cab.path", l->text, l->path, &folder, err));
+    CS_TRY(zip_path_normalize("cab.path", l->text, l->path, &folder, err));
     return folder ? cs_err_code(err, CS_INVALID, "cab.path",
                                 "entry \"%s\" has the name of a folder: rename it",
                                 zip_show(name).text)
@@ -179,7 +179,8 @@ static enum cs_rc read_files(struct listing *l, struct cs_err *err)
     const uint64_t most = l->n * (uint64_t)(CAB_FILE + NAME_MAX_BYTES);
     const uint64_t room = c->layout.end - c->table;
     size_t at = 0;
-    CS_TRY(cs_part_window(&l->table, l->in, c->table, (size_t)(most < room ? most : room), err));
+    CS_TRY(
+        cs_file_slice_window(&l->table, l->in, c->table, (size_t)(most < room ? most : room), err));
     for (size_t i = 0; i < l->n; i++)
         CS_TRY(read_file(l, i, &at, err));
     c->table_end = c->table + (uint32_t)at;
@@ -235,13 +236,13 @@ static enum cs_rc check_files(struct listing *l, struct cs_err *err)
         struct cs_entry *e = &l->entries[i];
         const struct cab_folder *f = ((const struct cab_place *)e->own)->folder;
         e->number = i;
-        e->data = cs_part_within(l->in, f->at, f->end - f->at);
+        e->data = cs_file_slice_within(l->in, f->at, f->end - f->at);
         CS_TRY(cs_unpack_claim(&l->left, e->path, e->size, e->data.size, err));
     }
     return CS_OK;
 }
 
-enum cs_rc cab_list(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
+enum cs_rc cab_list(const struct cs_file_slice *in, struct cs_unpack *left, struct cs_spool *room,
                     struct cs_arena *a, struct cs_entries *out, struct cs_err *err)
 {
     (void)room;
@@ -275,7 +276,7 @@ enum cs_rc cab_list(const struct cs_part *in, struct cs_unpack *left, struct cs_
     if (l.n > 0)
         qsort(l.entries, l.n, sizeof(*l.entries), by_position);
     CS_TRY(check_files(&l, err));
-    CS_TRY(zip_names_differ(&l.names, err));
+    CS_TRY(zip_names_check_unique(&l.names, err));
     *left = l.left;
     *out = (struct cs_entries){.at = l.entries, .n = l.n, .own = l.cabinet};
     return CS_OK;

@@ -98,11 +98,11 @@ static enum cs_rc next_block(const struct cab_range *r, struct unpacking *u, str
 {
     struct cab_point *p = &r->cabinet->reader->now;
     uint8_t head[CAB_BLOCK];
-    CS_TRY(cs_part_read(r->in, head, sizeof(head), p->next, err));
+    CS_TRY(cs_file_slice_read(r->in, head, sizeof(head), p->next, err));
     const uint32_t n = cab_u16(head + 4);
     const uint32_t size = cab_u16(head + 6);
     const uint32_t sum = cab_u32(head);
-    CS_TRY(cs_part_read(r->in, u->packed, n, p->next + sizeof(head), err));
+    CS_TRY(cs_file_slice_read(r->in, u->packed, n, p->next + sizeof(head), err));
     if (CS_GUARD("cab-checksum") && sum != 0 &&
         sum != cab_checksum(head + 4, 4, cab_checksum(u->packed, n, 0)))
         return damaged(r, "its content is damaged, for a checksum is wrong", err);
@@ -194,7 +194,7 @@ enum cs_rc cab_unpack(const struct cab_range *r,
     return CS_OK;
 }
 
-enum cs_rc cab_read(const struct cs_part *in, const struct cs_entry *e,
+enum cs_rc cab_read(const struct cs_file_slice *in, const struct cs_entry *e,
                     enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n, struct cs_err *err),
                     void *ctx, struct cs_err *err)
 {

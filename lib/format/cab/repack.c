@@ -36,7 +36,7 @@ struct folder_progress {
 };
 
 struct repack {
-    const struct cs_part *in;
+    const struct cs_file_slice *in;
     const struct cs_entries *entries;
     const struct cab_cabinet *old;
     const struct cs_repack *with;
@@ -122,12 +122,12 @@ static enum cs_rc pack(void *ctx, const uint8_t *from, size_t n, struct cs_err *
     return CS_OK;
 }
 
-static enum cs_rc pack_part(struct repack *r, const struct cs_part *from, struct cs_err *err)
+static enum cs_rc pack_part(struct repack *r, const struct cs_file_slice *from, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     for (uint64_t at = 0; at < from->size; at += w.n) {
         const size_t n = from->size - at < CHUNK ? (size_t)(from->size - at) : CHUNK;
-        CS_TRY(cs_part_window(&w, from, at, n, err));
+        CS_TRY(cs_file_slice_window(&w, from, at, n, err));
         CS_TRY(pack(r, w.p, n, err));
     }
     return CS_OK;
@@ -184,7 +184,7 @@ static enum cs_rc repack_file(struct repack *r, const struct cs_entry *e, struct
                               struct cs_err *err)
 {
     const struct cab_place *place = e->own;
-    struct cs_part content = {.fd = -1};
+    struct cs_file_slice content = {.fd = -1};
     CS_TRY(r->with->content(r->with->ctx, e, &content, err));
     if (content.fd >= 0 && !d->packing) {
         CS_TRY(begin_packing(r, err));
@@ -209,7 +209,7 @@ static enum cs_rc repack_file(struct repack *r, const struct cs_entry *e, struct
 static enum cs_rc repack_folder(struct repack *r, unsigned k, size_t *i, struct cs_err *err)
 {
     const struct cab_folder *f = &r->old->folders[k];
-    const struct cs_part blocks = cs_part_within(r->in, f->at, f->end - f->at);
+    const struct cs_file_slice blocks = cs_file_slice_within(r->in, f->at, f->end - f->at);
     const uint64_t at = r->to->end - r->base;
     uint8_t *head = r->head + CAB_HEADER + k * (size_t)CAB_FOLDER;
     struct folder_progress d = {.kept = 0};
@@ -247,10 +247,10 @@ static enum cs_rc copy_old_head(struct repack *r, struct cs_err *err)
     cab_put_u32(r->head + 16, CAB_HEADER + folders);
     cab_put_u16(r->head + 30, 0);
     memcpy(r->head + CAB_HEADER, l->folders, folders);
-    return cs_part_read(r->in, r->head + CAB_HEADER + folders, table, r->old->table, err);
+    return cs_file_slice_read(r->in, r->head + CAB_HEADER + folders, table, r->old->table, err);
 }
 
-enum cs_rc cab_repack(const struct cs_part *in, const struct cs_entries *entries,
+enum cs_rc cab_repack(const struct cs_file_slice *in, const struct cs_entries *entries,
                       const struct cs_repack *with, struct cs_spool *to, struct cs_err *err)
 {
     CS_CLEANUP(repack_done)
@@ -262,7 +262,7 @@ enum cs_rc cab_repack(const struct cs_part *in, const struct cs_entries *entries
     for (unsigned k = 0; k < r.old->layout.n_folders; k++)
         CS_TRY(repack_folder(&r, k, &i, err));
     const char *path = NULL;
-    struct cs_part added = {.fd = -1};
+    struct cs_file_slice added = {.fd = -1};
     if (with->added != NULL)
         CS_TRY(with->added(with->ctx, 0, &path, &added, err));
     if (path != NULL)

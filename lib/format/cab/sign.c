@@ -10,8 +10,8 @@ enum {
     MOST_SIGNATURE = 2 * SIGNED_MAX /* including a nested signature */
 };
 
-static enum cs_rc cab_open(const struct cs_part *f, struct cs_arena *a, struct signed_file *out,
-                           struct cs_err *err)
+static enum cs_rc cab_open(const struct cs_file_slice *f, struct cs_arena *a,
+                           struct signed_file *out, struct cs_err *err)
 {
     struct cab_layout *l = cs_arena_alloc(a, sizeof(*l));
     if (l == NULL)
@@ -31,7 +31,7 @@ static enum cs_rc cab_open(const struct cs_part *f, struct cs_arena *a, struct s
     uint8_t *der = cs_arena_alloc(a, l->signature_len + 1);
     if (der == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_part_read(f, der, l->signature_len, l->signature_at, err));
+    CS_TRY(cs_file_slice_read(f, der, l->signature_len, l->signature_at, err));
     *out = (struct signed_file){.signature = cs_bytes(der, l->signature_len), .own = l};
     return CS_OK;
 }
@@ -63,7 +63,7 @@ static void signed_folder(const struct cab_layout *l, unsigned i, uint8_t out[CA
     cab_put_u32(out, cab_u32(out) + shift_of(l));
 }
 
-static enum cs_rc cab_hash(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc cab_hash(const struct cs_file_slice *f, const struct signed_file *is,
                            const struct signed_hashes *h, struct cs_err *err)
 {
     const struct cab_layout *l = is->own;
@@ -71,24 +71,24 @@ static enum cs_rc cab_hash(const struct cs_part *f, const struct signed_file *is
     uint8_t header[CAB_SIGNED];
     uint8_t folder[CAB_FOLDER];
     signed_header(l, 0, header);
-    signed_put(h, SIGNED_IMAGE, header, 4);
-    signed_put(h, SIGNED_IMAGE, header + 8, CAB_HEADER - 8);
-    signed_put(h, SIGNED_IMAGE, header + 40, 2);
+    signed_hash_bytes(h, SIGNED_IMAGE, header, 4);
+    signed_hash_bytes(h, SIGNED_IMAGE, header + 8, CAB_HEADER - 8);
+    signed_hash_bytes(h, SIGNED_IMAGE, header + 40, 2);
     for (unsigned i = 0; i < l->n_folders; i++) {
         signed_folder(l, i, folder);
-        signed_put(h, SIGNED_IMAGE, folder, sizeof(folder));
+        signed_hash_bytes(h, SIGNED_IMAGE, folder, sizeof(folder));
     }
-    CS_TRY(signed_feed(h, SIGNED_FILE, f, 0, files, err));
-    CS_TRY(signed_feed(h, SIGNED_BOTH, f, files, l->end, err));
-    return signed_feed(h, SIGNED_FILE, f, l->end, f->size, err);
+    CS_TRY(signed_hash_range(h, SIGNED_FILE, f, 0, files, err));
+    CS_TRY(signed_hash_range(h, SIGNED_BOTH, f, files, l->end, err));
+    return signed_hash_range(h, SIGNED_FILE, f, l->end, f->size, err);
 }
 
-static enum cs_rc cab_write(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc cab_write(const struct cs_file_slice *f, const struct signed_file *is,
                             struct cs_bytes signature, struct cs_spool *out, struct cs_err *err)
 {
     const struct cab_layout *l = is->own;
     const uint32_t files = l->folders_at + l->n_folders * CAB_FOLDER;
-    const struct cs_part rest = cs_part_within(f, files, l->end - files);
+    const struct cs_file_slice rest = cs_file_slice_within(f, files, l->end - files);
     uint8_t header[CAB_SIGNED];
     uint8_t folder[CAB_FOLDER];
     signed_header(l, (uint32_t)signature.len, header);
@@ -104,18 +104,19 @@ static enum cs_rc cab_write(const struct cs_part *f, const struct signed_file *i
 static const struct signed_format cab = {
     .code = "cab", .open = cab_open, .hash = cab_hash, .write = cab_write};
 
-static enum cs_rc cab_inspect(const struct cs_part *f, const char *const *algorithms, size_t n,
-                              struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
+static enum cs_rc cab_inspect(const struct cs_file_slice *f, const char *const *algorithms,
+                              size_t n, struct cs_arena *a, struct cs_inspected *out,
+                              struct cs_err *err)
 {
-    return signed_inspect(
-        &(struct signed_question){.is = &cab, .file = f, .algorithms = algorithms, .n = n}, a, out,
-        err);
+    return single_signature_inspect(
+        &(struct single_signature_input){.is = &cab, .file = f, .algorithms = algorithms, .n = n},
+        a, out, err);
 }
 
-static enum cs_rc cab_assemble(const struct cs_part *in, struct cs_spool *out,
+static enum cs_rc cab_assemble(const struct cs_file_slice *in, struct cs_spool *out,
                                const struct cs_format_signer *signer, struct cs_err *err)
 {
-    return signed_assemble(&cab, in, out, signer, err);
+    return single_signature_assemble(&cab, in, out, signer, err);
 }
 
 static const struct cs_container container = {.list = cab_list,

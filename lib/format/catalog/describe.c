@@ -25,14 +25,15 @@ static enum cs_rc damaged(struct cs_err *err, uint64_t at)
 }
 
 /* The members follow the usage, identifier, sequence number, times and subject algorithm. */
-static bool find_members(const struct cs_part *f, struct catalog_span in, struct catalog_span *out)
+static bool find_members(const struct cs_file_slice *f, struct catalog_span in,
+                         struct catalog_span *out)
 {
     unsigned sequences = 0;
     *out = (struct catalog_span){.at = in.end, .end = in.end};
     while (in.at < in.end && sequences < 3) {
-        const unsigned tag = catalog_next(f, &in);
+        const unsigned tag = catalog_peek_tag(f, &in);
         struct catalog_span value;
-        if (!catalog_take(f, &in, tag, &value))
+        if (!catalog_read_element(f, &in, tag, &value))
             return false;
         sequences += tag == SEQUENCE;
         if (sequences == 3)
@@ -47,10 +48,10 @@ static uint64_t parse_member(struct cs_bytes in, uint64_t left, struct members *
 {
     uint64_t n = 0;
     uint64_t id = 0;
-    const size_t head = catalog_header(in.ptr, in.len, &n);
+    const size_t head = catalog_parse_header(in.ptr, in.len, &n);
     if (head == 0 || in.ptr[0] != SEQUENCE || n > left - head)
         return 0;
-    const size_t inner = catalog_header(in.ptr + head, in.len - head, &id);
+    const size_t inner = catalog_parse_header(in.ptr + head, in.len - head, &id);
     if (inner == 0 || in.ptr[head] != OCTETS || inner + id > n)
         return 0;
     m->sha256 = m->sha256 || id == SHA256;
@@ -58,8 +59,8 @@ static uint64_t parse_member(struct cs_bytes in, uint64_t left, struct members *
     return head + n;
 }
 
-static enum cs_rc count_members(const struct cs_part *f, struct catalog_span in, struct members *m,
-                                struct cs_err *err)
+static enum cs_rc count_members(const struct cs_file_slice *f, struct catalog_span in,
+                                struct members *m, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     uint64_t from = in.at;
@@ -67,7 +68,7 @@ static enum cs_rc count_members(const struct cs_part *f, struct catalog_span in,
         const uint64_t left = in.end - in.at;
         if (w.n == 0 || in.at + BOTH_HEADS > from + w.n) {
             from = in.at;
-            CS_TRY(cs_part_window(&w, f, from, left < CHUNK ? (size_t)left : CHUNK, err));
+            CS_TRY(cs_file_slice_window(&w, f, from, left < CHUNK ? (size_t)left : CHUNK, err));
         }
         const size_t seen = (size_t)(in.at - from);
         const uint64_t n = parse_member(cs_bytes(w.p + seen, w.n - seen), left, m);
@@ -78,7 +79,7 @@ static enum cs_rc count_members(const struct cs_part *f, struct catalog_span in,
     return CS_OK;
 }
 
-enum cs_rc catalog_describe(const struct cs_part *f, const struct signed_file *is,
+enum cs_rc catalog_describe(const struct cs_file_slice *f, const struct signed_file *is,
                             struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
 {
     const struct catalog_layout *l = is->own;

@@ -20,7 +20,7 @@ static enum cs_rc reject(struct cs_err *err, const char *code, uint64_t at, cons
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
 }
 
-size_t catalog_header(const uint8_t *p, size_t n, uint64_t *length)
+size_t catalog_parse_header(const uint8_t *p, size_t n, uint64_t *length)
 {
     if (n < 2)
         return 0;
@@ -34,22 +34,22 @@ size_t catalog_header(const uint8_t *p, size_t n, uint64_t *length)
     return shortest ? 2 + more : 0;
 }
 
-unsigned catalog_next(const struct cs_part *f, const struct catalog_span *in)
+unsigned catalog_peek_tag(const struct cs_file_slice *f, const struct catalog_span *in)
 {
     uint8_t tag = 0;
-    return in->at < in->end && cs_part_read(f, &tag, 1, in->at, NULL) == CS_OK ? tag : 0;
+    return in->at < in->end && cs_file_slice_read(f, &tag, 1, in->at, NULL) == CS_OK ? tag : 0;
 }
 
-bool catalog_take(const struct cs_part *f, struct catalog_span *in, unsigned tag,
-                  struct catalog_span *value)
+bool catalog_read_element(const struct cs_file_slice *f, struct catalog_span *in, unsigned tag,
+                          struct catalog_span *value)
 {
     uint8_t head[CATALOG_HEAD] = {0};
     uint64_t length = 0;
     const uint64_t left = in->end - in->at;
     const size_t n = left < sizeof(head) ? (size_t)left : sizeof(head);
-    if (cs_part_read(f, head, n, in->at, NULL) != CS_OK || head[0] != tag)
+    if (cs_file_slice_read(f, head, n, in->at, NULL) != CS_OK || head[0] != tag)
         return false;
-    const size_t used = catalog_header(head, n, &length);
+    const size_t used = catalog_parse_header(head, n, &length);
     if (used == 0 || length > left - used)
         return false;
     *value = (struct catalog_span){.at = in->at + used, .end = in->at + used + length};
@@ -58,32 +58,32 @@ bool catalog_take(const struct cs_part *f, struct catalog_span *in, unsigned tag
 }
 
 /* Narrows 'in' to the contents of its only element, which must have the given tag. */
-static bool enter_element(const struct cs_part *f, struct catalog_span *in, unsigned tag)
+static bool enter_element(const struct cs_file_slice *f, struct catalog_span *in, unsigned tag)
 {
     struct catalog_span value;
-    if (!catalog_take(f, in, tag, &value) || in->at != in->end)
+    if (!catalog_read_element(f, in, tag, &value) || in->at != in->end)
         return false;
     *in = value;
     return true;
 }
 
-static bool starts_with(const struct cs_part *f, const struct catalog_span *in, const uint8_t *want,
-                        size_t n)
+static bool starts_with(const struct cs_file_slice *f, const struct catalog_span *in,
+                        const uint8_t *want, size_t n)
 {
     uint8_t have[sizeof(usage)];
-    return in->end - in->at >= n && cs_part_read(f, have, n, in->at, NULL) == CS_OK &&
+    return in->end - in->at >= n && cs_file_slice_read(f, have, n, in->at, NULL) == CS_OK &&
            memcmp(have, want, n) == 0;
 }
 
 /* Checks that the file is exactly one ContentInfo of type SignedData. */
-static enum cs_rc read_content_info(const struct cs_part *f, struct catalog_span *in,
+static enum cs_rc read_content_info(const struct cs_file_slice *f, struct catalog_span *in,
                                     struct cs_err *err)
 {
     uint8_t head[CATALOG_HEAD] = {0};
     uint64_t length = 0;
     const size_t n = f->size < sizeof(head) ? (size_t)f->size : sizeof(head);
-    CS_TRY(cs_part_read(f, head, n, 0, err));
-    const size_t used = catalog_header(head, n, &length);
+    CS_TRY(cs_file_slice_read(f, head, n, 0, err));
+    const size_t used = catalog_parse_header(head, n, &length);
     *in = (struct catalog_span){.at = used, .end = used + length};
     if (head[0] != SEQUENCE || used == 0 || !starts_with(f, in, signed_data, sizeof(signed_data)))
         return reject(err, "catalog.not_catalog", 0,
@@ -99,14 +99,16 @@ static enum cs_rc read_content_info(const struct cs_part *f, struct catalog_span
     return CS_OK;
 }
 
-static bool read_content(const struct cs_part *f, struct catalog_span *in, struct catalog_layout *l)
+static bool read_content(const struct cs_file_slice *f, struct catalog_span *in,
+                         struct catalog_layout *l)
 {
     struct catalog_span skipped;
     l->head.at = in->at;
-    if (!catalog_take(f, in, INTEGER, &skipped) || !catalog_take(f, in, SET, &skipped))
+    if (!catalog_read_element(f, in, INTEGER, &skipped) ||
+        !catalog_read_element(f, in, SET, &skipped))
         return false;
     l->head.end = l->content.at = in->at;
-    if (!catalog_take(f, in, SEQUENCE, &l->list) ||
+    if (!catalog_read_element(f, in, SEQUENCE, &l->list) ||
         !starts_with(f, &l->list, trust_list, sizeof(trust_list)))
         return false;
     l->content.end = in->at;
@@ -115,13 +117,14 @@ static bool read_content(const struct cs_part *f, struct catalog_span *in, struc
            (!CS_GUARD("catalog-usage") || starts_with(f, &l->list, usage, sizeof(usage)));
 }
 
-static bool read_tail(const struct cs_part *f, struct catalog_span *in, struct catalog_layout *l)
+static bool read_tail(const struct cs_file_slice *f, struct catalog_span *in,
+                      struct catalog_layout *l)
 {
     struct catalog_span value;
     l->tail = *in;
-    if (catalog_next(f, in) == FIRST && !catalog_take(f, in, FIRST, &value))
+    if (catalog_peek_tag(f, in) == FIRST && !catalog_read_element(f, in, FIRST, &value))
         return false;
-    if (catalog_next(f, in) == SECOND && !catalog_take(f, in, SECOND, &value))
+    if (catalog_peek_tag(f, in) == SECOND && !catalog_read_element(f, in, SECOND, &value))
         return false;
     if (!enter_element(f, in, SET))
         return false;
@@ -129,7 +132,7 @@ static bool read_tail(const struct cs_part *f, struct catalog_span *in, struct c
     return l->tail.end - l->tail.at + l->head.end - l->head.at <= SIGNED_MAX;
 }
 
-enum cs_rc catalog_read_layout(const struct cs_part *f, struct catalog_layout *out,
+enum cs_rc catalog_read_layout(const struct cs_file_slice *f, struct catalog_layout *out,
                                struct cs_err *err)
 {
     struct catalog_span in;

@@ -39,7 +39,7 @@ static enum cs_rc put_wrapper(uint64_t length, struct cs_buf *out, struct cs_err
     return cs_buf_add(out, inner, n, err);
 }
 
-static enum cs_rc read_signature(const struct cs_part *f, const struct catalog_layout *l,
+static enum cs_rc read_signature(const struct cs_file_slice *f, const struct catalog_layout *l,
                                  struct cs_arena *a, struct cs_bytes *out, struct cs_err *err)
 {
     const size_t head = (size_t)(l->head.end - l->head.at);
@@ -53,13 +53,13 @@ static enum cs_rc read_signature(const struct cs_part *f, const struct catalog_l
     *out = cs_bytes(p, wrapper.len + n);
     memcpy(p, wrapper.ptr, wrapper.len);
     p += wrapper.len;
-    CS_TRY(cs_part_read(f, p, head, l->head.at, err));
+    CS_TRY(cs_file_slice_read(f, p, head, l->head.at, err));
     memcpy(p + head, without_list, sizeof(without_list));
-    return cs_part_read(f, p + head + sizeof(without_list), tail, l->tail.at, err);
+    return cs_file_slice_read(f, p + head + sizeof(without_list), tail, l->tail.at, err);
 }
 
-static enum cs_rc catalog_open(const struct cs_part *f, struct cs_arena *a, struct signed_file *out,
-                               struct cs_err *err)
+static enum cs_rc catalog_open(const struct cs_file_slice *f, struct cs_arena *a,
+                               struct signed_file *out, struct cs_err *err)
 {
     struct catalog_layout *l = cs_arena_alloc(a, sizeof(*l));
     if (l == NULL)
@@ -69,20 +69,20 @@ static enum cs_rc catalog_open(const struct cs_part *f, struct cs_arena *a, stru
     return l->is_signed ? read_signature(f, l, a, &out->signature, err) : CS_OK;
 }
 
-static enum cs_rc catalog_hash(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc catalog_hash(const struct cs_file_slice *f, const struct signed_file *is,
                                const struct signed_hashes *h, struct cs_err *err)
 {
     const struct catalog_layout *l = is->own;
-    CS_TRY(signed_feed(h, SIGNED_FILE, f, 0, l->list.at, err));
-    CS_TRY(signed_feed(h, SIGNED_BOTH, f, l->list.at, l->list.end, err));
-    return signed_feed(h, SIGNED_FILE, f, l->list.end, f->size, err);
+    CS_TRY(signed_hash_range(h, SIGNED_FILE, f, 0, l->list.at, err));
+    CS_TRY(signed_hash_range(h, SIGNED_BOTH, f, l->list.at, l->list.end, err));
+    return signed_hash_range(h, SIGNED_FILE, f, l->list.end, f->size, err);
 }
 
 /* Moves 'in' into its first element, or past it. */
 static bool der_step(struct cs_bytes *in, bool into)
 {
     uint64_t length = 0;
-    const size_t head = catalog_header(in->ptr, in->len, &length);
+    const size_t head = catalog_parse_header(in->ptr, in->len, &length);
     if (head == 0 || length > in->len - head)
         return false;
     const size_t skipped = into ? head : head + (size_t)length;
@@ -112,11 +112,12 @@ static bool split_signature(struct cs_bytes signature, struct cs_bytes *head, st
     return der_walk(tail, "b");
 }
 
-static enum cs_rc catalog_write(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc catalog_write(const struct cs_file_slice *f, const struct signed_file *is,
                                 struct cs_bytes signature, struct cs_spool *out, struct cs_err *err)
 {
     const struct catalog_layout *l = is->own;
-    const struct cs_part content = cs_part_within(f, l->content.at, l->content.end - l->content.at);
+    const struct cs_file_slice content =
+        cs_file_slice_within(f, l->content.at, l->content.end - l->content.at);
     struct cs_bytes head;
     struct cs_bytes tail;
     CS_AUTO_BUF wrapper = CS_BUF_INIT(4 * CATALOG_HEAD + sizeof(signed_data));
@@ -140,12 +141,14 @@ static const struct signed_format catalog = {.code = "catalog",
                                              .write = catalog_write,
                                              .describe = catalog_describe};
 
-static enum cs_rc catalog_inspect(const struct cs_part *f, const char *const *algorithms, size_t n,
-                                  struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
+static enum cs_rc catalog_inspect(const struct cs_file_slice *f, const char *const *algorithms,
+                                  size_t n, struct cs_arena *a, struct cs_inspected *out,
+                                  struct cs_err *err)
 {
-    CS_TRY(signed_inspect(
-        &(struct signed_question){.is = &catalog, .file = f, .algorithms = algorithms, .n = n}, a,
-        out, err));
+    CS_TRY(single_signature_inspect(
+        &(struct single_signature_input){
+            .is = &catalog, .file = f, .algorithms = algorithms, .n = n},
+        a, out, err));
     if (out->append && out->n_signers > 0)
         return cs_err_code(err, CS_INVALID, "catalog.cannot_append",
                            "Windows takes one signature in a catalog, and this one has it. Sign it "
@@ -153,10 +156,10 @@ static enum cs_rc catalog_inspect(const struct cs_part *f, const char *const *al
     return CS_OK;
 }
 
-static enum cs_rc catalog_assemble(const struct cs_part *in, struct cs_spool *out,
+static enum cs_rc catalog_assemble(const struct cs_file_slice *in, struct cs_spool *out,
                                    const struct cs_format_signer *signer, struct cs_err *err)
 {
-    return signed_assemble(&catalog, in, out, signer, err);
+    return single_signature_assemble(&catalog, in, out, signer, err);
 }
 
 const struct cs_format cs_format_catalog = {

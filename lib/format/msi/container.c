@@ -14,13 +14,13 @@ static enum cs_rc nomem(struct cs_err *err)
     return cs_err_code(err, CS_LIMIT, "parser.memory", "the installer needs too much memory");
 }
 
-static bool is_cabinet(const struct cs_part *f, const struct msi_layout *l, uint32_t i)
+static bool is_cabinet(const struct cs_file_slice *f, const struct msi_layout *l, uint32_t i)
 {
     const struct msi_entry *e = &l->entries[i];
     uint8_t head[4];
     return e->record[66] == MSI_STREAM && e->size > sizeof(head) && i != l->signature &&
            i != l->extended &&
-           cs_part_read(f, head, sizeof(head), l->runs[e->runs].at, NULL) == CS_OK &&
+           cs_file_slice_read(f, head, sizeof(head), l->runs[e->runs].at, NULL) == CS_OK &&
            memcmp(head, "MSCF", sizeof(head)) == 0;
 }
 
@@ -55,7 +55,7 @@ static enum cs_rc set_entry_name(const uint8_t *record, struct cs_arena *a, stru
     char path[ZIP_PATH_SIZE];
     bool folder = false;
     decode_name(record, name);
-    CS_TRY(zip_path_of("msi.path", name, path, &folder, err));
+    CS_TRY(zip_path_normalize("msi.path", name, path, &folder, err));
     e->path = cs_arena_strdup(a, path);
     e->name = cs_bytes(record, msi_name_len(record));
     return e->path == NULL ? nomem(err) : CS_OK;
@@ -63,25 +63,25 @@ static enum cs_rc set_entry_name(const uint8_t *record, struct cs_arena *a, stru
 
 /* --- the container --- */
 
-static enum cs_rc join_runs(const struct cs_part *f, const struct msi_layout *l,
-                            const struct msi_entry *e, struct cs_spool *room, struct cs_part *out,
-                            struct cs_err *err)
+static enum cs_rc join_runs(const struct cs_file_slice *f, const struct msi_layout *l,
+                            const struct msi_entry *e, struct cs_spool *room,
+                            struct cs_file_slice *out, struct cs_err *err)
 {
     const uint64_t from = room->end;
     const struct msi_run *r = &l->runs[e->runs];
     if (e->n_runs == 1) {
-        *out = cs_part_within(f, r->at, r->n);
+        *out = cs_file_slice_within(f, r->at, r->n);
         return CS_OK;
     }
     for (uint32_t i = 0; i < e->n_runs; i++) {
-        const struct cs_part piece = cs_part_within(f, r[i].at, r[i].n);
+        const struct cs_file_slice piece = cs_file_slice_within(f, r[i].at, r[i].n);
         CS_TRY(cs_spool_copy(room, &piece, err));
     }
     *out = cs_spool_since(room, from);
     return CS_OK;
 }
 
-enum cs_rc msi_list(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
+enum cs_rc msi_list(const struct cs_file_slice *in, struct cs_unpack *left, struct cs_spool *room,
                     struct cs_arena *a, struct cs_entries *out, struct cs_err *err)
 {
     struct msi_layout *l = cs_arena_alloc(a, sizeof(*l));
@@ -111,7 +111,7 @@ enum cs_rc msi_list(const struct cs_part *in, struct cs_unpack *left, struct cs_
     return CS_OK;
 }
 
-enum cs_rc msi_read(const struct cs_part *in, const struct cs_entry *e,
+enum cs_rc msi_read(const struct cs_file_slice *in, const struct cs_entry *e,
                     enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n, struct cs_err *err),
                     void *ctx, struct cs_err *err)
 {
@@ -119,7 +119,7 @@ enum cs_rc msi_read(const struct cs_part *in, const struct cs_entry *e,
     (void)in;
     for (uint64_t at = 0; at < e->size; at += w.n) {
         const size_t n = e->size - at < CHUNK ? (size_t)(e->size - at) : CHUNK;
-        CS_TRY(cs_part_window(&w, &e->data, at, n, err));
+        CS_TRY(cs_file_slice_window(&w, &e->data, at, n, err));
         CS_TRY(take(ctx, w.p, n, err));
     }
     return CS_OK;

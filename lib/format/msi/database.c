@@ -104,7 +104,7 @@ struct cs_bytes msi_database_text(const struct msi_database *db, uint32_t number
                : cs_bytes(t->bytes.ptr + t->at[number], t->at[number + 1] - t->at[number]);
 }
 
-enum cs_rc msi_database_open(const struct cs_part *f, const struct msi_layout *l,
+enum cs_rc msi_database_open(const struct cs_file_slice *f, const struct msi_layout *l,
                              struct msi_database *out, struct cs_err *err)
 {
     uint32_t entry = 0;
@@ -299,17 +299,18 @@ uint32_t msi_keyed_find(const struct msi_keyed *t, struct cs_bytes key)
     return MSI_NONE;
 }
 
-enum cs_rc msi_said_read(const struct msi_database *db, struct msi_said *out, struct cs_err *err)
+enum cs_rc msi_file_info_read(const struct msi_database *db, struct msi_file_info *out,
+                              struct cs_err *err)
 {
     static const char *const size[] = {"File", "FileSize", NULL};
     static const char *const hash[] = {"File_",     "HashPart1", "HashPart2",
                                        "HashPart3", "HashPart4", NULL};
-    *out = (struct msi_said){.sizes = {.order = NULL}};
+    *out = (struct msi_file_info){.sizes = {.order = NULL}};
     CS_TRY(msi_keyed_read(db, "File", size, true, &out->sizes, err));
     return msi_keyed_read(db, "MsiFileHash", hash, true, &out->hashes, err);
 }
 
-void msi_said_done(struct msi_said *s)
+void msi_file_info_done(struct msi_file_info *s)
 {
     msi_keyed_done(&s->sizes);
     msi_keyed_done(&s->hashes);

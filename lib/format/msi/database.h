@@ -15,7 +15,7 @@ struct msi_texts {
 
 /* An open database. It borrows the file and its layout. */
 struct msi_database {
-    const struct cs_part *f;
+    const struct cs_file_slice *f;
     const struct msi_layout *l;
     struct msi_texts texts;
     struct cs_buf columns; /* the _Columns table, which defines the columns of all tables */
@@ -23,7 +23,7 @@ struct msi_database {
 /* Loads the string pool and column definitions of 'f'. A file without strings is treated as having
  * no tables. Returns CS_INVALID ("msi.tables") if they are malformed. Call msi_database_done() even
  * after a failure. */
-enum cs_rc msi_database_open(const struct cs_part *f, const struct msi_layout *l,
+enum cs_rc msi_database_open(const struct cs_file_slice *f, const struct msi_layout *l,
                              struct msi_database *out, struct cs_err *err) CS_MUST_CHECK;
 /* Frees the memory that 'db' holds. */
 void msi_database_done(struct msi_database *db);
@@ -81,12 +81,12 @@ struct cs_bytes msi_keyed_text(const struct msi_keyed *t, size_t column, uint32_
 enum { MSI_HASH_PARTS = 4 };
 /* The size of each file (table File) and the MD5 hash of some (table MsiFileHash), keyed by the
  * file's name in its cabinet. */
-struct msi_said {
+struct msi_file_info {
     struct msi_keyed sizes;
     struct msi_keyed hashes;
 };
 /* Reads both tables with msi_keyed_read(). Call msi_file_info_done() even after a failure. */
-enum cs_rc msi_said_read(const struct msi_database *db, struct msi_said *out,
-                         struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc msi_file_info_read(const struct msi_database *db, struct msi_file_info *out,
+                              struct cs_err *err) CS_MUST_CHECK;
 /* Frees the memory that 's' holds. */
-void msi_said_done(struct msi_said *s);
+void msi_file_info_done(struct msi_file_info *s);

@@ -116,7 +116,7 @@ static enum cs_rc find_path(struct listing *l, const struct cs_entry *cabinet, s
                                e->path);
         l->there[row] = true;
         CS_TRY(path_of_row(l, row, err));
-        CS_TRY(zip_path_of("msi.path", l->text, path, &folder, err));
+        CS_TRY(zip_path_normalize("msi.path", l->text, path, &folder, err));
         e->path = cs_arena_strdup(l->a, path);
     }
     if (folder)
@@ -131,8 +131,8 @@ static enum cs_rc find_path(struct listing *l, const struct cs_entry *cabinet, s
 /* Also reads the tables that signing updates, so that errors in them surface during inspection. */
 static enum cs_rc read_tables(struct listing *l, struct cs_err *err)
 {
-    CS_CLEANUP(msi_said_done) struct msi_said info = {.sizes = {.order = NULL}};
-    CS_TRY(msi_said_read(&l->db, &info, err));
+    CS_CLEANUP(msi_file_info_done) struct msi_file_info info = {.sizes = {.order = NULL}};
+    CS_TRY(msi_file_info_read(&l->db, &info, err));
     CS_TRY(msi_keyed_read(&l->db, "File", file_columns, false, &l->files, err));
     CS_TRY(msi_keyed_read(&l->db, "Component", component_columns, false, &l->components, err));
     CS_TRY(msi_keyed_read(&l->db, "Directory", folder_columns, false, &l->folders, err));
@@ -177,9 +177,9 @@ static enum cs_rc report_external_files(const struct listing *l, struct cs_insid
     return out->beside != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
-enum cs_rc msi_inside(const struct cs_part *in, const struct cs_entries *entries,
-                      struct cs_unpack *left, struct cs_arena *a, struct cs_inside *out,
-                      struct cs_err *err)
+enum cs_rc msi_list_files(const struct cs_file_slice *in, const struct cs_entries *entries,
+                          struct cs_unpack *left, struct cs_arena *a, struct cs_inside *out,
+                          struct cs_err *err)
 {
     CS_CLEANUP(listing_done) struct listing l = {.a = a};
     struct cs_inner *inner = cs_arena_alloc(a, (entries->n + 1) * sizeof(*inner));

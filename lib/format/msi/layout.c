@@ -36,7 +36,7 @@ static void reading_done(struct reading *r)
 
 static enum cs_rc damaged(struct cs_err *err, const char *what)
 {
-    return msi_bad(err, "msi.damaged", 48, what);
+    return msi_reject(err, "msi.damaged", 48, what);
 }
 
 /* --- names --- */
@@ -106,9 +106,10 @@ static enum cs_rc append_child(struct reading *r, uint32_t storage, uint32_t i, 
         msi_compare_names(l->entries[l->order[r->n_order - 1]].record, l->entries[i].record,
                           &sure) >= 0 &&
         sure)
-        return msi_bad(err, "msi.order", 48,
-                       "its directory is not in order, so that Windows does not find all that is "
-                       "in it: let the tool that made it write it again");
+        return msi_reject(
+            err, "msi.order", 48,
+            "its directory is not in order, so that Windows does not find all that is "
+            "in it: let the tool that made it write it again");
     l->order[r->n_order++] = i;
     in->n_children++;
     return CS_OK;
@@ -177,9 +178,9 @@ static enum cs_rc read_stream(struct reading *r, struct msi_entry *e, struct cs_
     const uint64_t high = r->sectors.shift == 9 ? 0 : msi_u32(e->record + SIZE + 4);
     e->size = msi_u32(e->record + SIZE);
     if (high != 0 || e->size > r->sectors.f->size)
-        return msi_bad(err, "msi.truncated", 48,
-                       "a stream of it claims more bytes than the file has: it was cut off, or "
-                       "changed");
+        return msi_reject(err, "msi.truncated", 48,
+                          "a stream of it claims more bytes than the file has: it was cut off, or "
+                          "changed");
     const size_t from = r->runs.len;
     CS_TRY(msi_sectors_runs(&r->sectors, msi_u32(e->record + START), e->size, &r->runs, err));
     e->runs = (uint32_t)(from / sizeof(struct msi_run));
@@ -213,9 +214,9 @@ static enum cs_rc read_entries(struct reading *r, const uint32_t *chain, uint32_
             (((uint64_t)chain[i / per] + 1) << r->sectors.shift) + (uint64_t)(i % per) * MSI_RECORD;
         struct msi_entry *e = &r->l->entries[i];
         if (at + MSI_RECORD > r->sectors.f->size)
-            return msi_bad(err, "msi.truncated", at,
-                           "its directory lies behind its end: it was cut off, or changed");
-        CS_TRY(cs_part_read(r->sectors.f, e->record, MSI_RECORD, at, err));
+            return msi_reject(err, "msi.truncated", at,
+                              "its directory lies behind its end: it was cut off, or changed");
+        CS_TRY(cs_file_slice_read(r->sectors.f, e->record, MSI_RECORD, at, err));
         e->storage = MSI_NONE;
     }
     return CS_OK;
@@ -268,8 +269,8 @@ static enum cs_rc find_signature_stream(const struct msi_layout *l, const char *
     return CS_OK;
 }
 
-enum cs_rc msi_read_layout(const struct cs_part *f, struct cs_arena *a, struct msi_layout *out,
-                           struct cs_err *err)
+enum cs_rc msi_read_layout(const struct cs_file_slice *f, struct cs_arena *a,
+                           struct msi_layout *out, struct cs_err *err)
 {
     CS_CLEANUP(reading_done) struct reading r = {.l = out, .runs = CS_BUF_INIT(MAX_RUNS)};
     *out = (struct msi_layout){.n = 0};
@@ -277,22 +278,23 @@ enum cs_rc msi_read_layout(const struct cs_part *f, struct cs_arena *a, struct m
     out->shift = r.sectors.shift;
     CS_TRY(read_directory(&r, a, err));
     if (!is_installer(out->entries[0].record))
-        return msi_bad(err, "msi.not_msi", 48,
-                       "it is a file of another program in the format that Windows Installer has, "
-                       "too");
+        return msi_reject(
+            err, "msi.not_msi", 48,
+            "it is a file of another program in the format that Windows Installer has, "
+            "too");
     CS_TRY(read_tree(&r, err));
     CS_TRY(read_streams(&r, a, err));
     CS_TRY(find_signature_stream(out, "\5DigitalSignature", &out->signature, err));
     return find_signature_stream(out, "\5MsiDigitalSignatureEx", &out->extended, err);
 }
 
-enum cs_rc msi_stream_read(const struct cs_part *f, const struct msi_layout *l,
+enum cs_rc msi_stream_read(const struct cs_file_slice *f, const struct msi_layout *l,
                            const struct msi_entry *e, struct cs_buf *out, struct cs_err *err)
 {
     CS_TRY(cs_buf_reserve(out, e->size, err));
     for (uint32_t i = 0; i < e->n_runs; i++) {
         const struct msi_run *r = &l->runs[e->runs + i];
-        CS_TRY(cs_part_read(f, out->ptr + out->len, r->n, r->at, err));
+        CS_TRY(cs_file_slice_read(f, out->ptr + out->len, r->n, r->at, err));
         out->len += r->n;
     }
     return CS_OK;

@@ -62,10 +62,10 @@ struct msi_layout {
 /* Parses and validates the directory of 'f', allocating in 'a'. On success, every run lies within
  * the file and no two streams share bytes. Returns CS_INVALID with msi.not_msi, msi.truncated,
  * msi.too_large, msi.damaged or msi.order. */
-enum cs_rc msi_read_layout(const struct cs_part *f, struct cs_arena *a, struct msi_layout *out,
-                           struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc msi_read_layout(const struct cs_file_slice *f, struct cs_arena *a,
+                           struct msi_layout *out, struct cs_err *err) CS_MUST_CHECK;
 /* Sets 'err' to 'code', with the message 'what' and the offset 'at'. Returns CS_INVALID. */
-enum cs_rc msi_bad(struct cs_err *err, const char *code, uint64_t at, const char *what);
+enum cs_rc msi_reject(struct cs_err *err, const char *code, uint64_t at, const char *what);
 
 /* A FAT or mini FAT: the successor of each sector. Following a chain marks its sectors, so that a
  * second use of a sector is detected. */
@@ -75,7 +75,7 @@ struct msi_table {
 };
 /* The allocation tables of a file, used while its layout is parsed. */
 struct msi_sectors {
-    const struct cs_part *f;
+    const struct cs_file_slice *f;
     unsigned shift;
     struct msi_table large;
     struct msi_table small;
@@ -86,7 +86,7 @@ struct msi_sectors {
 void msi_sectors_done(struct msi_sectors *s);
 /* Reads and validates the header, the FAT and the mini FAT. The caller fills out->room. *out must
  * be zeroed beforehand, and freed with msi_sectors_done() even after a failure. */
-enum cs_rc msi_sectors_read(const struct cs_part *f, uint8_t header[MSI_HEADER],
+enum cs_rc msi_sectors_read(const struct cs_file_slice *f, uint8_t header[MSI_HEADER],
                             struct msi_sectors *out, struct cs_err *err) CS_MUST_CHECK;
 /* Returns in *out the *n sectors of the FAT chain that starts at 'first'. The caller frees *out
  * with cs_free(). Returns CS_INVALID ("msi.damaged") if the chain is broken or reuses a sector. */
@@ -107,7 +107,7 @@ uint32_t msi_find(const struct msi_layout *l, uint32_t storage, const uint8_t *n
 size_t msi_name_len(const uint8_t *record);
 
 /* Appends the bytes of stream 'e' to 'out'. Returns CS_LIMIT if they exceed out->max. */
-enum cs_rc msi_stream_read(const struct cs_part *f, const struct msi_layout *l,
+enum cs_rc msi_stream_read(const struct cs_file_slice *f, const struct msi_layout *l,
                            const struct msi_entry *e, struct cs_buf *out,
                            struct cs_err *err) CS_MUST_CHECK;
 
@@ -118,25 +118,25 @@ bool msi_extended(const struct msi_layout *l, const EVP_MD *md, uint8_t out[EVP_
 /* The replacement content of a stream. */
 struct msi_content {
     struct cs_bytes bytes;
-    struct cs_part part; /* used if 'bytes' is empty; fd -1 keeps the old content */
+    struct cs_file_slice part; /* used if 'bytes' is empty; fd -1 keeps the old content */
 };
 /* The changes that msi_write() applies. */
-struct msi_new {
+struct msi_changes {
     struct cs_bytes signature;          /* empty to write an unsigned file */
     struct cs_bytes extended;           /* new metadata digest; used only if the old file has one */
     const struct msi_content *contents; /* by entry, sized by msi_entry.size; NULL: no changes */
 };
 /* Appends to 'out' a compact copy of 'f', which has layout 'l', with the changes in 'with'. Returns
  * CS_INVALID ("msi.too_large") if the result would reach 2 GiB. */
-enum cs_rc msi_write(const struct cs_part *f, const struct msi_layout *l,
-                     const struct msi_new *with, struct cs_spool *out,
+enum cs_rc msi_write(const struct cs_file_slice *f, const struct msi_layout *l,
+                     const struct msi_changes *with, struct cs_spool *out,
                      struct cs_err *err) CS_MUST_CHECK;
 
 /* Adds the product's name, version and manufacturer to out->version, if they can be read. */
-void msi_read_product(const struct cs_part *f, const struct msi_layout *l, struct cs_arena *a,
+void msi_read_product(const struct cs_file_slice *f, const struct msi_layout *l, struct cs_arena *a,
                       struct cs_inspected *out);
 /* Adds the subject and author from the summary stream to out->version, if they can be read. */
-void msi_read_summary(const struct cs_part *f, const struct msi_layout *l, struct cs_arena *a,
+void msi_read_summary(const struct cs_file_slice *f, const struct msi_layout *l, struct cs_arena *a,
                       struct cs_inspected *out);
 /* The most characters that msi_text() converts, and the buffer size that they need. */
 enum { MSI_TEXT = 256, MSI_TEXT_SIZE = 4 * MSI_TEXT + 1 };
@@ -151,15 +151,15 @@ struct cs_bytes msi_text_name(uint32_t page, struct cs_bytes names);
 
 /* These four functions implement struct cs_container; see container.h. The entries of an installer
  * are its embedded cabinets. */
-enum cs_rc msi_list(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
+enum cs_rc msi_list(const struct cs_file_slice *in, struct cs_unpack *left, struct cs_spool *room,
                     struct cs_arena *a, struct cs_entries *out, struct cs_err *err) CS_MUST_CHECK;
-enum cs_rc msi_inside(const struct cs_part *in, const struct cs_entries *entries,
-                      struct cs_unpack *left, struct cs_arena *a, struct cs_inside *out,
-                      struct cs_err *err) CS_MUST_CHECK;
-enum cs_rc msi_read(const struct cs_part *in, const struct cs_entry *e,
+enum cs_rc msi_list_files(const struct cs_file_slice *in, const struct cs_entries *entries,
+                          struct cs_unpack *left, struct cs_arena *a, struct cs_inside *out,
+                          struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc msi_read(const struct cs_file_slice *in, const struct cs_entry *e,
                     enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n, struct cs_err *err),
                     void *ctx, struct cs_err *err) CS_MUST_CHECK;
-enum cs_rc msi_repack(const struct cs_part *in, const struct cs_entries *entries,
+enum cs_rc msi_repack(const struct cs_file_slice *in, const struct cs_entries *entries,
                       const struct cs_repack *with, struct cs_spool *to,
                       struct cs_err *err) CS_MUST_CHECK;
 

@@ -18,7 +18,7 @@ static void add_property(const struct msi_database *db, struct cs_bytes text, co
         out->version[out->n_version++] = (struct cs_version_value){name, value};
 }
 
-void msi_read_product(const struct cs_part *f, const struct msi_layout *l, struct cs_arena *a,
+void msi_read_product(const struct cs_file_slice *f, const struct msi_layout *l, struct cs_arena *a,
                       struct cs_inspected *out)
 {
     CS_CLEANUP(msi_database_done) struct msi_database db = {0};

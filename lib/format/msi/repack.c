@@ -17,13 +17,13 @@ struct repack {
     bool changed;
     struct cs_arena *a; /* reset for each cabinet */
     struct msi_database db;
-    struct msi_said said;
+    struct msi_file_info said;
 };
 
 static void repack_done(struct repack *r)
 {
     msi_database_done(&r->db);
-    msi_said_done(&r->said);
+    msi_file_info_done(&r->said);
     cs_arena_free(r->a);
     cs_free(r->now.entries);
     cs_free(r->contents);
@@ -58,8 +58,8 @@ static enum cs_rc update_hash(void *ctx, const uint8_t *p, size_t n, struct cs_e
     return EVP_DigestUpdate(ctx, p, n) == 1 ? CS_OK : nomem(err);
 }
 
-static enum cs_rc md5_of(const struct cs_part *cabinet, const struct cs_entry *e, uint8_t out[MD5],
-                         struct cs_err *err)
+static enum cs_rc md5_of(const struct cs_file_slice *cabinet, const struct cs_entry *e,
+                         uint8_t out[MD5], struct cs_err *err)
 {
     EVP_MD_CTX *ctx = EVP_MD_CTX_new();
     enum cs_rc rc =
@@ -72,16 +72,16 @@ static enum cs_rc md5_of(const struct cs_part *cabinet, const struct cs_entry *e
     return rc;
 }
 
-static enum cs_rc list_cabinet(const struct cs_part *f, struct cs_arena *a, struct cs_entries *out,
-                               struct cs_err *err)
+static enum cs_rc list_cabinet(const struct cs_file_slice *f, struct cs_arena *a,
+                               struct cs_entries *out, struct cs_err *err)
 {
     struct cs_unpack left = {.entries = CS_UNPACK_ENTRIES, .bytes = UINT64_MAX, .keys = true};
     return cab_list(f, &left, NULL, a, out, err);
 }
 
 /* Updates the rows of changed files. An unchanged file keeps its rows, even if they are wrong. */
-static enum cs_rc update_cabinet_rows(struct repack *r, const struct cs_part *before,
-                                      const struct cs_part *after, struct cs_err *err)
+static enum cs_rc update_cabinet_rows(struct repack *r, const struct cs_file_slice *before,
+                                      const struct cs_file_slice *after, struct cs_err *err)
 {
     struct cs_entries old;
     struct cs_entries now;
@@ -105,7 +105,7 @@ static enum cs_rc update_cabinet_rows(struct repack *r, const struct cs_part *be
 
 /* --- the new file --- */
 
-static enum cs_rc repack_init(struct repack *r, const struct cs_part *in,
+static enum cs_rc repack_init(struct repack *r, const struct cs_file_slice *in,
                               const struct msi_layout *old, struct cs_err *err)
 {
     r->now = *old;
@@ -117,7 +117,7 @@ static enum cs_rc repack_init(struct repack *r, const struct cs_part *in,
     for (uint32_t i = 0; i < old->n; i++)
         r->contents[i].part.fd = -1;
     CS_TRY(msi_database_open(in, old, &r->db, err));
-    return msi_said_read(&r->db, &r->said, err);
+    return msi_file_info_read(&r->db, &r->said, err);
 }
 
 static enum cs_rc replace_cabinets(struct repack *r, const struct cs_entries *entries,
@@ -127,7 +127,7 @@ static enum cs_rc replace_cabinets(struct repack *r, const struct cs_entries *en
     for (size_t i = 0; i < entries->n; i++) {
         const struct cs_entry *e = &entries->at[i];
         const size_t at = (size_t)((const struct msi_entry *)e->own - old->entries);
-        struct cs_part content = {.fd = -1};
+        struct cs_file_slice content = {.fd = -1};
         CS_TRY(with->content(with->ctx, e, &content, err));
         if (content.fd < 0)
             continue;
@@ -170,14 +170,14 @@ static enum cs_rc update_extended(const struct repack *r, uint8_t out[EVP_MAX_MD
     return CS_OK;
 }
 
-enum cs_rc msi_repack(const struct cs_part *in, const struct cs_entries *entries,
+enum cs_rc msi_repack(const struct cs_file_slice *in, const struct cs_entries *entries,
                       const struct cs_repack *with, struct cs_spool *to, struct cs_err *err)
 {
     CS_CLEANUP(repack_done) struct repack r = {.changed = false};
     uint8_t extended[EVP_MAX_MD_SIZE];
-    struct msi_new changes = {.contents = NULL};
+    struct msi_changes changes = {.contents = NULL};
     const char *path = NULL;
-    struct cs_part added = {.fd = -1};
+    struct cs_file_slice added = {.fd = -1};
     CS_TRY(repack_init(&r, in, entries->own, err));
     CS_TRY(replace_cabinets(&r, entries, with, err));
     if (with->added != NULL)

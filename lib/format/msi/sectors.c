@@ -10,7 +10,7 @@
 enum { MAX_RUNS = 8 << 20 /* bytes */ };
 #define TAKEN 0xfffffff0U /* marks a sector that is already in use */
 
-enum cs_rc msi_bad(struct cs_err *err, const char *code, uint64_t at, const char *what)
+enum cs_rc msi_reject(struct cs_err *err, const char *code, uint64_t at, const char *what)
 {
     cs_err_code(err, CS_INVALID, code, "%s (offset %llu)", what, (unsigned long long)at);
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
@@ -18,7 +18,7 @@ enum cs_rc msi_bad(struct cs_err *err, const char *code, uint64_t at, const char
 
 static enum cs_rc damaged(struct cs_err *err, uint64_t at, const char *what)
 {
-    return msi_bad(err, "msi.damaged", at, what);
+    return msi_reject(err, "msi.damaged", at, what);
 }
 
 void msi_sectors_done(struct msi_sectors *s)
@@ -40,9 +40,9 @@ static enum cs_rc read_numbers(const struct msi_sectors *s, uint32_t sector, uin
     uint8_t bytes[MSI_SMALL];
     const size_t n = (size_t)1 << s->shift;
     if (offset_of(s, sector) + n > s->f->size)
-        return msi_bad(err, "msi.truncated", offset_of(s, sector),
-                       "a table of its parts lies behind its end: it was cut off, or changed");
-    CS_TRY(cs_part_read(s->f, bytes, n, offset_of(s, sector), err));
+        return msi_reject(err, "msi.truncated", offset_of(s, sector),
+                          "a table of its parts lies behind its end: it was cut off, or changed");
+    CS_TRY(cs_file_slice_read(s->f, bytes, n, offset_of(s, sector), err));
     for (size_t i = 0; i < n / 4; i++)
         out[i] = msi_u32(bytes + 4 * i);
     return CS_OK;
@@ -104,17 +104,17 @@ static enum cs_rc read_mini_fat(struct msi_sectors *s, const uint8_t *header, st
     return CS_OK;
 }
 
-enum cs_rc msi_sectors_read(const struct cs_part *f, uint8_t header[MSI_HEADER],
+enum cs_rc msi_sectors_read(const struct cs_file_slice *f, uint8_t header[MSI_HEADER],
                             struct msi_sectors *out, struct cs_err *err)
 {
     static const uint8_t magic[] = {0xd0, 0xcf, 0x11, 0xe0, 0xa1, 0xb1, 0x1a, 0xe1};
-    if (f->size < MSI_HEADER || cs_part_read(f, header, MSI_HEADER, 0, NULL) != CS_OK ||
+    if (f->size < MSI_HEADER || cs_file_slice_read(f, header, MSI_HEADER, 0, NULL) != CS_OK ||
         memcmp(header, magic, sizeof(magic)) != 0)
-        return msi_bad(err, "msi.not_msi", 0, "it does not begin like a Windows Installer file");
+        return msi_reject(err, "msi.not_msi", 0, "it does not begin like a Windows Installer file");
     if (f->size > MSI_MAX_FILE)
-        return msi_bad(err, "msi.too_large", MSI_MAX_FILE,
-                       "it has 2 GiB or more, which Windows Installer does not open: put its "
-                       "cabinets beside it");
+        return msi_reject(err, "msi.too_large", MSI_MAX_FILE,
+                          "it has 2 GiB or more, which Windows Installer does not open: put its "
+                          "cabinets beside it");
     const uint32_t version = msi_u16(header + 26);
     *out = (struct msi_sectors){.f = f, .shift = version == 3 ? 9 : 12};
     if ((version != 3 && version != 4) || msi_u16(header + 30) != out->shift ||
@@ -195,8 +195,8 @@ static enum cs_rc next_run(struct msi_sectors *s, bool small, uint32_t *first, s
                        "a stream of it ends too early, or has another one's bytes");
     const uint64_t at = small ? small_offset(s, sector) : offset_of(s, sector);
     if (at == 0 || at + r->n > s->f->size)
-        return msi_bad(err, "msi.truncated", at,
-                       "a stream lies behind its end: it was cut off, or changed");
+        return msi_reject(err, "msi.truncated", at,
+                          "a stream lies behind its end: it was cut off, or changed");
     r->at = (uint32_t)at;
     return CS_OK;
 }

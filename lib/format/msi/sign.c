@@ -5,8 +5,8 @@
 #include "base/guard.h"
 #include "format/signatures.h"
 
-static enum cs_rc msi_open(const struct cs_part *f, struct cs_arena *a, struct signed_file *out,
-                           struct cs_err *err)
+static enum cs_rc msi_open(const struct cs_file_slice *f, struct cs_arena *a,
+                           struct signed_file *out, struct cs_err *err)
 {
     struct msi_layout *l = cs_arena_alloc(a, sizeof(*l));
     CS_AUTO_BUF der = CS_BUF_INIT(SIGNED_MAX);
@@ -65,24 +65,24 @@ bool msi_extended(const struct msi_layout *l, const EVP_MD *md, uint8_t out[EVP_
     return ok;
 }
 
-static enum cs_rc hash_storage(const struct cs_part *f, const struct msi_layout *l, uint32_t i,
-                               const struct signed_hashes *h, struct cs_err *err)
+static enum cs_rc hash_storage(const struct cs_file_slice *f, const struct msi_layout *l,
+                               uint32_t i, const struct signed_hashes *h, struct cs_err *err)
 {
     const struct msi_entry *e = &l->entries[i];
     for (uint32_t k = 0; k < e->n_runs; k++) {
         const struct msi_run *r = &l->runs[e->runs + k];
-        CS_TRY(signed_feed(h, SIGNED_IMAGE, f, r->at, (uint64_t)r->at + r->n, err));
+        CS_TRY(signed_hash_range(h, SIGNED_IMAGE, f, r->at, (uint64_t)r->at + r->n, err));
     }
     for (uint32_t k = 0; k < e->n_children; k++) {
         if (!is_signature(l, l->order[e->children + k]))
             CS_TRY(hash_storage(f, l, l->order[e->children + k], h, err));
     }
     if (e->record[66] != MSI_STREAM)
-        signed_put(h, SIGNED_IMAGE, e->record + MSI_STATE, MSI_CLASS_ID);
+        signed_hash_bytes(h, SIGNED_IMAGE, e->record + MSI_STATE, MSI_CLASS_ID);
     return CS_OK;
 }
 
-static enum cs_rc msi_hash(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc msi_hash(const struct cs_file_slice *f, const struct signed_file *is,
                            const struct signed_hashes *h, struct cs_err *err)
 {
     const struct msi_layout *l = is->own;
@@ -93,20 +93,20 @@ static enum cs_rc msi_hash(const struct cs_part *f, const struct signed_file *is
             return cs_err_set(err, CS_NOMEM, "no memory");
         EVP_DigestUpdate(h->image[i], names, (size_t)EVP_MD_get_size(md));
     }
-    CS_TRY(signed_feed(h, SIGNED_FILE, f, 0, f->size, err));
+    CS_TRY(signed_hash_range(h, SIGNED_FILE, f, 0, f->size, err));
     return hash_storage(f, l, 0, h, err);
 }
 
 /* --- the new file --- */
 
 /* The metadata digest uses the algorithm of the first signature. */
-static enum cs_rc msi_sign(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc msi_sign(const struct cs_file_slice *f, const struct signed_file *is,
                            struct cs_bytes signature, struct cs_spool *out, struct cs_err *err)
 {
     const struct msi_layout *l = is->own;
     const char *names[CS_MAX_DIGESTS];
     uint8_t extended[EVP_MAX_MD_SIZE];
-    struct msi_new with = {.signature = signature};
+    struct msi_changes with = {.signature = signature};
     size_t n = 0;
     signatures_algorithms(signature, names, &n);
     if (l->extended != MSI_NONE && n > 0) {
@@ -119,7 +119,7 @@ static enum cs_rc msi_sign(const struct cs_part *f, const struct signed_file *is
 }
 
 /* All signatures share one metadata digest, so an appended signature must use its algorithm. */
-static enum cs_rc msi_describe(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc msi_describe(const struct cs_file_slice *f, const struct signed_file *is,
                                struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
 {
     const struct msi_layout *l = is->own;
@@ -138,23 +138,24 @@ static const struct signed_format msi = {
     .code = "msi", .open = msi_open, .hash = msi_hash, .write = msi_sign, .describe = msi_describe};
 
 static const struct cs_container container = {.list = msi_list,
-                                              .inside = msi_inside,
+                                              .inside = msi_list_files,
                                               .read = msi_read,
                                               .repack = msi_repack,
                                               .closed = "no file can be added to an installer"};
 
-static enum cs_rc msi_inspect(const struct cs_part *f, const char *const *algorithms, size_t n,
-                              struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
+static enum cs_rc msi_inspect(const struct cs_file_slice *f, const char *const *algorithms,
+                              size_t n, struct cs_arena *a, struct cs_inspected *out,
+                              struct cs_err *err)
 {
-    return signed_inspect(
-        &(struct signed_question){.is = &msi, .file = f, .algorithms = algorithms, .n = n}, a, out,
-        err);
+    return single_signature_inspect(
+        &(struct single_signature_input){.is = &msi, .file = f, .algorithms = algorithms, .n = n},
+        a, out, err);
 }
 
-static enum cs_rc msi_assemble(const struct cs_part *in, struct cs_spool *out,
+static enum cs_rc msi_assemble(const struct cs_file_slice *in, struct cs_spool *out,
                                const struct cs_format_signer *signer, struct cs_err *err)
 {
-    return signed_assemble(&msi, in, out, signer, err);
+    return single_signature_assemble(&msi, in, out, signer, err);
 }
 
 const struct cs_format cs_format_msi = {

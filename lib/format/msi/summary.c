@@ -31,7 +31,7 @@ static void add_string(const struct cs_buf *b, size_t at, uint32_t page,
         out->version[out->n_version++] = value;
 }
 
-void msi_read_summary(const struct cs_part *f, const struct msi_layout *l, struct cs_arena *a,
+void msi_read_summary(const struct cs_file_slice *f, const struct msi_layout *l, struct cs_arena *a,
                       struct cs_inspected *out)
 {
     static const uint8_t name[] = "\5\0S\0u\0m\0m\0a\0r\0y\0I\0n\0f\0o\0r\0m\0a\0t\0i\0o\0n";

@@ -24,9 +24,9 @@ struct parts {
 };
 
 struct writing {
-    const struct cs_part *f;
+    const struct cs_file_slice *f;
     const struct msi_layout *l;
-    const struct msi_new *with;
+    const struct msi_changes *with;
     struct cs_spool *out;
     uint64_t from;    /* offset of the new file in 'out' */
     uint8_t *records; /* the new directory */
@@ -253,7 +253,7 @@ static enum cs_rc put_stream(struct writing *w, uint32_t i, struct cs_err *err)
         return cs_spool_copy(w->out, &c->part, err);
     for (uint32_t k = 0; k < l->entries[i].n_runs; k++) {
         const struct msi_run *r = &l->runs[l->entries[i].runs + k];
-        const struct cs_part part = cs_part_within(w->f, r->at, r->n);
+        const struct cs_file_slice part = cs_file_slice_within(w->f, r->at, r->n);
         CS_TRY(cs_spool_copy(w->out, &part, err));
     }
     return CS_OK;
@@ -353,8 +353,8 @@ static enum cs_rc put_header(struct writing *w, struct cs_err *err)
     return pad_to(w, w->sector, 0, err);
 }
 
-enum cs_rc msi_write(const struct cs_part *f, const struct msi_layout *l,
-                     const struct msi_new *with, struct cs_spool *out, struct cs_err *err)
+enum cs_rc msi_write(const struct cs_file_slice *f, const struct msi_layout *l,
+                     const struct msi_changes *with, struct cs_spool *out, struct cs_err *err)
 {
     CS_CLEANUP(writing_done)
     struct writing w = {.f = f,

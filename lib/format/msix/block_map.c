@@ -21,7 +21,7 @@ static enum cs_rc add_hash(struct cs_buf *out, const uint8_t *hash, size_t n, st
     return cs_buf_addf(out, err, " Hash=\"%s\"", text);
 }
 
-static enum cs_rc add_block(const struct msix_renewal *r, size_t i, struct cs_buf *out,
+static enum cs_rc add_block(const struct msix_update *r, size_t i, struct cs_buf *out,
                             struct cs_err *err)
 {
     const uint8_t *b = r->blocks.ptr + i * (LENGTH_BYTES + r->hash_size);
@@ -32,7 +32,7 @@ static enum cs_rc add_block(const struct msix_renewal *r, size_t i, struct cs_bu
                        : cs_buf_addf(out, err, " Size=\"%u\"/>", packed);
 }
 
-static enum cs_rc add_file(const struct msix_renewal *r, const struct msix_renewed *f,
+static enum cs_rc add_file(const struct msix_update *r, const struct msix_file_update *f,
                            struct cs_bytes name, bool hashes, struct cs_buf *out,
                            struct cs_err *err)
 {
@@ -51,7 +51,7 @@ static enum cs_rc add_file(const struct msix_renewal *r, const struct msix_renew
 }
 
 /* Returns the state of the file with this path, or NULL if the package has no such file. */
-static struct msix_renewed *find_file(const struct msix_renewal *r, const char *path)
+static struct msix_file_update *find_file(const struct msix_update *r, const char *path)
 {
     const struct cs_entry *e = msix_find(r->inside, path);
     return e == NULL ? NULL : &r->files[((const struct zip_place *)e->own)->number];
@@ -66,9 +66,9 @@ static enum cs_rc block_map_error(const char *path, const char *what, struct cs_
 
 /* Checks that the block map has every changed file. A bundle's block map may omit its packages,
  * because their own manifests and signatures cover them. */
-static enum cs_rc check_all_mapped(const struct msix_renewal *r, struct cs_err *err)
+static enum cs_rc check_all_mapped(const struct msix_update *r, struct cs_err *err)
 {
-    const struct msix_inside *in = r->inside;
+    const struct msix_files *in = r->inside;
     for (size_t i = 0; i < in->package.entries.n; i++) {
         const struct cs_entry *e = in->listed[i];
         if (r->files[i].changed && !r->files[i].told && (!in->package.bundle || e->fixed))
@@ -77,24 +77,24 @@ static enum cs_rc check_all_mapped(const struct msix_renewal *r, struct cs_err *
     return CS_OK;
 }
 
-enum cs_rc msix_renew_blocks(struct msix_renewal *r, struct cs_bytes text, struct cs_buf *out,
-                             struct cs_err *err)
+enum cs_rc msix_update_block_map(struct msix_update *r, struct cs_bytes text, struct cs_buf *out,
+                                 struct cs_err *err)
 {
     CS_AUTO_BUF path = CS_BUF_INIT(PATH_MAX_BYTES);
     struct cs_bytes tag;
     size_t done = 0;
     size_t at = 0;
-    const bool hashes = msix_plain_next(text, &at, "BlockMap", &tag) &&
+    const bool hashes = msix_xml_find_tag(text, &at, "BlockMap", &tag) &&
                         memmem(tag.ptr, tag.len, with_hashes, sizeof(with_hashes) - 1) != NULL;
-    while (msix_plain_next(text, &at, "File", &tag)) {
-        const struct cs_bytes name = msix_plain_value(tag, "Name");
+    while (msix_xml_find_tag(text, &at, "File", &tag)) {
+        const struct cs_bytes name = msix_xml_raw_value(tag, "Name");
         const bool self_closing = tag.ptr[tag.len - 2] == '/';
         const uint8_t *end =
             self_closing ? NULL
                          : memmem(text.ptr + at, text.len - at, file_end, sizeof(file_end) - 1);
-        CS_TRY(msix_plain_path(name, &path, err));
+        CS_TRY(msix_xml_decode_path(name, &path, err));
         const char *is = (const char *)path.ptr;
-        struct msix_renewed *f = find_file(r, is);
+        struct msix_file_update *f = find_file(r, is);
         if (!self_closing && end == NULL)
             return block_map_error(is, "no end of what it says about", err);
         at = self_closing ? at : (size_t)(end - text.ptr) + sizeof(file_end) - 1;
@@ -141,17 +141,17 @@ static enum cs_rc manifest_error(const char *path, struct cs_err *err)
                        zip_show(cs_bytes_str(path)).text);
 }
 
-enum cs_rc msix_renew_bundle(const struct msix_renewal *r, struct cs_bytes text, struct cs_buf *out,
-                             struct cs_err *err)
+enum cs_rc msix_update_bundle_manifest(const struct msix_update *r, struct cs_bytes text,
+                                       struct cs_buf *out, struct cs_err *err)
 {
     CS_AUTO_BUF path = CS_BUF_INIT(PATH_MAX_BYTES);
     struct cs_bytes tag;
     size_t done = 0;
-    for (size_t at = 0; msix_plain_next(text, &at, "Package", &tag);) {
-        const struct cs_bytes offset = msix_plain_value(tag, "Offset");
-        const struct cs_bytes size = msix_plain_value(tag, "Size");
-        CS_TRY(msix_plain_path(msix_plain_value(tag, "FileName"), &path, err));
-        const struct msix_renewed *f = find_file(r, (const char *)path.ptr);
+    for (size_t at = 0; msix_xml_find_tag(text, &at, "Package", &tag);) {
+        const struct cs_bytes offset = msix_xml_raw_value(tag, "Offset");
+        const struct cs_bytes size = msix_xml_raw_value(tag, "Size");
+        CS_TRY(msix_xml_decode_path(msix_xml_raw_value(tag, "FileName"), &path, err));
+        const struct msix_file_update *f = find_file(r, (const char *)path.ptr);
         if (f == NULL)
             continue; /* the package is delivered outside the bundle */
         if (!is_number(offset) || !is_number(size))

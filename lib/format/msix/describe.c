@@ -20,7 +20,7 @@ static const char *architecture(const char *name)
     return "";
 }
 
-static enum cs_rc read_manifest(const struct cs_part *f, const struct msix_package *p,
+static enum cs_rc read_manifest(const struct cs_file_slice *f, const struct msix_package *p,
                                 struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
 {
     static const char *const fields[][2] = {
@@ -28,7 +28,7 @@ static enum cs_rc read_manifest(const struct cs_part *f, const struct msix_packa
     struct cs_bytes text;
     struct msix_tag tag = {.name = NULL};
     CS_TRY(msix_text(f, p->manifest, a, &text, err));
-    struct msix_tags tags = {.at = (const char *)text.ptr};
+    struct msix_xml_scanner tags = {.at = (const char *)text.ptr};
     bool found = false;
     while (!found && cs_utf8_valid(tags.at, strlen(tags.at)) && msix_tag_next(&tags, &tag))
         found = tag.depth == 1 && msix_tag_is(&tag, "Identity");
@@ -47,13 +47,13 @@ static enum cs_rc read_manifest(const struct cs_part *f, const struct msix_packa
     return CS_OK;
 }
 
-static enum cs_rc hash_method(const struct cs_part *f, const struct msix_package *p,
+static enum cs_rc hash_method(const struct cs_file_slice *f, const struct msix_package *p,
                               struct cs_arena *a, const char **out, struct cs_err *err)
 {
     struct msix_tag tag;
     struct cs_bytes text;
     CS_TRY(msix_head(f, p->blocks, ROOT_MAX, a, &text, err));
-    struct msix_tags tags = {.at = (const char *)text.ptr};
+    struct msix_xml_scanner tags = {.at = (const char *)text.ptr};
     const char *method = msix_tag_next(&tags, &tag) && msix_tag_is(&tag, "BlockMap")
                              ? msix_attribute(&tag, "HashMethod", a)
                              : NULL;
@@ -67,7 +67,7 @@ static enum cs_rc hash_method(const struct cs_part *f, const struct msix_package
 }
 
 /* Windows accepts a signature only if it uses the same hash algorithm as the block map. */
-static enum cs_rc check_hash(const struct cs_part *f, const struct msix_package *p,
+static enum cs_rc check_hash(const struct cs_file_slice *f, const struct msix_package *p,
                              struct cs_arena *a, const struct cs_inspected *out, struct cs_err *err)
 {
     const char *hash = NULL;
@@ -82,8 +82,8 @@ static enum cs_rc check_hash(const struct cs_part *f, const struct msix_package 
     return CS_OK;
 }
 
-enum cs_rc msix_describe(const struct cs_part *f, const struct signed_file *is, struct cs_arena *a,
-                         struct cs_inspected *out, struct cs_err *err)
+enum cs_rc msix_describe(const struct cs_file_slice *f, const struct signed_file *is,
+                         struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
 {
     const struct msix_package *p = is->own;
     if (CS_GUARD("msix-one-signature") && out->append && out->n_signers > 0)

@@ -56,7 +56,7 @@ static enum cs_rc read_path(const struct cs_entry *e, struct zip_names *names, s
                            "entry \"%s\" of the package has a name that stands for none: pack it "
                            "anew with makeappx",
                            zip_show(e->name).text);
-    CS_TRY(zip_path_of("msix.name", plain, path, &folder, err));
+    CS_TRY(zip_path_normalize("msix.name", plain, path, &folder, err));
     CS_TRY(zip_names_add(names, path, e->number, e->folder, err));
     *out = cs_arena_strdup(a, path);
     return *out == NULL ? nomem(err) : CS_OK;
@@ -84,7 +84,7 @@ static int by_path(const void *a, const void *b)
     return strcmp(one->path, other->path);
 }
 
-const struct cs_entry *msix_find(const struct msix_inside *m, const char *path)
+const struct cs_entry *msix_find(const struct msix_files *m, const char *path)
 {
     const struct cs_entry key = {.path = path};
     const struct cs_entry *at = &key;
@@ -94,7 +94,7 @@ const struct cs_entry *msix_find(const struct msix_inside *m, const char *path)
 }
 
 /* Lists the archive's entries, except for the signature and the code integrity catalog. */
-static enum cs_rc list_files(struct msix_inside *m, struct zip_names *names, struct cs_entry *files,
+static enum cs_rc list_files(struct msix_files *m, struct zip_names *names, struct cs_entry *files,
                              struct cs_arena *a, struct cs_err *err)
 {
     const struct msix_package *p = &m->package;
@@ -111,10 +111,10 @@ static enum cs_rc list_files(struct msix_inside *m, struct zip_names *names, str
     }
     if (m->n > 0)
         qsort(m->by_path, m->n, sizeof(*m->by_path), by_path);
-    return zip_names_differ(names, err);
+    return zip_names_check_unique(names, err);
 }
 
-bool msix_follows(const struct msix_package *p, const struct cs_entry *e)
+bool msix_is_derived(const struct msix_package *p, const struct cs_entry *e)
 {
     return e == p->signature || e == p->integrity || e == p->types || e == p->blocks ||
            (p->bundle && e == p->manifest);
@@ -122,7 +122,7 @@ bool msix_follows(const struct msix_package *p, const struct cs_entry *e)
 
 /* Repacking writes the entries in one pass, so derived parts must come after the files that they
  * describe. */
-static enum cs_rc check_order(const struct msix_inside *m, struct cs_err *err)
+static enum cs_rc check_order(const struct msix_files *m, struct cs_err *err)
 {
     const struct msix_package *p = &m->package;
     const struct cs_entry *part =
@@ -130,7 +130,7 @@ static enum cs_rc check_order(const struct msix_inside *m, struct cs_err *err)
     const struct cs_entry *late = part == NULL ? NULL : p->manifest;
     for (size_t i = 0; i < p->entries.n && late == NULL; i++) {
         const struct cs_entry *e = &p->entries.at[i];
-        if (part == NULL && msix_follows(p, e))
+        if (part == NULL && msix_is_derived(p, e))
             part = e;
         else if (part != NULL && !e->folder && m->listed[i] != NULL && !m->listed[i]->fixed)
             late = e;
@@ -143,17 +143,17 @@ static enum cs_rc check_order(const struct msix_inside *m, struct cs_err *err)
                        zip_show(cs_bytes_str(late->path)).text, part->path);
 }
 
-static enum cs_rc list_package(const struct cs_part *in, struct cs_unpack *left,
+static enum cs_rc list_package(const struct cs_file_slice *in, struct cs_unpack *left,
                                struct cs_spool *room, struct cs_arena *a, struct cs_entries *out,
                                struct cs_err *err)
 {
     CS_CLEANUP(zip_names_done) struct zip_names names = {.code = "msix.name"};
     struct cs_unpack after = *left;
-    struct msix_inside *m = cs_arena_alloc(a, sizeof(*m));
+    struct msix_files *m = cs_arena_alloc(a, sizeof(*m));
     if (m == NULL)
         return nomem(err);
     CS_TRY(zip_list(in, &after, room, a, &m->package.entries, err));
-    CS_TRY(msix_parts(&m->package, err));
+    CS_TRY(msix_find_parts(&m->package, err));
     const size_t n = m->package.entries.n;
     struct cs_entry *files = cs_arena_alloc(a, n * sizeof(*files));
     m->listed = cs_arena_alloc(a, n * sizeof(*m->listed));

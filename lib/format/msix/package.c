@@ -47,7 +47,7 @@ static enum cs_rc collect_head(void *ctx, const uint8_t *p, size_t n, struct cs_
     return CS_OK;
 }
 
-enum cs_rc msix_head(const struct cs_part *f, const struct cs_entry *e, size_t max,
+enum cs_rc msix_head(const struct cs_file_slice *f, const struct cs_entry *e, size_t max,
                      struct cs_arena *a, struct cs_bytes *out, struct cs_err *err)
 {
     struct head_buffer t = {.max = e->size < max ? (size_t)e->size : max};
@@ -59,7 +59,7 @@ enum cs_rc msix_head(const struct cs_part *f, const struct cs_entry *e, size_t m
     return CS_OK;
 }
 
-enum cs_rc msix_text(const struct cs_part *f, const struct cs_entry *e, struct cs_arena *a,
+enum cs_rc msix_text(const struct cs_file_slice *f, const struct cs_entry *e, struct cs_arena *a,
                      struct cs_bytes *out, struct cs_err *err)
 {
     if (e->size > MSIX_TEXT_MAX)
@@ -70,7 +70,7 @@ enum cs_rc msix_text(const struct cs_part *f, const struct cs_entry *e, struct c
 /* --- metadata entries ------------------------------------------------------------------------- */
 
 /* Windows matches these names in any case, so a different spelling could act as a second copy. */
-enum cs_rc msix_parts(struct msix_package *p, struct cs_err *err)
+enum cs_rc msix_find_parts(struct msix_package *p, struct cs_err *err)
 {
     const struct cs_entry *bundle = NULL;
     const struct {
@@ -143,12 +143,12 @@ static void add_cut(struct msix_package *p, struct msix_cut c)
 }
 
 /* Removes an entry's central directory header or, if 'v' is given, replaces it. */
-static enum cs_rc cut_record(const struct cs_part *f, struct msix_package *p,
+static enum cs_rc cut_record(const struct cs_file_slice *f, struct msix_package *p,
                              const struct cs_entry *e, const struct zip_values *v,
                              struct cs_arena *a, struct cs_err *err)
 {
     const struct zip_place *own = e->own;
-    CS_CLEANUP(zip_look_done) struct zip_look reader = {.in = f};
+    CS_CLEANUP(zip_reader_done) struct zip_reader reader = {.in = f};
     CS_AUTO_BUF b = CS_BUF_INIT(ENTRY_MAX);
     struct zip_header h;
     struct cs_bytes now = {0};
@@ -171,7 +171,7 @@ static const char *root_end(const char *text)
     return found != NULL && found[8 + strspn(found + 8, " \t\r\n")] == '\0' ? found : NULL;
 }
 
-static enum cs_rc add_signature_type(const struct cs_part *f, struct msix_package *p,
+static enum cs_rc add_signature_type(const struct cs_file_slice *f, struct msix_package *p,
                                      struct cs_arena *a, struct cs_err *err)
 {
     const struct zip_place *own = p->types->own;
@@ -204,8 +204,8 @@ static enum cs_rc add_signature_type(const struct cs_part *f, struct msix_packag
     return cut_record(f, p, p->types, &v, a, err);
 }
 
-static enum cs_rc cut_signature(const struct cs_part *f, struct msix_package *p, struct cs_arena *a,
-                                struct cs_err *err)
+static enum cs_rc cut_signature(const struct cs_file_slice *f, struct msix_package *p,
+                                struct cs_arena *a, struct cs_err *err)
 {
     const struct zip_place *own = p->signature->own;
     if (CS_GUARD("msix-behind-signature") && p->signature->number + 1 != p->entries.n)
@@ -218,14 +218,14 @@ static enum cs_rc cut_signature(const struct cs_part *f, struct msix_package *p,
     return cut_record(f, p, p->signature, NULL, a, err);
 }
 
-enum cs_rc msix_open(const struct cs_part *f, struct cs_arena *a, struct msix_package *out,
+enum cs_rc msix_open(const struct cs_file_slice *f, struct cs_arena *a, struct msix_package *out,
                      struct cs_err *err)
 {
     struct cs_unpack left = {.entries = CS_UNPACK_ENTRIES, .bytes = cs_unpacked_most(f->size)};
     *out = (struct msix_package){.bundle = false};
     CS_TRY(zip_list(f, &left, NULL, a, &out->entries, err));
     out->end = ((const struct zip_archive *)out->entries.own)->end;
-    CS_TRY(msix_parts(out, err));
+    CS_TRY(msix_find_parts(out, err));
     CS_TRY(msix_text(f, out->types, a, &out->text, err));
     if (out->signature != NULL)
         CS_TRY(cut_signature(f, out, a, err));

@@ -15,11 +15,12 @@ enum { ROOT_MAX = 4096, BLOCKS_MAX = 64 << 20, LENGTH_BYTES = 4 };
 #define INTEGRITY "PartName=\"/AppxMetadata/CodeIntegrity.cat\""
 
 struct repack {
-    const struct cs_part *in;
+    const struct cs_file_slice *in;
     const struct cs_repack *with;
-    struct msix_renewal renewal;
+    struct msix_update renewal;
     const struct msix_package *package;
-    struct msix_renewed *file; /* the file being written; NULL if its block hashes are not needed */
+    struct msix_file_update
+        *file; /* the file being written; NULL if its block hashes are not needed */
     const EVP_MD *md;
     EVP_MD_CTX *whole;  /* hash of that whole file */
     struct cs_buf text; /* new content of the metadata part being written */
@@ -91,8 +92,8 @@ static enum cs_rc regenerate_part(struct repack *r, const struct cs_entry *e, st
     if (e == r->package->types)
         return update_types(cs_buf_view(&text), &r->text, err);
     return e == r->package->blocks
-               ? msix_renew_blocks(&r->renewal, cs_buf_view(&text), &r->text, err)
-               : msix_renew_bundle(&r->renewal, cs_buf_view(&text), &r->text, err);
+               ? msix_update_block_map(&r->renewal, cs_buf_view(&text), &r->text, err)
+               : msix_update_bundle_manifest(&r->renewal, cs_buf_view(&text), &r->text, err);
 }
 
 /* --- entries ------------------------------------------------------------------------------------
@@ -101,7 +102,7 @@ static enum cs_rc regenerate_part(struct repack *r, const struct cs_entry *e, st
 static enum cs_rc begin_file(struct repack *r, const struct cs_entry *e, uint64_t size,
                              struct cs_err *err)
 {
-    struct msix_renewed *f = &r->renewal.files[e->number];
+    struct msix_file_update *f = &r->renewal.files[e->number];
     f->changed = true;
     f->size = size;
     f->block = r->renewal.blocks.len / (LENGTH_BYTES + r->renewal.hash_size);
@@ -137,7 +138,7 @@ static enum cs_rc on_content(void *ctx, const struct cs_entry *e, struct zip_con
         return cs_err_code(err, CS_INVALID, "msix.part",
                            "%s is a part of the package itself, which cannot be signed or changed",
                            file->path);
-    if (msix_follows(r->package, e))
+    if (msix_is_derived(r->package, e))
         return update_derived_part(r, e, out, err);
     if (out->part.fd < 0)
         return CS_OK;
@@ -163,7 +164,7 @@ static enum cs_rc on_block(void *ctx, struct cs_bytes plain, size_t packed, stru
 static void on_written(void *ctx, const struct cs_entry *e, const struct zip_written *w)
 {
     struct repack *r = ctx;
-    struct msix_renewed *f = &r->renewal.files[e->number];
+    struct msix_file_update *f = &r->renewal.files[e->number];
     f->header = w->header;
     f->data = w->data;
     f->packed = w->packed;
@@ -174,7 +175,7 @@ static void on_written(void *ctx, const struct cs_entry *e, const struct zip_wri
 static enum cs_rc reject_added_files(const struct cs_repack *with, struct cs_err *err)
 {
     const char *path = NULL;
-    struct cs_part part = {.fd = -1};
+    struct cs_file_slice part = {.fd = -1};
     if (with->added != NULL)
         CS_TRY(with->added(with->ctx, 0, &path, &part, err));
     return path == NULL ? CS_OK
@@ -193,8 +194,9 @@ static enum cs_rc find_hash(struct repack *r, struct cs_err *err)
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(msix_head(r->in, r->package->blocks, ROOT_MAX, a, &text, err));
-    const struct cs_bytes method =
-        msix_plain_next(text, &at, "BlockMap", &tag) ? msix_plain_value(tag, "HashMethod") : tag;
+    const struct cs_bytes method = msix_xml_find_tag(text, &at, "BlockMap", &tag)
+                                       ? msix_xml_raw_value(tag, "HashMethod")
+                                       : tag;
     const uint8_t *mark = method.len == 0 ? NULL : memchr(method.ptr, '#', method.len);
     const size_t n = mark == NULL ? 0 : (size_t)(method.ptr + method.len - mark) - 1;
     if (n > 0 && n < sizeof(name))
@@ -208,10 +210,10 @@ static enum cs_rc find_hash(struct repack *r, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc msix_repack(const struct cs_part *in, const struct cs_entries *entries,
+enum cs_rc msix_repack(const struct cs_file_slice *in, const struct cs_entries *entries,
                        const struct cs_repack *with, struct cs_spool *to, struct cs_err *err)
 {
-    const struct msix_inside *inside = entries->own;
+    const struct msix_files *inside = entries->own;
     const struct cs_entries *all = &inside->package.entries;
     CS_CLEANUP(repack_done)
     struct repack r = {.in = in,

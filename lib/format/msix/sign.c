@@ -13,8 +13,8 @@ enum {
 };
 #define SIGNATURE_NAME "AppxSignature.p7x"
 
-static enum cs_rc package_open(const struct cs_part *f, struct cs_arena *a, struct signed_file *out,
-                               struct cs_err *err)
+static enum cs_rc package_open(const struct cs_file_slice *f, struct cs_arena *a,
+                               struct signed_file *out, struct cs_err *err)
 {
     struct msix_package *p = cs_arena_alloc(a, sizeof(*p));
     struct cs_bytes der = {0};
@@ -35,7 +35,7 @@ static enum cs_rc package_open(const struct cs_part *f, struct cs_arena *a, stru
 /* The destination of the edited package: a file, or the hashes. The whole-file hash receives the
  * original bytes instead of the edits. */
 struct sink {
-    const struct cs_part *f;
+    const struct cs_file_slice *f;
     const struct signed_hashes *h;
     struct cs_spool *to; /* NULL to hash instead of writing */
     uint64_t n;          /* bytes emitted so far */
@@ -46,16 +46,16 @@ static enum cs_rc emit_bytes(struct sink *g, const void *p, size_t n, struct cs_
     g->n += n;
     if (g->to != NULL)
         return cs_spool_add(g->to, p, n, err);
-    signed_put(g->h, SIGNED_IMAGE, p, n);
+    signed_hash_bytes(g->h, SIGNED_IMAGE, p, n);
     return CS_OK;
 }
 
 static enum cs_rc emit_original(struct sink *g, uint64_t from, uint64_t to, struct cs_err *err)
 {
-    const struct cs_part part = cs_part_within(g->f, from, to - from);
+    const struct cs_file_slice part = cs_file_slice_within(g->f, from, to - from);
     g->n += to - from;
     return g->to != NULL ? cs_spool_copy(g->to, &part, err)
-                         : signed_feed(g->h, SIGNED_BOTH, g->f, from, to, err);
+                         : signed_hash_range(g->h, SIGNED_BOTH, g->f, from, to, err);
 }
 
 /* Emits the bytes [from, to) of the file, with the package's edits applied. */
@@ -69,7 +69,7 @@ static enum cs_rc emit_edited(struct sink *g, const struct msix_package *p, uint
         CS_TRY(emit_original(g, from, c->from, err));
         CS_TRY(emit_bytes(g, c->now.ptr, c->now.len, err));
         if (g->to == NULL)
-            CS_TRY(signed_feed(g->h, SIGNED_FILE, g->f, c->from, c->to, err));
+            CS_TRY(signed_hash_range(g->h, SIGNED_FILE, g->f, c->from, c->to, err));
         from = c->to;
     }
     return emit_original(g, from, to, err);
@@ -86,9 +86,9 @@ static enum cs_rc emit_end_records(struct sink *g, const struct msix_package *p,
     uint8_t *old = b + ENDS - ZIP_END_SIZE;
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     const uint64_t from = p->end.records;
-    CS_TRY(cs_part_window(&w, g->f, from, (size_t)(g->f->size - from), err));
+    CS_TRY(cs_file_slice_window(&w, g->f, from, (size_t)(g->f->size - from), err));
     const uint8_t *comment = w.p + (p->end.at - from) + ZIP_END_SIZE;
-    if (!wide && (now->records >= ZIP_ELSEWHERE || now->entries >= SMALL))
+    if (!wide && (now->records >= ZIP64_MARKER || now->entries >= SMALL))
         return cs_err_code(err, CS_INVALID, "msix.too_large",
                            "with its signature the package would exceed what its kind of archive "
                            "can say: pack it anew with makeappx");
@@ -102,8 +102,8 @@ static enum cs_rc emit_end_records(struct sink *g, const struct msix_package *p,
     zip_put(old, 4, ZIP_END);
     zip_put(old + 8, 2, wide ? SMALL : now->entries);
     zip_put(old + 10, 2, wide ? SMALL : now->entries);
-    zip_put(old + 12, 4, wide ? ZIP_ELSEWHERE : size);
-    zip_put(old + 16, 4, wide ? ZIP_ELSEWHERE : now->directory);
+    zip_put(old + 12, 4, wide ? ZIP64_MARKER : size);
+    zip_put(old + 16, 4, wide ? ZIP64_MARKER : now->directory);
     const size_t more = (size_t)(g->f->size - p->end.at) - ZIP_END_SIZE;
     zip_put(old + 20, 2, more);
     CS_TRY(emit_bytes(g, wide ? b : old, wide ? ENDS : ZIP_END_SIZE, err));
@@ -117,11 +117,11 @@ struct part {
 static enum cs_rc hash_bytes(void *ctx, const uint8_t *p, size_t n, struct cs_err *err)
 {
     (void)err;
-    signed_put(((const struct part *)ctx)->h, SIGNED_IMAGE, p, n);
+    signed_hash_bytes(((const struct part *)ctx)->h, SIGNED_IMAGE, p, n);
     return CS_OK;
 }
 
-static enum cs_rc package_hash(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc package_hash(const struct cs_file_slice *f, const struct signed_file *is,
                                const struct signed_hashes *h, struct cs_err *err)
 {
     const struct msix_package *p = is->own;
@@ -129,26 +129,26 @@ static enum cs_rc package_hash(const struct cs_part *f, const struct signed_file
     struct part part = {.h = h};
     struct zip_end now = {.entries = p->entries.n - (p->signature != NULL)};
     CS_TRY(emit_edited(&g, p, 0, p->end.directory, err));
-    CS_TRY(signed_next(h, "APPXAXPC", err));
+    CS_TRY(signed_hash_next(h, "APPXAXPC", err));
     now.directory = g.n;
     CS_TRY(emit_edited(&g, p, p->end.directory, p->end.records, err));
     now.records = g.n;
     CS_TRY(emit_end_records(&g, p, &now, err));
-    CS_TRY(signed_next(h, "AXCD", err));
-    CS_TRY(signed_feed(h, SIGNED_FILE, f, p->end.records, f->size, err));
-    signed_put(h, SIGNED_IMAGE, p->text.ptr, p->text.len);
-    CS_TRY(signed_next(h, "AXCT", err));
+    CS_TRY(signed_hash_next(h, "AXCD", err));
+    CS_TRY(signed_hash_range(h, SIGNED_FILE, f, p->end.records, f->size, err));
+    signed_hash_bytes(h, SIGNED_IMAGE, p->text.ptr, p->text.len);
+    CS_TRY(signed_hash_next(h, "AXCT", err));
     CS_TRY(zip_read(f, p->blocks, hash_bytes, &part, err));
-    CS_TRY(signed_next(h, "AXBM", err));
+    CS_TRY(signed_hash_next(h, "AXBM", err));
     if (p->integrity == NULL)
         return CS_OK;
     CS_TRY(zip_read(f, p->integrity, hash_bytes, &part, err));
-    return signed_next(h, "AXCI", err);
+    return signed_hash_next(h, "AXCI", err);
 }
 
 /* Builds the local and central headers of the signature entry, which is stored uncompressed and has
  * the modification time of [Content_Types].xml. */
-static enum cs_rc signature_headers(const struct cs_part *f, const struct msix_package *p,
+static enum cs_rc signature_headers(const struct cs_file_slice *f, const struct msix_package *p,
                                     const struct zip_values *v, struct cs_buf *local,
                                     struct cs_buf *central, struct cs_err *err)
 {
@@ -165,8 +165,8 @@ static enum cs_rc signature_headers(const struct cs_part *f, const struct msix_p
     zip_put(common + ZIP_NEEDED, 2, VERSION);
     zip_put(common + ZIP_NAME_LENGTH, 2, name.len);
     memcpy(b + ZIP_CENTRAL_SIZE, name.ptr, name.len);
-    CS_TRY(
-        cs_part_read(f, common + ZIP_TIME, 4, types->central + zip_common(true) + ZIP_TIME, err));
+    CS_TRY(cs_file_slice_read(f, common + ZIP_TIME, 4, types->central + zip_common(true) + ZIP_TIME,
+                              err));
     CS_TRY(zip_header_change(&h, v, central, err));
     uint8_t head[ZIP_LOCAL_SIZE];
     zip_put(head, 4, ZIP_LOCAL);
@@ -178,7 +178,7 @@ static enum cs_rc signature_headers(const struct cs_part *f, const struct msix_p
     return cs_buf_add(local, name.ptr, name.len, err);
 }
 
-static enum cs_rc package_write(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc package_write(const struct cs_file_slice *f, const struct signed_file *is,
                                 struct cs_bytes signature, struct cs_spool *out, struct cs_err *err)
 {
     const struct msix_package *p = is->own;
@@ -210,18 +210,20 @@ static const struct signed_format package = {.code = "msix",
                                              .write = package_write,
                                              .describe = msix_describe};
 
-static enum cs_rc msix_inspect(const struct cs_part *f, const char *const *algorithms, size_t n,
-                               struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
+static enum cs_rc msix_inspect(const struct cs_file_slice *f, const char *const *algorithms,
+                               size_t n, struct cs_arena *a, struct cs_inspected *out,
+                               struct cs_err *err)
 {
-    return signed_inspect(
-        &(struct signed_question){.is = &package, .file = f, .algorithms = algorithms, .n = n}, a,
-        out, err);
+    return single_signature_inspect(
+        &(struct single_signature_input){
+            .is = &package, .file = f, .algorithms = algorithms, .n = n},
+        a, out, err);
 }
 
-static enum cs_rc msix_assemble(const struct cs_part *in, struct cs_spool *out,
+static enum cs_rc msix_assemble(const struct cs_file_slice *in, struct cs_spool *out,
                                 const struct cs_format_signer *signer, struct cs_err *err)
 {
-    return signed_assemble(&package, in, out, signer, err);
+    return single_signature_assemble(&package, in, out, signer, err);
 }
 
 const struct cs_format cs_format_appx = {.name = "appx-file",

@@ -12,7 +12,7 @@ static bool is_space(uint8_t c)
     return c == ' ' || c == '\t' || c == '\r' || c == '\n';
 }
 
-bool msix_plain_next(struct cs_bytes text, size_t *at, const char *name, struct cs_bytes *tag)
+bool msix_xml_find_tag(struct cs_bytes text, size_t *at, const char *name, struct cs_bytes *tag)
 {
     const size_t n = strlen(name);
     const uint8_t *end = text.ptr + text.len;
@@ -29,7 +29,7 @@ bool msix_plain_next(struct cs_bytes text, size_t *at, const char *name, struct 
     return false;
 }
 
-struct cs_bytes msix_plain_value(struct cs_bytes tag, const char *name)
+struct cs_bytes msix_xml_raw_value(struct cs_bytes tag, const char *name)
 {
     const size_t n = strlen(name);
     for (size_t i = 1; i + n + 2 < tag.len; i++) {
@@ -78,7 +78,7 @@ static uint32_t decode_entity(struct cs_bytes e)
     return e.len > 1 && e.ptr[0] == '#' ? decode_char_ref(cs_bytes(e.ptr + 1, e.len - 1)) : 0;
 }
 
-enum cs_rc msix_plain_path(struct cs_bytes value, struct cs_buf *out, struct cs_err *err)
+enum cs_rc msix_xml_decode_path(struct cs_bytes value, struct cs_buf *out, struct cs_err *err)
 {
     enum { LONGEST = 10 }; /* longest entity, in bytes */
     char c[5];

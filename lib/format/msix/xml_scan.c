@@ -51,7 +51,7 @@ static bool has_namespace(const struct msix_tag *t)
     return false;
 }
 
-static void read_tag(struct msix_tags *t, const char *end, struct msix_tag *out)
+static void read_tag(struct msix_xml_scanner *t, const char *end, struct msix_tag *out)
 {
     const char *name = t->at + 1;
     const char *colon = name + strcspn(name, ": \t\r\n/>");
@@ -66,7 +66,7 @@ static void read_tag(struct msix_tags *t, const char *end, struct msix_tag *out)
 }
 
 /* Advances past the markup at t->at. Returns true and fills *out if it is a start tag. */
-static bool scan_markup(struct msix_tags *t, struct msix_tag *out)
+static bool scan_markup(struct msix_xml_scanner *t, struct msix_tag *out)
 {
     const char kind = t->at[1];
     const bool other = kind == '!' || kind == '?';
@@ -85,7 +85,7 @@ static bool scan_markup(struct msix_tags *t, struct msix_tag *out)
     return kind != '/';
 }
 
-bool msix_tag_next(struct msix_tags *t, struct msix_tag *out)
+bool msix_tag_next(struct msix_xml_scanner *t, struct msix_tag *out)
 {
     while (!t->over && (t->at = strchr(t->at, '<')) != NULL) {
         if (scan_markup(t, out))

@@ -46,7 +46,7 @@ static void sum_change(struct sum *s, const uint8_t *p, size_t n, uint64_t offse
 }
 
 /* One pass: digest, checksum, copy. */
-static enum cs_rc copy_content(const struct cs_part *in, struct cs_spool *out,
+static enum cs_rc copy_content(const struct cs_file_slice *in, struct cs_spool *out,
                                const struct pe_layout *l, struct pe_image *image, struct sum *sum,
                                struct cs_err *err)
 {
@@ -55,7 +55,7 @@ static enum cs_rc copy_content(const struct cs_part *in, struct cs_spool *out,
     for (uint64_t at = 0; at < l->content_end;) {
         const uint64_t left = l->content_end - at;
         const size_t n = left < PE_CHUNK ? (size_t)left : PE_CHUNK;
-        CS_TRY(cs_part_window(&w, in, at, n, err));
+        CS_TRY(cs_file_slice_window(&w, in, at, n, err));
         pe_image_feed(image, l, w.p, at, n);
         sum_add(sum, w.p, n);
         CS_TRY(cs_spool_add(out, w.p, n, err));
@@ -103,7 +103,7 @@ static enum cs_rc finish(struct output *o, const struct pe_layout *l, struct cs_
     return cs_spool_put(o->to, o->from + l->checksum_offset, checksum, sizeof(checksum), err);
 }
 
-enum cs_rc pe_assemble(const struct cs_part *in, struct cs_spool *out,
+enum cs_rc pe_assemble(const struct cs_file_slice *in, struct cs_spool *out,
                        const struct cs_format_signer *signer, struct cs_err *err)
 {
     struct pe_layout l;

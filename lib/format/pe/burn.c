@@ -30,13 +30,13 @@ static bool breaks_when_signed(const uint8_t header[HEADER_BYTES], const struct 
     return !reattached && l->content_end > engine_end + MAX_PADDING;
 }
 
-enum cs_rc pe_check_burn_bundle(const struct cs_part *f, const struct pe_layout *l,
+enum cs_rc pe_check_burn_bundle(const struct cs_file_slice *f, const struct pe_layout *l,
                                 struct cs_err *err)
 {
     uint8_t header[HEADER_BYTES];
     if (l->burn_offset == 0 || (uint64_t)l->burn_offset + sizeof(header) > l->size)
         return CS_OK;
-    CS_TRY(cs_part_read(f, header, sizeof(header), l->burn_offset, err));
+    CS_TRY(cs_file_slice_read(f, header, sizeof(header), l->burn_offset, err));
     if (!breaks_when_signed(header, l) || !CS_GUARD("pe-burn-bundle"))
         return CS_OK;
     cs_err_code(err, CS_INVALID, "pe.burn_bundle",

@@ -43,7 +43,7 @@ static enum cs_rc reject_append(struct cs_err *err, const char *why)
 /* Windows validates a file by its first signature, whereas firmware accepts any signature that it
  * trusts. The table is built once with a placeholder, to find out now whether appending will
  * work. */
-static enum cs_rc check_append(const struct cs_part *f, const struct pe_layout *l,
+static enum cs_rc check_append(const struct cs_file_slice *f, const struct pe_layout *l,
                                const struct cs_inspected *in, struct cs_err *err)
 {
     static const uint8_t placeholder[] = {0x30, 0};
@@ -55,12 +55,12 @@ static enum cs_rc check_append(const struct cs_part *f, const struct pe_layout *
     return pe_build_table(f, l, true, cs_bytes(placeholder, sizeof(placeholder)), &table, err);
 }
 
-enum cs_rc pe_settle_existing(const struct cs_part *f, const struct pe_layout *l,
+enum cs_rc pe_settle_existing(const struct cs_file_slice *f, const struct pe_layout *l,
                               struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
 {
     out->existing = "";
     if (l->left_over) {
-        if (CS_GUARD("pe-trailing-data") && signatures_right(out) > 0)
+        if (CS_GUARD("pe-trailing-data") && signatures_count_valid(out) > 0)
             return reject_trailing_data(l, err);
         out->append = false;
         out->existing = "A broken signature is replaced: the file was changed after it was signed.";
@@ -71,8 +71,8 @@ enum cs_rc pe_settle_existing(const struct cs_part *f, const struct pe_layout *l
     if (out->append && l->table_offset != 0)
         CS_TRY(check_append(f, l, out, err));
     if (out->n_signers > 0)
-        out->existing = signatures_say(a, out,
-                                       l->efi ? "stands beside, where firmware looks"
-                                              : "is nested in the first, where Windows looks");
+        out->existing = signatures_describe(a, out,
+                                            l->efi ? "stands beside, where firmware looks"
+                                                   : "is nested in the first, where Windows looks");
     return out->existing != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }

@@ -30,13 +30,13 @@ static enum cs_rc passes_init(struct passes *h, bool whole_file, struct cs_err *
     return CS_OK;
 }
 
-static enum cs_rc hash_all(const struct cs_part *f, const struct pe_layout *l, struct passes *h,
-                           struct cs_err *err)
+static enum cs_rc hash_all(const struct cs_file_slice *f, const struct pe_layout *l,
+                           struct passes *h, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     for (uint64_t at = 0; at < l->size;) {
         const size_t n = l->size - at < PE_CHUNK ? (size_t)(l->size - at) : PE_CHUNK;
-        CS_TRY(cs_part_window(&w, f, at, n, err));
+        CS_TRY(cs_file_slice_window(&w, f, at, n, err));
         if (h->file != NULL)
             EVP_DigestUpdate(h->file, w.p, n);
         pe_image_feed(&h->image, l, w.p, at, n);
@@ -61,7 +61,7 @@ static const char *machine_name(uint16_t machine)
     return "other";
 }
 
-static enum cs_rc pe_inspect(const struct cs_part *f, const char *const *algorithms, size_t n,
+static enum cs_rc pe_inspect(const struct cs_file_slice *f, const char *const *algorithms, size_t n,
                              struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
 {
     struct pe_layout l;

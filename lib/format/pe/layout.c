@@ -8,10 +8,10 @@
 
 enum { DOS_HEADER = 64, COFF_HEADER = 24, OPTIONAL_MIN = 96, SECTION_HEADER = 40 };
 
-static enum cs_rc read_at(const struct cs_part *f, uint64_t offset, void *p, size_t n,
+static enum cs_rc read_at(const struct cs_file_slice *f, uint64_t offset, void *p, size_t n,
                           const char *what, struct cs_err *err)
 {
-    const enum cs_rc rc = cs_part_read(f, p, n, offset, err);
+    const enum cs_rc rc = cs_file_slice_read(f, p, n, offset, err);
     if (rc == CS_INVALID) {
         cs_err_code(err, CS_INVALID, "pe.truncated", "the file ends inside its %s (offset %llu)",
                     what, (unsigned long long)offset);
@@ -42,7 +42,7 @@ static enum cs_rc not_pe(const uint8_t *start, size_t n, struct cs_err *err)
     return cs_err_detail(err, CS_INVALID, "found=%s", looks);
 }
 
-static enum cs_rc find_pe_header(const struct cs_part *f, uint64_t size, uint32_t *at,
+static enum cs_rc find_pe_header(const struct cs_file_slice *f, uint64_t size, uint32_t *at,
                                  struct cs_err *err)
 {
     uint8_t dos[DOS_HEADER];
@@ -81,7 +81,7 @@ static enum cs_rc find_pe_header(const struct cs_part *f, uint64_t size, uint32_
 }
 
 /* Offsets of the fields that differ between PE32 and PE32+. */
-static enum cs_rc read_optional(const struct cs_part *f, uint32_t at, uint16_t optional_size,
+static enum cs_rc read_optional(const struct cs_file_slice *f, uint32_t at, uint16_t optional_size,
                                 struct pe_layout *l, struct cs_err *err)
 {
     uint8_t opt[240] = {0};
@@ -123,7 +123,7 @@ static enum cs_rc read_optional(const struct cs_part *f, uint32_t at, uint16_t o
     return CS_OK;
 }
 
-static enum cs_rc read_sections(const struct cs_part *f, uint64_t table, uint16_t count,
+static enum cs_rc read_sections(const struct cs_file_slice *f, uint64_t table, uint16_t count,
                                 struct pe_layout *l, struct cs_err *err)
 {
     if (count > PE_MAX_SECTIONS) {
@@ -199,7 +199,7 @@ static enum cs_rc check_table(struct pe_layout *l, uint64_t headers_end, struct 
     return CS_OK;
 }
 
-enum cs_rc pe_read_layout(const struct cs_part *f, struct pe_layout *out, struct cs_err *err)
+enum cs_rc pe_read_layout(const struct cs_file_slice *f, struct pe_layout *out, struct cs_err *err)
 {
     uint8_t coff[COFF_HEADER];
     uint32_t at = 0;

@@ -37,24 +37,24 @@ struct pe_layout {
 
 /* Reads and checks the headers. Codes: pe.not_pe, pe.truncated, pe.section_out_of_range,
  * pe.certificate_table, pe.too_large. */
-enum cs_rc pe_read_layout(const struct cs_part *f, struct pe_layout *out,
+enum cs_rc pe_read_layout(const struct cs_file_slice *f, struct pe_layout *out,
                           struct cs_err *err) CS_MUST_CHECK;
 
 /* Version strings of the first VS_VERSIONINFO resource; a file without one has none. Never fails: a
  * broken resource yields what could be read. */
-void pe_read_version(const struct cs_part *f, const struct pe_layout *l, struct cs_arena *a,
+void pe_read_version(const struct cs_file_slice *f, const struct pe_layout *l, struct cs_arena *a,
                      struct cs_inspected *out);
 
 /* Adds to 'names' (*n of CS_MAX_DIGESTS) the digests that existing signatures were made with, so
  * that they can be judged. */
-enum cs_rc pe_signer_algorithms(const struct cs_part *f, const struct pe_layout *l,
+enum cs_rc pe_signer_algorithms(const struct cs_file_slice *f, const struct pe_layout *l,
                                 const char *names[CS_MAX_DIGESTS], size_t *n,
                                 struct cs_err *err) CS_MUST_CHECK;
 
 struct signature_judge;
 /* Has the PKCS #7 entries of the certificate table judged, and those nested in them; fills
  * out->signers. The judge's digests are of what stands before the table. */
-enum cs_rc pe_read_signers(const struct cs_part *f, const struct pe_layout *l,
+enum cs_rc pe_read_signers(const struct cs_file_slice *f, const struct pe_layout *l,
                            struct signature_judge *judge, struct cs_inspected *out,
                            struct cs_err *err) CS_MUST_CHECK;
 
@@ -62,20 +62,20 @@ enum cs_rc pe_read_signers(const struct cs_part *f, const struct pe_layout *l,
  * ContentInfo 'signature' beside it, else that alone. In an EFI file each signature is an entry,
  * for firmware reads nothing else; elsewhere the new one is nested in the first, as Windows has it.
  * "pe.cannot_append" when what is there takes no other. */
-enum cs_rc pe_build_table(const struct cs_part *f, const struct pe_layout *l, bool append,
+enum cs_rc pe_build_table(const struct cs_file_slice *f, const struct pe_layout *l, bool append,
                           struct cs_bytes signature, struct cs_buf *out,
                           struct cs_err *err) CS_MUST_CHECK;
 
 /* Says in out->existing what becomes of the signatures that the file has, and refuses what could
  * not be signed as out->append asks: "pe.trailing_data", "pe.cannot_append", "pe.too_large". Where
  * all are broken there is nothing to append to, and out->append is taken back. */
-enum cs_rc pe_settle_existing(const struct cs_part *f, const struct pe_layout *l,
+enum cs_rc pe_settle_existing(const struct cs_file_slice *f, const struct pe_layout *l,
                               struct cs_arena *a, struct cs_inspected *out,
                               struct cs_err *err) CS_MUST_CHECK;
 
 /* Returns CS_INVALID ("pe.burn_bundle") for a WiX Burn bundle that a signature would break: one
  * with an attached container whose engine was not signed and reattached first. */
-enum cs_rc pe_check_burn_bundle(const struct cs_part *f, const struct pe_layout *l,
+enum cs_rc pe_check_burn_bundle(const struct cs_file_slice *f, const struct pe_layout *l,
                                 struct cs_err *err) CS_MUST_CHECK;
 
 /* The digests of the content that Authenticode covers: all but the checksum, the certificate
@@ -96,7 +96,7 @@ void pe_image_end(struct pe_image *im, const struct pe_layout *l, struct cs_form
 void pe_image_done(struct pe_image *im);
 
 /* cs_format.assemble for PE. */
-enum cs_rc pe_assemble(const struct cs_part *in, struct cs_spool *out,
+enum cs_rc pe_assemble(const struct cs_file_slice *in, struct cs_spool *out,
                        const struct cs_format_signer *signer, struct cs_err *err) CS_MUST_CHECK;
 
 static inline uint16_t pe_u16(const uint8_t *p)

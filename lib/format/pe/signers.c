@@ -7,15 +7,15 @@
 
 enum { ENTRY_HEAD = 8, PKCS_TYPE = 2 };
 
-static enum cs_rc load_table(const struct cs_part *f, const struct pe_layout *l, struct cs_buf *out,
-                             struct cs_err *err)
+static enum cs_rc load_table(const struct cs_file_slice *f, const struct pe_layout *l,
+                             struct cs_buf *out, struct cs_err *err)
 {
     if (l->table_size > PE_MAX_CERTIFICATES)
         return cs_err_code(err, CS_INVALID, "pe.certificate_table",
                            "a certificate table of %u bytes (at most %d)", l->table_size,
                            PE_MAX_CERTIFICATES);
     CS_TRY(cs_buf_reserve(out, l->table_size, err));
-    CS_TRY(cs_part_read(f, out->ptr, l->table_size, l->table_offset, err));
+    CS_TRY(cs_file_slice_read(f, out->ptr, l->table_size, l->table_offset, err));
     out->len = l->table_size;
     return CS_OK;
 }
@@ -44,7 +44,7 @@ static bool only_padding(struct cs_bytes table, size_t at)
     return at >= table.len;
 }
 
-static enum cs_rc visit_all(const struct cs_part *f, const struct pe_layout *l,
+static enum cs_rc visit_all(const struct cs_file_slice *f, const struct pe_layout *l,
                             void (*visit)(void *ctx, struct cs_bytes der), void *ctx,
                             struct cs_err *err)
 {
@@ -72,7 +72,7 @@ static void add_algorithms(void *ctx, struct cs_bytes der)
     signatures_algorithms(der, w->names, w->n);
 }
 
-enum cs_rc pe_signer_algorithms(const struct cs_part *f, const struct pe_layout *l,
+enum cs_rc pe_signer_algorithms(const struct cs_file_slice *f, const struct pe_layout *l,
                                 const char *names[CS_MAX_DIGESTS], size_t *n, struct cs_err *err)
 {
     return visit_all(f, l, add_algorithms, &(struct algorithms){.names = names, .n = n}, err);
@@ -89,7 +89,7 @@ static void judge_one(void *ctx, struct cs_bytes der)
     signatures_judge(j->judge, der, j->out);
 }
 
-enum cs_rc pe_read_signers(const struct cs_part *f, const struct pe_layout *l,
+enum cs_rc pe_read_signers(const struct cs_file_slice *f, const struct pe_layout *l,
                            struct signature_judge *judge, struct cs_inspected *out,
                            struct cs_err *err)
 {

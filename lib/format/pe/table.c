@@ -124,7 +124,7 @@ static enum cs_rc append_to_table(const struct pe_layout *l, struct cs_bytes tab
     return done ? CS_OK : put_signature(signature, out, err);
 }
 
-enum cs_rc pe_build_table(const struct cs_part *f, const struct pe_layout *l, bool append,
+enum cs_rc pe_build_table(const struct cs_file_slice *f, const struct pe_layout *l, bool append,
                           struct cs_bytes signature, struct cs_buf *out, struct cs_err *err)
 {
     CS_AUTO_BUF old = CS_BUF_INIT(PE_MAX_CERTIFICATES);
@@ -133,7 +133,7 @@ enum cs_rc pe_build_table(const struct cs_part *f, const struct pe_layout *l, bo
     if (l->table_offset % 8 != 0)
         return reject_append(err, l, 0, "they stand at an offset that is no multiple of 8");
     CS_TRY(cs_buf_reserve(&old, l->table_size, err));
-    CS_TRY(cs_part_read(f, old.ptr, l->table_size, l->table_offset, err));
+    CS_TRY(cs_file_slice_read(f, old.ptr, l->table_size, l->table_offset, err));
     old.len = l->table_size;
     return append_to_table(l, cs_buf_view(&old), signature, out, err);
 }

@@ -11,7 +11,7 @@
 enum { RT_VERSION = 16, MAX_RESOURCE = 65536, MAX_ENTRIES = 4096, MAX_VALUE = 256 };
 
 struct reader {
-    const struct cs_part *f;
+    const struct cs_file_slice *f;
     const struct pe_layout *l;
     uint64_t base; /* file offset of the resource directory */
 };
@@ -31,12 +31,12 @@ static uint64_t file_offset(const struct pe_layout *l, uint32_t address)
 static uint32_t find_entry(const struct reader *r, uint32_t offset, uint32_t id, bool any)
 {
     uint8_t head[16];
-    if (cs_part_read(r->f, head, sizeof(head), r->base + offset, NULL) != CS_OK)
+    if (cs_file_slice_read(r->f, head, sizeof(head), r->base + offset, NULL) != CS_OK)
         return 0;
     const uint32_t count = (uint32_t)pe_u16(head + 12) + pe_u16(head + 14);
     for (uint32_t i = 0; i < count && i < MAX_ENTRIES; i++) {
         uint8_t e[8];
-        if (cs_part_read(r->f, e, sizeof(e), r->base + offset + 16 + (uint64_t)i * 8, NULL) !=
+        if (cs_file_slice_read(r->f, e, sizeof(e), r->base + offset + 16 + (uint64_t)i * 8, NULL) !=
             CS_OK)
             return 0;
         if (any || pe_u32(e) == id)
@@ -56,13 +56,13 @@ static size_t load_version(const struct reader *r, uint8_t *out)
         return 0;
     const uint32_t language = find_entry(r, name & 0x7fffffffU, 0, true);
     if (language == 0 || (language & 0x80000000U) != 0 ||
-        cs_part_read(r->f, leaf, sizeof(leaf), r->base + language, NULL) != CS_OK)
+        cs_file_slice_read(r->f, leaf, sizeof(leaf), r->base + language, NULL) != CS_OK)
         return 0;
     const uint64_t at = file_offset(r->l, pe_u32(leaf));
     size_t n = pe_u32(leaf + 4);
     if (at == 0 || n > MAX_RESOURCE)
         return 0;
-    return cs_part_read(r->f, out, n, at, NULL) == CS_OK ? n : 0;
+    return cs_file_slice_read(r->f, out, n, at, NULL) == CS_OK ? n : 0;
 }
 
 /* UTF-16LE up to 'units' or a NUL -> UTF-8 in the arena, control characters dropped. */
@@ -176,7 +176,7 @@ static void walk(const uint8_t *b, size_t n, struct cs_arena *a, struct cs_inspe
     }
 }
 
-void pe_read_version(const struct cs_part *f, const struct pe_layout *l, struct cs_arena *a,
+void pe_read_version(const struct cs_file_slice *f, const struct pe_layout *l, struct cs_arena *a,
                      struct cs_inspected *out)
 {
     const struct reader r = {.f = f, .l = l, .base = file_offset(l, l->resource_address)};

@@ -21,7 +21,7 @@ static enum cs_rc damaged(struct cs_err *err, const char *what)
 static bool skip_line(const struct script_text *t, size_t *at, const char *expected)
 {
     const size_t end = *at + strlen(expected);
-    if (!script_says(t, *at, expected) || !script_says(t, end, "\r\n"))
+    if (!script_matches_at(t, *at, expected) || !script_matches_at(t, end, "\r\n"))
         return false;
     *at = end + 2;
     return true;
@@ -31,7 +31,7 @@ static bool skip_line(const struct script_text *t, size_t *at, const char *expec
 static enum cs_rc read_line(const struct cs_script_kind *k, const struct script_text *t, size_t *at,
                             struct cs_buf *out, struct cs_err *err)
 {
-    if (!script_says(t, *at, k->before))
+    if (!script_matches_at(t, *at, k->before))
         return damaged(err, "there are other lines in it");
     size_t i = *at + strlen(k->before);
     for (; i < t->n && script_unit(t, i) > ' ' && script_unit(t, i) < 0x80; i++) {
@@ -47,7 +47,7 @@ static enum cs_rc read_block(const struct cs_script_kind *k, const struct script
                              struct script_place *out, struct cs_buf *der, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(MOST_TEXT);
-    if (at < 2 || !script_says(t, at - 2, "\r\n") || !skip_line(t, &at, k->begin))
+    if (at < 2 || !script_matches_at(t, at - 2, "\r\n") || !skip_line(t, &at, k->begin))
         return damaged(err, "it does not begin on a line of its own, behind the script");
     out->from = at - strlen(k->begin) - 4;
     while (!skip_line(t, &at, k->end))

@@ -19,8 +19,8 @@ struct script_text {
  * which the caller releases after using the text. Returns CS_INVALID with script.empty,
  * script.too_large, script.encoding, script.encoded or script.line_ends, and the line number where
  * one applies. */
-enum cs_rc script_text_open(const struct cs_part *f, struct cs_window *w, struct script_text *out,
-                            struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc script_text_open(const struct cs_file_slice *f, struct cs_window *w,
+                            struct script_text *out, struct cs_err *err) CS_MUST_CHECK;
 
 /* Sets 'err' to "script.too_large" and returns CS_INVALID. */
 enum cs_rc script_too_large(struct cs_err *err) CS_MUST_CHECK;
@@ -31,7 +31,7 @@ static inline unsigned script_unit(const struct script_text *t, size_t at)
     return t->width == 1 ? t->p[at] : (unsigned)(t->p[2 * at] | t->p[2 * at + 1] << 8);
 }
 /* Returns true if the text at position 'at' starts with the given ASCII string. */
-bool script_says(const struct script_text *t, size_t at, const char *ascii);
+bool script_matches_at(const struct script_text *t, size_t at, const char *ascii);
 /* Returns the first position of the ASCII string at or after 'at', or t->n if there is none. */
 size_t script_find(const struct script_text *t, size_t at, const char *ascii);
 /* Returns the last position of the ASCII string, or t->n if there is none. */

@@ -14,7 +14,7 @@ struct script {
     struct script_place signature;
 };
 
-static enum cs_rc open_as(enum cs_script kind, const struct cs_part *f, struct cs_arena *a,
+static enum cs_rc open_as(enum cs_script kind, const struct cs_file_slice *f, struct cs_arena *a,
                           struct signed_file *out, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
@@ -49,7 +49,7 @@ static void hash_unit(const struct signed_hashes *h, struct units *u, uint32_t u
     u->at[u->n++] = (uint8_t)(unit >> 8);
     u->all++;
     if (u->n == sizeof(u->at)) {
-        signed_put(h, SIGNED_IMAGE, u->at, u->n);
+        signed_hash_bytes(h, SIGNED_IMAGE, u->at, u->n);
         u->n = 0;
     }
 }
@@ -69,7 +69,7 @@ static void hash_text(const struct signed_hashes *h, struct units *u, const stru
     }
 }
 
-static enum cs_rc hash_script(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc hash_script(const struct cs_file_slice *f, const struct signed_file *is,
                               const struct signed_hashes *h, struct cs_err *err)
 {
     const struct script *s = is->own;
@@ -86,13 +86,13 @@ static enum cs_rc hash_script(const struct cs_part *f, const struct signed_file 
         hash_unit(h, &u, place);
         hash_unit(h, &u, place >> 16);
     }
-    signed_put(h, SIGNED_IMAGE, u.at, u.n);
-    return signed_feed(h, SIGNED_FILE, f, 0, f->size, err);
+    signed_hash_bytes(h, SIGNED_IMAGE, u.at, u.n);
+    return signed_hash_range(h, SIGNED_FILE, f, 0, f->size, err);
 }
 
 /* ---- assembly ---- */
 
-static enum cs_rc write_signed(const struct cs_part *f, const struct signed_file *is,
+static enum cs_rc write_signed(const struct cs_file_slice *f, const struct signed_file *is,
                                struct cs_bytes signature, struct cs_spool *out, struct cs_err *err)
 {
     const struct script *s = is->own;
@@ -111,25 +111,26 @@ static enum cs_rc write_signed(const struct cs_part *f, const struct signed_file
 /* The callbacks get no argument that identifies the format, so each script type needs its own
  * set. */
 #define SCRIPT(id, script_kind, script_name)                                                       \
-    static enum cs_rc id##_open(const struct cs_part *f, struct cs_arena *a,                       \
+    static enum cs_rc id##_open(const struct cs_file_slice *f, struct cs_arena *a,                 \
                                 struct signed_file *out, struct cs_err *err)                       \
     {                                                                                              \
         return open_as(script_kind, f, a, out, err);                                               \
     }                                                                                              \
     static const struct signed_format id = {                                                       \
         .code = "script", .open = id##_open, .hash = hash_script, .write = write_signed};          \
-    static enum cs_rc id##_inspect(const struct cs_part *f, const char *const *algorithms,         \
+    static enum cs_rc id##_inspect(const struct cs_file_slice *f, const char *const *algorithms,   \
                                    size_t n, struct cs_arena *a, struct cs_inspected *out,         \
                                    struct cs_err *err)                                             \
     {                                                                                              \
-        return signed_inspect(                                                                     \
-            &(struct signed_question){.is = &id, .file = f, .algorithms = algorithms, .n = n}, a,  \
-            out, err);                                                                             \
+        return single_signature_inspect(                                                           \
+            &(struct single_signature_input){                                                      \
+                .is = &id, .file = f, .algorithms = algorithms, .n = n},                           \
+            a, out, err);                                                                          \
     }                                                                                              \
-    static enum cs_rc id##_assemble(const struct cs_part *in, struct cs_spool *out,                \
+    static enum cs_rc id##_assemble(const struct cs_file_slice *in, struct cs_spool *out,          \
                                     const struct cs_format_signer *signer, struct cs_err *err)     \
     {                                                                                              \
-        return signed_assemble(&id, in, out, signer, err);                                         \
+        return single_signature_assemble(&id, in, out, signer, err);                               \
     }                                                                                              \
     const struct cs_format cs_format_##id = {                                                      \
         .name = script_name, .inspect = id##_inspect, .assemble = id##_assemble}

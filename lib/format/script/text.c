@@ -23,7 +23,7 @@ enum cs_rc script_too_large(struct cs_err *err)
     return cs_err_code(err, CS_INVALID, "script.too_large", "no script above 64 MiB can be signed");
 }
 
-bool script_says(const struct script_text *t, size_t at, const char *ascii)
+bool script_matches_at(const struct script_text *t, size_t at, const char *ascii)
 {
     const size_t n = strlen(ascii);
     size_t i = 0;
@@ -35,7 +35,7 @@ bool script_says(const struct script_text *t, size_t at, const char *ascii)
 size_t script_find(const struct script_text *t, size_t at, const char *ascii)
 {
     while (at < t->n &&
-           (script_unit(t, at) != (unsigned char)ascii[0] || !script_says(t, at, ascii)))
+           (script_unit(t, at) != (unsigned char)ascii[0] || !script_matches_at(t, at, ascii)))
         at++;
     return at;
 }
@@ -43,7 +43,7 @@ size_t script_find(const struct script_text *t, size_t at, const char *ascii)
 size_t script_find_last(const struct script_text *t, const char *ascii)
 {
     for (size_t at = t->n; at > 0; at--) {
-        if (script_says(t, at - 1, ascii))
+        if (script_matches_at(t, at - 1, ascii))
             return at - 1;
     }
     return t->n;
@@ -157,17 +157,17 @@ static enum cs_rc validate_text(const struct script_text *t, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc script_text_open(const struct cs_part *f, struct cs_window *w, struct script_text *out,
-                            struct cs_err *err)
+enum cs_rc script_text_open(const struct cs_file_slice *f, struct cs_window *w,
+                            struct script_text *out, struct cs_err *err)
 {
     if (f->size > SCRIPT_SIGNED_MAX)
         return script_too_large(err);
     if (f->size < MIN_SIZE)
         return cs_err_code(err, CS_INVALID, "script.empty",
                            "there is nothing in it, or next to nothing");
-    CS_TRY(cs_part_window(w, f, 0, (size_t)f->size, err));
+    CS_TRY(cs_file_slice_window(w, f, 0, (size_t)f->size, err));
     CS_TRY(read_bom(w->p, w->n, out, err));
-    if (script_says(out, 0, "#@~^"))
+    if (script_matches_at(out, 0, "#@~^"))
         return cs_err_code(err, CS_INVALID, "script.encoded",
                            "it is an encoded script (vbe, jse): sign the text that it was made "
                            "from");

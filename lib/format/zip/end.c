@@ -94,22 +94,22 @@ static enum cs_rc reject_zip64_end(uint64_t at, struct cs_err *err)
 }
 
 /* Reads the ZIP64 end record and locator, if any, which directly precede the classic record 'p'. */
-static enum cs_rc read_zip64_end(const struct cs_part *in, const uint8_t *p, struct zip_end *end,
-                                 uint64_t *size, struct cs_err *err)
+static enum cs_rc read_zip64_end(const struct cs_file_slice *in, const uint8_t *p,
+                                 struct zip_end *end, uint64_t *size, struct cs_err *err)
 {
     enum { BOTH = ZIP64_END_SIZE + ZIP64_LOCATOR_SIZE };
     uint8_t b[BOTH];
     const uint8_t *locator = b + ZIP64_END_SIZE;
     if (end->at < ZIP64_LOCATOR_SIZE)
         return CS_OK;
-    CS_TRY(cs_part_read(in, b + ZIP64_END_SIZE, ZIP64_LOCATOR_SIZE, end->at - ZIP64_LOCATOR_SIZE,
-                        err));
+    CS_TRY(cs_file_slice_read(in, b + ZIP64_END_SIZE, ZIP64_LOCATOR_SIZE,
+                              end->at - ZIP64_LOCATOR_SIZE, err));
     if (zip_32(locator) != ZIP64_LOCATOR)
         return CS_OK;
     if (end->at < BOTH)
         return reject_zip64_end(end->at - ZIP64_LOCATOR_SIZE, err);
     const uint64_t at = end->at - BOTH;
-    CS_TRY(cs_part_read(in, b, ZIP64_END_SIZE, at, err));
+    CS_TRY(cs_file_slice_read(in, b, ZIP64_END_SIZE, at, err));
     if (zip_32(b) != ZIP64_END || zip_number(b + 4, 8) != ZIP64_END_SIZE - 12)
         return reject_zip64_end(at, err);
     CS_TRY(require_one_disk(zip_32(locator + 4) == 0 && zip_32(locator + 16) <= 1 &&
@@ -139,8 +139,8 @@ static enum cs_rc reject_hidden(uint64_t n, uint64_t at, const char *where, stru
 
 /* The central directory must end where the end records begin. Otherwise, data was inserted before
  * the archive or between the two. */
-static enum cs_rc check_gap(const struct cs_part *in, const struct zip_end *end, uint64_t size,
-                            struct cs_err *err)
+static enum cs_rc check_gap(const struct cs_file_slice *in, const struct zip_end *end,
+                            uint64_t size, struct cs_err *err)
 {
     uint8_t mark[4] = {0};
     if (size > end->records || end->directory > end->records - size ||
@@ -153,14 +153,14 @@ static enum cs_rc check_gap(const struct cs_part *in, const struct zip_end *end,
     if (!CS_GUARD("zip-directory-end") || more == 0)
         return CS_OK;
     if (size >= sizeof(mark))
-        CS_TRY(cs_part_read(in, mark, sizeof(mark), end->directory, err));
+        CS_TRY(cs_file_slice_read(in, mark, sizeof(mark), end->directory, err));
     if (zip_32(mark) == ZIP_CENTRAL)
         return reject_hidden(more, end->directory + size, "behind the central directory", err);
     return reject_hidden(more, 0, "in front of the archive (is it a program that unpacks itself?)",
                          err);
 }
 
-enum cs_rc zip_end_find(const struct cs_part *in, struct zip_end *out, struct cs_err *err)
+enum cs_rc zip_end_find(const struct cs_file_slice *in, struct zip_end *out, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     const size_t n = in->size < LONGEST_END ? (size_t)in->size : LONGEST_END;
@@ -168,7 +168,7 @@ enum cs_rc zip_end_find(const struct cs_part *in, struct zip_end *out, struct cs
     if (n < ZIP_END_SIZE)
         return cs_err_code(err, CS_INVALID, "zip.not_zip",
                            "this is no ZIP archive: it has %zu bytes", n);
-    CS_TRY(cs_part_window(&w, in, in->size - n, n, err));
+    CS_TRY(cs_file_slice_window(&w, in, in->size - n, n, err));
     CS_TRY(find_record(w.p, n, in->size - n, &i, err));
     const uint8_t *p = w.p + i;
     struct zip_end end = {.entries = zip_16(p + 10), .directory = zip_32(p + 16)};

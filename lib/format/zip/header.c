@@ -8,15 +8,15 @@
 
 enum { LONGEST = ZIP_CENTRAL_SIZE + 3 * 65535, EXTRA_ZIP64 = 0x0001, EXTRA_UTF8 = 0x7075 };
 
-void zip_look_done(struct zip_look *l)
+void zip_reader_done(struct zip_reader *l)
 {
     cs_free(l->p);
-    *l = (struct zip_look){0};
+    *l = (struct zip_reader){0};
 }
 
 /* Points *out to the n bytes (at most LONGEST) at offset 'at', which must lie within the file. The
  * pointer is valid until the next call. */
-static enum cs_rc read_buffered(struct zip_look *l, uint64_t at, size_t n, const uint8_t **out,
+static enum cs_rc read_buffered(struct zip_reader *l, uint64_t at, size_t n, const uint8_t **out,
                                 struct cs_err *err)
 {
     if (l->p == NULL && (l->p = cs_calloc(1, LONGEST)) == NULL)
@@ -25,7 +25,7 @@ static enum cs_rc read_buffered(struct zip_look *l, uint64_t at, size_t n, const
         const uint64_t left = at > l->in->size ? 0 : l->in->size - at;
         const size_t ahead = l->ahead < left ? l->ahead : (size_t)left;
         l->n = 0;
-        CS_TRY(cs_part_read(l->in, l->p, n > ahead ? n : ahead, at, err));
+        CS_TRY(cs_file_slice_read(l->in, l->p, n > ahead ? n : ahead, at, err));
         l->at = at;
         l->n = n > ahead ? n : ahead;
     }
@@ -84,13 +84,13 @@ static size_t read_zip64_values(struct zip_header *h, uint64_t *const values[], 
     size_t referred = 0;
     size_t taken = 0;
     for (size_t i = 0; i < n; i++)
-        referred += *values[i] == ZIP_ELSEWHERE;
+        referred += *values[i] == ZIP64_MARKER;
     h->repeats = whole >= 2 && whole != referred;
     for (size_t i = 0; i < n && taken < whole; i++) {
-        if (!h->repeats && *values[i] != ZIP_ELSEWHERE)
+        if (!h->repeats && *values[i] != ZIP64_MARKER)
             continue;
         const uint64_t v = zip_number(h->zip64.ptr + 8 * taken++, 8);
-        if (*values[i] != ZIP_ELSEWHERE && *values[i] != v)
+        if (*values[i] != ZIP64_MARKER && *values[i] != v)
             return SIZE_MAX;
         *values[i] = v;
     }
@@ -127,7 +127,7 @@ static enum cs_rc no_header(bool central, uint64_t at, struct cs_err *err)
     return cs_err_detail(err, CS_INVALID, "offset=0x%llx", (unsigned long long)at);
 }
 
-enum cs_rc zip_header_read(struct zip_look *l, bool central, uint64_t at, uint64_t end,
+enum cs_rc zip_header_read(struct zip_reader *l, bool central, uint64_t at, uint64_t end,
                            struct zip_header *out, struct cs_err *err)
 {
     const size_t fixed = central ? ZIP_CENTRAL_SIZE : ZIP_LOCAL_SIZE;
@@ -168,9 +168,8 @@ struct new_header {
 static void set_field(struct new_header *m, size_t field, uint64_t v, bool wide)
 {
     const uint32_t old = zip_32(m->fixed + field);
-    const bool refers =
-        wide || (old == ZIP_ELSEWHERE && m->had) || (v >= ZIP_ELSEWHERE && v != old);
-    zip_put(m->fixed + field, 4, refers ? ZIP_ELSEWHERE : v);
+    const bool refers = wide || (old == ZIP64_MARKER && m->had) || (v >= ZIP64_MARKER && v != old);
+    zip_put(m->fixed + field, 4, refers ? ZIP64_MARKER : v);
     if (refers || m->n < m->repeated) {
         zip_put(m->wide + 4 + m->n, 8, v);
         m->n += 8;

@@ -15,22 +15,22 @@ enum { TYPE_MASK = 0xf000, TYPE_LINK = 0xa000 }; /* file type in a Unix mode */
 
 /* The state while one archive is listed. */
 struct listing {
-    const struct cs_part *in;
+    const struct cs_file_slice *in;
     struct cs_arena *arena;
     struct cs_unpack left;
     struct zip_archive archive;
     struct cs_entry *entries;
     struct zip_names names;
-    struct zip_look central;
-    struct zip_look local;
+    struct zip_reader central;
+    struct zip_reader local;
     struct zip_path path;
 };
 
 static void listing_done(struct listing *l)
 {
     zip_names_done(&l->names);
-    zip_look_done(&l->central);
-    zip_look_done(&l->local);
+    zip_reader_done(&l->central);
+    zip_reader_done(&l->local);
 }
 
 static enum cs_rc nomem(struct cs_err *err)
@@ -202,7 +202,7 @@ static enum cs_rc sort_entries(struct listing *l, struct cs_err *err)
 /* If a data descriptor follows the data, the local header may omit the values that it holds. */
 static bool value_matches(uint64_t local, uint64_t central, bool described)
 {
-    return local == central || (described && (local == 0 || local == ZIP_ELSEWHERE));
+    return local == central || (described && (local == 0 || local == ZIP64_MARKER));
 }
 
 /* Streaming readers trust the local header and other readers the central one, so they must
@@ -243,8 +243,8 @@ static enum cs_rc check_headers_agree(struct listing *l, const struct cs_entry *
 /* Finds the length of the data descriptor at 'at', which has 'room' bytes available. It may or may
  * not have a magic number, and has 4-byte or 8-byte sizes. *out is 0 if no form matches the
  * entry. */
-static enum cs_rc descriptor_length(const struct cs_part *in, const struct cs_entry *e, uint64_t at,
-                                    uint64_t room, size_t *out, struct cs_err *err)
+static enum cs_rc descriptor_length(const struct cs_file_slice *in, const struct cs_entry *e,
+                                    uint64_t at, uint64_t room, size_t *out, struct cs_err *err)
 {
     static const struct {
         uint8_t length;
@@ -254,7 +254,7 @@ static enum cs_rc descriptor_length(const struct cs_part *in, const struct cs_en
     const struct zip_place *place = e->own;
     uint8_t b[24] = {0};
     *out = 0;
-    CS_TRY(cs_part_read(in, b, room < sizeof(b) ? (size_t)room : sizeof(b), at, err));
+    CS_TRY(cs_file_slice_read(in, b, room < sizeof(b) ? (size_t)room : sizeof(b), at, err));
     for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
         const uint8_t *p = b + forms[i].mark;
         const unsigned size = forms[i].size;
@@ -287,7 +287,7 @@ static enum cs_rc check_entry(struct listing *l, struct cs_entry *e, uint64_t ne
     const uint64_t data = place->local + h.all.len;
     if (CS_GUARD("zip-overlap") && (data > next || e->data.size > next - data))
         return reject_overlap(e, place->local, err);
-    e->data = cs_part_within(l->in, data, e->data.size);
+    e->data = cs_file_slice_within(l->in, data, e->data.size);
     place->end = data + e->data.size;
     if ((h.flags & ZIP_DESCRIBED) != 0 && place->end <= next) {
         CS_TRY(descriptor_length(l->in, e, place->end, next - place->end, &descriptor, err));
@@ -394,7 +394,7 @@ static enum cs_rc check_links(const struct listing *l, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc zip_list(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
+enum cs_rc zip_list(const struct cs_file_slice *in, struct cs_unpack *left, struct cs_spool *room,
                     struct cs_arena *a, struct cs_entries *out, struct cs_err *err)
 {
     (void)room;
@@ -415,7 +415,7 @@ enum cs_rc zip_list(const struct cs_part *in, struct cs_unpack *left, struct cs_
     CS_TRY(read_directory(&l, err));
     CS_TRY(sort_entries(&l, err));
     CS_TRY(check_layout(&l, err));
-    CS_TRY(zip_names_differ(&l.names, err));
+    CS_TRY(zip_names_check_unique(&l.names, err));
     CS_TRY(check_links(&l, err));
     *own = l.archive;
     *left = l.left;

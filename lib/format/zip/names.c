@@ -32,8 +32,8 @@ static void fold(const char *path, char *out)
     const char *end = path + strlen(path);
     char *kept = out; /* end of the last character that is not a dot or space */
     while (path < end) {
-        const uint32_t c = cs_fold_next(&path, end);
-        if (c >= CS_FOLD_BYTE)
+        const uint32_t c = cs_casefold_next(&path, end);
+        if (c >= CS_CASEFOLD_BYTE)
             break;
         if (c == '/')
             out = kept;
@@ -96,7 +96,7 @@ static enum cs_rc reject_collision(const struct zip_names *names, size_t i, cons
         zip_show(cs_bytes_str(a->path)).text, zip_show(cs_bytes_str(b->path)).text, why);
 }
 
-enum cs_rc zip_names_differ(struct zip_names *names, struct cs_err *err)
+enum cs_rc zip_names_check_unique(struct zip_names *names, struct cs_err *err)
 {
     if (names->n > 0)
         qsort(names->at, names->n, sizeof(*names->at), by_name);

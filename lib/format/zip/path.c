@@ -110,8 +110,8 @@ static bool join_components(const char *text, char *out, bool *folder)
     return true;
 }
 
-enum cs_rc zip_path_of(const char *code, const char *text, char *path, bool *folder,
-                       struct cs_err *err)
+enum cs_rc zip_path_normalize(const char *code, const char *text, char *path, bool *folder,
+                              struct cs_err *err)
 {
     const struct cs_bytes name = cs_bytes_str(text);
     if (name.len == 0)
@@ -163,13 +163,13 @@ enum cs_rc zip_path_read(const struct zip_header *h, unsigned host, struct zip_p
         from_437(h->name, text);
     if (memchr(h->name.ptr, 0, h->name.len) != NULL)
         return reject("zip.path", h->name, "has control characters in its name: rename it", err);
-    CS_TRY(zip_path_of("zip.path", text, out->other, &out->folder, err));
+    CS_TRY(zip_path_normalize("zip.path", text, out->other, &out->folder, err));
     if (added.len == 0) {
         memcpy(out->path, out->other, strlen(out->other) + 1);
         return CS_OK;
     }
     copy_name(added, text);
-    CS_TRY(zip_path_of("zip.path", text, out->path, &folder, err));
+    CS_TRY(zip_path_normalize("zip.path", text, out->path, &folder, err));
     if (folder != out->folder)
         return reject("zip.name", h->name, "has two names, of a file and of a folder: rename it",
                       err);
@@ -183,7 +183,7 @@ enum cs_rc zip_path_check(const char *path, struct cs_err *err)
     const struct cs_bytes name = cs_bytes_str(path);
     if (name.len > ZIP_NAME_MAX || !is_utf8(name))
         return reject("zip.name", name, "cannot be added: its name is too long, or not UTF-8", err);
-    CS_TRY(zip_path_of("zip.path", path, same, &folder, err));
+    CS_TRY(zip_path_normalize("zip.path", path, same, &folder, err));
     return !folder && strcmp(path, same) == 0
                ? CS_OK
                : reject("zip.path", name, "cannot be added: its path is not that of a file", err);

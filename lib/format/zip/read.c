@@ -23,7 +23,7 @@ void zip_free(void *ctx, void *p)
 }
 
 struct reading {
-    const struct cs_part *in;
+    const struct cs_file_slice *in;
     const struct cs_entry *e;
     enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n, struct cs_err *err);
     void *ctx;
@@ -62,10 +62,10 @@ static enum cs_rc check_end(const struct reading *r, struct cs_err *err)
 static enum cs_rc read_stored(struct reading *r, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
-    const struct cs_part *f = &r->e->data;
+    const struct cs_file_slice *f = &r->e->data;
     for (uint64_t at = 0; at < f->size; at += w.n) {
         const size_t n = f->size - at < CHUNK ? (size_t)(f->size - at) : CHUNK;
-        CS_TRY(cs_part_window(&w, f, at, n, err));
+        CS_TRY(cs_file_slice_window(&w, f, at, n, err));
         CS_TRY(emit_bytes(r, w.p, n, err));
     }
     return CS_OK;
@@ -98,14 +98,14 @@ static enum cs_rc read_deflated(struct reading *r, struct cs_err *err)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     CS_CLEANUP(inflate_done) z_stream z = {.zalloc = zip_alloc, .zfree = zip_free};
-    const struct cs_part *f = &r->e->data;
+    const struct cs_file_slice *f = &r->e->data;
     bool end = false;
     uint64_t at = 0;
     if (inflateInit2(&z, -MAX_WBITS) != Z_OK)
         return cs_err_set(err, CS_NOMEM, "no memory to unpack");
     for (; at < f->size && !end; at += w.n) {
         const size_t n = f->size - at < CHUNK ? (size_t)(f->size - at) : CHUNK;
-        CS_TRY(cs_part_window(&w, f, at, n, err));
+        CS_TRY(cs_file_slice_window(&w, f, at, n, err));
         z.next_in = w.p;
         z.avail_in = (unsigned)n;
         CS_TRY(unpack_some(&z, r, &end, err));
@@ -117,7 +117,7 @@ static enum cs_rc read_deflated(struct reading *r, struct cs_err *err)
     return CS_OK;
 }
 
-enum cs_rc zip_read(const struct cs_part *in, const struct cs_entry *e,
+enum cs_rc zip_read(const struct cs_file_slice *in, const struct cs_entry *e,
                     enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n, struct cs_err *err),
                     void *ctx, struct cs_err *err)
 {

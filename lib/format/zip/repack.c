@@ -34,15 +34,15 @@ struct new_entry {
 };
 
 struct repack {
-    const struct cs_part *in;
+    const struct cs_file_slice *in;
     const struct cs_entries *entries;
     const struct zip_archive *archive;
     const struct zip_rules *rules; /* NULL for a plain ZIP archive */
     struct cs_spool *to;
-    uint64_t base;          /* where the new archive begins in 'to' */
-    struct cs_part old;     /* range of the old archive that is waiting to be copied */
-    struct new_entry *made; /* indexed by cs_entry.number */
-    struct zip_look look;
+    uint64_t base;            /* where the new archive begins in 'to' */
+    struct cs_file_slice old; /* range of the old archive that is waiting to be copied */
+    struct new_entry *made;   /* indexed by cs_entry.number */
+    struct zip_reader look;
     z_stream packer; /* reused, because creating one takes longer than compressing a small file */
     struct cs_buf header;
     struct zip_names names;
@@ -54,7 +54,7 @@ struct repack {
 static void repack_done(struct repack *r)
 {
     cs_free(r->made);
-    zip_look_done(&r->look);
+    zip_reader_done(&r->look);
     deflateEnd(&r->packer);
     cs_buf_done(&r->header);
     zip_names_done(&r->names);
@@ -70,7 +70,7 @@ static uint64_t output_offset(const struct repack *r)
 static enum cs_rc copy_old(struct repack *r, struct cs_err *err)
 {
     CS_TRY(cs_spool_copy(r->to, &r->old, err));
-    r->old = cs_part_within(r->in, r->old.at - r->in->at + r->old.size, 0);
+    r->old = cs_file_slice_within(r->in, r->old.at - r->in->at + r->old.size, 0);
     return CS_OK;
 }
 
@@ -86,7 +86,7 @@ static enum cs_rc read_chunk(const struct zip_content *c, uint64_t at, struct cs
     const uint64_t left = size_of(c) - at;
     const size_t n = left < CHUNK ? (size_t)left : CHUNK;
     if (c->text.ptr == NULL)
-        CS_TRY(cs_part_window(w, &c->part, at, n, err));
+        CS_TRY(cs_file_slice_window(w, &c->part, at, n, err));
     *out = cs_bytes(c->text.ptr == NULL ? w->p : c->text.ptr + at, n);
     return CS_OK;
 }
@@ -176,14 +176,14 @@ static enum cs_rc add_bytes(struct repack *r, bool stored, const struct zip_cont
 /* Returns true if the size could overflow 32 bits at the worst compression ratio. */
 static bool is_wide(uint64_t size)
 {
-    return size + (size >> 10) + 64 >= ZIP_ELSEWHERE;
+    return size + (size >> 10) + 64 >= ZIP64_MARKER;
 }
 
 /* Returns the value for a local header. A value that the old header left to the data descriptor
  * stays omitted. */
 static uint64_t local_value(uint64_t old, uint64_t v, bool described)
 {
-    return described && (old == 0 || old == ZIP_ELSEWHERE) ? 0 : v;
+    return described && (old == 0 || old == ZIP64_MARKER) ? 0 : v;
 }
 
 static enum cs_rc local_header(const struct zip_header *h, const struct new_entry *m,
@@ -211,14 +211,14 @@ static size_t build_descriptor(uint8_t b[24], size_t old, const struct new_entry
     return (size_t)(p - b) + 4 + 2 * size;
 }
 
-enum cs_rc zip_entry_change(const struct cs_part *in, const struct cs_entry *e,
+enum cs_rc zip_entry_change(const struct cs_file_slice *in, const struct cs_entry *e,
                             const struct zip_values *v, struct cs_bytes packed, struct cs_buf *out,
                             struct cs_err *err)
 {
     const struct zip_place *place = e->own;
     const uint64_t behind = e->data.at - in->at + e->data.size;
     const struct new_entry m = {.crc = v->crc, .packed = v->packed, .size = v->size};
-    CS_CLEANUP(zip_look_done) struct zip_look look = {.in = in};
+    CS_CLEANUP(zip_reader_done) struct zip_reader look = {.in = in};
     struct zip_header h;
     uint8_t b[24] = {0};
     CS_TRY(zip_header_read(&look, false, place->local, place->end, &h, err));
@@ -261,7 +261,7 @@ static enum cs_rc replace_entry(struct repack *r, const struct cs_entry *e,
         const size_t n = build_descriptor(b, (size_t)(place->end - data_end), m);
         CS_TRY(cs_spool_add(r->to, b, n, err));
     }
-    r->old = cs_part_within(r->in, place->end, 0);
+    r->old = cs_file_slice_within(r->in, place->end, 0);
     return CS_OK;
 }
 
@@ -281,7 +281,7 @@ static enum cs_rc remove_entry(struct repack *r, const struct cs_entry *e, struc
 {
     const struct zip_place *place = e->own;
     CS_TRY(copy_old(r, err));
-    r->old = cs_part_within(r->in, place->end, 0);
+    r->old = cs_file_slice_within(r->in, place->end, 0);
     r->made[e->number].gone = true;
     r->n_gone++;
     return CS_OK;
@@ -370,7 +370,7 @@ static struct zip_header new_header(uint8_t raw[ZIP_CENTRAL_SIZE + ZIP_NAME_MAX]
 }
 
 static enum cs_rc add_new(struct repack *r, const uint8_t model[ZIP_CENTRAL_SIZE], const char *path,
-                          const struct cs_part *part, struct cs_err *err)
+                          const struct cs_file_slice *part, struct cs_err *err)
 {
     const struct zip_content from = {.part = *part};
     uint8_t raw[ZIP_CENTRAL_SIZE + ZIP_NAME_MAX];
@@ -392,7 +392,7 @@ static enum cs_rc write_added_files(struct repack *r, const struct cs_repack *wi
     CS_TRY(build_template(r, model, err));
     for (;; r->n_added++) {
         const char *path = NULL;
-        struct cs_part from = {.fd = -1};
+        struct cs_file_slice from = {.fd = -1};
         CS_TRY(with->added(with->ctx, r->n_added, &path, &from, err));
         if (path == NULL)
             break;
@@ -402,7 +402,7 @@ static enum cs_rc write_added_files(struct repack *r, const struct cs_repack *wi
     }
     for (size_t i = 0; r->n_added > 0 && i < n; i++)
         CS_TRY(zip_names_add(&r->names, r->entries->at[i].path, i, r->entries->at[i].folder, err));
-    return zip_names_differ(&r->names, err);
+    return zip_names_check_unique(&r->names, err);
 }
 
 /* Writes the central directory in its old order, with the new offsets. */
@@ -458,13 +458,13 @@ static enum cs_rc write_end_records(struct repack *r, uint64_t from, struct cs_e
     const bool wide = zip_end_is_wide(old);
     uint8_t b[ZIP64_END_SIZE + ZIP64_LOCATOR_SIZE] = {0};
     uint8_t end[ZIP_END_SIZE];
-    CS_TRY(cs_part_read(r->in, end, sizeof(end), old->at, err));
+    CS_TRY(cs_file_slice_read(r->in, end, sizeof(end), old->at, err));
     bool fits = set_end(end + 8, 2, n, wide);
     fits = set_end(end + 10, 2, n, wide) && fits;
     fits = set_end(end + 12, 4, at - from, wide) && fits;
     fits = set_end(end + 16, 4, from, wide) && fits;
     if (wide)
-        CS_TRY(cs_part_read(r->in, b, sizeof(b), old->records, err));
+        CS_TRY(cs_file_slice_read(r->in, b, sizeof(b), old->records, err));
     else
         init_zip64_end(b);
     zip_put(b + 24, 8, n);
@@ -475,12 +475,13 @@ static enum cs_rc write_end_records(struct repack *r, uint64_t from, struct cs_e
     if (wide || !fits)
         CS_TRY(cs_spool_add(r->to, b, sizeof(b), err));
     CS_TRY(cs_spool_add(r->to, end, sizeof(end), err));
-    const struct cs_part comment = cs_part_within(r->in, old->at + ZIP_END_SIZE, r->in->size);
+    const struct cs_file_slice comment =
+        cs_file_slice_within(r->in, old->at + ZIP_END_SIZE, r->in->size);
     return cs_spool_copy(r->to, &comment, err);
 }
 
 /* Exactly one of 'with' and 'rules' is non-NULL. */
-static enum cs_rc repack(const struct cs_part *in, const struct cs_entries *entries,
+static enum cs_rc repack(const struct cs_file_slice *in, const struct cs_entries *entries,
                          const struct cs_repack *with, const struct zip_rules *rules,
                          struct cs_spool *to, struct cs_err *err)
 {
@@ -491,7 +492,7 @@ static enum cs_rc repack(const struct cs_part *in, const struct cs_entries *entr
                        .rules = rules,
                        .to = to,
                        .base = to->end,
-                       .old = cs_part_within(in, 0, 0),
+                       .old = cs_file_slice_within(in, 0, 0),
                        .made = cs_calloc(entries->n + 1, sizeof(*r.made)),
                        .look = {.in = in, .ahead = CENTRAL_AHEAD},
                        .packer = {.zalloc = zip_alloc, .zfree = zip_free},
@@ -506,13 +507,13 @@ static enum cs_rc repack(const struct cs_part *in, const struct cs_entries *entr
     return write_end_records(&r, from, err);
 }
 
-enum cs_rc zip_repack(const struct cs_part *in, const struct cs_entries *entries,
+enum cs_rc zip_repack(const struct cs_file_slice *in, const struct cs_entries *entries,
                       const struct cs_repack *with, struct cs_spool *to, struct cs_err *err)
 {
     return repack(in, entries, with, NULL, to, err);
 }
 
-enum cs_rc zip_repack_by(const struct cs_part *in, const struct cs_entries *entries,
+enum cs_rc zip_repack_by(const struct cs_file_slice *in, const struct cs_entries *entries,
                          const struct zip_rules *rules, struct cs_spool *to, struct cs_err *err)
 {
     return repack(in, entries, NULL, rules, to, err);

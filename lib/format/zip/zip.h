@@ -27,7 +27,7 @@ enum {
     ZIP_DESCRIPTOR = 0x08074b50
 };
 /* In a 32-bit field, this means that the value is in the ZIP64 extra field. */
-#define ZIP_ELSEWHERE 0xffffffffU
+#define ZIP64_MARKER 0xffffffffU
 /* General purpose flags. ZIP_DESCRIBED means that a data descriptor follows the data. */
 enum zip_flag { ZIP_ENCRYPTED = 1, ZIP_DESCRIBED = 8, ZIP_PATCHED = 0x20, ZIP_UTF8 = 0x800 };
 /* The supported compression methods. */
@@ -71,20 +71,20 @@ static inline bool zip_end_is_wide(const struct zip_end *e)
 }
 /* Finds and validates the end records of 'in'. Returns CS_INVALID with zip.not_zip, zip.end,
  * zip.hidden or zip.disks. */
-enum cs_rc zip_end_find(const struct cs_part *in, struct zip_end *out,
+enum cs_rc zip_end_find(const struct cs_file_slice *in, struct zip_end *out,
                         struct cs_err *err) CS_MUST_CHECK;
 
 /* A read-ahead buffer for consecutive small reads. Set 'in' and optionally 'ahead', zero the rest,
  * and release it with zip_reader_done(). */
-struct zip_look {
-    const struct cs_part *in;
+struct zip_reader {
+    const struct cs_file_slice *in;
     size_t ahead; /* minimum number of bytes to read at a time */
     uint8_t *p;
     uint64_t at;
     size_t n;
 };
 /* Frees the buffer and zeroes the reader. */
-void zip_look_done(struct zip_look *l);
+void zip_reader_done(struct zip_reader *l);
 
 /* A local or central directory header; the two share most fields. The byte ranges point into the
  * zip_reader and are valid until its next read. */
@@ -107,7 +107,7 @@ struct zip_header {
 };
 /* Parses the central or local header at offset 'at', which must not extend past 'end'. Returns
  * CS_INVALID with zip.directory, zip.local, zip.extra or zip.disks. */
-enum cs_rc zip_header_read(struct zip_look *l, bool central, uint64_t at, uint64_t end,
+enum cs_rc zip_header_read(struct zip_reader *l, bool central, uint64_t at, uint64_t end,
                            struct zip_header *out, struct cs_err *err) CS_MUST_CHECK;
 /* Offsets of the fields that both headers have, relative to "version needed to extract". */
 enum zip_field {
@@ -151,7 +151,7 @@ enum cs_rc zip_header_change(const struct zip_header *h, const struct zip_values
 
 /* Replaces the contents of 'out' with entry 'e', from its local header through its data descriptor,
  * using the values 'v' and the data 'packed'. The header and descriptor keep their form. */
-enum cs_rc zip_entry_change(const struct cs_part *in, const struct cs_entry *e,
+enum cs_rc zip_entry_change(const struct cs_file_slice *in, const struct cs_entry *e,
                             const struct zip_values *v, struct cs_bytes packed, struct cs_buf *out,
                             struct cs_err *err) CS_MUST_CHECK;
 
@@ -177,8 +177,8 @@ enum cs_rc zip_path_read(const struct zip_header *h, unsigned host, struct zip_p
 /* Normalizes the UTF-8 name 'text' into 'path' (ZIP_PATH_SIZE bytes), as in cs_entry.path, and sets
  * *folder if it names a folder. Returns CS_INVALID with 'code' if the name is empty or absolute,
  * has control characters, or escapes the root. Other container formats use it too. */
-enum cs_rc zip_path_of(const char *code, const char *text, char *path, bool *folder,
-                       struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc zip_path_normalize(const char *code, const char *text, char *path, bool *folder,
+                              struct cs_err *err) CS_MUST_CHECK;
 /* Checks that the path of a file to be added is valid and already normalized. Returns CS_INVALID
  * with zip.name or zip.path. */
 enum cs_rc zip_path_check(const char *path, struct cs_err *err) CS_MUST_CHECK;
@@ -201,7 +201,7 @@ enum cs_rc zip_names_add(struct zip_names *names, const char *path, size_t entry
                          struct cs_err *err) CS_MUST_CHECK;
 /* Checks that no two entries would be the same file on any operating system, and that no file is
  * also used as a folder. Returns CS_INVALID with names->code or zip.duplicate. */
-enum cs_rc zip_names_differ(struct zip_names *names, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc zip_names_check_unique(struct zip_names *names, struct cs_err *err) CS_MUST_CHECK;
 
 /* The private data of one entry (cs_entry.own). */
 struct zip_place {
@@ -218,20 +218,20 @@ struct zip_archive {
 };
 
 /* These three functions implement struct cs_container; see container.h. */
-enum cs_rc zip_list(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
+enum cs_rc zip_list(const struct cs_file_slice *in, struct cs_unpack *left, struct cs_spool *room,
                     struct cs_arena *a, struct cs_entries *out, struct cs_err *err) CS_MUST_CHECK;
-enum cs_rc zip_read(const struct cs_part *in, const struct cs_entry *e,
+enum cs_rc zip_read(const struct cs_file_slice *in, const struct cs_entry *e,
                     enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n, struct cs_err *err),
                     void *ctx, struct cs_err *err) CS_MUST_CHECK;
-enum cs_rc zip_repack(const struct cs_part *in, const struct cs_entries *entries,
+enum cs_rc zip_repack(const struct cs_file_slice *in, const struct cs_entries *entries,
                       const struct cs_repack *with, struct cs_spool *to,
                       struct cs_err *err) CS_MUST_CHECK;
 
 /* The replacement content of an entry. If no member supplies any, the entry is kept. */
 struct zip_content {
-    struct cs_part part;  /* content in a file; fd is -1 if unused */
-    struct cs_bytes text; /* content in memory; ptr is NULL if unused */
-    bool gone;            /* remove the entry */
+    struct cs_file_slice part; /* content in a file; fd is -1 if unused */
+    struct cs_bytes text;      /* content in memory; ptr is NULL if unused */
+    bool gone;                 /* remove the entry */
 };
 /* The position of an entry in the new archive. */
 struct zip_written {
@@ -252,7 +252,7 @@ struct zip_rules {
     void (*written)(void *ctx, const struct cs_entry *e, const struct zip_written *w);
 };
 /* Works like zip_repack(), but is driven by 'rules' and cannot add files. */
-enum cs_rc zip_repack_by(const struct cs_part *in, const struct cs_entries *entries,
+enum cs_rc zip_repack_by(const struct cs_file_slice *in, const struct cs_entries *entries,
                          const struct zip_rules *rules, struct cs_spool *to,
                          struct cs_err *err) CS_MUST_CHECK;
 

@@ -66,8 +66,8 @@ static void approve(struct job *j)
     munmap(p, (size_t)size);
     w->s->artifact_sha256 = cs_bytes(cs_arena_memdup(w->s->a, sha256, 32), 32);
     w->s->artifact_size = (uint64_t)size;
-    world_tell(w,
-               &(struct story_request){.id = j->request, .approvals = 1, .manifest = j->manifest});
+    world_build_evidence(
+        w, &(struct story_request){.id = j->request, .approvals = 1, .manifest = j->manifest});
     cs_event_id_derive(j->request, "SigningJob", 1, j->id);
     j->bundle = w->bundle;
     j->packed = w->manifest;

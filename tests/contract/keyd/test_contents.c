@@ -44,8 +44,8 @@ static int end(void **state)
 static enum cs_rc add(const struct fixture *r, struct cs_err *err)
 {
     CS_AUTO_FD room = made_file(cs_bytes(NULL, 0));
-    const struct contents_reader by = {.path = CS_BINARY_DIR "/bin/countersign-digest"};
-    return contents_add(&by, r->artifact, room, r->m, r->a, err);
+    const struct digest_program by = {.path = CS_BINARY_DIR "/bin/countersign-digest"};
+    return content_digests_add(&by, r->artifact, room, r->m, r->a, err);
 }
 
 static void adds_digests_to_signed_files_and_their_containers(void **state)

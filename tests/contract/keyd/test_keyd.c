@@ -32,7 +32,7 @@
 
 static void prepare_request(struct world *w)
 {
-    world_tell(w, &(struct story_request){.id = REQUEST, .approvals = 1});
+    world_build_evidence(w, &(struct story_request){.id = REQUEST, .approvals = 1});
 }
 
 static enum cs_rc record_signature(void *ctx, const struct keyd_made *made, struct cs_err *err)
@@ -616,7 +616,7 @@ static void prepare_use(struct concurrent_uses *t, struct one_use *u, const char
 {
     *u = (struct one_use){.t = t};
     memcpy(u->request, request, strlen(request) + 1);
-    world_tell(t->w, &(struct story_request){.id = u->request, .approvals = 1});
+    world_build_evidence(t->w, &(struct story_request){.id = u->request, .approvals = 1});
     cs_event_id_derive(u->request, "SigningJob", 1, u->job_id);
     u->job = (struct keyd_job){.bundle = t->w->bundle,
                                .manifest = t->w->manifest,
@@ -787,7 +787,7 @@ static void prepare_hashes(struct hashes *h, struct world *w, bool a_file)
         const bool hash = !a_file || i + 1 < TOGETHER;
         cs_uuid_random(h->requests[i]);
         cs_event_id_derive(h->requests[i], "SigningJob", 1, h->ids[i]);
-        world_tell(w, &(struct story_request){.id = h->requests[i], .hash = hash});
+        world_build_evidence(w, &(struct story_request){.id = h->requests[i], .hash = hash});
         h->jobs[i] = (struct keyd_job){.bundle = w->bundle,
                                        .carried = CARRIED,
                                        .request_id = h->requests[i],

@@ -93,7 +93,7 @@ static void creates_key_and_csr(void **state)
     const Cs__Results__KeyMade *made =
         (const Cs__Results__KeyMade *)published_event(w, 1, "cs.results.KeyMade");
     assert_int_equal(cs_uses_count(making), 1);
-    assert_true(cs_uses_announces(making));
+    assert_true(cs_uses_is_write_ahead(making));
     assert_true(cs_uses_next(&made->base, &(struct cs_uses){0}, &use));
     assert_int_equal(use.number, 1);
     assert_string_equal(made->key_id, KEY);

@@ -117,7 +117,7 @@ static void make_artifact(struct world *w)
     w->s->image_digest = cs_bytes(cs_arena_memdup(w->s->a, d.image, 32), 32);
 }
 
-void world_tell(struct world *w, const struct story_request *r)
+void world_build_evidence(struct world *w, const struct story_request *r)
 {
     const size_t before = w->s->n_blobs;
     story_wait(w->s, cs_now_ms() - w->s->now_ms);

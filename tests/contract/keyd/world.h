@@ -51,7 +51,7 @@ extern const struct world_certificate world_good;
 void world_certify(struct world *w, const struct world_certificate *c);
 
 /* Produces the events of a request, and sets w->bundle and w->manifest to its evidence. */
-void world_tell(struct world *w, const struct story_request *r);
+void world_build_evidence(struct world *w, const struct story_request *r);
 /* Writes the trust files and connects w->keyd to a new keyd. */
 void world_start_keyd(struct world *w);
 /* Stores the path of 'name' in the fixture's directory in w->paths[i], and returns it. */

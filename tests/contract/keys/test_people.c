@@ -219,22 +219,22 @@ static void withholds_invalid_signature(void **state)
     (void)state;
     struct fixture p;
     struct cs_err err = {0};
-    CS_AUTO(cli_signer) s = NULL;
+    CS_AUTO(admin_key) s = NULL;
     uint8_t sig[CS_ED25519_SIGNATURE];
     static const uint8_t zeros[CS_ED25519_SIGNATURE];
     const char *message = "a registry, say";
     begin(&p);
     make_token(&p);
-    const struct cli_signer_options o = {
+    const struct admin_key_options o = {
         .where = p.uri, .passphrase = "COUNTERSIGN_KEY_PASSPHRASE", .what = "a key", .make = true};
-    assert_ok(cli_signer_open(&o, &s, &err), &err);
-    const struct cs_signing_key *k = cli_signer_key(s);
+    assert_ok(admin_key_open(&o, &s, &err), &err);
+    const struct cs_signing_key *k = admin_key_signing_key(s);
     cs_sign(k, message, strlen(message), sig);
-    assert_ok(cli_signer_check(s, &err), &err);
+    assert_ok(admin_key_check(s, &err), &err);
     assert_true(openssl_verifies(cs_signing_key_public(k), message, sig));
     write_file(p.fault, "wrong-signature\n");
     cs_sign(k, message, strlen(message), sig);
-    assert_rc(CS_FATAL, cli_signer_check(s, &err));
+    assert_rc(CS_FATAL, admin_key_check(s, &err));
     assert_string_equal(err.code, "keys.bad_signature");
     assert_memory_equal(sig, zeros, sizeof(sig));
     end(&p);
@@ -250,16 +250,16 @@ static void reports_bad_uri_and_missing_key(void **state)
     begin(&p);
     make_token(&p);
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
-        CS_AUTO(cli_signer) s = NULL;
-        const struct cli_signer_options o = {
+        CS_AUTO(admin_key) s = NULL;
+        const struct admin_key_options o = {
             .where = bad[i], .passphrase = "COUNTERSIGN_KEY_PASSPHRASE", .what = "a key"};
-        assert_rc(CS_INVALID, cli_signer_open(&o, &s, &err));
+        assert_rc(CS_INVALID, admin_key_open(&o, &s, &err));
         assert_non_null(strstr(err.msg, "pkcs11:token=LABEL;object=LABEL"));
     }
-    CS_AUTO(cli_signer) s = NULL;
-    const struct cli_signer_options o = {
+    CS_AUTO(admin_key) s = NULL;
+    const struct admin_key_options o = {
         .where = p.uri, .passphrase = "COUNTERSIGN_KEY_PASSPHRASE", .what = "a key"};
-    assert_rc(CS_NOT_FOUND, cli_signer_open(&o, &s, &err)); /* a missing key is not created */
+    assert_rc(CS_NOT_FOUND, admin_key_open(&o, &s, &err)); /* a missing key is not created */
     end(&p);
 }
 

@@ -23,11 +23,11 @@ static bool class_has(const char *p, const char *end, uint32_t c)
     bool hit = false;
     p += negate;
     while (p < end) {
-        const uint32_t from = cs_fold_next(&p, end);
+        const uint32_t from = cs_casefold_next(&p, end);
         uint32_t to = from;
         if (end - p >= 2 && *p == '-') {
             p++;
-            to = cs_fold_next(&p, end);
+            to = cs_casefold_next(&p, end);
         }
         hit = hit || (c >= from && c <= to);
     }
@@ -42,20 +42,20 @@ static bool name_by_definition(const char *p, const char *p_end, const char *s, 
         if (name_by_definition(p + 1, p_end, s, s_end))
             return true;
         if (s < s_end)
-            cs_fold_next(&s, s_end);
+            cs_casefold_next(&s, s_end);
         else
             return false;
         return name_by_definition(p, p_end, s, s_end);
     }
     if (s == s_end)
         return false;
-    const uint32_t c = cs_fold_next(&s, s_end);
+    const uint32_t c = cs_casefold_next(&s, s_end);
     const char *end = *p == '[' && p + 1 < p_end ? class_end(p + 1, p_end) : NULL;
     if (end != NULL)
         return class_has(p + 1, end, c) && name_by_definition(end + 1, p_end, s, s_end);
     if (*p == '?')
         return name_by_definition(p + 1, p_end, s, s_end);
-    return cs_fold_next(&p, p_end) == c && name_by_definition(p, p_end, s, s_end);
+    return cs_casefold_next(&p, p_end) == c && name_by_definition(p, p_end, s, s_end);
 }
 
 /* NULL: there is no name any more. */

@@ -16,7 +16,8 @@ static void tell(void *ctx, const struct cs_compared *c)
     assert(c->path != NULL && c->what != NULL && c->signer != NULL);
 }
 
-static struct cs_compare_result compare(const struct cs_part *f, const struct cs_part *s, int room)
+static struct cs_compare_result compare(const struct cs_file_slice *f,
+                                        const struct cs_file_slice *s, int room)
 {
     struct cs_spool spool = {.fd = room, .max = ROOM};
     const struct cs_compare how = {.room = &spool, .tell = tell};
@@ -36,9 +37,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const size_t n = data[0] | (size_t)data[1] << 8;
     CS_AUTO_FD fd = memfd_create("both", MFD_CLOEXEC);
     assert(fd >= 0 && room >= 0 && cs_fd_write_all(fd, data + 2, size - 2, NULL) == CS_OK);
-    const struct cs_part both = cs_part_of(fd);
-    const struct cs_part f = cs_part_within(&both, 0, n);
-    const struct cs_part s = cs_part_within(&both, f.size, UINT64_MAX);
+    const struct cs_file_slice both = cs_file_slice_of(fd);
+    const struct cs_file_slice f = cs_file_slice_within(&both, 0, n);
+    const struct cs_file_slice s = cs_file_slice_within(&both, f.size, UINT64_MAX);
     const struct cs_compare_result same = compare(&f, &f, room);
     assert(same.same == 1 && same.found[CS_COMPARED_DIFFERENT] == 0);
     compare(&f, &s, room);

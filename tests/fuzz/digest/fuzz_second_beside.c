@@ -35,7 +35,7 @@ static bool read_cms(struct cs_bytes file)
     const bool text = second_armor_read(file, "CMS", false, &plain);
     const unsigned char *p = text ? plain.ptr : file.ptr;
     PKCS7 *p7 = d2i_PKCS7(NULL, &p, (long)(text ? plain.len : file.len));
-    if (p7 != NULL && PKCS7_type_is_signed(p7) && comparing_claim(p7, &own, &want)) {
+    if (p7 != NULL && PKCS7_type_is_signed(p7) && comparing_read_claim(p7, &own, &want)) {
         const ASN1_OCTET_STRING *d = PKCS7_digest_from_attributes(
             sk_PKCS7_SIGNER_INFO_value(p7->d.sign->signer_info, 0)->auth_attr);
         if (d != NULL)

@@ -22,7 +22,7 @@ static enum cs_rc hash(void *ctx, const uint8_t *p, size_t n, struct cs_err *err
 }
 
 /* By the first implementation; false: it does not take the archive. */
-static bool first_digest(const struct cs_part *in, uint8_t out[32])
+static bool first_digest(const struct cs_file_slice *in, uint8_t out[32])
 {
     const struct cs_container *zip = cs_format_zip.container;
     struct cs_unpack left = {.entries = ENTRIES, .bytes = BYTES, .ratio = CS_UNPACK_RATIO};
@@ -57,7 +57,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         room = memfd_create("room", MFD_CLOEXEC);
     CS_AUTO_FD fd = memfd_create("zip", MFD_CLOEXEC);
     assert(fd >= 0 && room >= 0 && cs_fd_write_all(fd, data, size, NULL) == CS_OK);
-    const struct cs_part in = cs_part_of(fd);
+    const struct cs_file_slice in = cs_file_slice_of(fd);
     struct cs_spool spool = {.fd = room, .max = BYTES};
     const enum cs_rc rc = cs_second_read(&in, items, 2, &spool, d, NULL);
     assert(spool.end == 0);

@@ -25,7 +25,7 @@ static enum cs_rc sign(void *ctx, const struct cs_format_digest *digest, struct 
     return cs_buf_add(signature, "\x30\x00", 2, err);
 }
 
-static enum cs_rc inspect(const struct cs_part *f, struct cs_inspected *out)
+static enum cs_rc inspect(const struct cs_file_slice *f, struct cs_inspected *out)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(32 << 20);
     assert(a != NULL);
@@ -34,7 +34,8 @@ static enum cs_rc inspect(const struct cs_part *f, struct cs_inspected *out)
 }
 
 /* Taken by the second implementation, which has a place for every byte that the first one has. */
-static void second(const struct cs_part *f, const struct cs_inspected *first, uint8_t content[32])
+static void second(const struct cs_file_slice *f, const struct cs_inspected *first,
+                   uint8_t content[32])
 {
     const struct cs_second_item item = {.format = "cab-file", .algorithm = "sha256"};
     struct cs_second_digest d;
@@ -49,10 +50,10 @@ static const char text[] = "other content, which is not the old one";
 
 struct answer {
     size_t changed; /* cs_entry.number */
-    struct cs_part content;
+    struct cs_file_slice content;
 };
 
-static enum cs_rc content_of(void *ctx, const struct cs_entry *e, struct cs_part *out,
+static enum cs_rc content_of(void *ctx, const struct cs_entry *e, struct cs_file_slice *out,
                              struct cs_err *err)
 {
     const struct answer *a = ctx;
@@ -70,7 +71,7 @@ static enum cs_rc count(void *ctx, const uint8_t *p, size_t n, struct cs_err *er
     return CS_OK;
 }
 
-static enum cs_rc list(const struct cs_part *in, struct cs_arena *a, struct cs_entries *out)
+static enum cs_rc list(const struct cs_file_slice *in, struct cs_arena *a, struct cs_entries *out)
 {
     struct cs_unpack left = {.entries = ENTRIES, .bytes = BYTES, .ratio = CS_UNPACK_RATIO};
     return cs_format_cab.container->list(in, &left, NULL, a, out, NULL);
@@ -84,7 +85,8 @@ static enum cs_rc hash(void *ctx, const uint8_t *p, size_t n, struct cs_err *err
 }
 
 /* Of a file, by the first implementation. */
-static enum cs_rc first_digest(const struct cs_part *in, const struct cs_entry *e, uint8_t out[32])
+static enum cs_rc first_digest(const struct cs_file_slice *in, const struct cs_entry *e,
+                               uint8_t out[32])
 {
     EVP_MD_CTX *ctx = EVP_MD_CTX_new();
     assert(ctx != NULL && EVP_DigestInit_ex(ctx, EVP_sha256(), NULL) == 1);
@@ -96,7 +98,7 @@ static enum cs_rc first_digest(const struct cs_part *in, const struct cs_entry *
 
 /* What one implementation takes the other one takes, too, as the same; 'whole': the first one has
  * read all files. The second one reads all of a folder. */
-static void compare(const struct cs_part *in, const struct cs_entry *e, bool whole)
+static void compare(const struct cs_file_slice *in, const struct cs_entry *e, bool whole)
 {
     const struct cs_second_item items[] = {
         {.format = "cab-file"}, {.name = e->name, .format = "file", .algorithm = "sha256"}};
@@ -113,7 +115,7 @@ static void compare(const struct cs_part *in, const struct cs_entry *e, bool who
 }
 
 /* With the i-th file changed, if all can be read that is in its folder. */
-static void change(const struct cs_part *in, const struct cs_entries *entries, size_t i)
+static void change(const struct cs_file_slice *in, const struct cs_entries *entries, size_t i)
 {
     const struct cs_container *cab = cs_format_cab.container;
     struct cs_entries again;
@@ -122,18 +124,18 @@ static void change(const struct cs_part *in, const struct cs_entries *entries, s
     CS_AUTO_FD other = memfd_create("other", MFD_CLOEXEC);
     CS_AUTO_FD out = memfd_create("new", MFD_CLOEXEC);
     assert(a != NULL && out >= 0 && cs_fd_write_all(other, text, sizeof(text), NULL) == CS_OK);
-    struct answer answer = {.changed = i, .content = cs_part_of(other)};
+    struct answer answer = {.changed = i, .content = cs_file_slice_of(other)};
     const struct cs_repack with = {.ctx = &answer, .content = content_of};
     if (cab->repack(in, entries, &with, CS_SPOOL(out), NULL) != CS_OK)
         return;
-    const struct cs_part made = cs_part_of(out);
+    const struct cs_file_slice made = cs_file_slice_of(out);
     assert(list(&made, a, &again) == CS_OK);
     assert(again.n == entries->n && again.at[i].size == sizeof(text));
     assert(cab->read(&made, &again.at[i], count, &n, NULL) == CS_OK && n == sizeof(text));
     compare(&made, &again.at[i], false);
 }
 
-static void look_inside(const struct cs_part *in, const uint8_t *data, size_t size)
+static void look_inside(const struct cs_file_slice *in, const uint8_t *data, size_t size)
 {
     const struct cs_container *cab = cs_format_cab.container;
     struct answer answer = {.changed = SIZE_MAX};
@@ -155,8 +157,8 @@ static void look_inside(const struct cs_part *in, const uint8_t *data, size_t si
         assert(n <= entries.at[i].size && (rc != CS_OK || n == entries.at[i].size));
     }
     assert(cab->repack(in, &entries, &with, CS_SPOOL(out), NULL) == CS_OK);
-    const struct cs_part same = cs_part_of(out);
-    assert(same.size == size && cs_part_window(&w, &same, 0, size, NULL) == CS_OK);
+    const struct cs_file_slice same = cs_file_slice_of(out);
+    assert(same.size == size && cs_file_slice_window(&w, &same, 0, size, NULL) == CS_OK);
     assert(memcmp(w.p, data, size) == 0);
     if (entries.n == 0)
         return;

@@ -16,13 +16,13 @@ static const uint8_t signature[] = {0x30, 0x23, 6,    9,    0x2a, 0x86, 0x48, 0x
                                     0x31, 0,    0x30, 0x0b, 6,    9,    0x2b, 6,    1,    4,
                                     1,    0x82, 0x37, 0x0a, 1,    0x31, 0};
 
-static enum cs_rc second(const struct cs_part *f, struct cs_second_digest *out)
+static enum cs_rc second(const struct cs_file_slice *f, struct cs_second_digest *out)
 {
     const struct cs_second_item item = {.format = "catalog-file", .algorithm = "sha256"};
     return cs_second_read(f, &item, 1, NULL, out, NULL);
 }
 
-static void list(const struct cs_part *f)
+static void list(const struct cs_file_slice *f)
 {
     CS_CLEANUP(second_list_done) struct second_list l = {0};
     cs_ignore(second_format_catalog.signatures(f, &l, NULL), "it survives");

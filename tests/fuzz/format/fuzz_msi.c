@@ -24,7 +24,7 @@ static enum cs_rc sign(void *ctx, const struct cs_format_digest *digest, struct 
     return cs_buf_add(signature, "\x30\x00", 2, err);
 }
 
-static enum cs_rc inspect(const struct cs_part *f, struct cs_inspected *out)
+static enum cs_rc inspect(const struct cs_file_slice *f, struct cs_inspected *out)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(32 << 20);
     assert(a != NULL);
@@ -33,7 +33,8 @@ static enum cs_rc inspect(const struct cs_part *f, struct cs_inspected *out)
 }
 
 /* Taken by the second implementation, which has a place for every byte that the first one has. */
-static void second(const struct cs_part *f, const struct cs_inspected *first, uint8_t content[32])
+static void second(const struct cs_file_slice *f, const struct cs_inspected *first,
+                   uint8_t content[32])
 {
     const struct cs_second_item item = {.format = "msi-file", .algorithm = "sha256"};
     struct cs_second_digest d;
@@ -44,7 +45,7 @@ static void second(const struct cs_part *f, const struct cs_inspected *first, ui
 }
 
 /* The seeds have a cabinet "a" with a file "a.exe" in it. */
-static void survives_with_items(const struct cs_part *f)
+static void survives_with_items(const struct cs_file_slice *f)
 {
     const struct cs_second_item items[] = {
         {.format = "msi-file"},
@@ -57,7 +58,7 @@ static void survives_with_items(const struct cs_part *f)
 }
 
 /* keyd's child meets bytes that nobody has looked at. */
-static void survives(const struct cs_part *f)
+static void survives(const struct cs_file_slice *f)
 {
     const struct cs_second_item item = {.format = "msi-file", .algorithm = "sha256"};
     CS_CLEANUP(second_list_done) struct second_list l = {0};
@@ -74,10 +75,10 @@ static const char text[] = "other content, which is not the old one";
 /* Another content for one entry. */
 struct answer {
     size_t changed; /* cs_entry.number */
-    struct cs_part content;
+    struct cs_file_slice content;
 };
 
-static enum cs_rc content_of(void *ctx, const struct cs_entry *e, struct cs_part *out,
+static enum cs_rc content_of(void *ctx, const struct cs_entry *e, struct cs_file_slice *out,
                              struct cs_err *err)
 {
     const struct answer *a = ctx;
@@ -110,14 +111,14 @@ static struct cs_unpack limits(void)
 /* The cabinet with another file in it. */
 static enum cs_rc change_file(const struct picked *p, int other, int out)
 {
-    struct answer answer = {.changed = p->file, .content = cs_part_of(other)};
+    struct answer answer = {.changed = p->file, .content = cs_file_slice_of(other)};
     const struct cs_repack with = {.ctx = &answer, .content = content_of};
     return p->inner->format->container->repack(&p->inner->entry->data, &p->inner->files, &with,
                                                CS_SPOOL(out), NULL);
 }
 
 /* Only what was listed may have changed, and what the installer says of it is right. */
-static void compare(const struct cs_part *before, const struct cs_part *after,
+static void compare(const struct cs_file_slice *before, const struct cs_file_slice *after,
                     const struct picked *p)
 {
     const struct cs_second_item items[] = {
@@ -133,7 +134,7 @@ static void compare(const struct cs_part *before, const struct cs_part *after,
     assert(d[1][2].size == sizeof(text));
 }
 
-static void change(const struct cs_part *in, const struct cs_entries *entries,
+static void change(const struct cs_file_slice *in, const struct cs_entries *entries,
                    const struct picked *p)
 {
     const struct cs_container *msi = cs_format_msi.container;
@@ -149,11 +150,11 @@ static void change(const struct cs_part *in, const struct cs_entries *entries,
     assert(a != NULL && room >= 0 && cs_fd_write_all(other, text, sizeof(text), NULL) == CS_OK);
     if (change_file(p, other, cabinet) != CS_OK)
         return;
-    struct answer answer = {.changed = p->cabinet, .content = cs_part_of(cabinet)};
+    struct answer answer = {.changed = p->cabinet, .content = cs_file_slice_of(cabinet)};
     const struct cs_repack with = {.ctx = &answer, .content = content_of};
     if (msi->repack(in, entries, &with, CS_SPOOL(out), NULL) != CS_OK)
         return;
-    const struct cs_part made = cs_part_of(out);
+    const struct cs_file_slice made = cs_file_slice_of(out);
     assert(msi->list(&made, &left, CS_SPOOL(room), a, &again, NULL) == CS_OK);
     assert(again.n == entries->n);
     assert(msi->inside(&made, &again, &left, a, &people, NULL) == CS_OK);
@@ -165,7 +166,7 @@ static void change(const struct cs_part *in, const struct cs_entries *entries,
     compare(in, &made, p);
 }
 
-static void look_inside(const struct cs_part *in, size_t size)
+static void look_inside(const struct cs_file_slice *in, size_t size)
 {
     const struct cs_container *msi = cs_format_msi.container;
     struct cs_unpack left = limits();

@@ -97,10 +97,10 @@ static void make(struct cs_bytes in, struct cs_buf *out)
 
 struct answer {
     size_t changed; /* cs_entry.number */
-    struct cs_part content;
+    struct cs_file_slice content;
 };
 
-static enum cs_rc content_of(void *ctx, const struct cs_entry *e, struct cs_part *out,
+static enum cs_rc content_of(void *ctx, const struct cs_entry *e, struct cs_file_slice *out,
                              struct cs_err *err)
 {
     const struct answer *a = ctx;
@@ -118,14 +118,14 @@ static enum cs_rc count(void *ctx, const uint8_t *p, size_t n, struct cs_err *er
     return CS_OK;
 }
 
-static enum cs_rc list(const struct cs_part *in, struct cs_arena *a, struct cs_entries *out)
+static enum cs_rc list(const struct cs_file_slice *in, struct cs_arena *a, struct cs_entries *out)
 {
     struct cs_unpack left = {.entries = ENTRIES, .bytes = BYTES, .ratio = CS_UNPACK_RATIO};
     return cs_format_msix.container->list(in, &left, NULL, a, out, NULL);
 }
 
 /* C of the package, with that file as an item. */
-static enum cs_rc content(const struct cs_part *f, struct cs_bytes name,
+static enum cs_rc content(const struct cs_file_slice *f, struct cs_bytes name,
                           struct cs_second_digest out[2])
 {
     const struct cs_second_item items[] = {{.format = "msix-file"},
@@ -136,7 +136,8 @@ static enum cs_rc content(const struct cs_part *f, struct cs_bytes name,
 }
 
 /* The same content, packed anew, or another one. */
-static void change(const struct cs_part *in, const struct cs_entries *entries, size_t i, bool other)
+static void change(const struct cs_file_slice *in, const struct cs_entries *entries, size_t i,
+                   bool other)
 {
     const struct cs_container *msix = cs_format_msix.container;
     const struct cs_entry *e = &entries->at[i];
@@ -156,7 +157,7 @@ static void change(const struct cs_part *in, const struct cs_entries *entries, s
         return;
     if (msix->repack(in, entries, &with, CS_SPOOL(out), NULL) != CS_OK)
         return;
-    const struct cs_part made = cs_part_of(out);
+    const struct cs_file_slice made = cs_file_slice_of(out);
     assert(list(&made, a, &again) == CS_OK && again.n == entries->n);
     assert(again.at[i].size == answer.content.size);
     assert(msix->read(&made, &again.at[i], count, &n, NULL) == CS_OK && n == again.at[i].size);
@@ -166,7 +167,7 @@ static void change(const struct cs_part *in, const struct cs_entries *entries, s
     assert(other || memcmp(before[0].content, after[0].content, 32) == 0);
 }
 
-static void look_inside(const struct cs_part *in, struct cs_bytes data)
+static void look_inside(const struct cs_file_slice *in, struct cs_bytes data)
 {
     const struct cs_container *msix = cs_format_msix.container;
     struct answer answer = {.changed = SIZE_MAX};
@@ -188,8 +189,8 @@ static void look_inside(const struct cs_part *in, struct cs_bytes data)
     }
     if (msix->repack(in, &entries, &with, CS_SPOOL(out), NULL) != CS_OK)
         return;
-    const struct cs_part same = cs_part_of(out);
-    assert(same.size == data.len && cs_part_window(&w, &same, 0, data.len, NULL) == CS_OK);
+    const struct cs_file_slice same = cs_file_slice_of(out);
+    assert(same.size == data.len && cs_file_slice_window(&w, &same, 0, data.len, NULL) == CS_OK);
     assert(memcmp(w.p, data.ptr, data.len) == 0);
 }
 
@@ -205,13 +206,13 @@ static enum cs_rc sign(void *ctx, const struct cs_format_digest *digest, struct 
     return cs_buf_add(signature, "\x30\x00", 2, err);
 }
 
-static enum cs_rc second(const struct cs_part *f, struct cs_second_digest *out)
+static enum cs_rc second(const struct cs_file_slice *f, struct cs_second_digest *out)
 {
     static const struct cs_second_item item = {.format = "msix-file", .algorithm = "sha256"};
     return cs_second_read(f, &item, 1, NULL, out, NULL);
 }
 
-static void sign_it(const struct cs_part *f)
+static void sign_it(const struct cs_file_slice *f)
 {
     static const char *const algorithms[] = {"sha256"};
     struct cs_inspected in = {.append = false};

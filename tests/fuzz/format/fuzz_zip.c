@@ -16,10 +16,10 @@ static const struct cs_container *zip;
 
 struct answer {
     size_t changed; /* cs_entry.number */
-    struct cs_part content;
+    struct cs_file_slice content;
 };
 
-static enum cs_rc content(void *ctx, const struct cs_entry *e, struct cs_part *out,
+static enum cs_rc content(void *ctx, const struct cs_entry *e, struct cs_file_slice *out,
                           struct cs_err *err)
 {
     const struct answer *a = ctx;
@@ -37,15 +37,15 @@ static enum cs_rc count(void *ctx, const uint8_t *p, size_t n, struct cs_err *er
     return CS_OK;
 }
 
-static enum cs_rc list(const struct cs_part *in, struct cs_arena *a, struct cs_entries *out)
+static enum cs_rc list(const struct cs_file_slice *in, struct cs_arena *a, struct cs_entries *out)
 {
     struct cs_unpack left = {.entries = ENTRIES, .bytes = BYTES, .ratio = CS_UNPACK_RATIO};
     return zip->list(in, &left, NULL, a, out, NULL);
 }
 
 /* The new archive at the beginning of 'to'. */
-static struct cs_part repack(const struct cs_part *in, const struct cs_entries *entries,
-                             struct answer *a, int to)
+static struct cs_file_slice repack(const struct cs_file_slice *in, const struct cs_entries *entries,
+                                   struct answer *a, int to)
 {
     const struct cs_repack with = {.ctx = a, .content = content};
     struct cs_spool spool = {.fd = to};
@@ -53,11 +53,11 @@ static struct cs_part repack(const struct cs_part *in, const struct cs_entries *
     return cs_spool_since(&spool, 0);
 }
 
-static void is_same(const struct cs_part *f, const uint8_t *data, size_t size)
+static void is_same(const struct cs_file_slice *f, const uint8_t *data, size_t size)
 {
     CS_CLEANUP(cs_window_done) struct cs_window w = {0};
     assert(f->size == size);
-    assert(cs_part_window(&w, f, 0, size, NULL) == CS_OK);
+    assert(cs_file_slice_window(&w, f, 0, size, NULL) == CS_OK);
     assert(memcmp(w.p, data, size) == 0);
 }
 
@@ -73,7 +73,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     CS_AUTO(cs_arena) a = cs_arena_new(4 << 20);
     assert(fd >= 0 && a != NULL);
     assert(cs_fd_write_all(fd, data, size, NULL) == CS_OK);
-    const struct cs_part in = cs_part_of(fd);
+    const struct cs_file_slice in = cs_file_slice_of(fd);
     if (list(&in, a, &entries) != CS_OK)
         return 0;
     struct answer answer = {.changed = SIZE_MAX};
@@ -89,13 +89,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     assert(out >= 0);
     const size_t changed = answer.changed;
     answer.changed = SIZE_MAX;
-    struct cs_part made = repack(&in, &entries, &answer, out);
+    struct cs_file_slice made = repack(&in, &entries, &answer, out);
     is_same(&made, data, size);
     if (changed == SIZE_MAX)
         return 0;
     CS_AUTO_FD other = memfd_create("other", MFD_CLOEXEC);
     assert(other >= 0 && cs_fd_write_all(other, text, sizeof(text), NULL) == CS_OK);
-    answer = (struct answer){.changed = changed, .content = cs_part_of(other)};
+    answer = (struct answer){.changed = changed, .content = cs_file_slice_of(other)};
     made = repack(&in, &entries, &answer, out);
     assert(list(&made, a, &again) == CS_OK);
     assert(again.n == entries.n && again.at[changed].size == sizeof(text));

@@ -305,7 +305,7 @@ void access_client(const struct call *c, char out[CALLER_ADDRESS])
     (void)c;
     memcpy(out, "127.0.0.1", sizeof("127.0.0.1"));
 }
-void drafts_keep(struct call *c, const struct changes *ch, unsigned missing)
+void drafts_create(struct call *c, const struct changes *ch, unsigned missing)
 {
     (void)ch;
     (void)missing;
@@ -328,7 +328,7 @@ bool cs_evidence_late(const struct Cs__Config__ConfigChanged *cc,
     (void)cc;
     return p->not_after_ms > 0 && at_ms > p->not_after_ms;
 }
-bool relay_sent(struct relay *r, int timeout_ms)
+bool relay_flush(struct relay *r, int timeout_ms)
 {
     (void)r;
     return timeout_ms > 0;
@@ -338,7 +338,7 @@ int64_t relay_waiting(struct relay *r)
     (void)r;
     return 0;
 }
-void revocations_look(struct revocations *r)
+void revocations_poll_now(struct revocations *r)
 {
     (void)r;
 }
@@ -346,12 +346,12 @@ enum cs_rc renames_record(struct call *c, struct changes *ch, struct cs_err *err
 {
     (void)c;
     (void)err;
-    assert(ch->n <= CHANGES_MOST && ch->n_people <= CHANGES_MOST);
+    assert(ch->n <= CHANGES_MAX && ch->n_people <= CHANGES_MAX);
     return CS_OK;
 }
 
-enum cs_rc persons_check(struct call *c, struct cs_db *db, const struct persons *p,
-                         struct cs_err *err)
+enum cs_rc distinct_people_check(struct call *c, struct cs_db *db,
+                                 const struct distinct_people_input *p, struct cs_err *err)
 {
     (void)c;
     (void)db;
@@ -381,7 +381,7 @@ unsigned cs_evidence_administrators(const struct cs_trust *trust, const char *ki
     (void)names;
     return (unsigned)cc->n_signatures;
 }
-unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct reach *reach,
+unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct cs_thaw_scope *reach,
                               const Cs__Config__Freeze *f)
 {
     (void)trust;
@@ -389,9 +389,9 @@ unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct reach *
     assert(f->kind[0] != '\0');
     return CS_THAW_SIGNATURES;
 }
-enum cs_rc cs_freeze_judge(const struct cs_trust *trust, const struct reach *reach,
-                           const Cs__Config__ConfigChanged *m, const Cs__Config__Freeze *f,
-                           bool frozen, struct cs_err *err)
+enum cs_rc cs_freeze_validate(const struct cs_trust *trust, const struct cs_thaw_scope *reach,
+                              const Cs__Config__ConfigChanged *m, const Cs__Config__Freeze *f,
+                              bool frozen, struct cs_err *err)
 {
     (void)trust;
     (void)reach;
@@ -400,9 +400,9 @@ enum cs_rc cs_freeze_judge(const struct cs_trust *trust, const struct reach *rea
     assert(f->revision == m->revision);
     return CS_OK;
 }
-enum cs_rc reach_add(struct reach **list, const struct cs_trust *trust,
-                     const Cs__Config__ConfigChanged *m, const Cs__Config__SigningPolicy *policy,
-                     struct cs_err *err)
+enum cs_rc cs_thaw_scope_add(struct cs_thaw_scope **list, const struct cs_trust *trust,
+                             const Cs__Config__ConfigChanged *m,
+                             const Cs__Config__SigningPolicy *policy, struct cs_err *err)
 {
     (void)list;
     (void)trust;
@@ -411,21 +411,21 @@ enum cs_rc reach_add(struct reach **list, const struct cs_trust *trust,
     (void)err;
     return CS_OK;
 }
-void reach_free(struct reach *list)
+void cs_thaw_scope_free(struct cs_thaw_scope *list)
 {
     assert(list == NULL);
 }
-const char *cs_live_environment(const struct cs_live *l)
+const char *cs_reloader_environment(const struct cs_reloader *l)
 {
     (void)l;
     return "fuzz";
 }
-struct cs_trust *cs_live_trust(struct cs_live *l)
+struct cs_trust *cs_reloader_trust(struct cs_reloader *l)
 {
     (void)l;
     return NULL;
 }
-void cs_live_look_now(struct cs_live *l)
+void cs_reloader_poll_now(struct cs_reloader *l)
 {
     (void)l;
 }
@@ -532,10 +532,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         char letter;
         void (*handler)(struct call *c);
     } calls[] = {{'D', decide_end},
-                 {'F', freezes_end},
-                 {'T', thaw_end},
+                 {'F', handle_freezes},
+                 {'T', handle_thaw},
                  {'C', configuration_end},
-                 {'R', keys_end}};
+                 {'R', handle_pin_resume}};
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     CS_AUTO_BUF body = CS_BUF_INIT(BODY);
     size_t which = 0;

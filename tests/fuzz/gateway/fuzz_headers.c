@@ -54,11 +54,11 @@ static void caller(const char *text)
     char client[CALLER_ADDRESS];
     char path[CALLER_PATH];
     if (proxies_parse(text, &p, NULL) == CS_OK)
-        assert(p.n <= CALLER_MOST_PROXIES);
+        assert(p.n <= CALLER_MAX_PROXIES);
     assert(proxies_parse("::/0", &p, NULL) == CS_OK);
     caller_address(&p, "::1", text, client);
     assert(client[0] != '\0' && strlen(client) < CALLER_ADDRESS);
-    caller_path(text, text[0] == 'k', path);
+    log_redact_path(text, text[0] == 'k', path);
     assert(strlen(path) < CALLER_PATH);
 }
 

@@ -17,8 +17,9 @@ enum { MOST = 200 };
 static struct cs_entry entries[MOST];
 static size_t n_entries;
 
-static enum cs_rc list(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
-                       struct cs_arena *a, struct cs_entries *out, struct cs_err *err)
+static enum cs_rc list(const struct cs_file_slice *in, struct cs_unpack *left,
+                       struct cs_spool *room, struct cs_arena *a, struct cs_entries *out,
+                       struct cs_err *err)
 {
     (void)room;
     (void)in;
@@ -31,7 +32,7 @@ static enum cs_rc list(const struct cs_part *in, struct cs_unpack *left, struct 
 }
 
 /* Every file holds its own name. */
-static enum cs_rc read_it(const struct cs_part *in, const struct cs_entry *e,
+static enum cs_rc read_it(const struct cs_file_slice *in, const struct cs_entry *e,
                           enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n,
                                              struct cs_err *err),
                           void *ctx, struct cs_err *err)
@@ -98,7 +99,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     artifact.file_name = cs_field_text("product.zip");
     job.artifact = &artifact;
     job.configuration_xml = cs_field_data(cs_bytes_str(xml));
-    const struct cs_part none = {.fd = -1};
+    const struct cs_file_slice none = {.fd = -1};
     const struct cs_plan plan = {.artifact = &none,
                                  .job = &job,
                                  .room = CS_SPOOL(-1),

@@ -2,7 +2,7 @@
  * them: audit_publish_stories DIRECTORY BOOTSTRAP N [GO [SHARES]]: GO is a file that is waited for;
  * with SHARES its bytes say how many shares of the N may be published.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "mail/story.h"
+#include "story.h"
 
 #include "adapter/fsblob/fsblob.h"
 #include "adapter/kafka/kafka.h"

@@ -151,7 +151,7 @@ static void add_request(void)
 
 /* A query, and the same filter in a form that the test can evaluate without an index. */
 struct question {
-    struct pages_query f;
+    struct list_query f;
     const char *readable[POLICIES + UNUSED];
     const char *own[POLICIES];
     uint8_t sha256[32];
@@ -159,7 +159,7 @@ struct question {
     bool asks[WORDS];
 };
 
-static bool is_in(struct pages_ids ids, const char *id)
+static bool is_in(struct list_query_ids ids, const char *id)
 {
     for (size_t i = 0; i < ids.n; i++) {
         if (strcmp(ids.of[i], id) == 0)
@@ -170,7 +170,7 @@ static bool is_in(struct pages_ids ids, const char *id)
 
 static bool is_wanted(const struct question *q, const struct listed *l)
 {
-    const struct pages_query *f = &q->f;
+    const struct list_query *f = &q->f;
     const char *policy = policies[l->policy];
     const bool state = f->states == 0 || (f->states >> l->state & 1) != 0;
     const bool mine = f->submitter != NULL && strcmp(f->submitter, users[l->user]) == 0 &&
@@ -247,7 +247,7 @@ static void walk(struct question *q, bool adds)
     do {
         struct cs_err err = {0};
         cs_arena_reset(arena);
-        assert_ok(pages_read(db, &q->f, arena, &rows, &err), &err);
+        assert_ok(list_query_run(db, &q->f, arena, &rows, &err), &err);
         for (size_t i = 0; i < rows.rows; i++) {
             const char *id = cs_cell_text(&rows, i, 2);
             struct query_cursor next = {.at_ms = cs_cell_int(&rows, i, 1)};
@@ -271,7 +271,7 @@ static void lists_match_a_plain_sort(void **state)
     bool migrated = false;
     struct cs_err err = {0};
     (void)state;
-    assert_ok(pages_migrated(db, arena, &migrated, &err), &err);
+    assert_ok(list_query_migrated(db, arena, &migrated, &err), &err);
     assert_true(migrated);
     run("INSERT INTO request_words(request, word, organization, at_ms) SELECT seq, 'common', "
         "'ours', 0 FROM "
@@ -289,22 +289,22 @@ static void lists_match_a_plain_sort(void **state)
 }
 
 /* Reads all pages of 20 and compares them with the result of a plain statement. */
-static void read_old_ones(const struct pages_ids *of, uint32_t states, const char *plainly)
+static void read_old_ones(const struct list_query_ids *of, uint32_t states, const char *plainly)
 {
     struct cs_rows expected;
     struct cs_rows rows;
     struct cs_err err = {0};
     size_t found = 0;
-    struct pages_query q = {.organization = "ours",
-                            .policies = *of,
-                            .states = states,
-                            .before.at_ms = INT64_MAX,
-                            .limit = 20,
-                            .migrated = true};
+    struct list_query q = {.organization = "ours",
+                           .policies = *of,
+                           .states = states,
+                           .before.at_ms = INT64_MAX,
+                           .limit = 20,
+                           .migrated = true};
     cs_arena_reset(arena);
     assert_ok(cs_db_query(db, plainly, NULL, 0, arena, &expected, &err), &err);
     do {
-        assert_ok(pages_read(db, &q, arena, &rows, &err), &err);
+        assert_ok(list_query_run(db, &q, arena, &rows, &err), &err);
         for (size_t i = 0; i < rows.rows; i++, found++) {
             assert_true(found < expected.rows);
             assert_string_equal(cs_cell_text(&rows, i, 2), cs_cell_text(&expected, found, 0));
@@ -323,7 +323,7 @@ static void finds_old_requests_among_many_policies(void **state)
     enum { MANY = 150 };
     char names[MANY][20];
     const char *of[MANY];
-    const struct pages_ids ids = {of, MANY};
+    const struct list_query_ids ids = {of, MANY};
     struct cs_err err = {0};
     (void)state;
     for (int i = 0; i < MANY; i++) {
@@ -347,9 +347,9 @@ static void finds_old_requests_among_many_policies(void **state)
 }
 
 /* Reads all pages and compares them with a plain statement whose condition is 'what'. */
-static void read_signed(const struct pages_query *asked, const char *what)
+static void read_signed(const struct list_query *asked, const char *what)
 {
-    struct pages_query q = *asked;
+    struct list_query q = *asked;
     struct cs_rows expected;
     struct cs_rows rows;
     struct cs_err err = {0};
@@ -369,7 +369,7 @@ static void read_signed(const struct pages_query *asked, const char *what)
     q.before.at_ms = INT64_MAX;
     q.limit = 7;
     do {
-        assert_ok(pages_read(db, &q, arena, &rows, &err), &err);
+        assert_ok(list_query_run(db, &q, arena, &rows, &err), &err);
         for (size_t i = 0; i < rows.rows; i++, found++) {
             if (found == expected.rows ||
                 strcmp(cs_cell_text(&rows, i, 2), cs_cell_text(&expected, found, 0)) != 0)
@@ -387,11 +387,11 @@ static void read_signed(const struct pages_query *asked, const char *what)
 static void lists_signed_requests_by_finish_time(void **state)
 {
     static const char *const own[] = {"policy-2"};
-    static const struct pages_revisions few[] = {{"policy-0", 2, 3}, {"policy-1", 1, 1}};
-    static const struct pages_revisions many[] = {{"policy-0", 2, 300}, {"policy-1", 1, 1}};
+    static const struct list_query_revisions few[] = {{"policy-0", 2, 3}, {"policy-1", 1, 1}};
+    static const struct list_query_revisions many[] = {{"policy-0", 2, 300}, {"policy-1", 1, 1}};
     static const char by_revision[] = "((policy_id='policy-0' AND policy_revision>1) OR "
                                       "(policy_id='policy-1' AND policy_revision=1))";
-    struct pages_query none = {.whole = true, .signed_ms = 5000, .states = 1 << 8, .limit = 5};
+    struct list_query none = {.whole = true, .signed_ms = 5000, .states = 1 << 8, .limit = 5};
     struct cs_rows rows;
     struct cs_err err = {0};
     (void)state;
@@ -405,42 +405,42 @@ static void lists_signed_requests_by_finish_time(void **state)
         const bool migrated = i % 2 == 0;
         if (i == 2)
             run("ALTER TABLE requests DROP KEY by_signed");
-        read_signed(&(struct pages_query){.whole = true, .signed_ms = 5020, .migrated = migrated},
+        read_signed(&(struct list_query){.whole = true, .signed_ms = 5020, .migrated = migrated},
                     "TRUE");
-        read_signed(&(struct pages_query){.policies = {own, 1},
-                                          .submitter = "user-1",
-                                          .own_of_any = true,
-                                          .signed_ms = 5001,
-                                          .states = 1 << 7 | 1 << 8,
-                                          .migrated = migrated},
+        read_signed(&(struct list_query){.policies = {own, 1},
+                                         .submitter = "user-1",
+                                         .own_of_any = true,
+                                         .signed_ms = 5001,
+                                         .states = 1 << 7 | 1 << 8,
+                                         .migrated = migrated},
                     "(policy_id='policy-2' OR submitter_id='user-1')");
         read_signed(
-            &(struct pages_query){.policies = {own, 1}, .signed_ms = 5010, .migrated = migrated},
+            &(struct list_query){.policies = {own, 1}, .signed_ms = 5010, .migrated = migrated},
             "policy_id='policy-2'");
-        read_signed(&(struct pages_query){.whole = true,
-                                          .signed_ms = 1,
-                                          .since_ms = 1100,
-                                          .until_ms = 1500,
-                                          .by = "user-0",
-                                          .migrated = migrated},
+        read_signed(&(struct list_query){.whole = true,
+                                         .signed_ms = 1,
+                                         .since_ms = 1100,
+                                         .until_ms = 1500,
+                                         .by = "user-0",
+                                         .migrated = migrated},
                     "submitted_at_ms BETWEEN 1100 AND 1500 AND submitter_id='user-0'");
-        read_signed(&(struct pages_query){.whole = true,
-                                          .signed_ms = 5010,
-                                          .revisions = few,
-                                          .n_revisions = 2,
-                                          .migrated = migrated},
+        read_signed(&(struct list_query){.whole = true,
+                                         .signed_ms = 5010,
+                                         .revisions = few,
+                                         .n_revisions = 2,
+                                         .migrated = migrated},
                     "((policy_id='policy-0' AND policy_revision IN (2, 3)) OR "
                     "(policy_id='policy-1' AND policy_revision=1))");
-        read_signed(&(struct pages_query){.whole = true,
-                                          .signed_ms = 5010,
-                                          .revisions = many,
-                                          .n_revisions = 2,
-                                          .migrated = migrated},
+        read_signed(&(struct list_query){.whole = true,
+                                         .signed_ms = 5010,
+                                         .revisions = many,
+                                         .n_revisions = 2,
+                                         .migrated = migrated},
                     by_revision);
     }
     none.organization = "ours";
     none.before.at_ms = INT64_MAX;
-    assert_ok(pages_read(db, &none, arena, &rows, &err), &err);
+    assert_ok(list_query_run(db, &none, arena, &rows, &err), &err);
     assert_int_equal(rows.rows, 0); /* failed requests are not listed as signed */
     run("ALTER TABLE requests ADD KEY by_signed (organization_id, finished_at_ms, request_id)");
     run("DELETE FROM requests");

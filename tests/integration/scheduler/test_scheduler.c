@@ -1008,7 +1008,7 @@ static void issues_leases_only_as_up_to_date_owner(void **state)
     struct lease_issuer l = {.s = &s,
                              .db = w->a.db,
                              .in = &w->in,
-                             .standing = standing_new(),
+                             .standing = deny_list_new(),
                              .arena = w->a.arena,
                              .environment = cs_trust_environment(w->trust),
                              .key = w->a.batch_key};
@@ -1029,7 +1029,7 @@ static void issues_leases_only_as_up_to_date_owner(void **state)
     assert_rc(CS_CONFLICT, lease_issue(&l, epoch, &err));
     assert_string_equal(err.code, "lease.epoch");
     assert_int_equal(sent, 1);
-    standing_free(l.standing);
+    deny_list_free(l.standing);
 }
 
 /* An operator's resume command reaches the pool's signers under the scheduler's signature. A
@@ -1626,15 +1626,15 @@ static void restored_database_reuses_no_epoch(void **state)
 static void does_not_resend_events_that_kafka_has(void **state)
 {
     struct world *w = *state;
-    struct settling st;
+    struct restore_finish st;
     struct cs_err err = {0};
     until_inspecting(w, 1);
     assert_int_equal(events(w), 2);
-    assert_ok(settle_begin(&st, &w->a, partition_of(w), &err), &err);
-    assert_true(settle_seen(&st, newest_event(w, "cs.events")));
-    assert_false(settle_seen(&st, "00000000-0000-8000-8000-000000000000"));
-    assert_ok(settle_run(&st, false, &err), &err);
-    settle_done(&st);
+    assert_ok(restore_finish_begin(&st, &w->a, partition_of(w), &err), &err);
+    assert_true(restore_finish_mark_sent(&st, newest_event(w, "cs.events")));
+    assert_false(restore_finish_mark_sent(&st, "00000000-0000-8000-8000-000000000000"));
+    assert_ok(restore_finish_run(&st, false, &err), &err);
+    restore_finish_done(&st);
     assert_int_equal(events(w), 1);
     newest_event(w, "cs.inspections.default"); /* the job may not have been sent */
 }
@@ -1642,13 +1642,13 @@ static void does_not_resend_events_that_kafka_has(void **state)
 static void a_job_that_was_answered_is_not_sent_again(void **state)
 {
     struct world *w = *state;
-    struct settling st;
+    struct restore_finish st;
     struct cs_err err = {0};
     until_inspecting(w, 1);
-    assert_ok(settle_begin(&st, &w->a, partition_of(w), &err), &err);
-    assert_ok(settle_answered(&st, record(w)->job_id, &err), &err);
-    assert_ok(settle_run(&st, true, &err), &err);
-    settle_done(&st);
+    assert_ok(restore_finish_begin(&st, &w->a, partition_of(w), &err), &err);
+    assert_ok(restore_finish_mark_answered(&st, record(w)->job_id, &err), &err);
+    assert_ok(restore_finish_run(&st, true, &err), &err);
+    restore_finish_done(&st);
     assert_int_equal(
         count(w, "SELECT COUNT(*) FROM outbox WHERE record_key=? AND topic LIKE 'cs.insp%'"), 0);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_INSPECTING);
@@ -1657,16 +1657,16 @@ static void a_job_that_was_answered_is_not_sent_again(void **state)
 static void lost_upload_fails_its_request(void **state)
 {
     struct world *w = *state;
-    struct settling st;
+    struct restore_finish st;
     struct cs_err err = {0};
     until_inspecting(w, 1);
     assert_ok(cs_blob_put(w->blobs, "a/b/c", cs_bytes_str("x"), NULL, &err), &err);
-    assert_ok(settle_begin(&st, &w->a, partition_of(w), &err), &err);
-    assert_ok(settle_run(&st, true, &err), &err);
+    assert_ok(restore_finish_begin(&st, &w->a, partition_of(w), &err), &err);
+    assert_ok(restore_finish_run(&st, true, &err), &err);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_INSPECTING);
     assert_ok(cs_blob_remove(w->blobs, "a/b/c", &err), &err);
-    assert_ok(settle_run(&st, true, &err), &err);
-    settle_done(&st);
+    assert_ok(restore_finish_run(&st, true, &err), &err);
+    restore_finish_done(&st);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_FAILED);
     assert_string_equal(record(w)->failure->code, "artifact.lost");
 }
@@ -1674,17 +1674,17 @@ static void lost_upload_fails_its_request(void **state)
 static void unmounted_store_fails_no_request(void **state)
 {
     struct world *w = *state;
-    struct settling st;
+    struct restore_finish st;
     struct cs_err err = {0};
     char path[400];
     struct cs_blobs *mounted = w->a.blobs;
     until_inspecting(w, 1);
     assert_ok(cs_strf(path, sizeof(path), &err, "%s/mount-point", directory), &err);
     assert_ok(cs_blobs_open(path, &w->a.blobs, &err), &err);
-    assert_ok(settle_begin(&st, &w->a, partition_of(w), &err), &err);
-    assert_int_equal(settle_run(&st, true, &err), CS_RETRY);
+    assert_ok(restore_finish_begin(&st, &w->a, partition_of(w), &err), &err);
+    assert_int_equal(restore_finish_run(&st, true, &err), CS_RETRY);
     assert_string_equal(err.code, "blob.empty");
-    settle_done(&st);
+    restore_finish_done(&st);
     cs_blobs_close(w->a.blobs);
     w->a.blobs = mounted;
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_INSPECTING);
@@ -1786,16 +1786,16 @@ static int64_t events_offset(struct world *w)
 /* Makes a backup, lets a request fail, and then restores the backup. */
 static void restore_before_failure(struct world *w)
 {
-    struct settling st;
+    struct restore_finish st;
     struct cs_err err = {0};
     join_kafka(w);
     until_inspecting(w, 1);
     send_outbox(w);
     copy_tables(w, "", "kept_");
     cs_ignore(cs_blob_remove(w->blobs, "a/b/c", NULL), "it may not be there");
-    assert_ok(settle_begin(&st, &w->a, partition_of(w), &err), &err);
-    assert_ok(settle_run(&st, true, &err), &err);
-    settle_done(&st);
+    assert_ok(restore_finish_begin(&st, &w->a, partition_of(w), &err), &err);
+    assert_ok(restore_finish_run(&st, true, &err), &err);
+    restore_finish_done(&st);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_FAILED);
     send_outbox(w);
     copy_tables(w, "kept_", "");

@@ -58,7 +58,7 @@ static void wait_for(struct store *s, struct witnesses *w, size_t wanted)
                 return;
             }
         }
-        if (!witnesses_content(w, why, sizeof(why))) {
+        if (!witnesses_agree(w, why, sizeof(why))) {
             printf("contradicted %s\n", why);
             return;
         }

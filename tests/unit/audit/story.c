@@ -926,24 +926,24 @@ static void declare(struct story *s, const struct cs_buf *text, const char *code
 
 void story_declare_missing(struct story *s, const char *name, enum story_role role)
 {
-    struct cs_missing m;
+    struct cs_lost_evidence m;
     struct cs_err err = {0};
     CS_AUTO_BUF text = CS_BUF_INIT(1000);
     assert_ok(cs_strf(m.sha256, sizeof(m.sha256), &err, "%s", name + 8), &err);
-    assert_ok(cs_missing_add(&text, &m, &err), &err);
-    declare(s, &text, CS_MISSING, role);
+    assert_ok(cs_lost_evidence_add(&text, &m, &err), &err);
+    declare(s, &text, CS_LOST_EVIDENCE, role);
 }
 
 void story_declare_lost(struct story *s, size_t i, enum story_role role)
 {
     struct cs_err err = {0};
-    struct cs_recovered range = {.partition = s->records[i].partition,
-                                 .first = s->records[i].offset,
-                                 .last = s->records[i].offset};
+    struct cs_declared_loss range = {.partition = s->records[i].partition,
+                                     .first = s->records[i].offset,
+                                     .last = s->records[i].offset};
     CS_AUTO_BUF text = CS_BUF_INIT(1000);
     assert_ok(cs_strf(range.topic, sizeof(range.topic), &err, "%s", s->records[i].topic), &err);
-    assert_ok(cs_recovered_add(&text, &range, &err), &err);
-    declare(s, &text, CS_RECOVERED, role);
+    assert_ok(cs_declared_loss_add(&text, &range, &err), &err);
+    declare(s, &text, CS_DECLARED_LOSS, role);
 }
 
 void story_repeat(struct story *s, size_t i)

@@ -12,7 +12,7 @@
 enum { KEYS = 50000, EACH = 4 }; /* enough for several runs on disk */
 
 struct seen {
-    const struct audit_ledger *ledger;
+    const struct audit_disk_sort *ledger;
     size_t marks;
     size_t groups;
     size_t in_group;
@@ -22,7 +22,7 @@ struct seen {
 static void check(void *ctx, const struct audit_mark *m, bool last)
 {
     struct seen *s = ctx;
-    const struct audit_place where = audit_ledger_place(s->ledger, m);
+    const struct audit_place where = audit_disk_sort_place(s->ledger, m);
     if (s->marks > 0)
         assert_true(memcmp(s->before.key, m->key, sizeof(m->key)) < (s->in_group > 0 ? 1 : 0));
     if (s->in_group > 0) {
@@ -42,7 +42,7 @@ static void check(void *ctx, const struct audit_mark *m, bool last)
     s->groups++;
 }
 
-static void fill(struct audit_ledger *l, size_t keys)
+static void fill(struct audit_disk_sort *l, size_t keys)
 {
     for (size_t i = 0; i < keys * EACH; i++) {
         char text[40];
@@ -54,8 +54,8 @@ static void fill(struct audit_ledger *l, size_t keys)
                                           .partition = 1,
                                           .offset = (int64_t)i * 3};
         snprintf(text, sizeof(text), "key %zu", i * 7919 % keys);
-        audit_ledger_key(text, mark.key);
-        assert_ok(audit_ledger_add(l, &mark, &where, &err), &err);
+        audit_disk_sort_key(text, mark.key);
+        assert_ok(audit_disk_sort_add(l, &mark, &where, &err), &err);
     }
 }
 
@@ -64,14 +64,14 @@ static void returns_marks_sorted(void **state)
     static const size_t sizes[] = {0, 1, 100, KEYS};
     (void)state;
     for (size_t i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++) {
-        struct audit_ledger *l = audit_ledger_new();
+        struct audit_disk_sort *l = audit_disk_sort_new();
         struct seen s = {.ledger = l};
         struct cs_err err = {0};
         fill(l, sizes[i]);
-        assert_ok(audit_ledger_each(l, check, &s, &err), &err);
+        assert_ok(audit_disk_sort_each(l, check, &s, &err), &err);
         assert_int_equal(s.groups, sizes[i]);
         assert_int_equal(s.marks, sizes[i] * EACH);
-        audit_ledger_free(l);
+        audit_disk_sort_free(l);
     }
 }
 

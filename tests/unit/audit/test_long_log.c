@@ -65,25 +65,25 @@ static void finds_a_missing_old_tile_after_the_start(void **state)
 
 static uint64_t leaves_after_reopening(uint64_t log_size)
 {
-    struct places *p = NULL;
+    struct key_index *p = NULL;
     struct cs_err err = {0};
-    assert_ok(places_open(directory, log_size, &p, &err), &err);
-    const uint64_t leaves = places_through(p);
-    places_close(p);
+    assert_ok(key_index_open(directory, log_size, &p, &err), &err);
+    const uint64_t leaves = key_index_through(p);
+    key_index_close(p);
     return leaves;
 }
 
 static void write_index(void)
 {
     const struct cs_record r = {.topic = "cs.events", .key = cs_bytes_str("key")};
-    struct places *p = NULL;
+    struct key_index *p = NULL;
     struct cs_err err = {0};
-    assert_ok(places_open(directory, 0, &p, &err), &err);
+    assert_ok(key_index_open(directory, 0, &p, &err), &err);
     for (uint64_t leaf = 0; leaf < LEAVES; leaf++) {
-        assert_ok(places_note(p, &r, leaf, &err), &err);
-        assert_ok(places_commit(p, &err), &err);
+        assert_ok(key_index_add(p, &r, leaf, &err), &err);
+        assert_ok(key_index_commit(p, &err), &err);
     }
-    places_close(p);
+    key_index_close(p);
 }
 
 static void checks_the_index_from_its_last_synced_block(void **state)

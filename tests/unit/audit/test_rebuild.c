@@ -159,8 +159,8 @@ static enum cs_rc no_blob(void *self, const char *name, struct cs_err *err)
     return CS_OK;
 }
 
-static enum cs_rc rebuild_into(const struct fixture *w, const char *directory, struct rebuilt *out,
-                               struct cs_err *err)
+static enum cs_rc rebuild_into(const struct fixture *w, const char *directory,
+                               struct rebuild_result *out, struct cs_err *err)
 {
     CS_AUTO(store) s = NULL;
     struct store_claims claims;
@@ -186,7 +186,7 @@ static void assert_same_log(const struct fixture *w, const char *directory)
 static void rebuilds_identical_files_from_cs_audit(void **state)
 {
     struct fixture w;
-    struct rebuilt done;
+    struct rebuild_result done;
     char target[300];
     struct cs_err err = {0};
     (void)state;
@@ -199,7 +199,7 @@ static void rebuilds_identical_files_from_cs_audit(void **state)
     assert_same_log(&w, target);
     /* The rebuilt log can be continued. */
     CS_AUTO(store) s = open_log(&w, target);
-    assert_ok(recognize(&w.bus, s, NULL, &err), &err);
+    assert_ok(fork_check(&w.bus, s, NULL, &err), &err);
     append(&w, s, 700, 800);
     end(&w);
 }
@@ -207,7 +207,7 @@ static void rebuilds_identical_files_from_cs_audit(void **state)
 static void rejects_outdated_copy_until_rebuilt(void **state)
 {
     struct fixture w;
-    struct rebuilt done;
+    struct rebuild_result done;
     char old[300];
     struct cs_err err = {0};
     (void)state;
@@ -219,7 +219,7 @@ static void rejects_outdated_copy_until_rebuilt(void **state)
     append(&w, s, 300, 600);
     store_freep(&s);
     s = open_log(&w, old);
-    assert_rc(CS_FATAL, recognize(&w.bus, s, NULL, &err));
+    assert_rc(CS_FATAL, fork_check(&w.bus, s, NULL, &err));
     assert_string_equal(err.code, "auditor.behind");
     assert_non_null(strstr(err.msg, "countersign-auditor rebuild"));
     store_freep(&s);
@@ -233,7 +233,7 @@ static void rejects_outdated_copy_until_rebuilt(void **state)
 static void startup_and_rebuild_reject_a_fork(void **state)
 {
     struct fixture w;
-    struct rebuilt done;
+    struct rebuild_result done;
     char old[300];
     struct cs_err err = {0};
     (void)state;
@@ -249,7 +249,7 @@ static void startup_and_rebuild_reject_a_fork(void **state)
     new_kafka(&elsewhere);
     append(&elsewhere, s, 301, 420);
     bus_fake_done(&elsewhere.kafka);
-    assert_rc(CS_FATAL, recognize(&w.bus, s, NULL, &err));
+    assert_rc(CS_FATAL, fork_check(&w.bus, s, NULL, &err));
     assert_string_equal(err.code, "auditor.forked");
     store_freep(&s);
     assert_rc(CS_FATAL, rebuild_into(&w, old, &done, &err));
@@ -261,7 +261,7 @@ static void startup_and_rebuild_reject_a_fork(void **state)
 static void published_leaves_are_not_replaced(void **state)
 {
     struct fixture w;
-    struct rebuilt done;
+    struct rebuild_result done;
     char old[300];
     struct cs_err err = {0};
     (void)state;
@@ -305,7 +305,7 @@ static void rejects_conflicting_or_missing_leaves(void **state)
     (void)state;
     for (size_t i = 0; i < 2; i++) {
         struct fixture w;
-        struct rebuilt done;
+        struct rebuild_result done;
         char target[300];
         struct cs_err err = {0};
         begin(&w);
@@ -323,7 +323,7 @@ static void rejects_conflicting_or_missing_leaves(void **state)
 static void rejects_leaves_that_contradict_a_checkpoint(void **state)
 {
     struct fixture w;
-    struct rebuilt done;
+    struct rebuild_result done;
     char target[300];
     struct cs_err err = {0};
     (void)state;
@@ -383,7 +383,7 @@ static void accepts_new_cluster_only_when_filled(void **state)
     begin(&w);
     fill(&w, 300, 300);
     CS_AUTO(store) s = open_log(&w, w.log);
-    assert_ok(recognize_kafka(&w.bus, partition_ends, &ends, "one", s, &err), &err);
+    assert_ok(fork_check_kafka(&w.bus, partition_ends, &ends, "one", s, &err), &err);
     assert_string_equal(store_state(s)->kafka, "one");
     assert_ok(store_save_state(s, &err), &err);
     store_freep(&s);
@@ -399,7 +399,7 @@ static void accepts_new_cluster_only_when_filled(void **state)
             republish_all(&w, rows[i].leaves);
         s = open_log(&w, w.log);
         ends = rows[i].ends;
-        assert_rc(rows[i].rc, recognize_kafka(&w.bus, partition_ends, &ends, "two", s, &err));
+        assert_rc(rows[i].rc, fork_check_kafka(&w.bus, partition_ends, &ends, "two", s, &err));
         if (rows[i].rc != CS_OK)
             assert_string_equal(err.code, "kafka.replaced");
         assert_string_equal(store_state(s)->kafka, rows[i].rc == CS_OK ? "two" : "one");
@@ -419,7 +419,7 @@ static void republishes_leaves_missing_from_cs_audit(void **state)
     new_kafka(&w);
     republish_all(&w, 120);
     CS_AUTO(store) s = open_log(&w, w.log);
-    assert_ok(recognize(&w.bus, s, NULL, &err), &err);
+    assert_ok(fork_check(&w.bus, s, NULL, &err), &err);
     assert_int_equal(store_state(s)->republished, 120);
     end(&w);
 }
@@ -429,7 +429,7 @@ static void repairs_hot_copy_without_kafka(void **state)
 {
     struct fixture w;
     struct store *s = NULL;
-    struct rebuilt done;
+    struct rebuild_result done;
     char hot[300];
     char file[400];
     struct cs_err err = {0};

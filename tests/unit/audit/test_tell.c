@@ -244,13 +244,13 @@ static void forge_index(const struct fixture *t, const struct story *s, uint64_t
     char path[400];
     struct cs_err err = {0};
     CS_AUTO_BUF file = CS_BUF_INIT(1 << 20);
-    assert_ok(cs_buf_add(&file, CS_PLACES_HEAD, CS_PLACES_HEAD_BYTES, &err), &err);
+    assert_ok(cs_buf_add(&file, CS_KEY_INDEX_HEAD, CS_KEY_INDEX_HEAD_BYTES, &err), &err);
     for (uint64_t b = 0; (b + 1) * CS_TLOG_TILE <= s->n; b++) {
-        struct cs_places_marks m = {.n = 0};
+        struct cs_key_index_marks m = {.n = 0};
         for (size_t i = b * CS_TLOG_TILE; i < (b + 1) * CS_TLOG_TILE && b != hidden; i++)
-            cs_places_note(&m, s->records[i].key);
-        cs_places_note(&m, cs_bytes_str("cs.config.RegistryPublished"));
-        assert_ok(cs_places_add(&file, b, &m, &err), &err);
+            cs_key_index_add_key(&m, s->records[i].key);
+        cs_key_index_add_key(&m, cs_bytes_str("cs.config.RegistryPublished"));
+        assert_ok(cs_key_index_append_block(&file, b, &m, &err), &err);
     }
     assert_ok(cs_strf(path, sizeof(path), &err, "%s/places", t->log), &err);
     assert_ok(cs_file_write_atomic(path, file.ptr, file.len, 0644, &err), &err);
@@ -315,7 +315,7 @@ static enum cs_rc count_leaf(void *self, const struct audit_leaf *l, struct cs_e
 static void rejects_modified_leaf(void **state)
 {
     CS_AUTO(story) s = many_requests();
-    CS_AUTO(audit_pick) p = NULL;
+    CS_AUTO(audit_index_read) p = NULL;
     struct audit_opened *o = cs_calloc(1, sizeof(*o));
     struct fixture t;
     struct cs_err err = {0};
@@ -327,8 +327,8 @@ static void rejects_modified_leaf(void **state)
     begin(&t, s);
     make_index(&t, s);
     const struct audit_question q = {.log = t.log, .trust_root = t.root};
-    assert_ok(audit_pick_open(&q, o, &p, &err), &err);
-    assert_ok(audit_pick(p, id, &n, count_leaf, &err), &err);
+    assert_ok(audit_index_read_open(&q, o, &p, &err), &err);
+    assert_ok(audit_index_read(p, id, &n, count_leaf, &err), &err);
     assert_int_equal(n, 12);
     assert_ok(cs_strf(path, sizeof(path), &err, "%s/tile/entries/001", t.log), &err);
     CS_AUTO_BUF bytes = CS_BUF_INIT(64 << 20);
@@ -337,7 +337,7 @@ static void rejects_modified_leaf(void **state)
     assert_non_null(at);
     at[-3] ^= 1; /* the timestamp before it: field 4, a varint */
     assert_ok(cs_file_write_atomic(path, bytes.ptr, bytes.len, 0644, &err), &err);
-    assert_rc(CS_DENIED, audit_pick(p, id, &n, count_leaf, &err));
+    assert_rc(CS_DENIED, audit_index_read(p, id, &n, count_leaf, &err));
     audit_opened_done(o);
     cs_free(o);
     end(&t);

@@ -56,7 +56,7 @@ static void close_index(struct opened *o)
 
 static void assert_uses(const struct opened *o, uint64_t announced, uint64_t made)
 {
-    const struct uses_totals t = uses_total(index_uses(o->index), "*");
+    const struct key_usage_totals t = key_usage_total(index_uses(o->index), "*");
     assert_int_equal(t.announced, announced);
     assert_int_equal(t.made, made);
 }
@@ -74,10 +74,10 @@ static void builds_index_from_the_log(void **state)
     begin(&o, s);
     open_index(&o, s);
     assert_uses(&o, 2, 2);
-    assert_true(finals_find(index_finals(o.index), ID("3"), &leaf));
+    assert_true(final_states_find(index_finals(o.index), ID("3"), &leaf));
     assert_int_equal(leaf, s->n - 1);
-    assert_false(finals_find(index_finals(o.index), ID("4"), &leaf));
-    assert_false(finals_find(index_finals(o.index), "../../etc/passwd", &leaf));
+    assert_false(final_states_find(index_finals(o.index), ID("4"), &leaf));
+    assert_false(final_states_find(index_finals(o.index), "../../etc/passwd", &leaf));
     assert_ok(index_save(o.index, &err), &err);
     close_index(&o);
     /* The log grows while the index is closed. */
@@ -85,8 +85,8 @@ static void builds_index_from_the_log(void **state)
     story_write(s, o.directory, 0);
     open_index(&o, s);
     assert_uses(&o, 3, 3);
-    assert_true(finals_find(index_finals(o.index), ID("1"), &leaf));
-    assert_true(finals_find(index_finals(o.index), ID("4"), &leaf));
+    assert_true(final_states_find(index_finals(o.index), ID("1"), &leaf));
+    assert_true(final_states_find(index_finals(o.index), ID("4"), &leaf));
     assert_int_equal(leaf, s->n - 1);
     close_index(&o);
     harness_tmpdir_remove(o.directory);
@@ -191,10 +191,10 @@ static void ignores_forged_records(void **state)
 static void compares_counter_with_log_bounds(void **state)
 {
     static const struct {
-        struct uses_base base;
+        struct key_usage_baseline base;
         uint64_t counter;
-        struct uses_totals before;
-        struct uses_totals after;
+        struct key_usage_totals before;
+        struct key_usage_totals after;
         int64_t beyond;
     } rows[] = {
         {{.counter = 0}, 5, {5, 5}, {5, 5}, 0},
@@ -209,8 +209,8 @@ static void compares_counter_with_log_bounds(void **state)
     };
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (uses_beyond(&rows[i].base, rows[i].counter, &rows[i].before, &rows[i].after) !=
-            rows[i].beyond)
+        if (key_usage_discrepancy(&rows[i].base, rows[i].counter, &rows[i].before,
+                                  &rows[i].after) != rows[i].beyond)
             fail_msg("row %zu", i);
     }
 }
@@ -219,24 +219,25 @@ static void counts_round_trip_as_text(void **state)
 {
     CS_AUTO(story) s = story_new(0);
     struct opened o;
-    struct uses again;
+    struct key_usage again;
     struct cs_err err = {0};
     CS_AUTO_BUF text = CS_BUF_INIT(1 << 20);
     (void)state;
     story_sign(s, &(struct story_request){.id = ID("1")});
     begin(&o, s);
     open_index(&o, s);
-    const struct uses_base b = {.key = "*", .counter = 7, .announced = 3, .made = 2, .alarmed = 1};
-    assert_ok(uses_base_add(index_uses(o.index), &b, &err), &err);
-    assert_ok(uses_format(index_uses(o.index), &text, &err), &err);
-    assert_ok(uses_parse(cs_buf_view(&text), &again, &err), &err);
+    const struct key_usage_baseline b = {
+        .key = "*", .counter = 7, .announced = 3, .made = 2, .alarmed = 1};
+    assert_ok(key_usage_baseline_add(index_uses(o.index), &b, &err), &err);
+    assert_ok(key_usage_format(index_uses(o.index), &text, &err), &err);
+    assert_ok(key_usage_parse(cs_buf_view(&text), &again, &err), &err);
     assert_int_equal(again.through, s->n);
-    assert_int_equal(uses_total(&again, "*").made, 1);
-    assert_int_equal(uses_base_find(&again, "*")->alarmed, 1);
-    uses_done(&again);
+    assert_int_equal(key_usage_total(&again, "*").made, 1);
+    assert_int_equal(key_usage_baseline_find(&again, "*")->alarmed, 1);
+    key_usage_done(&again);
     for (size_t i = 0; i < text.len; i += 7) {
         text.ptr[i] ^= 1;
-        assert_int_equal(uses_parse(cs_buf_view(&text), &again, &err), CS_INVALID);
+        assert_int_equal(key_usage_parse(cs_buf_view(&text), &again, &err), CS_INVALID);
         text.ptr[i] ^= 1;
     }
     close_index(&o);
@@ -246,52 +247,52 @@ static void counts_round_trip_as_text(void **state)
 static void parses_counter_output(void **state)
 {
     static const char key[] = "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff";
-    struct counter_line lines[COUNTER_LINES];
+    struct hsm_counter_line lines[COUNTER_LINES];
     struct cs_err err = {0};
     char text[200];
     size_t n = 0;
     (void)state;
-    assert_ok(counter_parse("17\n", lines, &n, &err), &err);
+    assert_ok(hsm_counter_parse("17\n", lines, &n, &err), &err);
     assert_int_equal(n, 1);
     assert_string_equal(lines[0].key, "*");
     assert_int_equal(lines[0].uses, 17);
     snprintf(text, sizeof(text), "%s 5\n%s 6\n", key, key);
-    assert_ok(counter_parse(text, lines, &n, &err), &err);
+    assert_ok(hsm_counter_parse(text, lines, &n, &err), &err);
     assert_int_equal(n, 2);
     assert_string_equal(lines[1].key, key);
     assert_int_equal(lines[1].uses, 6);
     static const char *const bad[] = {"", "\n", "x", "-1", "1 2", "17 uses", "abc 5", "1\n\n"};
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
-        assert_int_equal(counter_parse(bad[i], lines, &n, &err), CS_INVALID);
+        assert_int_equal(hsm_counter_parse(bad[i], lines, &n, &err), CS_INVALID);
 }
 
 static void runs_counter_program(void **state)
 {
     static const struct {
         const char *program;
-        enum counter_state state;
+        enum hsm_counter_state state;
     } rows[] = {{"echo 12", COUNTER_READ},
                 {"false", COUNTER_FAILED},
                 {"echo twelve", COUNTER_FAILED},
                 {"/nowhere/to/be/found", COUNTER_FAILED}};
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        struct counter *c = NULL;
-        struct counter_line lines[COUNTER_LINES];
+        struct hsm_counter *c = NULL;
+        struct hsm_counter_line lines[COUNTER_LINES];
         struct cs_err err = {0};
         char why[200];
         size_t n = 0;
-        enum counter_state got = COUNTER_BUSY;
-        assert_ok(counter_start(rows[i].program, &c, &err), &err);
-        counter_ask(c);
+        enum hsm_counter_state got = COUNTER_BUSY;
+        assert_ok(hsm_counter_start(rows[i].program, &c, &err), &err);
+        hsm_counter_request(c);
         while (got == COUNTER_BUSY) {
             usleep(1000);
-            got = counter_answer(c, lines, &n, why, sizeof(why));
+            got = hsm_counter_result(c, lines, &n, why, sizeof(why));
         }
         assert_int_equal(got, rows[i].state);
         if (got == COUNTER_READ)
             assert_int_equal(lines[0].uses, 12);
-        counter_stop(c);
+        hsm_counter_stop(c);
     }
 }
 

@@ -182,12 +182,12 @@ static void links_are_followed(void **state)
 static void aborted_output_leaves_file_unchanged(void **state)
 {
     struct fixture *p = *state;
-    struct cs_output o;
+    struct cs_atomic_output o;
     write_text(at(p, "file"), "old");
-    assert_ok(cs_output_begin(&o, p->path, 0600, &p->err), &p->err);
+    assert_ok(cs_atomic_output_begin(&o, p->path, 0600, &p->err), &p->err);
     assert_int_equal(write(o.fd, "half", 4), 4);
     assert_holds(p->path, "old");
-    assert_ok(cs_output_end(&o, false, &p->err), &p->err);
+    assert_ok(cs_atomic_output_end(&o, false, &p->err), &p->err);
     assert_holds(p->path, "old");
     assert_int_equal(files_in(p->dir), 1);
 }

@@ -142,25 +142,26 @@ static char *variable(const char *name)
     return NULL;
 }
 
-static void key(const struct set *change, const char *content, unsigned again, char out[BUILD_KEY])
+static void key(const struct set *change, const char *content, unsigned again,
+                char out[IDEMPOTENCY_KEY_TEXT])
 {
-    struct build b;
+    struct ci_build b;
     const struct cs_bytes part = cs_bytes_str(content);
     changed = change;
-    assert_true(build_find(variable, &b));
-    build_key(&b, &part, 1, again, out);
+    assert_true(idempotency_find_build(variable, &b));
+    idempotency_key(&b, &part, 1, again, out);
 }
 
 static void rerun_job_gets_the_same_key(void **state)
 {
     (void)state;
-    char all[N_SYSTEMS][BUILD_KEY];
+    char all[N_SYSTEMS][IDEMPOTENCY_KEY_TEXT];
     for (size_t i = 0; i < N_SYSTEMS; i++) {
-        struct build b;
-        char other[BUILD_KEY];
+        struct ci_build b;
+        char other[IDEMPOTENCY_KEY_TEXT];
         variables = systems[i].job;
         key(NULL, "file", 0, all[i]);
-        assert_true(build_find(variable, &b));
+        assert_true(idempotency_find_build(variable, &b));
         assert_string_equal(b.system, systems[i].system);
         assert_int_equal(strlen(all[i]), 64);
         key(systems[i].again, "file", 0, other);
@@ -187,12 +188,12 @@ static void finds_no_build_outside_ci(void **state)
     static const struct set none[] = {
         {"HOME", "/root"}, {"CI", "true"}, {"BUILD_NUMBER", "7"}, {0}};
     static const struct set half[] = {{"GITHUB_ACTIONS", "true"}, {"GITHUB_RUN_ID", ""}, {0}};
-    struct build b;
+    struct ci_build b;
     changed = NULL;
     variables = none;
-    assert_false(build_find(variable, &b));
+    assert_false(idempotency_find_build(variable, &b));
     variables = half;
-    assert_false(build_find(variable, &b));
+    assert_false(idempotency_find_build(variable, &b));
 }
 
 int main(void)

@@ -69,9 +69,9 @@ static void collapses_uniform_folders(void **state)
             (struct made_file){cs_arena_printf(a, "app/lib/%u.dll", i), program, MADE_PLAIN};
     const struct cs_plan how = {.limits = CS_PLAN_LIMITS(1 << 30)};
     assert_ok(archive_plan(&how, files, n, xml, a, &m, &err), &err);
-    assert_ok(contents_tell(m, false, &text, &err), &err);
+    assert_ok(contents_format(m, false, &text, &err), &err);
     assert_string_equal(cs_buf_cstr(&text), folded);
-    assert_ok(contents_tell(m, true, &all, &err), &err);
+    assert_ok(contents_format(m, true, &all, &err), &err);
     assert_non_null(strstr(cs_buf_cstr(&all), "-        19.htm\n"));
     json_t *j = contents_json(m);
     assert_int_equal(json_array_size(json_object_get(j, "files")), m->n_items);

@@ -150,7 +150,7 @@ static void reads_key_generation_operations(void **state)
                 assert_int_equal(u.number, 7 + n);
             }
             assert_int_equal(n, claimed[i] < 2 ? claimed[i] : 2);
-            assert_int_equal(cs_uses_announces(events[e]), e == 0);
+            assert_int_equal(cs_uses_is_write_ahead(events[e]), e == 0);
         }
     }
 }

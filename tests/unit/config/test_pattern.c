@@ -71,7 +71,7 @@ static void ignores_case_in_common_alphabets(void **state)
     if (unicode == NULL)
         fail_msg("C.UTF-8 is missing");
     for (uint32_t c = 0; c < 0x10000; c++) {
-        const uint32_t small = cs_fold(c);
+        const uint32_t small = cs_casefold(c);
         const bool daily = c < 0x180 || (c >= 0x386 && c < 0x3cf) || (c >= 0x400 && c < 0x530) ||
                            (c >= 0x1e00 && c < 0x1f00);
         const uint32_t theirs = (uint32_t)towlower_l((wint_t)c, unicode);
@@ -114,9 +114,9 @@ static void folding_never_lengthens_a_name(void **state)
         for (int i = 0; i < (many < 1 ? 1 : many); i++)
             n += cs_utf8_put(parts[i], name + n);
         const char *s = name;
-        const uint32_t folded = cs_fold_next(&s, name + n);
+        const uint32_t folded = cs_casefold_next(&s, name + n);
         char out[8];
-        if (folded < CS_FOLD_BYTE && cs_utf8_put(folded, out) > (size_t)(s - name))
+        if (folded < CS_CASEFOLD_BYTE && cs_utf8_put(folded, out) > (size_t)(s - name))
             fail_msg("U+%04X becomes U+%04X, which is longer", c, folded);
     }
 }

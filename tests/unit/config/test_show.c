@@ -149,9 +149,9 @@ static void compare(const struct cs_kind *k, const void *was, const void *is, st
                 compare(f->of, *(const uint8_t *const *)(const void *)(x + f->at) + i * f->of->size,
                         *(const uint8_t *const *)(const void *)(y + f->at) + i * f->of->size, a,
                         yaml);
-        } else if (strcmp(cs_field_show(f, was, a), cs_field_show(f, is, a)) != 0) {
+        } else if (strcmp(cs_field_format(f, was, a), cs_field_format(f, is, a)) != 0) {
             fail_msg("%s of %s was '%s' and is '%s' in\n%s", f->name, k->list,
-                     cs_field_show(f, was, a), cs_field_show(f, is, a), yaml);
+                     cs_field_format(f, was, a), cs_field_format(f, is, a), yaml);
         }
     }
 }
@@ -220,11 +220,11 @@ static void formats_durations_and_sizes(void **state)
     char text[CS_FIELD_SHORT];
     (void)state;
     for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++) {
-        cs_duration_show(times[i].seconds, text);
+        cs_duration_format(times[i].seconds, text);
         assert_string_equal(text, times[i].shown);
     }
     for (size_t i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++) {
-        cs_size_show(sizes[i].bytes, text);
+        cs_size_format(sizes[i].bytes, text);
         assert_string_equal(text, sizes[i].shown);
     }
 }

@@ -15,15 +15,16 @@ static void revision_follows_exactly_one_predecessor(void **state)
     struct cs_err err = {0};
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 16);
     Cs__Config__SigningPolicy p = CS__CONFIG__SIGNING_POLICY__INIT;
-    assert_true(cs_succession_follows(&p, cs_bytes_str("whatever"))); /* it names no predecessor */
-    assert_ok(cs_succession_set(&p, cs_bytes_str("the one before"), a, &err), &err);
-    assert_true(cs_succession_follows(&p, cs_bytes_str("the one before")));
-    assert_false(cs_succession_follows(&p, cs_bytes_str("another one")));
-    assert_false(cs_succession_follows(&p, cs_bytes(NULL, 0)));
+    assert_true(
+        cs_revision_order_follows(&p, cs_bytes_str("whatever"))); /* it names no predecessor */
+    assert_ok(cs_revision_order_set(&p, cs_bytes_str("the one before"), a, &err), &err);
+    assert_true(cs_revision_order_follows(&p, cs_bytes_str("the one before")));
+    assert_false(cs_revision_order_follows(&p, cs_bytes_str("another one")));
+    assert_false(cs_revision_order_follows(&p, cs_bytes(NULL, 0)));
     const int64_t days = (p.not_after_ms + 1) / DAY_MS - cs_now_ms() / DAY_MS;
     assert_int_equal((p.not_after_ms + 1) % DAY_MS, 0); /* ends with a whole day */
-    assert_in_range(days, CS_SUCCESSION_DAYS, CS_SUCCESSION_DAYS + 1);
-    assert_ok(cs_succession_set(&p, cs_bytes(NULL, 0), a, &err), &err);
+    assert_in_range(days, CS_REVISION_SIGNING_DAYS, CS_REVISION_SIGNING_DAYS + 1);
+    assert_ok(cs_revision_order_set(&p, cs_bytes(NULL, 0), a, &err), &err);
     assert_int_equal(p.previous_sha256.len, 0);
 }
 
@@ -32,7 +33,7 @@ static bool same(const Cs__Config__SigningPolicy *old, const Cs__Config__Signing
     struct cs_err err = {0};
     bool out = false;
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 16);
-    assert_ok(cs_succession_same(old, fresh, a, &out, &err), &err);
+    assert_ok(cs_revision_order_same(old, fresh, a, &out, &err), &err);
     return out;
 }
 

@@ -53,7 +53,7 @@ static void refused(enum cs_rc rc, const struct cs_err *err, const char *code, c
 static enum cs_rc open_kafka(const struct cs_options *o, struct cs_err *err)
 {
     CS_AUTO(cs_kafka_producer) p = NULL;
-    const struct cs_kafka_options k = cs_link_kafka(o, "test");
+    const struct cs_kafka_options k = cs_connection_kafka(o, "test");
     return cs_kafka_producer_open(&k, &p, err);
 }
 
@@ -81,7 +81,7 @@ static enum cs_rc open_mariadb(const char *host, const char *plain, struct cs_er
     struct cs_db *db = NULL;
     CS_AUTO(cs_options) o = load((const char *const[]){"--kafka.bootstrap=localhost:1", host,
                                                        "--mariadb.port=1", plain, NULL});
-    const struct cs_db_options d = cs_link_mariadb(o);
+    const struct cs_db_options d = cs_connection_mariadb(o);
     return cs_db_open(&d, &db, err);
 }
 
@@ -116,7 +116,7 @@ static void warns_once_if_allow_plain_is_unset(void **state)
     cs_log_to_fd(ends[1]);
     const enum cs_rc first = open_kafka(o, &err);
     const enum cs_rc second = open_kafka(o, &err);
-    const enum cs_rc other = cs_plain_link(cs_link_plain(o, "mariadb.allow_plain"), "other",
+    const enum cs_rc other = cs_plain_link(cs_connection_plain(o, "mariadb.allow_plain"), "other",
                                            "o.plain", &err, "another link");
     cs_log_to_fd(STDERR_FILENO);
     const ssize_t n = read(ends[0], output, sizeof(output) - 1);
@@ -141,9 +141,9 @@ static void redis_on_another_machine_needs_a_tunnel(void **state)
     CS_AUTO(cs_options) tunnel = load(
         (const char *const[]){"--kafka.bootstrap=localhost:1", "--redis.host=redis.example.com",
                               "--redis.socket=/run/redis.sock", NULL});
-    const enum cs_rc rc = cs_link_redis(far, "x:", &r, &err);
+    const enum cs_rc rc = cs_connection_redis(far, "x:", &r, &err);
     refused(rc, &err, "redis.plain", "redis.socket");
-    assert_ok(cs_link_redis(tunnel, "x:", &r, &err), &err);
+    assert_ok(cs_connection_redis(tunnel, "x:", &r, &err), &err);
     assert_string_equal(r.socket, "/run/redis.sock");
 }
 
@@ -159,7 +159,7 @@ static void timestamps_from_another_machine_without_tls_can_be_refused(void **st
         .plain = CS_PLAIN_REFUSED};
     const enum cs_rc rc = cs_tsa_open(&o, &t, &err);
     refused(rc, &err, "tsa.plain", "tsa.allow_plain");
-    for (o.plain = CS_PLAIN_UNSAID; o.plain <= CS_PLAIN_ALLOWED; o.plain++) {
+    for (o.plain = CS_PLAIN_UNSET; o.plain <= CS_PLAIN_ALLOWED; o.plain++) {
         assert_ok(cs_tsa_open(&o, &t, &err), &err);
         cs_tsa_close(t);
     }
@@ -183,7 +183,7 @@ static void the_gateway_can_refuse_to_serve_other_machines_without_tls(void **st
     http_server_stop(s);
     s = NULL;
     refused(rc, &err, "http.plain", "tls.certificate");
-    o.plain = CS_PLAIN_UNSAID;
+    o.plain = CS_PLAIN_UNSET;
     assert_ok(http_server_start(&o, &service, &s, &err), &err);
     http_server_stop(s);
     o.plain = CS_PLAIN_REFUSED;

@@ -232,7 +232,7 @@ static void caches_parsed_certificates(void **state)
     assert_ptr_equal(one, two);
     longer[der.len] = 0;
     assert_null(cs_x509_read(cs_bytes(longer, der.len + 1)));
-    for (unsigned i = 0; i < CS_RECENT; i++) { /* vary the signature's last byte */
+    for (unsigned i = 0; i < CS_MEMO_ENTRIES; i++) { /* vary the signature's last byte */
         longer[der.len - 1] = (uint8_t)(der.ptr[der.len - 1] + 1U + i);
         X509 *other = cs_x509_read(cs_bytes(longer, der.len));
         assert_non_null(other);

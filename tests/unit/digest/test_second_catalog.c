@@ -78,9 +78,9 @@ static void swap(int fd, struct cs_bytes issuer, struct cs_bytes leaf)
 {
     struct cs_err err = {0};
     uint8_t file[ROOM];
-    const struct cs_part f = cs_part_of(fd);
+    const struct cs_file_slice f = cs_file_slice_of(fd);
     assert_true(f.size <= sizeof(file));
-    assert_ok(cs_part_read(&f, file, (size_t)f.size, 0, &err), &err);
+    assert_ok(cs_file_slice_read(&f, file, (size_t)f.size, 0, &err), &err);
     uint8_t *at = memmem(file, (size_t)f.size, issuer.ptr, issuer.len);
     assert_non_null(at);
     assert_memory_equal(at + issuer.len, leaf.ptr, leaf.len);

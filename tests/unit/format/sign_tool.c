@@ -16,7 +16,7 @@
 
 enum { INSPECT = 5, VERIFY = 7, SIGN = 8, ROOM = 1 << 20 };
 
-static enum cs_rc inspect(const char *format, const struct cs_part *f, const char *hash,
+static enum cs_rc inspect(const char *format, const struct cs_file_slice *f, const char *hash,
                           struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
 {
     const struct cs_format *is = cs_format_find(format);
@@ -47,8 +47,8 @@ static void print(const struct cs_inspected *in)
 }
 
 /* Runs the independent verifier, as keyd's child process would. */
-static enum cs_rc verify(const struct signature_maker *m, const struct cs_part *before,
-                         const struct cs_part *after, bool append, struct cs_err *err)
+static enum cs_rc verify(const struct signature_maker *m, const struct cs_file_slice *before,
+                         const struct cs_file_slice *after, bool append, struct cs_err *err)
 {
     const struct cs_second_item item = {.format = m->format};
     const struct cs_second_signature s = {.directive = "authenticode-sign",

@@ -185,19 +185,19 @@ static const struct named {
 };
 
 /* Places the archive in the middle of a file, as a nested archive would be. */
-static struct cs_part part_of(const struct cs_buf *b)
+static struct cs_file_slice part_of(const struct cs_buf *b)
 {
     const int fd = memfd_create("zip", MFD_CLOEXEC);
     assert_true(fd >= 0);
     assert_rc(CS_OK, cs_fd_write_all(fd, "before", 6, NULL));
     assert_rc(CS_OK, cs_fd_write_all(fd, b->ptr, b->len, NULL));
     assert_rc(CS_OK, cs_fd_write_all(fd, "behind", 6, NULL));
-    return (struct cs_part){.fd = fd, .at = 6, .size = b->len};
+    return (struct cs_file_slice){.fd = fd, .at = 6, .size = b->len};
 }
 
 /* An open archive. */
 struct opened {
-    struct cs_part all;
+    struct cs_file_slice all;
     struct cs_buf bytes;
     struct cs_arena *arena;
     struct cs_unpack left;
@@ -247,7 +247,7 @@ static enum cs_rc append_to_buf(void *ctx, const uint8_t *p, size_t n, struct cs
     return cs_buf_add(ctx, p, n, err);
 }
 
-static enum cs_rc keep_content(void *ctx, const struct cs_entry *e, struct cs_part *out,
+static enum cs_rc keep_content(void *ctx, const struct cs_entry *e, struct cs_file_slice *out,
                                struct cs_err *err)
 {
     (void)ctx;
@@ -352,7 +352,7 @@ static void rejects_damaged_entry_data(void **state)
         const struct made_zip zip = {.entries = {damaged[i].entry}};
         OPENED o;
         CS_AUTO_FD fd = memfd_create("room", MFD_CLOEXEC);
-        struct cs_part plain;
+        struct cs_file_slice plain;
         assert_ok(open_zip(&o, &zip), &o.err);
         assert_rc(CS_INVALID, cs_entry_open(cs_format_zip.container, &o.all, &o.entries.at[0],
                                             CS_SPOOL(fd), &plain, &o.err));
@@ -361,13 +361,13 @@ static void rejects_damaged_entry_data(void **state)
     }
 }
 
-static enum cs_rc add_file(void *ctx, size_t i, const char **path, struct cs_part *out,
+static enum cs_rc add_file(void *ctx, size_t i, const char **path, struct cs_file_slice *out,
                            struct cs_err *err)
 {
     const char *const *paths = ctx;
     (void)err;
     *path = paths[i];
-    *out = (struct cs_part){.fd = -1}; /* an empty file */
+    *out = (struct cs_file_slice){.fd = -1}; /* an empty file */
     return CS_OK;
 }
 
@@ -398,7 +398,7 @@ static void validates_paths_of_added_files(void **state)
         assert_string_equal(added[i].code, o.err.code);
         if (rc != CS_OK)
             continue;
-        const struct cs_part made = cs_part_of(fd);
+        const struct cs_file_slice made = cs_file_slice_of(fd);
         struct cs_unpack left = {.entries = 3, .bytes = 100};
         assert_ok(cs_format_zip.container->list(&made, &left, NULL, o.arena, &o.entries, &o.err),
                   &o.err);
@@ -419,7 +419,7 @@ static void survives_allocation_failures(void **state)
         assert_ok(open_zip(&o, &zip), &o.err);
         CS_AUTO(cs_arena) a = cs_arena_new(1 << 20);
         struct cs_unpack left = {.entries = 2, .bytes = 100};
-        struct cs_part plain;
+        struct cs_file_slice plain;
         cs_mem_fail_at(n);
         rc = cs_format_zip.container->list(&o.all, &left, NULL, a, &o.entries, &o.err);
         if (rc == CS_OK)

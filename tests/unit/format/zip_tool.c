@@ -32,7 +32,7 @@ static const char *change_path(const char *text, bool added, size_t *len)
     return is_added == added ? text + is_added : NULL;
 }
 
-static enum cs_rc content(void *ctx, const struct cs_entry *e, struct cs_part *out,
+static enum cs_rc content(void *ctx, const struct cs_entry *e, struct cs_file_slice *out,
                           struct cs_err *err)
 {
     const struct changes *c = ctx;
@@ -41,12 +41,12 @@ static enum cs_rc content(void *ctx, const struct cs_entry *e, struct cs_part *o
         size_t len = 0;
         const char *path = change_path(c->at[i], false, &len);
         if (path != NULL && strlen(e->path) == len && strncmp(path, e->path, len) == 0)
-            *out = cs_part_of(c->fd[i]);
+            *out = cs_file_slice_of(c->fd[i]);
     }
     return CS_OK;
 }
 
-static enum cs_rc added(void *ctx, size_t i, const char **path, struct cs_part *out,
+static enum cs_rc added(void *ctx, size_t i, const char **path, struct cs_file_slice *out,
                         struct cs_err *err)
 {
     static char name[256];
@@ -61,7 +61,7 @@ static enum cs_rc added(void *ctx, size_t i, const char **path, struct cs_part *
         memcpy(name, found, len);
         name[len] = '\0';
         *path = name;
-        *out = cs_part_of(c->fd[k]);
+        *out = cs_file_slice_of(c->fd[k]);
         break;
     }
     return CS_OK;

@@ -19,7 +19,7 @@ target_include_directories(test_gateway_view PRIVATE ${CMAKE_SOURCE_DIR}/gateway
 cs_test(test_gateway_news SOURCES test_news.c ${CMAKE_SOURCE_DIR}/gateway/requests/event_buffer.c DEPS cs_harness cs_base PACKAGES Threads::Threads)
 target_include_directories(test_gateway_news PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_inside SOURCES test_inside.c ${CMAKE_SOURCE_DIR}/gateway/requests/contents_json.c ${CMAKE_SOURCE_DIR}/gateway/requests/items_json.c ${CMAKE_SOURCE_DIR}/gateway/http/answer.c
-  DEPS archive_example cs_gateway_core cs_survey cs_http cs_harness cs_base PACKAGES PkgConfig::JANSSON Threads::Threads)
+  DEPS archive_example cs_gateway_core cs_summary cs_http cs_harness cs_base PACKAGES PkgConfig::JANSSON Threads::Threads)
 target_include_directories(test_gateway_inside PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_build SOURCES test_build.c DEPS cs_harness cs_gateway_core)
 cs_test(test_gateway_waves SOURCES test_waves.c ${CMAKE_SOURCE_DIR}/gateway/submit/hash_batch.c DEPS cs_harness cs_base PACKAGES Threads::Threads)

@@ -37,9 +37,9 @@ static void derives_repository_urls(void **state)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const char *const claims[] = {"iss", cases[i][0],   cases[i][1], "acme/hello", "run_id",
                                       "7",   "pipeline_id", "8",         NULL};
-        struct build b;
+        struct ci_build b;
         assert_int_equal(
-            build_read(&(struct build_claims){.get = get, .self = claims}, a, &b, NULL), CS_OK);
+            ci_claims_read(&(struct ci_claims){.get = get, .self = claims}, a, &b, NULL), CS_OK);
         assert_string_equal(b.url, cases[i][2]);
     }
     cs_arena_free(a);
@@ -62,14 +62,14 @@ static void wildcard_matches_like_fnmatch(void **state)
     Cs__Config__TrustedBuild rule = CS__CONFIG__TRUSTED_BUILD__INIT;
     Cs__Config__TrustedBuild *rules[] = {&rule};
     Cs__Config__SigningPolicy policy = CS__CONFIG__SIGNING_POLICY__INIT;
-    const struct build b = {.issuer = "",
-                            .repository = "Acme/Hello",
-                            .repository_id = "",
-                            .branch = branch,
-                            .tag = "",
-                            .environment = "",
-                            .event = "push",
-                            .default_events = "push"};
+    const struct ci_build b = {.issuer = "",
+                               .repository = "Acme/Hello",
+                               .repository_id = "",
+                               .branch = branch,
+                               .tag = "",
+                               .environment = "",
+                               .event = "push",
+                               .default_events = "push"};
     (void)state;
     rule.repository = cs_field_text("acme/*");
     rule.branch = pattern;
@@ -78,7 +78,7 @@ static void wildcard_matches_like_fnmatch(void **state)
     for (int i = 0; i < 50000; i++) {
         some_text(&seed, "aA/**", pattern);
         some_text(&seed, "aA/a*", branch);
-        const bool fits = build_rule(&b, &policy) != NULL;
+        const bool fits = ci_claims_find_rule(&b, &policy) != NULL;
         if (fits != (fnmatch(pattern, branch, 0) == 0))
             fail_msg("branch=%s and %s", pattern, branch);
         fitting += fits ? 1 : 0;
@@ -101,11 +101,11 @@ static Cs__Config__TrustedBuild main_branch_rule(void)
 
 static enum build_part mismatch(const Cs__Config__TrustedBuild *rule, const char *const *claims)
 {
-    struct build b;
+    struct ci_build b;
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 16);
-    assert_int_equal(build_read(&(struct build_claims){.get = get, .self = claims}, a, &b, NULL),
+    assert_int_equal(ci_claims_read(&(struct ci_claims){.get = get, .self = claims}, a, &b, NULL),
                      CS_OK);
-    return build_mismatch(rule, &b);
+    return ci_claims_mismatch(rule, &b);
 }
 
 static void permits_only_listed_events(void **state)
@@ -217,9 +217,9 @@ static void changed_restriction_counts_as_new_rule(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
         changed = old;
-        assert_false(build_rules_grew(&before, &now));
+        assert_false(ci_claims_rules_added(&before, &now));
         *parts[i] = cs_field_text("other");
-        assert_true(build_rules_grew(&before, &now));
+        assert_true(ci_claims_rules_added(&before, &now));
     }
 }
 

@@ -80,12 +80,12 @@ static void redacts_secrets_in_paths(void **state)
     char longer[2 * CALLER_PATH];
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        caller_path(rows[i].path, rows[i].known, shown);
+        log_redact_path(rows[i].path, rows[i].known, shown);
         assert_string_equal(shown, rows[i].shown);
     }
     memset(longer, 'x', sizeof(longer));
     longer[sizeof(longer) - 1] = '\0';
-    caller_path(longer, true, shown);
+    log_redact_path(longer, true, shown);
     assert_string_equal(shown, "");
 }
 

@@ -358,7 +358,7 @@ static void a_queue_takes_what_it_took(void **state)
     enum { NOW = 10000000, S = 1000 };
     static const struct {
         const char *what;
-        struct pace_sample samples[4];
+        struct queue_eta_sample samples[4];
         size_t n;
         int64_t place;
         int64_t want; /* -1: nobody knows */
@@ -397,7 +397,7 @@ static void a_queue_takes_what_it_took(void **state)
     };
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         int64_t seconds = -1;
-        const bool known = pace_eta(rows[i].samples, rows[i].n, rows[i].place, NOW, &seconds);
+        const bool known = queue_eta(rows[i].samples, rows[i].n, rows[i].place, NOW, &seconds);
         if (known != (rows[i].want >= 0) || seconds != rows[i].want)
             fail_msg("%s: %lld, expected %lld", rows[i].what, (long long)seconds,
                      (long long)rows[i].want);
@@ -425,13 +425,14 @@ static void browsers_find_pages_and_errors_stay_text(void **state)
     char methods[ROUTE_METHODS];
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-        assert_string_equal(page_file(rows[i].path, rows[i].browser), rows[i].file);
-    assert_true(page_wanted("text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8"));
-    assert_false(page_wanted("text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2"));
-    assert_false(page_wanted(NULL));
-    const struct page_problem p = {
+        assert_string_equal(web_routes_file(rows[i].path, rows[i].browser), rows[i].file);
+    assert_true(
+        web_routes_is_browser("text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8"));
+    assert_false(web_routes_is_browser("text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2"));
+    assert_false(web_routes_is_browser(NULL));
+    const struct web_routes_error p = {
         .title = "Bad", .detail = "<script>alert(\"1\")</script> & more", .trace = "t"};
-    assert_ok(page_problem(&p, &page, &err), &err);
+    assert_ok(web_routes_error_page(&p, &page, &err), &err);
     assert_null(strstr(cs_buf_cstr(&page), "<script"));
     assert_non_null(
         strstr(cs_buf_cstr(&page), "&lt;script&gt;alert(&quot;1&quot;)&lt;/script&gt; &amp; more"));
@@ -454,12 +455,12 @@ static void names_are_found_by_their_words(void **state)
                 {"\xE2\x80\x9Ehello\xE2\x80\x9C", "hello"},
                 {"", ""},
                 {"._-", ""}};
-    char words[WORDS_MOST][WORD];
+    char words[SEARCH_TERMS_MAX][SEARCH_TERM_SIZE];
     char long_one[200];
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         char all[400] = "";
-        const size_t n = words_of(rows[i].text, 1, words);
+        const size_t n = search_terms_split(rows[i].text, 1, words);
         for (size_t k = 0; k < n; k++)
             snprintf(all + strlen(all), sizeof(all) - strlen(all), "%s%s", k == 0 ? "" : " ",
                      words[k]);
@@ -467,8 +468,8 @@ static void names_are_found_by_their_words(void **state)
     }
     memset(long_one, 'a', sizeof(long_one) - 1);
     long_one[sizeof(long_one) - 1] = '\0';
-    assert_int_equal(words_of(long_one, 1, words), 1);
-    assert_int_equal(strlen(words[0]), WORD - 1);
+    assert_int_equal(search_terms_split(long_one, 1, words), 1);
+    assert_int_equal(strlen(words[0]), SEARCH_TERM_SIZE - 1);
 }
 
 static void a_release_is_compared_with_the_one_before(void **state)
@@ -488,8 +489,8 @@ static void a_release_is_compared_with_the_one_before(void **state)
                 {"1.2", "", true}};
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        assert_int_equal(words_same_product(rows[i].a, rows[i].b), rows[i].same);
-        assert_int_equal(words_same_product(rows[i].b, rows[i].a), rows[i].same);
+        assert_int_equal(search_terms_same_product(rows[i].a, rows[i].b), rows[i].same);
+        assert_int_equal(search_terms_same_product(rows[i].b, rows[i].a), rows[i].same);
     }
 }
 
@@ -498,15 +499,15 @@ static void parts_of_uploads_are_read(void **state)
     static const char *const wrong[] = {
         "",           "bytes",     "bytes 5-4/10", "bytes 0-10/10", "bytes */10",
         "bytes 0-9/", "bytes 0-9", "items 0-9/10", "bytes -1-9/10", "bytes 0-9/10x"};
-    struct part p;
+    struct content_range p;
     (void)state;
-    assert_true(part_parse("bytes 0-9/10", &p));
+    assert_true(content_range_parse("bytes 0-9/10", &p));
     assert_int_equal(p.last, 9);
     assert_int_equal(p.total, 10);
-    assert_true(part_parse("bytes 5-9/*", &p));
-    assert_true(p.total == PART_UNKNOWN);
+    assert_true(content_range_parse("bytes 5-9/*", &p));
+    assert_true(p.total == CONTENT_RANGE_UNKNOWN);
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
-        assert_false(part_parse(wrong[i], &p));
+        assert_false(content_range_parse(wrong[i], &p));
 }
 
 int main(void)

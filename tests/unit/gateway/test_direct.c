@@ -37,7 +37,7 @@ static int begin(void **state)
     cs__config__signing_policy__init(&w.policy);
     w.policy.pool = cs_field_text("default");
     w.policy.signing_ttl_s = 3600;
-    direct_expect(w.waiters, w.me, &w.policy, 0);
+    hash_result_expect(w.waiters, w.me, &w.policy, 0);
     *state = &w;
     return 0;
 }
@@ -57,7 +57,7 @@ static int end(void **state)
 static bool says(struct world *w, enum story_role role, ProtobufCMessage *m)
 {
     story_emit(w->s, role, "cs.results", m, cs_message_header(m), REQUEST);
-    direct_take(w->waiters, w->opener, &w->s->records[w->s->n - 1], w->s->a);
+    hash_result_consume(w->waiters, w->opener, &w->s->records[w->s->n - 1], w->s->a);
     return waiter_wait(w->waiters, w->me, 1);
 }
 
@@ -104,7 +104,7 @@ static void ignores_signature_from_another_pool(void **state)
 {
     struct world *w = *state;
     w->policy.pool = cs_field_text("hsm");
-    direct_expect(w->waiters, w->me, &w->policy, 0);
+    hash_result_expect(w->waiters, w->me, &w->policy, 0);
     assert_false(completes(w, STORY_SIGNER, 1));
 }
 
@@ -121,7 +121,7 @@ static void ignores_signature_of_another_job(void **state)
 static void ignores_signature_near_the_deadline(void **state)
 {
     struct world *w = *state;
-    direct_expect(w->waiters, w->me, &w->policy, 5);
+    hash_result_expect(w->waiters, w->me, &w->policy, 5);
     assert_false(completes(w, STORY_SIGNER, 1));
 }
 

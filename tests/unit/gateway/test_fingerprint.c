@@ -195,7 +195,7 @@ static void recognizes_v1_fingerprints(void **state)
     char hex[2 * CS_SHA256_SIZE + 1];
     struct sample s;
     make(&s);
-    fingerprint_former(&s.p, out);
+    fingerprint_v1(&s.p, out);
     cs_hex_encode(out, sizeof(out), hex);
     assert_string_equal(hex, "fb38bf49fcb7585db6c92ab7d21471f2888665cfba317a21101892155b5cf776");
 }

@@ -20,23 +20,23 @@ static void parses_valid_hashes(void **state)
     (void)state;
     static const size_t lengths[] = {32, 48, 64};
     for (size_t i = 0; i < 3; i++) {
-        uint8_t hash[HASHES_MAX];
-        uint8_t out[HASHES_MAX];
+        uint8_t hash[HASH_PARSE_MAX];
+        uint8_t out[HASH_PARSE_MAX];
         size_t n = 0;
         struct cs_err err = {0};
         memset(hash, 0xf5, sizeof(hash));
         CS_AUTO_STR text = cs_base64_encode(hash, lengths[i]);
-        assert_int_equal(hashes_read(text, lengths[i], out, &n, &err), CS_OK);
+        assert_int_equal(hash_parse(text, lengths[i], out, &n, &err), CS_OK);
         assert_int_equal(n, lengths[i]);
         assert_memory_equal(out, hash, n);
-        assert_int_equal(hashes_read(text, 0, out, &n, &err), CS_OK);
-        assert_int_equal(hashes_read(text, lengths[(i + 1) % 3], out, &n, &err), CS_INVALID);
+        assert_int_equal(hash_parse(text, 0, out, &n, &err), CS_OK);
+        assert_int_equal(hash_parse(text, lengths[(i + 1) % 3], out, &n, &err), CS_INVALID);
     }
-    assert_int_equal(hashes_length("2.16.840.1.101.3.4.2.1"), 32);
-    assert_int_equal(hashes_length("2.16.840.1.101.3.4.2.2"), 48);
-    assert_int_equal(hashes_length("2.16.840.1.101.3.4.2.3"), 64);
-    assert_int_equal(hashes_length("1.3.14.3.2.26"), 0);
-    assert_int_equal(hashes_length(""), 0);
+    assert_int_equal(hash_parse_length("2.16.840.1.101.3.4.2.1"), 32);
+    assert_int_equal(hash_parse_length("2.16.840.1.101.3.4.2.2"), 48);
+    assert_int_equal(hash_parse_length("2.16.840.1.101.3.4.2.3"), 64);
+    assert_int_equal(hash_parse_length("1.3.14.3.2.26"), 0);
+    assert_int_equal(hash_parse_length(""), 0);
 }
 
 static void explains_invalid_hashes(void **state)
@@ -68,10 +68,10 @@ static void explains_invalid_hashes(void **state)
         {"not base64!", 32, "white space"},
         {"n!t.", 32, "base64 text"}};
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        uint8_t out[HASHES_MAX];
+        uint8_t out[HASH_PARSE_MAX];
         size_t n = 0;
         struct cs_err err = {0};
-        if (hashes_read(rows[i].text, rows[i].length, out, &n, &err) != CS_INVALID)
+        if (hash_parse(rows[i].text, rows[i].length, out, &n, &err) != CS_INVALID)
             fail_msg("'%s' is read as a hash of %zu bytes", rows[i].text, n);
         if (strstr(err.msg, rows[i].hint) == NULL)
             fail_msg("'%s': no word of '%s', but '%s'", rows[i].text, rows[i].hint, err.msg);

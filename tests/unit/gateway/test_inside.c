@@ -17,31 +17,31 @@ enum { ROOM = 256 << 20 };
 struct shown {
     struct cs_arena *a;
     struct call c;
-    struct cs_survey now;
-    struct cs_survey before;
+    struct cs_summary now;
+    struct cs_summary before;
 };
 
 static void look(struct shown *s, const struct archive *now, const struct archive *before)
 {
     struct cs_err err = {0};
     s->c.a = s->a;
-    assert_ok(cs_survey_read(archive_pack(now), "CN=Example Ltd", s->a, &s->now, &err), &err);
+    assert_ok(cs_summary_read(archive_pack(now), "CN=Example Ltd", s->a, &s->now, &err), &err);
     if (before == NULL)
         return;
-    assert_ok(cs_survey_read(archive_pack(before), NULL, s->a, &s->before, &err), &err);
-    assert_ok(cs_survey_compare(&s->now, &s->before, s->a, &err), &err);
+    assert_ok(cs_summary_read(archive_pack(before), NULL, s->a, &s->before, &err), &err);
+    assert_ok(cs_summary_compare(&s->now, &s->before, s->a, &err), &err);
 }
 
 /* Returns the JSON response for a filter. The caller releases it. */
 static json_t *answer(struct shown *s, const char *wish)
 {
     struct cs_err err = {0};
-    struct inside_wish w;
+    struct contents_filter w;
     json_t *j = json_object();
     s->c.json = json_loads(wish, 0, NULL);
     assert_non_null(s->c.json);
-    assert_true(inside_read(&s->c, &w));
-    assert_ok(inside_put(&s->c, j, &s->now, &w, &err), &err);
+    assert_true(contents_json_read_filter(&s->c, &w));
+    assert_ok(contents_json_add(&s->c, j, &s->now, &w, &err), &err);
     json_decref(s->c.json);
     return j;
 }

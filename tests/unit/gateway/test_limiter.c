@@ -19,12 +19,12 @@ static int64_t allowed(int64_t limit)
     int64_t n = 0;
     int64_t wait_s = 0;
     cache_fake_init(&cache);
-    struct limiter *both[] = {limiter_new(&cache.port, "calls", limit),
-                              limiter_new(&cache.port, "calls", limit)};
+    struct rate_limit *both[] = {rate_limit_new(&cache.port, "calls", limit),
+                                 rate_limit_new(&cache.port, "calls", limit)};
     for (int64_t i = 0; i < 2 * limit; i++)
-        n += limiter_allows(both[i % 2], TOKEN, &wait_s);
-    limiter_free(both[0]);
-    limiter_free(both[1]);
+        n += rate_limit_allow(both[i % 2], TOKEN, &wait_s);
+    rate_limit_free(both[0]);
+    rate_limit_free(both[1]);
     return cs_now_ms() / 60000 == minute ? n : -1;
 }
 

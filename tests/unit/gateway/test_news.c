@@ -8,45 +8,46 @@
 
 enum { MORE_THAN_KEPT = 20000 };
 
-static void bring(struct news *n, int partition, int64_t offset)
+static void bring(struct event_buffer *n, int partition, int64_t offset)
 {
-    const struct news_item one = {.partition = partition, .offset = offset, .at_ms = offset};
-    news_add(n, partition, offset, &one);
+    const struct event_buffer_item one = {
+        .partition = partition, .offset = offset, .at_ms = offset};
+    event_buffer_add(n, partition, offset, &one);
 }
 
-static struct news *begin(int64_t from_0, int64_t from_1)
+static struct event_buffer *begin(int64_t from_0, int64_t from_1)
 {
-    struct news *n = news_new();
+    struct event_buffer *n = event_buffer_new();
     assert_non_null(n);
-    news_begin(n, 0, from_0);
-    news_begin(n, 1, from_1);
+    event_buffer_begin(n, 0, from_0);
+    event_buffer_begin(n, 1, from_1);
     return n;
 }
 
-static void expect(struct news *n, struct news_place *p, int partition, int64_t offset)
+static void expect(struct event_buffer *n, struct event_position *p, int partition, int64_t offset)
 {
-    struct news_item one;
-    assert_int_equal(news_next(n, p, 1000, &one), NEWS_ONE);
+    struct event_buffer_item one;
+    assert_int_equal(event_buffer_next(n, p, 1000, &one), EVENT_BUFFER_ITEM);
     assert_int_equal(one.partition, partition);
     assert_int_equal(one.offset, offset);
 }
 
 static void resumes_at_another_gateway(void **state)
 {
-    struct news *here = begin(100, 7);
-    struct news *there = begin(90, 0);
-    struct news_place p;
-    struct news_place same;
-    struct news_item one;
-    char text[NEWS_PLACE_TEXT];
+    struct event_buffer *here = begin(100, 7);
+    struct event_buffer *there = begin(90, 0);
+    struct event_position p;
+    struct event_position same;
+    struct event_buffer_item one;
+    char text[EVENT_POSITION_TEXT];
     (void)state;
-    news_now(here, &p);
-    assert_int_equal(news_next(here, &p, 0, &one), NEWS_NONE);
+    event_buffer_position(here, &p);
+    assert_int_equal(event_buffer_next(here, &p, 0, &one), EVENT_BUFFER_TIMEOUT);
     bring(here, 0, 100);
-    news_add(here, 0, 101, NULL); /* not a state change */
+    event_buffer_add(here, 0, 101, NULL); /* not a state change */
     bring(here, 1, 7);
     expect(here, &p, 0, 100);
-    news_place_format(&p, text);
+    event_position_format(&p, text);
     assert_string_equal(text, "101.7");
 
     /* The other gateway read the same records in another order, and some more. */
@@ -55,39 +56,39 @@ static void resumes_at_another_gateway(void **state)
     bring(there, 1, 6);
     bring(there, 1, 7);
     bring(there, 0, 102);
-    assert_true(news_place_parse(text, &same));
+    assert_true(event_position_parse(text, &same));
     expect(there, &same, 1, 7);
     expect(there, &same, 0, 102);
-    assert_int_equal(news_next(there, &same, 0, &one), NEWS_NONE);
-    news_end(there);
-    assert_int_equal(news_next(there, &same, 1000, &one), NEWS_OVER);
-    news_free(here);
-    news_free(there);
+    assert_int_equal(event_buffer_next(there, &same, 0, &one), EVENT_BUFFER_TIMEOUT);
+    event_buffer_close(there);
+    assert_int_equal(event_buffer_next(there, &same, 1000, &one), EVENT_BUFFER_CLOSED);
+    event_buffer_free(here);
+    event_buffer_free(there);
 }
 
 static void reports_a_gap_once(void **state)
 {
-    struct news *n = begin(0, 0);
-    struct news_place p;
-    struct news_item one;
+    struct event_buffer *n = begin(0, 0);
+    struct event_position p;
+    struct event_buffer_item one;
     (void)state;
-    news_now(n, &p);
+    event_buffer_position(n, &p);
     for (int64_t i = 0; i < MORE_THAN_KEPT; i++)
         bring(n, (int)(i % 2), i / 2);
-    assert_int_equal(news_next(n, &p, 0, &one), NEWS_MISSED);
-    assert_int_equal(news_next(n, &p, 0, &one), NEWS_ONE);
+    assert_int_equal(event_buffer_next(n, &p, 0, &one), EVENT_BUFFER_MISSED);
+    assert_int_equal(event_buffer_next(n, &p, 0, &one), EVENT_BUFFER_ITEM);
     assert_true(one.offset > 0);
-    news_free(n);
+    event_buffer_free(n);
 }
 
 static void rejects_malformed_positions(void **state)
 {
     static const char *const rows[] = {"", ".", "1.", "1..2", "x", "1.x", "-1", "1 2"};
-    struct news_place p;
+    struct event_position p;
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-        assert_false(news_place_parse(rows[i], &p));
-    assert_true(news_place_parse("0.12", &p));
+        assert_false(event_position_parse(rows[i], &p));
+    assert_true(event_position_parse("0.12", &p));
     assert_int_equal(p.n, 2);
 }
 

@@ -53,27 +53,27 @@ static void add(int list, size_t n)
 
 static void accepts_submission_within_limits(void **state)
 {
-    struct sizes_excess e;
+    struct event_size_excess e;
     (void)state;
-    assert_true(sizes_fit(&s.m, XML, &e));
+    assert_true(event_size_fits(&s.m, XML, &e));
     add(0, 6000);
     add(1, VALUE);
     add(1, VALUE);
     add(1, VALUE);
-    assert_true(sizes_fit(&s.m, XML, &e));
+    assert_true(event_size_fits(&s.m, XML, &e));
 }
 
 /* The largest accepted submission fits into an envelope, and one more byte is rejected. */
 static void enforces_total_text_limit(void **state)
 {
-    struct sizes_excess e;
+    struct event_size_excess e;
     (void)state;
     for (int i = 0; i < 3; i++)
         add(1, VALUE);
     add(0, 1000);
     s.description.ciphertext = cs_field_data(cs_bytes(s.value, 1));
     s.m.description = &s.description;
-    while (sizes_fit(&s.m, 0, &e))
+    while (event_size_fits(&s.m, 0, &e))
         s.description.ciphertext.len++;
     assert_string_equal(e.code, "fields.too_long");
     assert_string_equal(e.field, "Origin");
@@ -86,34 +86,34 @@ static void enforces_total_text_limit(void **state)
 
 static void counts_parameters_with_the_configuration(void **state)
 {
-    struct sizes_excess e;
+    struct event_size_excess e;
     (void)state;
     add(0, 9000);
-    assert_true(sizes_fit(&s.m, 40 * 1024, &e));
-    assert_false(sizes_fit(&s.m, XML, &e));
+    assert_true(event_size_fits(&s.m, 40 * 1024, &e));
+    assert_false(event_size_fits(&s.m, XML, &e));
     assert_string_equal(e.code, "request.too_large");
     assert_string_equal(e.field, "Parameters");
     assert_int_equal(e.limit, CS_MESSAGE_MAX - 3072 - XML);
     assert_true(e.size > 9000);
     s.kv[0][0].value += e.size - e.limit;
-    assert_true(sizes_fit(&s.m, XML, &e));
+    assert_true(event_size_fits(&s.m, XML, &e));
     s.kv[0][0].value--;
-    assert_false(sizes_fit(&s.m, XML, &e));
+    assert_false(event_size_fits(&s.m, XML, &e));
 }
 
 static void skips_inspection_limit_for_hashes(void **state)
 {
     Cs__Common__HashPayload hash = CS__COMMON__HASH_PAYLOAD__INIT;
-    struct sizes_excess e;
+    struct event_size_excess e;
     (void)state;
     s.m.artifact = NULL;
     s.m.hash = &hash;
     add(0, 9000);
-    assert_true(sizes_fit(&s.m, 0, &e));
+    assert_true(event_size_fits(&s.m, 0, &e));
     hash.document = cs_field_data(cs_bytes(s.value, VALUE));
     for (int i = 0; i < 3; i++)
         add(0, VALUE);
-    assert_false(sizes_fit(&s.m, 0, &e));
+    assert_false(event_size_fits(&s.m, 0, &e));
     assert_string_equal(e.field, "Parameters");
 }
 

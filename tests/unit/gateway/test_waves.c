@@ -8,10 +8,10 @@
 #include <cmocka.h>
 #include <pthread.h>
 
-enum { LONG_MS = 60000, MANY = 3 * WAVE_FEW, CROWD = 200 };
+enum { LONG_MS = 60000, MANY = 3 * HASH_BATCH_THRESHOLD, CROWD = 200 };
 
-struct rider {
-    struct shore *shore;
+struct hash_batch_entry {
+    struct hash_batch_queue *shore;
     pthread_t thread;
     unsigned sent;
     size_t with; /* the size of its batch */
@@ -20,7 +20,7 @@ struct rider {
 static void send_all(void *const *riders, size_t n)
 {
     for (size_t i = 0; i < n; i++) {
-        struct rider *r = riders[i];
+        struct hash_batch_entry *r = riders[i];
         r->sent++;
         r->with = n;
     }
@@ -28,23 +28,24 @@ static void send_all(void *const *riders, size_t n)
 
 static void *ride(void *rider)
 {
-    waves_ride(((struct rider *)rider)->shore, rider, send_all);
+    hash_batch_add(((struct hash_batch_entry *)rider)->shore, rider, send_all);
     return NULL;
 }
 
-static void enter(struct waves *w, const char *policy, struct rider *all, size_t n)
+static void enter(struct hash_batcher *w, const char *policy, struct hash_batch_entry *all,
+                  size_t n)
 {
     for (size_t i = 0; i < n; i++)
-        all[i] = (struct rider){.shore = waves_enter(w, policy)};
+        all[i] = (struct hash_batch_entry){.shore = hash_batch_enter(w, policy)};
 }
 
-static void leave(struct rider *all, size_t n)
+static void leave(struct hash_batch_entry *all, size_t n)
 {
     for (size_t i = 0; i < n; i++)
-        waves_leave(all[i].shore);
+        hash_batch_leave(all[i].shore);
 }
 
-static void ride_at_once(struct rider *all, size_t n)
+static void ride_at_once(struct hash_batch_entry *all, size_t n)
 {
     for (size_t i = 0; i < n; i++)
         assert_int_equal(pthread_create(&all[i].thread, NULL, ride, &all[i]), 0);
@@ -54,61 +55,61 @@ static void ride_at_once(struct rider *all, size_t n)
 
 static void ignores_load_of_another_policy(void **state)
 {
-    struct rider few[WAVE_FEW];
-    struct rider others[MANY];
-    struct waves *w = waves_new(LONG_MS);
+    struct hash_batch_entry few[HASH_BATCH_THRESHOLD];
+    struct hash_batch_entry others[MANY];
+    struct hash_batcher *w = hash_batch_new(LONG_MS);
     const int64_t began = cs_monotonic_ms();
     (void)state;
     enter(w, "busy", others, MANY);
-    enter(w, "quiet", few, WAVE_FEW);
-    for (size_t i = 0; i < WAVE_FEW; i++) {
+    enter(w, "quiet", few, HASH_BATCH_THRESHOLD);
+    for (size_t i = 0; i < HASH_BATCH_THRESHOLD; i++) {
         ride(&few[i]);
         assert_int_equal(few[i].with, 1);
     }
     assert_true(cs_monotonic_ms() - began < LONG_MS);
-    leave(few, WAVE_FEW);
+    leave(few, HASH_BATCH_THRESHOLD);
     leave(others, MANY);
-    waves_free(w);
+    hash_batch_free(w);
 }
 
 static void batches_a_third_of_the_requests(void **state)
 {
-    struct rider all[MANY];
-    struct waves *w = waves_new(LONG_MS);
+    struct hash_batch_entry all[MANY];
+    struct hash_batcher *w = hash_batch_new(LONG_MS);
     (void)state;
     enter(w, "busy", all, MANY);
     ride_at_once(all, MANY / 3);
     for (size_t i = 0; i < MANY / 3; i++)
         assert_int_equal(all[i].with, MANY / 3);
     leave(all, MANY);
-    waves_free(w);
+    hash_batch_free(w);
 }
 
 static void sends_after_the_gather_timeout(void **state)
 {
-    struct rider all[MANY];
-    struct waves *w = waves_new(20);
+    struct hash_batch_entry all[MANY];
+    struct hash_batcher *w = hash_batch_new(20);
     (void)state;
     enter(w, "busy", all, MANY);
     ride(&all[0]);
     assert_int_equal(all[0].with, 1);
     leave(all, MANY);
-    waves_free(w);
+    hash_batch_free(w);
 }
 
 static void sends_each_request_once(void **state)
 {
-    struct rider all[CROWD];
-    struct waves *w = waves_new(20);
+    struct hash_batch_entry all[CROWD];
+    struct hash_batcher *w = hash_batch_new(20);
     (void)state;
     enter(w, "busy", all, CROWD);
     ride_at_once(all, CROWD);
     for (size_t i = 0; i < CROWD; i++) {
         assert_int_equal(all[i].sent, 1);
-        assert_in_range(all[i].with, 1, WAVE_MOST);
+        assert_in_range(all[i].with, 1, HASH_BATCH_MAX);
     }
     leave(all, CROWD);
-    waves_free(w);
+    hash_batch_free(w);
 }
 
 int main(void)

@@ -38,7 +38,7 @@ static enum cs_rc start(struct cs_app *app, void **state, struct cs_err *err)
     static struct cs_topics_watch *watch;
     static struct cs_kafka_producer *producer;
     static pthread_t thread;
-    const struct cs_kafka_options k = cs_link_kafka(cs_app_options(app), "test");
+    const struct cs_kafka_options k = cs_connection_kafka(cs_app_options(app), "test");
     (void)state;
     CS_TRY(cs_topics_watch_start(app, &watch, err));
     CS_TRY(cs_kafka_producer_open(&k, &producer, err));

@@ -107,7 +107,7 @@ static void rejects_unsafe_urls_and_headers(void **state)
         {.url = "", .authorization = ""}};
     const struct cs_webhooks_options o = {.networks = "", .timeout_ms = 1000};
     CS_AUTO(cs_webhooks) w = NULL;
-    struct cs_webhook_answer answer;
+    struct cs_webhook_result answer;
     (void)state;
     assert_int_equal(cs_webhooks_open(&o, &w, NULL), CS_OK);
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
@@ -124,10 +124,10 @@ static void rejects_unsafe_urls_and_headers(void **state)
                                       .signature = "",
                                       .json = cs_bytes_str("{}")};
     assert_int_equal(cs_webhooks_begin(w, &inside, &answer, NULL), CS_OK);
-    assert_true(cs_webhooks_take(w, 10000, &answer));
+    assert_true(cs_webhooks_next_result(w, 10000, &answer));
     assert_ptr_equal(answer.ctx, &answer);
     assert_string_equal(answer.why.code, "webhook.address");
-    assert_false(cs_webhooks_take(w, 0, &answer));
+    assert_false(cs_webhooks_next_result(w, 0, &answer));
 }
 
 int main(void)

@@ -357,7 +357,7 @@ static void a_page_is_named_by_slugs_alone(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         CS_AUTO(cs_arena) a = cs_arena_new(MAIL_ARENA);
-        assert_string_equal(stop_page(a, rows[i][0]), rows[i][1]);
+        assert_string_equal(freeze_page_path(a, rows[i][0]), rows[i][1]);
     }
 }
 
@@ -586,10 +586,10 @@ static void the_worst_file_still_fits(void **state)
     mail_content_done(&c);
 }
 
-static void put_archive(struct example *e, const struct archive *x, struct cs_survey *s)
+static void put_archive(struct example *e, const struct archive *x, struct cs_summary *s)
 {
     struct cs_err err = {0};
-    assert_ok(cs_survey_read(archive_pack(x), e->story.certificate.subject, x->a, s, &err), &err);
+    assert_ok(cs_summary_read(archive_pack(x), e->story.certificate.subject, x->a, s, &err), &err);
     e->story.file_name = s->file.path;
     e->story.file = x->m.items[0];
     e->story.inside = s;
@@ -599,7 +599,7 @@ static void an_archive_is_told_in_groups(void **state)
 {
     (void)state;
     struct example e;
-    struct cs_survey s;
+    struct cs_summary s;
     CS_AUTO(cs_arena) a = cs_arena_new(64 << 20);
     fill(&e);
     e.story.certificate.subject = "CN=Example Ltd,C=AT";
@@ -613,7 +613,7 @@ static void the_worst_archive_has_a_short_mail(void **state)
     (void)state;
     static char name[4000];
     struct example e;
-    struct cs_survey s;
+    struct cs_summary s;
     struct mail_content c = {0};
     CS_AUTO(cs_arena) room = cs_arena_new(512 << 20);
     CS_AUTO(cs_arena) a = cs_arena_new(MAIL_ARENA);

@@ -9,19 +9,19 @@
 static void resumes_at_offset_of_restored_backup(void **state)
 {
     (void)state;
-    assert_true(marks_lead(3, 5));
-    assert_true(marks_lead(0, 5)); /* the backup predates the first event */
-    assert_true(marks_lead(3, -1));
+    assert_true(offset_rows_override_group(3, 5));
+    assert_true(offset_rows_override_group(0, 5)); /* the backup predates the first event */
+    assert_true(offset_rows_override_group(3, -1));
 }
 
 static void otherwise_resumes_at_group_offset(void **state)
 {
     (void)state;
-    assert_false(marks_lead(5, 5));
-    assert_false(marks_lead(6, 5)); /* a crash before the commit to Kafka */
-    assert_false(marks_lead(-1, 5));
-    assert_false(marks_lead(-1, -1));
-    assert_false(marks_lead(0, -1)); /* a new installation */
+    assert_false(offset_rows_override_group(5, 5));
+    assert_false(offset_rows_override_group(6, 5)); /* a crash before the commit to Kafka */
+    assert_false(offset_rows_override_group(-1, 5));
+    assert_false(offset_rows_override_group(-1, -1));
+    assert_false(offset_rows_override_group(0, -1)); /* a new installation */
 }
 
 int main(void)

@@ -30,11 +30,11 @@ static void warns_before_certificate_expires(void **state)
 static void ignores_waits_that_end_by_themselves(void **state)
 {
     (void)state;
-    assert_false(notice_needs_somebody(""));
-    assert_false(notice_needs_somebody("keys.rate_limited"));
-    assert_true(notice_needs_somebody("keys.pin_incorrect"));
-    assert_true(notice_needs_somebody("keys.not_found"));
-    assert_true(notice_needs_somebody("keys.frozen"));
+    assert_false(notice_needs_intervention(""));
+    assert_false(notice_needs_intervention("keys.rate_limited"));
+    assert_true(notice_needs_intervention("keys.pin_incorrect"));
+    assert_true(notice_needs_intervention("keys.not_found"));
+    assert_true(notice_needs_intervention("keys.frozen"));
 }
 
 static Cs__Config__User user(char **roles, size_t n)
@@ -56,17 +56,17 @@ static void alerts_only_active_administrators(void **state)
     const Cs__Config__User o = user(other, 3);
     (void)state;
     for (int kind = MAIL_EXPIRING; kind < MAIL_KINDS; kind++) {
-        assert_true(notice_hears(&g, (enum mail_kind)kind));
-        assert_int_equal(notice_hears(&c, (enum mail_kind)kind),
+        assert_true(notice_is_recipient(&g, (enum mail_kind)kind));
+        assert_int_equal(notice_is_recipient(&c, (enum mail_kind)kind),
                          kind == MAIL_EXPIRING || kind == MAIL_STUCK || kind == MAIL_FROZEN ||
                              kind == MAIL_THAWED || kind == MAIL_KEY_OWNER);
-        assert_int_equal(notice_hears(&o, (enum mail_kind)kind), kind == MAIL_SIGNINS);
+        assert_int_equal(notice_is_recipient(&o, (enum mail_kind)kind), kind == MAIL_SIGNINS);
         Cs__Config__User away[] = {g, g, g};
         away[0].is_ci = 1;
         away[1].disabled = 1;
         away[2].forgotten = 1;
         for (size_t i = 0; i < 3; i++)
-            assert_false(notice_hears(&away[i], (enum mail_kind)kind));
+            assert_false(notice_is_recipient(&away[i], (enum mail_kind)kind));
     }
 }
 

@@ -13,16 +13,16 @@
 /* Returns true if the filter allows the address when these networks are configured. */
 static bool is_allowed(const char *networks, bool allow_plain, const char *address, bool plain)
 {
-    struct cs_reach r = {.allow_plain = allow_plain};
+    struct cs_address_filter r = {.allow_plain = allow_plain};
     struct cs_err err = {0};
     struct sockaddr_in in = {.sin_family = AF_INET};
     struct sockaddr_in6 in6 = {.sin6_family = AF_INET6};
-    if (cs_reach_parse(networks, &r, &err) != CS_OK)
+    if (cs_address_filter_parse(networks, &r, &err) != CS_OK)
         fail_msg("'%s': %s", networks, err.msg);
     if (inet_pton(AF_INET, address, &in.sin_addr) == 1)
-        return cs_reach_refuses(&r, (const struct sockaddr *)&in, plain) == NULL;
+        return cs_address_filter_refusal(&r, (const struct sockaddr *)&in, plain) == NULL;
     assert_int_equal(inet_pton(AF_INET6, address, &in6.sin6_addr), 1);
-    return cs_reach_refuses(&r, (const struct sockaddr *)&in6, plain) == NULL;
+    return cs_address_filter_refusal(&r, (const struct sockaddr *)&in6, plain) == NULL;
 }
 
 static void allows_only_public_addresses(void **state)
@@ -126,10 +126,10 @@ static void allows_plain_http_only_on_loopback(void **state)
 
 static void rejects_other_address_families(void **state)
 {
-    const struct cs_reach r = {.n = 0};
+    const struct cs_address_filter r = {.n = 0};
     const struct sockaddr_un un = {.sun_family = AF_UNIX, .sun_path = "/run/x"};
     (void)state;
-    assert_non_null(cs_reach_refuses(&r, (const struct sockaddr *)&un, false));
+    assert_non_null(cs_address_filter_refusal(&r, (const struct sockaddr *)&un, false));
 }
 
 static void names_invalid_network_in_error(void **state)
@@ -138,9 +138,9 @@ static void names_invalid_network_in_error(void **state)
                                         "example.com", "10.0.0.0/x", "10.0.0.0/-1", "10.0.0.0/8/8"};
     (void)state;
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
-        struct cs_reach r = {.n = 0};
+        struct cs_address_filter r = {.n = 0};
         struct cs_err err = {0};
-        assert_int_equal(cs_reach_parse(wrong[i], &r, &err), CS_INVALID);
+        assert_int_equal(cs_address_filter_parse(wrong[i], &r, &err), CS_INVALID);
         assert_non_null(strstr(err.msg, wrong[i]));
         assert_int_equal(r.n, 0);
     }

@@ -15,7 +15,7 @@ static void applies_mail_preferences(void **state)
         const char *what;
         Cs__Store__Mails chosen;
         Cs__Store__Mails of_policy;
-        struct wish w;
+        struct planned_mail w;
         bool wanted;
     } rows[] = {
         {"news", 0, 0, {.kind = MAIL_SIGNED}, true},
@@ -36,19 +36,19 @@ static void applies_mail_preferences(void **state)
         Cs__Store__Settings s = CS__STORE__SETTINGS__INIT;
         Cs__Store__PolicyMails one = CS__STORE__POLICY_MAILS__INIT;
         Cs__Store__PolicyMails *list[] = {&one};
-        struct wish w = rows[i].w;
+        struct planned_mail w = rows[i].w;
         w.policy_id = "this";
         one.policy_id = cs_field_text("this");
         one.mails = rows[i].of_policy;
         s.mails = rows[i].chosen;
         s.policies = list;
         s.n_policies = 1;
-        if (wishes_want(&s, &w) != rows[i].wanted)
+        if (preferences_allow(&s, &w) != rows[i].wanted)
             fail_msg("%s: expected %d", rows[i].what, rows[i].wanted);
         one.policy_id = cs_field_text("another");
-        if (rows[i].chosen == rows[i].of_policy && wishes_want(&s, &w) != rows[i].wanted)
+        if (rows[i].chosen == rows[i].of_policy && preferences_allow(&s, &w) != rows[i].wanted)
             fail_msg("%s, without the policy: expected %d", rows[i].what, rows[i].wanted);
-        assert_true(wishes_want(NULL, &w));
+        assert_true(preferences_allow(NULL, &w));
     }
 }
 
@@ -57,20 +57,20 @@ static void skips_absent_approver_with_substitute(void **state)
 {
     Cs__Store__Settings alice = CS__STORE__SETTINGS__INIT;
     Cs__Store__Settings bob = CS__STORE__SETTINGS__INIT;
-    const struct wisher all[] = {{"alice", &alice}, {"bob", &bob}, {"carol", NULL}};
+    const struct approver_settings all[] = {{"alice", &alice}, {"bob", &bob}, {"carol", NULL}};
     (void)state;
     alice.away_until_ms = NOW + 1;
     alice.substitute_id = cs_field_text("bob");
-    assert_true(wishes_covered(all, 3, 0, 1, NOW));
-    assert_true(wishes_covered(all, 3, 0, 2, NOW));
-    assert_false(wishes_covered(all, 3, 0, 3, NOW));     /* Alice's approval is needed */
-    assert_false(wishes_covered(all, 3, 0, 1, NOW + 1)); /* Alice is back */
-    assert_false(wishes_covered(all, 3, 1, 1, NOW));     /* Bob is present */
-    assert_false(wishes_covered(&all[0], 1, 0, 1, NOW)); /* Bob is not an approver */
-    bob.away_until_ms = NOW + 1;                         /* both are absent, so both are asked */
+    assert_true(preferences_has_substitute(all, 3, 0, 1, NOW));
+    assert_true(preferences_has_substitute(all, 3, 0, 2, NOW));
+    assert_false(preferences_has_substitute(all, 3, 0, 3, NOW)); /* Alice's approval is needed */
+    assert_false(preferences_has_substitute(all, 3, 0, 1, NOW + 1)); /* Alice is back */
+    assert_false(preferences_has_substitute(all, 3, 1, 1, NOW));     /* Bob is present */
+    assert_false(preferences_has_substitute(&all[0], 1, 0, 1, NOW)); /* Bob is not an approver */
+    bob.away_until_ms = NOW + 1; /* both are absent, so both are asked */
     bob.substitute_id = cs_field_text("alice");
-    assert_false(wishes_covered(all, 3, 0, 1, NOW));
-    assert_false(wishes_covered(all, 3, 1, 1, NOW));
+    assert_false(preferences_has_substitute(all, 3, 0, 1, NOW));
+    assert_false(preferences_has_substitute(all, 3, 1, 1, NOW));
 }
 
 int main(void)

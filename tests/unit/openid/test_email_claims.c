@@ -13,7 +13,7 @@
 static bool is_verified(const char *issuer, const char *text, bool assumed)
 {
     const char *domains[] = {"example.com"};
-    const struct provider p = {
+    const struct oidc_provider p = {
         .domains = domains, .n_domains = 1, .assume_email_verified = assumed};
     json_auto_t *claims = json_loads(text, 0, NULL);
     assert_non_null(claims);
@@ -21,7 +21,7 @@ static bool is_verified(const char *issuer, const char *text, bool assumed)
     const struct cs_openid_person who = {.issuer = issuer,
                                          .email_status = email_claims_status(claims),
                                          .hosted_domain = hd == NULL ? "" : hd};
-    return provider_verified_email(&p, &who);
+    return oidc_provider_verified_email(&p, &who);
 }
 
 static void requires_proof_of_the_address(void **state)

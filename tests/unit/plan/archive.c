@@ -37,21 +37,21 @@ void archive_make(const struct made_file *files, size_t n, struct cs_buf *out)
     }
 }
 
-static enum cs_rc next_entry(const struct cs_part *in, uint64_t *at, struct cs_arena *a,
+static enum cs_rc next_entry(const struct cs_file_slice *in, uint64_t *at, struct cs_arena *a,
                              struct cs_entry *e, struct cs_err *err)
 {
     struct head h;
-    CS_TRY(cs_part_read(in, &h, sizeof(h), *at, err));
+    CS_TRY(cs_file_slice_read(in, &h, sizeof(h), *at, err));
     char *path = cs_arena_alloc(a, h.name + 1);
     if (path == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    CS_TRY(cs_part_read(in, path, h.name, *at + sizeof(h), err));
+    CS_TRY(cs_file_slice_read(in, path, h.name, *at + sizeof(h), err));
     *e = (struct cs_entry){.path = path,
                            .name = cs_bytes(path, h.name),
                            .folder = path[h.name - 1] == '/',
                            .link = h.how == MADE_LINK,
                            .size = h.size,
-                           .data = cs_part_within(in, *at + sizeof(h) + h.name, h.size),
+                           .data = cs_file_slice_within(in, *at + sizeof(h) + h.name, h.size),
                            .plain = h.how != MADE_PACKED};
     if (e->folder)
         path[h.name - 1] = '\0';
@@ -59,8 +59,9 @@ static enum cs_rc next_entry(const struct cs_part *in, uint64_t *at, struct cs_a
     return CS_OK;
 }
 
-static enum cs_rc list(const struct cs_part *in, struct cs_unpack *left, struct cs_spool *room,
-                       struct cs_arena *a, struct cs_entries *out, struct cs_err *err)
+static enum cs_rc list(const struct cs_file_slice *in, struct cs_unpack *left,
+                       struct cs_spool *room, struct cs_arena *a, struct cs_entries *out,
+                       struct cs_err *err)
 {
     (void)room;
     struct cs_entry *entries = cs_arena_alloc(a, CS_UNPACK_ENTRIES * sizeof(*entries));
@@ -80,7 +81,7 @@ static enum cs_rc list(const struct cs_part *in, struct cs_unpack *left, struct 
     return CS_OK;
 }
 
-static enum cs_rc read_it(const struct cs_part *in, const struct cs_entry *e,
+static enum cs_rc read_it(const struct cs_file_slice *in, const struct cs_entry *e,
                           enum cs_rc (*take)(void *ctx, const uint8_t *p, size_t n,
                                              struct cs_err *err),
                           void *ctx, struct cs_err *err)
@@ -89,7 +90,7 @@ static enum cs_rc read_it(const struct cs_part *in, const struct cs_entry *e,
     (void)in;
     for (uint64_t at = 0; at < e->size;) {
         const size_t n = e->size - at < sizeof(chunk) ? (size_t)(e->size - at) : sizeof(chunk);
-        CS_TRY(cs_part_read(&e->data, chunk, n, at, err));
+        CS_TRY(cs_file_slice_read(&e->data, chunk, n, at, err));
         for (size_t i = 0; i < n && !e->plain; i++)
             chunk[i] ^= PACKED;
         CS_TRY(take(ctx, chunk, n, err));
@@ -98,7 +99,7 @@ static enum cs_rc read_it(const struct cs_part *in, const struct cs_entry *e,
     return CS_OK;
 }
 
-static enum cs_rc count(const struct cs_part *in, const char *const *algorithms, size_t n,
+static enum cs_rc count(const struct cs_file_slice *in, const char *const *algorithms, size_t n,
                         struct cs_arena *a, struct cs_inspected *out, struct cs_err *err)
 {
     archive_inspections++;

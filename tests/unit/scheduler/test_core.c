@@ -256,7 +256,7 @@ static void trouble_is_the_parts_that_has_it(void **state)
         {{CS_NOMEM, "", "no memory", ""}, "scheduler"},
         {{CS_CONFLICT, "", "database: Deadlock found", ""}, NULL}};
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        const char *part = trouble_part(&rows[i].err);
+        const char *part = readiness_cause(&rows[i].err);
         if (rows[i].part == NULL)
             assert_null(part);
         else

@@ -19,7 +19,7 @@ enum { CROWDED = 1, OTHER = 2, TOKENS = 10000, FREEZES = 1000, HUGE_ID = 1000000
 struct world {
     struct story *story;
     struct cs_trust *trust; /* no key is protected unless a policy names an unknown pool */
-    struct standing *standing;
+    struct deny_list *standing;
     struct lease_contents contents;
     struct cs_arena *a;
     const Cs__Leases__Lease *lease; /* as keyd parses it */
@@ -32,7 +32,7 @@ static int world_open(void **state)
     static struct world w;
     struct cs_err err = {0};
     w = (struct world){
-        .story = story_new(0), .standing = standing_new(), .a = cs_arena_new(64 << 20)};
+        .story = story_new(0), .standing = deny_list_new(), .a = cs_arena_new(64 << 20)};
     memset(w.reason, 'r', sizeof(w.reason) - 1); /* the longest reason that the gateway accepts */
     assert_ok(cs_trust_parse(cs_bytes_str(w.story->root_text), w.story->registry, &w.trust, &err),
               &err);
@@ -44,7 +44,7 @@ static int world_close(void **state)
 {
     struct world *w = *state;
     lease_contents_done(&w->contents);
-    standing_free(w->standing);
+    deny_list_free(w->standing);
     cs_trust_free(w->trust);
     cs_arena_free(w->a);
     story_free(w->story);
@@ -83,7 +83,7 @@ static enum cs_rc apply(struct world *w, const struct cs_scope *s, Cs__Config__E
     m.entity_id = cs_field_text(id);
     m.revision = w->revision;
     m.body = cs_field_data(bytes);
-    return standing_apply(w->standing, w->trust, &m, &err);
+    return deny_list_apply(w->standing, w->trust, &m, &err);
 }
 
 static void set_token(struct world *w, const struct cs_scope *s, bool revoked)
@@ -201,8 +201,8 @@ static void each_organization_lifts_only_its_own_freeze(void **state)
     issue_lease(w);
     expect(w, first, "");
     expect(w, second, "keys.frozen");
-    assert_null(standing_find(w->standing, &first));
-    assert_non_null(standing_find(w->standing, &second));
+    assert_null(deny_list_find(w->standing, &first));
+    assert_non_null(deny_list_find(w->standing, &second));
 }
 
 static void revocation_covers_only_its_organization(void **state)

@@ -23,7 +23,7 @@
 struct world {
     struct story *story;
     struct cs_trust *trust; /* by default, every key of the pool "default" is protected */
-    struct standing *standing;
+    struct deny_list *standing;
     struct cs_arena *a;
     struct cs_signing_key *admins[2];
     bool unsigned_policy; /* the next policy revisions get no administrator's signature */
@@ -81,7 +81,7 @@ static int world_open(void **state)
 {
     static struct world w;
     w = (struct world){.story = story_new(1),
-                       .standing = standing_new(),
+                       .standing = deny_list_new(),
                        .a = cs_arena_new(4 << 20),
                        .admins = {cs_signing_key_generate(), cs_signing_key_generate()}};
     make_trust(&w, 1);
@@ -92,7 +92,7 @@ static int world_open(void **state)
 static int world_close(void **state)
 {
     struct world *w = *state;
-    standing_free(w->standing);
+    deny_list_free(w->standing);
     cs_trust_free(w->trust);
     cs_signing_key_free(w->admins[0]);
     cs_signing_key_free(w->admins[1]);
@@ -149,7 +149,7 @@ static enum cs_rc apply(struct world *w, const struct revision *r, struct cs_err
     }
     if (r->twice)
         sign(w, 0, &m);
-    return standing_apply(w->standing, w->trust, &m, err);
+    return deny_list_apply(w->standing, w->trust, &m, err);
 }
 
 /* Sets the digest of the predecessor, assuming that revisions differ only in their number. */
@@ -293,7 +293,7 @@ static void protected_key_of_another_organization_adds_no_signatures(void **stat
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    struct reach *reach = NULL;
+    struct cs_thaw_scope *reach = NULL;
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Config__ConfigChanged m = CS__CONFIG__CONFIG_CHANGED__INIT;
     Cs__Config__SigningPolicy p = CS__CONFIG__SIGNING_POLICY__INIT;
@@ -304,12 +304,12 @@ static void protected_key_of_another_organization_adds_no_signatures(void **stat
     m.organization_id = p.organization_id = f.organization_id = text(w, STORY_ORGANIZATION);
     p.pool = text(w, "default");
     f.kind = text(w, "policy");
-    assert_ok(reach_add(&reach, w->trust, &m, &p, &err), &err);
+    assert_ok(cs_thaw_scope_add(&reach, w->trust, &m, &p, &err), &err);
     make_trust(w, 1);
     assert_int_equal(cs_freeze_signatures(w->trust, reach, &f), CS_THAW_SIGNATURES);
     f.organization_id = text(w, OTHER_PROJECT);
     assert_int_equal(cs_freeze_signatures(w->trust, reach, &f), 0);
-    reach_free(reach);
+    cs_thaw_scope_free(reach);
 }
 
 static void rejects_empty_freeze(void **state)

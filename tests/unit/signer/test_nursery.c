@@ -45,7 +45,7 @@ static int child(const char *verb)
 }
 
 /* Asserts the child's response, or the error code if the request fails. */
-static void assert_response(struct cs_nursery *n, const char *verb, const char *expected)
+static void assert_response(struct cs_fork_server *n, const char *verb, const char *expected)
 {
     const Cs__Common__KeyValue nothing = CS__COMMON__KEY_VALUE__INIT;
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 16);
@@ -67,39 +67,39 @@ static void assert_response(struct cs_nursery *n, const char *verb, const char *
 
 static void each_child_is_a_fresh_process(void **state)
 {
-    struct cs_nursery n = {0};
+    struct cs_fork_server n = {0};
     (void)state;
     assert_response(&n, "look", "look prepared, 0 before, 3 open");
     const pid_t first = n.process.pid;
-    for (unsigned i = 1; i < CS_NURSERY_CHILDREN; i++)
+    for (unsigned i = 1; i < CS_FORK_SERVER_CHILDREN; i++)
         assert_response(&n, "see", "see prepared, 0 before, 3 open");
     assert_int_equal(n.process.pid, first);
     assert_response(&n, "look", "look prepared, 0 before, 3 open");
     assert_int_not_equal(n.process.pid, first);
-    cs_nursery_end(&n);
+    cs_fork_server_end(&n);
 }
 
 static void replaces_fork_server_after_a_crash(void **state)
 {
-    struct cs_nursery n = {0};
+    struct cs_fork_server n = {0};
     (void)state;
     assert_response(&n, "look", "look prepared, 0 before, 3 open");
     const pid_t first = n.process.pid;
     assert_response(&n, "crash", "parser.limits");
     assert_response(&n, "look", "look prepared, 0 before, 3 open");
     assert_int_not_equal(n.process.pid, first);
-    cs_nursery_end(&n);
+    cs_fork_server_end(&n);
 }
 
 static void request_succeeds_after_fork_server_died(void **state)
 {
-    struct cs_nursery n = {0};
+    struct cs_fork_server n = {0};
     (void)state;
     assert_response(&n, "look", "look prepared, 0 before, 3 open");
     assert_int_equal(kill(n.process.pid, SIGKILL), 0);
     assert_response(&n, "look", "look started, 0 before, 3 open");
     assert_response(&n, "look", "look prepared, 0 before, 3 open");
-    cs_nursery_end(&n);
+    cs_fork_server_end(&n);
 }
 
 int main(int argc, char **argv)
@@ -108,6 +108,6 @@ int main(int argc, char **argv)
                                        cmocka_unit_test(replaces_fork_server_after_a_crash),
                                        cmocka_unit_test(request_succeeds_after_fork_server_died)};
     if (argc == 2)
-        return child(cs_nursery_main(argv[1], prepare));
+        return child(cs_fork_server_main(argv[1], prepare));
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

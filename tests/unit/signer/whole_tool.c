@@ -60,7 +60,7 @@ static enum cs_rc plan(int argc, char **argv, struct work *w, struct cs_err *err
     job.artifact = &artifact;
     job.configuration_xml = cs_field_data(cs_buf_view(&xml));
     job.parameters = list;
-    const struct cs_part f = cs_part_of(w->current);
+    const struct cs_file_slice f = cs_file_slice_of(w->current);
     const struct cs_plan p = {.artifact = &f,
                               .job = &job,
                               .any_signer = true,
@@ -119,7 +119,7 @@ static enum cs_rc sign(struct work *w, size_t i, const struct cs_second_digest *
 }
 
 /* Signs one level, rebuilds the artifact with those signatures, and verifies it. */
-static enum cs_rc sign_level(struct work *w, unsigned level, const struct cs_part *submitted,
+static enum cs_rc sign_level(struct work *w, unsigned level, const struct cs_file_slice *submitted,
                              struct cs_err *err)
 {
     struct rebuild_signature list[MOST];

@@ -9,17 +9,17 @@
 
 static void reads_what_it_wrote(void **state)
 {
-    const struct cs_recovered ranges[] = {{"cs.commands", 0, 12, 14}, {"cs.events", 3, 7, 7}};
+    const struct cs_declared_loss ranges[] = {{"cs.commands", 0, 12, 14}, {"cs.events", 3, 7, 7}};
     struct cs_err err = {0};
     CS_AUTO_BUF text = CS_BUF_INIT(1000);
     (void)state;
     for (size_t i = 0; i < 2; i++)
-        assert_ok(cs_recovered_add(&text, &ranges[i], &err), &err);
+        assert_ok(cs_declared_loss_add(&text, &ranges[i], &err), &err);
     struct cs_bytes rest = cs_buf_view(&text);
-    assert_ok(cs_recovered_begin(&rest, &err), &err);
+    assert_ok(cs_declared_loss_begin(&rest, &err), &err);
     for (size_t i = 0; i < 2; i++) {
-        struct cs_recovered r;
-        assert_ok(cs_recovered_next(&rest, &r, &err), &err);
+        struct cs_declared_loss r;
+        assert_ok(cs_declared_loss_next(&rest, &r, &err), &err);
         assert_string_equal(r.topic, ranges[i].topic);
         assert_int_equal(r.partition, ranges[i].partition);
         assert_int_equal(r.first, ranges[i].first);
@@ -44,12 +44,12 @@ static void refuses_other_texts(void **state)
                                         "cs.events 1 2 99999999999999999999\n",
                                         " 1 2 3\n"};
     struct cs_bytes checkpoint = cs_bytes_str("countersign/test\n12\nAAAA\n");
-    struct cs_recovered r;
+    struct cs_declared_loss r;
     (void)state;
-    assert_int_equal(cs_recovered_begin(&checkpoint, NULL), CS_INVALID);
+    assert_int_equal(cs_declared_loss_begin(&checkpoint, NULL), CS_INVALID);
     for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
         struct cs_bytes rest = cs_bytes_str(lines[i]);
-        assert_int_equal(cs_recovered_next(&rest, &r, NULL), CS_INVALID);
+        assert_int_equal(cs_declared_loss_next(&rest, &r, NULL), CS_INVALID);
     }
 }
 

@@ -19,7 +19,7 @@ struct service {
     struct registry *t;
     struct cs_signing_key *key; /* the initial key */
     char key_path[300];
-    struct cs_live *live;
+    struct cs_reloader *live;
 };
 
 static void save_key(struct service *s, const struct cs_signing_key *key)
@@ -30,12 +30,12 @@ static void save_key(struct service *s, const struct cs_signing_key *key)
 
 static enum cs_rc open_live(struct service *s, struct cs_err *err)
 {
-    const struct cs_live_options o = {.root_path = s->t->root_path,
-                                      .registry_path = s->t->path,
-                                      .key_path = s->key_path,
-                                      .role = CS_ROLE_GATEWAY,
-                                      .pool = ""};
-    return cs_live_open(&o, &s->live, err);
+    const struct cs_reloader_options o = {.root_path = s->t->root_path,
+                                          .registry_path = s->t->path,
+                                          .key_path = s->key_path,
+                                          .role = CS_ROLE_GATEWAY,
+                                          .pool = ""};
+    return cs_reloader_open(&o, &s->live, err);
 }
 
 static struct service *prepare(void)
@@ -59,20 +59,20 @@ static struct service *begin(void)
 
 static void end(struct service *s)
 {
-    cs_live_close(s->live);
+    cs_reloader_close(s->live);
     cs_signing_key_free(s->key);
     registry_free(s->t);
 }
 
 static uint64_t version_of(struct service *s)
 {
-    CS_AUTO(cs_trust) t = cs_live_trust(s->live);
+    CS_AUTO(cs_trust) t = cs_reloader_trust(s->live);
     return cs_trust_version(t);
 }
 
 static void assert_key(struct service *s, const struct cs_signing_key *want)
 {
-    CS_AUTO(cs_signing_key) k = cs_live_key(s->live);
+    CS_AUTO(cs_signing_key) k = cs_reloader_key(s->live);
     assert_string_equal(cs_signing_key_id(want), cs_signing_key_id(k));
 }
 
@@ -95,7 +95,7 @@ static void keeps_a_floor_of_two_administrators(void **state)
     const uint64_t guarded = version_of(s);
     floor.administrator_signatures = 0;
     registry_write(s->t);
-    cs_live_look_now(s->live);
+    cs_reloader_poll_now(s->live);
     assert_int_equal(guarded, version_of(s));
     end(s);
 }
@@ -105,20 +105,20 @@ static void loads_new_registry_and_key(void **state)
     (void)state;
     struct service *s = begin();
     CS_AUTO(cs_signing_key) fresh = cs_signing_key_generate();
-    CS_AUTO(cs_signing_key) held = cs_live_key(s->live);
-    CS_AUTO(cs_trust) before = cs_live_trust(s->live);
-    const unsigned generation = cs_live_generation(s->live);
+    CS_AUTO(cs_signing_key) held = cs_reloader_key(s->live);
+    CS_AUTO(cs_trust) before = cs_reloader_trust(s->live);
+    const unsigned generation = cs_reloader_generation(s->live);
     registry_service(s->t, fresh, "gateway", "");
     registry_write(s->t);
     save_key(s, fresh);
-    cs_live_look_now(s->live);
+    cs_reloader_poll_now(s->live);
     assert_int_equal(version_of(s), 2);
-    assert_true(cs_live_generation(s->live) != generation);
+    assert_true(cs_reloader_generation(s->live) != generation);
     assert_key(s, fresh);
     /* References obtained earlier stay valid. */
     assert_string_equal(cs_signing_key_id(held), cs_signing_key_id(s->key));
     assert_int_equal(cs_trust_version(before), 1);
-    assert_string_equal(cs_live_environment(s->live), "unit");
+    assert_string_equal(cs_reloader_environment(s->live), "unit");
     end(s);
 }
 
@@ -128,12 +128,12 @@ static void legacy_registry_sets_no_minimum_version(void **state)
 {
     (void)state;
     struct service *s = begin();
-    CS_AUTO(cs_trust) now = cs_live_trust(s->live);
+    CS_AUTO(cs_trust) now = cs_reloader_trust(s->live);
     assert_int_equal(cs_trust_least(now), cs_trust_version(now));
     s->t->r.whole_evidence_from_ms = 0;
     registry_write(s->t);
-    cs_live_look_now(s->live);
-    CS_AUTO(cs_trust) former = cs_live_trust(s->live);
+    cs_reloader_poll_now(s->live);
+    CS_AUTO(cs_trust) former = cs_reloader_trust(s->live);
     assert_int_equal(cs_trust_version(former), 2);
     assert_int_equal(cs_trust_least(former), 0);
     end(s);
@@ -145,11 +145,11 @@ static void waits_for_the_registry_that_knows_the_key(void **state)
     struct service *s = begin();
     CS_AUTO(cs_signing_key) fresh = cs_signing_key_generate();
     save_key(s, fresh);
-    cs_live_look_now(s->live);
+    cs_reloader_poll_now(s->live);
     assert_key(s, s->key);
     registry_service(s->t, fresh, "gateway", "");
     registry_write(s->t);
-    cs_live_look_now(s->live);
+    cs_reloader_poll_now(s->live);
     assert_key(s, fresh);
     end(s);
 }
@@ -162,7 +162,7 @@ static void rejects_key_of_another_role(void **state)
     registry_service(s->t, fresh, "scheduler", "");
     registry_write(s->t);
     save_key(s, fresh);
-    cs_live_look_now(s->live);
+    cs_reloader_poll_now(s->live);
     assert_int_equal(version_of(s), 2);
     assert_key(s, s->key);
     end(s);
@@ -175,16 +175,16 @@ static void rejects_rollback(void **state)
     const struct cs_bytes first = registry_seal(s->t, NULL);
     s->t->services[0]->revoked_at_ms = cs_now_ms() - 1000;
     registry_write(s->t);
-    cs_live_look_now(s->live);
+    cs_reloader_poll_now(s->live);
     assert_int_equal(version_of(s), 2);
     registry_put(s->t, first); /* this version still accepts the stolen key */
-    cs_live_look_now(s->live);
+    cs_reloader_poll_now(s->live);
     assert_int_equal(version_of(s), 2);
     /* A different registry with the same version is rejected too. */
     s->t->services[0]->revoked_at_ms = 0;
     registry_put(s->t, registry_seal(s->t, NULL));
-    cs_live_look_now(s->live);
-    CS_AUTO(cs_trust) t = cs_live_trust(s->live);
+    cs_reloader_poll_now(s->live);
+    CS_AUTO(cs_trust) t = cs_reloader_trust(s->live);
     struct cs_trust_key k;
     assert_rc(CS_DENIED, cs_trust_service_key(t, cs_signing_key_id(s->key), cs_now_ms(), &k, NULL));
     end(s);
@@ -201,10 +201,10 @@ static void ignores_replaced_root(void **state)
     assert_ok(cs_file_write_atomic(s->t->root_path, line.ptr, line.len, 0644, &err), &err);
     s->t->r.version = 9;
     registry_put(s->t, registry_seal(s->t, other));
-    cs_live_look_now(s->live);
+    cs_reloader_poll_now(s->live);
     assert_int_equal(version_of(s), 1);
     registry_put(s->t, cs_bytes("garbage", 7));
-    cs_live_look_now(s->live);
+    cs_reloader_poll_now(s->live);
     assert_int_equal(version_of(s), 1);
     end(s);
 }
@@ -248,7 +248,7 @@ static void revocation_overrides_signature_cache(void **state)
     assert_ok(open_event(s, o, after, &err), &err);
     s->t->services[0]->revoked_at_ms = now - 1000;
     registry_write(s->t);
-    cs_live_look_now(s->live);
+    cs_reloader_poll_now(s->live);
     assert_ok(open_event(s, o, before, &err), &err);
     assert_rc(CS_DENIED, open_event(s, o, after, &err));
     assert_string_equal(err.code, "trust.revoked_key");
@@ -299,8 +299,8 @@ static void *reader_loop(void *arg)
     while (!atomic_load(&r->stop)) {
         struct cs_event e;
         uint8_t sig[CS_ED25519_SIGNATURE];
-        CS_AUTO(cs_signing_key) key = cs_live_key(r->s->live);
-        CS_AUTO(cs_trust) t = cs_live_trust(r->s->live);
+        CS_AUTO(cs_signing_key) key = cs_reloader_key(r->s->live);
+        CS_AUTO(cs_trust) t = cs_reloader_trust(r->s->live);
         struct cs_trust_key known;
         cs_sign(key, message, strlen(message), sig);
         if (cs_trust_service_key(t, cs_signing_key_id(r->s->key), cs_now_ms(), &known, NULL) !=
@@ -328,7 +328,7 @@ static void reloads_while_threads_read(void **state)
         registry_service(s->t, fresh, "gateway", "");
         registry_write(s->t);
         save_key(s, fresh);
-        cs_live_look_now(s->live);
+        cs_reloader_poll_now(s->live);
         assert_key(s, fresh);
         r.before = atomic_load(&r.opened) + 8; /* lets the threads use the new key */
         assert_true(harness_wait(has_progressed, &r, 60000));

@@ -174,16 +174,16 @@ static void replaces_signature_of_same_key(void **state)
     json_t *j = NULL;
     uint8_t sig[CS_ED25519_SIGNATURE] = {1};
     char id[CS_KEY_ID];
-    assert_ok(changes_parse(cs_bytes_str(good), &j, &err), &err);
+    assert_ok(change_file_parse(cs_bytes_str(good), &j, &err), &err);
     json_t *c = json_array_get(json_object_get(j, "changes"), 0);
-    assert_ok(changes_sign(c, "00000000000000aa", sig, &err), &err);
-    assert_ok(changes_sign(c, "00000000000000aa", sig, &err), &err);
+    assert_ok(change_file_add_signature(c, "00000000000000aa", sig, &err), &err);
+    assert_ok(change_file_add_signature(c, "00000000000000aa", sig, &err), &err);
     assert_int_equal(json_array_size(json_object_get(c, "signatures")), 1);
     for (unsigned i = 1; i < CHANGES_MAX_SIGNATURES; i++) {
         snprintf(id, sizeof(id), "%016u", i);
-        assert_ok(changes_sign(c, id, sig, &err), &err);
+        assert_ok(change_file_add_signature(c, id, sig, &err), &err);
     }
-    assert_rc(CS_LIMIT, changes_sign(c, "00000000000000bb", sig, &err));
+    assert_rc(CS_LIMIT, change_file_add_signature(c, "00000000000000bb", sig, &err));
     json_decref(j);
 }
 
@@ -204,7 +204,7 @@ static void rejects_malformed_change_files(void **state)
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
         struct cs_err err = {0};
         json_t *j = NULL;
-        assert_rc(CS_INVALID, changes_parse(cs_bytes_str(bad[i]), &j, &err));
+        assert_rc(CS_INVALID, change_file_parse(cs_bytes_str(bad[i]), &j, &err));
         assert_string_equal(err.code, "changes.malformed");
     }
 }
