@@ -1,4 +1,5 @@
-"""How long a build agent takes from a git URL to an installed countersign: two jobs, no ccache, the last commit.
+"""Measures how long a build agent needs from a git URL to an installed countersign. It builds the last commit with two
+jobs and without ccache. Run it with bench/run.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import resource

@@ -1,4 +1,5 @@
-"""Archives whose inner files are signed: against signing each file by hand, and by the memory that large ones take.
+"""Measures signing the files inside archives. It compares the time with signing each file by hand, and measures the
+memory for large archives. Run it with bench/run.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import subprocess

@@ -1,4 +1,5 @@
-"""What one request costs each part of an installation: processor time, records, statements, bytes.
+"""Measures what one request costs each component of an installation: processor time, records, statements and bytes.
+Run it with bench/run.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import time

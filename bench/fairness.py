@@ -1,4 +1,5 @@
-"""Thousands of files of one project wait: what another project's hashes feel of it, and whether the queue tells the truth.
+"""Measures how a backlog of thousands of files in one project affects the hash requests of another project, and
+whether the queue information is accurate. Run it with bench/run.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os

@@ -1,4 +1,4 @@
-"""What a busy installation does for many requests, and what it does for a large one.
+"""Measures how a busy installation handles many requests, and how it handles one large request. Run it with bench/run.
 SPDX-License-Identifier: Apache-2.0"""
 import hashlib
 import http.client

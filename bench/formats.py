@@ -1,4 +1,5 @@
-"""Windows installers, cabinets and app packages: digest and new file against openssl and osslsigncode, and the memory that a large one takes.
+"""Measures digesting and writing Windows installers, cabinets and app packages, compared with openssl and
+osslsigncode. It also measures the memory for a large file. Run it with bench/run.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import hashlib

@@ -1,4 +1,4 @@
-"""What a whole installation costs while nobody asks it anything.
+"""Measures the resources that a complete installation uses while it is idle. Run it with bench/run.
 SPDX-License-Identifier: Apache-2.0"""
 import glob
 import os
@@ -12,7 +12,7 @@ SETTLE_S = 5  # after a start
 
 
 def pids_of(run: str, *parts: str) -> set[int]:
-    """Process ids that the installation started, with their descendants."""
+    """Returns the ids of the processes that the installation started, and of their descendants."""
     wanted = {int(Path(f).read_text()) for part in parts for f in glob.glob(f"{run}/{part}")}
     children: dict[int, list[int]] = {}
     for stat in glob.glob("/proc/[0-9]*/stat"):

@@ -1,4 +1,4 @@
-"""The installation that benchmarks ask: one of their own, or the one that COUNTERSIGN_RUN names.
+"""Provides the installation that benchmarks use: a private one, or the one that COUNTERSIGN_RUN names.
 SPDX-License-Identifier: Apache-2.0"""
 import atexit
 import json
@@ -79,7 +79,7 @@ def read(run: str) -> Installation:
 
 
 def installation(software_keys: bool = False) -> Installation:
-    """Their own one stays for the next benchmark that wants the same keys."""
+    """Provides an installation. A private one keeps running for the next benchmark that needs the same kind of keys."""
     run = os.environ.get("COUNTERSIGN_RUN")
     if run is not None and (GIVEN is not None or Path(run, "keys").is_dir() == software_keys):
         return read(run)

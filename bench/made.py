@@ -1,4 +1,4 @@
-"""Small Windows libraries and archives, made in memory: for whole installations and for benchmarks.
+"""Builds small Windows libraries and archives in memory, for end-to-end tests and benchmarks.
 SPDX-License-Identifier: Apache-2.0"""
 import hashlib
 import io
@@ -8,7 +8,7 @@ from collections.abc import Mapping
 
 
 def small_dll(seed: str) -> bytes:
-    """The least that Windows calls a library: one section, 1 KiB, other bytes for each seed."""
+    """Returns a minimal Windows library of one section and 1 KiB. Each seed gives different bytes."""
     text = hashlib.sha256(seed.encode()).digest().ljust(512, b"\xc3")
     dos = b"MZ".ljust(60, b"\0") + struct.pack("<I", 64)
     coff = struct.pack("<4sHHIIIHH", b"PE\0\0", 0x8664, 1, 0, 0, 0, 240, 0x2022)

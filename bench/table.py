@@ -1,5 +1,5 @@
-"""Writes results into the tables of the docs. A row says whose it is by a comment, <!-- BENCHMARK NAME UNIT -->: the cells behind that one are
-replaced, and the others stay.
+"""Writes benchmark results into the tables of the documentation. A comment of the form <!-- BENCHMARK NAME UNIT -->
+marks each row. The cells after the comment are replaced, and the others are kept.
 SPDX-License-Identifier: Apache-2.0"""
 import datetime
 import os

@@ -1,22 +1,26 @@
-# Drills: attackers who hold something they should not. `./run-tests attack [--full]` prints one table row for each; CS_ATTACK_FULL=1
-# asks for the full numbers. Those that need a whole installation share one, with the PKCS #11 shim as the witness in front of its token.
+# Attack tests simulate attackers who hold something they should not. `./run-tests attack [--full]` prints one table row
+# for each.
+# CS_ATTACK_FULL=1 selects the full counts. Tests that need a complete installation share one, in which the PKCS #11
+# shim records every signing operation.
 set(attack_run "${CMAKE_BINARY_DIR}/attack")
 set(attack_env "COUNTERSIGN_RUN=${attack_run};COUNTERSIGN_BUILD=${CMAKE_BINARY_DIR};COUNTERSIGN_DEPS=${CMAKE_SOURCE_DIR}/.run/deps"
   "COUNTERSIGN_SHIM=${CMAKE_BINARY_DIR}/tests-bin/pkcs11_shim.so")
 
-# A drill in one process: a C program, or a script that starts what it needs itself. These run beside those that share the installation.
+# Adds a standalone attack test: a C program, or a script that starts what it needs. These run in parallel with those
+# that share the installation.
 function(cs_drill name)
   add_test(NAME attack_${name} COMMAND ${ARGN})
   set_tests_properties(attack_${name} PROPERTIES LABELS attack TIMEOUT 900 ENVIRONMENT "COUNTERSIGN_BUILD=${CMAKE_BINARY_DIR}")
 endfunction()
 
-# A drill against the shared installation: tests/attack/NAME.py.
+# Adds the attack test tests/attack/NAME.py, which uses the shared installation.
 function(cs_stack_drill name)
   add_test(NAME attack_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
   set_tests_properties(attack_${name} PROPERTIES LABELS attack TIMEOUT 900 RESOURCE_LOCK attack FIXTURES_REQUIRED attack ENVIRONMENT "${attack_env}")
 endfunction()
 
-# Made anew each time: jobs that an earlier run left waiting would hold offsets back, and what stands behind them is done again.
+# The installation is recreated each time. Jobs left waiting by an earlier run would hold offsets back, and the records
+# after them would be processed again.
 add_test(NAME attack_up COMMAND sh -c "'${CMAKE_SOURCE_DIR}/quickstart' reset && '${CMAKE_SOURCE_DIR}/quickstart' up --no-job")
 add_test(NAME attack_down COMMAND ${CMAKE_SOURCE_DIR}/quickstart down)
 set_tests_properties(attack_up PROPERTIES FIXTURES_SETUP attack TIMEOUT 600)
@@ -25,17 +29,19 @@ set_tests_properties(attack_up attack_down PROPERTIES LABELS attack RESOURCE_LOC
 
 cs_stack_drill(freeze)
 
-# Every link with a fault at its other end: an expired, revoked, foreign or misnamed certificate, old TLS, none of ours, no TLS.
+# Tests every connection against a faulty peer: an expired, revoked, foreign or misnamed certificate, old TLS, a missing
+# client certificate, or no TLS.
 add_executable(link_probe link_probe.c)
 cs_common(link_probe)
 set_target_properties(link_probe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)
 target_link_libraries(link_probe PRIVATE cs_kafka cs_mariadb cs_redis cs_smtp cs_tsa cs_logsource cs_http cs_base)
 cs_drill(transport /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/transport.py)
-# The log: the token's own counter against it (an installation of its own: its log never verifies again), and sixteen ways to tamper with one.
+# Tests the audit log against the HSM token's own counter (on a separate installation, because that log never verifies
+# again), and against sixteen kinds of tampering.
 set(counter_env "COUNTERSIGN_RUN=${CMAKE_BINARY_DIR}/attack-counter;COUNTERSIGN_BUILD=${CMAKE_BINARY_DIR};COUNTERSIGN_DEPS=${CMAKE_SOURCE_DIR}/.run/deps"
   "COUNTERSIGN_SHIM=${CMAKE_BINARY_DIR}/tests-bin/pkcs11_shim.so")
 cs_drill(use_counter python3 ${CMAKE_CURRENT_SOURCE_DIR}/use_counter.py)
-# What both installations build or download first is there when the second one starts.
+# What both installations must build or download first is ready when the second one starts.
 set_tests_properties(attack_use_counter PROPERTIES DEPENDS attack_up ENVIRONMENT "${counter_env}")
 add_executable(attack_tamper tamper.c)
 cs_common(attack_tamper)
@@ -45,7 +51,8 @@ target_include_directories(attack_tamper PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOU
 target_link_libraries(attack_tamper PRIVATE audit_story cli_audit PkgConfig::CMOCKA PkgConfig::JANSSON)
 cs_drill(tamper attack_tamper)
 
-# Evidence forged by somebody who has the services' keys; judged by the real keyd, counted by the shim in front of SoftHSM2.
+# Tests evidence forged with the services' keys. The real keyd validates it, and the shim in front of SoftHSM2 counts
+# the signing operations.
 add_executable(attack_forgery forgery.c forged.c mutate.c harmless.c keyd_driver.c)
 cs_common(attack_forgery)
 set_target_properties(attack_forgery PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)
@@ -57,23 +64,24 @@ target_link_libraries(attack_forgery PRIVATE cs_harness cs_evidence cs_trust cs_
 add_dependencies(attack_forgery pkcs11_shim countersign-keyd countersign-digest)
 cs_drill(forgery $<TARGET_FILE:attack_forgery>)
 
-# The same as somebody does it who may write into Kafka and the artifact store of a running installation.
+# Tests the same forgeries by an attacker who can write to Kafka and the artifact store of a running installation.
 cs_stack_drill(forgery_pipeline)
 
-# One key or one access too much, attacker by attacker: the table of docs/explanation/security.md.
+# Tests each attacker in the table of docs/explanation/security.md, who holds one stolen key or one access.
 cs_stack_drill(key_theft)
 
-# People and programs who should not decide.
+# Tests users and programs that are not authorized to decide.
 cs_stack_drill(approvals)
 set_tests_properties(attack_approvals PROPERTIES TIMEOUT 3600) # --full: 100,000 guesses, and a browser that opens the links of 500 mails
 
-# What attackers of a whole installation sign and send with.
+# Attack tests use this tool to sign and send records to a complete installation.
 add_executable(forge forge.c)
 cs_common(forge)
 set_target_properties(forge PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)
 target_link_options(forge PRIVATE ${CS_LINK_HARDENING})
 target_link_libraries(forge PRIVATE cs_kafka cs_publish cs_codec cs_crypto cs_model cs_base)
-# An artifact's code inside the parser: what stands in for countersign-parser, and what asks it as the worker does.
+# These simulate an artifact's code inside the parser: a replacement for countersign-parser, and a host that calls it as
+# the worker does.
 function(cs_parser_tool name)
   add_executable(${name} ${ARGN})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
-"""Drill "approvals": people and programs who should not decide try to. No decision, no use of a key; used tokens are answered 409 or 410; and what was
-mailed (codes, view tokens) is in no log, metric, topic, table, cache or blob. SPDX-License-Identifier: Apache-2.0"""
+"""Attack test: unauthorized users and programs try to decide signing requests. No decision may be recorded and no key
+may be used. Used tokens must get 409 or 410. Mailed secrets (codes, view tokens) must not appear in any log,
+metric, topic, table, cache or blob. Run it with tests/attack/run.
+SPDX-License-Identifier: Apache-2.0"""
 import base64, collections, html.parser, random, threading, urllib.parse
 
 from http.client import HTTPConnection, HTTPException

@@ -1,4 +1,5 @@
-"""What an attacker of a running installation can lay hands on: keys, topics, tables, blobs, the cache. For drills against a stack.
+"""Gives attack tests access to what an attacker of a running installation could reach: keys, topics, tables, blobs and
+the cache.
 SPDX-License-Identifier: Apache-2.0"""
 import base64, copy, hashlib, json, os, re, subprocess, sys, time, uuid
 
@@ -62,12 +63,13 @@ def header(kind, aggregate, topic, role, **more):
 
 
 def seal(kind, message, key=None):
-    """An envelope, signed by the key file, or by that of the role that may sign this type."""
+    """Returns an envelope signed with the key file `key`, or by default with the key of the role that may sign this
+    type."""
     return forge("seal", key or key_of(role_of(kind)), kind, stdin=wire.encode(kind, message))
 
 
 def opened(envelope):
-    """(type, message) without asking whether anybody signed it."""
+    """Returns the (type, message) of an envelope without verifying its signature."""
     e = wire.decode("cs.envelope.Envelope", envelope)
     return e["payload_type"], wire.decode(e["payload_type"], e["payload"])
 
@@ -77,27 +79,27 @@ def payload(envelope):
 
 
 def put_record(topic, key, value, partition=None):
-    """(partition, offset) of a record that anybody who may write there leaves."""
+    """Writes a raw record, as any client with write access could, and returns (partition, offset)."""
     where = partition_of(topic, key) if partition is None else partition
     return tuple(map(int, forge("send", BOOTSTRAP, topic, key, where, stdin=value).split()))
 
 
 def send(kind, topic, message, key=None, role=None, aggregate=None, **header_fields):
-    """A whole event: header filled, signed, sent. (partition, offset, event id)."""
+    """Fills in an event's header, signs the event and sends it. Returns (partition, offset, event id)."""
     aggregate = aggregate or message["request_id"]
     message = dict(message, header=header(kind, aggregate, topic, role or role_of(kind), **header_fields))
     return (*put_record(topic, aggregate, seal(kind, message, key)), message["header"]["event_id"])
 
 
 def records(*topics):
-    """Everything that is there: (topic, partition, offset, key, value)."""
+    """Reads every record of the topics as (topic, partition, offset, key, value)."""
     for line in forge("dump", BOOTSTRAP, *topics).decode().splitlines():
         topic, partition, offset, key, value = line.split("\t")
         yield topic, int(partition), int(offset), bytes.fromhex(key), bytes.fromhex(value)
 
 
 def events(topic, kind, **fields):
-    """Events of that type with these values, oldest first: (envelope, message)."""
+    """Returns (envelope, message) for each event of this type with these field values, oldest first."""
     out = []
     for _, _, _, _, value in records(topic):
         try:
@@ -117,7 +119,7 @@ def event(topic, kind, seconds=60, **fields):
 
 
 def sql(statement):
-    """As the operator of the database: rows of columns, as text (binary as 0x...)."""
+    """Runs a statement as the database operator, and returns rows of text columns. Binary values appear as 0x...."""
     p = subprocess.run(["mysql", f"--socket={STACK['STACK_MARIADB_SOCKET']}", "-uroot", "--batch", "--skip-column-names", "--binary-as-hex",
                         STACK["COUNTERSIGN_MARIADB_DATABASE"], "-e", statement], capture_output=True, text=True, timeout=60)
     check(p.returncode == 0, f"{statement[:200]}: {p.stderr}")
@@ -175,7 +177,7 @@ def grounds(bundle):
 
 
 def event_id(cause, kind, ordinal):
-    """As lib/codec derives it."""
+    """Derives an event id in the same way as lib/codec."""
     d = bytearray(sha256(f"countersign event v1\n{cause}\n{kind}\n{ordinal}".encode())[:16])
     d[6] = d[6] & 0x0F | 0x80
     d[8] = d[8] & 0x3F | 0x80
@@ -190,7 +192,7 @@ def job_id(request, body):
 
 
 def quarantined(topic, partition, offset):
-    """The first reader's note about that record; None while there is none."""
+    """Returns the first consumer's quarantine entry for this record, or None if there is none yet."""
     for _, _, _, _, value in records("cs.quarantine"):
         q = wire.decode("cs.audit.Quarantined", value)
         if (q["topic"], q["partition"], q["offset"]) == (topic, partition, offset):

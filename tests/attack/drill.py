@@ -1,4 +1,4 @@
-"""What every drill keeps count of, and the row that it prints at its end.
+"""Keeps the counters of an attack test, and prints its table row at the end.
 SPDX-License-Identifier: Apache-2.0"""
 import os, sys
 
@@ -6,15 +6,17 @@ FULL = os.environ.get("CS_ATTACK_FULL") == "1"
 
 
 def uses(path):
-    """How often the token was used: the shim adds one byte for each C_Sign."""
+    """Returns the number of signing operations. The shim adds one byte to the file for each C_Sign."""
     return os.path.getsize(path) if os.path.exists(path) else 0
 
 
 class Drill:
-    """One table row: attempts, how many were refused, how often a key was used meanwhile that nobody was allowed, and the alarm that tells of it.
-    'expected_uses' are C_Sign calls that the drill itself asks for rightly (a control that valid evidence is taken); 'beside' are those
-    that the drill makes as somebody who has the token itself, which nothing can prevent: they are in the row. 'counter': the file of the
-    shim; None: no token is in this drill, and the row says so."""
+    """Collects one table row: attempts, rejections, unauthorized signing operations, and the alarm that reports them.
+
+    'expected_uses' counts the C_Sign calls that the test requests legitimately, to check that valid evidence is
+    accepted. 'beside' counts the calls that the test makes with direct access to the HSM token. Nothing can prevent
+    those, and they appear in the row. 'counter' is the shim's file, or None if the test uses no HSM token, which the
+    row then shows."""
 
     def __init__(self, name, counter):
         self.name, self.counter = name, counter
@@ -26,7 +28,7 @@ class Drill:
         self.before = uses(self.counter) if self.counter else 0
 
     def attempt(self, what, refused, why=""):
-        """Counts one attempt; 'why' is the refusal's code, or what went wrong when it was not refused."""
+        """Counts one attempt. 'why' is the error code of the rejection, or what went wrong if it was not rejected."""
         self.attempts += 1
         if refused:
             self.refused += 1

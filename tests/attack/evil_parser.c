@@ -1,7 +1,7 @@
-/* A parser that an artifact has taken over: enters the sandbox exactly as countersign-parser does,
- * then tries what the artifact says ("EVIL name argument") and tells how far it came. Any other
- * artifact goes to the real parser beside it (countersign-parser.real).
- * SPDX-License-Identifier: Apache-2.0 */
+/* This program simulates a parser that an artifact has taken over. It enters the sandbox exactly as
+ * countersign-parser does, tries the action in the artifact ("EVIL name argument"), and reports how
+ * far it got. It passes any other artifact to the real parser in the same directory
+ * (countersign-parser.real). SPDX-License-Identifier: Apache-2.0 */
 #include "child/child_io.h"
 
 #include "proto/jobs.pb-c.h"

@@ -1,17 +1,16 @@
-/* The attacker's hands: signs with a key that was taken, writes to any topic, reads all of them.
+/* This tool lets attack tests sign with a stolen key, write to any topic and read all topics.
+ * SPDX-License-Identifier: Apache-2.0
  *
- *   forge id KEYFILE                      the key's id
- *   forge public KEYFILE                  its public half, in hexadecimal
+ *   forge id KEYFILE                      prints the key's id
+ *   forge public KEYFILE                  prints the public key in hexadecimal
  *   forge seal KEYFILE TYPE               payload on stdin, envelope on stdout; FORGE_PASSPHRASE
  *   forge revision KEYFILE KIND           body on stdin, an administrator's signature on stdout
- *   forge send SERVERS TOPIC KEY N        value on stdin, "PARTITION OFFSET" on stdout; N: a
- *                                         partition, -1: by the key
- *   forge partition SERVERS TOPIC KEY     where a record with that key goes
- *   forge dump SERVERS [TOPIC...]         "TOPIC PARTITION OFFSET KEY-HEX VALUE-HEX" a line, to the
- *                                         ends as they are now
- *   forge proof INVITATION TOKEN CODE     what the gateway makes of a code, in hexadecimal
- *
- * SPDX-License-Identifier: Apache-2.0 */
+ *   forge send SERVERS TOPIC KEY N        value on stdin, "PARTITION OFFSET" on stdout; N is a
+ *                                         partition, or -1 to choose it by the key
+ *   forge partition SERVERS TOPIC KEY     prints the partition of a record with that key
+ *   forge dump SERVERS [TOPIC...]         prints one "TOPIC PARTITION OFFSET KEY-HEX VALUE-HEX"
+ *                                         line per record, up to the current end offsets
+ *   forge proof INVITATION TOKEN CODE     prints the gateway's proof for a code in hexadecimal */
 #include "adapter/kafka/kafka.h"
 #include "base/hex.h"
 #include "base/mem.h"

@@ -1,5 +1,6 @@
-/* Chains of evidence that a forger builds with real keys: valid ones, and any part of them put back
- * after a change, signed again by whoever may sign it. SPDX-License-Identifier: Apache-2.0 */
+/* This module builds evidence chains with real keys, as a forger would. It builds valid chains, and
+ * can replace any part with a changed copy that an authorized key signs again.
+ * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
 #include "base/uuid.h"

@@ -1,4 +1,5 @@
-"""Somebody who has a service's key, or none, and may write everywhere: evidence, events and rows of his own making.
+"""Forges evidence, events and database rows, as an attacker who can write to every store and has one service's key or
+none.
 SPDX-License-Identifier: Apache-2.0"""
 import base64, contextlib
 

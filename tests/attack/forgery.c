@@ -1,6 +1,7 @@
-/* Drill "forgery": everything about valid evidence that a message descriptor names is changed, one
- * thing at a time, and signed again by the right key; then the wrong keys have their turn. The real
- * keyd judges, its token counts. SPDX-License-Identifier: Apache-2.0 */
+/* Attack test: changes each field of valid evidence that a message descriptor names, one at a time,
+ * and signs the result with the correct key. It then tries the wrong keys. The real keyd validates
+ * the evidence, and its HSM token counts the signing operations. Run it with tests/attack/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "forged.h"
 #include "harmless.h"
 #include "keyd_driver.h"

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Drill "forgery" through the pipeline: jobs and evidence that somebody with the services' keys wrote into Kafka and the artifact
-store. Each is refused by the signer, with its reason in the log and on cs.quarantine. SPDX-License-Identifier: Apache-2.0"""
+"""Attack test: an attacker with the services' keys writes jobs and evidence into Kafka and the artifact store. The
+signer must reject each one, and report the reason in the log and on cs.quarantine. Run it with tests/attack/run.
+SPDX-License-Identifier: Apache-2.0"""
 from drill import FULL, Drill, uses
 from attacker import *
 

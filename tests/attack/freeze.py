@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
-"""Drill: what is frozen or revoked is not signed, whoever delays or lies. Signing goes on all the time, at a gateway that takes what is frozen; the witness in front of
-the token says how often and when a key was used. From a freeze's acknowledgement until its thaw no use at all is taken.
+"""Attack test: nothing frozen or revoked may be signed, even if components delay or lie. Clients submit continuously
+to a gateway that accepts frozen requests. The shim in front of the HSM token records how often and when a key was
+used. No signing operation is allowed between the acknowledgment of a freeze and its thaw. Run it with
+tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 import base64, concurrent.futures, contextlib, datetime, hashlib, json, os, re, signal, subprocess, sys, threading, time, uuid
 

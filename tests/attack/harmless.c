@@ -1,4 +1,4 @@
-/* The table of harmless changes; see harmless.h.
+/* Holds the table of harmless changes; see harmless.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harmless.h"
 

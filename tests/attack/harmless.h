@@ -1,5 +1,5 @@
-/* The changes of valid evidence that may pass, each with its reason. Everything else is a hole.
- * SPDX-License-Identifier: Apache-2.0 */
+/* This module lists the changes to valid evidence that may be accepted, each with its reason. Any
+ * other accepted change is a vulnerability. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>

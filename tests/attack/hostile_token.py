@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""A token that lies, breaks, hangs or is another one: nothing bad leaves, jobs wait and say why, a refused PIN is tried once, and when the fault is over
-every request is signed. The faults are the shim's (tests/shim/pkcs11_shim.c).
+"""Attack test: the HSM token lies, fails, hangs or is replaced. No bad signature may be published, jobs must wait and
+report why, and a rejected PIN is tried only once. When the fault ends, every request must be signed.
+tests/shim/pkcs11_shim.c injects the faults. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 import datetime, json, os, re, signal, subprocess, sys
 from drill import Drill, uses

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""A timestamp authority that lies, breaks or hangs (tests/contract/timestamps/hostile_tsa.py), in front of a running signer: the next authority is asked;
-without one the request waits and says why; no file without a good timestamp comes out; the signature is made once, however often it is stamped.
+"""Attack test: a running signer uses a TSA that lies, fails or hangs (tests/contract/timestamps/hostile_tsa.py). The
+signer must try the next TSA; if there is none, the request waits and reports why. No file is published without a
+valid timestamp. The signature is made once, however often it is timestamped. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 import os, subprocess, sys
 from drill import Drill, FULL, uses

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Drill "key theft": seven attackers, each with one service's key or one operator's access, and all of them may write any topic, table,
-blob and cache entry. What docs/explanation/security.md says that they can do is shown to work; everything else is refused, and no key is used for it.
+"""Attack test: seven attackers each have one service's key or one operator's access, and all can write any topic,
+table, blob and cache entry. The test shows that they can do what docs/explanation/security.md lists. Everything
+else must be rejected without a signing operation. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 from drill import FULL, Drill
 from forger import *

@@ -1,5 +1,5 @@
-/* The real countersign-keyd with its key in SoftHSM2 behind the shim that counts: asked over its
- * socket as the worker asks it, by somebody who is not the worker.
+/* This module runs the real countersign-keyd, with its key in SoftHSM2 behind the counting shim. It
+ * lets a test send requests over keyd's socket as if the test were the worker.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"

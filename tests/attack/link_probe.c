@@ -1,6 +1,6 @@
-/* One link, tried once with the adapter that the daemons use: says "ok", or the refusal. The
- * gateway's side is a server of the gateway's own adapter. link_probe LINK ARGUMENTS, see the table
- * below. SPDX-License-Identifier: Apache-2.0 */
+/* This tool tries one connection once, with the adapter that the daemons use, and prints "ok" or
+ * the error. For the gateway's side it runs a server with the gateway's own adapter. Usage:
+ * link_probe LINK ARGUMENTS; see the table below. SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/http/http.h"
 #include "adapter/kafka/kafka.h"
 #include "adapter/logsource/logsource.h"

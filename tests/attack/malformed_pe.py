@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Executables that are wrong in two thousand ways (pe_maker.py), by the parser alone and through a running signer: an error with a stable code for each, or a
-signature that is right; nobody crashes, nothing grows, nothing is left behind. CS_ATTACK_SEED chooses others.
+"""Attack test: sends two thousand malformed executables (pe_maker.py) to the parser alone and through a running
+signer. Each must give an error with a stable code or a correct signature. Nothing may crash, grow or be left
+behind. CS_ATTACK_SEED selects other files. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 import concurrent.futures, os, re, subprocess, sys
 from drill import Drill, FULL, uses

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""An artifact that has taken over the parser: what its code can reach. Each attempt is one child, started and confined as the worker does it
-(tests/attack/evil_parser.c, parser_host.c); then the same parser stands in a running signer, whose worker has to live.
+"""Attack test: checks what an artifact can reach after it has taken over the parser. Each attempt is one child
+process, started and confined as the worker does it (tests/attack/evil_parser.c, parser_host.c). The same parser is
+then installed in a running signer, whose worker must survive. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 import concurrent.futures, os, shutil, signal, socket, subprocess, sys, tempfile, threading
 

@@ -1,5 +1,5 @@
-/* Changes of a message, made from its descriptor: every field, so that a new one is covered by
- * itself. SPDX-License-Identifier: Apache-2.0 */
+/* This module generates changes to a message from its descriptor. It visits every field, so new
+ * fields are covered automatically. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/arena.h"
 #include "base/buf.h"

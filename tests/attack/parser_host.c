@@ -1,7 +1,10 @@
-/* Asks a parser about files as the worker does, one confined child each, and prints what became of
- * it: parser_host PARSER VERB TIMEOUT-MS FILE... -> FILE <tab> rc <tab> code <tab> message <tab>
- * ms, and at the end the largest resident size of any child in KiB. SPDX-License-Identifier:
- * Apache-2.0 */
+/* This tool runs a parser on files as the worker does, with one confined child per file.
+ * SPDX-License-Identifier: Apache-2.0
+ *
+ *   parser_host PARSER VERB TIMEOUT-MS FILE...
+ *
+ * For each file it prints FILE, rc, code, message and milliseconds, separated by tabs. At the end
+ * it prints the largest resident size of any child in KiB. */
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/log.h"

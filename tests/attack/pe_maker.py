@@ -1,4 +1,5 @@
-"""Portable Executables that are wrong, from a seed: a small right one, built here, and what can be done to it. Nothing binary is committed.
+"""Generates malformed Portable Executables from a seed, by building a small valid one and damaging it. No binary file
+needs to be committed.
 SPDX-License-Identifier: Apache-2.0"""
 import random, struct
 
@@ -68,7 +69,7 @@ def entry(content, length=None, revision=0x200, kind=2):
 
 
 def by_hand():
-    """(name, bytes): cases that somebody thought of."""
+    """Generates the handwritten cases as (name, bytes)."""
     pe, narrow = base(), base(wide=False)
     d = directory(pe)
 
@@ -162,7 +163,7 @@ def by_chance(seed):
 
 
 def files(n, seed):
-    """n of them: all that were made by hand, then by chance."""
+    """Generates n files: first all handwritten cases, then random ones."""
     made = 0
     for name, content in by_hand():
         if made < n:

@@ -1,4 +1,4 @@
-"""A signer of the drill's own in place of the installation's, with other options, for as long as a 'with' block lasts.
+"""Replaces the installation's signer with one that has other options, for the duration of a 'with' block.
 SPDX-License-Identifier: Apache-2.0"""
 import os, re, subprocess, sys
 
@@ -38,7 +38,7 @@ class Signer:
         self.start()
 
     def children(self):
-        """Process ids by program: {"countersign-keyd": [1234]}."""
+        """Returns the process ids by program name, such as {"countersign-keyd": [1234]}."""
         out = {}
         for line in subprocess.run(["ps", "-o", "pid=,args=", "--ppid", str(self.process.pid)], capture_output=True, text=True).stdout.splitlines():
             number, program = line.split()[:2]
@@ -60,5 +60,5 @@ class Signer:
 
 
 def waiting(request, code, seconds=60):
-    """The reason that a user sees for a request that waits, once it is this one."""
+    """Waits until the request is waiting with this reason code, and returns the reason as a user sees it."""
     return wait_until(f"{request} waits for {code}", seconds, lambda: (lambda j: j if j.get("waiting", {}).get("code") == code else None)(status_of(request)))

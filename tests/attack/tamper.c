@@ -1,6 +1,6 @@
-/* Sixteen ways to tamper with the log, most of them by an insider who holds the auditor's key. Each
- * must be found by `audit verify`: its exit status, its code, and the leaf where it is.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Attack test: tampers with the audit log in sixteen ways, mostly as an insider who holds the
+ * auditor's key. `audit verify` must detect each one, with the expected exit status, error code and
+ * leaf. Run it with tests/attack/run. SPDX-License-Identifier: Apache-2.0 */
 #include "audit/audit_verify.h"
 #include "index/index.h"
 #include "story.h"

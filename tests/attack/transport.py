@@ -1,7 +1,8 @@
-"""Whoever sits on the network: every link meets, at its other end, an expired, foreign, misnamed or revoked certificate, TLS 1.1, no
-TLS at all, and a server that wants a certificate when we have none to show. Nothing of ours may be said on such a link, and each
-refusal says which link, what is wrong and what to do. The servers are real ones where one can be made so wrong (Kafka, MariaDB,
-Redis with stunnel in front, aiosmtpd), else a TLS end of Python's.
+"""Attack test: simulates an attacker on the network. Every connection meets a peer with an expired, foreign, misnamed
+or revoked certificate, with TLS 1.1, without TLS, or one that requires a client certificate when we have none. No
+data may be sent on such a connection. Each error must name the connection, the problem and the fix.
+The servers are real where they can be misconfigured in this way (Kafka, MariaDB, Redis behind stunnel, aiosmtpd).
+Otherwise the peer is a TLS endpoint in Python. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 import asyncio, concurrent.futures, json, os, re, shutil, signal, socket, ssl, struct, subprocess, sys, tempfile, threading, time
 

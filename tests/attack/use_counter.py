@@ -1,5 +1,7 @@
-"""Somebody who has the token and its PIN signs beside Countersign: the token's own counter tells, within a minute, and every later audit
-says so. First the control: deaths in the middle of uses must raise no alarm. Brings up an installation of its own, since its log never verifies again.
+"""Attack test: an attacker with the HSM token and its PIN signs outside Countersign. The token's own counter must
+reveal this within a minute, and every later audit must report it. A negative control runs first: crashes during
+signing operations must raise no alarm. The test starts its own installation, because its audit log never verifies
+again. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 import os, subprocess, sys, threading, time
 

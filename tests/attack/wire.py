@@ -1,4 +1,5 @@
-"""Messages without our code: a small protobuf codec that reads proto/*.proto. Dictionaries in, canonical bytes out, and back.
+"""Encodes and decodes messages without the product's code. This small protobuf codec reads proto/*.proto, and converts
+between dictionaries and canonical bytes.
 SPDX-License-Identifier: Apache-2.0"""
 import glob, os, re
 
@@ -13,7 +14,7 @@ class Field:
         self.found = ()
 
     def target(self):
-        """The full name of a message or enum; None for scalars."""
+        """Returns the full name of the field's message or enum type, or None for a scalar."""
         if not self.found:
             self.found = (self._find(),)
         return self.found[0]
@@ -110,7 +111,8 @@ def _read_varint(data, at):
 
 
 def decode(name, data):
-    """Every field is there afterwards: '' or 0 or b'' or [] where it was not set, None for messages. Fields of a newer version are left out."""
+    """Decodes a message into a dictionary that has every field. An unset field is '', 0, b'' or [], and an unset
+    message is None. Fields of a newer version are omitted."""
     out = {f.name: [] if f.repeated else None for f in MESSAGES[name]}
     for f in MESSAGES[name]:
         if not f.repeated and (f.kind in VARINT or f.target() in ENUMS):

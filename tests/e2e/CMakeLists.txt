@@ -68,10 +68,10 @@ cs_scenarios(e2e run.py
   keeps_existing_signatures
   hands_out_receipts
   resends_mails
-  tells_the_queue
+  reports_queue_position
   tails_events_as_json
   writes_what_is_configured)
-cs_scenarios(e2e hashes.py signs_a_crowd_of_hashes finds_repeats_in_a_crowd)
+cs_scenarios(e2e hashes.py signs_concurrent_hashes detects_duplicates_among_concurrent_hashes)
 cs_scenarios(e2e agents.py signs_from_its_packages)
 cs_scenarios(e2e agents.py LONG builds_without_the_servers)
 add_executable(pkcs11_caller pkcs11_caller.c)
@@ -80,12 +80,12 @@ set_target_properties(pkcs11_caller PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_
 target_link_libraries(pkcs11_caller PRIVATE PkgConfig::P11KIT Threads::Threads dl)
 cs_scenarios(e2e keystore.py keeps_the_rules_of_pkcs11)
 if(NOT CS_SANITIZERS) # a program that was built without them cannot load the module
-  cs_scenarios(e2e keystore.py signs_with_tools_that_take_a_key_store tells_a_tool_why_not signs_for_a_tool_with_an_identity_token holds_a_tool_to_the_limit gets_a_tool_through_a_bad_link)
+  cs_scenarios(e2e keystore.py signs_with_tools_that_take_a_key_store explains_rejections_to_pkcs11_tools signs_for_a_tool_with_an_identity_token applies_limits_to_pkcs11_tools pkcs11_tools_survive_network_faults)
   cs_scenarios(e2e keystore.py LONG signs_with_every_mechanism)
 endif()
 cs_scenarios(e2e names.py keeps_a_name_whole)
 cs_scenarios(e2e installers.py signs_installers_and_scripts refuses_what_is_damaged signs_programs_in_a_cabinet signs_a_bundle_from_the_inside_out signs_what_is_in_an_installer)
-cs_scenarios(e2e builds.py signs_for_a_trusted_build restricts_builds_by_event_workflow_and_protection keeps_a_build_to_its_policies believes_no_other_identity_token says_what_is_wrong_with_a_trust_rule takes_a_build_system_at_its_word)
+cs_scenarios(e2e builds.py signs_for_a_trusted_build restricts_builds_by_event_workflow_and_protection keeps_a_build_to_its_policies rejects_untrusted_identity_tokens explains_invalid_trust_rules accepts_origin_from_a_trusted_build_system)
 cs_scenarios(e2e trusted.py trusts_known_issuers_only)
 cs_scenarios(e2e certificates.py what_a_chain_file_holds_goes_into_the_signature refuses_what_could_not_verify marks_what_a_revoked_certificate_signed)
 cs_scenarios(e2e run.py LONG
@@ -97,17 +97,17 @@ cs_scenarios(e2e configuring.py logs_each_call forgets_a_person)
 # Organisations set up by the API.
 cs_scenarios(e2e entities.py
   sets_everything_up_by_the_api
-  tells_mistakes_by_field
-  changes_only_what_was_seen
+  reports_validation_errors_by_field
+  rejects_conflicting_updates
   shows_changes_to_the_right_people
   waits_for_administrators_signatures
   limits_tokens_and_organizations
   hands_over_to_a_successor
-  tries_a_policy_on_what_was
+  simulates_a_policy_on_past_requests
   tries_a_configuration_on_a_file
-  writes_what_there_is
+  exports_and_diffs_the_configuration
   the_manual_goes_from_nothing_to_a_signed_file
-  signs_what_a_higher_floor_asks_for)
+  raised_key_minimum_needs_a_signed_policy)
 
 # People who sign in.
 cs_scenarios(e2e accounts.py
@@ -115,64 +115,64 @@ cs_scenarios(e2e accounts.py
   decides_with_session_and_code
   signs_in_on_the_command_line
   works_in_a_browser
-  slows_guessing
-  lets_nobody_in_by_the_stores
+  throttles_password_guessing
+  store_write_access_opens_no_account
   resets_a_password_by_mail
-  everybody_may_do_exactly_this
-  gives_nobody_a_role_of_his_own)
+  enforces_documented_permissions
+  prevents_self_granted_roles)
 cs_scenarios(e2e pages.py WEB sends_and_approves_in_a_browser)
 cs_scenarios(e2e pages.py LONG WEB
   follows_the_manual
   keeps_what_was_typed
-  goes_on_with_an_upload
+  resumes_an_upload_after_a_gateway_restart
   works_with_the_keyboard_alone
-  keeps_what_people_choose
-  fits_everybody)
+  saves_profile_settings
+  application_pages_are_accessible)
 cs_scenarios(e2e founding.py WEB comes_from_nothing_to_a_signed_file)
-cs_scenarios(e2e setup.py WEB signs_by_what_somebody_set_up)
+cs_scenarios(e2e setup.py WEB sets_up_a_project_in_a_browser_and_signs)
 cs_scenarios(e2e setup.py LONG WEB
-  names_people_without_seeing_everybody
-  keeps_what_two_people_change
+  creates_a_policy_without_listing_users
+  preserves_concurrent_policy_edits
   trusts_a_build_in_a_browser
   waits_for_administrators
-  refuses_a_certificate_for_others
+  rejects_a_web_server_certificate
   makes_keys_for_certificates
-  fits_who_sets_up
-  fits_who_may_not)
-cs_scenarios(e2e administration.py WEB invites_somebody disables_after_looking changes_the_organisation_in_two_windows stops_a_policy_in_a_browser)
+  setup_pages_are_accessible
+  setup_pages_are_accessible_to_submitters)
+cs_scenarios(e2e administration.py WEB invites_a_user_in_a_browser shows_impact_before_disabling_a_user changes_the_organisation_in_two_windows freezes_a_policy_in_a_browser)
 cs_scenarios(e2e administration.py LONG WEB
-  names_people_together
-  looks_after_a_build_server
+  manages_groups_in_a_browser
+  manages_a_ci_user_in_a_browser
   waits_for_signatures
-  forgets_somebody
-  tells_other_systems
+  erases_a_user_in_a_browser
+  manages_webhooks_in_a_browser
   finds_who_changed_what
-  fits_administrators
-  fits_what_is_stopped
-  fits_everybody_else)
-cs_scenarios(e2e choices.py mails_what_people_want compares_with_the_last_release shows_what_is_stuck)
+  user_pages_are_accessible
+  freeze_pages_are_accessible
+  organization_pages_are_accessible)
+cs_scenarios(e2e choices.py honors_notification_preferences compares_with_the_last_release shows_what_is_stuck)
 cs_scenarios(e2e renames.py logs_every_rename shows_slug_beside_name)
 cs_scenarios(e2e renames.py LONG WEB shows_ci_badge_in_a_browser)
-cs_scenarios(e2e providers.py LONG WEB goes_on_after_the_provider_in_a_browser)
+cs_scenarios(e2e providers.py LONG WEB keeps_form_input_across_provider_sign_in)
 cs_scenarios(e2e providers.py signs_in_with_a_provider assumes_verified_email_only_by_option decides_with_a_provider_alone binds_an_identity_by_invitation signs_the_command_line_in_with_a_browser)
-cs_scenarios(e2e deep.py signs_what_is_in_an_archive signs_beside_files refuses_what_does_not_fit)
+cs_scenarios(e2e deep.py signs_what_is_in_an_archive signs_beside_files rejects_archives_that_mismatch_the_configuration)
 cs_scenarios(e2e access.py ends_event_streams_with_their_credentials hides_requests_from_other_uploaders)
 cs_scenarios(e2e installers.py rejects_burn_bundles_with_advice)
 cs_scenarios(e2e uploads.py submits_before_its_file resubmits_under_another_policy)
 cs_scenarios(e2e jenkins.py signs_with_the_library_of_jenkins builds_as_jenkins_does)
 cs_scenarios(e2e retrieval.py fetches_a_linked_file refuses_links_and_says_why loses_nothing_while_it_fetches)
 cs_scenarios(e2e powershell_calls.py powershell_calls_are_described)
-set(powershell powershell_signs powershell_says_what_to_change powershell_finds_its_request)
-set(powershell_long powershell_signs_with_an_identity_token powershell_outlasts_a_bad_way powershell_follows_the_manual powershell_streams_large_files)
+set(powershell powershell_signs powershell_explains_errors powershell_finds_its_request)
+set(powershell_long powershell_signs_with_an_identity_token powershell_survives_network_faults powershell_follows_the_manual powershell_streams_large_files)
 cs_scenarios(e2e powershell.py ${powershell})
 cs_scenarios(e2e powershell.py LONG ${powershell_long})
 list(APPEND powershell ${powershell_long})
 list(TRANSFORM powershell PREPEND e2e_)
-set_tests_properties(${powershell} PROPERTIES SKIP_RETURN_CODE 77) # without PowerShell: tests/pwsh
+set_tests_properties(${powershell} PROPERTIES SKIP_RETURN_CODE 77) # without PowerShell: tests/tools/pwsh
 set_tests_properties(e2e_powershell_streams_large_files PROPERTIES TIMEOUT 900)
-cs_scenarios(e2e github.py signs_for_the_github_action finds_the_request_of_a_github_rerun tells_the_github_action_what_to_change)
+cs_scenarios(e2e github.py signs_for_the_github_action finds_the_request_of_a_github_rerun explains_rejections_to_the_github_action)
 cs_scenarios(e2e github.py LONG asks_the_github_that_the_operator_names)
-cs_scenarios(e2e following.py follows_what_happens finds_files_by_words tells_nothing_to_strangers)
+cs_scenarios(e2e following.py streams_state_changes finds_files_by_words streams_only_readable_requests)
 
 # Who finds which request again, and what ends by itself.
 cs_scenarios(e2e repeats.py
@@ -181,27 +181,27 @@ cs_scenarios(e2e repeats.py
   keeps_the_build_settings
   signs_payloads_with_and_without_waiting
   describes_keys_as_clients_read_them)
-cs_scenarios(e2e repeats.py LONG compares_what_the_first_version_stored)
+cs_scenarios(e2e repeats.py LONG matches_first_version_fingerprints)
 cs_scenarios(e2e pipelines.py signs_in_pipelines_with_a_secret signs_in_pipelines_without_a_secret signs_with_the_curl_of_the_manual)
 
 # What the gateway takes in, refuses and finishes.
 cs_scenarios(e2e intake.py
-  keeps_what_deciders_write
-  refuses_what_no_event_carries
-  answers_those_who_wait_when_it_ends
-  answers_who_connected_before
-  finishes_uploads_when_it_ends)
-cs_scenarios(e2e intake.py LONG tells_senders_why waits_for_no_slow_sender)
+  records_decision_comments
+  rejects_oversized_fields
+  answers_long_polls_on_shutdown
+  answers_queued_connections_on_shutdown
+  finishes_uploads_on_shutdown)
+cs_scenarios(e2e intake.py LONG delivers_rejection_during_an_upload disconnects_rejected_slow_senders)
 
 # What fails, dies and comes back.
 cs_installation(e2e-outages --no-job)
 cs_scenarios(e2e-outages resigning.py signs_again_with_a_successor names_what_has_to_be_built_again)
 cs_scenarios(e2e-outages accounts.py LONG waits_for_redis_to_sign_in)
-cs_scenarios(e2e-outages repeats.py cancels_by_timeout finds_keys_for_ever)
+cs_scenarios(e2e-outages repeats.py cancels_by_timeout idempotency_keys_do_not_expire)
 cs_scenarios(e2e-outages intake.py LONG
   keeps_every_description
-  sweeps_what_became_no_request
-  sweeps_nothing_that_may_come)
+  deletes_orphaned_uploads
+  keeps_uploads_of_possible_requests)
 cs_scenarios(e2e-outages run.py
   finds_repeats_whatever_forgets
   goes_on_without_redis
@@ -218,7 +218,7 @@ cs_scenarios(e2e-outages run.py
   resumes_keys
   starts_a_second_signer
   quickstart_forgets_another_installation
-  measures_itself)
+  prometheus_scrapes_every_daemon)
 cs_scenarios(e2e-outages hashes.py signs_a_hash_once_whose_job_came_twice signs_no_hash_again_that_a_dead_signer_answered)
 cs_scenarios(e2e-outages aging.py signer_reads_only_recent_leases wrong_signer_clock_fails_no_request retention_deletes_records)
 cs_scenarios(e2e-outages aging.py LONG lease_from_the_future_fails_no_request wrong_gateway_clock_fails_no_request
@@ -239,17 +239,17 @@ cs_scenarios(e2e-outages signer_setup.py LONG
   waits_for_a_parser_that_cannot_run
   waits_for_a_digest_program_that_cannot_run
   fails_a_lost_upload_in_a_store_without_a_marker)
-cs_scenarios(e2e-outages deep.py makes_the_same_file_after_a_death)
-cs_scenarios(e2e-outages deep.py LONG makes_the_same_file_wherever_it_dies)
-cs_scenarios(e2e-outages places.py a_canceled_job_is_left readiness_names_the_artifact_store a_freeze_refuses_and_holds
+cs_scenarios(e2e-outages deep.py signs_same_archive_after_a_signer_crash)
+cs_scenarios(e2e-outages deep.py LONG signs_same_archive_after_a_crash_at_any_step)
+cs_scenarios(e2e-outages places.py signer_skips_a_canceled_job readiness_names_the_artifact_store freeze_rejects_new_and_holds_accepted_requests
   a_frozen_key_is_replaced a_newer_policy_revokes_what_is_not_signed)
-cs_scenarios(e2e-outages places.py LONG a_missing_key_stops_nobody_else a_signer_names_what_is_away
+cs_scenarios(e2e-outages places.py LONG missing_key_blocks_no_other_request signer_reports_unavailable_dependencies
   a_scheduler_waits_for_its_database)
-cs_scenarios(e2e-outages administration.py LONG shows_what_a_webhook_was_told)
+cs_scenarios(e2e-outages administration.py LONG shows_webhook_deliveries)
 cs_scenarios(e2e-outages webhooks.py
-  tells_webhooks
-  sends_webhooks_after_a_death
-  sends_webhooks_nowhere_else)
+  delivers_subscribed_webhook_events
+  sends_webhooks_after_a_notifier_crash
+  blocks_webhooks_to_unlisted_private_addresses)
 cs_scenarios(e2e-outages webhook_urls.py keeps_webhook_urls_secret)
 cs_scenarios(e2e-outages webhook_urls.py LONG delivers_and_seals_old_webhooks)
 cs_scenarios(e2e-outages restores_all.py leaves_the_pin_out_of_a_backup)
@@ -258,14 +258,14 @@ cs_scenarios(e2e-outages pipelines.py goes_on_by_a_webhook)
 cs_scenarios(e2e-outages two_organizations.py isolates_two_organizations)
 cs_scenarios(e2e-outages webhooks.py LONG
   tries_webhooks_again
-  waits_for_no_receiver
+  hanging_webhook_receiver_blocks_nothing
   sends_webhooks_once_after_a_restore
-  warns_of_certificates_that_end
-  tells_of_administrators
-  tells_what_waits_for_somebody
-  tells_of_quarantined_records
-  tells_of_failed_signins
-  tells_of_the_auditors_alarms)
+  warns_of_expiring_certificates
+  alerts_on_administrator_changes
+  alerts_on_a_missing_key
+  alerts_on_quarantined_records
+  alerts_on_failed_signins
+  mails_signed_auditor_alarms)
 cs_scenarios(e2e ownership.py
   rejects_another_organizations_key
   shares_a_key_by_assignment)
@@ -275,23 +275,23 @@ cs_scenarios(e2e-outages ownership.py LONG
   keeps_ownership_after_a_database_restore)
 cs_scenarios(e2e-outages keys.py
   an_authority_certifies_a_key_that_was_asked_for
-  a_death_makes_no_second_key
-  believes_no_scheduler)
+  signer_crash_creates_no_second_key
+  scheduler_key_cannot_create_keys)
 cs_scenarios(e2e-outages keys.py LONG
   a_key_for_tests_certifies_itself
   takes_keys_out_of_pfx_files
-  says_what_is_wrong_with_the_words
+  rejects_invalid_key_definitions
   a_key_waits_for_its_token
   a_restored_database_knows_the_keys)
 cs_scenarios(e2e-outages mails.py
   mails_once_when_the_database_dies_meanwhile
-  names_what_keeps_mails_back
+  readiness_reports_an_unreadable_manifest
   hashes_cost_the_notifier_nothing
-  tells_who_waits_for_a_thaw
+  mails_about_requests_held_by_a_freeze
   status_names_what_does_not_run)
-cs_scenarios(e2e-outages mails.py LONG says_what_to_do_about_what_was_revoked tells_of_no_old_freeze tells_of_no_thaw_that_does_not_count mails_once_while_kafka_is_away mails_in_time_while_hashes_are_signed)
+cs_scenarios(e2e-outages mails.py LONG mails_advice_after_a_revocation sends_no_mail_for_old_freezes sends_no_mail_for_a_forged_thaw mails_once_while_kafka_is_away mails_in_time_while_hashes_are_signed)
 cs_scenarios(e2e-outages operating.py LONG works_as_the_manual_says)
-cs_scenarios(e2e-outages configuring.py LONG changes_and_revokes_while_kafka_is_away judges_again_by_a_changed_registry)
+cs_scenarios(e2e-outages configuring.py LONG changes_and_revokes_while_kafka_is_away refreezes_after_an_administrator_is_removed)
 cs_scenarios(e2e-outages run.py LONG
   survives_the_death_of_one_of_two_schedulers
   freezes_and_thaws_kafka
@@ -308,18 +308,18 @@ cs_scenarios(e2e-outages run.py LONG
   traces_one_request
   shows_a_dead_signer)
 
-cs_scenarios(e2e policies.py asks_nobody_who_is_disabled)
-cs_scenarios(e2e-outages policies.py LONG binds_a_policy_that_two_administrators_signed binds_what_its_signers_saw)
+cs_scenarios(e2e policies.py excludes_disabled_approvers)
+cs_scenarios(e2e-outages policies.py LONG policy_takes_effect_with_two_administrator_signatures policy_signatures_cover_the_reviewed_revision)
 cs_scenarios(e2e-outages restores_database.py LONG restores_the_database restores_database_and_files restores_the_mails)
 cs_scenarios(e2e-outages broker.py LONG names_a_broker_that_hangs_or_died)
-cs_scenarios(e2e-outages restores_all.py LONG backs_up_what_runs goes_on_on_another_machine)
-set_tests_properties(e2e_backs_up_what_runs e2e_goes_on_on_another_machine PROPERTIES TIMEOUT 900)
+cs_scenarios(e2e-outages restores_all.py LONG backs_up_a_running_installation restores_on_another_machine)
+set_tests_properties(e2e_backs_up_a_running_installation e2e_restores_on_another_machine PROPERTIES TIMEOUT 900)
 cs_scenarios(e2e-outages restores_log.py LONG restores_the_log)
 
 # What changes an installation for good: its topics.
 cs_installation(e2e-topics --no-job)
 set_tests_properties(e2e-topics_up e2e-topics_down PROPERTIES LABELS "e2e;long")
-cs_scenarios(e2e-topics topics.py LONG adds_partitions goes_on_after_lost_offsets)
+cs_scenarios(e2e-topics topics.py LONG adds_partitions recovers_from_lost_offsets)
 
 # Freezes and waiting requests. Thousands of revocations change an installation permanently, so they get their own.
 cs_scenarios(e2e freezes.py freeze_of_another_organization_has_no_effect)
@@ -332,18 +332,18 @@ set_tests_properties(e2e_many_revocations_stop_no_other_signing PROPERTIES TIMEO
 # Whatever anybody may ask, by somebody who may do everything.
 cs_installation(e2e-schema --no-job)
 set_tests_properties(e2e-schema_up e2e-schema_down PROPERTIES LABELS "e2e;long")
-cs_scenarios(e2e-schema schema.py LONG answers_whatever_is_asked)
+cs_scenarios(e2e-schema schema.py LONG generated_calls_cause_no_server_error)
 
 # Kafka is lost, everything else is not.
 cs_installation(e2e-kafka-lost --no-job)
 set_tests_properties(e2e-kafka-lost_up e2e-kafka-lost_down PROPERTIES LABELS "e2e;long")
-cs_scenarios(e2e-kafka-lost restores_kafka.py LONG goes_on_without_its_kafka names_what_was_lost)
+cs_scenarios(e2e-kafka-lost restores_kafka.py LONG rebuilds_kafka_from_the_audit_log reports_records_lost_with_kafka)
 
 # Somebody had a token, a laptop, a key or a machine: the last one leaves a log that does not verify, rightly.
 cs_installation(e2e-runbooks --no-job)
 set_tests_properties(e2e-runbooks_up e2e-runbooks_down PROPERTIES LABELS "e2e;long")
-cs_scenarios(e2e-runbooks runbooks.py LONG a_token_was_stolen a_laptop_was_stolen a_certificate_was_revoked a_signer_was_entered)
-set_tests_properties(e2e_a_signer_was_entered PROPERTIES DEPENDS "e2e_a_token_was_stolen;e2e_a_laptop_was_stolen;e2e_a_certificate_was_revoked")
+cs_scenarios(e2e-runbooks runbooks.py LONG a_token_was_stolen a_laptop_was_stolen a_certificate_was_revoked runbook_recovers_from_a_compromised_signer)
+set_tests_properties(e2e_runbook_recovers_from_a_compromised_signer PROPERTIES DEPENDS "e2e_a_token_was_stolen;e2e_a_laptop_was_stolen;e2e_a_certificate_was_revoked")
 
 # Every link encrypted, and its certificates renewed under load.
 cs_installation(e2e-tls --tls)

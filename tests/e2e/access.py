@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Access ends when credentials do, and strangers learn nothing from uploads: access.py NAME.
+"""Tests that access ends with its credentials, and that uploads reveal nothing about other users' requests.
+Run one scenario with `access.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import http.client

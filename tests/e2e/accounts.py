@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""People with accounts: invited, signed in, deciding with more than a mailbox; and everything that must not let anybody in.
+"""Tests user accounts: invitation, sign-in, approvals that need more than a mailbox, and rejected sign-in attempts.
+Run one scenario with `accounts.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import ctypes
@@ -50,7 +51,8 @@ PASSWORD = "three words apart"
 
 
 def totp(secret, ago=0):
-    """RFC 6238, written here again: what somebody's phone shows, 'ago' steps before now."""
+    """Returns the code that an authenticator showed 'ago' steps before now. This is an independent implementation of
+    RFC 6238."""
     mac = hmac.new(base64.b32decode(secret), struct.pack(">Q", int(time.time()) // 30 - ago), hashlib.sha1).digest()
     at = mac[-1] & 15
     return f"{(struct.unpack('>I', mac[at:at + 4])[0] & 0x7fffffff) % 1000000:06d}"
@@ -62,7 +64,7 @@ def mails_about(to, words):
 
 
 def mailed_link(to, words, newer_than=0):
-    """The newest link of such a mail."""
+    """Waits for a matching mail, and returns the link in the newest one."""
     def ask():
         return (lambda found: found if len(found) > newer_than else None)(mails_about(to, words))
     text = wait_until(f"a mail '{words}' to {to}", 60, ask)[-1]["text"].replace("\r", "")
@@ -70,7 +72,7 @@ def mailed_link(to, words, newer_than=0):
 
 
 class Browser:
-    """Somebody with a cookie jar, as the web application speaks."""
+    """A client with a cookie jar, which calls the API as the web application does."""
     def __init__(self, url=URL):
         self.url, self.cookie, self.proof = url, None, None
 
@@ -90,7 +92,7 @@ class Browser:
 
 
 def person(roles=(), name="Petra Person"):
-    """Somebody new, invited by mail, with a password: (slug, address, id)."""
+    """Invites a new user by mail and sets a password. Returns (slug, address, id)."""
     slug = f"p{uuid.uuid4().hex[:10]}"
     status, _, body = http("POST", f"{API}/Users", {"slug": slug, "name": name, "email": f"{slug}@example.com", "roles": list(roles)}, token=ADMIN)
     check(status == 201 and "invitedUntil" in json.loads(body), f"a new user: {status} {body}")
@@ -180,7 +182,8 @@ def invites_and_signs_in():
 
 
 def apply_policies(*lines, users=""):
-    """The quickstart's organisation with more signing policies in its project, and with more people."""
+    """Applies the quickstart's organization with additional signing policies in its project, and with additional
+    users."""
     path = f"{TMP}/organization.yaml"
     with open(path, "w") as f:
         f.write(pathlib.Path(f"{ROOT}/deploy/quickstart/organization.yaml").read_text().replace("\n  tokens:", f"\n{users}  tokens:", 1).rstrip() + "".join(f"\n        - {{{line}}}" for line in lines) + "\n")
@@ -188,7 +191,7 @@ def apply_policies(*lines, users=""):
 
 
 def link_for(slug):
-    """Of one of the quickstart's people, by the command that an administrator uses."""
+    """Invites one of the quickstart's users with the administrator's command, and returns the invitation link."""
     before = len(mails_about(f"{slug}@example.com", "You are invited"))
     said = cli("users", "invite", slug, "--reset-authenticator", token=ADMIN).stdout
     check("its link works until" in said, said)
@@ -196,7 +199,7 @@ def link_for(slug):
 
 
 def invited(slug, password=PASSWORD):
-    """The same with a new password."""
+    """Invites one of the quickstart's users, sets a new password, and returns the user's address."""
     Browser().call("POST", "Accounts/Link", {"token": link_for(slug), "password": password})
     return f"{slug}@example.com"
 
@@ -297,7 +300,7 @@ def signs_in_on_the_command_line():
     run("whoami", code=64)
 
 
-def slows_guessing():
+def throttles_password_guessing():
     """Ten wrong passwords, and the right one does not help for a quarter of an hour; others are not locked out."""
     _, address, _ = person()
     b = Browser()
@@ -308,7 +311,7 @@ def slows_guessing():
 
 
 def redis(*args, raw=None):
-    """What somebody with write access to Redis does."""
+    """Runs redis-cli with write access to Redis."""
     where = ["-p", STACK["COUNTERSIGN_REDIS_PORT"]] if STACK.get("COUNTERSIGN_REDIS_PORT") else ["-s", STACK["COUNTERSIGN_REDIS_SOCKET"]]
     return subprocess.run(["redis-cli", *where, *args], input=raw, check=True, capture_output=True).stdout
 
@@ -321,7 +324,7 @@ def argon2id(password):
     return out.value
 
 
-def lets_nobody_in_by_the_stores():
+def store_write_access_opens_no_account():
     """Whoever writes MariaDB and Redis deletes accounts and sessions, and opens none."""
     _, mine, my_id = person()
     _, theirs, their_id = person(name="Victoria Victim")
@@ -410,7 +413,7 @@ def waits_for_redis_to_sign_in():
         wait_until("people sign in again", 30, lambda: http("POST", f"{URL}/Api/v1/Sessions", {"address": address, "password": PASSWORD}, token=None)[0] == 200)
 
 
-def everybody_may_do_exactly_this():
+def enforces_documented_permissions():
     """docs/reference/permissions.md, walked through the API: each permission by each kind of person, and by the neighbour's administrator with our ids."""
     rows = re.findall(r"^\| ([A-Z][^|]*) \| ([^|]+?)(; never a CI user)? \|$", pathlib.Path(f"{ROOT}/docs/reference/permissions.md").read_text(), re.M)
     kinds = sorted({whom for _, all_of_them, _ in rows for whom in all_of_them.split(", ")})
@@ -462,7 +465,7 @@ def everybody_may_do_exactly_this():
     entities = json.loads(http("GET", f"{API}/Configuration", token=ADMIN)[2])["entities"]
 
     def revision(kind, name):
-        """The first revision of an entity again: 409 for who may change it."""
+        """Returns a call that submits an entity's first revision again. A caller who may change the entity gets 409."""
         e = next(e for e in entities if e["kind"] == kind and e["slug"] == name)
         return lambda api, t: http("POST", f"{api}/Configuration", {"changes": [{"kind": kind, "id": e["id"], "revision": e["revision"], "body": e["body"]}], "people": []}, token=t)
 
@@ -516,7 +519,7 @@ def neighbours():
     return token, f"{URL}/Api/v1/{other}"
 
 
-def gives_nobody_a_role_of_his_own():
+def prevents_self_granted_roles():
     """Whoever looks after people gives no roles; whoever looks after signing policies takes no place in them."""
     _, address, user_id = person(["user-administrator"])
     b = Browser()

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""The pages about people, the organisation and who changed what, in Chromium: web/tests/people.mjs has the stories, this is their world.
+"""Tests the pages for users, the organization and the change history in Chromium. This file prepares the installation,
+and web/tests/people.mjs has the browser steps.
+Run one scenario with `administration.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import csv
 import json
@@ -41,7 +43,7 @@ def policy_of(approvers, quorum=1, submitters=("ci",)):
     return ask("POST", "SigningPolicies", {"project": "hello", "slug": slug, "name": f"Held {slug}", "certificate": "test-rsa", "quorum": quorum, "approvers": approvers, "submitters": list(submitters), "assurance": "session"}, 201)
 
 
-def invites_somebody():
+def invites_a_user_in_a_browser():
     """A mail arrives, its link works, and a role that is given opens what it should."""
     who, slug = people("ada"), f"emil-{uuid.uuid4().hex[:6]}"
     address = f"{slug}@example.com"
@@ -70,7 +72,7 @@ def invites_somebody():
     Browser().call("POST", "Accounts/Link", {"token": last, "password": PASSWORD}, code=403)
 
 
-def names_people_together():
+def manages_groups_in_a_browser():
     """A group is made and changed; where a signing policy names it, it stays until that is over."""
     who, slug = people("ada"), f"team-{uuid.uuid4().hex[:6]}"
     tell("makes_a_group", who, name=f"Team {slug[5:]}", slug=slug)
@@ -83,7 +85,7 @@ def names_people_together():
     check(listed("Groups", slug) is None, "the group is still there")
 
 
-def looks_after_a_build_server():
+def manages_a_ci_user_in_a_browser():
     """A build server gets a token that opens the API, once it was shown; an ended one opens nothing."""
     who, slug = people("ada"), f"nightly-{uuid.uuid4().hex[:6]}"
     token = tell("adds_a_build_server", who, name=slug.replace("-", " ").title(), slug=slug)
@@ -96,7 +98,7 @@ def looks_after_a_build_server():
     check([http("GET", f"{URL}/Api/v1/Me", token=t)[0] for t in (token, fresh)] == [401, 401], "an ended token opens something")
 
 
-def disables_after_looking():
+def shows_impact_before_disabling_a_user():
     """First everything that is affected, then the question; and back again."""
     who = people("ada")
     slug, address, _ = person(name=f"Petra {uuid.uuid4().hex[:6]}")
@@ -144,7 +146,7 @@ def waits_for_signatures():
     check(not [d for d in ask("GET", "Drafts")["drafts"] if slug in [e["slug"] for e in d["entities"]]], "the draft is still there")
 
 
-def stops_a_policy_in_a_browser():
+def freezes_a_policy_in_a_browser():
     """Whoever waits for a stopped signing policy reads who stopped it and why; the file is signed once it goes on, and listed with its key."""
     policy, who = policy_of(["alice"]), people("ada", "alice")
     request = sent(policy["slug"])
@@ -156,7 +158,7 @@ def stops_a_policy_in_a_browser():
     ask("DELETE", f"SigningPolicies/{policy['id']}")
 
 
-def forgets_somebody():
+def erases_a_user_in_a_browser():
     """For good, after one question."""
     slug, address, user = person(name=f"Fritz {uuid.uuid4().hex[:6]}")
     tell("forgets", people("ada"), slug=slug)
@@ -165,7 +167,7 @@ def forgets_somebody():
     Browser().sign_in(address, "three words apart", expect=401)
 
 
-def tells_other_systems():
+def manages_webhooks_in_a_browser():
     """A webhook is made, changed without its secrets, turned off and removed."""
     slug = f"chat-{uuid.uuid4().hex[:6]}"
     who = people("ada")
@@ -176,7 +178,7 @@ def tells_other_systems():
     check(listed("Webhooks", slug) is None, "the webhook is still there")
 
 
-def shows_what_a_webhook_was_told():
+def shows_webhook_deliveries():
     """What was sent and answered stands beside the webhook, and goes out again when somebody asks for it."""
     slug, who = f"told-{uuid.uuid4().hex[:6]}", people("ada")
     with webhooks.Receiver() as receiver, webhooks.notifier(webhooks.HERE):
@@ -203,7 +205,7 @@ def finds_who_changed_what():
     check({r["Change"] for r in rows} == {"Made", "Changed", "Removed"} and any(r["After"] == "'=1+1" for r in rows), f"{rows}")
 
 
-def fits_administrators():
+def user_pages_are_accessible():
     """People, one of them, a build server and a group, in every width, light and dark, without anything that axe knows to be wrong."""
     slug = f"crew-{uuid.uuid4().hex[:6]}"
     group = ask("POST", "Groups", {"slug": slug, "name": "Release-Team Außenstelle Süd mit einem_langen_Namen_ohne_Leerzeichen_darin", "members": ["alice", "bob", "carol"]}, 201)
@@ -211,7 +213,7 @@ def fits_administrators():
     ask("DELETE", f"Groups/{group['id']}")
 
 
-def fits_what_is_stopped():
+def freeze_pages_are_accessible():
     """The same of what is stopped: its own page, and each that says so, for those who may let it go on and for those who wait."""
     mark = uuid.uuid4().hex[:6]
     policy = policy_of(["alice"], submitters=("ci", "dora"))
@@ -222,7 +224,7 @@ def fits_what_is_stopped():
     try:
         for kind, name in stopped.items():
             cli("freeze", kind, name, "--reason", reason, token=ADMIN)
-        tell("fits_what_is_stopped", people("ada", "alice", "dora"), policy=policy["slug"], name=policy["name"], page=request["page"])
+        tell("freeze_pages_are_accessible", people("ada", "alice", "dora"), policy=policy["slug"], name=policy["name"], page=request["page"])
     finally:
         for one in ask("GET", "Freezes")["freezes"]:
             if one["frozen"] and one["reason"] == reason:
@@ -230,7 +232,7 @@ def fits_what_is_stopped():
     ask("DELETE", f"SigningPolicies/{policy['id']}")
 
 
-def fits_everybody_else():
+def organization_pages_are_accessible():
     """The same of the organisation and its changes, and what they say to whoever may not see them, or not all."""
     slug, who = f"hook-{uuid.uuid4().hex[:6]}", people("ada", "dora")
     hook = ask("POST", "Webhooks", {"slug": slug, "name": "התקנה של המוצר", "url": f"https://chat.example.com/{'hooks' * 30}"}, 201)

@@ -1,4 +1,6 @@
-"""The command line as a build agent gets it: from the .deb, the tarball and a git URL. Nothing is installed into this machine.
+"""Tests the command-line client as a build agent gets it: from the .deb, the tarball and a git URL. Nothing is
+installed on this machine.
+Run one scenario with `agents.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os

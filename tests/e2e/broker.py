@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Scenarios about a broker that is dead or hangs, as every daemon sees it: broker.py NAME.
+"""Tests how every daemon reacts to a Kafka broker that is dead or hangs.
+Run one scenario with `broker.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import os

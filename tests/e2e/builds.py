@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Builds that a signing policy trusts: identity tokens instead of secrets, and build servers that vouch for an origin: builds.py NAME.
+"""Tests builds that a signing policy trusts: identity tokens instead of secrets, and build servers that attest an
+origin.
+Run one scenario with `builds.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import hashlib
@@ -206,7 +208,7 @@ def keeps_a_build_to_its_policies():
                 call("POST", f"Freezes/{frozen['id']}/Thaw", {})
 
 
-def believes_no_other_identity_token():
+def rejects_untrusted_identity_tokens():
     name, user = f"trust-{tag()}", ci_user()
     with Issuer() as issuer, Issuer() as other, Issuer() as unnamed, Issuer() as unlisted:
         project(name)
@@ -249,7 +251,7 @@ def believes_no_other_identity_token():
                 check(signature not in f.read(), "no token is in the log")
 
 
-def says_what_is_wrong_with_a_trust_rule():
+def explains_invalid_trust_rules():
     name = f"trust-{tag()}"
     project(name)
     made = policy(name, quorum=1, approvers=["alice"])
@@ -288,7 +290,7 @@ def says_what_is_wrong_with_a_trust_rule():
     call("PUT", f"SigningPolicies/{made['id']}", {"trustedBuilds": []}, token=own)
 
 
-def takes_a_build_system_at_its_word():
+def accepts_origin_from_a_trusted_build_system():
     name, jenkins, stranger = f"trust-{tag()}", ci_user(), ci_user()
     own, vouching, foreign = ENV["COUNTERSIGN_TOKEN"], token_of(jenkins), token_of(stranger)["token"]
     project(name)

@@ -1,4 +1,6 @@
-"""Certificates of an authority with three levels: what it delivers is taken as it is and verifies elsewhere; what could not verify is refused before anybody is asked.
+"""Tests certificates from a CA with three levels. What the CA delivers is accepted unchanged, and its signatures
+verify with other tools. A certificate that could not verify is rejected before any approver is asked.
+Run one scenario with `certificates.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import base64

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""What people choose for themselves, and what they are shown: mails, a substitute, the release before, what is stuck.
+"""Tests user preferences and overviews: notifications, substitute approvers, the comparison with the previous release,
+and stuck requests.
+Run one scenario with `choices.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import datetime
 import json
@@ -25,7 +27,7 @@ def waiting(policy, **more):
     return r
 
 
-def mails_what_people_want():
+def honors_notification_preferences():
     """Levels are honoured, also for one policy; whoever is away is not asked while another approver is; whoever can sign in is taken to the request."""
     name = uuid.uuid4().hex[:6]
     apply_policies(*(f"slug: {kind}-{name}, name: {kind}, certificate: test-rsa, quorum: {quorum}, approvers: [alice, bob], submitters: [ci], assurance: {assurance}"

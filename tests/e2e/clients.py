@@ -1,4 +1,4 @@
-"""Scenarios about the REST API as its clients see it; run.py runs them.
+"""Tests the REST API as its clients see it. run.py runs these scenarios.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import hashlib

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""What configuration does while Kafka is away, and what every gateway knows of it: configuring.py NAME.
+"""Tests configuration changes while Kafka is unavailable, and what each gateway knows about them.
+Run one scenario with `configuring.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import json
@@ -185,7 +186,7 @@ def forgets_a_person():
     check("\n0 changes made" in "\n" + apply_now(organization(gone, ""), code=0).stdout, "he is forgotten again and again")
 
 
-def judges_again_by_a_changed_registry():
+def refreezes_after_an_administrator_is_removed():
     """Two administrators thaw a protected key, and one of them is removed: it is frozen again, for everybody and without a restart, and can be thawed anew."""
     people = {f"{who} {uuid.uuid4().hex[:6]}": f"{TMP}/{who}.key" for who in ("Grace", "Edsger")}
     for who, key in people.items():

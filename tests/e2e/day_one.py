@@ -1,4 +1,4 @@
-"""What an operator does on the first day: mails sent again, quarantine, events looked at.
+"""Tests an operator's first tasks: resending mails, handling quarantined records and inspecting events.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os
@@ -102,7 +102,7 @@ def resumes_keys():
     wait_until("audit verify", 60, lambda: cli("audit", "verify", code=None).returncode == 0)
 
 
-def tells_the_queue():
+def reports_queue_position():
     """Whoever waits hears at which place and for about how long; a long poll that knows the state is answered by the next one."""
     def waiting():
         r = submit(unique_pe(), "release-signing")

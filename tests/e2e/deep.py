@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Archives whose inner files are signed, on a whole installation.
+"""Tests signing the files inside archives on a complete installation.
+Run one scenario with `deep.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import glob
 import io
@@ -193,7 +194,7 @@ def signs_beside_files():
     judge("openssl", "dgst", "-sha512", "-verify", "key.pem", "-sigopt", "rsa_padding_mode:pss", "-signature", "a.dll.sig", "a.dll")
 
 
-def refuses_what_does_not_fit():
+def rejects_archives_that_mismatch_the_configuration():
     """Before anybody is asked, with what is there instead."""
     configure()
     files = suite(5, unique_pe())
@@ -236,14 +237,14 @@ def prepare():
     SIGNED.append(signed_before())
 
 
-def makes_the_same_file_after_a_death():
+def signs_same_archive_after_a_signer_crash():
     """Between the levels, where the most is under way."""
     prepare()
     for point in ("signer.level.committed", "signer.artifact.committed"):
         dies(point)
 
 
-def makes_the_same_file_wherever_it_dies():
+def signs_same_archive_after_a_crash_at_any_step():
     """At every step of the signer that a job with two levels comes to."""
     prepare()
     for point in installation.failpoints()["signer"]:

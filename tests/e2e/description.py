@@ -1,4 +1,4 @@
-"""docs/openapi.yaml as a judge: every answer that a test gets from the gateway must be one that it describes.
+"""Validates every response that a test gets from the gateway against docs/openapi.yaml.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Organisations set up by the API: each kind of entity made, changed and removed, and every change told afterwards: entities.py NAME.
+"""Tests setting up organizations through the API. Each kind of entity is created, changed and deleted, and every
+change is reported afterwards.
+Run one scenario with `entities.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import io
 import json
@@ -46,7 +48,7 @@ def tag():
 
 
 def project(name, **more):
-    """A project with an artifact configuration, and its id."""
+    """Creates a project with an artifact configuration, and returns it with its id."""
     made = call("POST", "Projects", {"slug": name, "name": "Made by the API", **more}, 201)
     call("POST", "ArtifactConfigurations", {"project": name, "slug": "default", "name": "One program", "xml": XML, "default": True}, 201)
     return made
@@ -62,7 +64,7 @@ def post(token, p, where="hello"):
 
 
 def send(project):
-    """A file under the project's policy: the request's id."""
+    """Submits a file under the project's policy, and returns the id of the signing request."""
     status, _, body = post(ENV["COUNTERSIGN_TOKEN"], "signing", project)
     check(status == 201, f"{status} {body}")
     return json.loads(body)["signingRequestId"]
@@ -98,7 +100,7 @@ def sets_everything_up_by_the_api():
     check(logged > 0, f"{logged}")
 
 
-def tells_mistakes_by_field():
+def reports_validation_errors_by_field():
     """What is wrong is named where it is, with the nearest word that there is; nothing is changed."""
     name = f"wrong-{tag()}"
     project(name)
@@ -122,7 +124,7 @@ def tells_mistakes_by_field():
     check(call("GET", f"SigningPolicies?projectSlug={name}")["signingPolicies"] == [], "something was made all the same")
 
 
-def changes_only_what_was_seen():
+def rejects_conflicting_updates():
     """Two people change the same: the second one hears who was quicker, and what he changed. What is needed elsewhere stays."""
     name = f"both-{tag()}"
     made = project(name)
@@ -266,7 +268,7 @@ def hands_over_to_a_successor():
         check([f["signingRequestId"] for f in found] == signed, f"what {slug} signed: {found}")
 
 
-def tries_a_policy_on_what_was():
+def simulates_a_policy_on_past_requests():
     """Before a policy is changed: which of the last requests would have ended otherwise."""
     name = f"trial-{tag()}"
     project(name)
@@ -317,7 +319,7 @@ def tries_a_configuration_on_a_file():
     check(call("GET", "SigningRequests?limit=1")["signingRequests"] == before, "a request came of it")
 
 
-def writes_what_there_is():
+def exports_and_diffs_the_configuration():
     """config export is a file that changes nothing when it is applied; config diff tells field by field; mistakes come with line and column."""
     name = f"file-{tag()}"
     call("POST", "Groups", {"slug": name, "name": "Of the file: 'yes' #1", "members": ["bob", "alice"]}, 201)
@@ -348,7 +350,7 @@ def writes_what_there_is():
     check(pathlib.Path(f"{TMP}/theirs/build.token").read_text().strip() == ENV["COUNTERSIGN_TOKEN"], "the file was written over")
 
 
-def signs_what_a_higher_floor_asks_for():
+def raised_key_minimum_needs_a_signed_policy():
     """A policy of before the key was protected binds nobody, and says so; applying the same file with an administrator's key signs it."""
     name = f"floor-{tag()}"
     project(name)

@@ -1,11 +1,13 @@
-"""An installation full of requests in every state, before and after a disaster.
+"""Fills an installation with requests in every state, and checks them after a disaster.
+SPDX-License-Identifier: Apache-2.0
 
-    filled = fill()        requests that have ended in every way, that wait for every kind of thing, and some submitted last of all
-    filled.more()          the same again, and decisions about the requests of before: what happens after a backup was taken
-    filled.judge()         starts what is stopped, decides what waits by the old mails, and checks that nothing happened a second time
+    filled = fill()   creates requests with every final state, requests that wait for every cause, and some last ones
+    filled.more()     does the same again and decides earlier requests: the activity after a backup
+    filled.judge()    starts what is stopped, decides pending requests with the old mails, and checks that nothing
+                      happened twice
 
-`fill(away=("tsa", "signer"))`: servers and daemons that are stopped in the end, so that approved requests wait for them. `filled.save(path)` and `load(path)`: for a judge in another process, of another
-installation. SPDX-License-Identifier: Apache-2.0"""
+`fill(away=("tsa", "signer"))` stops these servers and daemons at the end, so that approved requests wait for them.
+`filled.save(path)` and `load(path)` pass the state to a check in another process, on another installation."""
 
 import base64
 import collections
@@ -180,7 +182,7 @@ class Filled:
     # --- afterwards -----------------------------------------------------------------------------------------------------
 
     def judge(self, lost=()):
-        """`lost`: ids of requests that the disaster took for good."""
+        """Checks the requests after the disaster. `lost` has the ids of the requests that were permanently lost."""
         self.everything_runs()
         alive = [r for r in self.requests.values() if r.id not in lost]
         for r in alive:

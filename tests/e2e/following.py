@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""State changes as they happen, and requests found by the words of their files.
+"""Tests the live stream of state changes, and the search for requests by words in their file names.
+Run one scenario with `following.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import http.client
@@ -55,7 +56,7 @@ class Listener:
         self.connection.close()
 
 
-def follows_what_happens():
+def streams_state_changes():
     """From submission to signature; after a break at another gateway, nothing twice and nothing left out; and nothing of what is not theirs."""
     port = int(URL.rsplit(":", 1)[1])
     mine = Listener(port)
@@ -87,7 +88,7 @@ def finds_files_by_words():
     check(found(word, token=stranger()) == set(), "somebody without any part in it")
 
 
-def tells_nothing_to_strangers():
+def streams_only_readable_requests():
     """Nobody hears of requests that they may not see."""
     listener = Listener(int(URL.rsplit(":", 1)[1]), token=stranger())
     theirs = Listener(int(URL.rsplit(":", 1)[1]))

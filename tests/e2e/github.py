@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""SignPath's GitHub action, by the requests that were recorded from it (github_action.json), at a gateway that asks a stand-in for GitHub: github.py NAME.
+"""Replays the recorded requests of SignPath's GitHub action (github_action.json) against a gateway that uses a mock of
+GitHub.
+Run one scenario with `github.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import contextlib
 import io
@@ -352,7 +354,7 @@ def fails_at_inspection(a, good, configuration, *words):
     a.refusal(wait_until("the refusal", 60, refusal), 400, "github.request_failed", *words)
 
 
-def tells_the_github_action_what_to_change():
+def explains_rejections_to_the_github_action():
     """Each refusal as the action prints it; nothing is left of any."""
     with action("limits.artifact_bytes: 1MiB") as a:
         good, before = a.hub.upload(a.hub.run(), archive()), set(drafts())

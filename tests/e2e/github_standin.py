@@ -1,5 +1,6 @@
-"""GitHub's routes that the gateway asks, and the storage that it sends downloads to, on this machine: after GitHub's OpenAPI description
-(actions/get-workflow-run, get-artifact, download-artifact; git/get-ref, get-tag; repos/compare-commits).
+"""Provides a local mock of the GitHub routes that the gateway calls, and of the storage to which GitHub redirects
+downloads. It follows GitHub's OpenAPI description (actions/get-workflow-run, get-artifact, download-artifact;
+git/get-ref, get-tag; repos/compare-commits).
 SPDX-License-Identifier: Apache-2.0"""
 import hashlib
 import http.server
@@ -48,7 +49,8 @@ class Server(http.server.ThreadingHTTPServer):
 
 
 class GitHub:
-    """As GitHub Enterprise Server has it, below /api/v3. 'instead': the end of a path, and what is answered there."""
+    """A mock of GitHub Enterprise Server's API below /api/v3. 'instead' maps the end of a path to a substitute
+    response."""
 
     def __enter__(self):
         self.token = "ghs_" + uuid.uuid4().hex + "Ab12"
@@ -64,7 +66,7 @@ class GitHub:
             server.server_close()
 
     def run(self, name="acme/hello", head=None, ref="heads", **more):
-        """Of a push, which makes or moves a ref of this kind."""
+        """Creates and returns the workflow run of a push, which creates or moves a ref of this kind."""
         number = random.randrange(10**10, 10**11)
         self.runs[number] = {"id": number, "name": "Release", "path": ".github/workflows/release.yml", "run_number": 106, "run_attempt": 1, "event": "push", "status": "in_progress",
                              "conclusion": None, "head_branch": "main", "head_sha": hashlib.sha1(uuid.uuid4().bytes).hexdigest(), "html_url": f"{WEB}/{name}/actions/runs/{number}",
@@ -91,7 +93,8 @@ class GitHub:
         return (200, {}, {"object": found}) if found else (404, {}, {"message": "Not Found", "status": "404"})
 
     def upload(self, run, content, name="unsigned", archive=True, **more):
-        """What actions/upload-artifact leaves; 'archive' False: the file itself."""
+        """Creates an artifact as actions/upload-artifact does. If 'archive' is False, the artifact is the file
+        itself."""
         number = random.randrange(10**9, 10**10)
         self.artifacts[number] = {"id": number, "name": name, "size_in_bytes": len(content), "expired": False, "digest": "sha256:" + hashlib.sha256(content).hexdigest(),
                                   "archive_download_url": f"{self.url}/repos/{run['repository']['full_name']}/actions/artifacts/{number}/zip",

@@ -1,4 +1,5 @@
-"""Hash requests that come together are signed together, and each is still a request of its own.
+"""Tests that concurrent hash requests are signed in batches, and that each remains a separate signing request.
+Run one scenario with `hashes.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import base64
@@ -44,7 +45,7 @@ def came_again(request):
     return any("job.again" in line for line in whereabouts(request).splitlines()) or len(announcements({request})) > 1
 
 
-def signs_a_crowd_of_hashes():
+def signs_concurrent_hashes():
     contents = [uuid.uuid4().bytes for _ in range(CROWD)]
     with ThreadPoolExecutor(CROWD) as pool:
         answers = list(pool.map(sign_and_look, contents))
@@ -61,7 +62,7 @@ def signs_a_crowd_of_hashes():
     cli("audit", "check", f"{TMP}/proof.json")
 
 
-def finds_repeats_in_a_crowd():
+def detects_duplicates_among_concurrent_hashes():
     contents = [uuid.uuid4().bytes for _ in range(CROWD // 3)]
     with ThreadPoolExecutor(CROWD) as pool:
         answers = list(pool.map(sign, [c for c in contents for _ in range(3)]))

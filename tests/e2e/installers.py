@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Windows installers and scripts on a whole installation, judged by osslsigncode: installers.py NAME.
+"""Tests signing Windows installers and scripts on a complete installation. osslsigncode verifies the results.
+Run one scenario with `installers.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import io
 import json

@@ -1,4 +1,5 @@
-"""What the gateway takes in, refuses and finishes: intake.py NAME.
+"""Tests which submissions the gateway accepts, rejects and completes.
+Run one scenario with `intake.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import concurrent.futures
@@ -116,7 +117,7 @@ def keeps_every_description():
     check(not lost, f"{len(lost)} of {len(many)} lost their description")
 
 
-def keeps_what_deciders_write():
+def records_decision_comments():
     """A comment of any accepted length is on record; one that is too long is refused, and nothing happens."""
     def told(request, kind):
         """The lengths of the events of this kind about the request, as text."""
@@ -141,7 +142,7 @@ def keeps_what_deciders_write():
 # --- sizes ----------------------------------------------------------------------------------------------------------------
 
 
-def refuses_what_no_event_carries():
+def rejects_oversized_fields():
     """400 at once, with the field, its size and the limit; what is accepted reaches its end, to the byte."""
     slug = f"large-{uuid.uuid4().hex[:8]}"
     padding = "x" * 36000
@@ -211,7 +212,7 @@ def connections(process):
     return found
 
 
-def answers_those_who_wait_when_it_ends():
+def answers_long_polls_on_shutdown():
     """Ten clients wait for news, one for a signature, when the gateway is told to end: all are answered, and it ends in a moment."""
     r = submit(unique_pe(), "release-signing")
     invitation(r, "alice@example.com")
@@ -257,7 +258,7 @@ def refuses(port):
         return False
 
 
-def answers_who_connected_before():
+def answers_queued_connections_on_shutdown():
     """Clients whose connections nobody had taken yet when the gateway was told to end are answered like the others."""
     with another() as g:
         g.process.send_signal(signal.SIGSTOP)
@@ -275,7 +276,7 @@ def answers_who_connected_before():
         check(g.process.wait(20) == 0, "it did not end well")
 
 
-def finishes_uploads_when_it_ends():
+def finishes_uploads_on_shutdown():
     """An upload that goes on is accepted after SIGTERM; one that would take too long is answered 503, and the client tries another gateway."""
     body, h = multipart([("ProjectSlug", "hello"), ("SigningPolicySlug", "test-signing")], [("Artifact", "hello.exe", unique_pe(1 << 20))])
     head = request_of("POST", "SigningRequests", f"Content-Type: {h['Content-Type']}", f"Content-Length: {len(body)}")
@@ -334,7 +335,7 @@ print(a.status_code, a.json()["code"])"""],
 }
 
 
-def tells_senders_why():
+def delivers_rejection_during_an_upload():
     """A refusal while 32 MB are on their way is read by the clients that people use, not seen as a reset connection."""
     trust = dict(os.environ, NODE_EXTRA_CA_CERTS=f"{TMP}/tls.pem", SSL_CERT_FILE=f"{TMP}/tls.pem", REQUESTS_CA_BUNDLE=f"{TMP}/tls.pem")
     with another(tls=True) as g:
@@ -344,7 +345,7 @@ def tells_senders_why():
                 check(p.stdout.split() == ["401", "token.mistyped"], f"{name}, {base}: {p.stdout} {p.stderr[-800:]}")
 
 
-def waits_for_no_slow_sender():
+def disconnects_rejected_slow_senders():
     """Who was refused and goes on sending a little now and then is cut off."""
     with another() as g, g.connect() as s:
         s.sendall(request_of("POST", "SigningRequests", "Content-Type: multipart/form-data; boundary=x", "Content-Length: 100000000").replace(b"Bearer ", b"Bearer wrong"))
@@ -383,7 +384,7 @@ def make_old(folder, seconds=2 * DAY):
         os.utime(path, (then, then))
 
 
-def sweeps_what_became_no_request():
+def deletes_orphaned_uploads():
     """The files of a submission that was answered 503 go after a day, unless it may still become a request: each reason for that is tried."""
     contents = [unique_pe() for _ in range(3)]
     before = marks()
@@ -423,7 +424,7 @@ def sweeps_what_became_no_request():
     check(files_of(f"{ORG}/{kept}") and not os.path.exists(mark), "a request lost its files")
 
 
-def sweeps_nothing_that_may_come():
+def keeps_uploads_of_possible_requests():
     """A scheduler that is behind, or a database that is away, cannot say that a request does not exist: its files stay."""
     stop("scheduler")
     try:

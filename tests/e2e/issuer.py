@@ -1,4 +1,5 @@
-"""A CI system's issuer of identity tokens on loopback, as GitHub and GitLab describe theirs, and a gateway that believes it.
+"""Provides a mock issuer of CI identity tokens on loopback, modeled on those of GitHub and GitLab, and a gateway that
+trusts it.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import http.server
@@ -19,13 +20,13 @@ def b64(data):
 
 
 def github(repository, ref="refs/heads/main", **more):
-    """The claims of a job of GitHub Actions."""
+    """Returns the claims of a GitHub Actions job."""
     return {"sub": f"repo:{repository}:ref:{ref}", "repository": repository, "repository_owner": repository.split("/")[0], "repository_id": "74", "ref": ref,
             "ref_type": "tag" if ref.startswith("refs/tags/") else "branch", "sha": COMMIT, "run_id": "512", "run_attempt": "1", "event_name": "push", **more}
 
 
 def gitlab(project, ref="main", **more):
-    """The claims of a job of GitLab CI."""
+    """Returns the claims of a GitLab CI job."""
     return {"sub": f"project_path:{project}:ref_type:branch:ref:{ref}", "project_path": project, "project_id": "20", "ref": ref, "ref_type": "branch", "ref_protected": "true",
             "sha": COMMIT, "pipeline_id": "574", "pipeline_source": "push", "job_id": "302", "runner_id": 1, **more}
 
@@ -44,8 +45,11 @@ class Key:
 
 
 class Issuer:
-    """Serves while it is in use. 'asked': the paths that were; 'away': it answers 502.
-    GET {url}/token?audience=... with the bearer 'request_token' answers as a GitHub runner's ACTIONS_ID_TOKEN_REQUEST_URL does, with the claims in 'job'."""
+    """A mock issuer that serves while it is in use. 'asked' lists the requested paths. While 'away' is set, it answers
+    502.
+
+    GET {url}/token?audience=... with the bearer 'request_token' responds like a GitHub runner's
+    ACTIONS_ID_TOKEN_REQUEST_URL, with the claims in 'job'."""
 
     def __init__(self):
         self.key, self.asked, self.away = Key(), [], False
@@ -97,7 +101,8 @@ class Issuer:
 
 
 def believing(*issuers):
-    """A gateway (for 'with') that believes them; its 'url' is the audience, 'api' the base of the organisation's routes."""
+    """Returns a gateway, for use in 'with', that trusts these issuers. Its 'url' is the audience, and 'api' is the base
+    of the organization's routes."""
     gateway = extra_gateway(f'builds.issuers: "{", ".join(i.url for i in issuers)}"', "public_url: http://127.0.0.1:{port}")
     gateway.url = f"http://127.0.0.1:{gateway.port}"
     gateway.api = f"{gateway.url}/Api/v1/{ORG}"

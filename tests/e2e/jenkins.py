@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""SignPath's Jenkins plugin: its library as far as that can be fetched, and the calls of version 3.3, as its sources and their tests have them.
+"""Tests compatibility with SignPath's Jenkins plugin. It uses the plugin's library, as far as that can be downloaded,
+and the calls of version 3.3 as its sources and tests show them.
+Run one scenario with `jenkins.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import hashlib

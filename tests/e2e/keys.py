@@ -1,4 +1,6 @@
-"""Keys that are made in the pool's token because somebody asked for them here: their certificate requests go to an authority, and what comes back signs files.
+"""Tests keys that are generated on request in the signer pool's HSM token. A CA answers their CSRs, and the issued
+certificates sign files.
+Run one scenario with `keys.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import json
@@ -34,7 +36,7 @@ def settled(key, state="made", seconds=60):
 
 
 def keys_tool(*words):
-    """countersign-keys with the pool's token, as its operator has it."""
+    """Runs countersign-keys on the pool's HSM token, as its operator would."""
     token = [f"--pkcs11.{name}={STACK['COUNTERSIGN_PKCS11_' + name.upper()]}" for name in ("module", "token", "pin_file")]
     return subprocess.run([f"{ENV['COUNTERSIGN_BIN']}/countersign-keys", *token, f"--pkcs11.environment={STACK['COUNTERSIGN_PKCS11_ENVIRONMENT']}", *words], check=True, capture_output=True, text=True).stdout
 
@@ -67,7 +69,7 @@ def configure(label, chain):
 
 
 def signs(label, roots):
-    """osslsigncode's verdict on a file that was signed under the test policy."""
+    """Signs a file under the test policy, and verifies it with osslsigncode."""
     r = submit(unique_pe(), label)
     wait_final(r, expect="Completed")
     Path(f"{TMP}/{label}.exe").write_bytes(download(r))
@@ -147,7 +149,7 @@ def takes_keys_out_of_pfx_files():
         signs(label, f"{d}/ca.pem")
 
 
-def says_what_is_wrong_with_the_words():
+def rejects_invalid_key_definitions():
     """Each mistake by its field; a label that the token has, once the token was asked. Nothing is touched."""
     there = in_token()
     wrong = ask("x", 400, pool="nowhere", type="dsa", subject="Example", selfSigned="yes", exists=True)["errors"]
@@ -168,7 +170,7 @@ def says_what_is_wrong_with_the_words():
     check(status == 200 and listed.index(missing["keyId"]) < listed.index(taken["keyId"]), "newest first")
 
 
-def a_death_makes_no_second_key():
+def signer_crash_creates_no_second_key():
     """The signer dies between the making and Kafka's word for it: whoever takes the job again finds the key."""
     before, label = findings(), new("once")
     stop("signer")
@@ -213,7 +215,7 @@ def a_key_waits_for_its_token():
     check(not any(k[0] == late["label"] for k in in_token()), "it was made although it had failed")
 
 
-def believes_no_scheduler():
+def scheduler_key_cannot_create_keys():
     """Whoever has the scheduler's key gets no key made: keyd wants a gateway's word, and says so to operators."""
     sys.path.insert(0, f"{ROOT}/tests/attack")
     import attacker

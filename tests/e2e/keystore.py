@@ -1,4 +1,6 @@
-"""Tools that take a key store sign through countersign-pkcs11.so, by the commands of docs/how-to/ci/pkcs11.md; others judge what they made.
+"""Tests that tools which use a key store can sign through countersign-pkcs11.so, with the commands in
+docs/how-to/ci/pkcs11.md. Other tools verify the results.
+Run one scenario with `keystore.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import base64
@@ -190,7 +192,7 @@ def keeps_the_rules_of_pkcs11():
         check({r["status"] for r in found} == {"Completed"}, f"{found}")
 
 
-def tells_a_tool_why_not():
+def explains_rejections_to_pkcs11_tools():
     """One line that says what to change, and no request."""
     with project(files={"hashes": False}, approved={"hashes": False, "quorum": 1, "approvers": ["alice"]}) as (name, _), socket.socket() as deaf:
         b = Build(f"{name}/rsa")
@@ -257,7 +259,7 @@ def waiting(b):
     return p, None
 
 
-def holds_a_tool_to_the_limit():
+def applies_limits_to_pkcs11_tools():
     """It says why it waits; killed and run again it finds its request; canceled or out of time it ends, and leaves nothing that waits."""
     with project(rsa={"signaturesPerHour": 1}) as (name, ids):
         b = Build(f"{name}/rsa")
@@ -320,7 +322,7 @@ def through_tls(b):
         with_osslsigncode(b, True, ENV["COUNTERSIGN_CA_FILE"])
 
 
-def gets_a_tool_through_a_bad_link():
+def pkcs11_tools_survive_network_faults():
     """Answers that are lost, late or wrong; TLS."""
     seen = []
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Each mail leaves once and in time, whatever is away or busy: mails.py NAME.
+"""Tests that each mail is sent once and on time, even while components are unavailable or busy.
+Run one scenario with `mails.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import contextlib
 import json
@@ -170,7 +171,7 @@ def mails_once_when_the_database_dies_meanwhile():
         once(request, ("alice", "bob"))
 
 
-def names_what_keeps_mails_back():
+def readiness_reports_an_unreadable_manifest():
     """A manifest that cannot be read: readiness says so, and neither blames the database nor the relay."""
     with behind_a_relay() as (relay, _):
         relay.mood = BUSY
@@ -266,7 +267,7 @@ def thaw(policy):
     cli("thaw", "policy", f"hello/{policy}", "--reason", "the drill is over", token=ENV["COUNTERSIGN_ADMIN_TOKEN"])
 
 
-def tells_who_waits_for_a_thaw():
+def mails_about_requests_held_by_a_freeze():
     """A policy is frozen: in half a minute administrators hear what stands still and how it goes on, and whoever answers for the build that its file waits; an approver reads it beside
     the codes. Each of them once, also after a restart. After the thaw the file is signed."""
     name = uuid.uuid4().hex[:8]
@@ -303,7 +304,7 @@ def tells_who_waits_for_a_thaw():
     check(count == [1, 1, 1], f"mails: {count}")
 
 
-def says_what_to_do_about_what_was_revoked():
+def mails_advice_after_a_revocation():
     """A token is revoked, and a policy's revision revokes those before it, while files wait for a thaw: whoever answers for the build is mailed why nothing is signed, and what to do now."""
     doomed = f"doomed-{uuid.uuid4().hex[:8]}"
 
@@ -333,7 +334,7 @@ def says_what_to_do_about_what_was_revoked():
         apply(str)
 
 
-def tells_of_no_old_freeze():
+def sends_no_mail_for_old_freezes():
     """What was frozen before there were such mails is no news, nor is what a restored database has forgotten that it told."""
     old, told = (f"drill {uuid.uuid4().hex[:8]}" for _ in range(2))
     stop("notifier")
@@ -360,7 +361,7 @@ def tells_of_no_old_freeze():
     check(not about("Frozen: ", "ada", old), "she is told of what was frozen before")
 
 
-def tells_of_no_thaw_that_does_not_count():
+def sends_no_mail_for_a_forged_thaw():
     """Whoever writes the database and has a gateway's key invents the thaw of a protected key, without administrators' signatures: nobody is told that it was thawed."""
     drill, key = f"drill {uuid.uuid4().hex[:8]}", os.urandom(32).hex()  # one that the registry does not know is protected
     cli("freeze", "key", key, "--reason", drill, token=ENV["COUNTERSIGN_ADMIN_TOKEN"])

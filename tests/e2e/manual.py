@@ -1,5 +1,5 @@
-"""The commands of a page, as they stand there, run on a private installation.
-With SHOW set in the environment it prints them with what they answered.
+"""Runs the commands of a manual page verbatim on a private installation. If SHOW is set in the environment, it prints
+each command and its output.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import re
@@ -14,7 +14,7 @@ def text_of(path):
 
 
 def commands(text):
-    """Every line of a block of shell, and every command in a sentence."""
+    """Returns every line of the text's shell blocks, and every command that is quoted in a sentence."""
     found = []
     for block in re.findall(r"```sh\n(.*?)```", text, re.S):
         found += [re.sub(r"\s+# .*$", "", line).strip() for line in block.split("\n") if line.strip() and not line.startswith("#")]
@@ -24,7 +24,8 @@ def commands(text):
 
 
 class Manual:
-    """Runs what the page says in a folder that has the files which it names. 'elsewhere': commands that no test of this installation can have, and who tries them."""
+    """Runs a page's commands in a directory that has the files they name. 'elsewhere' lists the commands that this
+    installation cannot run, and what tests them."""
 
     def __init__(self, page, elsewhere=(), more_pages=()):
         self.page, self.elsewhere, self.done = page, elsewhere, []
@@ -38,7 +39,8 @@ class Manual:
         self.env = dict(ENV, COUNTERSIGN_TOKEN=ENV["COUNTERSIGN_ADMIN_TOKEN"], COUNTERSIGN_TOPICS_DEVELOPMENT="true")
 
     def run(self, *beginnings, more="", code=0, **instead):
-        """The commands that begin so (or are just that), one after the other in one shell; 'put': what a reader would write for a placeholder."""
+        """Runs the commands that equal or start with these beginnings, in order and in one shell, and returns the
+        output. 'put' has the values that a reader would write for placeholders."""
         script = []
         for beginning in beginnings:
             found = [c for c in self.commands if c == beginning] or [c for c in self.commands if c.startswith(beginning)]
@@ -56,6 +58,6 @@ class Manual:
         return p.stdout
 
     def end(self):
-        """Everything was run; a sentence may name a command by fewer words than the block has."""
+        """Checks that every command was run. A sentence may name a command with fewer words than its block has."""
         left = [c for c in self.commands if not any(set(c.split()) <= set(d.split()) for d in (*self.done, *self.elsewhere))]
         check(not left, f"{self.page} has commands that nobody tries: {left}")

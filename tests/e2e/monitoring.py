@@ -1,4 +1,6 @@
-"""What an operator sees: a real Prometheus scrapes every daemon, asks what the dashboard asks, and judges by the alert rules; `countersign top` says the same.
+"""Tests monitoring. A real Prometheus scrapes every daemon, runs the dashboard's queries and evaluates the alert
+rules. `countersign top` must report the same.
+Run one scenario with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import contextlib
 import json
@@ -64,7 +66,7 @@ def answers(url):
 
 
 def work():
-    """Something of everything: files, a hash, an approval by mail, calls that are refused."""
+    """Generates activity of every kind: files, a hash, an approval by mail, and rejected calls."""
     one = submit(unique_pe())
     two = submit(unique_pe(), "release-signing")
     i = invitation(two, "alice@example.com")
@@ -79,7 +81,7 @@ def firing(ask):
     return {a["labels"]["alertname"] for a in ask("alerts")["alerts"] if a["state"] == "firing"}
 
 
-def measures_itself():
+def prometheus_scrapes_every_daemon():
     with webhooks.Receiver() as r, webhooks.notifier(webhooks.HERE), webhooks.Webhook(r.url), prometheus() as ask:
         wait_until("every daemon was scraped", 60, lambda: len([r for r in ask("query", query='up{job="countersign"} == 1')["result"]]) == len(DAEMONS))
         for _ in range(3):
@@ -105,7 +107,8 @@ def measures_itself():
         def figures_of(query):
             return {q: float(r[0]["value"][1]) for q in done if (r := ask("query", query=query.format(q))["result"])}
         def still():
-            """Their figures, when all stood still for eight seconds without a hole (a scrape that failed leaves one)."""
+            """Returns the figures if all were constant for eight seconds without a gap. A failed scrape leaves a
+            gap."""
             found = figures_of("min_over_time({0}[8s:1s]) == max_over_time({0}[8s:1s]) and count_over_time({0}[8s:1s]) >= 8")
             return found if len(found) == len(done) else None
         before = wait_until("what others began is over", 90, still)

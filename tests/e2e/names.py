@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Scenarios about file names and other texts, on the way from a client to people and back.
+"""Tests that file names and other texts survive the path from a client to users and back.
+Run one scenario with `names.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import csv
 import io

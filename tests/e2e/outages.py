@@ -1,4 +1,4 @@
-"""Scenarios about parts that are away, slow or killed; run.py runs them.
+"""Tests components that are unavailable, slow or killed. run.py runs these scenarios.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os

@@ -1,4 +1,5 @@
-"""Key ownership: an organization signs only with its own keys, unless an operator shares one.
+"""Tests that an organization signs only with its own keys, unless an operator shares one.
+Run one scenario with `ownership.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import subprocess

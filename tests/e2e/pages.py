@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""The web application in Chromium, on a whole installation: web/tests/application.mjs has the stories, this is their world.
+"""Tests the web application in Chromium on a complete installation. This file prepares the installation, and
+web/tests/application.mjs has the browser steps.
+Run one scenario with `pages.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os
@@ -14,7 +16,7 @@ ENDLESS = "the_installer_of_the_whole_product_with_all_its_languages_and_drivers
 
 
 def people(*names):
-    """The quickstart's people, signed in: what a page needs to be theirs."""
+    """Signs in these users of the quickstart, and returns what a browser page needs to act as each of them."""
     found = {}
     for name in names:
         b = Browser()
@@ -40,7 +42,7 @@ def executable(size=0):
 
 
 def sent(policy, name=None, **more):
-    """A request that waits for approval: its file's name, and its page."""
+    """Submits a request that waits for approval, and returns its id, file name and page."""
     name = name or f"Hello-{uuid.uuid4().hex[:6]}-3.2.0.exe"
     status, _, body = post_file(unique_pe(), policy, name=name, **more)
     check(status == 201, f"submit: {status} {body}")
@@ -50,7 +52,7 @@ def sent(policy, name=None, **more):
 
 
 def tell(story, who, **more):
-    """Runs a story; what it prints."""
+    """Runs a browser scenario and returns its output."""
     pictures = f"{RUN}/pages/{story}"
     given = {"url": URL, "pictures": pictures, "quickstart": f"{ROOT}/quickstart", "people": {name: {k: v for k, v in p.items() if k != "browser"} for name, p in who.items()}, **more}
     p = subprocess.run(["node", f"{ROOT}/web/tests/application.mjs", story], capture_output=True, text=True, timeout=280, cwd=f"{ROOT}/web", env=dict(os.environ, STORY=json.dumps(given)))
@@ -83,12 +85,12 @@ def keeps_what_was_typed():
     tell("keeps_what_was_typed", people("alice"), requests=[first, second])
 
 
-def goes_on_with_an_upload():
+def resumes_an_upload_after_a_gateway_restart():
     """A gateway that is started anew in the middle of an upload: the file comes whole."""
     click, _ = policies()
     who = people("dora")
     path = executable(40 << 20)
-    tell("goes_on_with_an_upload", who, policy=click, files=[path])
+    tell("resumes_an_upload_after_a_gateway_restart", who, policy=click, files=[path])
     with open(path, "rb") as f:
         rows = who["dora"]["browser"].call("GET", f"{ORG}/SigningRequests?submitter=me&limit=1")["signingRequests"]
         status, _, body = http("GET", f"{API}/SigningRequests/{rows[0]['signingRequestId']}/UnsignedArtifact")
@@ -100,17 +102,17 @@ def works_with_the_keyboard_alone():
     tell("works_with_the_keyboard_alone", people("alice", "dora"), requests=[sent(click)])
 
 
-def keeps_what_people_choose():
+def saves_profile_settings():
     """The profile: what is saved there is there again, and a token that is ended opens nothing."""
     who = people("alice")
-    token = tell("keeps_what_people_choose", who, token=f"laptop-{uuid.uuid4().hex[:6]}").strip()
+    token = tell("saves_profile_settings", who, token=f"laptop-{uuid.uuid4().hex[:6]}").strip()
     settings = who["alice"]["browser"].call("GET", "Me")["settings"]
     check(settings["timeZone"] == "Asia/Tokyo" and settings["mails"] == "needed", f"{settings}")
     who["alice"]["browser"].call("PUT", "Me/Settings", {})
     check(token and http("GET", f"{URL}/Api/v1/Me", token=token)[0] == 401, "an ended token opens something")
 
 
-def fits_everybody():
+def application_pages_are_accessible():
     """Every page, whatever its size and its names, without anything that axe knows to be wrong."""
     click, mailed = policies()
     who = people("ada", "alice", "dora")
@@ -123,7 +125,7 @@ def fits_everybody():
     failed = json.loads(body)["signingRequestId"]
     wait_final(failed, expect="Failed")
     letter = invitation(coded["id"], "alice@example.com")
-    tell("fits_everybody", who, pages={"open": waits["page"], "signed": before["page"], "denied": denied["page"], "failed": f"/Web/{ORG}/SigningRequests/{failed}", "mailed": f"{coded['page']}#{letter.token}"})
+    tell("application_pages_are_accessible", who, pages={"open": waits["page"], "signed": before["page"], "denied": denied["page"], "failed": f"/Web/{ORG}/SigningRequests/{failed}", "mailed": f"{coded['page']}#{letter.token}"})
 
 
 if __name__ == "__main__":

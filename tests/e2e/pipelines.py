@@ -1,4 +1,5 @@
-"""The snippets of docs/how-to/ci/ci-integration.md, each run with the variables of its CI system: pipelines.py NAME.
+"""Runs each snippet of docs/how-to/ci/ci-integration.md with the variables of its CI system.
+Run one scenario with `pipelines.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import contextlib
 import os

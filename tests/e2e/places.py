@@ -1,4 +1,6 @@
-"""Jobs that wait for an operator: they say for what, hold no place, can be canceled, and are signed once when it is there.
+"""Tests jobs that wait for an operator. They report the cause, hold no queue slot, can be canceled, and are signed
+once when the cause is fixed.
+Run one scenario with `places.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import json
@@ -147,7 +149,7 @@ def are_signed_once(requests):
     check(told(requests[0], "signature made") == 1, "the log tells of another number of signatures")
 
 
-def a_missing_key_stops_nobody_else():
+def missing_key_blocks_no_other_request():
     """Before anybody is asked the inspection finds out; later it is the signature that waits."""
     make_certificate()
     apply()
@@ -168,7 +170,7 @@ def a_missing_key_stops_nobody_else():
     wait_until("audit verify", 90, lambda: cli("audit", "verify", code=None).returncode == 0)
 
 
-def a_canceled_job_is_left():
+def signer_skips_a_canceled_job():
     """It is with a signer that has not begun it: its key is not used for nothing."""
     r = submit(unique_pe(), "release-signing")
     alice = invitation(r, "alice@example.com")
@@ -240,7 +242,7 @@ def readiness_names_the_artifact_store():
     wait_until("the scheduler is ready again", 30, lambda: ready("scheduler")[0] == 200)
 
 
-def a_signer_names_what_is_away():
+def signer_reports_unavailable_dependencies():
     """The timestamp authority, then the PIN; each until it is back."""
     stack("down", "tsa")
     try:
@@ -290,7 +292,7 @@ def before_its_file(slug):
     return status, json.loads(body)
 
 
-def a_freeze_refuses_and_holds():
+def freeze_rejects_new_and_holds_accepted_requests():
     """Whoever submits hears by whom and why it is frozen, before a large file travels. What was accepted waits and says the same; after the thaw everything goes on."""
     slug, admin, words = f"frozen-{uuid.uuid4().hex[:6]}", ENV["COUNTERSIGN_ADMIN_TOKEN"], "frozen by ada: a laptop is gone"
     with_policy(slug, "quorum: 0")

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Signing policies that administrators sign with keys of their own: policies.py NAME.
+"""Tests signing policies that administrators sign with their own keys.
+Run one scenario with `policies.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import json
@@ -100,7 +101,7 @@ def scheduler_says_since(at, *words):
     check("event=policy.not_binding" in said and all(w in said for w in words), f"the scheduler does not say why: {said[-1500:]}")
 
 
-def binds_a_policy_that_two_administrators_signed():
+def policy_takes_effect_with_two_administrator_signatures():
     """The key's floor asks for two administrators: one signature is refused with the reason, two bind; what a compromised gateway writes anyway does not."""
     guarded_certificate()
     grace = second_administrator()
@@ -167,7 +168,7 @@ def change_bytes(path, to, field):
     return to
 
 
-def binds_what_its_signers_saw():
+def policy_signatures_cover_the_reviewed_revision():
     """Whoever signs is shown what changes; what was signed over another revision than there is changes nothing, whoever writes it."""
     guarded_certificate()
     grace = second_administrator()
@@ -211,7 +212,7 @@ def binds_what_its_signers_saw():
     scheduler_says_since(at, "follows another one than the revision before")
 
 
-def asks_nobody_who_is_disabled():
+def excludes_disabled_approvers():
     """A code needs no log-in: it counts no more once its owner was disabled, and nobody asks such a one."""
     admin = ENV["COUNTERSIGN_ADMIN_TOKEN"]
     r = submit(unique_pe(), "release-signing")

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""The PowerShell module in a real PowerShell, against a real gateway.
+"""Tests the PowerShell module in a real PowerShell against a real gateway.
+Run one scenario with `powershell.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import base64
@@ -149,7 +150,7 @@ def powershell_signs_with_an_identity_token():
             entities.call("DELETE", f"SigningPolicies/{made['id']}")
 
 
-def powershell_says_what_to_change():
+def powershell_explains_errors():
     """What is wrong here is said before anything is sent; what the gateway refuses, in its words."""
     put("app.exe")
     put("there.exe", b"old")
@@ -283,7 +284,7 @@ def changed(call):
     call.answer(status, headers | {"ETag": f'"{hashlib.sha256(body).hexdigest()}"'}, body)
 
 
-def powershell_outlasts_a_bad_way():
+def powershell_survives_network_faults():
     """503, an answer that is lost, downloads that are cut, stand still or are changed; and what is no gateway."""
     put("app.exe")
     with Way() as way, Session(COUNTERSIGN_URL=way.url) as ps:

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""The calls that the PowerShell module builds from its requests.json, without PowerShell: held against docs/openapi.yaml, and sent to the gateway.
+"""Tests the calls that the PowerShell module builds from its requests.json, without PowerShell. They are validated
+against docs/openapi.yaml and sent to the gateway.
+Run one scenario with `powershell_calls.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import contextlib

@@ -1,4 +1,5 @@
-"""A real PowerShell with the module in it, and a way to the gateway that misbehaves as it is told.
+"""Provides a real PowerShell session with the module loaded, and a proxy to the gateway that injects the faults a test
+selects.
 SPDX-License-Identifier: Apache-2.0"""
 
 import contextlib

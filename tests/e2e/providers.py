@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Signing in with a real identity provider (npm oidc-provider), behind two gateways.
+"""Tests sign-in with a real identity provider (npm oidc-provider) through two gateways.
+Run one scenario with `providers.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import contextlib
@@ -218,7 +219,7 @@ def binds_an_identity_by_invitation():
         Browser().sign_in(address, PASSWORD)
 
 
-def goes_on_after_the_provider_in_a_browser():
+def keeps_form_input_across_provider_sign_in():
     """Whoever has no password signs in again beside the page, which keeps what was typed."""
     slug, address = new_user()
     project(slug)

@@ -1,4 +1,6 @@
-"""What ./quickstart promises beyond starting: second signers, busy ports, new builds, logs, the caller's own paths.
+"""Tests the features of ./quickstart beyond startup: second signers, busy ports, new builds, logs and the caller's own
+paths.
+Run one scenario with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import re

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Renames are logged, and a name cannot imitate a CI user: renames.py SCENARIO.
+"""Tests that renames are logged, and that a name cannot imitate a CI user.
+Run one scenario with `renames.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 

@@ -1,4 +1,5 @@
-"""Who finds which request again, and what ends by itself: repeats.py NAME.
+"""Tests which duplicate submissions find an existing request, and which requests end automatically.
+Run one scenario with `repeats.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import hashlib
@@ -110,7 +111,7 @@ def stored_by_the_first_version(request, content):
     sql(f"UPDATE submissions SET fingerprint=X'{mac.hexdigest()}' WHERE request_id='{request}'")
 
 
-def compares_what_the_first_version_stored():
+def matches_first_version_fingerprints():
     """Its fingerprints knew neither file names nor descriptions: the same is found under its key, something else is refused."""
     content, key = unique_pe(), uuid.uuid4().hex
     headers, more = {"Idempotency-Key": key}, [("Description", "Nightly"), ("Parameters.version", "1.2")]
@@ -209,7 +210,7 @@ def describes_keys_as_clients_read_them():
             check(len(got) == 65 and got[0] == 4, got)
 
 
-def finds_keys_for_ever():
+def idempotency_keys_do_not_expire():
     """Days later, when nothing but the request itself is left, its Idempotency-Key finds it, and no other body."""
     content, key = unique_pe(), {"Idempotency-Key": uuid.uuid4().hex}
     first = submit(content, headers=key)

@@ -1,4 +1,6 @@
-"""`countersign resign`: files that a former certificate signed get a signature under its successor, each once, whoever is killed meanwhile.
+"""Tests `countersign resign`. Each file that a former certificate signed gets exactly one signature under the
+successor, even if processes are killed meanwhile.
+Run one scenario with `resigning.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import datetime
 import hashlib

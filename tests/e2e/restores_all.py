@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Backups of a running installation, and everything from one of them on another machine: restores_all.py NAME.
+"""Tests backups of a running installation, and a full restore from one of them on another machine.
+Run one scenario with `restores_all.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import contextlib
@@ -126,7 +127,7 @@ def damage_is_found(path):
     backup("check", path)
 
 
-def backs_up_what_runs():
+def backs_up_a_running_installation():
     """A backup is whole or does not exist; what is damaged is found; whatever would spoil it, or a running installation, is refused."""
     first, second, odd, away = (f"{TMP}/{name}" for name in ("first", "second", "an odd\nname", "away"))
     purge = f"{ENV['COUNTERSIGN_BIN']}/countersign-gateway --config {RUN}/config/gateway.yaml purge"
@@ -202,7 +203,7 @@ class Elsewhere:
         self.call(f"{ROOT}/quickstart", "down")
 
 
-def goes_on_on_another_machine():
+def restores_on_another_machine():
     """One backup of a busy installation is all there is: what it knows goes on where it was."""
     path, known = f"{TMP}/backup", f"{TMP}/known"
     here = fill()

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""A backup is restored while Kafka is alive: what happened since stays as it was, and happens once. SPDX-License-Identifier: Apache-2.0"""
+"""Tests restoring a backup while Kafka is intact. What happened after the backup is preserved and does not happen
+again.
+Run one scenario with `restores_database.py NAME`, or with `ctest -R e2e_NAME`.
+SPDX-License-Identifier: Apache-2.0"""
 
 import os
 import re

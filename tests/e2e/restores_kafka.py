@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Kafka is lost with everything in it, and made again from the audit log by the runbook, on an installation of its own: restores_kafka.py NAME.
+"""Tests the total loss of Kafka, which is rebuilt from the audit log as the runbook describes. It needs its own
+installation.
+Run one scenario with `restores_kafka.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import json
@@ -113,7 +115,7 @@ def refuses_what_would_not_be_the_same():
     recover(refuses="cs.config/0 has another record at offset 0")
 
 
-def goes_on_without_its_kafka():
+def rebuilds_kafka_from_the_audit_log():
     """Requests in every state; the daemons see that it is another Kafka, and write nothing there; afterwards everything goes on, and nothing happens twice."""
     filled = fill()
     for r in filled.requests.values():
@@ -147,7 +149,7 @@ class Lost:
         wait_final(self.request, 90, expect="Completed")
 
 
-def names_what_was_lost():
+def reports_records_lost_with_kafka():
     """The auditor was not there for the last records: what MariaDB knows of them stays, the rest is named, and whoever waits for it is told."""
     old = submit(unique_pe())
     wait_final(old, expect="Completed")

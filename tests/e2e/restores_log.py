@@ -1,4 +1,6 @@
-"""Only the audit log's directory is lost, while Kafka and everything else are alive: deleted, set back to an older copy, or to one that was made while the auditor wrote.
+"""Tests the loss of only the audit log's directory, while Kafka and everything else are intact. The directory is
+deleted, reset to an older copy, or reset to a copy made while the auditor was writing.
+Run one scenario with `restores_log.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import os

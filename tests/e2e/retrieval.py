@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Submissions with a link to their file, which lies on a server of the test's own.
+"""Tests submissions that link to their artifact. The test runs the file server itself.
+Run one scenario with `retrieval.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import hashlib
@@ -64,7 +65,8 @@ class Serving(BaseHTTPRequestHandler):
 
 
 class Shelf(ThreadingHTTPServer):
-    """An artifact server with a certificate of its own; it counts connections and keeps the headers that it got."""
+    """An artifact server with its own TLS certificate. It counts connections and records the headers that it
+    receives."""
 
     def __init__(self, address="127.0.0.1"):
         super().__init__((address, 0), Serving)
@@ -85,7 +87,8 @@ class Shelf(ThreadingHTTPServer):
         pass  # gateways hang up on it
 
     def put(self, body=b"", status=200, headers=None, gate=None):
-        """Its address. With a gate, all but the beginning is held back until that is set."""
+        """Publishes a response and returns its URL. With a gate, all but the beginning is withheld until the gate is
+        set."""
         path = f"/{uuid.uuid4().hex}"
         self.answers[path] = status, headers or {}, body, gate
         return f"https://{self.server_address[0]}:{self.server_address[1]}{path}?signature={SECRET}"
@@ -95,14 +98,15 @@ class Shelf(ThreadingHTTPServer):
 
 
 def fetching(shelves: Iterable[Shelf], *options: str) -> Any:
-    """A gateway that may fetch from 127.0.0.1, and believes these."""
+    """Returns a gateway that may fetch from 127.0.0.1 and trusts the certificates of these servers."""
     authorities = Path(f"{TMP}/authorities-{uuid.uuid4().hex}.pem")
     authorities.write_text("".join(Path(s.certificate).read_text() for s in shelves))
     return extra_gateway("retrieval.networks: 127.0.0.1", f"retrieval.ca_file: {authorities}", *options)
 
 
 def link(gateway, url, content, parts=None, **kw):
-    """(status, document). Gateway None: the installation's; a part that is None is left out."""
+    """Submits a link and returns (status, document). Gateway None means the installation's own. A part that is None is
+    omitted."""
     fields = {"ProjectSlug": "hello", "SigningPolicySlug": "test-signing", f"{LINK}Url": url, f"{LINK}FileName": "größer.exe", f"{LINK}Sha256Hash": hashlib.sha256(content).hexdigest(),
               f"{LINK}HttpHeaders[0].Key": "Authorization", f"{LINK}HttpHeaders[0].Value": f"Bearer {SECRET}", **(parts or {})}
     body, kind = multipart([(k, v) for k, v in fields.items() if v is not None], [])

@@ -1,4 +1,5 @@
-"""The commands of docs/runbooks, as they stand there, on a private installation: runbooks.py NAME.
+"""Runs the commands of docs/runbooks verbatim on a private installation.
+Run one scenario with `runbooks.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import concurrent.futures
 import datetime
@@ -195,7 +196,7 @@ def newest(role):
     return re.findall(rf"^service +(\S+) +{role} of pool default$", cli("trust", "show").stdout, re.M)[-1]
 
 
-def a_signer_was_entered():
+def runbook_recovers_from_a_compromised_signer():
     ENV["COUNTERSIGN_KEY_PASSPHRASE"] = uuid.uuid4().hex  # of the other administrator's key
     m = Manual("docs/runbooks/compromised-signer.md")
     administrator(m, "Bob Approver", "bob.key")

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Calls of any kind, made up from docs/openapi.yaml by schemathesis, as an administrator: an installation of its own, for it changes everything.
+"""Tests the API with calls that schemathesis generates from docs/openapi.yaml and sends as an administrator. It needs
+its own installation, because it changes everything.
+Run one scenario with `schema.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import os
@@ -24,7 +26,7 @@ def tool():
     return f"{at}/bin/st"
 
 
-def answers_whatever_is_asked():
+def generated_calls_cause_no_server_error():
     """No call is answered with a failure of the server; afterwards a file is signed as before."""
     request = submit(unique_pe())
     wait_final(request, expect="Completed")

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Projects, signing policies, artifact configurations and certificates in Chromium: web/tests/setup.mjs has the stories, this is their world.
+"""Tests the pages for projects, signing policies, artifact configurations and certificates in Chromium. This file
+prepares the installation, and web/tests/setup.mjs has the browser steps.
+Run one scenario with `setup.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os
@@ -80,7 +82,7 @@ def chain(name, leaf):
     return f"{TMP}/{name}.p7b"
 
 
-def signs_by_what_somebody_set_up():
+def sets_up_a_project_in_a_browser_and_signs():
     """A project, what its files contain, a signing policy: made in a browser; then a file that is sent, approved by mail and signed by them."""
     project = f"tool-{uuid.uuid4().hex[:6]}"
     who = people("ada")
@@ -92,7 +94,7 @@ def signs_by_what_somebody_set_up():
     tell("sees_what_was_signed", who, project=project, files=[name])
 
 
-def names_people_without_seeing_everybody():
+def creates_a_policy_without_listing_users():
     """A certificate administrator makes a signing policy, and may not list people."""
     policy, petra = f"by-petra-{uuid.uuid4().hex[:6]}", Browser()
     _, address, _ = person(["certificate-administrator"])
@@ -117,7 +119,7 @@ def trusts_a_build_in_a_browser():
     tell("sees_who_vouches", who, link=wait_final(json.loads(body)["signingRequestId"], expect="Completed")["webLink"])
 
 
-def keeps_what_two_people_change():
+def preserves_concurrent_policy_edits():
     """Two windows with the same signing policy: the second one hears of the first, and loses nothing."""
     policy = f"two-{uuid.uuid4().hex[:6]}"
     apply_policies(f"slug: {policy}, name: {policy}, certificate: test-rsa, quorum: 1, approvers: [alice, bob], submitters: [ci]")
@@ -138,7 +140,7 @@ def waits_for_administrators():
     check(configured("SigningPolicies", policy)["approvers"] == ["alice"], "what an administrator signed")
 
 
-def refuses_a_certificate_for_others():
+def rejects_a_web_server_certificate():
     """A certificate for web servers is refused at its field; the right one, as a .p7b of DER, is taken."""
     name = f"new-{uuid.uuid4().hex[:6]}"
     tell("brings_a_certificate", people("ada"), name=name, files=[certificate("web", "serverAuth"), chain("code", certificate("code", "codeSigning"))])
@@ -152,14 +154,14 @@ def makes_keys_for_certificates():
     check(configured("Certificates", name)["revision"] == 2, "a renewal is another revision")
 
 
-def fits_who_sets_up():
+def setup_pages_are_accessible():
     """Each page in a phone's width and a desk's, light and dark, without anything that axe knows to be wrong."""
-    tell("fits_everybody", people("ada"))
+    tell("setup_pages_are_accessible", people("ada"))
 
 
-def fits_who_may_not():
+def setup_pages_are_accessible_to_submitters():
     """The same for somebody who only sends files."""
-    tell("fits_everybody", people("dora"))
+    tell("setup_pages_are_accessible", people("dora"))
 
 
 if __name__ == "__main__":

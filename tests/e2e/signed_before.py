@@ -1,4 +1,5 @@
-"""Files that were signed before they were submitted.
+"""Tests files that already have a signature when they are submitted.
+Run one scenario with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import re

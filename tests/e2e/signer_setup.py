@@ -1,4 +1,5 @@
-"""A signer that is set up wrongly fails no request, and the secrets of its PKCS #11 module stay hidden.
+"""Tests that a misconfigured signer fails no request, and that the secrets of its PKCS #11 module stay hidden.
+Run one scenario with `signer_setup.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import hashlib

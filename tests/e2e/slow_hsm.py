@@ -1,4 +1,5 @@
-"""Freezes, cancellations and revocations take effect while a slow HSM is signing.
+"""Tests that freezes, cancellations and revocations take effect while a slow HSM is signing.
+Run one scenario with `slow_hsm.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import base64

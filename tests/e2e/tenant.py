@@ -1,4 +1,5 @@
-"""An organization that has one of everything. All tenants use the same slugs, labels, addresses and files, and differ only in display names.
+"""Creates an organization that has one entity of every kind. All tenants use the same slugs, labels, addresses and
+files, and differ only in display names.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import contextlib

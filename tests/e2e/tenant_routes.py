@@ -1,4 +1,5 @@
-"""One valid call for every API operation, for the test of two organizations. That test fails while an operation of docs/openapi.yaml is missing here.
+"""Defines one valid call for every API operation, for the test of two organizations. That test fails while an
+operation of docs/openapi.yaml is missing here.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import dataclasses

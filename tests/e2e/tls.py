@@ -1,4 +1,6 @@
-"""An installation whose every link is encrypted: the main job was done on it; its certificates are renewed while it works.
+"""Tests an installation in which every connection is encrypted. It signs a file, and its TLS certificates are renewed
+under load.
+Run one scenario with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import re

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""What docs/how-to/operate/operators.md says about partitions and lost offsets, to its end, on an installation of its own: topics.py NAME.
+"""Runs the complete procedures for partitions and lost offsets in docs/how-to/operate/operators.md. It needs its own
+installation.
+Run one scenario with `topics.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import json
@@ -110,7 +112,7 @@ def is_lost(daemon, place):
     check(status == 503, f"ready, though {body!r}")
 
 
-def goes_on_after_lost_offsets():
+def recovers_from_lost_offsets():
     """A scheduler beyond the end of its topic, and records that nobody had read: each stands still, says so, and goes on by the manual."""
     for r in [submit(unique_pe()) for _ in range(24)]:
         wait_final(r, expect="Completed")

@@ -1,4 +1,5 @@
-"""Whose existing signatures are trusted, on a whole installation.
+"""Tests which issuers of existing signatures are trusted, on a complete installation.
+Run one scenario with `trusted.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import shutil

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Files that come after their submission, whole or in pieces; and files that are submitted once more.
+"""Tests artifacts that are uploaded after their submission, whole or in pieces, and artifacts that are resubmitted.
+Run one scenario with `uploads.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import hashlib

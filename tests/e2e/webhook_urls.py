@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Webhook URLs are secrets: webhook_urls.py NAME.
+"""Tests that webhook URLs are treated as secrets.
+Run one scenario with `webhook_urls.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import base64

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Webhooks, and the mails that administrators get, on a whole installation: webhooks.py NAME.
-Every receiver is a server of the test's own, on this machine.
+"""Tests webhooks and the alert mails to administrators on a complete installation. Every receiver is a local server
+that the test runs itself.
+Run one scenario with `webhooks.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import contextlib
@@ -40,7 +41,8 @@ def authority():
 
 
 class Receiver:
-    """with Receiver() as r: r.url, r.calls (what came), r.answer(r, n): what the n-th call gets, as (status, headers, text)"""
+    """A webhook receiver, used as `with Receiver() as r`. r.url is its URL, and r.calls lists the received calls.
+    r.answer(r, n) gives the response to the n-th call as (status, headers, text)."""
 
     def __init__(self, answer=lambda r, n: (200, {}, "thank you"), tls=True):
         self.answer, self.calls, self.connections, self.lock = answer, [], 0, threading.Lock()
@@ -101,7 +103,7 @@ class Receiver:
 
 
 def field(number, value):
-    """One field of a protobuf message."""
+    """Encodes one field of a protobuf message."""
     if isinstance(value, bool):
         return bytes([number << 3, 1]) if value else b""
     value = value.encode()
@@ -109,7 +111,7 @@ def field(number, value):
 
 
 class Webhook:
-    """A configured one, and its secrets; it is deleted at the end."""
+    """Configures a webhook and holds its secrets. The webhook is deleted at the end."""
 
     def __init__(self, url, statuses=(), projects=(), secret=SECRET, authorization=AUTHORIZATION):
         self.id, self.slug, self.revision = str(uuid.uuid4()), f"hook-{uuid.uuid4().hex[:8]}", 0
@@ -142,12 +144,12 @@ class Webhook:
         return status, json.loads(body)
 
     def wait(self, what, judge, seconds=60):
-        """The newest delivery, once it is so."""
+        """Waits until the newest delivery satisfies `judge`, and returns it."""
         return wait_until(what, seconds, lambda: next((d for d in self.deliveries() if judge(d)), None))
 
 
 class notifier:
-    """The installation's, with other options."""
+    """Runs the installation's notifier with other options."""
 
     def __init__(self, *options, environment=None):
         self.options = [f"--webhook.ca_file={authority()}", *options]
@@ -211,7 +213,7 @@ def signed(policy="test-signing"):
     return r
 
 
-def tells_webhooks():
+def delivers_subscribed_webhook_events():
     """Each one hears what it wants, once, in the form that docs/openapi.yaml and docs/how-to/ci/webhooks.md describe; an administrator may send it again."""
     project = json.loads(call("GET", f"{API}/Projects", token=ADMIN)[2])["projects"][0]["projectId"]
     with Receiver() as all_of_it, Receiver() as others, notifier(HERE), contextlib.ExitStack() as hooks:
@@ -261,7 +263,7 @@ def hold(r, _):
     return 200, {}, ""
 
 
-def waits_for_no_receiver():
+def hanging_webhook_receiver_blocks_nothing():
     """One that never answers keeps neither mails nor other webhooks waiting."""
     with Receiver(hold) as hangs, Receiver() as well, notifier(HERE), Webhook(hangs.url), Webhook(well.url):
         requests = [submit(unique_pe()) for _ in range(6)]
@@ -275,7 +277,7 @@ def waits_for_no_receiver():
         wait_until("at last it has all of them", 60, lambda: all(hangs.of(r) for r in requests))
 
 
-def sends_webhooks_after_a_death():
+def sends_webhooks_after_a_notifier_crash():
     """The notifier dies while a receiver has the call in hand, and before it could send another: both come, under their ids."""
     with Receiver(hold) as receiver, notifier(HERE) as n, Webhook(receiver.url) as hook:
         r = signed()
@@ -309,7 +311,7 @@ def sends_webhooks_once_after_a_restore():
         check([len(receiver.of(r)) for r in requests] == [1, 1], "they were sent again")
 
 
-def sends_webhooks_nowhere_else():
+def blocks_webhooks_to_unlisted_private_addresses():
     """What is not public is not connected to unless it is listed, whatever name or redirect leads there; no proxy of the environment is asked; nothing leaves without TLS."""
     with Receiver() as receiver, Receiver(tls=False) as plain, contextlib.ExitStack() as hooks:
         moved = hooks.enter_context(Receiver(lambda r, n: (302, {"Location": receiver.url}, "")))
@@ -358,7 +360,8 @@ def recipients(subject):
 
 
 def told(subject, *people):
-    """Waits until these administrators have the mail. Others may be there from other scenarios; who is none has it not, and nobody has it twice."""
+    """Waits until these administrators have the mail. Other administrators may exist from other scenarios. Checks that
+    only administrators got the mail, and none of them twice."""
     to = [f"{p}@example.com" for p in people]
     wait_until(f"'{subject}' to {people}", 90, lambda: set(to) <= set(recipients(subject)))
     got = recipients(subject)
@@ -389,7 +392,7 @@ def configured(certificates="", policies="", people=EVE):
     apply(change)
 
 
-def warns_of_certificates_that_end():
+def warns_of_expiring_certificates():
     """Ten days before its end administrators hear which policies use a certificate, once; nobody hears of one that nothing uses."""
     d, name = ENV["COUNTERSIGN_CERTIFICATES"], f"Short {uuid.uuid4().hex[:6]}"
     for slug, days in (("short", 10), ("idle", 5), ("long", 100)):
@@ -412,7 +415,7 @@ def warns_of_certificates_that_end():
         apply(str)
 
 
-def tells_of_administrators():
+def alerts_on_administrator_changes():
     """Global administrators hear who became, and who stopped being, one of the administrators, and who did it."""
     name = f"Frank {uuid.uuid4().hex[:6]}"
     with notifier() as n:
@@ -429,7 +432,7 @@ def tells_of_administrators():
     apply(str)
 
 
-def tells_what_waits_for_somebody():
+def alerts_on_a_missing_key():
     """A key that the token does not have: administrators hear it once, however many requests wait, until it is over."""
     name = f"Lost {uuid.uuid4().hex[:6]}"
     certificates = f'    - {{slug: lost, name: {name}, pool: default, key: nobody-has-it, chain: "{ENV["COUNTERSIGN_CERTIFICATES"]}/test-rsa.pem", purpose: test}}\n'
@@ -449,7 +452,7 @@ def tells_what_waits_for_somebody():
         apply(str)
 
 
-def tells_of_quarantined_records():
+def alerts_on_quarantined_records():
     """An event under somebody else's key: the notifier puts it aside, and administrators hear of its code, once."""
     sys.path.append(f"{ROOT}/tests/attack")
     import attacker
@@ -473,7 +476,7 @@ def a_day_passes():
     redis("DEL", "none", *keys)
 
 
-def tells_of_failed_signins():
+def alerts_on_failed_signins():
     """Ten wrong passwords: who looks after people hears whose account it is, once a day; of typed text they hear nothing, and of a few accounts only."""
     subject, names = "Too many failed sign-ins", [f"Frank {uuid.uuid4().hex[:6]}" for _ in range(2)]
     people = [f"g{uuid.uuid4().hex[:8]}" for _ in names]
@@ -521,7 +524,7 @@ def note(service, text):
     return f"{text}\n\u2014 {name} {base64.b64encode(number + signature).decode()}\n".encode()
 
 
-def tells_of_the_auditors_alarms():
+def mails_signed_auditor_alarms():
     """An alarm on cs.quarantine, where every service may write: mailed once if the auditor signed it, and never if somebody else did."""
     sys.path.append(f"{ROOT}/tests/attack")
     import attacker

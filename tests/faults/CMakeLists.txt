@@ -1,5 +1,6 @@
-# The oracle: after a run with faults, an independent checker reads everything and says whether the promises held (README.md). Its
-# tests need no installation: a correct history, and histories with one violation each.
+# After a run with faults, the invariant checker (oracle) reads everything and reports whether the invariants held; see
+# README.md.
+# Its tests need no installation. They use a correct history, and histories with one violation each.
 add_executable(topics_dump topics_dump.c)
 cs_common(topics_dump)
 set_target_properties(topics_dump PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)

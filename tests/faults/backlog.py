@@ -1,4 +1,5 @@
-"""A backlog: no signer runs, clients go on, thousands of hashes wait; then signers start. Memory, the figures that are told, order and fairness.
+"""Fault scenario: clients keep submitting while no signer runs, until thousands of hashes wait. Then signers start. It
+checks memory, the reported figures, order and fairness. Run it with tests/faults/run.
 SPDX-License-Identifier: Apache-2.0"""
 import base64, json, os, re, subprocess, threading, time, urllib.request, uuid
 

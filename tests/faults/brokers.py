@@ -1,4 +1,5 @@
-"""Three brokers, each record on all of them, acknowledged by two: one may die at any time; without two nothing is promised.
+"""Fault scenario: three brokers each hold every record, and two must acknowledge it. One broker may die at any time.
+With two brokers down, the installation promises nothing. Run it with tests/faults/run.
 SPDX-License-Identifier: Apache-2.0"""
 import concurrent.futures, time
 

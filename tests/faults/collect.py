@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Takes a snapshot of a private installation after a run, for judge.py: collect.py RUN OUT [--verify N] [--settle S]. README.md tells what is in it.
+"""Takes a snapshot of a private installation after a run, for judge.py. README.md describes its contents.
+Usage: collect.py RUN OUT [--verify N] [--settle S]
 SPDX-License-Identifier: Apache-2.0"""
 import argparse, base64, datetime, glob, hashlib, json, os, re, subprocess, sys, tempfile, time, urllib.request
 

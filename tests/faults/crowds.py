@@ -1,4 +1,5 @@
-"""Full load: as many hash requests as the machine signs, while something dies, and while the database is restored from a backup.
+"""Fault scenario: submits as many hash requests as the machine can sign, while a process dies and while the database
+is restored from a backup. Run it with tests/faults/run.
 SPDX-License-Identifier: Apache-2.0"""
 
 import json

@@ -1,4 +1,6 @@
-"""Disks that fill up: artifacts, database, broker and log each have a small file system, and somebody else fills it. SPDX-License-Identifier: Apache-2.0"""
+"""Fault scenario: the artifact store, database, broker and log each have a small file system, which the test fills up.
+Run it with tests/faults/run.
+SPDX-License-Identifier: Apache-2.0"""
 import os, time
 
 from installation import DAEMONS, RUN, await_ready, dead, gone, server_pid, start, start_server, wait_until

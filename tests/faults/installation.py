@@ -1,4 +1,5 @@
-"""The private installation that faults are done to: its daemons with a failpoint, its servers, its readiness.
+"""Controls the private installation into which faults are injected: its daemons and their failpoints, its servers and
+its readiness.
 SPDX-License-Identifier: Apache-2.0"""
 import os, re, signal, socket, subprocess, sys, time, urllib.error, urllib.request
 
@@ -11,7 +12,7 @@ AGAIN_S = 30  # promised: working again this soon after a restart
 
 
 def failpoints():
-    """Every failpoint in the daemons' source, by daemon, in the order of the files."""
+    """Returns every failpoint in the daemons' source, by daemon and in file order."""
     found = {}
     for daemon in DAEMONS:
         text = subprocess.run(["grep", "-rhoE", r'CS_FAILPOINT\("[^"]+"\)', "--include=*.c", f"{ROOT}/{daemon}"], capture_output=True, text=True).stdout
@@ -36,7 +37,8 @@ def log_of(name):
 
 
 def start(name, crash="", *flags, directory=ENV["COUNTERSIGN_BIN"], **more):
-    """Starts a daemon of that directory, which may die before it is ready; 'more' is its environment besides ours."""
+    """Starts a daemon from that directory. It may die before it is ready. 'more' has additional environment
+    variables."""
     env = {**{k: v for k, v in os.environ.items() if not k.startswith("COUNTERSIGN_")}, **more}
     if crash:
         env["CS_CRASH"] = crash
@@ -83,7 +85,7 @@ class extra:
 
 
 def dead(name):
-    """Whether its process has ended; ours are reaped."""
+    """Returns whether the daemon's process has exited, and reaps it if it is our child."""
     if name in PROCESSES and PROCESSES[name].poll() is not None:
         return True
     return gone(pid(name))
@@ -94,7 +96,7 @@ def signal_to(name, number):
 
 
 def end(name, seconds=60):
-    """Ends it as an operator does; its exit status when it is a child of ours, else None."""
+    """Stops the daemon as an operator would. Returns its exit status if it is our child, and None otherwise."""
     signal_to(name, signal.SIGTERM)
     wait_until(f"{name} ends", seconds, lambda: dead(name))
     return PROCESSES[name].returncode if name in PROCESSES else None

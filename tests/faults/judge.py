@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Whether the promises held: judge.py OUT reads a snapshot that collect.py took, and nothing else. README.md lists the rules.
+"""Checks the invariants against a snapshot from collect.py, and reads nothing else. README.md lists the rules.
+Usage: judge.py OUT
 SPDX-License-Identifier: Apache-2.0"""
 import argparse, base64, collections, copy, hashlib, json, os, sys
 

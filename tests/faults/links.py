@@ -1,5 +1,7 @@
-"""Links that are cut: packets between one daemon and one server vanish, both ways or one way. The whole installation is in a network namespace of its own; a
-daemon's packets are told by its group, the answers to them by their connection's mark. SPDX-License-Identifier: Apache-2.0"""
+"""Fault scenario: drops the packets between one daemon and one server, in one or both directions. The whole
+installation runs in its own network namespace. A daemon's packets are identified by its group, and the replies by
+their connection mark. Run it with tests/faults/run.
+SPDX-License-Identifier: Apache-2.0"""
 import os, re, subprocess, time
 
 import installation

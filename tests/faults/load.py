@@ -1,4 +1,5 @@
-"""Clients of every kind at once, each writing down what it asked and what it was answered: RUN/faults/history-NAME.jsonl.
+"""Runs clients of every kind concurrently. Each records its requests and the responses in
+RUN/faults/history-NAME.jsonl.
 SPDX-License-Identifier: Apache-2.0"""
 import base64, hashlib, json, os, sys, threading, time, uuid
 

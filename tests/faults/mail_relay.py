@@ -1,4 +1,4 @@
-"""A mail relay with bad days between the notifier and the installation's mail server.
+"""Provides an unreliable mail relay between the notifier and the installation's mail server.
 SPDX-License-Identifier: Apache-2.0"""
 import smtplib, socketserver, threading
 
@@ -54,7 +54,8 @@ class Conversation(socketserver.StreamRequestHandler):
 
 
 class Relay:
-    """with Relay(PORT-OF-THE-SERVER) as relay: relay.port, relay.mood, relay.times (how often its mood showed)"""
+    """A mail relay, used as `with Relay(PORT-OF-THE-SERVER) as relay`. It listens on relay.port. relay.mood selects the
+    fault, and relay.times counts how often the fault occurred."""
 
     def __init__(self, behind):
         socketserver.ThreadingTCPServer.allow_reuse_address = socketserver.ThreadingTCPServer.daemon_threads = True

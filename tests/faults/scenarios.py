@@ -1,5 +1,6 @@
-"""The scenarios: what each does to the installation while clients work. Every injection is one run; a run whose fault did not fire, or that
-carried no load, has failed. SPDX-License-Identifier: Apache-2.0"""
+"""Defines the fault scenarios: what each does to the installation while clients are working. Every injection is one
+run. A run fails if its fault did not trigger or if it carried no load. Run it with tests/faults/run.
+SPDX-License-Identifier: Apache-2.0"""
 import os, signal, socket, struct, subprocess, sys, threading, time, urllib.parse, uuid
 
 from installation import AGAIN_S, DAEMONS, RUN, STACK, await_ready, dead, end, extra, failpoints, forget_mails, kill_server, log_of, server_pid, signal_to, start, start_server, wait_until
@@ -12,11 +13,12 @@ FIRES_S = 90  # a failpoint is reached within that time under load
 
 
 class Failed(Exception):
-    """A run that did not show what it should."""
+    """Raised when a run does not show the expected behavior."""
 
 
 def canary(since):
-    """Working again: a request goes from POST to Completed, soon enough after the restart."""
+    """Checks recovery: a request must go from POST to Completed soon enough after the restart. Returns the time
+    taken."""
     request = wait_until("a submission", AGAIN_S, lambda: attempt(lambda: submit(unique_pe())))
     wait_until(f"the end of {request}", AGAIN_S, lambda: attempt(lambda: wait_final(request, AGAIN_S, "Completed")))
     took = time.monotonic() - since
@@ -33,7 +35,8 @@ def attempt(ask):
 
 
 def carried(load, since):
-    """Clients may still wait for the answer to what they asked while the fault lasted."""
+    """Waits until a submission made since then got 201, and returns their number. Responses to calls made during the
+    fault may still be outstanding."""
     if not attempt(lambda: wait_until("load", AGAIN_S, lambda: load.since(since) > 0)):
         raise Failed("no load: no submission was answered 201 in this run")
     return load.since(since)
@@ -69,7 +72,7 @@ def crash(load, daemon, point, nth, also=None):
 
 
 def die(name):
-    """SIGKILL; what starts it again."""
+    """Kills the daemon with SIGKILL, and returns a function that starts it again."""
     if name in DAEMONS:
         signal_to(name, signal.SIGKILL)
         return lambda: (start(name), await_ready(name))
@@ -78,7 +81,7 @@ def die(name):
 
 
 def reached():
-    """The load has no archives: deaths between their levels are e2e_makes_the_same_file_wherever_it_dies'."""
+    """The load has no archives: deaths between their levels are e2e_signs_same_archive_after_a_crash_at_any_step'."""
     return {daemon: [p for p in of if not p.startswith("signer.level.")] for daemon, of in failpoints().items()}
 
 

@@ -1,4 +1,5 @@
-"""Small file systems, mounted before there is an installation. SPDX-License-Identifier: Apache-2.0"""
+"""Mounts small file systems before the installation is created.
+SPDX-License-Identifier: Apache-2.0"""
 import os, subprocess
 
 # What is there, below the installation's directory, and MiB that are enough for the scenario.

@@ -1,4 +1,5 @@
-"""Scenarios of what surrounds the daemons: a mail relay with bad days, clocks that are wrong, a long time.
+"""Defines fault scenarios for the daemons' environment: an unreliable mail relay, wrong clocks and a long run. Run it
+with tests/faults/run.
 SPDX-License-Identifier: Apache-2.0"""
 import collections, json, os, re, shutil, sys, time, urllib.request
 

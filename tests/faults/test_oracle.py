@@ -1,4 +1,5 @@
-"""The oracle's own tests: a history in which everything is right, variations of it that are right too, and histories with one violation each.
+"""Tests the invariant checker with a correct history, correct variations of it, and histories with one violation each.
+Run it with `ctest -R faults_oracle`.
 SPDX-License-Identifier: Apache-2.0"""
 import argparse, base64, contextlib, hashlib, io, json, os, sys, tempfile, uuid
 

@@ -1,10 +1,10 @@
-/* Everything that the topics of a broker hold, as JSON lines: for the oracle, by librdkafka alone.
+/* This tool prints the records in a broker's topics as JSON lines, for the invariant checker. It
+ * uses only librdkafka.
  *
  *   topics_dump BOOTSTRAP [-X NAME=VALUE]... [TOPIC | -TOPIC]...
  *
- * Without a topic: all whose names begin with "cs.", less those given as -TOPIC. Of each partition,
- * from its first offset to the end that it had when this began.
- *
+ * Without a TOPIC, it reads all topics whose names begin with "cs.", except those given as -TOPIC.
+ * It reads each partition from its first offset to the end offset that it had at startup.
  * SPDX-License-Identifier: Apache-2.0 */
 #include <librdkafka/rdkafka.h>
 #include <stdbool.h>

@@ -1,5 +1,7 @@
-"""Rolling upgrades: daemons of this build and of the next one, whose events have fields that this one does not know, side by side, one daemon restarted
-after the other under load, forth and back. SPDX-License-Identifier: Apache-2.0"""
+"""Fault scenario: a rolling upgrade and rollback under load, one daemon at a time. Daemons of this build run alongside
+those of a simulated next build, whose events have fields that this build does not know. Run it with
+tests/faults/run.
+SPDX-License-Identifier: Apache-2.0"""
 import sys, time
 
 from installation import DAEMONS, ROOT, await_ready, end, start

@@ -1,6 +1,6 @@
-/* What fuzz targets share: the entry point, fields out of bytes, and changes to something valid,
- * for formats that mutation from nothing would never reach (signatures, hashes, DER).
- * SPDX-License-Identifier: Apache-2.0 */
+/* This header has what fuzz targets share: the entry point, helpers that take fields from the
+ * input, and helpers that change a valid input. The last are for formats that mutation from nothing
+ * would never reach (signatures, hashes, DER). SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
 

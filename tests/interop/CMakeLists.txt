@@ -1,4 +1,4 @@
-# The log, checked with Go's golang.org/x/mod/sumdb; go.mod and go.sum say which one.
+# Checks the audit log with Go's golang.org/x/mod/sumdb. go.mod and go.sum pin the version.
 add_executable(tlog_tool tool/tlog_tool.c)
 cs_common(tlog_tool)
 set_target_properties(tlog_tool PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)
@@ -6,7 +6,7 @@ target_include_directories(tlog_tool PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_
 target_link_libraries(tlog_tool PRIVATE auditor_log cs_tlog)
 add_test(NAME interop_tlog COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${CMAKE_BINARY_DIR})
 set_tests_properties(interop_tlog PROPERTIES LABELS interop TIMEOUT 300)
-# Witnesses: a log of ours without Kafka, cosigned by code that is not.
+# Tests that third-party witnesses cosign our log, which runs without Kafka here.
 add_executable(witnessed_log tool/witnessed_log.c)
 cs_common(witnessed_log)
 set_target_properties(witnessed_log PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)

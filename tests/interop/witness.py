@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Checkpoints cosigned by witnesses that are not our code: witness.py BUILD-DIRECTORY [LITEWITNESS].
-With one argument the witness is tests/interop/witness (Go's sumdb code around the C2SP documents); with the path of a `litewitness`
-(filippo.io/torchwood/cmd/litewitness) that public implementation is asked too.
+"""Tests that third-party witnesses cosign our checkpoints.
+Usage: witness.py BUILD-DIRECTORY [LITEWITNESS]
+With one argument, the witness is tests/interop/witness (Go's sumdb code, following the C2SP documents). With the
+path of a `litewitness` (filippo.io/torchwood/cmd/litewitness), that public implementation is tested too.
 SPDX-License-Identifier: Apache-2.0"""
 import os, shutil, socket, sqlite3, subprocess, sys, tempfile, time
 

@@ -1,7 +1,8 @@
-# A model of one request's life, searched by spin: run --quick with every build, run without arguments now and then.
+# spin searches a model of one request's life cycle. Use `run --quick` with every build, and `run` without arguments
+# occasionally.
 add_test(NAME model COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --quick)
 set_tests_properties(model PROPERTIES LABELS faults TIMEOUT 300)
-# The model stands for the code: its transitions are those of the scheduler's table.
+# Checks that the model matches the code: its transitions must be those of the scheduler's table.
 add_executable(model_table table.c)
 cs_common(model_table)
 set_target_properties(model_table PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)

@@ -1,5 +1,5 @@
-/* Prints what machine_next allows: FROM EVENT TO, a line each. transitions.py compares it with the
- * model. SPDX-License-Identifier: Apache-2.0 */
+/* This tool prints the transitions that machine_next allows, one "FROM EVENT TO" per line.
+ * transitions.py compares them with the model. SPDX-License-Identifier: Apache-2.0 */
 #include "core/machine.h"
 
 #include <stdio.h>

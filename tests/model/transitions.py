@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Compares the model's states and transitions with the scheduler's table: transitions.py MODEL TABLE-PROGRAM.
+"""Compares the model's states and transitions with the scheduler's table.
+Usage: transitions.py MODEL TABLE-PROGRAM
 SPDX-License-Identifier: Apache-2.0"""
 import re, subprocess, sys
 

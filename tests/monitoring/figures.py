@@ -1,4 +1,6 @@
-"""What deploy/prometheus and deploy/grafana ask for, and what the daemons say they have (docs/reference/metrics.md). SPDX-License-Identifier: Apache-2.0"""
+"""Reads the metrics that deploy/prometheus and deploy/grafana query, and those documented for the daemons
+(docs/reference/metrics.md).
+SPDX-License-Identifier: Apache-2.0"""
 import json, os, re
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
@@ -8,7 +10,7 @@ SCRAPED = {"job", "instance", "daemon"}  # labels that prometheus.yml adds
 
 
 def families():
-    """{name: (type, labels)}"""
+    """Returns the metric families as {name: (type, labels)}."""
     found = dict(EVERYWHERE)
     with open(f"{ROOT}/docs/reference/metrics.md") as f:
         for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \| ([\w, ]*?) ?\|", f.read(), re.M):
@@ -43,14 +45,14 @@ def series():
 
 
 def alerts():
-    """[(alert, expression, whole text of the rule)]"""
+    """Returns the alert rules as [(alert, expression, whole text of the rule)]."""
     with open(f"{ROOT}/deploy/prometheus/alerts.yml") as f:
         rules = re.split(r"^      - alert: ", f.read(), flags=re.M)[1:]
     return [(r.split("\n", 1)[0].strip(), re.search(r"^        expr: (.*)$", r, re.M).group(1), r) for r in rules]
 
 
 def panels():
-    """[(panel, expression)]"""
+    """Returns the dashboard's queries as [(panel, expression)]."""
     with open(f"{ROOT}/deploy/grafana/countersign.json") as f:
         board = json.load(f)
     asked = [(p["title"], t["expr"]) for p in board["panels"] for t in p.get("targets", [])]
@@ -58,5 +60,5 @@ def panels():
 
 
 def as_asked(expression):
-    """As Grafana asks for it, with a short interval."""
+    """Returns the expression as Grafana would send it, with a short interval."""
     return expression.replace("$__rate_interval", "1m")

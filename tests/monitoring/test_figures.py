@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
-"""Every metric and label that an alert rule or the dashboard names exists; every rule says what is wrong and what to do; every metric is seen somewhere; and
-Prometheus's own tool accepts all of it and finds that the rules fire when they should (alerts_test.yml). SPDX-License-Identifier: Apache-2.0"""
+"""Tests the alert rules and the dashboard. Every metric and label that they name must exist, every rule must state the
+problem and the fix, and every metric must be shown somewhere. Prometheus's own tool must accept all files, and
+confirm that the rules fire when they should (alerts_test.yml). CTest runs it; see CMakeLists.txt in this directory.
+SPDX-License-Identifier: Apache-2.0"""
 import os, re, subprocess, sys, tempfile
 
 from figures import ROOT, SCRAPED, alerts, as_asked, expositions, families, panels, series

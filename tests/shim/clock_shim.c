@@ -1,7 +1,8 @@
-/* LD_PRELOAD for tests: a process whose wall clock is off by the seconds that the file
- * CS_CLOCK_FILE says at the moment (+3, -0.4). Monotonic time is left alone, and who waits until a
- * moment of the wrong clock waits as long as he would with a right one. (libfaketime 0.9.10 hangs
- * librdkafka's waits.) SPDX-License-Identifier: Apache-2.0 */
+/* This LD_PRELOAD library shifts a test process's wall clock by the number of seconds that the file
+ * CS_CLOCK_FILE currently contains (+3, -0.4). Monotonic time is unchanged. A wait until an
+ * absolute time of the shifted clock lasts as long as it would with a correct clock. We do not use
+ * libfaketime, because version 0.9.10 hangs librdkafka's waits. SPDX-License-Identifier: Apache-2.0
+ */
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <pthread.h>

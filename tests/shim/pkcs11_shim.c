@@ -1,25 +1,24 @@
-/* The witness of tests: a PKCS #11 module that hands everything to another one, counts how often a
- * key was used, and breaks what it is told to break.
+/* This PKCS #11 module for tests forwards every call to another module, counts the signing
+ * operations, and injects faults on request. SPDX-License-Identifier: Apache-2.0
  *
- *   CS_SHIM_MODULE   the module behind it; default SoftHSM2
- *   CS_SHIM_COUNTER  file: every C_Sign that the token answers adds one byte.
- *                    The same name and ".logins": every C_Login, right or wrong; ".answered":
- *                    those that the token has answered; and ".starts": every C_Initialize
- *   CS_SHIM_USES     file: one line of JSON for every C_Sign that reaches the token: at_ms, pid,
- *                    data (hexadecimal), rv, fault
- *   CS_SHIM_FAULT    file: its text names the fault of the next calls; missing or empty: none
- *     C_Sign:  wrong-signature, empty-signature, long-signature (longer than the room that was
- *              given), device-error, session-lost, mechanism-invalid, rv:N (any return value), hang
- *              (30 s), used-and-hangs (after it), hang-in-sign (the key is used, and nobody ever
- *              hears of it), slow:N (each takes N ms longer)
- *     C_Login: pin-incorrect, pin-locked, login-error, login-hangs (while it is told to)
- *     C_GenerateKeyPair: made-twice (another pair like it is there, too)
- *     else:    key-gone, token-removed, other-key:LABEL (that key is found under every label)
+ *   CS_SHIM_MODULE   the module to forward to; the default is SoftHSM2
+ *   CS_SHIM_COUNTER  a file that grows by one byte for every C_Sign that the token answers.
+ *                    Files with the same name and a suffix count other calls: ".logins" every
+ *                    C_Login, correct or not; ".answered" the logins that the token answered;
+ *                    ".starts" every C_Initialize
+ *   CS_SHIM_USES     a file with one JSON line for every C_Sign that reaches the token: at_ms,
+ *                    pid, data (hexadecimal), rv, fault
+ *   CS_SHIM_FAULT    a file that names the fault for the next calls; no fault if missing or empty
+ *     C_Sign:  wrong-signature, empty-signature, long-signature (longer than the buffer),
+ *              device-error, session-lost, mechanism-invalid, rv:N (any return value), hang
+ *              (30 s), used-and-hangs (hangs after signing), hang-in-sign (the key is used, and
+ *              the caller never learns of it), slow:N (each call takes N ms longer)
+ *     C_Login: pin-incorrect, pin-locked, login-error, login-hangs (while the fault is set)
+ *     C_GenerateKeyPair: made-twice (a second, similar key pair exists too)
+ *     others:  key-gone, token-removed, other-key:LABEL (that key is found under every label)
  *
- * A token that comes or goes is seen as PKCS #11 says: after C_Initialize, or when C_GetSlotList is
- * asked for the number of slots.
- *
- * SPDX-License-Identifier: Apache-2.0 */
+ * As PKCS #11 specifies, an inserted or removed token becomes visible after C_Initialize, or when
+ * C_GetSlotList is asked for the number of slots. */
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <p11-kit/pkcs11.h>

@@ -212,7 +212,7 @@ const stories = {
   },
 
   /** An interrupted upload resumes behind the received data. */
-  async goes_on_with_an_upload() {
+  async resumes_an_upload_after_a_gateway_restart() {
     const dora = await open('dora', '/new');
     // Throttle the connection, so there is time to interrupt the upload.
     const line = await dora.context().newCDPSession(dora);
@@ -261,7 +261,7 @@ const stories = {
   },
 
   /** Every page fits six widths, in light and dark mode, with long unbreakable names. */
-  async fits_everybody() {
+  async application_pages_are_accessible() {
     const widths = [320, 390, 768, 1024, 1280, 1920];
     const look = async (who, path, name, ready, act) => {
       const page = who ? await open(who, path) : await visits.open(path);
@@ -292,7 +292,7 @@ const stories = {
   },
 
   /** The user's settings are saved: notifications, time zone, substitute, API tokens, name and password. */
-  async keeps_what_people_choose() {
+  async saves_profile_settings() {
     const alice = await open('alice', '/profile');
     await alice.getByLabel('Who stands in for you').selectOption({ label: 'Bob Approver (bob)' });
     await alice.getByLabel('Until').first().fill('2099-01-06');

@@ -352,7 +352,7 @@ const stories = {
   },
 
   /** Checks the layout of each kind of freeze on the pages that show it. */
-  async fits_what_is_stopped() {
+  async freeze_pages_are_accessible() {
     await look('ada', '/stop/key/test-rsa', 'stop-key', 'Let it go on?');
     await look('ada', `/stop/policy/hello/${given.policy}`, 'stop-policy', 'Let it go on?');
     await look('ada', '/stop/organization', 'stop-organization', 'Stopped now');

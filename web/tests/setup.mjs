@@ -268,7 +268,7 @@ const stories = {
     await page.getByText(`${given.name} is renewed.`).waitFor();
   },
 
-  async fits_everybody() {
+  async setup_pages_are_accessible() {
     const look = async (who, path, name, ready, act) => {
       if (!given.people[who]) return;
       const page = await open(who, path);

@@ -1,4 +1,4 @@
-# The suite itself, asked of the fake here; tests/integration/ports asks Kafka.
+# The contract suite runs against the fake here. tests/integration/ports runs it against Kafka.
 add_library(bus_suite STATIC suite.c)
 cs_common(bus_suite)
 target_include_directories(bus_suite PUBLIC ${CMAKE_SOURCE_DIR}/tests)

@@ -1,2 +1,2 @@
-# One suite for the port, over Redis and over the fake that other tests use.
+# One suite tests the cache port, on Redis and on the fake that other tests use.
 cs_test(contract_cache SOURCES test_cache.c DEPS cs_harness cs_redis fakes cs_base LABELS contract)

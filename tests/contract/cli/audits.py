@@ -1,4 +1,5 @@
-"""countersign audit verify over logs of two sizes: what it takes of memory, what it shows meanwhile, and --since. audits.py COUNTERSIGN BENCH-AUDIT [--any-memory]
+"""Tests `countersign audit verify` on logs of two sizes: its memory use, its progress output and --since.
+Usage: audits.py COUNTERSIGN BENCH-AUDIT [--any-memory]
 SPDX-License-Identifier: Apache-2.0"""
 import base64, os, pty, re, subprocess, sys, threading, time
 

@@ -1,4 +1,5 @@
-"""`countersign submit` in a CI job: the same build finds its request, and sends nothing twice.
+"""Tests that `countersign submit` in a repeated CI job finds the build's existing request and sends nothing twice.
+CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import pathlib
 import re

@@ -1,4 +1,5 @@
-"""What changes trust and configuration: administrators who leave, and changes that wait for Kafka.
+"""Tests the commands that change trust and configuration, with administrators who leave and changes that wait for
+Kafka. CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 

@@ -1,4 +1,5 @@
-"""Downloads that are cut, damaged, or find no room: the file is whole and right, or it is not there.
+"""Tests downloads that are interrupted, damaged or out of disk space. The output file must be complete and correct, or
+absent. CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import hashlib, json, os, re, resource, signal
 

@@ -1,4 +1,5 @@
-"""The documented exit codes as a table: 0, 2, 3, 4, 5, 6, 64; and with --json every failure as JSON.
+"""Tests the documented exit codes (0, 2, 3, 4, 5, 6, 64) from a table, and that --json reports every failure as JSON.
+CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 

@@ -1,4 +1,5 @@
-"""countersign is small, describes every command, and hands over those that it has not; alone, it says what to install.
+"""Tests that countersign is small, describes every command, and delegates the commands that it does not contain. When
+it is installed alone, it must name what to install. CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os

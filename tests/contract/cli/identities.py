@@ -1,4 +1,5 @@
-"""A job without a stored secret: the command line gets an identity token, and a new one in time.
+"""Tests that the command-line client gets an identity token in a job without a stored secret, and renews it in time.
+CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import json

@@ -1,4 +1,5 @@
-"""What goes wrong on a build agent is said early, plainly, and with --json as JSON.
+"""Tests that mistakes on a build agent are reported early and clearly, and as JSON with --json. CTest runs it; see
+CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os

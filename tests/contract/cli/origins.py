@@ -1,4 +1,5 @@
-"""`countersign submit` finds its origin in the variables of the CI system, and a second attempt its request.
+"""Tests that `countersign submit` reads its origin from the CI system's variables, and that a second attempt finds the
+existing request. CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import re
 import uuid

@@ -1,5 +1,7 @@
-"""Every command and option of the reference is in --help, in the completion and in a man page that mandoc and groff find nothing wrong with.
-pages.py PROGRAM SHARE VERSION. SPDX-License-Identifier: Apache-2.0"""
+"""Tests that every command and option of the reference appears in --help, in the shell completion, and in a man page
+that mandoc and groff accept without complaint.
+Usage: pages.py PROGRAM SHARE VERSION
+SPDX-License-Identifier: Apache-2.0"""
 import gzip
 import os
 import pathlib

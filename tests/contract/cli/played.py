@@ -1,4 +1,5 @@
-"""A gateway that is played: answers from a function, on a port of its own; and the real command line.
+"""Provides a mock gateway, which listens on its own port and takes its responses from a function, and runs the real
+command-line client against it.
 SPDX-License-Identifier: Apache-2.0"""
 import http.server, json, os, subprocess, sys, tempfile, threading
 
@@ -17,7 +18,8 @@ def check(condition, text):
 
 
 class Gateway:
-    """answer(handler) writes the whole answer; every call is noted in .calls as (method, path, headers)."""
+    """A mock gateway. answer(handler) writes the whole response, and .calls records each call as (method, path,
+    headers)."""
 
     def __init__(self, answer):
         self.calls = calls = []
@@ -44,7 +46,7 @@ class Gateway:
                 self.wfile.write(body)
 
             def cut(self, status, body, promised, **headers):
-                """Promises more than it sends, and hangs up."""
+                """Announces a longer body than it sends, and then closes the connection."""
                 self.send_response(status)
                 for k, v in headers.items():
                     self.send_header(k.replace("_", "-"), v)

@@ -1,4 +1,5 @@
-"""What login keeps, who goes first of flag, variable and profile, and where a profile's token goes.
+"""Tests what `login` stores, the precedence of flag, variable and profile, and where a profile's API token is sent.
+CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import concurrent.futures
 import json

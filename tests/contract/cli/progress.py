@@ -1,4 +1,5 @@
-"""What a person, and what a log, sees while a file goes up, waits and comes down.
+"""Tests the progress output for a user and for a log while a file is uploaded, waits and is downloaded. CTest runs it;
+see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import os, pty, re, subprocess
 

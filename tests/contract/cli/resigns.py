@@ -1,4 +1,5 @@
-"""`countersign resign`: whoever is killed and runs it again submits nothing twice; limits are waited for; nothing goes to the old certificate.
+"""Tests `countersign resign`. A run that is killed and repeated submits nothing twice. The command waits when it
+reaches a limit, and submits nothing to the old certificate. CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import hashlib
 import json

@@ -1,4 +1,5 @@
-"""The command line waits out a 429, and submits in a CI job while the gateway's database is down.
+"""Tests that the command-line client waits out a 429, and submits in a CI job while the gateway's database is down.
+CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 
 import pathlib

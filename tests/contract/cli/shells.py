@@ -1,5 +1,7 @@
-"""The installed completion in real shells: bash and zsh at a terminal, with the tabulator key; fish by its own engine.
-shells.py PROGRAM SHARE. SPDX-License-Identifier: Apache-2.0"""
+"""Tests the installed completion in real shells: bash and zsh on a terminal with the Tab key, and fish through its own
+completion engine.
+Usage: shells.py PROGRAM SHARE
+SPDX-License-Identifier: Apache-2.0"""
 import json
 import os
 import pathlib

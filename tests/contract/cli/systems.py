@@ -1,4 +1,5 @@
-"""What CI systems tell a job of acme/hello, by their own manuals, and the origin that belongs to it.
+"""Lists the variables that each CI system gives a job of acme/hello, according to its manual, and the origin that they
+should produce.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 from typing import NamedTuple
@@ -47,7 +48,7 @@ def properties(path, values):
 
 
 def teamcity(run, folder, **parameters):
-    """A build that is run again has the next number."""
+    """Returns a TeamCity job. A build that is run again gets the next number."""
     os.makedirs(folder, exist_ok=True)
     configuration = properties(f"{folder}/teamcity.config.parameters", {
         "teamcity.build.branch": "<default>", "teamcity.build.branch.is_default": "true", "teamcity.build.vcs.branch.Hello_Git": "refs/heads/main", "teamcity.serverUrl": "https://teamcity.example.com",
@@ -66,7 +67,7 @@ def jenkins(run):
 
 
 def woodpecker(run):
-    """A restart is a pipeline with the next number."""
+    """Returns a Woodpecker job. A restart is a pipeline with the next number."""
     pipelines = "https://ci.example.com/repos/7/pipeline"
     return Job({"CI": "woodpecker", "CI_SYSTEM_NAME": "woodpecker", "CI_SYSTEM_URL": "https://ci.example.com", "CI_REPO": "acme/hello", "CI_REPO_URL": "https://git.example.com/acme/hello",
                 "CI_REPO_CLONE_URL": "https://git.example.com/acme/hello.git", "CI_COMMIT_SHA": COMMIT, "CI_COMMIT_REF": "refs/heads/main", "CI_COMMIT_BRANCH": "main", "CI_PIPELINE_EVENT": "push",

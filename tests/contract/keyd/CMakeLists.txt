@@ -1,4 +1,4 @@
-# The real keyd and its digest child, asked over their socket as the worker asks them.
+# Tests the real keyd and its digest child process through their socket, as the worker calls them.
 cs_library(keyd_world SOURCES world.c
   DEPS cs_keyd_client signer_suite audit_story fakes cs_softkeys cs_digest cs_codec
   PACKAGES PkgConfig::CRYPTO PkgConfig::CMOCKA)

@@ -1,5 +1,7 @@
-"""./quickstart without root and sudo, without a network, without memory, without a place to write: one clear message each.
-Needs root itself, to become somebody else and to leave the network. SPDX-License-Identifier: Apache-2.0"""
+"""Tests that ./quickstart prints one clear message when it lacks root and sudo, a network, memory or a writable
+directory. The test itself needs root, to switch users and to leave the network. CTest runs it; see CMakeLists.txt
+in this directory.
+SPDX-License-Identifier: Apache-2.0"""
 import os, shutil, subprocess, sys, tempfile
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))

@@ -1,4 +1,5 @@
-"""`status` of ./quickstart and of deploy/dev/stack: exit status 0 when everything runs, 3 when something does not, and its name.
+"""Tests the `status` command of ./quickstart and deploy/dev/stack. It exits with 0 when everything runs. Otherwise it
+exits with 3 and names what is not running. CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import subprocess

@@ -1,6 +1,8 @@
-"""What was written against a released version keeps working: every command, flag, variable and default of the command line, every option of the
-daemons with its whole range, from a flag, the environment and a file. The tables hold what commit 514b20d took; rows are added, never removed.
-released.py FOLDER-OF-THE-PROGRAMS. SPDX-License-Identifier: Apache-2.0"""
+"""Tests that scripts and configuration written for a released version keep working. It covers every command, flag,
+variable and default of the command-line client, and every daemon option over its whole range, given as a flag, in
+the environment and in a file. The tables hold what commit 514b20d accepted. Add rows, but never remove one.
+Usage: released.py FOLDER-OF-THE-PROGRAMS
+SPDX-License-Identifier: Apache-2.0"""
 import os
 import re
 import subprocess

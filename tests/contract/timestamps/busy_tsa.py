@@ -1,9 +1,18 @@
 #!/usr/bin/env python3
-"""A timestamp authority for tests that has only so much time: busy_tsa.py DIRECTORY PORT COUNTERSIGN-DEV-TSA. Makes its own keys there, lets the program sign at
-PORT, and prints its own port. Each path is an authority of its own and counts in DIRECTORY/PATH: questions, most at once, connections, questions while it rested.
+"""Runs a test TSA with limited capacity.
+Usage: busy_tsa.py DIRECTORY PORT COUNTERSIGN-DEV-TSA
+SPDX-License-Identifier: Apache-2.0
 
-/steady; /gather-N keeps the first N questions until all of them are there; /rests-N gives N tokens, then wants to be left alone for a second, again and again;
-/closed for half an hour; /fails-N gives N tokens, then fails once; /slow-N takes N ms for each. SPDX-License-Identifier: Apache-2.0"""
+It creates its keys in DIRECTORY, starts the given program on PORT to do the signing, and prints its own port. Each
+URL path is a separate TSA, which keeps counters in DIRECTORY/PATH: requests, the most concurrent requests,
+connections, and requests received during a pause.
+
+  /steady     answers normally
+  /gather-N   holds the first N requests until all of them have arrived
+  /rests-N    issues N timestamp tokens, then asks for a pause of one second, and repeats this
+  /closed     asks for a pause of half an hour
+  /fails-N    issues N timestamp tokens, then fails once
+  /slow-N     takes N ms for each request"""
 import http.client
 import http.server
 import socket

@@ -1,12 +1,15 @@
 #!/usr/bin/env python3
-"""A timestamp authority for tests that answers as its path says: hostile_tsa.py DIRECTORY. Makes its own keys there, prints its port.
+"""Runs a test TSA whose behavior is selected by the URL path. It creates its keys in DIRECTORY and prints its port.
+Usage: hostile_tsa.py DIRECTORY
+SPDX-License-Identifier: Apache-2.0
 
-/good /wrong-imprint /wrong-nonce /replay /stranger /expired /wrong-purpose /wrong-policy /backdated /garbage /cut /empty /refused /granted-without-token
-/mods-without-token /unavailable /error-500 /redirect /drip /huge /streamed /silent; /moved, /attributes (a token with an attribute certificate), /page, /busy,
-/words (a refusal with text and failure bits) and /loop. What /first and /second do is written in the files of those names in
-DIRECTORY, and each call adds a byte to DIRECTORY/first.calls. /huge announces 100 MiB; /streamed sends as much, in chunks, and announces nothing: a line of
-DIRECTORY/streamed says how many bytes of each such answer the client took.
-SPDX-License-Identifier: Apache-2.0"""
+The paths are /good /wrong-imprint /wrong-nonce /replay /stranger /expired /wrong-purpose /wrong-policy /backdated
+/garbage /cut /empty /refused /granted-without-token /mods-without-token /unavailable /error-500 /redirect /drip
+/huge /streamed /silent /moved /attributes (a token with an attribute certificate) /page /busy /words (a rejection
+with text and failure bits) and /loop.
+The files DIRECTORY/first and DIRECTORY/second select what /first and /second do, and each call adds a byte to
+DIRECTORY/first.calls. /huge announces 100 MiB. /streamed sends that much in chunks without announcing a length, and
+a line in DIRECTORY/streamed records how many bytes of each such response the client read."""
 import http.server, os, subprocess, sys, tempfile, threading
 
 DIR = sys.argv[1]

@@ -1,5 +1,6 @@
-/* Hexadecimal, base64, UUIDs, slugs, trace context and UTF-8 from hostile bytes: what is read is
- * written the same. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the parsers for hexadecimal, base64, UUIDs, slugs, trace context and UTF-8. Accepted input
+ * must be written back identically. Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0
+ */
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"

@@ -1,4 +1,4 @@
-/* Command lines from hostile bytes, an argument a line.
+/* Fuzzes command-line parsing. Each line of the input is one argument. Run it with tests/fuzz/run.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "args.h"
 #include "fuzz/fuzz.h"

@@ -1,5 +1,5 @@
-/* Pages of metrics from hostile bytes: whatever is told from two of them is told within bounds.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the parser for metrics pages. Everything computed from two pages must stay within bounds.
+ * Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "fuzz/fuzz.h"
 #include "ops/scrape.h"
 

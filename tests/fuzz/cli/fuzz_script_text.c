@@ -1,6 +1,7 @@
-/* Scripts from any bytes; the first says which kind, the second in which code page it is said to
- * be: what is made of one can be signed, but for what no conversion gives it, and stays as it is
- * when it is converted again. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes script conversion. The first byte selects the script type, and the second the declared
+ * code page. The result must be signable, except for defects that no conversion can fix, and a
+ * second conversion must not change it. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "artifact/script_text.h"
 #include "base/file.h"
 #include "format/format.h"

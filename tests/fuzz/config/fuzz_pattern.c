@@ -1,5 +1,6 @@
-/* Patterns and paths from hostile bytes, a line each: short ones are matched as the language
- * defines it, too, by trying everything. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes pattern matching, with one pattern or path per line. Short inputs are also matched by an
+ * exhaustive search that follows the definition of the pattern language. Run it with
+ * tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "base/casefold.h"
 #include "config/artifact/artifact.h"
 #include "fuzz/fuzz.h"

@@ -1,5 +1,5 @@
-/* Artifact configurations from hostile bytes against the schema: what it takes can be read.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the schema validation of artifact configurations. A configuration that the schema accepts
+ * must be readable. Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "config/artifact/schema.h"
 #include "fuzz/fuzz.h"
 

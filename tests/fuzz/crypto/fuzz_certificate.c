@@ -1,6 +1,6 @@
-/* Certificates from hostile bytes. 'R' and bytes: as they are. Anything else: changes to a right
- * certificate. What is described is text that people may be shown.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes certificate parsing. After an initial 'R' the bytes are used as they are; any other input
+ * describes changes to a valid certificate. The description of a certificate must be text that is
+ * safe to display. Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "base/str.h"
 #include "crypto/certificate.h"
 #include "fuzz/fuzz.h"

@@ -1,5 +1,6 @@
-/* Certificate files from hostile bytes: whatever is read out of them is a chain that can be judged,
- * and every refusal says why. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the reader of certificate files. Every result must be a chain that can be validated, and
+ * every rejection must give a reason. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/str.h"
 #include "crypto/certificate.h"
 #include "crypto/chain.h"

@@ -1,6 +1,6 @@
-/* Signed executables whose signature is hostile: a right file, made at the start, is changed. Both
- * readers survive, and the one that judges the output accepts no other content.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the signatures of executables by changing a valid file that is built at startup. Neither
+ * reader may crash, and the one that verifies the output must accept no other content. Run it with
+ * tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "authenticode/authenticode.h"
 #include "base/file.h"
 #include "digest/digest.h"

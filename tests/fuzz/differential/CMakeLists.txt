@@ -1,5 +1,7 @@
-# Against programs that are not ours, a process a file: slower than a fuzz target, and a stranger to our mistakes. The log against Go's is tests/interop.
-# Here with one seed; `./run-tests fuzz --seconds N` runs both with another one each time (tests/fuzz/run).
+# Compares our results with third-party programs, one process per file. This is slower than a fuzz target, but they do
+# not share our mistakes. tests/interop compares the log with Go's.
+# CTest uses one fixed seed. `./run-tests fuzz --seconds N` runs both comparisons with a new seed each time
+# (tests/fuzz/run).
 add_executable(pe_digest pe_digest.c)
 set_target_properties(pe_digest PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)
 cs_common(pe_digest)

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
-"""Our Authenticode digests against osslsigncode's: pe_against_osslsigncode.py PE_DIGEST [FILES [SEED]]. Files come from the drill's maker, right and wrong ones.
-What we would sign must have the digest that osslsigncode would sign; what only one of us takes is counted.
+"""Compares our Authenticode digests with osslsigncode's, on valid and malformed files from the attack tests'
+generator. A file that we would sign must have the digest that osslsigncode would sign. Files that only one side
+accepts are counted.
+Usage: pe_against_osslsigncode.py PE_DIGEST [FILES [SEED]]
 SPDX-License-Identifier: Apache-2.0"""
 import collections, os, subprocess, sys, tempfile
 

@@ -1,5 +1,10 @@
-/* Our two digests of files, for a third to compare: pe_digest FILE... -> FILE <tab> digest of the
- * format module <tab> digest of the second implementation; "-" where one refuses the file.
+/* This tool prints our two digests of each file, for comparison with a third implementation.
+ *
+ *   pe_digest FILE...
+ *
+ * Each line has the file name, the format module's digest and the independent verifier's digest,
+ * separated by tabs.
+ * "-" means that the implementation rejects the file.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "base/hex.h"

@@ -1,5 +1,6 @@
-/* Two hostile files side by side: two bytes say how long the first one is. A file is the same as
- * itself, and nothing is left of what was unpacked. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the comparison of two files. Two bytes give the length of the first file. A file must
+ * equal itself, and no unpacked data may be left behind. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "digest/compare/compare.h"
 #include "fuzz/fuzz.h"

@@ -1,5 +1,6 @@
-/* Signatures in files of their own, from hostile bytes. Signed data is held against what it says of
- * itself, so that all of it is read. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the reader of detached signatures. Signed data is checked against the values that it
+ * declares itself, so that all of it is parsed. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "digest/compare/compare_internal.h"
 #include "fuzz/fuzz.h"
 

@@ -1,6 +1,6 @@
-/* ZIP archives from hostile bytes, read by the second implementation: it survives, and what both
- * implementations accept is the same file for both. The entry "a" is an item.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the independent verifier's ZIP reader. It must not crash, and an archive that both
+ * implementations accept must be the same file for both. The entry "a" is an item. Run it with
+ * tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "digest/digest.h"
 #include "format/container.h"

@@ -1,6 +1,7 @@
-/* Bundles of evidence from an attacker. The first byte chooses: bytes as they are; changes to a
- * valid bundle; changes to one signed event of it, under its old signature. A chain that verifies
- * says what the valid one says. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the verification of evidence bundles. The first byte selects raw bytes, changes to a valid
+ * bundle, or changes to one of its signed events under the old signature. A chain that verifies
+ * must state the same facts as the valid one. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/message.h"
 #include "evidence/evidence.h"
 #include "fuzz/fuzz.h"

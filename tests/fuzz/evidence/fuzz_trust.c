@@ -1,6 +1,6 @@
-/* root.pub and registries. The first line is the root file (empty: the right one), the rest the
- * registry: after 'R' as it is, else changes to the right one. No other registry is believed.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes root.pub and the trust registry. The first line is the root file, or empty for the valid
+ * one. The rest is the registry: raw bytes after 'R', otherwise changes to the valid one. No other
+ * registry may be trusted. Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "fuzz/fuzz.h"
 #include "trust/trust.h"
 #include "unit/audit/story.h"

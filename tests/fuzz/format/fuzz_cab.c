@@ -1,7 +1,8 @@
-/* Cabinets from hostile bytes: both implementations survive, agree on the digest of what both
- * accept, and what inspection accepts can be signed. What is listed can be written again: unchanged
- * it is the same file, and with a file changed it is a cabinet that has that file, also for the
- * second implementation. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the cabinet readers. Neither implementation may crash, and they must agree on the digest
+ * of a file that both accept. A file that inspection accepts must be signable. A cabinet that can
+ * be listed must be rewritable: identically if unchanged, and with the changed file if one was
+ * changed, also for the independent verifier. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "digest/digest.h"
 #include "format/container.h"

@@ -1,6 +1,6 @@
-/* Security catalogs from hostile bytes: both implementations survive, agree on what is a catalog
- * and on its digest, and what inspection accepts can be signed, which changes no content.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the security catalog readers. Neither implementation may crash, and they must agree on
+ * what is a catalog and on its digest. A file that inspection accepts must be signable without a
+ * change to its content. Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "digest/list.h"
 #include "format/format.h"

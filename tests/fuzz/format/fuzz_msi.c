@@ -1,7 +1,8 @@
-/* Windows Installer files from hostile bytes: both implementations survive, agree on the digest of
- * what both accept, and what inspection accepts can be signed. What people see in it can be read;
- * with one of the files changed it is an installer that has that file, also for the second
- * implementation. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the Windows Installer readers. Neither implementation may crash, and they must agree on
+ * the digest of a file that both accept. A file that inspection accepts must be signable, and the
+ * contents shown to users must be readable. After one inner file is changed, the installer must
+ * contain that file, also for the independent verifier. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "digest/list.h"
 #include "format/container.h"

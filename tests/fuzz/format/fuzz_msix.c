@@ -1,10 +1,12 @@
-/* App packages from hostile bytes: both implementations survive, agree on the digest of what both
- * accept, and what inspection accepts can be signed; then nothing but the signature is new for the
- * second one. What is listed can be written again: unchanged it is the same file, and with a file
- * changed the second one finds the same content, and everything right that is said of the file.
- * What does not begin like an archive is a package's texts, with an empty line between them: name
- * of the file in it, block map, content types, manifest of a bundle.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the app package readers. Neither implementation may crash, and they must agree on the
+ * digest of a file that both accept. A file that inspection accepts must be signable, and the
+ * independent verifier must then find only the signature to be new. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0
+ *
+ * A package that can be listed must be rewritable, identically if unchanged. After a file is
+ * changed, the independent verifier must find the same content and correct metadata for that file.
+ * Input that does not begin like an archive is read as a package's texts, separated by empty lines:
+ * the inner file's name, the block map, the content types and a bundle manifest. */
 #include "base/file.h"
 #include "digest/digest.h"
 #include "format/container.h"

@@ -1,6 +1,6 @@
-/* Scripts from hostile bytes; the first one says which kind: both implementations take the same
- * ones and have the same digests, and what is signed is content as it was, with the signature.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the script readers. The first byte selects the script type. Both implementations must
+ * accept the same scripts and compute the same digests. A signed script must be the original
+ * content plus the signature. Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "digest/digest.h"
 #include "format/format.h"

@@ -1,6 +1,6 @@
-/* ZIP archives from hostile bytes: what is listed can be read within its claims, and written again:
- * unchanged it is the same file, and with a file changed it is a ZIP archive that has that file.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the ZIP reader and writer. Listed entries must be readable within their declared limits. A
+ * rewritten archive must be identical if unchanged, and must contain the changed file if one was
+ * changed. Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "format/container.h"
 #include "format/format.h"

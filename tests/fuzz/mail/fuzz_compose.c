@@ -1,5 +1,6 @@
-/* Mails about requests whose every text is hostile: neither part carries markup, control characters
- * or lines that were not ours. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes mail composition with hostile text in every field of a request. Neither part of the mail
+ * may contain injected markup, control characters or lines. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "fuzz/fuzz.h"
 #include "mail.h"
 

@@ -1,5 +1,5 @@
-/* Mail headers and addresses from hostile bytes: one header stays one header.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes mail headers and addresses. One header must never become several. Run it with
+ * tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/smtp/header.h"
 #include "fuzz/fuzz.h"
 #include "model/address.h"

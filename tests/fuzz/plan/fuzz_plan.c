@@ -1,6 +1,6 @@
-/* A configuration in the first line, and the names of an archive in the others: whatever they are,
- * each file is planned once, or the refusal says why.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes signing plans. The first line is a configuration, and the other lines are the file names
+ * in an archive. Each file must be planned once, or the rejection must give a reason. Run it with
+ * tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "base/str.h"
 #include "codec/field.h"
 #include "codec/message.h"

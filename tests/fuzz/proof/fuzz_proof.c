@@ -1,5 +1,5 @@
-/* Proof files and receipts from hostile bytes: what parses can be written again, and is the same.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the parsers for proof files and receipts. Accepted input must be written back identically.
+ * Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "proof/proof.h"
 
 #include <assert.h>

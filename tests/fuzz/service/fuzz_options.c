@@ -1,5 +1,5 @@
-/* A daemon's configuration file and flags from hostile bytes: lines before the first empty one are
- * flags, the rest is the file. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes a daemon's flags and configuration file. The lines before the first empty line are flags,
+ * and the rest is the file. Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
 #include "fuzz/fuzz.h"
 #include "service/options.h"

@@ -1,4 +1,4 @@
-/* topics.yaml from hostile bytes.
+/* Fuzzes the parser for topics.yaml. Run it with tests/fuzz/run.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "fuzz/fuzz.h"
 #include "topics/file.h"

@@ -1,5 +1,6 @@
-/* Manifests from hostile bytes, read item by item: each file that is read is in one group, is found
- * once, and is itself in another release. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes manifests, which are read item by item. Each file that is read must be in one group, be
+ * found once, and match itself in another release. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "fuzz/fuzz.h"
 #include "summary/summary.h"
 

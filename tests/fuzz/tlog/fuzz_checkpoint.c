@@ -1,6 +1,7 @@
-/* Checkpoints under a real key. The first byte chooses: a checkpoint of these numbers, signed and
- * read back; or changes to a signed one, which is believed only as it was.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes checkpoints with a real key. The first byte selects one of two tests. Either a checkpoint
+ * with the input's numbers is signed and read back, or a signed checkpoint is changed and must
+ * verify only in its original form. Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0
+ */
 #include "fuzz/fuzz.h"
 #include "tlog/checkpoint.h"
 

@@ -1,5 +1,5 @@
-/* Cosigned checkpoints, witnesses' answers and their keys from hostile bytes.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the parsers for cosigned checkpoints, witness responses and witness keys. Run it with
+ * tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "base/mem.h"
 #include "tlog/cosignature.h"
 

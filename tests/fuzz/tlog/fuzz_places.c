@@ -1,5 +1,6 @@
-/* The index of keys: a file from a log's mirror, cut and changed as it may be; and one that was
- * made of the input, in which everything is found again. SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the key index. It reads an arbitrarily truncated and changed index file, as from a log
+ * mirror. It also builds an index from the input, in which every key must be found. Run it with
+ * tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "fuzz/fuzz.h"
 #include "tlog/key_index.h"
 

@@ -1,5 +1,5 @@
-/* CHANGES.json from hostile bytes: what is accepted can be read and shown whole, then signed.
- * SPDX-License-Identifier: Apache-2.0 */
+/* Fuzzes the parser for CHANGES.json. Accepted input must be fully readable and displayable, and
+ * then signable. Run it with tests/fuzz/run. SPDX-License-Identifier: Apache-2.0 */
 #include "admin/change_file.h"
 #include "admin/policy_show.h"
 #include "codec/message.h"

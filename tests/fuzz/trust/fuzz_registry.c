@@ -1,6 +1,6 @@
-/* Trust root files and registries from hostile bytes: nothing is believed that the root key did not
- * sign. The first line is the root file, the rest the registry. SPDX-License-Identifier: Apache-2.0
- */
+/* Fuzzes trust root files and trust registries. The first line is the root file, and the rest is
+ * the registry. Nothing may be trusted that the root key did not sign. Run it with tests/fuzz/run.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "trust/trust.h"
 
 #include <assert.h>

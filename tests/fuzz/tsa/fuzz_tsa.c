@@ -1,5 +1,6 @@
-/* Answers of a timestamp authority. 'R' and bytes: as they are. Anything else: changes to a right
- * answer, which is made at the start. What is believed is about our data, and carries our nonce.
+/* Fuzzes the parser for TSA responses. After an initial 'R' the bytes are used as they are; any
+ * other input describes changes to a valid response that is built at startup. An accepted response
+ * must cover our data and contain our nonce. Run it with tests/fuzz/run.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/tsa/internal.h"
 #include "fuzz/fuzz.h"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The token's own counter against the log, on a real Kafka: as long as they agree nothing happens; one use more is an
-# alarm in the log file, the metrics, /readyz and cs.quarantine, and every later audit finds it.
+# Compares the HSM token's own counter with the audit log, on a real Kafka. Nothing happens while they agree. One
+# extra signing operation raises an alarm in the service log, the metrics, /readyz and cs.quarantine, and every later
+# audit finds it. CTest runs it; see CMakeLists.txt in this directory.
 # SPDX-License-Identifier: Apache-2.0
 set -euo pipefail
 build=$1 source=$2

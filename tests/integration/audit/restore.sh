@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
-# The log's directory is lost, replaced by an older copy, or by copies made while the auditor wrote, on a real Kafka: nothing forks, `rebuild` makes the same
-# files again, and the auditor goes on. Then cs.audit takes nothing for a while, and at last another Kafka answers. SPDX-License-Identifier: Apache-2.0
+# Tests, on a real Kafka, an audit log directory that is lost, replaced by an older copy, or replaced by copies made
+# while the auditor was writing. The log must not fork, `rebuild` must produce the same files, and the auditor must
+# continue. Then cs.audit rejects writes for a while, and finally a different Kafka cluster answers. CTest runs it;
+# see CMakeLists.txt in this directory.
+# SPDX-License-Identifier: Apache-2.0
 set -euo pipefail
 build=$1 source=$2
 dir=$(mktemp -d "${TMPDIR:-/tmp}/countersign-restore-XXXXXX")

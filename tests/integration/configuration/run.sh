@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# What waits for cs.config, on a real MariaDB of its own.
+# Tests the outbox of changes that wait for cs.config, on a private MariaDB. CTest runs it; see CMakeLists.txt in this
+# directory.
 # SPDX-License-Identifier: Apache-2.0
 set -euo pipefail
 build=$1 source=$2

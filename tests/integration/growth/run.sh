@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# What an installation that grows asks its database, on a real MariaDB.
+# Tests the database queries of a growing installation, on a real MariaDB. CTest runs it; see CMakeLists.txt in this
+# directory.
 # SPDX-License-Identifier: Apache-2.0
 set -euo pipefail
 build=$1 source=$2

@@ -1,4 +1,5 @@
-"""countersign-migrate on a real MariaDB: migrations.py BUILD SOURCE interrupted|slow.
+"""Tests countersign-migrate on a real MariaDB.
+Usage: migrations.py BUILD SOURCE interrupted|slow
 SPDX-License-Identifier: Apache-2.0"""
 import hashlib
 import os

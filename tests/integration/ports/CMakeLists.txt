@@ -1,4 +1,4 @@
-# The real servers behind the ports, each asked what its port promises.
+# Tests that each real server fulfills the contract of its port.
 foreach(server kafka mariadb)
   add_executable(ports_on_${server} test_${server}.c)
   cs_common(ports_on_${server})
@@ -11,7 +11,7 @@ endforeach()
 target_link_libraries(ports_on_kafka PRIVATE bus_suite)
 target_sources(ports_on_kafka PRIVATE fresh_topic.c)
 
-# members: of groups, in processes of their own; topics: made or changed by others.
+# "members" tests consumer group members in separate processes. "topics" tests topics that others created or changed.
 foreach(what members topics)
   set(name ports_on_kafka_${what})
   add_executable(${name} test_kafka_${what}.c)

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A private server and the tests that talk with it; they may end it and start it again with the script they are given.
+# Starts a private server and runs the tests that use it. The tests receive a script with which they can stop and
+# restart the server. CTest runs it; see CMakeLists.txt in this directory.
 # SPDX-License-Identifier: Apache-2.0
 set -euo pipefail
 build=$1 source=$2 server=$3 program=${4:-ports_on_$3}

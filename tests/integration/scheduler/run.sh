@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The scheduler's transactions on a MariaDB, and its restores from a Kafka, of their own.
+# Tests the scheduler's transactions on a private MariaDB, and its restores from a private Kafka. CTest runs it; see
+# CMakeLists.txt in this directory.
 # SPDX-License-Identifier: Apache-2.0
 set -euo pipefail
 build=$1 source=$2

@@ -1,4 +1,5 @@
-"""acl.yaml applied to a real broker, then asked by Kafka's own client: every principal, every topic, read and write.
+"""Applies acl.yaml to a real broker, then uses Kafka's own client to test read and write access for every principal
+and topic. CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import os, re, subprocess, sys, tempfile
 

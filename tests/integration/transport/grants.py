@@ -1,4 +1,5 @@
-"""grants.sql applied to a real MariaDB, then asked: every service, every table, each privilege and each column that may be updated.
+"""Applies grants.sql to a real MariaDB, then tests every service, table, privilege and updatable column. CTest runs
+it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import os, re, subprocess, sys, tempfile
 

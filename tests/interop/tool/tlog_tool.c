@@ -1,5 +1,6 @@
-/* lib/tlog behind a pipe: one command a line in, one answer a line out, so that a program in
- * another language can ask it. SPDX-License-Identifier: Apache-2.0 */
+/* This tool exposes lib/tlog over a pipe, so that a program in another language can call it. It
+ * reads one command per line and writes one response per line. SPDX-License-Identifier: Apache-2.0
+ */
 #include "auditor/log/store.h"
 #include "base/hex.h"
 #include "base/mem.h"

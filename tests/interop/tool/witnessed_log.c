@@ -1,7 +1,10 @@
-/* A log that asks witnesses, without Kafka: witnessed_log DIRECTORY WITNESSES. Says its verifier
- * key, then takes commands, one a line: "add N" appends and publishes ("fork N": other entries);
- * "wait N" waits until the published checkpoint has N cosignatures, or says what is wrong.
- * SPDX-License-Identifier: Apache-2.0 */
+/* This tool runs a log that requests cosignatures from witnesses, without Kafka.
+ *
+ *   witnessed_log DIRECTORY WITNESSES
+ *
+ * It prints its verifier key, then reads one command per line. "add N" appends and publishes
+ * entries, and "fork N" does so with different entries. "wait N" waits until the published
+ * checkpoint has N cosignatures, or reports the problem. SPDX-License-Identifier: Apache-2.0 */
 #include "auditor/log/store.h"
 #include "auditor/witness.h"
 #include "base/clock.h"

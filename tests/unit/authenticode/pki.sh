@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Makes the certificates of test_signers in the folder DIR: NAME.key, NAME.pem (the certificate), NAME.chain (and what comes along with it).
+# Creates the certificates for test_signers in the directory DIR: NAME.key, NAME.pem (the certificate) and NAME.chain
+# (the certificate with its chain).
 # SPDX-License-Identifier: Apache-2.0
 set -euo pipefail
 cd "$1"

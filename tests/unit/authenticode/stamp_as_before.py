@@ -1,5 +1,6 @@
-"""Timestamps as they were before RFC 3161: answers osslsigncode's -t with a countersignature (PKCS #9) while it signs.
-stamp_as_before.py CERTIFICATE KEY osslsigncode sign ...
+"""Provides legacy timestamps from before RFC 3161. While osslsigncode signs, this script answers its -t requests with
+a PKCS #9 countersignature.
+Usage: stamp_as_before.py CERTIFICATE KEY osslsigncode sign ...
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import http.server

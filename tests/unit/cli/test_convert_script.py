@@ -1,4 +1,6 @@
-"""countersign convert-script: every way to save a script becomes one that can be signed, or is refused with the reason.  test_convert_script.py COUNTERSIGN
+"""Tests `countersign convert-script`. A script in any encoding must be converted into one that can be signed, or be
+rejected with the reason.
+Usage: test_convert_script.py COUNTERSIGN
 SPDX-License-Identifier: Apache-2.0"""
 import codecs
 import json

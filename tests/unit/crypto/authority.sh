@@ -1,10 +1,11 @@
 #!/bin/sh
-# A private authority of three levels and what it delivers, made with openssl in the directory DIR.
-# SPDX-License-Identifier: Apache-2.0
+# Creates a private CA with three levels, and the files that it delivers, with openssl in the directory DIR.
 #
 #   authority.sh DIR
 #
-# root.pem int.pem leaf.pem, and leaves that are not for code signing, of a root itself, self-signed; files.txt says what is in each delivery.
+# It writes root.pem, int.pem and leaf.pem, and leaf certificates that are not for code signing, issued directly by a
+# root, or self-signed. files.txt lists the contents of each delivery.
+# SPDX-License-Identifier: Apache-2.0
 set -eu
 cd "$1"
 key() { openssl ecparam -name prime256v1 -genkey -noout -out "$1.key"; }

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Makes the keys of test_detached in the folder DIR: NAME.key, NAME.pem, NAME.pub, all issued by root.pem; and an authority for timestamps.
+# Creates the keys for test_detached in the directory DIR: NAME.key, NAME.pem and NAME.pub, all issued by root.pem. It
+# also creates a TSA.
 # SPDX-License-Identifier: Apache-2.0
 set -euo pipefail
 cd "$1"

@@ -1,4 +1,4 @@
-# The second implementation. What its tests share makes programs, archives and signatures.
+# Tests the independent verifier. The shared test code builds programs, archives and signatures.
 cs_library(digest_made
   SOURCES made.c made_zip.c ${CMAKE_SOURCE_DIR}/tests/unit/format/made_pe.c
   DEPS cs_digest cs_harness cs_base
@@ -9,7 +9,7 @@ cs_test(test_second_read SOURCES test_second_read.c DEPS digest_made cs_digest c
 cs_test(test_second_outputs SOURCES test_second_outputs.c DEPS digest_made cs_digest cs_harness cs_base PACKAGES PkgConfig::CRYPTO)
 cs_test(test_second_catalog SOURCES test_second_catalog.c DEPS cs_digest cs_format cs_authenticode cs_harness cs_base PACKAGES PkgConfig::CRYPTO)
 
-# RULES.md against a third implementation, and archives of every tool.
+# Checks RULES.md against a third implementation, and tests archives from every tool.
 add_executable(second_tool second_tool.c)
 set_target_properties(second_tool PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)
 cs_common(second_tool)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Makes an X.509 certificate for a key that gpg has: gpg_certificate.py DER < "gpg --export-ssh-key KEY". The folder has ca.pem and ca.key.
+"""Creates an X.509 certificate for a key that gpg holds. The directory must contain ca.pem and ca.key.
+Usage: gpg_certificate.py DER < "gpg --export-ssh-key KEY"
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import subprocess

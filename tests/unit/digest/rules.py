@@ -1,4 +1,5 @@
-"""The content digest by lib/digest/RULES.md, and by nothing else: whoever changes one of them changes both.
+"""Computes the content digest from the specification in lib/digest/RULES.md alone. If you change one of the two files,
+change the other too.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import binascii
@@ -171,7 +172,7 @@ def cab_content(data, items, _outputs):
     return bytes(out)
 
 class Compound:
-    """Streams and storages, found as [MS-CFB] says."""
+    """Reads the streams and storages of a compound file as [MS-CFB] specifies."""
 
     def __init__(self, data):
         must(data[:8] == bytes.fromhex("d0cf11e0a1b11ae1"), "no compound file")
@@ -210,7 +211,7 @@ class Compound:
         return b"".join(out)[:size]
 
     def children(self, record):
-        """Sorted by name."""
+        """Returns the record's children, sorted by name."""
         out, links = [], [number(record, 76, 4)]
         while links:
             link = links.pop()
@@ -254,7 +255,7 @@ class Tables:
         return self.streams.get(table_name(name), b"")
 
     def split(self, data, widths):
-        """Rows of values."""
+        """Splits a table's data into rows of values."""
         must(len(data) % sum(widths) == 0, "half a row")
         rows, at, columns = len(data) // sum(widths), 0, []
         for w in widths:
@@ -263,7 +264,7 @@ class Tables:
         return list(zip(*columns, strict=True))
 
     def without(self, table, key, numbers, files):
-        """The table with zeros as numbers of these files."""
+        """Returns the table with the numbers of these files set to zero."""
         data = self.stream(table)
         if not data:
             return data
@@ -418,7 +419,7 @@ class Archive:
             e.all = data[e.at:following]
 
     def content(self, c_of, outputs):
-        """c_of: {name: C of what is in the entry}"""
+        """Returns the content to be digested. `c_of` maps each entry's name to the digest C of its contents."""
         out = b""
         for e in self.entries:
             if e.name in c_of:
@@ -447,7 +448,7 @@ HASHED = b'xmlns:b4="http://schemas.microsoft.com/appx/2021/blockmap"'
 
 
 def value(tag, name):
-    """Where it stands."""
+    """Returns the start and end offsets of the attribute's value in the tag."""
     found = re.search(rb'(?<=[ \t\r\n])' + name + rb'="([^"]*)"', tag[:tag.index(b">")])
     return found.span(1) if found else (0, 0)
 
@@ -629,5 +630,5 @@ CONTENT = {"file": lambda data, _items, _outputs: data, "pe-file": pe_content, "
 
 
 def digest(data, form, items=None, outputs=()):
-    """C"""
+    """Returns the content digest, which RULES.md calls C."""
     return hashlib.sha256(form.encode() + b"\0" + CONTENT[form](data, items or {}, outputs)).digest()

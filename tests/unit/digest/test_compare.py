@@ -1,5 +1,6 @@
-"""`countersign compare`, by files that real tools signed and packed: what is new is named, with its signer; whatever else differs is found.
-test_compare.py COUNTERSIGN ZIP_TOOL
+"""Tests `countersign compare` with files that real tools signed and packed. It must name each new signature and its
+signer, and detect every other difference.
+Usage: test_compare.py COUNTERSIGN ZIP_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os

@@ -1,5 +1,6 @@
-"""Three readers of one page: lib/digest/RULES.md's examples, rules.py and the C code have the same digests. And every tool's archive, signed through our own writer,
-keeps its content and verifies.  test_rules.py SECOND_TOOL ZIP_TOOL
+"""Tests that the examples in lib/digest/RULES.md, rules.py and the C code give the same digests. It also tests that an
+archive from any tool keeps its content and verifies after our writer has signed it.
+Usage: test_rules.py SECOND_TOOL ZIP_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import random

@@ -1,4 +1,4 @@
-"""Cabinets as people have them: by the tools that are here, and by code that writes what Microsoft's makers write.
+"""Builds realistic cabinets with the installed tools, and with code that imitates Microsoft's tools.
 SPDX-License-Identifier: Apache-2.0"""
 import struct
 import subprocess
@@ -22,7 +22,7 @@ def checksum(data, seed=0):
 
 
 def blocks(method, data):
-    """(bytes, how many they unpack to)"""
+    """Generates the data blocks as (bytes, unpacked size)."""
     if method in (LZX, LZX_SMALL):
         yield from lzx(data, window=method >> 8, calls=CALLS if data[:2] == b"MZ" else 0)
         return
@@ -36,8 +36,11 @@ def blocks(method, data):
 
 
 def cabinet(folders, *, flags=0, reserve=None, reserves=(0, 0), names=b"", number=0, sums=True, hidden=(b"", b"", b"")):
-    """folders: [(method, [(name, data, attributes)])]; reserve: the header's reserved area; reserves: sizes of those of folders and blocks;
-    names: of the cabinets before and behind it; hidden: bytes before the files, before the first folder's blocks, and behind the last one's"""
+    """Builds a cabinet from `folders`, which is [(method, [(name, data, attributes)])].
+
+    `reserve` is the header's reserved area, and `reserves` has the sizes of the reserved areas of folders and blocks.
+    `names` has the names of the previous and the next cabinet. `hidden` has bytes to insert before the files, before
+    the first folder's blocks, and after the last folder's blocks."""
     optional = b"" if reserve is None else struct.pack("<HBB", len(reserve), *reserves) + reserve
     files, bodies = b"", []
     for i, (method, entries) in enumerate(folders):

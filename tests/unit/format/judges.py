@@ -1,4 +1,5 @@
-"""Foreign programs that sign and judge what lib/format signs: a key and its certificate, osslsigncode, jsign.
+"""Wraps the third-party programs that sign files and verify what lib/format signs (osslsigncode and jsign), and
+provides a key and its certificate.
 SPDX-License-Identifier: Apache-2.0"""
 import fcntl
 import os
@@ -11,7 +12,7 @@ DEPS = Path(os.environ.get("COUNTERSIGN_DEPS") or ROOT / ".run/deps")
 
 
 def run(*argv, code=0, **more):
-    """What it printed; its failure is ours unless 'code' is None."""
+    """Runs a program and returns its output. An unexpected exit status fails the test unless 'code' is None."""
     p = subprocess.run([str(a) for a in argv], capture_output=True, text=True, errors="replace", timeout=120, check=False, **more)
     if code is not None and p.returncode != code:
         raise AssertionError(f"{' '.join(map(str, argv))}: exit {p.returncode}\n{p.stdout}{p.stderr}")
@@ -19,7 +20,8 @@ def run(*argv, code=0, **more):
 
 
 class Judge:
-    """One key, and everybody's word on files that it signed; 'tool' is sign_tool, 'place' a folder that goes with the object."""
+    """Holds one key, and verifies the files signed with it using every tool. 'tool' is sign_tool, and 'place' is a
+    directory that is deleted with the object."""
 
     def __init__(self, tool, *, subject="/CN=Countersign test"):
         self.tool, self._folder = tool, tempfile.TemporaryDirectory(prefix="countersign-judge-")
@@ -33,7 +35,8 @@ class Judge:
         run("openssl", "pkcs12", "-export", "-inkey", self.key, "-in", self.pem, "-certfile", self.ca, "-name", "signer", "-passout", "pass:test", "-out", self.p12)
 
     def sign(self, kind, file, *, hash="sha256", append=False, refused=None):
-        """The signed file, made as the signer does, which the second implementation has judged already; or the message of the refusal that is expected."""
+        """Signs a file as the signer does, and returns it after the independent verifier has checked it. If a rejection
+        is expected, returns its message instead."""
         out = file.with_name(f"{file.stem}.signed{file.suffix}")
         said = run(self.tool, "sign", kind, file, out, self.key, self.der, hash, *(["append"] if append else []), code=None if refused else 0)
         if refused is None:
@@ -43,7 +46,8 @@ class Judge:
         return said
 
     def inspect(self, kind, file, *, hash="sha256"):
-        """{"digest": [...], "signer": ["right CN=..."], ...}: a list for each word that a line begins with."""
+        """Returns the inspection's output as one list per first word of a line: {"digest": [...], "signer": ["right
+        CN=..."], ...}."""
         found = {}
         for line in run(self.tool, "inspect", kind, file, hash).splitlines():
             word, _, rest = line.partition(" ")
@@ -56,13 +60,13 @@ class Judge:
             raise AssertionError(f"osslsigncode on {file}:\n{said}")
 
     def osslsigncode_signs(self, file):
-        """A copy that osslsigncode signed."""
+        """Returns a copy of the file that osslsigncode has signed."""
         out = file.with_name(f"{file.stem}.osslsigncode{file.suffix}")
         run("osslsigncode", "sign", "-certs", self.pem, "-key", self.key, "-in", file, "-out", out)
         return out
 
     def jsign_signs(self, file, *more):
-        """A copy that jsign signed."""
+        """Returns a copy of the file that jsign has signed."""
         out = file.with_name(f"{file.stem}.jsign{file.suffix}")
         out.write_bytes(file.read_bytes())
         run("java", "-cp", f"{jsign()}/*", "net.jsign.JsignCLI", "--keystore", self.p12, "--storetype", "PKCS12", "--storepass", "test", *more, out)
@@ -70,7 +74,7 @@ class Judge:
 
 
 def jsign():
-    """The folder of its jars, fetched once."""
+    """Returns the directory of jsign's jars, which are downloaded once."""
     libs = DEPS / "jsign"
     DEPS.mkdir(parents=True, exist_ok=True)
     with open(DEPS / ".jsign.lock", "w") as lock:

@@ -1,4 +1,5 @@
-"""Packs with LZX, to have something to unpack: every kind of block, none of them small.
+"""Compresses data with LZX to create input for decompression tests. It writes every block type, and does not aim for
+small output.
 SPDX-License-Identifier: Apache-2.0"""
 import struct
 

@@ -1,4 +1,4 @@
-"""Security catalogs, as makecat and New-FileCatalog write them, for tests: neither exists outside of Windows.
+"""Builds security catalogs as makecat and New-FileCatalog write them, because neither tool exists outside Windows.
 SPDX-License-Identifier: Apache-2.0"""
 import hashlib
 
@@ -36,7 +36,7 @@ def named(name, value):
 
 
 def member(name, data, algorithm=SHA256, text=False):
-    """text: the id is the hash's digits, as in catalogs of the first version."""
+    """Builds one catalog member. With `text`, its id is the hash in hexadecimal digits, as in version 1 catalogs."""
     digest = hashlib.new("sha1" if algorithm == SHA1 else "sha256", data).digest()
     over = seq(seq(oid("1.3.6.1.4.1.311.2.1.25"), der(0xA2, der(0x80))), seq(seq(oid(algorithm), der(5)), der(4, digest)))
     attributes = [seq(oid("1.3.6.1.4.1.311.2.1.4"), der(0x31, over)), seq(oid("1.3.6.1.4.1.311.12.2.1"), der(0x31, named("File", name)))]

@@ -1,4 +1,5 @@
-"""Compound files as no tool would make them, but any may be: sectors in any order, free ones between them, storages in storages. [MS-CFB]
+"""Builds valid compound files [MS-CFB] that ordinary tools do not produce: sectors in any order, free sectors between
+them, and nested storages.
 SPDX-License-Identifier: Apache-2.0"""
 import hashlib
 import struct
@@ -11,7 +12,7 @@ PLAIN = {"\x05SummaryInformation": bytes(400), "\u4840\u3fff": bytes(range(200))
 
 
 def table(name):
-    """A table's name as its stream has it: two letters in one."""
+    """Encodes a table's name as a stream name, with two letters in each character."""
     letters = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz._"
     pairs = [name[i:i + 2] for i in range(0, len(name), 2)]
     return "\u4840" + "".join(chr(0x3800 + letters.index(p[0]) + (letters.index(p[1]) << 6) if len(p) == 2 else 0x4800 + letters.index(p)) for p in pairs)
@@ -132,7 +133,8 @@ def compound(tree, **how):
 
 
 class Tables:
-    """A database as no tool makes it: numbers of texts have 2 or 3 bytes, and its tables the columns that somebody wants."""
+    """Builds an unusual installer database. String indexes have 2 or 3 bytes, and the caller chooses the tables'
+    columns."""
 
     def __init__(self, *, wide=2, page=1252):
         self.wide, self.page, self.words, self.columns, self.tables = wide, page, [], [], {}
@@ -146,7 +148,7 @@ class Tables:
         return self.words.index(word) + 1
 
     def add(self, name, columns, *rows):
-        """columns: {name: 's' or 4}"""
+        """Adds a table. `columns` is {name: 's' or 4}."""
         out = b""
         for i, (column, kind) in enumerate(columns.items()):
             self.columns.append((self.text(name), (i + 1) ^ 0x8000, self.text(column), 0x8D48 if kind == "s" else 0x8104))
@@ -171,7 +173,8 @@ TOP = ("TARGETDIR", "", "SourceDir")
 
 
 def installer(cabinets, *, wide=2, sizes=None, hashes=()):
-    """cabinets: {stream: [(method, [(key, data, attributes)])]}; keys are names of files, too, all of them in one folder. 'sizes' are wrong ones."""
+    """Builds an installer's streams from `cabinets`, which is {stream: [(method, [(key, data, attributes)])]}. The keys
+    are also the file names, all in one folder. 'sizes' gives deliberately wrong sizes."""
     files = {k.decode(): d for folders in cabinets.values() for _, entries in folders for k, d, _ in entries}
     t = Tables(wide=wide).add("File", FILE, *((k, "C", f"{k[:4].upper()}~1|{k}", (sizes or {}).get(k, len(d))) for k, d in files.items()))
     t.add("Component", COMPONENT, ("C", "DIR")).add("Directory", DIRECTORY, TOP, ("DIR", "TARGETDIR", "DIR~1|A folder:src"))

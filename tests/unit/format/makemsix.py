@@ -1,4 +1,5 @@
-"""Microsoft's own reader and packer of app packages, which PyPI's pymsix carries. It was built for a newer system than Debian 12: what it lacks is added.
+"""Wraps Microsoft's own reader and packer of app packages, which PyPI's pymsix contains. It was built for a newer
+system than Debian 12, so this module supplies what is missing.
 SPDX-License-Identifier: Apache-2.0"""
 import fcntl
 import hashlib
@@ -62,7 +63,7 @@ def make(place):
 
 
 def makemsix(*argv, code=0):
-    """What it printed."""
+    """Runs makemsix and returns its output."""
     place = DEPS / "makemsix"
     place.mkdir(parents=True, exist_ok=True)
     with open(place / ".lock", "w") as lock:

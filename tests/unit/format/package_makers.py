@@ -1,4 +1,4 @@
-"""App packages as tools make them, and one for whatever is odd.
+"""Builds app packages as real tools do, and has one builder for unusual packages.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import fcntl
@@ -38,7 +38,8 @@ def manifest(publisher="CN=Countersign test", architecture="x64"):
 
 
 def tree(folder, publisher="CN=Countersign test"):
-    """An app: a program of several blocks, a picture, and a name that an archive writes in another way."""
+    """Writes an app into the folder: a program of several blocks, a picture, and a name that an archive encodes
+    differently."""
     (folder / "Assets").mkdir(parents=True)
     (folder / "with space").mkdir()
     (folder / MANIFEST).write_bytes(manifest(publisher))
@@ -60,7 +61,7 @@ def openappx(*argv):
 
 
 def block_map(files, method, more=""):
-    """'more': attributes of the root."""
+    """Returns a block map. 'more' has additional attributes of the root element."""
     listed = ""
     for name, text in files:
         blocks = "".join(f'<Block Hash="{base64.b64encode(hashlib.new(method, text[i:i + 65536]).digest()).decode()}"/>' for i in range(0, len(text), 65536))
@@ -75,13 +76,13 @@ def types(more=b""):
 
 
 def parts(method="sha256", publisher="CN=Countersign test", *, files=None, architecture="x64", more=""):
-    """What is in a small package, in its order; 'files': {path: content}."""
+    """Returns the parts of a small package in order. 'files' is {path: content}."""
     files = [*(files or {"app.exe": b"MZ" + bytes(70000)}).items(), (MANIFEST, manifest(publisher, architecture))]
     return {quote(name): text for name, text in files} | {BLOCKS: block_map(files, method, more), TYPES: types()}
 
 
 def bundle_parts(packages, publisher="CN=Countersign test"):
-    """The same of a bundle; 'packages': {name: (architecture, content)}. For archive(..., wide=False)."""
+    """Returns the parts of a bundle, for archive(..., wide=False). 'packages' is {name: (architecture, content)}."""
     told, at = "", 0
     for name, (architecture, content) in packages.items():
         at += 30 + len(quote(name))
@@ -96,7 +97,8 @@ def bundle_parts(packages, publisher="CN=Countersign test"):
 
 
 def archive(files, *, wide=True, deflated=(TYPES,), comment=b""):
-    """As makeappx writes it: sizes behind the data, everything again in zip64 fields. Without 'wide', as the simplest tools do."""
+    """Builds an archive as makeappx does, with sizes after the data and everything repeated in zip64 fields. Without
+    'wide', it builds it as the simplest tools do."""
     out, directory = b"", b""
     for name, text in files.items():
         z = zlib.compressobj(9, zlib.DEFLATED, -15)

@@ -1,4 +1,6 @@
-"""Cabinets of every maker, signed and judged by all sides; and those that are refused.  test_cab.py SIGN_TOOL SECOND_TOOL
+"""Tests that cabinets from every tool are signed and verified by all implementations, and that invalid cabinets are
+rejected.
+Usage: test_cab.py SIGN_TOOL SECOND_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import functools
 import struct

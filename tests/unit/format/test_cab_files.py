@@ -1,5 +1,6 @@
-"""Files in cabinets of every maker: listed, read and signed, in the eyes of cabextract, gcab and the second implementation; and cabinets with something odd in them.
-test_cab_files.py SIGN_TOOL SECOND_TOOL CONTAINER_TOOL
+"""Tests listing, reading and signing the files inside cabinets from every tool, and unusual cabinets. cabextract, gcab
+and the independent verifier check the results.
+Usage: test_cab_files.py SIGN_TOOL SECOND_TOOL CONTAINER_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import functools
 import os

@@ -1,4 +1,6 @@
-"""Security catalogs of every shape, signed by us and by others, each judged by the others: our digest is the one that they sign.  test_catalogs.py SIGN_TOOL
+"""Tests security catalogs of every shape. Countersign and other tools each sign them and verify the others'
+signatures, which shows that all compute the same digest.
+Usage: test_catalogs.py SIGN_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import random
 import re

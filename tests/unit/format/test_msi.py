@@ -1,5 +1,6 @@
-"""Windows Installer files, by the tools that make them and by code that makes odd ones: signed by us, and judged by osslsigncode, jsign and three readers of
-RULES.md.  test_msi.py SIGN_TOOL SECOND_TOOL
+"""Tests signing Windows Installer files from real tools, and unusual generated ones. osslsigncode, jsign and three
+implementations of RULES.md check the results.
+Usage: test_msi.py SIGN_TOOL SECOND_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import random
 import shutil

@@ -1,5 +1,6 @@
-"""Files in Windows installers: seen as msiextract shows them, signed, and put back, in the eyes of msiextract, msiinfo, osslsigncode, jsign and three readers of RULES.md.
-test_msi_files.py WHOLE_TOOL SECOND_TOOL CONTAINER_TOOL SIGN_TOOL COUNTERSIGN
+"""Tests that the files inside Windows installers are listed as msiextract lists them, signed and written back.
+msiextract, msiinfo, osslsigncode, jsign and three implementations of RULES.md check the results.
+Usage: test_msi_files.py WHOLE_TOOL SECOND_TOOL CONTAINER_TOOL SIGN_TOOL COUNTERSIGN
 SPDX-License-Identifier: Apache-2.0"""
 import hashlib
 import json

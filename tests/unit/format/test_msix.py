@@ -1,5 +1,6 @@
-"""App packages of every tool get their signature: Microsoft's makemsix, osslsigncode and jsign judge it, and we judge theirs.
-test_msix.py Own|Tools SIGN_TOOL MSIX_TOOL
+"""Tests signing app packages from every tool. Microsoft's makemsix, osslsigncode and jsign verify our signatures, and
+we verify theirs.
+Usage: test_msix.py Own|Tools SIGN_TOOL MSIX_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import random
 import sys

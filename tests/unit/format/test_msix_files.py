@@ -1,5 +1,6 @@
-"""Files in app packages, and packages in bundles: listed, read and signed, in the eyes of makemsix, osslsigncode and the second implementation.
-test_msix_files.py SIGN_TOOL SECOND_TOOL CONTAINER_TOOL
+"""Tests listing, reading and signing the files in app packages and the packages in bundles. makemsix, osslsigncode and
+the independent verifier check the results.
+Usage: test_msix_files.py SIGN_TOOL SECOND_TOOL CONTAINER_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import functools

@@ -1,4 +1,5 @@
-"""Scripts: signed as Microsoft, jsign and osslsigncode sign them, or refused with the reason.  test_scripts.py SIGN_TOOL
+"""Tests that scripts are signed as Microsoft, jsign and osslsigncode sign them, or rejected with the reason.
+Usage: test_scripts.py SIGN_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import codecs
 import os

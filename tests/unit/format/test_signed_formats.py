@@ -1,4 +1,5 @@
-"""What holds for every format that keeps one Authenticode signature, whatever it looks like: a row each in FORMATS.  test_signed_formats.py SIGN_TOOL
+"""Tests the properties shared by all formats that hold one Authenticode signature. Each format is one row in FORMATS.
+Usage: test_signed_formats.py SIGN_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import functools
 import sys

@@ -1,5 +1,6 @@
-"""A file of more than 4 GiB comes into a small archive, which becomes zip64; then it leaves again. Other tools read both; memory stays flat.
-test_zip_large.py ZIP_TOOL [--any-memory]
+"""Adds a file of more than 4 GiB to a small archive, which becomes zip64, and then removes it. Other tools must read
+both archives, and memory use must stay constant.
+Usage: test_zip_large.py ZIP_TOOL [--any-memory]
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import resource

@@ -1,5 +1,6 @@
-"""ZIP archives of every tool: listed as Python lists them, written again byte for byte; and with one file changed and one added, in the eyes of other tools, with all else as it was.
-test_zip_tools.py ZIP_TOOL
+"""Tests ZIP archives from every tool. They must be listed as Python lists them, and be rewritten byte for byte. After
+one file is changed and one is added, other tools must find everything else unchanged.
+Usage: test_zip_tools.py ZIP_TOOL
 SPDX-License-Identifier: Apache-2.0"""
 import functools
 import os

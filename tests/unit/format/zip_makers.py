@@ -1,4 +1,5 @@
-"""Archives as people have them: one tree of files, packed by every tool that is here, and by code that writes what a tool writes that is not.
+"""Builds realistic ZIP archives from one tree of files, with every installed tool and with code that imitates tools
+that are not installed.
 SPDX-License-Identifier: Apache-2.0"""
 import io
 import os
@@ -13,7 +14,7 @@ HERE = Path(__file__).resolve().parent
 
 
 def tree(at):
-    """Files of all kinds; the one to be signed is bin/setup.exe."""
+    """Creates a tree with files of all kinds. The file to be signed is bin/setup.exe."""
     for folder in ("bin", "empty", "docs/deep"):
         (at / folder).mkdir(parents=True)
     (at / "read me.txt").write_text("hello\n" * 40)
@@ -105,7 +106,8 @@ def python(method, wide=False, pipe=False):
 
 
 def raw(entries, out):
-    """(name, data, deflated, described, host, attributes, local extra field, central extra field)"""
+    """Writes an archive from entries of (name, data, deflated, described, host, attributes, local extra field, central
+    extra field)."""
     body, directory = b"", b""
     for name, data, deflated, described, host, attributes, local, central in entries:
         z = zlib.compressobj(6, zlib.DEFLATED, -15)

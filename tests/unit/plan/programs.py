@@ -1,4 +1,5 @@
-"""Programs of Windows as small as they get, with version data, and signed ones. PE Format; VS_VERSIONINFO.
+"""Builds minimal Windows programs with version data, unsigned and signed. See the PE Format and VS_VERSIONINFO
+specifications.
 SPDX-License-Identifier: Apache-2.0"""
 import struct
 import subprocess
@@ -42,7 +43,7 @@ def program(seed="", **version):
 
 
 class Signer:
-    """Somebody else, who signs with osslsigncode."""
+    """A third party that signs with osslsigncode."""
     def __init__(self, folder: Path, name="Example Runtime Ltd"):
         self.folder = folder
         self.certificate = folder / "other.pem"

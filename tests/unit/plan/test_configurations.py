@@ -1,5 +1,6 @@
-"""`countersign configuration`: every example of docs/reference/artifact-configuration.md does to an artifact what the page says, and what is suggested for an artifact fits it.
-test_configurations.py COUNTERSIGN PAGE
+"""Tests `countersign configuration`. Every example in docs/reference/artifact-configuration.md must behave as the page
+describes, and a suggested configuration must match its artifact.
+Usage: test_configurations.py COUNTERSIGN PAGE
 SPDX-License-Identifier: Apache-2.0"""
 import io
 import json

@@ -1,4 +1,4 @@
-# lib/service: its option tables alone, then a whole small daemon and the real ones, asked from outside.
+# Tests lib/service: first its option tables, then a minimal daemon and the real daemons from outside.
 cs_test(test_options SOURCES test_options.c DEPS cs_service cs_harness cs_base)
 cs_test(test_options_file SOURCES test_options_file.c DEPS cs_service cs_harness cs_base)
 add_executable(toy_daemon toy_daemon.c)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""What every daemon promises whoever starts it: options, health, metrics, signals. A toy daemon on lib/service, then the real ones.
+"""Tests the behavior that all daemons share: options, health, metrics and signals. It tests a minimal daemon built on
+lib/service, then the real ones. CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import itertools, os, re, shutil, signal, socket, subprocess, sys, tempfile, time, urllib.error, urllib.request
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""The private port of a daemon that has more files open than select() can name: it answers as ever.
+"""Tests that a daemon's private port still responds when the daemon has more open files than select() can handle.
+CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import re

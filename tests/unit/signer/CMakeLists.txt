@@ -1,4 +1,4 @@
-# The signer's own parts, without Kafka and without children.
+# Tests the signer's modules without Kafka and without child processes.
 cs_test(test_queue SOURCES test_queue.c ${CMAKE_SOURCE_DIR}/signer/worker/queue.c DEPS cs_harness cs_base PACKAGES Threads::Threads)
 cs_test(test_roots SOURCES test_roots.c ${CMAKE_SOURCE_DIR}/lib/inspect/roots.c DEPS cs_codec cs_crypto cs_harness cs_base
   PACKAGES Threads::Threads PkgConfig::CRYPTO)
@@ -8,13 +8,13 @@ endforeach()
 
 cs_test(test_nursery SOURCES test_nursery.c DEPS cs_children cs_sandbox cs_codec cs_harness cs_base)
 
-# An archive for the tests of what becomes of archives: here, and of keyd.
+# Builds an archive for the tests of archive handling, here and for keyd.
 cs_library(signer_suite SOURCES suite.c DEPS audit_story digest_made cs_digest PACKAGES PkgConfig::CMOCKA)
 target_include_directories(signer_suite PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)
 cs_test(test_rebuild SOURCES test_rebuild.c ${CMAKE_SOURCE_DIR}/signer/child/rebuild.c DEPS signer_suite cs_format)
 target_include_directories(test_rebuild PRIVATE ${CMAKE_SOURCE_DIR}/signer)
 
-# An artifact and its configuration, signed without a server.
+# Signs an artifact with its configuration, without a server.
 add_executable(whole_tool whole_tool.c ${CMAKE_SOURCE_DIR}/tests/unit/format/signature_maker.c ${CMAKE_SOURCE_DIR}/signer/child/rebuild.c)
 set_target_properties(whole_tool PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)
 cs_common(whole_tool)

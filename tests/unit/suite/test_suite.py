@@ -1,4 +1,5 @@
-"""tests/tools/suite: second tries are told, failing twice fails, and nothing that a test started or wrote is left, even after a kill.
+"""Tests tests/tools/suite. It must report retries and fail a test that fails twice. It must leave no process or file of a
+test behind, even after a kill. CTest runs it; see CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 import os
 import subprocess

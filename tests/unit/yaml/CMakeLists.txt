@@ -1,4 +1,4 @@
-# lib/yaml: a table of documents with what they mean or why they are refused, and PyYAML's opinion of the same.
+# Tests lib/yaml with a table of documents and their expected values or errors, and compares it with PyYAML.
 add_executable(dump_yaml dump_yaml.c tree.c)
 cs_common(dump_yaml)
 set_target_properties(dump_yaml PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests-bin)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Another reader's opinion: what PyYAML writes and reads, the product reads the same.
+"""Tests that the product reads the documents that PyYAML writes in the same way as PyYAML does. CTest runs it; see
+CMakeLists.txt in this directory.
 SPDX-License-Identifier: Apache-2.0"""
 
 import json
