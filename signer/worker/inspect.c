@@ -11,6 +11,7 @@
 #include "crypto/hash.h"
 #include "inspect/children.h"
 #include "inspect/roots.h"
+#include "lease_feed.h"
 #include "readiness.h"
 #include "results.h"
 
@@ -80,6 +81,8 @@ static enum cs_rc publish(struct hand *h, const struct result_of *of,
     r.rules = m->rules;
     for (size_t i = 0; i < m->n_items; i++)
         r.to_be_signed += m->items[i]->signing != NULL;
+    /* The clock may have been set during the inspection, and this event's time is evidence. */
+    CS_TRY(lease_feed_check_clock(h->w, err));
     return result_publish(h->w, of, &r.base, 0, err);
 }
 

@@ -40,10 +40,10 @@ def queue_while_the_signer_is_stopped(count: int) -> list[str]:
 
 
 @contextlib.contextmanager
-def adjustable_clock(daemon: str) -> Iterator[Path]:
+def adjustable_clock(daemon: str, offset: str = "0") -> Iterator[Path]:
     """Restarts the daemon with a clock that is off by the seconds in the returned file."""
     file = Path(f"{TMP}/clock")
-    file.write_text("0")
+    file.write_text(offset)
     shim = {"LD_PRELOAD": f"{TOOLS}/clock_shim.so", "CS_CLOCK_FILE": str(file)}
     stop(daemon)
     try:
@@ -96,8 +96,7 @@ def lease_from_the_future_fails_no_request() -> None:
 
 def wrong_signer_clock_fails_no_request() -> None:
     """An inspection that is dated ten minutes ahead would make the evidence contradict itself."""
-    with adjustable_clock("signer") as clock:
-        clock.write_text("+600")
+    with adjustable_clock("signer", "+600") as clock:
         request = submit(unique_pe())
         status = wait_until("the request waits or ends", 60, lambda: (s := status_of(request)) and (s["isFinalStatus"] or "keys.lease_clock" in str(s)) and s)
         check(not status["isFinalStatus"], f"the request did not wait: {status}")

@@ -87,8 +87,8 @@ const chapters = {
     await page.getByRole('link', { name: 'Tool' }).click();
     await page.getByRole('link', { name: 'New policy' }).or(page.getByRole('link', { name: 'New signing policy' })).click();
     await named(page, 'Release', 'release');
-    await add(page, 'Who may send files', 'Omar');
-    await add(page, 'Who is asked', 'Nina');
+    await add(page, 'Who may send files', 'Omar (omar)');
+    await add(page, 'Who is asked', 'Nina (nina)');
     await page.getByLabel('Certificate', { exact: true }).selectOption({ label: 'New Ltd' });
     await page.getByRole('button', { name: 'Make it' }).click();
     await page.getByText('release: not in force until signed by 1 administrator').waitFor();

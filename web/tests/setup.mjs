@@ -122,7 +122,7 @@ const stories = {
     await page.getByRole('button', { name: 'Save the change' }).click();
     await page.getByText(/the owner written out/).first().waitFor();
     await rules.fill(`  ${given.name}\n\n`);
-    await add(page, 'Build server (ci)s that vouch for the origin', 'Build server (ci)');
+    await add(page, 'Build servers that vouch for the origin', 'Build server (ci)');
     await visits.looked(page, 'trusted-builds');
     await page.getByRole('button', { name: 'Save the change' }).click();
     await page.getByText('Saved, and in force.').waitFor();
