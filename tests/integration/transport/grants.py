@@ -19,7 +19,7 @@ NEEDS = {
                   "outbox": (RW | {"DELETE"}, set()), "consumed_offsets": (RW, None), "partition_owners": (RW, None), "quarantine": (RW, set()),
                   "waits": (RW | {"DELETE"}, None), "waiting": (RW | {"DELETE"}, None), "installation": (RW | {"DELETE"}, set()), "pool_keys": (RW, None)},
     "notifier": {"config_revisions": (R, set()), "requests": (R, set()), "users_private": (R, set()), "settings": (R, set()), "accounts": (R, set()), "deliveries": (RW | {"DELETE"}, {"state", "attempts", "due_at_ms", "claimed_until_ms", "last_error"}),
-                 "consumed_offsets": (RW, None), "installation": (RW, set()), "webhook_secrets": (R, set()), "webhook_deliveries": (RW | {"DELETE"}, None), "notices": (RW | {"DELETE"}, None), "failed_signins": (R | {"DELETE"}, set())},
+                 "consumed_offsets": (RW, None), "installation": (RW, set()), "pool_keys": (R, set()), "webhook_secrets": (R, set()), "webhook_deliveries": (RW | {"DELETE"}, None), "notices": (RW | {"DELETE"}, None), "failed_signins": (R | {"DELETE"}, set())},
 }
 
 
