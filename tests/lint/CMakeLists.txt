@@ -1,9 +1,11 @@
 # What no compiler checks. Each is quick; ./run-tests lint runs them alone.
-foreach(lint format sizes headers words dependencies key release cppcheck shell guards design links openapi)
+foreach(lint format sizes headers words key release cppcheck shell guards design links openapi)
   add_test(NAME lint_${lint} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint ${lint})
   set_tests_properties(lint_${lint} PROPERTIES LABELS lint TIMEOUT 300 ENVIRONMENT "CS_BUILD=${CMAKE_BINARY_DIR}")
 endforeach()
 set_tests_properties(lint_cppcheck PROPERTIES TIMEOUT 900)
+add_test(NAME lint_dependencies COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/dependencies.py)
+set_tests_properties(lint_dependencies PROPERTIES LABELS lint TIMEOUT 60)
 add_test(NAME lint_references COMMAND ${CMAKE_SOURCE_DIR}/docs/generate --check)
 set_tests_properties(lint_references PROPERTIES LABELS lint TIMEOUT 60 ENVIRONMENT "CS_BUILD=${CMAKE_BINARY_DIR}")
 add_test(NAME lint_tidy COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy)

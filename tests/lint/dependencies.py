@@ -1,0 +1,217 @@
+#!/usr/bin/env python3
+"""Checks which C files include which: the layers of ARCHITECTURE.md, third-party headers, and cycles.
+SPDX-License-Identifier: Apache-2.0
+
+Each #include is resolved to a file, as the compiler resolves it, so the result does not depend on how the include is spelled.
+"""
+
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Iterator
+from graphlib import CycleError, TopologicalSorter
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+PROGRAMS = ("auditor", "cli", "gateway", "notifier", "scheduler", "signer")
+
+# The parts that each part may include, in addition to itself, lib/base and the generated protobuf headers.
+MAY_USE = {
+    "audit": "adapter/logsource codec config crypto evidence model port proof signature tlog trust",
+    "authenticode": "crypto model",
+    "base": "",
+    "codec": "crypto",
+    "config": "codec crypto model yaml",
+    "connections": "adapter/kafka adapter/mariadb adapter/redis service",
+    "crypto": "",
+    "detached": "crypto",
+    "digest": "",
+    "evidence": "codec crypto model trust",
+    "format": "authenticode model",
+    "inspect": "codec crypto sandbox",
+    "model": "crypto",
+    "plan": "codec config crypto format model",
+    "port": "",
+    "proof": "codec crypto tlog trust",
+    "publish": "codec crypto model port trust",
+    "sandbox": "",
+    "service": "adapter/otlp yaml",
+    "signature": "authenticode codec crypto detached evidence model trust",
+    "store": "adapter/kafka adapter/mariadb codec config crypto model trust",
+    "summary": "codec model",
+    "tlog": "codec crypto port",
+    "topics": "adapter/kafka connections service yaml",
+    "trust": "codec crypto",
+    "yaml": "",
+    "adapter/curl": "",
+    "adapter/fsblob": "port",
+    "adapter/http": "port",
+    "adapter/kafka": "port",
+    "adapter/logsource": "adapter/curl port tlog",
+    "adapter/mariadb": "port",
+    "adapter/openid": "adapter/curl crypto",
+    "adapter/otlp": "adapter/curl",
+    "adapter/pkcs11": "crypto port",
+    "adapter/redis": "port",
+    "adapter/retrieve": "adapter/curl adapter/webhook",
+    "adapter/smtp": "adapter/curl model port",
+    "adapter/softkeys": "crypto port",
+    "adapter/tsa": "adapter/curl crypto port",
+    "adapter/webhook": "adapter/curl",
+    "adapter/witness": "adapter/curl crypto port tlog",
+    "auditor": (
+        "adapter/fsblob adapter/http adapter/kafka adapter/logsource adapter/witness codec connections crypto evidence "
+        "model port proof publish service tlog topics trust"
+    ),
+    "cli": (
+        "adapter/curl adapter/kafka adapter/logsource adapter/pkcs11 audit codec config crypto digest evidence format "
+        "model plan port proof signature tlog trust"
+    ),
+    "clients": "adapter/curl",
+    "deploy": (
+        "adapter/http adapter/kafka adapter/logsource adapter/mariadb codec connections crypto port service store tlog "
+        "topics trust"
+    ),
+    "gateway": (
+        "adapter/fsblob adapter/http adapter/kafka adapter/logsource adapter/mariadb adapter/openid adapter/redis "
+        "adapter/retrieve codec config connections crypto evidence inspect model port proof publish service store "
+        "summary tlog topics trust yaml"
+    ),
+    "gateway/core": "codec config crypto model",
+    "notifier": (
+        "adapter/fsblob adapter/kafka adapter/mariadb adapter/smtp adapter/webhook codec connections crypto evidence "
+        "model port proof publish service store summary tlog topics trust"
+    ),
+    "notifier/core": "codec crypto model summary",
+    "scheduler": (
+        "adapter/fsblob adapter/kafka adapter/mariadb codec config connections crypto evidence model port publish "
+        "service store topics trust"
+    ),
+    "scheduler/core": "model",
+    "signer": (
+        "adapter/fsblob adapter/kafka adapter/pkcs11 adapter/softkeys adapter/tsa codec config connections crypto "
+        "detached digest evidence format inspect model plan port publish sandbox service signature topics trust"
+    ),
+}
+# The recovery tool reads the auditor's configuration file.
+EXCEPTIONS = {("deploy", "auditor/options.h")}
+GENERATED = ("proto/", "openapi_yaml.h", "artifact_xsd.h")
+
+# The files that may include a third party's header.
+THIRD_PARTY = {
+    "curl/": ("lib/adapter", "cli"),
+    "gnutls/": ("lib/adapter/http", "lib/crypto/password.c"),
+    "hiredis": ("lib/adapter/redis",),
+    "idn2.h": ("lib/model",),
+    "jansson.h": ("gateway", "cli", "clients/pkcs11", "lib/adapter/openid", "lib/codec", "lib/proof", "lib/audit"),
+    "jose/": ("lib/adapter/openid",),
+    "liboath/": ("lib/crypto/password.c",),
+    "librdkafka/": ("lib/adapter/kafka",),
+    "libxml/": ("lib/config",),
+    "microhttpd": ("lib/adapter/http", "lib/service", "deploy/dev/tsa", "auditor"),
+    "mysql": ("lib/adapter/mariadb",),
+    "p11-kit/": ("lib/adapter/pkcs11", "clients/pkcs11"),
+    "sodium.h": ("lib/crypto", "cli", "lib/audit"),
+    "uninorm.h": ("lib/base/casefold.c",),
+    "yaml.h": ("lib/yaml",),
+}
+# The files that may include an adapter that holds private keys. The command line opens the token of an administrator or of the root key.
+KEY_ADAPTERS = {
+    "lib/adapter/pkcs11/": ("signer/keyd/", "signer/keytool/", "cli/admin/admin_key.c", "lib/adapter/pkcs11/"),
+    "lib/adapter/softkeys/": ("signer/keyd/", "signer/keytool/", "lib/adapter/softkeys/"),
+}
+# No file includes both: the format writers and their independent verifier, or keys and either Kafka or format code.
+NEVER_TOGETHER = [
+    ("lib/format/", "lib/digest/"),
+    ("lib/adapter/pkcs11/", "lib/adapter/kafka/"),
+    ("lib/adapter/pkcs11/", "lib/format/"),
+    ("lib/adapter/softkeys/", "lib/adapter/kafka/"),
+]
+
+
+def part_of(path: str) -> str:
+    """Returns the key of MAY_USE for a file: "codec", "adapter/kafka", "gateway" or "gateway/core"."""
+    names = path.removeprefix("lib/").split("/")
+    return "/".join(names[:2]) if names[0] == "adapter" or names[1] == "core" else names[0]
+
+
+def resolve(path: str, name: str, sources: dict[str, str]) -> str | None:
+    """Returns the file that `#include "name"` means in `path`.
+
+    The include roots are lib/ and the program's folder. Other programs' folders come last, in case a CMake target adds them.
+    """
+    own = [os.path.dirname(path), "lib", path.split("/")[0]]
+    candidates = [os.path.normpath(f"{root}/{name}") for root in [*own, ".", *PROGRAMS]]
+    return next((candidate for candidate in candidates if candidate in sources), None)
+
+
+def may_include(path: str, header: str) -> bool:
+    user, used = part_of(path), part_of(header)
+    return used in ("base", user, f"{user}/core", *MAY_USE[user].split()) or (user, header) in EXCEPTIONS
+
+
+def check_file(path: str, sources: dict[str, str], headers: list[str]) -> Iterator[str]:
+    """Yields the problems of one file, and appends the project's headers that it includes to `headers`."""
+    for bracket, name in re.findall(r'^\s*#\s*include ([<"])([^>"]+)', sources[path], re.MULTILINE):
+        for prefix, places in THIRD_PARTY.items():
+            if name.startswith(prefix) and not path.startswith(places):
+                yield f"{path}: only {', '.join(places)} may include {name}"
+        if bracket == "<" or name.startswith(GENERATED):
+            continue
+        header = resolve(path, name, sources)
+        if header is None:
+            yield f"{path}: {name} is not a header of this project"
+            continue
+        headers.append(header)
+        if not may_include(path, header):
+            yield f"{path}: '{part_of(path)}' may not include {header} (see MAY_USE and ARCHITECTURE.md)"
+        for adapter, places in KEY_ADAPTERS.items():
+            if header.startswith(adapter) and not path.startswith(places):
+                yield f"{path}: only {', '.join(places)} may include {header}"
+    for one, other in NEVER_TOGETHER:
+        if any(h.startswith(one) for h in headers) and any(h.startswith(other) for h in headers):
+            yield f"{path}: no file may include both {one} and {other}"
+
+
+def find_problems(sources: dict[str, str]) -> list[str]:
+    problems: list[str] = []
+    graph: dict[str, set[str]] = {}
+    for path in sources:
+        if part_of(path) not in MAY_USE:
+            problems.append(f"{path}: add '{part_of(path)}' to MAY_USE and to ARCHITECTURE.md")
+            continue
+        headers: list[str] = []
+        problems += check_file(path, sources, headers)
+        graph.setdefault(part_of(path), set()).update({part_of(h) for h in headers} - {part_of(path)})
+    try:
+        TopologicalSorter(graph).prepare()
+    except CycleError as cycle:
+        problems.append("include cycle: " + " -> ".join(reversed(cycle.args[1])))
+    return problems
+
+
+def missed_violations() -> Iterator[str]:
+    """Yields a problem for each known violation that this lint fails to report."""
+    examples = {
+        "may not include signer/options.h": {"gateway/a.c": '#include "../signer/options.h"', "signer/options.h": ""},
+        "may not include signer/children.h": {"gateway/a.c": '#include "children.h"', "signer/children.h": ""},
+        "may not include gateway/gateway.h": {"gateway/core/a.c": '#include "gateway.h"', "gateway/gateway.h": ""},
+        "may include mysql.h": {"gateway/a.c": "#include <mysql.h>"},
+        "include cycle": {"lib/base/a.h": '#include "crypto/b.h"', "lib/crypto/b.h": '#include "base/a.h"'},
+    }
+    for expected, sources in examples.items():
+        if not any(expected in problem for problem in find_problems(sources)):
+            yield f"{Path(__file__).name} no longer reports: {expected}"
+
+
+def main() -> int:
+    listed = subprocess.run(["git", "ls-files", "-co", "--exclude-standard", "*.c", "*.h"], cwd=ROOT, capture_output=True, text=True, check=True)
+    paths = [p for p in listed.stdout.splitlines() if not p.startswith(("tests/", "bench/")) and (ROOT / p).exists()]
+    problems = [*find_problems({p: (ROOT / p).read_text() for p in paths}), *missed_violations()]
+    print("\n".join(problems))
+    return 1 if problems else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
