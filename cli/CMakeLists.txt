@@ -3,9 +3,11 @@ cs_library(cli_report SOURCES args.c output.c DEPS cs_base PACKAGES PkgConfig::J
 cs_library(cli_build SOURCES ci/idempotency_key.c ci/origin.c ci/teamcity.c DEPS cs_base cs_crypto)
 # What both programs have.
 cs_library(cli_client
-  SOURCES commands.c completion.c exec_admin.c help.c man_pages.c
-          client/login.c client/browser_login.c client/profile.c prompt.c client/session.c client/state_file.c client/users.c client/pin_resume.c
-          client/http.c client/base_url.c ci/oidc_token.c client/preflight.c client/requests.c client/submission.c client/download.c client/waiting.c client/receipt.c progress.c
+  SOURCES commands.c completion.c exec_admin.c help.c man_pages.c progress.c prompt.c
+          ci/oidc_token.c
+          client/base_url.c client/browser_login.c client/download.c client/http.c client/login.c client/pin_resume.c
+          client/preflight.c client/profile.c client/receipt.c client/requests.c client/session.c client/state_file.c
+          client/submission.c client/users.c client/waiting.c
   DEPS cli_build cli_report cs_base cs_crypto cs_curl
   PACKAGES PkgConfig::CURL PkgConfig::JANSSON)
 set(tables audit certificates compare config configuration convert_script events freeze policy resign top trust)
@@ -30,7 +32,7 @@ endif()
 
 # The reports that the audit commands print. It is a library so that tests can call it.
 cs_library(cli_audit
-  SOURCES reports/audit_show.c reports/audit_list.c reports/audit_changes.c reports/audit_filter.c reports/audit_csv.c
+  SOURCES reports/audit_changes.c reports/audit_csv.c reports/audit_filter.c reports/audit_list.c reports/audit_show.c
   DEPS cs_audit cli_words
   PACKAGES PkgConfig::JANSSON PkgConfig::SODIUM)
 # Values of the configuration as people read them.
@@ -51,7 +53,8 @@ cs_library(cli_resign
 cs_program(countersign-admin
   SOURCES main.c ${tables} admin/trust.c admin/trust_assign.c admin/trust_keys.c admin/trust_admins.c admin/policy.c admin/policy_check.c ops/kafka.c admin/config.c admin/config_pending.c admin/config_changes.c admin/config_export.c artifact/artifact_config.c artifact/roots.c
           admin/certificates.c ops/events.c reports/audit.c admin/freeze.c resign/resign.c resign/resign_retry.c resign/resign_select.c resign/resign_run.c ops/top.c artifact/compare.c artifact/convert_script.c artifact/script_text.c
-  DEPS cli_client cs_digest cli_audit cli_contents cli_keys cli_report cli_resign cli_scrape cs_base cs_codec cs_trust cs_crypto cs_model cs_address cs_organization cs_build cs_codec_json cs_kafka cs_curl cs_plan cs_format
+  DEPS cli_client cs_digest cli_audit cli_contents cli_keys cli_report cli_resign cli_scrape cs_base cs_codec cs_trust
+       cs_crypto cs_model cs_address cs_organization cs_build cs_codec_json cs_kafka cs_curl cs_plan cs_format
   PACKAGES PkgConfig::CRYPTO PkgConfig::CURL PkgConfig::JANSSON
   COMPONENT admin)
 target_compile_definitions(countersign-admin PRIVATE CLI_ADMIN)

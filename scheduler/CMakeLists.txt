@@ -1,13 +1,18 @@
-# The rules (core) know nothing of Kafka or MariaDB; the rest applies them.
+# The scheduler is two libraries and main.c, so that tests can link it. The core uses neither Kafka nor MariaDB.
 cs_library(cs_scheduler_core
-  SOURCES core/machine.c core/policy.c core/meter.c core/pick_partition.c core/readiness_cause.c txn/result_buffer.c lease/deny_list.c lease/lease_contents.c core/backoff.c
+  SOURCES core/backoff.c core/machine.c core/meter.c core/pick_partition.c core/policy.c core/readiness_cause.c
+          lease/deny_list.c lease/lease_contents.c
+          txn/result_buffer.c
   DEPS cs_base cs_codec cs_trust cs_evidence cs_crypto cs_model cs_proto)
 cs_library(cs_scheduler
-  SOURCES metrics.c gauges.c owners.c txn/relay.c txn/apply.c txn/batch.c txn/store.c handlers/revision_order.c handlers/commands.c handlers/decisions.c handlers/results.c handlers/notices.c
-          handlers/timers.c handlers/revoked_policy.c handlers/revoked_certificate.c handlers/approval.c handlers/dispatch.c handlers/evidence.c lease/lease.c lease/lease_issue.c lease/lease_scopes.c database.c restore/restore.c restore/restore_finish.c restore/config_lag.c clock_check.c handlers/deferred_jobs.c handlers/keygen_jobs.c handlers/key_ownership.c txn/retention.c
-  DEPS cs_scheduler_core cs_base cs_codec cs_trust cs_evidence cs_crypto cs_model cs_service cs_connections cs_topics cs_cluster cs_kafka
-       cs_mariadb cs_fsblob cs_certificate cs_succession cs_registry)
-cs_program(countersign-scheduler
-  SOURCES main.c options.c scheduler.c
-  DEPS cs_scheduler cs_registry
+  SOURCES clock_check.c database.c gauges.c metrics.c options.c owners.c scheduler.c
+          handlers/approval.c handlers/commands.c handlers/decisions.c handlers/deferred_jobs.c handlers/dispatch.c
+          handlers/evidence.c handlers/key_ownership.c handlers/keygen_jobs.c handlers/notices.c handlers/results.c
+          handlers/revision_order.c handlers/revoked_certificate.c handlers/revoked_policy.c handlers/timers.c
+          lease/lease.c lease/lease_issue.c lease/lease_scopes.c
+          restore/config_lag.c restore/restore.c restore/restore_finish.c
+          txn/apply.c txn/batch.c txn/relay.c txn/retention.c txn/store.c
+  DEPS cs_scheduler_core cs_base cs_codec cs_trust cs_evidence cs_crypto cs_model cs_service cs_connections cs_topics
+       cs_cluster cs_kafka cs_mariadb cs_fsblob cs_certificate cs_succession cs_registry
   PACKAGES Threads::Threads)
+cs_program(countersign-scheduler SOURCES main.c DEPS cs_scheduler)

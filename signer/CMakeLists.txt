@@ -4,11 +4,16 @@ cs_library(cs_keyd_client
   DEPS cs_base cs_codec cs_crypto cs_model cs_publish cs_sandbox
   PACKAGES Threads::Threads)
 target_include_directories(cs_keyd_client PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-cs_program(countersign-signer
-  SOURCES main.c options.c metrics.c worker/worker.c worker/queue.c worker/jobs.c worker/inspect.c worker/content_digests.c worker/keygen_job.c worker/sign.c worker/sign_level.c worker/sign_batch.c worker/hash_batch.c worker/assemble.c digest_request.c worker/results.c worker/lease_feed.c worker/result_replay.c worker/recent_ids.c worker/readiness.c worker/self_test.c
-  DEPS cs_keyd_client cs_children cs_base cs_codec cs_trust cs_evidence cs_publish cs_service cs_connections cs_topics cs_kafka cs_fsblob cs_tsa
-       cs_sandbox cs_signature cs_model cs_crypto
+cs_library(cs_signer
+  SOURCES digest_request.c metrics.c options.c
+          worker/assemble.c worker/content_digests.c worker/hash_batch.c worker/inspect.c worker/jobs.c
+          worker/keygen_job.c worker/lease_feed.c worker/queue.c worker/readiness.c worker/recent_ids.c
+          worker/result_replay.c worker/results.c worker/self_test.c worker/sign.c worker/sign_batch.c
+          worker/sign_level.c worker/worker.c
+  DEPS cs_keyd_client cs_children cs_base cs_codec cs_trust cs_evidence cs_publish cs_service cs_connections cs_topics
+       cs_kafka cs_fsblob cs_tsa cs_sandbox cs_signature cs_model cs_crypto
   PACKAGES Threads::Threads PkgConfig::CRYPTO)
+cs_program(countersign-signer SOURCES main.c DEPS cs_signer)
 cs_program(countersign-parser
   SOURCES child/parser_main.c child/rebuild.c child/child_io.c
   DEPS cs_base cs_codec cs_format cs_plan cs_sandbox)
@@ -16,7 +21,9 @@ cs_program(countersign-digest
   SOURCES child/digest_main.c child/child_io.c
   DEPS cs_base cs_codec cs_digest cs_sandbox)
 cs_program(countersign-keyd
-  SOURCES keyd/keyd_main.c keyd/keyd.c keyd/keyd_use.c keyd/keyd_keygen.c keyd/keyd_label.c keyd/keyd_pin.c keyd/keyd_digest.c keyd/keyd_snapshot.c keyd/keyd_lease.c keyd/keyd_limit.c keyd/keyd_events.c module_environment.c digest_request.c
+  SOURCES digest_request.c module_environment.c
+          keyd/keyd.c keyd/keyd_digest.c keyd/keyd_events.c keyd/keyd_keygen.c keyd/keyd_label.c keyd/keyd_lease.c
+          keyd/keyd_limit.c keyd/keyd_main.c keyd/keyd_pin.c keyd/keyd_snapshot.c keyd/keyd_use.c
   DEPS cs_children cs_base cs_codec cs_trust cs_evidence cs_signature cs_pkcs11 cs_softkeys cs_sandbox cs_crypto
   PACKAGES PkgConfig::CRYPTO)
 cs_program(countersign-keys

@@ -1,5 +1,6 @@
 cs_library(cs_base
-  SOURCES arena.c buf.c clock.c err.c failpoint.c file.c guard.c hex.c log.c mem.c metric.c nearest.c network.c atomic_output.c file_slice.c memo.c str.c tls.c trace.c uuid.c wait.c
+  SOURCES arena.c atomic_output.c buf.c clock.c err.c failpoint.c file.c file_slice.c guard.c hex.c log.c mem.c memo.c
+          metric.c nearest.c network.c str.c tls.c trace.c uuid.c wait.c
   PACKAGES PkgConfig::UUID)
 # A library of its own: only who compares names of files links libunistring.
 cs_library(cs_casefold SOURCES casefold.c DEPS cs_base PACKAGES unistring)

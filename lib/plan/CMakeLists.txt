@@ -1,3 +1,3 @@
 cs_library(cs_plan
-  SOURCES plan.c group.c items.c inspect_file.c match.c names.c near_miss.c outputs.c suggest.c detect.c
+  SOURCES detect.c group.c inspect_file.c items.c match.c names.c near_miss.c outputs.c plan.c suggest.c
   DEPS cs_base cs_codec cs_config cs_crypto cs_format cs_model cs_proto)

@@ -1,2 +1,4 @@
-cs_library(cs_tlog SOURCES tile.c edge.c proof.c note.c checkpoint.c cosignature.c entry.c record.c declared_loss.c lost_evidence.c alarm.c key_index.c
+cs_library(cs_tlog
+  SOURCES alarm.c checkpoint.c cosignature.c declared_loss.c edge.c entry.c key_index.c lost_evidence.c note.c proof.c
+          record.c tile.c
   DEPS cs_base cs_codec cs_crypto)
