@@ -15,8 +15,9 @@ add_custom_target(cs_openapi DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/openapi_yaml.h)
 cs_library(cs_gateway
   SOURCES bootstrap.c clock_check.c invite_command.c metrics.c options.c permissions_doc.c wiring.c
           admin/activity.c admin/admin_signatures.c admin/artifact_dry_run.c admin/certificate_rollover.c
-          admin/change_apply.c admin/change_diff.c admin/change_permissions.c admin/config_restore.c admin/config_view.c
-          admin/config_writer.c admin/configuration.c admin/drafts.c admin/entities.c admin/entity_build.c
+          admin/change_apply.c admin/change_diff.c admin/change_permissions.c admin/changes.c
+          admin/config_restore.c admin/config_view.c admin/config_writer.c admin/configuration.c admin/draft_store.c
+          admin/drafts.c admin/entities.c admin/entity_build.c
           admin/entity_json.c admin/feed.c admin/isolation.c admin/outbox.c admin/policy_dry_run.c admin/projects.c
           admin/relay.c admin/revision_check.c admin/webhook_deliveries.c admin/webhook_urls.c
           approval/action.c approval/decide.c approval/preview.c approval/verdict.c
@@ -39,8 +40,8 @@ cs_library(cs_gateway
           submit/hash_batch_submit.c submit/hash_result.c submit/idempotency.c submit/idempotency_lookup.c
           submit/idempotency_writer.c submit/origin_verify.c submit/quota.c submit/resubmit.c submit/submission.c
           submit/submit.c submit/submit_url.c submit/upload.c submit/url_download.c
-          users/distinct_people.c users/me.c users/personal_text.c users/renames.c users/settings.c users/tokens.c
-          users/user_names.c users/users.c
+          users/distinct_people.c users/erasure.c users/me.c users/personal_text.c users/renames.c users/settings.c
+          users/settings_update.c users/tokens.c users/user_names.c users/users.c
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_yaml.h
   DEPS cs_gateway_core cs_threads cs_base cs_codec cs_summary cs_trust cs_evidence cs_crypto cs_model cs_address
        cs_publish cs_service cs_connections cs_registry cs_topics cs_cluster cs_kafka cs_mariadb cs_redis cs_fsblob

@@ -11,7 +11,7 @@
 #include "codec/field.h"
 #include "core/route.h"
 #include "crypto/chain.h"
-#include "http/access_log.h"
+#include "http/state.h"
 #include "publish/publish.h"
 #include "requests/waiters.h"
 #include "service/service.h"

@@ -23,10 +23,11 @@
 #include "connections/connections.h"
 #include "gateway.h"
 #include "github/github.h"
+#include "http/access_log.h"
 #include "http/rate_limit.h"
 #include "requests/event_buffer.h"
 #include "requests/search_index.h"
-#include "storage/orphan_sweep.h"
+#include "storage/purge.h"
 #include "store/cluster.h"
 #include "store/registry.h"
 #include "store/webhook_key.h"
@@ -254,7 +255,7 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
     g->feeding = true;
     g->samples =
         artifact_dry_run_open(cs_option_text(cs_app_options(app), "samples.trusted_roots"));
-    CS_TRY(cs_periodic_start(orphan_sweep_tick, g, &g->sweeper, err));
+    CS_TRY(cs_periodic_start(purge_tick, g, &g->sweeper, err));
     CS_TRY(cs_periodic_start(search_index_tick, g, &g->wording, err));
     CS_TRY(cs_periodic_start(token_usage_flush, g, &g->noting, err));
     CS_TRY(cs_periodic_start(certificate_rollover_tick, g, &g->succeeding, err));

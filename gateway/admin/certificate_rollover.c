@@ -5,9 +5,10 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "change_apply.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
-#include "drafts.h"
+#include "draft_store.h"
 #include "entity_build.h"
 
 #include <string.h>

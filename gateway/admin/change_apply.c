@@ -8,8 +8,9 @@
 #include "change_permissions.h"
 #include "codec/message.h"
 #include "core/authorize.h"
-#include "drafts.h"
+#include "draft_store.h"
 #include "evidence/evidence.h"
+#include "http/access_log.h"
 #include "http/answer.h"
 #include "keys/key_ownership.h"
 #include "relay.h"
@@ -22,26 +23,6 @@
 /* How long a call waits for Kafka (plus EACH_MS per change), and for this gateway's view to
  * catch up. */
 enum { SENT_MS = 5000, EACH_MS = 20, VIEW_MS = 10000 };
-
-struct changes *changes_new(struct call *c)
-{
-    struct changes *ch = cs_arena_alloc(c->a, sizeof(*ch));
-    if (ch != NULL)
-        ch->errors = json_object();
-    else
-        answer_later(c, "no memory");
-    return ch;
-}
-
-void changes_add_error(struct changes *ch, const char *what, const char *why)
-{
-    json_t *list = json_object_get(ch->errors, what);
-    if (list == NULL) {
-        list = json_array();
-        json_object_set_new(ch->errors, what, list);
-    }
-    json_array_append_new(list, json_string(why));
-}
 
 /* --- permission ---------------------------------------------------------------------------------
  */

@@ -10,7 +10,7 @@
 #include "connections/connections.h"
 #include "gateway.h"
 #include "outbox.h"
-#include "users/distinct_people.h"
+#include "users/erasure.h"
 
 #include <stdlib.h>
 #include <string.h>

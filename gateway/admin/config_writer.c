@@ -15,7 +15,7 @@
 #include "crypto/hash.h"
 #include "store/database_clock.h"
 #include "store/registry.h"
-#include "users/distinct_people.h"
+#include "users/erasure.h"
 
 #include <pthread.h>
 #include <stdio.h>

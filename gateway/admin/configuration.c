@@ -1,5 +1,7 @@
 /* GET and POST Configuration: configuration as code for administrators.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "configuration.h"
+
 #include "admin_signatures.h"
 #include "auth/revocations.h"
 #include "base/clock.h"

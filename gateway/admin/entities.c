@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/hex.h"
+#include "change_apply.h"
 #include "change_diff.h"
 #include "codec/message.h"
 #include "config/certificate.h"

@@ -2,7 +2,7 @@
  * into revisions, and this module collects them in a struct changes.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "change_apply.h"
+#include "changes.h"
 #include "config/build.h"
 
 /* The state of one build. It points into itself, so it must not be moved. */

@@ -1,7 +1,7 @@
 /* Keeps a configuration change that a client built inside the caller's organization.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "change_apply.h"
+#include "changes.h"
 
 /* Checks every change in 'ch' and adds each violation to ch->errors. A change must not use an
  * entity id that belongs to another organization, now or later. It must not refer to an entity of

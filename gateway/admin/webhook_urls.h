@@ -2,7 +2,7 @@
  * 'url' field: the gateway seals it on the way in and opens or masks it on the way out.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "change_apply.h"
+#include "changes.h"
 
 /* Returns the body of 'e' as the caller may see it, in the call's arena. A webhook has its full URL
  * if the caller may manage webhooks and the URL can be decrypted, and its masked URL otherwise.

@@ -8,6 +8,7 @@
 #include "ci_identity.h"
 #include "config/api_token.h"
 #include "crypto/hash.h"
+#include "http/access_log.h"
 #include "http/answer.h"
 #include "sessions.h"
 #include "token_usage.h"

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "codec/message.h"
+#include "http/access_log.h"
 #include "port/cache.h"
 
 #include <inttypes.h>

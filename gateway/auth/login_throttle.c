@@ -6,6 +6,7 @@
 #include "base/guard.h"
 #include "base/str.h"
 #include "crypto/hash.h"
+#include "http/access_log.h"
 #include "http/answer.h"
 #include "login_alerts.h"
 #include "port/cache.h"

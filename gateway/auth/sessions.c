@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "crypto/hash.h"
+#include "http/access_log.h"
 #include "http/cookies.h"
 #include "port/sessions.h"
 #include "sealing_keys.h"

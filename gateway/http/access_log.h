@@ -3,15 +3,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "core/log_redact.h"
+#include "state.h"
 
 struct call;
 struct cs_options;
-
-/* The settings of the access log, from the options access_log and trusted_proxies. */
-struct access {
-    bool on;
-    struct proxies proxies;
-};
 
 /* Reads the options into *out. Returns CS_INVALID, naming the option, if one is malformed. */
 enum cs_rc access_open(const struct cs_options *o, struct access *out,

@@ -1,5 +1,6 @@
 /* From a call to its handler: route, token, organisation; small bodies are collected here.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "access_log.h"
 #include "answer.h"
 #include "auth/authenticate.h"
 #include "base/clock.h"

@@ -16,6 +16,7 @@
 #include "evidence/evidence.h"
 #include "evidence/freeze.h"
 #include "freeze_target.h"
+#include "http/access_log.h"
 #include "http/answer.h"
 #include "model/ids.h"
 

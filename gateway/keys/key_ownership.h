@@ -1,7 +1,7 @@
 /* Enforces key ownership (trust/ownership.h) for certificates, submissions and key requests.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "admin/change_apply.h"
+#include "admin/changes.h"
 
 struct Cs__Commands__KeyRequested;
 

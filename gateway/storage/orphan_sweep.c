@@ -5,13 +5,12 @@
 
 #include "base/guard.h"
 #include "base/log.h"
-#include "purge.h"
 #include "requests/requests.h"
 #include "submit/deferred_upload.h"
 
 #include <string.h>
 
-enum { AGE_MS = 24 * 3600 * 1000, EVERY_MS = 600 * 1000, ARENA = 1 << 20 };
+enum { AGE_MS = 24 * 3600 * 1000, ARENA = 1 << 20 };
 
 struct sweep_context {
     struct gateway *g;
@@ -77,11 +76,4 @@ int orphan_sweep_once(struct gateway *g)
     if (removed > 0)
         cs_log_info("sweep.removed", CS_KI("files", removed));
     return removed;
-}
-
-int64_t orphan_sweep_tick(void *gateway)
-{
-    orphan_sweep_once(gateway);
-    purge_submissions(gateway);
-    return EVERY_MS;
 }

@@ -7,6 +7,3 @@
 /* Runs one sweep and returns the number of files deleted. It keeps files whose status is unknown
  * because Kafka or MariaDB is unavailable or the scheduler lags. */
 int orphan_sweep_once(struct gateway *g);
-/* Runs one sweep and purges old submissions. This is a periodic.h callback; it returns the
- * milliseconds until the next call. */
-int64_t orphan_sweep_tick(void *gateway);

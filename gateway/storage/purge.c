@@ -10,7 +10,7 @@
 
 #include <stdio.h>
 
-enum { ARENA = 64 << 20 };
+enum { ARENA = 64 << 20, EVERY_MS = 600 * 1000 };
 
 typedef enum cs_rc stepper(struct retention *r, bool *more, struct cs_err *err);
 
@@ -49,7 +49,9 @@ enum cs_rc purge_run(struct gateway *g, struct cs_err *err)
     return rc;
 }
 
-void purge_submissions(struct gateway *g)
+/* Submissions that the scheduler's records find again (DESIGN.md, "What goes"); stops when the
+ * gateway does. What cannot be done now is done next time. */
+static void purge_submissions(struct gateway *g)
 {
     struct retention r;
     struct cs_err err = {0};
@@ -66,4 +68,11 @@ void purge_submissions(struct gateway *g)
         cs_log_info("submissions.later", CS_KERR(&err));
     if (r.submissions > 0)
         cs_log_info("submissions.forgotten", CS_KI("n", (int64_t)r.submissions));
+}
+
+int64_t purge_tick(void *gateway)
+{
+    orphan_sweep_once(gateway);
+    purge_submissions(gateway);
+    return EVERY_MS;
 }

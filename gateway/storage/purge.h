@@ -6,6 +6,6 @@
  * retention.artifacts) keeps them. Downloads answer 410 from then on. May run at any time, also
  * twice. Says on stdout how many. */
 enum cs_rc purge_run(struct gateway *g, struct cs_err *err) CS_MUST_CHECK;
-/* Submissions that the scheduler's records find again (DESIGN.md, "What goes"); stops when the
- * gateway does. What cannot be done now is done next time. */
-void purge_submissions(struct gateway *g);
+/* Deletes orphaned files and old submissions, but no expired artifacts. This is a periodic.h
+ * callback; it returns the milliseconds until the next call. */
+int64_t purge_tick(void *gateway);

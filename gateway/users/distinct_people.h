@@ -1,5 +1,5 @@
-/* Checks that the users in a signing policy are different people, and erases personal data. The
- * check compares normalized e-mail addresses, which only the gateway has in plaintext.
+/* Checks that the users in a signing policy are different people. The check compares normalized
+ * e-mail addresses, which only the gateway has in plaintext.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "admin/config_writer.h"
@@ -20,7 +20,3 @@ struct distinct_people_input {
 enum cs_rc distinct_people_check(struct call *c, struct cs_db *db,
                                  const struct distinct_people_input *p,
                                  struct cs_err *err) CS_MUST_CHECK;
-/* If 'body' is a user marked as forgotten, deletes their name, address, key, settings and
- * credentials. Their personal texts become unreadable. Runs in the caller's transaction. */
-enum cs_rc personal_data_erase(struct cs_db *db, const ProtobufCMessage *body,
-                               struct cs_err *err) CS_MUST_CHECK;

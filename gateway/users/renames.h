@@ -1,7 +1,7 @@
 /* Records changes of users' names in the audit log. A rename is a revision of the user that carries
  * the old and the new name, encrypted under the user's key. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "admin/change_apply.h"
+#include "admin/changes.h"
 
 /* Attaches a rename to the revision of each existing user whose name ch->people changes. Adds that
  * revision to 'ch' if it is missing. Needs c->db. */

@@ -1,5 +1,5 @@
-/* Stores users' own settings: name, time zone, mail preferences, and a substitute approver for
- * an absence.
+/* Reads users' own settings: time zone, mail preferences, and a substitute approver for an
+ * absence. settings_update.c changes them.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
@@ -16,5 +16,6 @@ json_t *settings_document(const Cs__Store__Settings *s);
 /* Returns the end of the user's current absence, during which a substitute is asked, or 0 if
  * they are not absent. */
 int64_t settings_away_until(const Cs__Store__Settings *s);
-/* Deletes the user's settings. Also returns CS_OK if the table does not exist yet. */
-enum cs_rc settings_erase(struct cs_db *db, const char *user_id, struct cs_err *err) CS_MUST_CHECK;
+/* Parses the mail preference "all", "needed" or "none" into *out. Returns false for any other text
+ * and for NULL. */
+bool settings_parse_mails(const char *text, Cs__Store__Mails *out);

@@ -1,5 +1,6 @@
 /* Creates, lists, rotates and revokes API tokens. A secret is shown only once.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "admin/change_apply.h"
 #include "admin/entity_build.h"
 #include "admin/entity_json.h"
 #include "auth/token_usage.h"

@@ -1,5 +1,6 @@
 /* Lists, creates, changes, invites, disables and erases users.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "admin/change_apply.h"
 #include "admin/change_diff.h"
 #include "admin/change_permissions.h"
 #include "admin/entity_build.h"

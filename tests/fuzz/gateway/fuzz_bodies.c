@@ -3,7 +3,7 @@
  * handlers with stubbed dependencies.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "admin/config_writer.h"
-#include "admin/drafts.h"
+#include "admin/draft_store.h"
 #include "admin/relay.h"
 #include "approval/invitation.h"
 #include "approval/verdict.h"
@@ -17,6 +17,7 @@
 #include "evidence/freeze.h"
 #include "evidence/thaw_scope.h"
 #include "fuzz/fuzz.h"
+#include "http/access_log.h"
 #include "http/answer.h"
 #include "keys/freeze.h"
 #include "keys/key_ownership.h"

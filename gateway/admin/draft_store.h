@@ -3,7 +3,7 @@
  * exactly the stored bytes.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "change_apply.h"
+#include "changes.h"
 
 /* Stores 'ch' as a new draft, and answers the call with 202 and the draft's id, or with an
  * error. 'missing' is the number of signatures still needed. */
