@@ -151,7 +151,7 @@ struct call {
     const struct body_sink *sink; /* NULL: 'body' gets all of it */
     void *upload;                 /* of the sink */
     struct cs_buf body;           /* of JSON routes */
-    /* Opened for the handlers whose row in dispatch.c says so. */
+    /* Opened for the handlers whose row in core/route_table.h says so. */
     struct json_t *json;     /* the body: an object */
     struct cs_db *db;        /* given back early before a long wait: call_release_db */
     struct user_name *names; /* user_names.c */
@@ -169,52 +169,3 @@ void dispatch_gone(void *ctx, struct http_call *http);
 /* What the body of a submission may have beside its artifact: the file that the build was
  * configured with (4 MB), and texts. */
 enum { SUBMISSION_OVERHEAD = 5 << 20 };
-
-/* Handlers; each must answer. */
-void submit_begin(struct call *c);
-void submit_end(struct call *c);
-void begin_artifact_dry_run(struct call *c);
-void handle_artifact_dry_run(struct call *c);
-void begin_upload(struct call *c);
-void handle_upload(struct call *c);
-void hash_end(struct call *c);
-void handle_github_submit(struct call *c);
-void policies_end(struct call *c);
-void status_end(struct call *c);
-void handle_request_list(struct call *c);
-void handle_contents(struct call *c);
-void handle_timeline(struct call *c);
-void handle_event_stream(struct call *c);
-void artifact_end(struct call *c);
-void handle_receipt(struct call *c);
-void handle_idempotency_lookup(struct call *c);
-void action_end(struct call *c);        /* approve, deny, cancel, resend */
-void handle_pin_resume(struct call *c); /* resume */
-void decide_end(struct call *c);
-void preview_end(struct call *c);
-void handle_signin(struct call *c);
-void handle_sessions(struct call *c);
-void handle_me(struct call *c);
-void handle_rename(struct call *c);
-void handle_settings(struct call *c);
-void handle_projects(struct call *c);
-void handle_signing_policies(struct call *c);
-void handle_users(struct call *c);
-void handle_tokens(struct call *c);
-void handle_password_change(struct call *c);
-void handle_second_factor(struct call *c);
-void handle_oidc_providers(struct call *c);
-void handle_oidc_start(struct call *c);
-void handle_oidc_callback(struct call *c);
-void handle_session_redeem(struct call *c);
-void handle_password_link(struct call *c);  /* to choose a password */
-void handle_password_reset(struct call *c); /* a password was forgotten */
-void configuration_end(struct call *c);
-void handle_entities(struct call *c);
-void handle_keygen(struct call *c);             /* made in a pool's token */
-void handle_webhook_deliveries(struct call *c); /* of webhooks */
-void handle_policy_dry_run(struct call *c);     /* of a changed signing policy */
-void handle_drafts(struct call *c);             /* changes that wait for signatures */
-void handle_activity(struct call *c);
-void file_end(struct call *c);
-void openapi_end(struct call *c);

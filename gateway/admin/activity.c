@@ -6,6 +6,7 @@
 #include "core/authorize.h"
 #include "core/query.h"
 #include "entity_json.h"
+#include "handlers.h"
 #include "http/answer.h"
 
 #include <string.h>

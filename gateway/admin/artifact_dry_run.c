@@ -11,6 +11,7 @@
 #include "base/str.h"
 #include "codec/failure.h"
 #include "core/multipart.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "inspect/children.h"
 #include "inspect/roots.h"

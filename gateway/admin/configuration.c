@@ -15,6 +15,7 @@
 #include "config_writer.h"
 #include "core/authorize.h"
 #include "evidence/evidence.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "isolation.h"
 #include "model/address.h"
@@ -228,7 +229,7 @@ static bool read_all(struct call *c, const json_t *body, struct changes *ch)
     return false;
 }
 
-static void change(struct call *c)
+void handle_configuration_change(struct call *c)
 {
     bool sent = false;
     struct changes *ch = changes_new(c);
@@ -244,13 +245,9 @@ static void change(struct call *c)
     json_decref(ch->errors);
 }
 
-void configuration_end(struct call *c)
+void handle_configuration_get(struct call *c)
 {
     const struct subject none = {0};
-    if (strcmp(http_method(c->http), "POST") == 0) {
-        change(c);
-        return;
-    }
     if (authorize(c->who.user, ACTION_READ_CONFIGURATION, &none))
         send_all(c);
     else

@@ -8,6 +8,7 @@
 #include "config/fields.h"
 #include "configuration.h"
 #include "core/authorize.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "users/user_names.h"
 
@@ -236,39 +237,67 @@ static void sign_draft(struct call *c, const struct draft *d)
     json_decref(ch->errors);
 }
 
-static void one(struct call *c, const struct draft *d)
-{
-    const char *method = http_method(c->http);
-    if (strcmp(method, "PUT") == 0) {
-        sign_draft(c, d);
-    } else if (strcmp(method, "DELETE") == 0) {
-        discard(c, d->id);
-        answer_json(c, 200, json_object());
-    } else {
-        answer_json(c, 200, json_incref(d->document));
-    }
-}
-
-void handle_drafts(struct call *c)
+/* Runs query_drafts if the caller may perform 'action'. Returns false after it answered the call.
+ */
+static bool query_if_allowed(struct call *c, enum action action, struct cs_rows *rows)
 {
     const struct subject nothing = {0};
     struct cs_err err = {0};
-    struct cs_rows rows;
-    struct draft d = {.document = NULL};
-    const bool lists = c->route.request[0] == '\0';
-    if (!authorize(c->who.user, lists ? ACTION_READ_CONFIGURATION : ACTION_CHANGE_POLICIES,
-                   &nothing)) {
+    if (!authorize(c->who.user, action, &nothing)) {
         answer_forbidden(c);
-        return;
+        return false;
     }
-    err.rc = query_drafts(c, &rows, &err);
+    err.rc = query_drafts(c, rows, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
-    else if (lists)
-        list(c, &rows);
-    else if (rows.rows == 0 || !read_row(&rows, 0, &d))
+    return err.rc == CS_OK;
+}
+
+/* Loads the draft in the path; the caller releases out->document. Returns false after it answered
+ * the call. */
+static bool load_draft(struct call *c, struct draft *out)
+{
+    struct cs_rows rows;
+    if (!query_if_allowed(c, ACTION_CHANGE_POLICIES, &rows))
+        return false;
+    if (rows.rows == 0 || !read_row(&rows, 0, out)) {
         answer_forbidden(c);
-    else
-        one(c, &d);
+        return false;
+    }
+    return true;
+}
+
+void handle_draft_list(struct call *c)
+{
+    struct cs_rows rows;
+    if (query_if_allowed(c, ACTION_READ_CONFIGURATION, &rows))
+        list(c, &rows);
+}
+
+void handle_draft_get(struct call *c)
+{
+    struct draft d;
+    if (!load_draft(c, &d))
+        return;
+    answer_json(c, 200, json_incref(d.document));
+    json_decref(d.document);
+}
+
+void handle_draft_sign(struct call *c)
+{
+    struct draft d;
+    if (!load_draft(c, &d))
+        return;
+    sign_draft(c, &d);
+    json_decref(d.document);
+}
+
+void handle_draft_discard(struct call *c)
+{
+    struct draft d;
+    if (!load_draft(c, &d))
+        return;
+    discard(c, d.id);
+    answer_json(c, 200, json_object());
     json_decref(d.document);
 }

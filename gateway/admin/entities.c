@@ -11,6 +11,7 @@
 #include "crypto/certificate.h"
 #include "entity_build.h"
 #include "entity_json.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "keys/key_ownership.h"
 #include "revision_check.h"
@@ -406,23 +407,50 @@ static void delete_entity(struct entity *e, const struct view_entity *is)
     answer_json(e->c, sent ? 200 : 202, sent ? json_object() : json_pack("{s:b}", "pending", 1));
 }
 
-void handle_entities(struct call *c)
+void handle_entity_list(struct call *c)
+{
+    struct entity e;
+    if (!open_entity(c, &e))
+        return;
+    list(&e);
+    close_entity(&e);
+}
+
+void handle_entity_create(struct call *c)
+{
+    struct entity e;
+    if (!open_entity(c, &e))
+        return;
+    create_entity(&e);
+    close_entity(&e);
+}
+
+void handle_entity_get(struct call *c)
 {
     struct entity e;
     struct view_entity is;
-    const char *method = http_method(c->http);
-    const bool one = c->route.id == ROUTE_ENTITY;
-    if ((one && !entity_find(c, &is)) || !open_entity(c, &e))
+    if (!entity_find(c, &is) || !open_entity(c, &e))
         return;
-    if (!one && strcmp(method, "POST") == 0)
-        create_entity(&e);
-    else if (!one)
-        list(&e);
-    else if (strcmp(method, "PUT") == 0)
-        update_entity(&e, &is);
-    else if (strcmp(method, "DELETE") == 0)
-        delete_entity(&e, &is);
-    else
-        answer_entity(&e, 200, &is);
+    answer_entity(&e, 200, &is);
+    close_entity(&e);
+}
+
+void handle_entity_update(struct call *c)
+{
+    struct entity e;
+    struct view_entity is;
+    if (!entity_find(c, &is) || !open_entity(c, &e))
+        return;
+    update_entity(&e, &is);
+    close_entity(&e);
+}
+
+void handle_entity_delete(struct call *c)
+{
+    struct entity e;
+    struct view_entity is;
+    if (!entity_find(c, &is) || !open_entity(c, &e))
+        return;
+    delete_entity(&e, &is);
     close_entity(&e);
 }

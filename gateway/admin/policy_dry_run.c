@@ -2,6 +2,7 @@
  * recent requests.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "core/policy_dry_run.h"
+#include "handlers.h"
 
 #include "codec/message.h"
 #include "entity_build.h"

@@ -3,6 +3,7 @@
 #include "auth/authenticate.h"
 #include "config/artifact/artifact.h"
 #include "core/authorize.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "keys/freeze.h"
 #include "requests/status.h"

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "core/authorize.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
 
@@ -100,19 +101,31 @@ static void redeliver(struct call *c, const char *webhook_id)
         answer_forbidden(c);
 }
 
-void handle_webhook_deliveries(struct call *c)
+/* Finds the webhook in the path, if the caller may manage it. Returns false after it answered the
+ * call. */
+static bool find_webhook(struct call *c, struct view_entity *out)
 {
     const struct subject nothing = {0};
-    struct view_entity e;
     if (!authorize(c->who.user, ACTION_CHANGE_ORGANIZATION, &nothing) ||
         view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK, c->route.request, false, c->a,
-                 &e, NULL) != CS_OK ||
-        strcmp(e.organization, c->route.organization) != 0) {
+                 out, NULL) != CS_OK ||
+        strcmp(out->organization, c->route.organization) != 0) {
         answer_forbidden(c);
-        return;
+        return false;
     }
-    if (strcmp(http_method(c->http), "POST") == 0)
-        redeliver(c, e.id);
-    else
+    return true;
+}
+
+void handle_delivery_list(struct call *c)
+{
+    struct view_entity e;
+    if (find_webhook(c, &e))
         list_deliveries(c, e.id);
+}
+
+void handle_redelivery(struct call *c)
+{
+    struct view_entity e;
+    if (find_webhook(c, &e))
+        redeliver(c, e.id);
 }

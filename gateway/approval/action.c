@@ -3,6 +3,7 @@
 #include "auth/authenticate.h"
 #include "core/authorize.h"
 #include "crypto/hash.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "invitation.h"
 #include "submit/deferred_upload.h"
@@ -249,7 +250,7 @@ static bool cancel_awaited(struct call *c)
 }
 
 /* The connection goes back before anybody waits for Kafka or the scheduler. */
-void action_end(struct call *c)
+void handle_request_action(struct call *c)
 {
     struct found_request f;
     struct code k = {.sent = false};

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "crypto/hash.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "invitation.h"
 #include "verdict.h"
@@ -187,7 +188,7 @@ static void dry_run(struct call *c, const struct invitation *i, const uint8_t *p
 }
 
 /* The connection goes back before anybody waits for Kafka or the scheduler. */
-void decide_end(struct call *c)
+void handle_decision(struct call *c)
 {
     struct invitation i;
     uint8_t proof[CS_SHA256_SIZE];

@@ -1,6 +1,7 @@
 /* POST Decisions/Preview: what would be decided, for the page. Changes nothing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "invitation.h"
 #include "requests/contents.h"
@@ -93,7 +94,7 @@ static json_t *document(struct call *c, const struct invitation *i)
     return j;
 }
 
-void preview_end(struct call *c)
+void handle_decision_preview(struct call *c)
 {
     struct invitation i;
     struct contents_filter w;

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "crypto/hash.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "http/cookies.h"
 #include "http/json_fields.h"

@@ -6,6 +6,7 @@
 #include "base/guard.h"
 #include "base/log.h"
 #include "crypto/sealed.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
 #include "login_throttle.h"

@@ -9,6 +9,7 @@
 #include "base/str.h"
 #include "crypto/hash.h"
 #include "crypto/password.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
 #include "login_throttle.h"
@@ -228,17 +229,33 @@ static void remove_authenticator(struct call *c, Cs__Accounts__Account *m)
     answer_json(c, 200, json_object());
 }
 
-void handle_second_factor(struct call *c)
+/* Returns false after it answered the call. */
+static bool read_own_account(struct call *c, Cs__Accounts__Account **out)
 {
     struct cs_err err = {0};
-    Cs__Accounts__Account *m = NULL;
-    err.rc = account_read(c, c->who.user->id, &m, &err);
+    err.rc = account_read(c, c->who.user->id, out, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
-    else if (c->route.id == ROUTE_SECOND_FACTOR_REMOVE)
-        remove_authenticator(c, m);
-    else if (strcmp(http_method(c->http), "PUT") == 0)
-        confirm_setup(c, m);
-    else
+    return err.rc == CS_OK;
+}
+
+void handle_second_factor_begin(struct call *c)
+{
+    Cs__Accounts__Account *m = NULL;
+    if (read_own_account(c, &m))
         begin_setup(c, m);
+}
+
+void handle_second_factor_confirm(struct call *c)
+{
+    Cs__Accounts__Account *m = NULL;
+    if (read_own_account(c, &m))
+        confirm_setup(c, m);
+}
+
+void handle_second_factor_remove(struct call *c)
+{
+    Cs__Accounts__Account *m = NULL;
+    if (read_own_account(c, &m))
+        remove_authenticator(c, m);
 }

@@ -4,6 +4,7 @@
 #include "accounts.h"
 #include "base/guard.h"
 #include "base/log.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
 #include "login_throttle.h"

@@ -1,4 +1,4 @@
-/* The table of routes; see route.h.
+/* Matches paths against route_table.h; see route.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "route.h"
 
@@ -11,101 +11,14 @@
 enum { MAX_SEGMENTS = 8, MAX_SEGMENT = 64 };
 
 struct row {
-    const char *method; /* "GET" answers HEAD too */
-    const char *path;   /* '@': the organisation, '#': a request or another id, '$': a pool,
-                         * '%': a kind of entity */
+    const char *method;
+    const char *path;
     enum route_id id;
 };
 
 static const struct row rows[] = {
-    {"GET", "api/healthz", ROUTE_HEALTHZ},
-    {"GET", "api/openapi.yaml", ROUTE_OPENAPI},
-    {"POST", "api/github/@/signingrequests", ROUTE_GITHUB_SUBMIT},
-    {"GET", "api/github/@/signingrequests/#/status", ROUTE_STATUS},
-    {"GET", "api/github/@/signingrequests/#/signedartifact", ROUTE_SIGNED},
-    {"POST", "api/v1/decisions", ROUTE_DECIDE},
-    {"POST", "api/v1/decisions/preview", ROUTE_PREVIEW},
-    {"POST", "api/v1/sessions", ROUTE_SIGN_IN},
-    {"GET", "api/v1/sessions", ROUTE_SESSIONS},
-    {"DELETE", "api/v1/sessions", ROUTE_SESSIONS},
-    {"DELETE", "api/v1/sessions/#", ROUTE_SESSIONS},
-    {"GET", "api/v1/me", ROUTE_ME},
-    {"PUT", "api/v1/me", ROUTE_RENAME},
-    {"PUT", "api/v1/me/settings", ROUTE_MY_SETTINGS},
-    {"PUT", "api/v1/me/password", ROUTE_PASSWORD},
-    {"POST", "api/v1/me/secondfactor", ROUTE_SECOND_FACTOR},
-    {"PUT", "api/v1/me/secondfactor", ROUTE_SECOND_FACTOR},
-    {"POST", "api/v1/me/secondfactor/remove", ROUTE_SECOND_FACTOR_REMOVE},
-    {"POST", "api/v1/accounts/link", ROUTE_ACCOUNT_LINK},
-    {"POST", "api/v1/accounts/reset", ROUTE_ACCOUNT_RESET},
-    {"GET", "api/v1/providers", ROUTE_PROVIDERS},
-    {"POST", "api/v1/providers/$/signin", ROUTE_PROVIDER_BEGIN},
-    {"GET", "api/v1/providers/$/callback", ROUTE_PROVIDER_END},
-    {"POST", "api/v1/sessions/redeem", ROUTE_HANDOVER},
-    {"POST", "api/v1/@/signingrequests", ROUTE_SUBMIT},
-    {"GET", "api/v1/@/signingrequests", ROUTE_LIST},
-    {"POST", "api/v1/@/signingrequests/submitwithartifact", ROUTE_SUBMIT},
-    {"POST", "api/v1/@/signingrequests/submitwithoutartifact", ROUTE_EXPECT},
-    {"POST", "api/v1/@/signingrequests/submitwithartifactretrievallink", ROUTE_LINKED},
-    {"POST", "api/v1/@/signingrequests/resubmit", ROUTE_RESUBMIT},
-    {"POST", "api/v1/@/signingrequests/signhash", ROUTE_SIGN_HASH},
-    {"GET", "api/v1/@/signingrequests/repeat", ROUTE_REPEAT},
-    {"GET", "api/v1/@/signingrequests/#", ROUTE_REQUEST},
-    {"GET", "api/v1/@/signingrequests/#/status", ROUTE_STATUS},
-    {"GET", "api/v1/@/signingrequests/#/signedartifact", ROUTE_SIGNED},
-    {"GET", "api/v1/@/signingrequests/#/unsignedartifact", ROUTE_UNSIGNED},
-    {"GET", "api/v1/@/signingrequests/#/buildsettingsfile", ROUTE_SETTINGS},
-    {"GET", "api/v1/@/signingrequests/#/receipt", ROUTE_RECEIPT},
-    {"GET", "api/v1/@/signingrequests/#/contents", ROUTE_CONTENTS},
-    {"GET", "api/v1/@/signingrequests/#/timeline", ROUTE_TIMELINE},
-    {"GET", "api/v1/@/events", ROUTE_EVENTS},
-    {"GET", "api/v1/@/signingrequests/#/uploadunsignedartifact", ROUTE_UPLOAD},
-    {"POST", "api/v1/@/signingrequests/#/uploadunsignedartifact", ROUTE_UPLOAD},
-    {"POST", "api/v1/@/signingrequests/#/approve", ROUTE_APPROVE},
-    {"POST", "api/v1/@/signingrequests/#/deny", ROUTE_DENY},
-    {"POST", "api/v1/@/signingrequests/#/cancel", ROUTE_CANCEL},
-    {"POST", "api/v1/@/signingrequests/#/resend", ROUTE_RESEND},
-    {"POST", "api/v1/@/keys/$/resume", ROUTE_KEYS_RESUME},
-    {"GET", "api/v1/@/cryptoki/mysigningpolicies", ROUTE_POLICIES},
-    {"GET", "api/v1/@/configuration", ROUTE_CONFIGURATION},
-    {"POST", "api/v1/@/configuration", ROUTE_CONFIGURATION},
-    {"GET", "api/v1/@/projects", ROUTE_PROJECTS},
-    {"GET", "api/v1/@/signingpolicies", ROUTE_SIGNING_POLICIES},
-    {"GET", "api/v1/@/users", ROUTE_USERS},
-    {"POST", "api/v1/@/users", ROUTE_USERS},
-    {"GET", "api/v1/@/users/#", ROUTE_USERS},
-    {"PUT", "api/v1/@/users/#", ROUTE_USERS},
-    {"POST", "api/v1/@/users/#/invite", ROUTE_INVITE},
-    {"DELETE", "api/v1/@/users/#/invite", ROUTE_INVITE},
-    {"GET", "api/v1/@/tokens", ROUTE_TOKENS},
-    {"POST", "api/v1/@/tokens", ROUTE_TOKENS},
-    {"DELETE", "api/v1/@/tokens/#", ROUTE_TOKENS},
-    {"POST", "api/v1/@/tokens/#/renew", ROUTE_TOKEN_RENEW},
-    {"GET", "api/v1/@/keys", ROUTE_KEYS},
-    {"POST", "api/v1/@/keys", ROUTE_KEYS},
-    {"GET", "api/v1/@/keys/#", ROUTE_KEYS},
-    {"GET", "api/v1/@/webhooks/#/deliveries", ROUTE_DELIVERIES},
-    {"POST", "api/v1/@/webhooks/#/deliveries", ROUTE_DELIVERIES},
-    {"POST", "api/v1/@/artifactconfigurations/trial", ROUTE_SAMPLE},
-    {"POST", "api/v1/@/signingpolicies/#/trial", ROUTE_TRIAL},
-    {"GET", "api/v1/@/drafts", ROUTE_DRAFTS},
-    {"GET", "api/v1/@/drafts/#", ROUTE_DRAFTS},
-    {"PUT", "api/v1/@/drafts/#", ROUTE_DRAFTS},
-    {"DELETE", "api/v1/@/drafts/#", ROUTE_DRAFTS},
-    {"GET", "api/v1/@/activity", ROUTE_CHANGES},
-    {"GET", "api/v1/@/freezes", ROUTE_FREEZES},
-    {"POST", "api/v1/@/freezes", ROUTE_FREEZES},
-    {"POST", "api/v1/@/freezes/#/thaw", ROUTE_THAW},
-    {"GET", "api/v1/@/organization", ROUTE_ENTITY},
-    {"PUT", "api/v1/@/organization", ROUTE_ENTITY},
-    {"GET", "api/v1/@/organization/activity", ROUTE_ACTIVITY},
-    /* Behind those that have their own. */
-    {"GET", "api/v1/@/%", ROUTE_ENTITIES},
-    {"POST", "api/v1/@/%", ROUTE_ENTITIES},
-    {"GET", "api/v1/@/%/#", ROUTE_ENTITY},
-    {"PUT", "api/v1/@/%/#", ROUTE_ENTITY},
-    {"DELETE", "api/v1/@/%/#", ROUTE_ENTITY},
-    {"GET", "api/v1/@/%/#/activity", ROUTE_ACTIVITY},
+#define ROUTE(method, path, id, ...) {method, path, id},
+#include "route_table.h"
 };
 
 struct segment {
@@ -215,7 +128,7 @@ struct route route_find(const char *method, const char *path)
     struct route best = {.id = ROUTE_NONE};
     const size_t n = split(path, have);
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        struct route r = {.id = rows[i].id};
+        struct route r = {.id = rows[i].id, .row = i};
         if (n > MAX_SEGMENTS || !matches(&rows[i], have, n, &r))
             continue;
         r.wrong_method = !method_fits(&rows[i], method);

@@ -6,6 +6,7 @@
 #include "base/guard.h"
 #include "base/str.h"
 #include "core/github_fixes.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "keys/freeze.h"
 #include "submit/quota.h"

@@ -1,8 +1,11 @@
 /* From a call to its handler: route, token, organisation; small bodies are collected here.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "access_log.h"
+#include "admin/handlers.h"
 #include "answer.h"
+#include "approval/handlers.h"
 #include "auth/authenticate.h"
+#include "auth/handlers.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
@@ -10,104 +13,53 @@
 #include "base/str.h"
 #include "crypto/hash.h"
 #include "github/github.h"
+#include "github/handlers.h"
+#include "handlers.h"
 #include "keys/freeze.h"
+#include "keys/handlers.h"
 #include "metrics.h"
 #include "rate_limit.h"
+#include "requests/handlers.h"
+#include "submit/handlers.h"
+#include "users/handlers.h"
 
 #include <string.h>
 #include <strings.h>
 
-enum { MAX_JSON = 256 * 1024, MAX_CONFIGURATION = 16 << 20 };
+enum { MAX_JSON = 256 * 1024, MAX_LARGE_BODY = 16 << 20 };
 
 /* What a handler finds when it begins; else the call was answered already. */
 enum needs {
-    VIEW = 1,      /* the configuration was read */
-    TOKEN = 2,     /* c->who: of this organisation */
-    JSON = 4,      /* c->json: the body */
-    DATABASE = 8,  /* c->db */
-    ACCOUNTS = 16, /* people can sign in here */
-    SESSION = 32,  /* c->who is signed in: a token is not enough */
+    VIEW = 1,        /* the configuration was read */
+    TOKEN = 2,       /* c->who: of this organisation */
+    JSON = 4,        /* c->json: the body */
+    DATABASE = 8,    /* c->db */
+    ACCOUNTS = 16,   /* people can sign in here */
+    SESSION = 32,    /* c->who is signed in: a token is not enough */
+    LARGE_BODY = 64, /* the body may have MAX_LARGE_BODY bytes */
     CALLER = VIEW | TOKEN,
     OWN_ACCOUNT = CALLER | ACCOUNTS | SESSION | JSON | DATABASE
 };
 
-static const struct handler {
-    enum route_id id;
-    const char *name; /* in metrics */
+struct handler {
+    const char *name; /* in metrics and traces */
     unsigned needs;
-    void (*end)(struct call *c);
     void (*begin)(struct call *c); /* before the body; NULL: nothing to do */
-} handlers[] = {
-    {ROUTE_SUBMIT, "submit", CALLER, submit_end, submit_begin},
-    {ROUTE_EXPECT, "submit", CALLER, submit_end, submit_begin},
-    {ROUTE_LINKED, "submit", CALLER, submit_end, submit_begin},
-    {ROUTE_RESUBMIT, "submit", CALLER, submit_end, submit_begin},
-    {ROUTE_UPLOAD, "upload", CALLER, handle_upload, begin_upload},
-    {ROUTE_LIST, "list", CALLER, handle_request_list, NULL},
-    {ROUTE_SIGN_HASH, "sign_hash", CALLER | JSON, hash_end, NULL},
-    {ROUTE_GITHUB_SUBMIT, "github", CALLER, handle_github_submit, NULL},
-    {ROUTE_REQUEST, "request", CALLER, status_end, NULL},
-    {ROUTE_STATUS, "status", CALLER, status_end, NULL},
-    {ROUTE_SIGNED, "signed_artifact", CALLER | DATABASE, artifact_end, NULL},
-    {ROUTE_UNSIGNED, "unsigned_artifact", CALLER | DATABASE, artifact_end, NULL},
-    {ROUTE_SETTINGS, "build_settings", CALLER | DATABASE, artifact_end, NULL},
-    {ROUTE_CONTENTS, "contents", CALLER | DATABASE, handle_contents, NULL},
-    {ROUTE_TIMELINE, "timeline", CALLER | DATABASE, handle_timeline, NULL},
-    {ROUTE_EVENTS, "events", CALLER, handle_event_stream, NULL},
-    {ROUTE_REPEAT, "repeat", CALLER, handle_idempotency_lookup, NULL},
-    {ROUTE_RECEIPT, "receipt", CALLER | DATABASE, handle_receipt, NULL},
-    {ROUTE_APPROVE, "approve", CALLER | JSON | DATABASE, action_end, NULL},
-    {ROUTE_DENY, "deny", CALLER | JSON | DATABASE, action_end, NULL},
-    {ROUTE_CANCEL, "cancel", CALLER | JSON | DATABASE, action_end, NULL},
-    {ROUTE_RESEND, "resend", CALLER | JSON | DATABASE, action_end, NULL},
-    {ROUTE_KEYS_RESUME, "keys_resume", CALLER, handle_pin_resume, NULL},
-    {ROUTE_POLICIES, "policies", CALLER, policies_end, NULL},
-    {ROUTE_CONFIGURATION, "configuration", CALLER | JSON, configuration_end, NULL},
-    {ROUTE_ENTITIES, "entities", CALLER | JSON, handle_entities, NULL},
-    {ROUTE_ENTITY, "entities", CALLER | JSON, handle_entities, NULL},
-    {ROUTE_KEYS, "keys", CALLER | JSON | DATABASE, handle_keygen, NULL},
-    {ROUTE_DELIVERIES, "deliveries", CALLER | JSON | DATABASE, handle_webhook_deliveries, NULL},
-    {ROUTE_TRIAL, "trial", CALLER | JSON | DATABASE, handle_policy_dry_run, NULL},
-    {ROUTE_SAMPLE, "trial", CALLER, handle_artifact_dry_run, begin_artifact_dry_run},
-    {ROUTE_DRAFTS, "drafts", CALLER | JSON | DATABASE, handle_drafts, NULL},
-    {ROUTE_ACTIVITY, "activity", CALLER | DATABASE, handle_activity, NULL},
-    {ROUTE_CHANGES, "activity", CALLER | DATABASE, handle_activity, NULL},
-    {ROUTE_PROJECTS, "projects", CALLER, handle_projects, NULL},
-    {ROUTE_SIGNING_POLICIES, "signing_policies", CALLER | DATABASE, handle_signing_policies, NULL},
-    {ROUTE_USERS, "users", CALLER | JSON, handle_users, NULL},
-    {ROUTE_INVITE, "invite", CALLER | JSON, handle_users, NULL},
-    {ROUTE_TOKENS, "tokens", CALLER | JSON, handle_tokens, NULL},
-    {ROUTE_TOKEN_RENEW, "tokens", CALLER | JSON, handle_tokens, NULL},
-    {ROUTE_FREEZES, "freezes", CALLER | JSON, handle_freezes, NULL},
-    {ROUTE_THAW, "thaw", CALLER | JSON, handle_thaw, NULL},
-    {ROUTE_DECIDE, "decide", VIEW | JSON | DATABASE, decide_end, NULL},
-    {ROUTE_PREVIEW, "preview", VIEW | JSON | DATABASE, preview_end, NULL},
-    {ROUTE_SIGN_IN, "sign_in", VIEW | ACCOUNTS | JSON | DATABASE, handle_signin, NULL},
-    {ROUTE_SESSIONS, "sessions", CALLER | ACCOUNTS, handle_sessions, NULL},
-    {ROUTE_ME, "me", CALLER | DATABASE, handle_me, NULL},
-    {ROUTE_RENAME, "settings", OWN_ACCOUNT, handle_rename, NULL},
-    {ROUTE_MY_SETTINGS, "settings", OWN_ACCOUNT, handle_settings, NULL},
-    {ROUTE_PASSWORD, "password", OWN_ACCOUNT, handle_password_change, NULL},
-    {ROUTE_SECOND_FACTOR, "second_factor", OWN_ACCOUNT, handle_second_factor, NULL},
-    {ROUTE_SECOND_FACTOR_REMOVE, "second_factor", OWN_ACCOUNT, handle_second_factor, NULL},
-    {ROUTE_ACCOUNT_LINK, "account_link", VIEW | ACCOUNTS | JSON | DATABASE, handle_password_link,
-     NULL},
-    {ROUTE_ACCOUNT_RESET, "account_reset", VIEW | ACCOUNTS | JSON | DATABASE, handle_password_reset,
-     NULL},
-    {ROUTE_PROVIDERS, "providers", 0, handle_oidc_providers, NULL},
-    {ROUTE_PROVIDER_BEGIN, "provider", VIEW | ACCOUNTS | JSON, handle_oidc_start, NULL},
-    {ROUTE_PROVIDER_END, "provider", VIEW | ACCOUNTS, handle_oidc_callback, NULL},
-    {ROUTE_HANDOVER, "handover", VIEW | ACCOUNTS | JSON | DATABASE, handle_session_redeem, NULL},
-    {ROUTE_OPENAPI, "openapi", 0, openapi_end, NULL},
-    {ROUTE_FILE, "file", 0, file_end, NULL}};
+    void (*end)(struct call *c);
+};
 
-static const struct handler *handler_of(enum route_id id)
+static const struct handler handlers[] = {
+#define ROUTE(method, path, id, name, needs, begin, handler) {name, needs, begin, handler},
+#include "core/route_table.h"
+};
+
+/* Returns NULL for an unknown path and for the health check. */
+static const struct handler *handler_of(const struct route *r)
 {
-    for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++) {
-        if (handlers[i].id == id)
-            return &handlers[i];
-    }
-    return NULL;
+    static const struct handler static_file = {.name = "file", .end = handle_static_file};
+    if (r->id == ROUTE_FILE)
+        return &static_file;
+    return r->id == ROUTE_NONE || handlers[r->row].end == NULL ? NULL : &handlers[r->row];
 }
 
 static bool within_limit(struct call *c)
@@ -173,7 +125,7 @@ static bool admit(struct call *c, const struct handler *h)
 static void measure(struct call *c)
 {
     static const char *const classes[] = {"gone", "1xx", "2xx", "3xx", "4xx", "5xx"};
-    const struct handler *h = handler_of(c->route.id);
+    const struct handler *h = handler_of(&c->route);
     const unsigned status = http_status(c->http) / 100;
     if (c->measured)
         return;
@@ -230,16 +182,17 @@ void dispatch_begin(void *ctx, struct http_call *http)
     *c = (struct call){.g = g, .http = http, .a = http_arena(http), .began_us = cs_monotonic_us()};
     cs_metric_add(&gateway_metrics[GATEWAY_IN_FLIGHT], CS_NO_LABEL, 1);
     c->route = find_route(c);
-    c->body = CS_BUF_INIT(c->route.id == ROUTE_CONFIGURATION ? MAX_CONFIGURATION : MAX_JSON);
+    const struct handler *h = handler_of(&c->route);
+    const bool large = h != NULL && (h->needs & LARGE_BODY) != 0;
+    c->body = CS_BUF_INIT(large ? MAX_LARGE_BODY : MAX_JSON);
     http_set_state(http, c);
     if (github_reject_wrong_route(c))
         return;
-    const struct handler *h = handler_of(c->route.id);
     if (h == NULL || c->route.wrong_method) {
         no_route(c);
         return;
     }
-    if (h->id != ROUTE_FILE)
+    if (c->route.id != ROUTE_FILE)
         c->span = cs_span_begin(CS_SPAN_SERVER, h->name, http_header(http, "traceparent"));
     memcpy(c->span.about, c->route.request, sizeof(c->route.request));
     if (!admit(c, h))
@@ -300,7 +253,7 @@ void dispatch_end(void *ctx, struct http_call *http)
 {
     struct call *c = http_state(http);
     (void)ctx;
-    const struct handler *h = handler_of(c->route.id);
+    const struct handler *h = handler_of(&c->route);
     if (h != NULL && open_needs(c, h)) /* a call without one was answered at its beginning */
         h->end(c);
     call_release_db(c);

@@ -3,6 +3,7 @@
 #include "answer.h"
 #include "base/str.h"
 #include "core/web_routes.h"
+#include "handlers.h"
 #include "openapi_yaml.h"
 
 #include <fcntl.h>
@@ -64,7 +65,7 @@ static int open_compressed(struct call *c, const char *directory, const char *pa
     return fd;
 }
 
-void file_end(struct call *c)
+void handle_static_file(struct call *c)
 {
     const char *directory = cs_option_text(c->g->options, "web.directory");
     const char *path =
@@ -85,7 +86,7 @@ void file_end(struct call *c)
     http_reply_file(c->http, 200, type, fd, 0, (uint64_t)st.st_size);
 }
 
-void openapi_end(struct call *c)
+void handle_openapi(struct call *c)
 {
     http_reply_header(c->http, "Cache-Control", "no-cache");
     http_reply_header(c->http, "X-Content-Type-Options", "nosniff");

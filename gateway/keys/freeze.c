@@ -16,6 +16,7 @@
 #include "evidence/evidence.h"
 #include "evidence/freeze.h"
 #include "freeze_target.h"
+#include "handlers.h"
 #include "http/access_log.h"
 #include "http/answer.h"
 #include "model/ids.h"
@@ -214,20 +215,29 @@ static void freeze(struct call *c, json_t *body)
     apply_and_answer(c, &f, &m);
 }
 
-void handle_freezes(struct call *c)
+static void answer_not_allowed(struct call *c)
+{
+    answer_problem(c, 403, "not_allowed", NULL,
+                   "freezing is for global and certificate administrators and operators");
+}
+
+void handle_freeze_list(struct call *c)
 {
     const struct subject none = {0};
-    const bool get = strcmp(http_method(c->http), "POST") != 0;
-    if (!authorize(c->who.user, get ? ACTION_READ_CONFIGURATION : ACTION_FREEZE, &none) &&
-        !(get && authorize(c->who.user, ACTION_FREEZE, &none))) {
-        answer_problem(c, 403, "not_allowed", NULL,
-                       "freezing is for global and certificate administrators and operators");
-        return;
-    }
-    if (get)
+    if (authorize(c->who.user, ACTION_READ_CONFIGURATION, &none) ||
+        authorize(c->who.user, ACTION_FREEZE, &none))
         list_freezes(c);
     else
+        answer_not_allowed(c);
+}
+
+void handle_freeze(struct call *c)
+{
+    const struct subject none = {0};
+    if (authorize(c->who.user, ACTION_FREEZE, &none))
         freeze(c, c->json);
+    else
+        answer_not_allowed(c);
 }
 
 /* --- POST Freezes/{id}/Thaw ------------------------------------------------------------------- */

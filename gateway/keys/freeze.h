@@ -1,14 +1,11 @@
-/* Finds the freeze that covers a signing policy, request or token, and declares the handlers
- * that freeze and unfreeze.
+/* Finds the freeze that covers a signing policy, request or token. The functions are defined in
+ * freeze_check.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "gateway.h"
 #include "requests/requests.h"
 
 #include <jansson.h>
-
-/* --- freeze_check.c: the effects of an active freeze
- * ------------------------------------------------ */
 
 /* Returns the active freeze of exactly this target in the call's arena, or NULL. */
 const Cs__Config__Freeze *freeze_of(struct call *c, const char *kind, const char *target);
@@ -28,11 +25,3 @@ enum cs_rc freeze_check_submission(struct call *c, const Cs__Config__SigningPoli
  * returns CS_OK while the submission could be a duplicate. */
 enum cs_rc freeze_check_early(struct call *c, const struct submission *s,
                               struct cs_err *err) CS_MUST_CHECK;
-
-/* --- freeze.c ----------------------------------------------------------------------------------
- */
-
-/* Handles GET and POST Freezes. */
-void handle_freezes(struct call *c);
-/* Handles POST Freezes/{id}/Thaw. */
-void handle_thaw(struct call *c);

@@ -8,6 +8,7 @@
 #include "codec/envelope.h"
 #include "core/authorize.h"
 #include "crypto/request.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
 #include "key_ownership.h"
@@ -249,17 +250,34 @@ static void request_key(struct call *c)
         answer_key_error(c, &err);
 }
 
-void handle_keygen(struct call *c)
+static bool may_read_keys(const struct call *c)
 {
     const struct subject nothing = {0};
-    const bool changes = authorize(c->who.user, ACTION_CHANGE_CERTIFICATES, &nothing);
-    const bool is_post = strcmp(http_method(c->http), "POST") == 0;
-    if (!changes && (is_post || !authorize(c->who.user, ACTION_READ_CONFIGURATION, &nothing)))
+    return authorize(c->who.user, ACTION_CHANGE_CERTIFICATES, &nothing) ||
+           authorize(c->who.user, ACTION_READ_CONFIGURATION, &nothing);
+}
+
+void handle_key_list(struct call *c)
+{
+    if (may_read_keys(c))
+        list(c);
+    else
         answer_forbidden(c);
-    else if (is_post)
-        request_key(c);
-    else if (c->route.request[0] != '\0')
+}
+
+void handle_key_get(struct call *c)
+{
+    if (may_read_keys(c))
         show(c);
     else
-        list(c);
+        answer_forbidden(c);
+}
+
+void handle_key_create(struct call *c)
+{
+    const struct subject nothing = {0};
+    if (authorize(c->who.user, ACTION_CHANGE_CERTIFICATES, &nothing))
+        request_key(c);
+    else
+        answer_forbidden(c);
 }

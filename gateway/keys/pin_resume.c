@@ -2,6 +2,7 @@
  * HSM tokens.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "core/authorize.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "pools.h"
 #include "requests/requests.h"

@@ -4,6 +4,7 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "core/authorize.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "public_key.h"
 
@@ -52,7 +53,7 @@ static bool wanted(const char *filter, const char *slug)
     return filter == NULL || filter[0] == '\0' || strcasecmp(filter, slug) == 0;
 }
 
-void policies_end(struct call *c)
+void handle_cryptoki_policies(struct call *c)
 {
     struct view_entity *all = NULL;
     struct cs_err err = {0};

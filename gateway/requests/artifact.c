@@ -1,6 +1,7 @@
 /* Downloads: signed and unsigned artifacts, ranges, HEAD.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "core/range.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "requests.h"
 #include "submit/hash_payload.h"
@@ -85,7 +86,7 @@ static void answer_none(struct call *c, const struct found_request *f)
                        c->route.id == ROUTE_SIGNED ? ": ask again when it is Completed" : "");
 }
 
-void artifact_end(struct call *c)
+void handle_artifact_download(struct call *c)
 {
     struct found_request f;
     if (!request_load(c, &f))

@@ -8,6 +8,7 @@
 #include "core/search_terms.h"
 #include "crypto/certificate.h"
 #include "crypto/hash.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "items_json.h"
 #include "manifest.h"

@@ -7,6 +7,7 @@
 #include "base/str.h"
 #include "core/authorize.h"
 #include "event_buffer.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "keys/freeze.h"
 #include "requests.h"

@@ -9,6 +9,7 @@
 #include "by_certificate.h"
 #include "core/authorize.h"
 #include "core/search_terms.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "list_query.h"
 #include "pending.h"

@@ -5,6 +5,7 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "codec/message.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "proof/proof.h"
 #include "requests.h"

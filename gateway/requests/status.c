@@ -5,6 +5,7 @@
 #include "core/authorize.h"
 #include "core/query.h"
 #include "crypto/hash.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "items_json.h"
 #include "keys/freeze.h"
@@ -370,7 +371,7 @@ static bool is_news(const struct call *c, const json_t *j)
     return known != NULL && now != NULL && strcasecmp(known, now) != 0;
 }
 
-void status_end(struct call *c)
+void handle_status(struct call *c)
 {
     const int64_t wait_s = query_wait(http_query(c->http, "waitSeconds"), MAX_WAIT_S);
     const int64_t until = cs_monotonic_ms() + wait_s * 1000;

@@ -7,6 +7,7 @@
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "requests.h"
 #include "users/user_names.h"

@@ -5,6 +5,7 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "core/hash_parse.h"
+#include "handlers.h"
 #include "hash_batch.h"
 #include "hash_payload.h"
 #include "http/answer.h"
@@ -232,7 +233,7 @@ void hash_payload_send(struct call *c, const struct found_request *f, bool is_si
 }
 
 /* {"projectSlug","signingPolicySlug" | "signingPolicyId", ...payload} */
-void hash_end(struct call *c)
+void handle_sign_hash(struct call *c)
 {
     struct submission s = {.fast = true};
     struct submitted done = {.request_id = ""};

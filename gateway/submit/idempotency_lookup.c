@@ -4,6 +4,7 @@
 #include "auth/authenticate.h"
 #include "base/guard.h"
 #include "codec/envelope.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "idempotency.h"
 #include "requests/requests.h"

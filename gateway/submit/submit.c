@@ -8,6 +8,7 @@
 #include "base/str.h"
 #include "core/multipart.h"
 #include "crypto/hash.h"
+#include "handlers.h"
 #include "hash_payload.h"
 #include "http/answer.h"
 #include "keys/freeze.h"
@@ -319,7 +320,7 @@ static void answer_too_large(struct call *c, const struct upload *u)
 
 static const struct body_sink submit_sink = {.body = submit_body, .gone = submit_gone};
 
-void submit_begin(struct call *c)
+void begin_submit(struct call *c)
 {
     const uint64_t limit = quota_max_file_size(c);
     struct upload *u = cs_arena_alloc(c->a, sizeof(*u));
@@ -498,7 +499,7 @@ static bool is_hash_payload(const struct upload *u)
     return (ssize_t)at < n && begin[at] == '{';
 }
 
-void submit_end(struct call *c)
+void handle_submit(struct call *c)
 {
     struct upload *u = c->upload;
     struct submitted done = {.request_id = ""};

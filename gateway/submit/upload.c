@@ -9,6 +9,7 @@
 #include "core/content_range.h"
 #include "crypto/hash.h"
 #include "deferred_upload.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "idempotency_writer.h"
 #include "metrics.h"

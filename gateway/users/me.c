@@ -3,6 +3,7 @@
 #include "me.h"
 
 #include "auth/sessions.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "model/factors.h"
 #include "requests/status.h"
@@ -103,7 +104,7 @@ void handle_me(struct call *c)
 /* --- sessions -----------------------------------------------------------------------------------
  */
 
-static void list_own(struct call *c)
+void handle_session_list(struct call *c)
 {
     struct cs_err err = {0};
     const Cs__Accounts__Session **all = NULL;
@@ -134,13 +135,9 @@ static enum cs_rc revoke_sessions(struct call *c, struct cs_err *err)
     return cs_err_set(err, CS_NOT_FOUND, "no such session");
 }
 
-void handle_sessions(struct call *c)
+void handle_session_revoke(struct call *c)
 {
     struct cs_err err = {0};
-    if (strcmp(http_method(c->http), "DELETE") != 0) {
-        list_own(c);
-        return;
-    }
     err.rc = revoke_sessions(c, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);

@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "codec/message.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
 #include "renames.h"

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/str.h"
 #include "core/authorize.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
 
@@ -58,7 +59,7 @@ static json_t *describe(struct call *c, const Cs__Config__Token *t, const json_t
 }
 
 /* Lists the caller's own tokens, or all tokens if the caller may read or manage users. */
-static void list(struct call *c)
+void handle_token_list(struct call *c)
 {
     const struct subject nothing = {0};
     struct cs_err err = {0};
@@ -134,7 +135,7 @@ static void answer_secret(struct call *c, const struct entity_build *b, const ch
                           b->secret == NULL ? "" : b->secret, "pending", !sent));
 }
 
-static void create_token(struct call *c)
+void handle_token_create(struct call *c)
 {
     struct json_fields f = {.c = c};
     struct entity_build b;
@@ -199,7 +200,7 @@ static bool load_token(struct call *c, struct view_entity *e, struct cs_org_toke
 }
 
 /* Rotates the secret. The old one stays valid for overlapHours, so that clients can switch. */
-static void rotate_token(struct call *c)
+void handle_token_rotate(struct call *c)
 {
     struct json_fields f = {.c = c};
     struct entity_build b;
@@ -216,7 +217,7 @@ static void rotate_token(struct call *c)
         answer_secret(c, &b, t->name, t->user_id, sent);
 }
 
-static void revoke(struct call *c)
+void handle_token_revoke(struct call *c)
 {
     struct entity_build b;
     struct view_entity e;
@@ -231,17 +232,4 @@ static void revoke(struct call *c)
     definition->revoked = true;
     if (apply_definition(c, definition, 0, &b, &sent))
         answer_json(c, sent ? 200 : 202, json_object());
-}
-
-void handle_tokens(struct call *c)
-{
-    const char *method = http_method(c->http);
-    if (c->route.id == ROUTE_TOKEN_RENEW)
-        rotate_token(c);
-    else if (strcmp(method, "POST") == 0)
-        create_token(c);
-    else if (strcmp(method, "DELETE") == 0)
-        revoke(c);
-    else
-        list(c);
 }

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "core/authorize.h"
+#include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
 
@@ -320,33 +321,68 @@ static void invite(struct call *c, const Cs__Config__User *u)
         answer_json(c, 202, json_pack("{s:o}", "invitedUntil", answer_time(until)));
 }
 
-void handle_users(struct call *c)
+/* Every route in this file needs this permission. Returns false after it answered the call. */
+static bool check_may_read_users(struct call *c)
 {
     const struct subject nothing = {0};
-    struct view_entity e;
-    const char *method = http_method(c->http);
-    if (!authorize(c->who.user, ACTION_READ_PEOPLE, &nothing)) {
-        answer_problem(c, 403, "not_allowed", NULL,
-                       "people are for global and user administrators and global readers");
-        return;
-    }
-    if (c->route.request[0] == '\0') {
-        if (strcmp(method, "POST") == 0)
-            create_user(c);
-        else
-            list(c);
-        return;
-    }
+    if (authorize(c->who.user, ACTION_READ_PEOPLE, &nothing))
+        return true;
+    answer_problem(c, 403, "not_allowed", NULL,
+                   "people are for global and user administrators and global readers");
+    return false;
+}
+
+/* Finds the user in the path, if the caller may read users. Returns false after it answered the
+ * call. */
+static bool find_user_in_path(struct call *c, struct view_entity *out)
+{
+    if (!check_may_read_users(c))
+        return false;
     if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_USER, c->route.request, false, c->a,
-                 &e, NULL) != CS_OK ||
-        strcmp(e.organization, c->route.organization) != 0)
+                 out, NULL) != CS_OK ||
+        strcmp(out->organization, c->route.organization) != 0) {
         answer_forbidden(c);
-    else if (c->route.id == ROUTE_INVITE && strcmp(method, "DELETE") == 0)
-        withdraw(c, (const Cs__Config__User *)e.message);
-    else if (c->route.id == ROUTE_INVITE)
-        invite(c, (const Cs__Config__User *)e.message);
-    else if (strcmp(method, "PUT") == 0)
-        update_user(c, &e);
-    else
+        return false;
+    }
+    return true;
+}
+
+void handle_user_list(struct call *c)
+{
+    if (check_may_read_users(c))
+        list(c);
+}
+
+void handle_user_create(struct call *c)
+{
+    if (check_may_read_users(c))
+        create_user(c);
+}
+
+void handle_user_get(struct call *c)
+{
+    struct view_entity e;
+    if (find_user_in_path(c, &e))
         answer_user(c, 200, &e);
+}
+
+void handle_user_update(struct call *c)
+{
+    struct view_entity e;
+    if (find_user_in_path(c, &e))
+        update_user(c, &e);
+}
+
+void handle_invitation_send(struct call *c)
+{
+    struct view_entity e;
+    if (find_user_in_path(c, &e))
+        invite(c, (const Cs__Config__User *)e.message);
+}
+
+void handle_invitation_withdraw(struct call *c)
+{
+    struct view_entity e;
+    if (find_user_in_path(c, &e))
+        withdraw(c, (const Cs__Config__User *)e.message);
 }

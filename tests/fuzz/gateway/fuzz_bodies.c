@@ -4,7 +4,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "admin/config_writer.h"
 #include "admin/draft_store.h"
+#include "admin/handlers.h"
 #include "admin/relay.h"
+#include "approval/handlers.h"
 #include "approval/invitation.h"
 #include "approval/verdict.h"
 #include "auth/revocations.h"
@@ -20,6 +22,7 @@
 #include "http/access_log.h"
 #include "http/answer.h"
 #include "keys/freeze.h"
+#include "keys/handlers.h"
 #include "keys/key_ownership.h"
 #include "store/webhook_key.h"
 #include "users/distinct_people.h"
@@ -532,10 +535,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static const struct {
         char letter;
         void (*handler)(struct call *c);
-    } calls[] = {{'D', decide_end},
-                 {'F', handle_freezes},
+    } calls[] = {{'D', handle_decision},
+                 {'F', handle_freeze},
                  {'T', handle_thaw},
-                 {'C', configuration_end},
+                 {'C', handle_configuration_change},
                  {'R', handle_pin_resume}};
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     CS_AUTO_BUF body = CS_BUF_INIT(BODY);

@@ -4,6 +4,7 @@
 #include "base/file.h"
 #include "fuzz/fuzz.h"
 #include "http/answer.h"
+#include "submit/handlers.h"
 #include "submit/hash_payload.h"
 
 #include <assert.h>
@@ -100,7 +101,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct gateway g = {.waiters = NULL};
     struct call c = {.g = &g, .a = a, .body = body};
     answered = 0;
-    hash_end(&c);
+    handle_sign_hash(&c);
     assert(answered == 1);
     assert(cs_fd_write_all(fd, data, size, NULL) == CS_OK);
     struct submitted accepted = {.request_id = ""};
