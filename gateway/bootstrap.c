@@ -87,9 +87,9 @@ static enum cs_rc write_all(struct gateway *g, struct setup *s, struct cs_err *e
     const struct config_write write = {
         .changes = s->changes, .n = s->n, .people = &s->person, .n_people = 1};
     CS_TRY(dbpool_take(g->db, &db, err));
-    enum cs_rc rc = config_writer_registry(g->writer, db, err);
+    enum cs_rc rc = config_writer_registry(g->admin.writer, db, err);
     if (rc == CS_OK)
-        rc = config_writer_apply(g->writer, db, &write, err);
+        rc = config_writer_apply(g->admin.writer, db, &write, err);
     const bool there = rc == CS_CONFLICT;
     if (rc == CS_OK)
         rc = outbox_send(db, g->publisher, TURN_S, err);

@@ -7,18 +7,26 @@
 #include "adapter/mariadb/mariadb.h"
 #include "adapter/redis/redis.h"
 #include "admin/config_view.h"
+#include "admin/state.h"
+#include "approval/state.h"
+#include "auth/state.h"
 #include "base/trace.h"
 #include "codec/field.h"
 #include "core/route.h"
 #include "crypto/chain.h"
 #include "http/state.h"
+#include "keys/state.h"
 #include "publish/publish.h"
+#include "requests/state.h"
 #include "requests/waiters.h"
 #include "service/service.h"
 #include "storage/dbpool.h"
+#include "storage/state.h"
 #include "store/key_owners.h"
+#include "submit/state.h"
 #include "topics/watch.h"
 #include "trust/opener.h"
+#include "users/state.h"
 
 #include "proto/common.pb-c.h"
 
@@ -26,72 +34,42 @@
 #include <semaphore.h>
 #include <stdatomic.h>
 
-struct config_writer;
-struct rate_limit;
-struct person_keys;
-struct relay;
-struct url_downloads;
-struct revocations;
-struct cs_periodic;
-struct token_usage;
-struct sealing_keys;
 struct Cs__Accounts__Session;
 
+/* The state of one gateway process. A command such as 'bootstrap' has only the members that
+ * wiring_open sets. */
 struct gateway {
+    /* Several folders use these. */
     struct cs_app *app;
-    struct cs_topics_watch *topics;
     const struct cs_options *options;
     const char *public_url;
-    struct cs_reloader *live;
-    struct cs_blobs *blobs;
+    struct cs_reloader *live; /* the trust registry and the gateway's own key */
+    struct view *view;        /* the configuration in memory */
     struct dbpool *db;
-    struct idempotency_writer *remember; /* of the daemon */
+    struct cs_blobs *blobs; /* the artifact store */
     struct cs_redis *redis;
-    struct hash_batcher *waves;
-    pthread_mutex_t chains_lock;
-    struct cs_chain_memory chains;      /* certificates that were good */
-    const struct cs_cache *cache;       /* NULL: there is none */
-    const struct cs_sessions *sessions; /* NULL: there are none */
-    struct sealing_keys *vault;         /* NULL: nobody signs in here */
-    struct oidc_providers *providers;   /* who people may sign in with, too */
-    struct issuers *issuers;            /* whose identity tokens builds may call with */
-    sem_t hashing;                      /* passwords that are looked at, each with 64 MiB */
-    struct rate_limit *limiter;         /* calls per token */
-    struct rate_limit *refusals;        /* recorded refusals per link or token */
-    pthread_mutex_t permitted_keys_lock;
-    struct cs_key_cache permitted_keys;
+    const struct cs_cache *cache; /* NULL without Redis */
+    struct cs_topics_watch *topics;
     struct cs_kafka_producer *producer;
     struct cs_publisher *publisher;
-    struct view *view;
-    struct waiters *waiters;
-    struct event_buffer *news;
-    atomic_int streams; /* listeners to them */
-    struct person_keys *keys;
-    struct cs_periodic *sweeper;
-    struct cs_periodic *wording;
-    struct token_usage *uses; /* of API tokens */
-    struct cs_periodic *noting;
-    struct cs_periodic *succeeding;
+    atomic_bool same_kafka; /* wiring_same_kafka has succeeded */
+    atomic_bool stop;       /* tells the threads to exit */
+
+    /* clock_check.c maintains these. */
     struct cs_periodic *clock_checker;
     atomic_llong database_clock_offset_ms; /* the database's time minus the monotonic time */
     atomic_llong database_clock_until_ms;  /* monotonic: when that offset stops being used */
-    struct artifact_dry_run *samples;      /* of the daemon */
-    struct url_downloads *retrievals;      /* of the daemon */
-    struct config_writer *writer;
-    struct relay *relay; /* of the daemon, as the next one; a command has neither */
-    struct revocations *revocations;
-    pthread_mutex_t returning; /* guards 'returned' */
-    bool returned;             /* config_restore.h */
-    struct http_server *http;
-    struct access access;
-    struct http_service service;
-    pthread_t feed_thread;
-    bool feeding;
-    atomic_int partitions; /* that requests are spread over; 0: not known yet */
-    atomic_bool stop;
-    atomic_bool same_kafka; /* as the database knows */
-    atomic_bool grown;      /* the database has the indexes of the lists (list_query.h) */
-    atomic_bool cut;        /* it ends: uploads are not waited for any longer */
+
+    /* Each of these is defined in the state.h of its folder. */
+    struct gateway_admin admin;
+    struct gateway_approval approval;
+    struct gateway_auth auth;
+    struct gateway_http http;
+    struct gateway_keys keys;
+    struct gateway_requests requests;
+    struct gateway_storage storage;
+    struct gateway_submit submit;
+    struct gateway_users users;
 };
 
 extern const struct cs_option *const gateway_options[];

@@ -47,7 +47,7 @@ static enum cs_rc invite(struct gateway *g, struct call *c, const struct cs_opti
         return cs_err_set(err, CS_INVALID, "say --user");
     CS_TRY(wiring_open(g, o, err));
     g->public_url = cs_option_text(o, "public_url");
-    if (g->vault == NULL)
+    if (g->auth.sealing_keys == NULL)
         return cs_err_set(err, CS_INVALID, "accounts.key is not set: nobody signs in here");
     CS_TRY(dbpool_take(g->db, &c->db, err));
     CS_TRY(find_user(c, slug, cs_option_text(o, "organization"), &order.user, err));

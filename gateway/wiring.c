@@ -58,8 +58,8 @@ static enum cs_rc open_publisher(struct gateway *g, struct cs_err *err)
     CS_TRY(cs_publisher_open(&p, &g->publisher, err));
     const struct config_writer_options w = {.live = g->live,
                                             .instance = cs_option_text(o, "service.instance")};
-    g->writer = config_writer_new(&w);
-    return g->writer != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
+    g->admin.writer = config_writer_new(&w);
+    return g->admin.writer != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
 /* A cache, if there is one; limits are kept without it, too. */
@@ -75,14 +75,15 @@ static enum cs_rc open_cache(struct gateway *g, struct cs_err *err)
         if (g->redis == NULL)
             return cs_err_set(err, CS_NOMEM, "no memory");
         g->cache = cs_redis_port(g->redis);
-        g->sessions = cs_redis_sessions(g->redis);
+        g->auth.sessions = cs_redis_sessions(g->redis);
     }
-    g->limiter =
+    g->http.call_limit =
         rate_limit_new(g->cache, "calls", cs_option_number(o, "limits.requests_per_minute"));
-    g->refusals =
+    g->approval.refusal_limit =
         rate_limit_new(g->cache, "refusals", cs_option_number(o, "limits.refusals_per_minute"));
-    return g->limiter != NULL && g->refusals != NULL ? CS_OK
-                                                     : cs_err_set(err, CS_NOMEM, "no memory");
+    return g->http.call_limit != NULL && g->approval.refusal_limit != NULL
+               ? CS_OK
+               : cs_err_set(err, CS_NOMEM, "no memory");
 }
 
 /* The marker lets signers tell the artifact store from an empty mount point. Signers also accept
@@ -100,8 +101,8 @@ enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_
 {
     const struct cs_db_options db = cs_connection_mariadb(o);
     g->options = o;
-    pthread_mutex_init(&g->returning, NULL);
-    sem_init(&g->hashing, 0, HASHING);
+    pthread_mutex_init(&g->admin.restore_lock, NULL);
+    sem_init(&g->auth.password_slots, 0, HASHING);
     const struct cs_reloader_options live = {.root_path = cs_option_text(o, "trust.root"),
                                              .registry_path = cs_option_text(o, "trust.registry"),
                                              .key_path = cs_option_text(o, "service.key"),
@@ -112,46 +113,47 @@ enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_
     mark_store(g);
     CS_TRY(open_cache(g, err));
     if (cs_option_text(o, "accounts.key")[0] != '\0')
-        CS_TRY(sealing_keys_open(cs_option_text(o, "accounts.key"), &g->vault, err));
-    CS_TRY(oidc_providers_open(cs_option_text(o, "accounts.providers"), &g->providers, err));
-    CS_TRY(ci_identity_open(o, &g->issuers, err));
+        CS_TRY(sealing_keys_open(cs_option_text(o, "accounts.key"), &g->auth.sealing_keys, err));
+    CS_TRY(
+        oidc_providers_open(cs_option_text(o, "accounts.providers"), &g->auth.oidc_providers, err));
+    CS_TRY(ci_identity_open(o, &g->auth.ci_issuers, err));
     g->db = dbpool_new(&db);
-    g->remember = g->db == NULL ? NULL : idempotency_writer_new(g->db);
+    g->submit.idempotency_writer = g->db == NULL ? NULL : idempotency_writer_new(g->db);
     g->view = view_new();
-    g->waiters = waiters_new();
-    g->news = event_buffer_new();
-    g->uses = token_usage_new();
-    pthread_mutex_init(&g->chains_lock, NULL);
-    pthread_mutex_init(&g->permitted_keys_lock, NULL);
-    g->waves = hash_batch_new((int)cs_option_number(o, "hashes.gather"));
-    if (g->remember == NULL || g->view == NULL || g->waiters == NULL || g->news == NULL ||
-        g->uses == NULL || g->waves == NULL)
+    g->requests.waiters = waiters_new();
+    g->requests.events = event_buffer_new();
+    g->auth.token_usage = token_usage_new();
+    pthread_mutex_init(&g->submit.chains_lock, NULL);
+    pthread_mutex_init(&g->keys.permitted_lock, NULL);
+    g->submit.hash_batcher = hash_batch_new((int)cs_option_number(o, "hashes.gather"));
+    if (g->submit.idempotency_writer == NULL || g->view == NULL || g->requests.waiters == NULL ||
+        g->requests.events == NULL || g->auth.token_usage == NULL || g->submit.hash_batcher == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     return open_publisher(g, err);
 }
 
 void wiring_close(struct gateway *g)
 {
-    config_writer_free(g->writer);
+    config_writer_free(g->admin.writer);
     cs_publisher_close(g->publisher);
     cs_kafka_producer_close(g->producer);
-    waiters_free(g->waiters);
-    event_buffer_free(g->news);
-    token_usage_free(g->uses);
-    hash_batch_free(g->waves);
+    waiters_free(g->requests.waiters);
+    event_buffer_free(g->requests.events);
+    token_usage_free(g->auth.token_usage);
+    hash_batch_free(g->submit.hash_batcher);
     view_free(g->view);
-    idempotency_writer_free(g->remember);
+    idempotency_writer_free(g->submit.idempotency_writer);
     dbpool_free(g->db);
-    rate_limit_free(g->limiter);
-    rate_limit_free(g->refusals);
+    rate_limit_free(g->http.call_limit);
+    rate_limit_free(g->approval.refusal_limit);
     cs_redis_free(g->redis);
-    sealing_keys_free(g->vault);
-    oidc_providers_free(g->providers);
-    ci_identity_close(g->issuers);
+    sealing_keys_free(g->auth.sealing_keys);
+    oidc_providers_free(g->auth.oidc_providers);
+    ci_identity_close(g->auth.ci_issuers);
     cs_blobs_close(g->blobs);
     cs_reloader_close(g->live);
-    sem_destroy(&g->hashing);
-    pthread_mutex_destroy(&g->returning);
+    sem_destroy(&g->auth.password_slots);
+    pthread_mutex_destroy(&g->admin.restore_lock);
 }
 
 enum cs_rc wiring_same_kafka(struct gateway *g, struct cs_db *db, struct cs_err *err)
@@ -177,7 +179,7 @@ enum cs_rc wiring_publish_registry(struct gateway *g, struct cs_err *err)
     if (rc == CS_OK)
         rc = config_restore(g, err);
     if (rc == CS_OK)
-        rc = config_writer_registry(g->writer, db, err);
+        rc = config_writer_registry(g->admin.writer, db, err);
     if (rc == CS_OK) /* now, so that a backup has the key of webhooks that are created after it */
         cs_ignore(cs_webhook_key_create(db, NULL), "the first webhook creates it otherwise");
     if (rc == CS_OK)
@@ -217,12 +219,12 @@ static enum cs_rc open_http(struct gateway *g, struct cs_err *err)
                 .crl_file = cs_option_text(o, "tls.client_crl_file"),
                 .client_required = cs_option_number(o, "tls.client_required") != 0},
         .plain = cs_connection_plain(o, "tls.allow_plain")};
-    g->service = (struct http_service){.ctx = g,
-                                       .begin = dispatch_begin,
-                                       .body = dispatch_body,
-                                       .end = dispatch_end,
-                                       .gone = dispatch_gone};
-    return http_server_start(&h, &g->service, &g->http, err);
+    g->http.service = (struct http_service){.ctx = g,
+                                            .begin = dispatch_begin,
+                                            .body = dispatch_body,
+                                            .end = dispatch_end,
+                                            .gone = dispatch_gone};
+    return http_server_start(&h, &g->http.service, &g->http.server, err);
 }
 
 enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
@@ -238,27 +240,27 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
     cs_app_check(app, "configuration", false, "not read yet");
     if (g->public_url[0] == '\0')
         return cs_err_set(err, CS_INVALID, "public_url: how do clients reach the gateway?");
-    CS_TRY(access_open(cs_app_options(app), &g->access, err));
-    CS_TRY(url_downloads_open(cs_app_options(app), &g->retrievals, err));
-    CS_TRY(github_check(cs_app_options(app), g->retrievals, err));
+    CS_TRY(access_open(cs_app_options(app), &g->http.access, err));
+    CS_TRY(url_downloads_open(cs_app_options(app), &g->submit.url_downloads, err));
+    CS_TRY(github_check(cs_app_options(app), g->submit.url_downloads, err));
     CS_TRY(wiring_open(g, cs_app_options(app), err));
-    g->keys = person_keys_new(g->db);
-    if (g->keys == NULL)
+    g->users.person_keys = person_keys_new(g->db);
+    if (g->users.person_keys == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory or thread for the keys of persons");
     if (check_registry(g, err) == CS_DENIED)
         return CS_DENIED;
     CS_TRY(cs_periodic_start(clock_check_tick, g, &g->clock_checker, err));
-    CS_TRY(relay_start(g, &g->relay, err));
-    CS_TRY(revocations_start(g, &g->revocations, err));
-    if (pthread_create(&g->feed_thread, NULL, feed_run, g) != 0)
+    CS_TRY(relay_start(g, &g->admin.relay, err));
+    CS_TRY(revocations_start(g, &g->auth.revocations, err));
+    if (pthread_create(&g->admin.feed_thread, NULL, feed_run, g) != 0)
         return cs_err_set(err, CS_FATAL, "no thread: %s", strerror(errno));
-    g->feeding = true;
-    g->samples =
+    g->admin.feed_started = true;
+    g->admin.dry_runs =
         artifact_dry_run_open(cs_option_text(cs_app_options(app), "samples.trusted_roots"));
-    CS_TRY(cs_periodic_start(purge_tick, g, &g->sweeper, err));
-    CS_TRY(cs_periodic_start(search_index_tick, g, &g->wording, err));
-    CS_TRY(cs_periodic_start(token_usage_flush, g, &g->noting, err));
-    CS_TRY(cs_periodic_start(certificate_rollover_tick, g, &g->succeeding, err));
+    CS_TRY(cs_periodic_start(purge_tick, g, &g->storage.purge_thread, err));
+    CS_TRY(cs_periodic_start(search_index_tick, g, &g->requests.search_index_thread, err));
+    CS_TRY(cs_periodic_start(token_usage_flush, g, &g->auth.token_usage_thread, err));
+    CS_TRY(cs_periodic_start(certificate_rollover_tick, g, &g->admin.rollover_thread, err));
     return open_http(g, err);
 }
 
@@ -270,7 +272,7 @@ static void wait_none(const struct gateway *g, counted *count, int64_t until)
     const struct timespec step = {.tv_nsec = STEP_MS * 1000000L};
     for (int none = 0; none < 2 && cs_monotonic_ms() < until;) {
         nanosleep(&step, NULL);
-        none = count(g->http) == 0 ? none + 1 : 0;
+        none = count(g->http.server) == 0 ? none + 1 : 0;
     }
 }
 
@@ -282,15 +284,15 @@ void gateway_drain(void *state)
     struct gateway *g = state;
     const int64_t now = cs_monotonic_ms();
     const int64_t end = now + cs_option_number(g->options, "drain_timeout") - STOP_MS;
-    if (g->http == NULL)
+    if (g->http.server == NULL)
         return;
-    http_server_quiesce(g->http);
-    waiters_end(g->waiters);
-    event_buffer_close(g->news);
-    url_downloads_abort(g->retrievals);
+    http_server_quiesce(g->http.server);
+    waiters_end(g->requests.waiters);
+    event_buffer_close(g->requests.events);
+    url_downloads_abort(g->submit.url_downloads);
     wait_none(g, http_server_unheard, now + HEAR_MS < end ? now + HEAR_MS : end);
     wait_none(g, http_server_active, end - CUT_MS);
-    atomic_store(&g->cut, true);
+    atomic_store(&g->submit.abort_uploads, true);
     wait_none(g, http_server_active, end);
 }
 
@@ -301,19 +303,19 @@ void gateway_stop(void *state)
         return;
     cs_topics_watch_stop(g->topics);
     atomic_store(&g->stop, true);
-    http_server_stop(g->http);
-    if (g->feeding)
-        pthread_join(g->feed_thread, NULL);
-    cs_periodic_stop(g->sweeper);
-    cs_periodic_stop(g->wording);
-    cs_periodic_stop(g->noting);
-    cs_periodic_stop(g->succeeding);
+    http_server_stop(g->http.server);
+    if (g->admin.feed_started)
+        pthread_join(g->admin.feed_thread, NULL);
+    cs_periodic_stop(g->storage.purge_thread);
+    cs_periodic_stop(g->requests.search_index_thread);
+    cs_periodic_stop(g->auth.token_usage_thread);
+    cs_periodic_stop(g->admin.rollover_thread);
     cs_periodic_stop(g->clock_checker);
-    artifact_dry_run_close(g->samples);
-    url_downloads_close(g->retrievals);
-    person_keys_free(g->keys);
-    revocations_stop(g->revocations);
-    relay_stop(g->relay);
+    artifact_dry_run_close(g->admin.dry_runs);
+    url_downloads_close(g->submit.url_downloads);
+    person_keys_free(g->users.person_keys);
+    revocations_stop(g->auth.revocations);
+    relay_stop(g->admin.relay);
     wiring_close(g);
     cs_free(g);
 }

@@ -182,7 +182,7 @@ void begin_artifact_dry_run(struct call *c)
     c->sink = &sample_sink;
     const struct multipart_sink sink = {
         .ctx = s, .begin = part_begin, .data = part_data, .end = part_end};
-    if (c->g->samples == NULL)
+    if (c->g->admin.dry_runs == NULL)
         answer_later(c, "this gateway tries no files: its log says why (samples.off)");
     else if (multipart_init(&s->mp, http_header(c->http, "Content-Type"), &sink, &s->err) != CS_OK)
         answer_error(c, &s->err);
@@ -193,7 +193,7 @@ void begin_artifact_dry_run(struct call *c)
 static enum cs_rc run_parser(struct sample *s, struct cs_arena *a, struct cs_bytes *manifest,
                              struct cs_err *err)
 {
-    struct artifact_dry_run *all = s->c->g->samples;
+    struct artifact_dry_run *all = s->c->g->admin.dry_runs;
     struct cs_blob_draft room = {.fd = -1};
     struct ProtobufCMessage *m = NULL;
     CS_AUTO_FD roots = -1;
@@ -252,12 +252,12 @@ void handle_artifact_dry_run(struct call *c)
     if (!finish_body(s) || !contents_json_read_filter(c, &w))
         return;
     json_t *j = json_object();
-    if (atomic_fetch_add(&c->g->samples->busy, 1) < AT_ONCE)
+    if (atomic_fetch_add(&c->g->admin.dry_runs->busy, 1) < AT_ONCE)
         err.rc = inspect_to_json(s, &w, j, &err);
     else
         cs_ignore(cs_err_code(&err, CS_RETRY, "sample.busy", "other files are being tried"),
                   "the error is reported below");
-    atomic_fetch_sub(&c->g->samples->busy, 1);
+    atomic_fetch_sub(&c->g->admin.dry_runs->busy, 1);
     if (err.rc == CS_OK) {
         answer_json(c, 200, j);
         return;

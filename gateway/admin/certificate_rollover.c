@@ -74,7 +74,7 @@ static enum cs_rc take_over(struct call *c, const struct view_entity *e, struct 
     if (changes_missing_signatures(c, ch) > 0)
         return keep_draft(c, ch, err);
     const struct config_write write = {.changes = ch->list, .n = ch->n};
-    const enum cs_rc rc = config_writer_apply(c->g->writer, c->db, &write, err);
+    const enum cs_rc rc = config_writer_apply(c->g->admin.writer, c->db, &write, err);
     return rc == CS_CONFLICT ? CS_OK : rc; /* another gateway was first */
 }
 

@@ -165,7 +165,7 @@ static bool check_signatures(struct call *c, const struct changes *ch)
  * reached cs.config yet. That gets its own error. */
 static void answer_write_error(struct call *c, struct cs_err *err)
 {
-    const int64_t waiting = relay_waiting(c->g->relay);
+    const int64_t waiting = relay_waiting(c->g->admin.relay);
     if (strcmp(err->code, "config.revision") == 0 && waiting > 0)
         cs_err_code(err, CS_CONFLICT, "config.pending",
                     "%lld changes were taken already and wait until Kafka answers: nothing has to "
@@ -179,10 +179,10 @@ static void answer_write_error(struct call *c, struct cs_err *err)
 static bool wait_until_sent(struct call *c, const struct changes *ch)
 {
     const int64_t until = cs_monotonic_ms() + VIEW_MS;
-    const bool sent =
-        relay_flush(c->g->relay, SENT_MS + (int)ch->n * EACH_MS) || !CS_GUARD("gateway-applied");
+    const bool sent = relay_flush(c->g->admin.relay, SENT_MS + (int)ch->n * EACH_MS) ||
+                      !CS_GUARD("gateway-applied");
     if (!sent)
-        revocations_poll_now(c->g->revocations);
+        revocations_poll_now(c->g->auth.revocations);
     for (size_t i = 0; sent && i < ch->n; i++) {
         const int64_t left = until - cs_monotonic_ms();
         view_wait(c->g->view, ch->list[i]->entity_id, ch->list[i]->revision,
@@ -206,7 +206,7 @@ static enum cs_rc write_all(struct call *c, struct changes *ch, struct cs_err *e
                                        .client = client};
     access_client(c, client);
     CS_TRY(distinct_people_check(c, c->db, &persons, err));
-    return config_writer_apply(c->g->writer, c->db, &write, err);
+    return config_writer_apply(c->g->admin.writer, c->db, &write, err);
 }
 
 /* A token that is restricted to signing policies may not change anything, not even create a

@@ -216,8 +216,8 @@ static enum cs_rc finish(struct restore *r, enum cs_rc rc, struct cs_err *err)
 enum cs_rc config_restore(struct gateway *g, struct cs_err *err)
 {
     enum cs_rc rc = CS_OK;
-    pthread_mutex_lock(&g->returning);
-    if (!g->returned && CS_GUARD("gateway-config-returns")) {
+    pthread_mutex_lock(&g->admin.restore_lock);
+    if (!g->admin.restored && CS_GUARD("gateway-config-returns")) {
         struct restore r = {.g = g};
         rc = open_all(&r, err);
         if (rc == CS_OK)
@@ -229,7 +229,7 @@ enum cs_rc config_restore(struct gateway *g, struct cs_err *err)
     }
     if (rc == CS_CONFLICT) /* another gateway is restoring, and may not finish */
         rc = err->rc = CS_RETRY;
-    g->returned = rc == CS_OK;
-    pthread_mutex_unlock(&g->returning);
+    g->admin.restored = rc == CS_OK;
+    pthread_mutex_unlock(&g->admin.restore_lock);
     return rc;
 }

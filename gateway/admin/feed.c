@@ -59,7 +59,7 @@ static enum cs_rc place_events(struct feed *f, int partition, struct cs_bus_posi
     const int64_t from = end - EVENT_BUFFER_TAIL > first ? end - EVENT_BUFFER_TAIL : first;
     *out = (struct cs_bus_position){
         .topic = "cs.events", .partition = partition, .start = CS_BUS_OFFSET, .offset = from};
-    event_buffer_begin(g->news, partition, from);
+    event_buffer_begin(g->requests.events, partition, from);
     return CS_OK;
 }
 
@@ -79,7 +79,7 @@ static enum cs_rc open_consumer(struct feed *f, struct cs_err *err)
             (struct cs_bus_position){.topic = "cs.results", .partition = i, .start = CS_BUS_END};
     }
     CS_TRY(cs_kafka_consumer_assign(&k, p, n, &f->consumer, err));
-    atomic_store(&f->g->partitions, events);
+    atomic_store(&f->g->submit.partitions, events);
     const struct cs_bus_consumer *c = cs_kafka_consumer_port(f->consumer);
     return c->watermarks(c->self, "cs.config", 0, &low, &f->config_end, err);
 }
@@ -133,16 +133,16 @@ static void take_over(struct feed *f)
 static void take_event(struct feed *f, const struct cs_event *e)
 {
     if (strcmp(e->type->name, "cs.events.RequestStateChanged") == 0)
-        waiters_wake(f->g->waiters, e->header->aggregate_id, e->payload);
+        waiters_wake(f->g->requests.waiters, e->header->aggregate_id, e->payload);
     else if (strcmp(e->type->name, "cs.events.DecisionRecorded") == 0)
-        waiters_wake(f->g->waiters, e->header->cause_event_id, e->payload);
+        waiters_wake(f->g->requests.waiters, e->header->cause_event_id, e->payload);
 }
 
 static void keep_news(struct feed *f, const struct cs_record *r, const struct cs_event *e)
 {
     struct event_buffer_item one = {.partition = r->partition, .offset = r->offset};
     if (e == NULL || strcmp(e->type->name, "cs.events.RequestStateChanged") != 0) {
-        event_buffer_add(f->g->news, r->partition, r->offset, NULL);
+        event_buffer_add(f->g->requests.events, r->partition, r->offset, NULL);
         return;
     }
     const Cs__Events__RequestStateChanged *m = (const Cs__Events__RequestStateChanged *)e->message;
@@ -157,7 +157,7 @@ static void keep_news(struct feed *f, const struct cs_record *r, const struct cs
                        cs_uuid_parse(m->policy_id, one.policy, NULL) == CS_OK &&
                        m->submitter != NULL &&
                        cs_uuid_parse(m->submitter->user_id, one.submitter, NULL) == CS_OK;
-    event_buffer_add(f->g->news, r->partition, r->offset, whole ? &one : NULL);
+    event_buffer_add(f->g->requests.events, r->partition, r->offset, whole ? &one : NULL);
 }
 
 /* Of before our start: it is read for those who listened elsewhere. */
@@ -193,7 +193,7 @@ static void take(struct feed *f, const struct cs_record *r)
 /* With what is missing of the configuration meanwhile. */
 static void say_away(struct gateway *g, const char *why)
 {
-    const int64_t waiting = relay_waiting(g->relay);
+    const int64_t waiting = relay_waiting(g->admin.relay);
     char text[200];
     if (waiting == 0 || cs_strf(text, sizeof(text), NULL,
                                 "%lld changes of the configuration wait: "
@@ -244,7 +244,7 @@ static void follow(struct feed *f)
             cs_log_warn("feed.poll", CS_KERR(&err));
         for (size_t i = 0; i < n; i++) {
             if (strcmp(records[i].topic, "cs.results") == 0)
-                hash_result_consume(f->g->waiters, f->opener, &records[i], f->arena);
+                hash_result_consume(f->g->requests.waiters, f->opener, &records[i], f->arena);
             else
                 take(f, &records[i]);
             cs_arena_reset(f->arena);

@@ -29,7 +29,7 @@ Cs__Common__SealedText *verdict_seal(struct call *c, struct cs_db *db, const cha
                        field, strlen(text), MAX_COMMENT);
         return NULL;
     }
-    err.rc = personal_text_seal(c->g->keys, db, &who, c->a, &out, &err);
+    err.rc = personal_text_seal(c->g->users.person_keys, db, &who, c->a, &out, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     return out;
@@ -81,7 +81,8 @@ bool verdict_record(struct call *c, const struct refused *r)
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Commands__DecisionRefused m = CS__COMMANDS__DECISION_REFUSED__INIT;
     const char *whose = r->invitation_id != NULL ? r->invitation_id : c->who.key;
-    if (!rate_limit_allow(c->g->refusals, whose, &wait_s) && CS_GUARD("gateway-refusal-limit")) {
+    if (!rate_limit_allow(c->g->approval.refusal_limit, whose, &wait_s) &&
+        CS_GUARD("gateway-refusal-limit")) {
         cs_metric_add(&gateway_metrics[GATEWAY_UNRECORDED], CS_NO_LABEL, 1);
         return true;
     }
@@ -119,7 +120,7 @@ static void answer_verdict(struct call *c, const Cs__Events__DecisionRecorded *e
 static void wait_for(struct call *c, struct waiter *me)
 {
     ProtobufCMessage *m = NULL;
-    if (me == NULL || !waiter_wait(c->g->waiters, me, VERDICT_MS)) {
+    if (me == NULL || !waiter_wait(c->g->requests.waiters, me, VERDICT_MS)) {
         answer_json(c, 202, json_pack("{s:b}", "recorded", 1));
         return;
     }
@@ -140,11 +141,11 @@ void verdict_decide(struct call *c, const char *request_id, Cs__Commands__Decisi
     cs_uuid_random(event_id);
     h.event_id = event_id;
     m->header = &h;
-    struct waiter *me = waiter_new(c->g->waiters, event_id);
+    struct waiter *me = waiter_new(c->g->requests.waiters, event_id);
     err.rc = request_command(c->g, request_id, &m->base, &err);
     if (err.rc == CS_OK)
         wait_for(c, me);
     else
         answer_error(c, &err);
-    waiter_free(c->g->waiters, me);
+    waiter_free(c->g->requests.waiters, me);
 }

@@ -26,7 +26,8 @@ enum cs_rc account_read(struct call *c, const char *user_id, Cs__Accounts__Accou
         *out = none;
         return CS_OK;
     }
-    CS_TRY(sealing_keys_unseal(c->g->vault, SEALED_ACCOUNT, cs_cell(&rows, 0, 1), c->a, &m, err));
+    CS_TRY(sealing_keys_unseal(c->g->auth.sealing_keys, SEALED_ACCOUNT, cs_cell(&rows, 0, 1), c->a,
+                               &m, err));
     Cs__Accounts__Account *found = (Cs__Accounts__Account *)m;
     if (strcmp(found->user_id, user_id) != 0 ||
         found->version != (uint64_t)cs_cell_int(&rows, 0, 0))
@@ -89,7 +90,8 @@ static enum cs_rc write_account(struct call *c, Cs__Accounts__Account *m, struct
 {
     struct cs_bytes sealed;
     m->version++;
-    enum cs_rc rc = sealing_keys_seal(c->g->vault, SEALED_ACCOUNT, &m->base, c->a, &sealed, err);
+    enum cs_rc rc =
+        sealing_keys_seal(c->g->auth.sealing_keys, SEALED_ACCOUNT, &m->base, c->a, &sealed, err);
     if (rc == CS_OK)
         rc = cs_db_begin(c->db, err);
     if (rc != CS_OK)

@@ -123,7 +123,7 @@ static bool by_token(struct call *c, const char *text)
     c->who.token = t;
     c->who.key = t->id;
     c->who.id.token_id = t->id;
-    token_usage_record(c->g->uses, t->id);
+    token_usage_record(c->g->auth.token_usage, t->id);
     return true;
 }
 
@@ -138,7 +138,7 @@ bool authenticate_second_token(struct call *c, const char *policy_id, struct sec
     *out = (struct second_token){.token_id = ""};
     if (find_token(c, colon + 1, &t, &u) && covers(t, policy_id)) {
         *out = (struct second_token){.user = u, .token_id = t->id};
-        token_usage_record(c->g->uses, t->id);
+        token_usage_record(c->g->auth.token_usage, t->id);
     }
     return true;
 }

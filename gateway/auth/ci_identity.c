@@ -143,7 +143,7 @@ static bool any_rule_names_issuer(const struct policies *p, const char *issuer)
 static enum cs_rc find_issuer(struct call *c, const char *token, struct policies *p,
                               struct cs_openid **out, struct cs_err *err)
 {
-    const struct issuers *known = c->g->issuers;
+    const struct issuers *known = c->g->auth.ci_issuers;
     const char *issuer = cs_openid_issuer_of(token, c->a);
     size_t i = 0;
     if (issuer[0] == '\0')

@@ -37,7 +37,8 @@ void handle_oidc_providers(struct call *c)
 {
     json_t *list = json_array();
     const struct oidc_provider *p = NULL;
-    for (size_t i = 0; c->g->vault != NULL && (p = oidc_providers_at(c->g->providers, i)) != NULL;
+    for (size_t i = 0; c->g->auth.sealing_keys != NULL &&
+                       (p = oidc_providers_at(c->g->auth.oidc_providers, i)) != NULL;
          i++)
         json_array_append_new(list, json_pack("{s:s,s:s}", "provider", p->slug, "name", p->name));
     answer_json(c, 200, json_pack("{s:o}", "providers", list));
@@ -45,7 +46,7 @@ void handle_oidc_providers(struct call *c)
 
 static const struct oidc_provider *provider_of(struct call *c)
 {
-    const struct oidc_provider *p = oidc_providers_find(c->g->providers, c->route.pool);
+    const struct oidc_provider *p = oidc_providers_find(c->g->auth.oidc_providers, c->route.pool);
     if (p == NULL)
         answer_problem(c, 403, "provider.none", NULL, "there is no such identity provider here");
     return p;
@@ -123,7 +124,8 @@ void handle_oidc_start(struct call *c)
                                       .verifier = s.verifier};
     err.rc = cs_openid_authorization_url(p->openid, &j, c->a, &address, &err);
     if (err.rc == CS_OK)
-        err.rc = sealing_keys_seal_text(c->g->vault, SEALED_STATE, &s.base, c->a, &sealed, &err);
+        err.rc = sealing_keys_seal_text(c->g->auth.sealing_keys, SEALED_STATE, &s.base, c->a,
+                                        &sealed, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return;
@@ -141,8 +143,8 @@ static const Cs__Accounts__State *read_login_state(struct call *c, const struct 
     ProtobufCMessage *m = NULL;
     const char *sealed = cookie_get(c, COOKIE);
     const char *state = http_query(c->http, "state");
-    if (sealed != NULL &&
-        sealing_keys_unseal_text(c->g->vault, SEALED_STATE, sealed, c->a, &m, NULL) != CS_OK)
+    if (sealed != NULL && sealing_keys_unseal_text(c->g->auth.sealing_keys, SEALED_STATE, sealed,
+                                                   c->a, &m, NULL) != CS_OK)
         m = NULL;
     const Cs__Accounts__State *s = (const Cs__Accounts__State *)m;
     if (s != NULL && strcmp(s->provider, p->slug) == 0 && cs_now_ms() / 1000 < s->expires_at_s &&
@@ -303,7 +305,8 @@ static enum cs_rc finish(struct call *c, const Cs__Accounts__State *s,
     h.user_id = u->id;
     h.challenge = s->challenge;
     h.expires_at_s = cs_now_ms() / 1000 + HANDOVER_S;
-    CS_TRY(sealing_keys_seal_text(c->g->vault, SEALED_HANDOVER, &h.base, c->a, &code, err));
+    CS_TRY(sealing_keys_seal_text(c->g->auth.sealing_keys, SEALED_HANDOVER, &h.base, c->a, &code,
+                                  err));
     const char *to = cs_arena_printf(c->a, "%s?code=%s", s->then, code);
     if (to == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
@@ -387,7 +390,8 @@ void handle_session_redeem(struct call *c)
     const char *verifier = json_fields_text(&f, "verifier", 128, true);
     if (!json_fields_finish(&f))
         return;
-    err.rc = sealing_keys_unseal_text(c->g->vault, SEALED_HANDOVER, code, c->a, &m, &err);
+    err.rc =
+        sealing_keys_unseal_text(c->g->auth.sealing_keys, SEALED_HANDOVER, code, c->a, &m, &err);
     const Cs__Accounts__Handover *h = (const Cs__Accounts__Handover *)m;
     const struct Cs__Config__User *u =
         err.rc == CS_OK && cs_now_ms() / 1000 < h->expires_at_s &&

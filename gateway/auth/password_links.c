@@ -38,7 +38,8 @@ enum cs_rc password_link_create(struct call *c, const struct password_link_optio
     m.version = account->version;
     m.invitation = o->invitation;
     m.resets_second_factor = o->resets_second_factor;
-    CS_TRY(sealing_keys_seal_text(c->g->vault, SEALED_LINK, &m.base, c->a, &token, err));
+    CS_TRY(
+        sealing_keys_seal_text(c->g->auth.sealing_keys, SEALED_LINK, &m.base, c->a, &token, err));
     *expires_at_ms = m.expires_at_s * 1000;
     *out = cs_arena_printf(c->a, "%s/account#%s", c->g->public_url, token);
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
@@ -104,8 +105,8 @@ bool password_link_verify(struct call *c, const char *token, struct password_lin
 {
     struct cs_err err = {0};
     ProtobufCMessage *m = NULL;
-    const bool ours =
-        sealing_keys_unseal_text(c->g->vault, SEALED_LINK, token, c->a, &m, NULL) == CS_OK;
+    const bool ours = sealing_keys_unseal_text(c->g->auth.sealing_keys, SEALED_LINK, token, c->a,
+                                               &m, NULL) == CS_OK;
     out->link = (const Cs__Accounts__Link *)m;
     out->user = ours ? account_user(c, out->link->user_id) : NULL;
     if (out->user != NULL)

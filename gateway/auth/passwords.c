@@ -11,7 +11,7 @@ static enum cs_rc acquire_slot(struct call *c, struct cs_err *err)
     struct timespec until;
     clock_gettime(CLOCK_REALTIME, &until);
     until.tv_sec += WAIT_S;
-    return sem_timedwait(&c->g->hashing, &until) == 0
+    return sem_timedwait(&c->g->auth.password_slots, &until) == 0
                ? CS_OK
                : cs_err_code(err, CS_RETRY, "session.busy", "too many people are signing in");
 }
@@ -21,7 +21,7 @@ enum cs_rc passwords_verify(struct call *c, const char *password, const char *ha
 {
     CS_TRY(acquire_slot(c, err));
     *out = cs_password_verify(password, hash);
-    sem_post(&c->g->hashing);
+    sem_post(&c->g->auth.password_slots);
     return CS_OK;
 }
 
@@ -32,7 +32,7 @@ enum cs_rc passwords_hash(struct call *c, const char *password, char **out, stru
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(acquire_slot(c, err));
     const enum cs_rc rc = cs_password_hash(password, text, err);
-    sem_post(&c->g->hashing);
+    sem_post(&c->g->auth.password_slots);
     if (rc == CS_OK)
         *out = text;
     return rc;

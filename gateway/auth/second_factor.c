@@ -97,7 +97,7 @@ static void pending_secret(struct call *c, const Cs__Accounts__Account *m,
     const char *version = cs_arena_printf(c->a, "%llu", (unsigned long long)m->version);
     const struct cs_bytes parts[] = {cs_bytes_str(m->user_id),
                                      cs_bytes_str(version == NULL ? "" : version)};
-    sealing_keys_derive(c->g->vault, "countersign/totp/v1", parts, 2, out);
+    sealing_keys_derive(c->g->auth.sealing_keys, "countersign/totp/v1", parts, 2, out);
 }
 
 /* Mailbox access alone must not lead to a factor that is trusted more than the mailbox. */

@@ -35,8 +35,8 @@ static enum cs_rc no_store(struct cs_err *err)
 
 static enum cs_rc store_of(const struct call *c, const struct cs_sessions **out, struct cs_err *err)
 {
-    *out = c->g->sessions;
-    return *out != NULL && c->g->vault != NULL ? CS_OK : no_store(err);
+    *out = c->g->auth.sessions;
+    return *out != NULL && c->g->auth.sealing_keys != NULL ? CS_OK : no_store(err);
 }
 
 static void hash_cookie(const char *id, char out[SHA256_TEXT])
@@ -54,7 +54,8 @@ static enum cs_rc store_session(struct call *c, const char *name, Cs__Accounts__
     const int64_t idle = cs_option_number(c->g->options, "sessions.idle");
     const int64_t left = s->ends_at_ms - cs_now_ms();
     CS_TRY(store_of(c, &store, err));
-    CS_TRY(sealing_keys_seal(c->g->vault, SEALED_SESSION, &s->base, c->a, &sealed, err));
+    CS_TRY(
+        sealing_keys_seal(c->g->auth.sealing_keys, SEALED_SESSION, &s->base, c->a, &sealed, err));
     const struct cs_session_entry e = {
         .owner = s->user_id, .id = name, .value = sealed, .ttl_ms = left < idle ? left : idle};
     return store->put(store->self, &e, is_new, err);
@@ -112,7 +113,7 @@ static enum cs_rc open_value(struct call *c, struct cs_bytes value, Cs__Accounts
                              struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
-    CS_TRY(sealing_keys_unseal(c->g->vault, SEALED_SESSION, value, c->a, &m, err));
+    CS_TRY(sealing_keys_unseal(c->g->auth.sealing_keys, SEALED_SESSION, value, c->a, &m, err));
     *out = (Cs__Accounts__Session *)m;
     return CS_OK;
 }
@@ -178,7 +179,7 @@ const char *session_csrf_token(struct call *c)
 {
     uint8_t mac[CS_SHA256_SIZE];
     const struct cs_bytes cookie = cs_bytes_str(c->cookie);
-    sealing_keys_derive(c->g->vault, "countersign/csrf/v1", &cookie, 1, mac);
+    sealing_keys_derive(c->g->auth.sealing_keys, "countersign/csrf/v1", &cookie, 1, mac);
     CS_AUTO_STR text = cs_base64url_encode(mac, sizeof(mac));
     const char *proof = text == NULL ? NULL : cs_arena_strdup(c->a, text);
     return proof == NULL ? "" : proof;

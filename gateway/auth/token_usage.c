@@ -79,11 +79,11 @@ int64_t token_usage_flush(void *gateway)
     bool more = true;
     err.rc = dbpool_take(g->db, &db, &err);
     while (err.rc == CS_OK && more) {
-        pthread_mutex_lock(&g->uses->lock);
-        more = g->uses->n > 0;
+        pthread_mutex_lock(&g->auth.token_usage->lock);
+        more = g->auth.token_usage->n > 0;
         if (more)
-            some = g->uses->list[--g->uses->n];
-        pthread_mutex_unlock(&g->uses->lock);
+            some = g->auth.token_usage->list[--g->auth.token_usage->n];
+        pthread_mutex_unlock(&g->auth.token_usage->lock);
         if (more)
             err.rc = write_one(db, &some, &err);
     }
@@ -91,9 +91,9 @@ int64_t token_usage_flush(void *gateway)
     if (err.rc == CS_OK)
         return EVERY_MS;
     if (some.at_ms != 0) {
-        pthread_mutex_lock(&g->uses->lock);
-        record_use(g->uses, &some);
-        pthread_mutex_unlock(&g->uses->lock);
+        pthread_mutex_lock(&g->auth.token_usage->lock);
+        record_use(g->auth.token_usage, &some);
+        pthread_mutex_unlock(&g->auth.token_usage->lock);
     }
     cs_log_info("uses.later", CS_KERR(&err)); /* such as a database without 008_settings.sql */
     return LATER_MS;

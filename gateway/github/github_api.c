@@ -111,7 +111,7 @@ static enum cs_rc get_json(struct call *c, struct api_call *q, json_t **out, str
     struct cs_retrieved got;
     q->get.max_bytes = MAX_DOCUMENT - 1;
     q->get.timeout_ms = ASK_MS;
-    const enum cs_rc rc = cs_retrieve(url_downloads_retriever(c->g->retrievals), &q->get,
+    const enum cs_rc rc = cs_retrieve(url_downloads_retriever(c->g->submit.url_downloads), &q->get,
                                       cs_retrieve_to_buf, &text, &got, err);
     if (rc != CS_OK && rc != CS_LIMIT)
         return map_error(q, &got, err);

@@ -37,13 +37,13 @@ static bool reload_request(struct call *c, const char *request_id, struct found_
 static void wait_until_settled(struct call *c, const char *request_id, struct found_request *f)
 {
     const int64_t until = cs_monotonic_ms() + SETTLE_MS;
-    struct waiter *me = waiter_new(c->g->waiters, request_id);
+    struct waiter *me = waiter_new(c->g->requests.waiters, request_id);
     bool goes_on = me != NULL;
     while (goes_on && reload_request(c, request_id, f) && !has_settled(f)) {
         const int64_t left = until - cs_monotonic_ms();
-        goes_on = left > 0 && waiter_wait(c->g->waiters, me, (int)left);
+        goes_on = left > 0 && waiter_wait(c->g->requests.waiters, me, (int)left);
     }
-    waiter_free(c->g->waiters, me);
+    waiter_free(c->g->requests.waiters, me);
 }
 
 static void add_log(json_t *logs, const char *level, const char *message)

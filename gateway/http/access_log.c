@@ -25,7 +25,7 @@ static bool path_is_ours(const struct call *c)
 
 void access_client(const struct call *c, char out[CALLER_ADDRESS])
 {
-    const struct access *a = &c->g->access;
+    const struct access *a = &c->g->http.access;
     char peer[HTTP_ADDRESS];
     http_peer(c->http, peer);
     caller_address(&a->proxies, peer,
@@ -34,7 +34,7 @@ void access_client(const struct call *c, char out[CALLER_ADDRESS])
 
 void access_log(const struct call *c)
 {
-    const struct access *a = &c->g->access;
+    const struct access *a = &c->g->http.access;
     char client[CALLER_ADDRESS];
     char path[CALLER_PATH];
     if (!a->on || c->route.id == ROUTE_HEALTHZ)

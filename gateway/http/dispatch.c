@@ -66,7 +66,7 @@ static bool within_limit(struct call *c)
 {
     int64_t wait_s = 0;
     char seconds[24];
-    if (rate_limit_allow(c->g->limiter, c->who.key, &wait_s) || !CS_GUARD("gateway-limit"))
+    if (rate_limit_allow(c->g->http.call_limit, c->who.key, &wait_s) || !CS_GUARD("gateway-limit"))
         return true;
     cs_metric_add(&gateway_metrics[GATEWAY_LIMITED], CS_NO_LABEL, 1);
     cs_ignore(cs_strf(seconds, sizeof(seconds), NULL, "%lld", (long long)wait_s), "it fits");
@@ -80,7 +80,7 @@ static bool within_limit(struct call *c)
 /* What a token cannot do, and what this installation does not offer. */
 static bool may_have_account(struct call *c, const struct handler *h)
 {
-    if ((h->needs & ACCOUNTS) != 0 && c->g->vault == NULL) {
+    if ((h->needs & ACCOUNTS) != 0 && c->g->auth.sealing_keys == NULL) {
         answer_problem(
             c, 403, "session.off", NULL,
             "nobody signs in here: this installation has no accounts.key. API tokens work");

@@ -72,11 +72,11 @@ static enum cs_rc write_revision(struct call *c, Cs__Config__ConfigChanged *m, s
     const struct config_write write = {.changes = list_freezes, .n = 1, .client = client};
     access_client(c, client);
     CS_TRY(dbpool_take(c->g->db, &db, err));
-    const enum cs_rc rc = config_writer_apply(c->g->writer, db, &write, err);
+    const enum cs_rc rc = config_writer_apply(c->g->admin.writer, db, &write, err);
     dbpool_give(c->g->db, db);
     CS_TRY(rc);
     /* The database row alone stops nothing, so wait for Kafka. */
-    return relay_flush(c->g->relay, SENT_MS)
+    return relay_flush(c->g->admin.relay, SENT_MS)
                ? CS_OK
                : cs_err_set(err, CS_RETRY, "Kafka did not acknowledge it yet");
 }

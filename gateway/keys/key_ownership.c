@@ -197,18 +197,18 @@ enum cs_rc key_ownership_check_certificate(struct call *c, const Cs__Config__Cer
     const struct cs_key_records none = {0};
     struct cs_key_status status = {.basis = CS_KEY_UNOWNED};
     struct cs_err why = {0};
-    pthread_mutex_lock(&g->permitted_keys_lock);
-    const bool cached = cs_key_cache_get(&g->permitted_keys, trust, &access, &status);
-    pthread_mutex_unlock(&g->permitted_keys_lock);
+    pthread_mutex_lock(&g->keys.permitted_lock);
+    const bool cached = cs_key_cache_get(&g->keys.permitted, trust, &access, &status);
+    pthread_mutex_unlock(&g->keys.permitted_lock);
     const enum cs_rc rc = cached ? CS_OK : check_in_database(c, trust, &access, &status, &why);
     if (rc != CS_OK && cs_key_is_refusal(why.code))
         return cs_err_code(err, rc, why.code, "%s", why.msg);
     if (rc != CS_OK) {
         CS_TRY(cs_key_check(cs_trust_registry(trust), &none, &access, &status, err));
     } else if (!cached) {
-        pthread_mutex_lock(&g->permitted_keys_lock);
-        cs_key_cache_put(&g->permitted_keys, trust, &access, &status);
-        pthread_mutex_unlock(&g->permitted_keys_lock);
+        pthread_mutex_lock(&g->keys.permitted_lock);
+        cs_key_cache_put(&g->keys.permitted, trust, &access, &status);
+        pthread_mutex_unlock(&g->keys.permitted_lock);
     }
     *alert = cs_key_alert(&status);
     return CS_OK;

@@ -119,11 +119,11 @@ static enum cs_rc wait_for(struct call *c, const char *id, struct waiter *me, st
         const enum cs_rc rc = read_one(c, id, rows, err);
         if (rc != CS_NOT_FOUND || applied)
             return rc;
-        if (cs_monotonic_ms() >= until || waiters_ended(c->g->waiters))
+        if (cs_monotonic_ms() >= until || waiters_ended(c->g->requests.waiters))
             return cs_err_code(err, CS_RETRY, "keys.unknown_yet",
                                "nobody knows yet whether this key was asked for");
         call_release_db(c);
-        waiter_wait(c->g->waiters, me, pause_ms);
+        waiter_wait(c->g->requests.waiters, me, pause_ms);
         CS_TRY(call_take_db(c, err));
     }
 }
@@ -133,9 +133,9 @@ static enum cs_rc find(struct call *c, const char *id, struct cs_rows *rows, str
     enum cs_rc rc = read_one(c, id, rows, err);
     if (rc != CS_NOT_FOUND)
         return rc;
-    struct waiter *me = waiter_new(c->g->waiters, id);
+    struct waiter *me = waiter_new(c->g->requests.waiters, id);
     rc = me == NULL ? cs_err_set(err, CS_NOMEM, "no memory") : wait_for(c, id, me, rows, err);
-    waiter_free(c->g->waiters, me);
+    waiter_free(c->g->requests.waiters, me);
     return rc;
 }
 

@@ -122,7 +122,7 @@ static bool next_event(struct stream *s)
     }
     while (cs_monotonic_ms() < quiet_ms) {
         const enum event_buffer_result got =
-            event_buffer_next(s->c->g->news, &s->place, CHECK_MS, &one);
+            event_buffer_next(s->c->g->requests.events, &s->place, CHECK_MS, &one);
         const bool visible = got == EVENT_BUFFER_ITEM && may_see(s, &one);
         const bool check =
             visible || got != EVENT_BUFFER_ITEM || cs_monotonic_ms() >= s->check_at_ms;
@@ -156,7 +156,7 @@ static void gone(struct call *c)
 {
     struct stream *s = c->upload;
     cs_arena_free(s->a);
-    atomic_fetch_sub(&c->g->streams, 1);
+    atomic_fetch_sub(&c->g->requests.open_streams, 1);
 }
 
 void handle_event_stream(struct call *c)
@@ -173,13 +173,13 @@ void handle_event_stream(struct call *c)
     }
     c->upload = s;
     c->sink = &sink;
-    if (atomic_fetch_add(&c->g->streams, 1) >= most) {
+    if (atomic_fetch_add(&c->g->requests.open_streams, 1) >= most) {
         answer_later(c, "too many listen already");
         return;
     }
     s->c = c;
     s->until_ms = cs_monotonic_ms() + STREAM_MS;
-    event_buffer_position(c->g->news, &s->place);
+    event_buffer_position(c->g->requests.events, &s->place);
     if (last != NULL && last[0] != '\0' && !event_position_parse(last, &s->place)) {
         answer_problem(c, 400, "events.id", "Last-Event-ID", "the id of an event is expected");
         return;

@@ -212,14 +212,14 @@ static enum cs_rc query(struct call *c, struct list_request *w, struct cs_rows *
                         struct cs_err *err)
 {
     w->q.limit = w->limit + 1;
-    w->q.migrated = atomic_load(&c->g->grown);
+    w->q.migrated = atomic_load(&c->g->requests.lists_migrated);
     if (!w->q.migrated) {
         CS_TRY(list_query_migrated(c->db, c->a, &w->q.migrated, err));
-        atomic_store(&c->g->grown, w->q.migrated);
+        atomic_store(&c->g->requests.lists_migrated, w->q.migrated);
     }
     const enum cs_rc rc = list_query_run(c->db, &w->q, c->a, rows, err);
     if (rc != CS_OK)
-        atomic_store(&c->g->grown, false);
+        atomic_store(&c->g->requests.lists_migrated, false);
     return rc;
 }
 

@@ -170,10 +170,11 @@ static enum cs_rc wait_for(struct call *c, struct waiter *me, struct found_reque
     int pause_ms = FIRST_PAUSE_MS;
     CS_TRY(commands_end(c->g, c->route.request, &q, err));
     enum cs_rc rc = look_again(c, &q, out, err);
-    for (int64_t left = KNOW_MS; rc == CS_RETRY && left > 0 && !waiters_ended(c->g->waiters);
+    for (int64_t left = KNOW_MS;
+         rc == CS_RETRY && left > 0 && !waiters_ended(c->g->requests.waiters);
          left = until - cs_monotonic_ms()) {
         call_release_db(c);
-        waiter_wait(c->g->waiters, me, left < pause_ms ? (int)left : pause_ms);
+        waiter_wait(c->g->requests.waiters, me, left < pause_ms ? (int)left : pause_ms);
         pause_ms *= 2;
         CS_TRY(call_take_db(c, err));
         rc = look_again(c, &q, out, err);
@@ -191,7 +192,7 @@ static enum cs_rc await_end(struct call *c, struct waiter *me, struct found_requ
     if (!out->r->answering)
         return CS_OK;
     call_release_db(c);
-    waiter_wait(c->g->waiters, me, FOLLOWS_MS);
+    waiter_wait(c->g->requests.waiters, me, FOLLOWS_MS);
     CS_TRY(call_take_db(c, err));
     return read_record(c, out, err);
 }
@@ -207,11 +208,11 @@ static enum cs_rc find(struct call *c, bool applied, struct found_request *out, 
                            cs_now_ms() - out->r->submitted_at_ms < ANSWERED_MS;
     if (rc != CS_NOT_FOUND && !answering)
         return rc;
-    struct waiter *me = waiter_new(c->g->waiters, c->route.request);
+    struct waiter *me = waiter_new(c->g->requests.waiters, c->route.request);
     rc = me == NULL  ? cs_err_set(err, CS_NOMEM, "no memory")
          : answering ? await_end(c, me, out, err)
                      : wait_for(c, me, out, err);
-    waiter_free(c->g->waiters, me);
+    waiter_free(c->g->requests.waiters, me);
     return rc;
 }
 

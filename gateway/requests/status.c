@@ -376,19 +376,20 @@ void handle_status(struct call *c)
     const int64_t wait_s = query_wait(http_query(c->http, "waitSeconds"), MAX_WAIT_S);
     const int64_t until = cs_monotonic_ms() + wait_s * 1000;
     c->waits = wait_s > 0;
-    struct waiter *me = waiter_new(c->g->waiters, c->route.request);
+    struct waiter *me = waiter_new(c->g->requests.waiters, c->route.request);
     bool final = false;
     json_t *j = look(c, &final);
     json_t *first = json_deep_copy(j);
     while (j != NULL && !final && me != NULL && !is_news(c, j) && cs_monotonic_ms() < until) {
-        const bool woken = waiter_wait(c->g->waiters, me, (int)(until - cs_monotonic_ms()));
+        const bool woken =
+            waiter_wait(c->g->requests.waiters, me, (int)(until - cs_monotonic_ms()));
         json_decref(j);
         j = look(c, &final);
         if (!woken || (j != NULL && !json_equal(j, first)))
             break;
     }
     json_decref(first);
-    waiter_free(c->g->waiters, me);
+    waiter_free(c->g->requests.waiters, me);
     if (j != NULL)
         answer_json(c, 200, j);
 }

@@ -62,9 +62,9 @@ static const char *submitter_advice(struct call *c, const Cs__Config__Certificat
 static enum cs_rc check_chain_cached(struct gateway *g, const Cs__Config__Certificate *m,
                                      struct cs_err *err)
 {
-    pthread_mutex_lock(&g->chains_lock);
-    const enum cs_rc rc = cs_certificate_check(m, cs_now_ms(), &g->chains, err);
-    pthread_mutex_unlock(&g->chains_lock);
+    pthread_mutex_lock(&g->submit.chains_lock);
+    const enum cs_rc rc = cs_certificate_check(m, cs_now_ms(), &g->submit.valid_chains, err);
+    pthread_mutex_unlock(&g->submit.chains_lock);
     return rc;
 }
 

@@ -141,7 +141,7 @@ static bool sign(struct call *c, struct submission *s, json_t *payload, struct c
     const bool accepted = submission_accept(c, s, s->fast, out);
     if (accepted && s->fast)
         answer_signature(c, payload, out);
-    waiter_free(c->g->waiters, out->waiter);
+    waiter_free(c->g->requests.waiters, out->waiter);
     out->waiter = NULL;
     hash_batch_leave(CS_STEAL(out->shore));
     return accepted && !s->fast;

@@ -28,9 +28,10 @@ static void begin_publish(struct hash_batch_entry *r, struct cs_publishing **out
 {
     struct gateway *g = r->c->g;
     r->taken = true;
-    r->out->waiter = waiter_new(g->waiters, r->repeat->request_id);
+    r->out->waiter = waiter_new(g->requests.waiters, r->repeat->request_id);
     waiter_be_patient(r->out->waiter);
-    hash_result_expect(g->waiters, r->out->waiter, r->out->policy, r->m->cancellation_timeout_s);
+    hash_result_expect(g->requests.waiters, r->out->waiter, r->out->policy,
+                       r->m->cancellation_timeout_s);
     r->err.rc = request_command_begin(g, r->repeat->request_id, &r->m->base, out, &r->err);
 }
 
@@ -38,7 +39,7 @@ void hash_batch_submit(void *const *entries, size_t n)
 {
     const struct hash_batch_entry *first = entries[0];
     struct gateway *g = first->c->g;
-    const int partitions = atomic_load(&g->partitions);
+    const int partitions = atomic_load(&g->submit.partitions);
     const struct idempotency *list[HASH_BATCH_MAX];
     struct cs_publishing *publishing[HASH_BATCH_MAX] = {NULL};
     struct cs_err err = {0};

@@ -426,9 +426,10 @@ static enum cs_rc publish_and_mark(struct call *c, struct submission *s, struct 
     if (folder != NULL)
         cs_folder_unmark(c->g->blobs, folder);
     if (remembered)
-        idempotency_writer_mark_sent(c->g->remember, id->request_id);
+        idempotency_writer_mark_sent(c->g->submit.idempotency_writer, id->request_id);
     if (remembered && id->idempotency_key != NULL) /* SigningRequests/Repeat may ask at once */
-        cs_ignore(idempotency_writer_add(c->g->remember, id, NULL), "sending it again finds it");
+        cs_ignore(idempotency_writer_add(c->g->submit.idempotency_writer, id, NULL),
+                  "sending it again finds it");
     CS_FAILPOINT("gateway.repeat.marked_sent");
     return CS_OK;
 }
@@ -445,7 +446,7 @@ static enum cs_rc same_description(struct call *c, struct cs_db *db,
         *out = now[0] == '\0' || strlen(now) + CS_SEAL_TAG > FORMER_SEALED;
         return CS_OK;
     }
-    CS_TRY(personal_text_open(c->g->keys, db, t, c->a, &then, err));
+    CS_TRY(personal_text_open(c->g->users.person_keys, db, t, c->a, &then, err));
     *out = then == NULL || strcmp(then, now) == 0;
     return CS_OK;
 }
@@ -515,10 +516,11 @@ static enum cs_rc accept(struct call *c, struct cs_db **db, struct submission *s
         return quota_check_daily(c, *db, err);
     memcpy(out->request_id, again.request_id, sizeof(out->request_id));
     if (wait) {
-        out->waiter = waiter_new(c->g->waiters, out->request_id);
+        out->waiter = waiter_new(c->g->requests.waiters, out->request_id);
         waiter_be_patient(out->waiter);
         if (s->hash != NULL && *known == IDEMPOTENCY_NEW)
-            hash_result_expect(c->g->waiters, out->waiter, out->policy, s->cancellation_timeout_s);
+            hash_result_expect(c->g->requests.waiters, out->waiter, out->policy,
+                               s->cancellation_timeout_s);
     }
     out->again = *known == IDEMPOTENCY_PUBLISHED || *known == IDEMPOTENCY_UNCONFIRMED;
     if (*known == IDEMPOTENCY_CONFLICT || *known == IDEMPOTENCY_PUBLISHED)
@@ -527,11 +529,12 @@ static enum cs_rc accept(struct call *c, struct cs_db **db, struct submission *s
     memcpy(c->span.about, again.request_id, CS_UUID_TEXT);
     CS_TRY(describe(c, s, r, again.request_id, &d, err));
     d.m.fingerprint = cs_field_data(cs_bytes(prints.mine, CS_SHA256_SIZE));
-    CS_TRY(personal_text_seal(c->g->keys, *db, &me, c->a, &d.m.description, err));
+    CS_TRY(personal_text_seal(c->g->users.person_keys, *db, &me, c->a, &d.m.description, err));
     CS_FAILPOINT("gateway.repeat.before_remembered");
     bool remembered = *db != NULL;
     dbpool_release(c->g->db, db); /* connections are few, and others may wait for one, too */
-    if (remembered && idempotency_writer_add(c->g->remember, &again, err) != CS_OK) {
+    if (remembered &&
+        idempotency_writer_add(c->g->submit.idempotency_writer, &again, err) != CS_OK) {
         without_database(c, db, err);
         remembered = false;
     }
@@ -564,7 +567,8 @@ static bool accept_together(struct call *c, struct submission *s, const struct r
                              .user_id = c->who.user->id,
                              .fingerprint = prints.mine};
     struct hash_batch_entry me = {.c = c, .repeat = &id, .m = &d.m, .out = out};
-    if (!may_ride(c, s, out) || (out->shore = hash_batch_enter(c->g->waves, r->policy.id)) == NULL)
+    if (!may_ride(c, s, out) ||
+        (out->shore = hash_batch_enter(c->g->submit.hash_batcher, r->policy.id)) == NULL)
         return false;
     make_prints(c, s, r, &prints);
     if (describe(c, s, r, id.request_id, &d, err) != CS_OK)
@@ -690,7 +694,7 @@ const Cs__Events__RequestStateChanged *submission_result(struct call *c, struct 
         return judge(c, s, before);
     while (s->waiter != NULL && cs_monotonic_ms() < deadline) {
         ProtobufCMessage *m = NULL;
-        if (!waiter_wait(c->g->waiters, s->waiter, (int)(deadline - cs_monotonic_ms())))
+        if (!waiter_wait(c->g->requests.waiters, s->waiter, (int)(deadline - cs_monotonic_ms())))
             break;
         const struct cs_bytes last = waiter_last(s->waiter);
         const void *copy = cs_arena_memdup(c->a, last.ptr, last.len);

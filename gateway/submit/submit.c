@@ -365,7 +365,7 @@ static void submit_body(struct call *c, struct cs_bytes piece)
         answer_too_large(c, u);
         return;
     }
-    if (atomic_load(&c->g->cut)) {
+    if (atomic_load(&c->g->submit.abort_uploads)) {
         drop_draft(u);
         answer_later(c, "this gateway is being stopped");
         return;
@@ -524,7 +524,7 @@ void handle_submit(struct call *c)
         else
             answer_created(c, &done);
     }
-    waiter_free(c->g->waiters, done.waiter);
+    waiter_free(c->g->requests.waiters, done.waiter);
     drop_draft(u);
 }
 

@@ -160,7 +160,8 @@ bool submit_url_accept(struct call *c, struct submit_url *l, struct submission *
     const struct cs_retrieval what = {
         .url = l->url == NULL ? "" : l->url, .headers = l->headers, .n_headers = l->n_headers};
     struct cs_err err = {0};
-    if (cs_retrieve_check(url_downloads_retriever(c->g->retrievals), &what, &err) != CS_OK) {
+    if (cs_retrieve_check(url_downloads_retriever(c->g->submit.url_downloads), &what, &err) !=
+        CS_OK) {
         answer_download_error(c, &err, 0);
         return false;
     }

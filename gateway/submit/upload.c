@@ -40,7 +40,7 @@ static void upload_write(struct call *c, struct cs_bytes piece)
 {
     struct upload_state *u = c->upload;
     cs_metric_add(&gateway_metrics[GATEWAY_UPLOADED], CS_NO_LABEL, (int64_t)piece.len);
-    if (atomic_load(&c->g->cut)) {
+    if (atomic_load(&c->g->submit.abort_uploads)) {
         answer_later(c, "this gateway is being stopped; go on with Content-Range");
         return;
     }
@@ -187,7 +187,7 @@ static enum cs_rc commit_and_publish(struct call *c, struct upload_state *u, str
     CS_TRY(cs_blob_commit(c->g->blobs, &u->draft, u->m->artifact->blob, NULL, err));
     CS_TRY(request_command(c->g, c->route.request, &u->m->base, err));
     cs_folder_unmark(c->g->blobs, folder);
-    idempotency_writer_mark_sent(c->g->remember, c->route.request);
+    idempotency_writer_mark_sent(c->g->submit.idempotency_writer, c->route.request);
     if (call_take_db(c, NULL) == CS_OK)
         cs_ignore(deferred_upload_finish(c->db, c->route.request, NULL), "the row expires anyway");
     cs_log_info("request.accepted", CS_KS("request", c->route.request), CS_KI("size", u->size));

@@ -70,9 +70,10 @@ static enum cs_rc download(struct call *c, const struct cs_retrieval *what,
     limited.max_bytes = quota_max_file_size(c);
     CS_TRY(cs_blob_begin(c->g->blobs, &out->draft, err));
     struct download d = {.draft = &out->draft, .hash = cs_sha256_stream_new()};
-    const enum cs_rc rc = d.hash == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
-                                         : cs_retrieve(c->g->retrievals->retriever, &limited,
-                                                       write_piece, &d, &out->answer, err);
+    const enum cs_rc rc = d.hash == NULL
+                              ? cs_err_set(err, CS_NOMEM, "no memory")
+                              : cs_retrieve(c->g->submit.url_downloads->retriever, &limited,
+                                            write_piece, &d, &out->answer, err);
     if (rc == CS_OK)
         cs_sha256_stream_final(d.hash, out->sha256);
     else
@@ -84,7 +85,7 @@ static enum cs_rc download(struct call *c, const struct cs_retrieval *what,
 enum cs_rc url_download(struct call *c, const struct cs_retrieval *what,
                         struct downloaded_file *out, struct cs_err *err)
 {
-    struct url_downloads *r = c->g->retrievals;
+    struct url_downloads *r = c->g->submit.url_downloads;
     *out = (struct downloaded_file){.draft = {.fd = -1}};
     const bool room = atomic_fetch_add(&r->under_way, 1) < r->most;
     const enum cs_rc rc =

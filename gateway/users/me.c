@@ -95,7 +95,7 @@ json_t *me_document(struct call *c, const Cs__Accounts__Account *m)
 void handle_me(struct call *c)
 {
     Cs__Accounts__Account *m = NULL;
-    if (c->g->vault == NULL || c->who.user->is_ci ||
+    if (c->g->auth.sealing_keys == NULL || c->who.user->is_ci ||
         account_read(c, c->who.user->id, &m, NULL) != CS_OK)
         m = NULL; /* the rest of the response is still useful */
     answer_json(c, 200, me_document(c, m));

@@ -59,7 +59,7 @@ static enum cs_rc seal_name(struct call *c, const Cs__Config__User *user, const 
                             Cs__Common__SealedText **out, struct cs_err *err)
 {
     const struct personal_text owner = {.id = user->id, .slug = user->slug, .text = name};
-    return personal_text_seal(c->g->keys, c->db, &owner, c->a, out, err);
+    return personal_text_seal(c->g->users.person_keys, c->db, &owner, c->a, out, err);
 }
 
 /* The revision is read before the name. If another change of the user commits in between, the

@@ -51,7 +51,7 @@ static json_t *describe(struct call *c, const Cs__Config__User *u,
 static void put_invitation(struct call *c, const Cs__Config__User *u, json_t *j)
 {
     Cs__Accounts__Account *m = NULL;
-    if (c->g->vault != NULL && !u->is_ci && !u->disabled && !u->forgotten &&
+    if (c->g->auth.sealing_keys != NULL && !u->is_ci && !u->disabled && !u->forgotten &&
         account_read(c, u->id, &m, NULL) == CS_OK && m->invited_until_s * 1000 > cs_now_ms())
         json_object_set_new(j, "invitedUntil", answer_time(m->invited_until_s * 1000));
 }
@@ -200,7 +200,8 @@ static void create_user(struct call *c)
     definition->ci = json_fields_boolean(&f, "isCi", false);
     definition->email = json_fields_text(&f, "email", ADDRESS, !definition->ci);
     definition->responsible = json_fields_text(&f, "responsible", 100, definition->ci);
-    const bool invites = json_fields_boolean(&f, "invite", !definition->ci && c->g->vault != NULL);
+    const bool invites =
+        json_fields_boolean(&f, "invite", !definition->ci && c->g->auth.sealing_keys != NULL);
     read_roles(&f, definition);
     if (definition->slug != NULL && !cs_slug_valid(definition->slug))
         json_fields_error(&f, "slug", "1 to 100 of a-z 0-9 . _ - are expected");
@@ -276,7 +277,7 @@ static void update_user(struct call *c, const struct view_entity *is)
     if (!json_fields_finish(&f) || (forgets && !check_owns_no_ci_user(c, u->id)) ||
         !change_diff_check_if_match(c, is) || !apply_definition(c, definition, &e, &sent))
         return;
-    if ((definition->disabled || definition->forgotten) && c->g->vault != NULL)
+    if ((definition->disabled || definition->forgotten) && c->g->auth.sealing_keys != NULL)
         cs_ignore(session_close_all(c, u->id, NULL, NULL),
                   "sessions of a disabled user are rejected anyway");
     answer_user(c, 200, &e);
@@ -291,7 +292,7 @@ static void withdraw(struct call *c, const Cs__Config__User *u)
         return;
     }
     err.rc = call_take_db(c, &err);
-    if (err.rc == CS_OK && c->g->vault != NULL)
+    if (err.rc == CS_OK && c->g->auth.sealing_keys != NULL)
         err.rc = password_link_revoke(c, u->id, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
@@ -314,7 +315,7 @@ static void invite(struct call *c, const Cs__Config__User *u)
     else if (u->is_ci || u->disabled)
         answer_problem(c, 409, "account.nobody", NULL,
                        "a CI user cannot sign in, nor who is disabled");
-    else if (c->g->vault == NULL)
+    else if (c->g->auth.sealing_keys == NULL)
         answer_problem(c, 403, "session.off", NULL,
                        "nobody signs in here: accounts.key is not set");
     else if (send_invitation(c, u, resets, &until))

@@ -98,7 +98,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     CS_AUTO_FD fd = memfd_create("payload", MFD_CLOEXEC);
     if (a == NULL || fd < 0 || cs_buf_add(&body, data, size, NULL) != CS_OK)
         return 0;
-    struct gateway g = {.waiters = NULL};
+    struct gateway g = {0};
     struct call c = {.g = &g, .a = a, .body = body};
     answered = 0;
     handle_sign_hash(&c);
