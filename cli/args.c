@@ -3,7 +3,7 @@
 #include "args.h"
 
 #include "base/mem.h"
-#include "output.h"
+#include "usage_error.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -28,7 +28,8 @@ struct cli_flag {
 
 struct cli_args;
 
-/* Every failure here is the caller's: code "usage" (cli/output.h), exit 64. argv is borrowed. */
+/* Every failure here is the caller's: code "usage" (cli/usage_error.h), exit 64. argv is borrowed.
+ */
 enum cs_rc cli_args_parse(const struct cli_flag *flags, int argc, char **argv,
                           struct cli_args **out, struct cs_err *err) CS_MUST_CHECK;
 void cli_args_free(struct cli_args *a);

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "args.h"
+#include "usage_error.h"
 
 #include <jansson.h>
 
@@ -13,9 +14,6 @@ static inline void json_t_freep(json_t **j)
     *j = NULL;
 }
 
-/* Sets a usage error: CS_INVALID with the code "usage", which exits with status 64. */
-#define CLI_USAGE_CODE "usage"
-#define cli_usage_error(err, ...) cs_err_code(err, CS_INVALID, CLI_USAGE_CODE, __VA_ARGS__)
 /* The error code of a wait that reached its timeout, which exits with status 4. */
 #define CLI_TIMEOUT_CODE "timeout"
 

@@ -4,6 +4,7 @@
 #include "audit/audit_prove.h"
 #include "audit/audit_replay.h"
 #include "audit/audit_verify.h"
+#include "audit_changes.h"
 #include "audit_show.h"
 #include "base/clock.h"
 #include "base/file.h"

@@ -3,10 +3,17 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "audit/audit_config.h"
-#include "audit_show.h"
+#include "audit/audit_verify.h"
+#include "audit_filter.h"
+#include "audit_telling.h"
 
 /* Prints to stdout the changes and freezes of every entity that matches 'what': an id, a slug,
  * "project/policy" or "registry". If none matches, returns CS_NOT_FOUND ("audit.unknown") and
  * suggests a similar name. */
 enum cs_rc audit_changes_show(const struct audit_config *c, const char *what, bool json,
                               struct cs_err *err) CS_MUST_CHECK;
+
+/* Prints every change of the configuration, oldest first; of the filter only the times count. */
+enum cs_rc audit_changes(const struct audit_question *q, const struct audit_filter *f,
+                         const struct audit_telling *t, struct audit_report *report,
+                         struct cs_err *err) CS_MUST_CHECK;

@@ -3,12 +3,7 @@
 #pragma once
 #include "audit/audit_verify.h"
 #include "audit_filter.h"
-
-struct audit_telling {
-    bool json;
-    bool csv;   /* lists only */
-    bool whole; /* read the whole log, whatever its index says */
-};
+#include "audit_telling.h"
 
 /* Prints the story of one request in order, or of what is configured under that name: an id, a
  * slug, "project/policy". What is shown is proved under the checkpoint. CS_NOT_FOUND when the log
@@ -21,7 +16,3 @@ enum cs_rc audit_show(const struct audit_question *q, const char *what,
 enum cs_rc audit_list(const struct audit_question *q, const struct audit_filter *f,
                       const struct audit_telling *t, struct audit_report *report,
                       struct cs_err *err) CS_MUST_CHECK;
-/* Prints every change of the configuration, oldest first; of the filter only the times count. */
-enum cs_rc audit_changes(const struct audit_question *q, const struct audit_filter *f,
-                         const struct audit_telling *t, struct audit_report *report,
-                         struct cs_err *err) CS_MUST_CHECK;

@@ -18,6 +18,7 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "harness/harness.h"
+#include "reports/audit_changes.h"
 #include "tlog/key_index.h"
 
 #include "proto/config.pb-c.h"
