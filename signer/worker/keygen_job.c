@@ -1,7 +1,7 @@
 /* Passes a key generation job to keyd, which creates the key and signs the resulting events.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "codec/field.h"
-#include "worker.h"
+#include "worker_context.h"
 
 #include "proto/jobs.pb-c.h"
 

@@ -2,7 +2,7 @@
  * signature on it. At start, only a fixed number of recent records is read, for the cancellations
  * among them. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "worker.h"
+#include "worker_context.h"
 
 struct lease_feed;
 

@@ -3,7 +3,7 @@
  * thread checks every 30 s whether the problem is gone. All functions are thread-safe.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "worker.h"
+#include "worker_context.h"
 
 struct missing;
 

@@ -4,7 +4,7 @@
  * and does not sign them again.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "worker.h"
+#include "worker_context.h"
 
 struct recall;
 

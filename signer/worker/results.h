@@ -1,7 +1,7 @@
 /* What the worker says on cs.results and cs.quarantine. Each call waits for the acknowledgement.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "worker.h"
+#include "worker_context.h"
 
 #include "proto/results.pb-c.h"
 

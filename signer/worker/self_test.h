@@ -2,7 +2,7 @@
  * request. The results are the /readyz checks "artifacts" and "sandbox". Thread-safe.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "worker.h"
+#include "worker_context.h"
 
 struct self_test;
 

@@ -16,6 +16,7 @@
 #include "recent_ids.h"
 #include "result_replay.h"
 #include "self_test.h"
+#include "worker_context.h"
 
 #include <errno.h>
 #include <string.h>
@@ -147,16 +148,6 @@ static void hand_done(struct hand *h)
     cs_fork_server_end(&h->parsers);
     cs_fork_server_end(&h->digests);
     cs_arena_free(h->arena);
-}
-
-enum cs_rc worker_open_artifact(const struct worker *w, const char *blob, int *fd, uint64_t *size,
-                                struct cs_err *err)
-{
-    const enum cs_rc rc = cs_blob_open(w->blobs, blob, fd, size, err);
-    return rc != CS_NOT_FOUND ? rc
-                              : cs_err_code(err, rc, "artifact.lost",
-                                            "the uploaded file was lost with the artifact store: "
-                                            "submit it again");
 }
 
 static enum cs_rc open_tsa(struct worker *w, struct cs_err *err)
