@@ -5,9 +5,10 @@ cs_library(cs_notifier_core
   DEPS cs_base cs_codec cs_crypto cs_model cs_proto cs_summary)
 target_include_directories(cs_notifier_core PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/core)
 cs_library(cs_notifier
-  SOURCES delivery_reports.c events.c metrics.c notifier.c options.c
-          alerts/admin_alerts.c alerts/alarms.c alerts/alert_data.c alerts/freeze_alerts.c alerts/freeze_data.c
-          alerts/freeze_state.c alerts/frozen_requests.c alerts/key_alerts.c
+  SOURCES delivery_reports.c events.c metrics.c notifier.c notifier_context.c options.c
+          alerts/admin_alerts.c alerts/alarms.c alerts/alert_data.c alerts/alert_poller.c alerts/config_lookup.c
+          alerts/freeze_alerts.c alerts/freeze_data.c alerts/freeze_state.c alerts/frozen_requests.c
+          alerts/key_alerts.c
           mail/deliveries.c mail/password_link.c mail/preferences.c mail/sender.c mail/story.c
           restore/applied_offsets.c restore/catchup.c restore/offset_rows.c
           webhook/queue.c webhook/sender.c webhook/subscribers.c

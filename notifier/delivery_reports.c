@@ -1,6 +1,8 @@
 /* Runs the thread that publishes the result of each mail and webhook on cs.notices. A result
  * stays marked as unreported in its table until Kafka acknowledges it.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "delivery_reports.h"
+
 #include "base/failpoint.h"
 #include "base/log.h"
 #include "codec/field.h"

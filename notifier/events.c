@@ -1,5 +1,7 @@
 /* From events to invitations and deliveries.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "events.h"
+
 #include "base/failpoint.h"
 #include "base/log.h"
 #include "base/str.h"

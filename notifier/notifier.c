@@ -3,6 +3,7 @@
 #include "notifier.h"
 
 #include "alerts/admin_alerts.h"
+#include "alerts/alert_poller.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/guard.h"
@@ -12,10 +13,13 @@
 #include "codec/message.h"
 #include "connections/connections.h"
 #include "crypto/hash.h"
+#include "delivery_reports.h"
+#include "events.h"
+#include "mail/sender.h"
 #include "metrics.h"
+#include "notifier_context.h"
 #include "restore/applied_offsets.h"
-#include "store/cluster.h"
-#include "store/registry.h"
+#include "webhook/sender.h"
 #include "webhook/subscribers.h"
 
 #include "proto/audit.pb-c.h"
@@ -27,43 +31,10 @@ enum {
     TOGETHER_MS = 200, /* mails may wait that long */
     RECORDS = 1000,
     POLL_MS = 250,
-    AGAIN_MS = 1000,
     ARENA = 32 << 20,
     ACK_MS = 10000,
     MAX_QUARANTINED = 40960
 };
-
-enum cs_rc notifier_open_db(const struct notifier *n, struct cs_db **out, struct cs_err *err)
-{
-    const struct cs_db_options d = cs_connection_mariadb(n->options);
-    return cs_db_open(&d, out, err);
-}
-
-void notifier_pause(int64_t ms)
-{
-    const struct timespec t = {.tv_sec = ms / 1000, .tv_nsec = (long)(ms % 1000) * 1000000L};
-    nanosleep(&t, NULL);
-}
-
-static const char *part_at_fault(const struct cs_err *why)
-{
-    if (strcmp(why->code, "db.full") == 0 || strcmp(why->code, CS_DISK_FULL) == 0)
-        return "disk";
-    if (strcmp(why->code, "tls.files") == 0)
-        return "files";
-    return cs_str_starts(why->code, "db.") || cs_str_starts(why->msg, "database: ") ? "mariadb"
-                                                                                    : "mails";
-}
-
-void notifier_judge(const struct notifier *n, enum cs_rc rc, const struct cs_err *why)
-{
-    static const char *const parts[] = {"mariadb", "disk", "files", "mails"};
-    const char *fault = rc == CS_OK ? "" : part_at_fault(why);
-    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
-        const bool well = strcmp(parts[i], fault) != 0;
-        cs_app_check(n->app, parts[i], well, well ? "" : why->msg);
-    }
-}
 
 struct reading {
     struct notifier *n;
@@ -71,11 +42,6 @@ struct reading {
     struct cs_opener *opener;
     struct cs_arena *a;
 };
-
-static bool passes(enum cs_rc rc)
-{
-    return rc == CS_RETRY || rc == CS_NOMEM || rc == CS_CONFLICT || rc == CS_UNSUPPORTED;
-}
 
 /* Told to operators; then the next event. */
 static enum cs_rc quarantine(struct reading *r, const struct cs_record *rec,
@@ -106,7 +72,7 @@ static enum cs_rc quarantine(struct reading *r, const struct cs_record *rec,
     CS_TRY(cs_message_pack(&m.base, r->a, &bytes, err));
     struct reader to_tell = {.n = r->n, .db = r->db, .opener = r->opener, .a = r->a};
     const enum cs_rc told = notice_quarantined(&to_tell, why->code, bytes, err);
-    if (passes(told)) /* first, so that a repeat writes no second record */
+    if (notifier_is_transient(told)) /* first, so that a repeat writes no second record */
         return told;
     const struct cs_publication e = {.topic = "cs.quarantine",
                                      .key = "notifier",
@@ -131,7 +97,7 @@ static enum cs_rc apply(struct reading *r, const struct cs_record *rec, struct c
         rc = events_apply(r->n, r->db, &e, r->a, &why);
     if (rc == CS_OK)
         return CS_OK;
-    if (!passes(rc))
+    if (!notifier_is_transient(rc))
         return quarantine(r, rec, &why, err);
     *err = why;
     return rc;
@@ -155,32 +121,6 @@ static bool apply_for_sure(struct reading *r, const struct cs_record *rec)
         if (r->db != NULL)
             cs_ignore(cs_db_ping(r->db, NULL), "the next try tells");
         notifier_pause(wait);
-    }
-    return false;
-}
-
-bool notifier_registry(struct notifier *n)
-{
-    const struct cs_kafka_options k = cs_connection_kafka(n->options, "countersign-notifier");
-    CS_AUTO(cs_db) db = NULL;
-    while (!atomic_load(&n->stop)) {
-        struct cs_err err = {0};
-        CS_AUTO(cs_trust) trust = cs_reloader_trust(n->live);
-        enum cs_rc rc = db == NULL ? notifier_open_db(n, &db, &err) : CS_OK;
-        if (CS_GUARD("notifier-registry-no-way-back") && rc == CS_OK)
-            rc = cs_registry_not_older(db, trust, &err);
-        if (rc == CS_OK)
-            rc = cs_cluster_same(db, &k, &err);
-        cs_app_check(n->app, "registry", rc == CS_OK, rc == CS_OK ? "" : err.msg);
-        if (rc == CS_OK)
-            return true;
-        if (!passes(rc)) {
-            cs_app_fail(n->app, &err);
-            return false;
-        }
-        cs_log_warn("registry.again", CS_KERR(&err));
-        notifier_pause(AGAIN_MS);
-        cs_ignore(db == NULL ? CS_OK : cs_db_ping(db, NULL), "the next try tells");
     }
     return false;
 }
@@ -284,7 +224,7 @@ static enum cs_rc open_webhooks(struct notifier *n, struct cs_err *err)
 static enum cs_rc start_threads(struct notifier *n, struct cs_err *err)
 {
     static void *(*const work[])(void *) = {reader_run, sender_run, reports_run, hooks_run,
-                                            admin_alerts_run};
+                                            alert_poller_run};
     for (; n->n_threads < sizeof(work) / sizeof(work[0]); n->n_threads++) {
         const int failed = pthread_create(&n->threads[n->n_threads], NULL, work[n->n_threads], n);
         if (failed != 0)

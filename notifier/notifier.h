@@ -1,91 +1,15 @@
-/* The notifier: cs.events in, invitations and mails out. What its files share.
+/* Starts and stops the notifier, which turns cs.events into invitations, mails and webhook calls.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "adapter/fsblob/fsblob.h"
-#include "adapter/kafka/kafka.h"
-#include "adapter/mariadb/mariadb.h"
-#include "adapter/smtp/smtp.h"
-#include "adapter/webhook/webhook.h"
-#include "base/wakeup.h"
-#include "core/mail.h"
-#include "core/secrets.h"
-#include "publish/publish.h"
 #include "service/service.h"
-#include "topics/watch.h"
-#include "trust/opener.h"
 
-#include <pthread.h>
-#include <stdatomic.h>
-
-enum { NOTIFIER_PARTITIONS = 256 }; /* of cs.events and cs.notices */
-
-/* See applied_offsets.h. */
-struct progress {
-    pthread_mutex_t lock; /* guards 'known' */
-    bool known;
-    int64_t wanted[NOTIFIER_PARTITIONS]; /* of cs.events: what schedulers have to have applied */
-    bool off;                            /* the database has no room for it: its grants are older */
-    /* Of the thread that reads cs.events: */
-    struct cs_db *db;
-    int64_t applied[NOTIFIER_PARTITIONS]; /* next offset; 0: nothing new */
-    int64_t told_ms;                      /* monotonic */
-    /* Of the thread that reports: */
-    int64_t reported[NOTIFIER_PARTITIONS];
-    int64_t marked_ms; /* monotonic */
-};
-
-struct notifier {
-    struct cs_app *app;
-    struct cs_topics_watch *topics;
-    const struct cs_options *options;
-    const char *public_url;
-    struct cs_reloader *live;
-    uint8_t secret[SECRETS_KEY];
-    struct cs_blobs *blobs;
-    struct cs_kafka_producer *producer;
-    struct cs_kafka_consumer *consumer;
-    struct cs_publisher *publisher;
-    char host[256];       /* of the public URL: our name for the relay */
-    char ids[256];        /* the same as the right side of Message-IDs */
-    pthread_t threads[5]; /* reader, sender, reporter, webhooks, watch */
-    size_t n_threads;
-    atomic_bool stop;
-    struct cs_wakeup mails;   /* deliveries were added */
-    struct cs_wakeup reports; /* deliveries are over */
-    struct cs_wakeup watching;
-    struct progress progress;
-    struct hook_list *hooks;      /* of the reader */
-    struct cs_webhooks *webhooks; /* of their thread; the reader wakes it */
-};
-
+/* The notifier's option tables. The list ends with NULL. */
 extern const struct cs_option *const notifier_options[];
 
+/* Opens the connections and starts the threads. The caller passes *state to notifier_stop, also
+ * after an error. */
 enum cs_rc notifier_start(struct cs_app *app, void **state, struct cs_err *err) CS_MUST_CHECK;
+/* Stops accepting work and waits for the work in progress. */
 void notifier_drain(void *state);
+/* Stops the threads and frees the state, which may be NULL. */
 void notifier_stop(void *state);
-/* A database connection of the thread that asks. */
-enum cs_rc notifier_open_db(const struct notifier *n, struct cs_db **out,
-                            struct cs_err *err) CS_MUST_CHECK;
-/* Each thread's first step: waits until the database tells which registry was published. False when
- * ours is older (the process ends with "trust.older"), or when the notifier stops first. */
-bool notifier_registry(struct notifier *n);
-/* Between two tries. */
-void notifier_pause(int64_t ms);
-/* Readiness names the part that keeps mails from leaving: mariadb, disk, files, or mails when it is
- * none of those. CS_OK: all are well, and 'why' may be NULL. */
-void notifier_judge(const struct notifier *n, enum cs_rc rc, const struct cs_err *why);
-
-/* events.c: what one event asks for; durable when it returns CS_OK. */
-enum cs_rc events_apply(struct notifier *n, struct cs_db *db, const struct cs_event *e,
-                        struct cs_arena *a, struct cs_err *err) CS_MUST_CHECK;
-
-/* sender.c: thread that sends due deliveries. */
-void *sender_run(void *arg);
-/* sender.c: thread that sends webhooks. */
-void *hooks_run(void *arg);
-/* delivery_reports.c: thread that tells what became of them. */
-void *reports_run(void *arg);
-
-/* events.c: whether an envelope says that it holds what nobody is told of. If that is a lie, nobody
- * would have been told either: so it needs no verifying. */
-bool events_pass_by(struct cs_bytes envelope, struct cs_arena *a);

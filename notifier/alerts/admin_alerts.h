@@ -1,10 +1,7 @@
-/* Polls for conditions that administrators should know about, and queues the alerts.
+/* Queues alerts for administrators, and loads their template data.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "mail/story.h"
-
-/* Runs the polling thread. 'arg' is the notifier. */
-void *admin_alerts_run(void *arg);
 
 /* Describes one alert. */
 struct admin_alert {
@@ -18,6 +15,9 @@ struct admin_alert {
  * calls, from any notifier, queue it only once. */
 enum cs_rc admin_alerts_queue(struct reader *r, const struct admin_alert *s,
                               struct cs_err *err) CS_MUST_CHECK;
+/* Like admin_alerts_queue(), for every organization. It ignores s->organization_id. */
+enum cs_rc admin_alerts_queue_everywhere(struct reader *r, const struct admin_alert *s,
+                                         struct cs_err *err) CS_MUST_CHECK;
 /* Queues the alert once for one user, regardless of preferences. */
 enum cs_rc admin_alerts_queue_for(struct reader *r, const struct admin_alert *s,
                                   const char *user_id, struct cs_err *err) CS_MUST_CHECK;
@@ -44,21 +44,3 @@ enum cs_rc notice_alarm(struct reader *r, const struct cs_alarm *alarm, struct c
  * longer an administrator. */
 enum cs_rc notice_read(struct reader *r, const struct delivery *d, const struct cs_event *asked,
                        struct story *out, struct cs_err *err) CS_MUST_CHECK;
-
-/* Returns true if notice_policies() should list the policy. */
-typedef bool policy_filter(const Cs__Config__SigningPolicy *p, const void *ctx);
-/* A list of display names. */
-struct notice_names {
-    const char **at;
-    size_t n;
-};
-/* Lists the organization's current signing policies that pass the filter, by names such as
- * "Hello / Release signing". The list is in the reader's arena. */
-enum cs_rc notice_policies(struct reader *r, const char *organization_id, policy_filter *is_meant,
-                           const void *ctx, struct notice_names *out,
-                           struct cs_err *err) CS_MUST_CHECK;
-/* A policy_filter that selects the policies using the certificate whose id is 'ctx'. */
-bool notice_uses_certificate(const Cs__Config__SigningPolicy *p, const void *ctx);
-/* Sets *out to the user's last revision before 'revision', or to NULL if there is none. */
-enum cs_rc notice_user_before(struct reader *r, const char *user_id, uint64_t revision,
-                              const Cs__Config__User **out, struct cs_err *err) CS_MUST_CHECK;

@@ -1,8 +1,8 @@
 /* Reads the auditor's alarms from cs.quarantine and queues mails about them. The reader belongs
- * to the thread in admin_alerts.c.
+ * to the thread in alert_poller.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "notifier.h"
+#include "notifier_context.h"
 
 struct alarms;
 struct cs_alarm;

@@ -3,6 +3,7 @@
 #include "admin_alerts.h"
 #include "codec/field.h"
 #include "codec/message.h"
+#include "config_lookup.h"
 #include "freeze_alerts.h"
 #include "freeze_state.h"
 #include "frozen_requests.h"

@@ -2,7 +2,7 @@
  * matters such as expiring certificates, blocked requests and role changes. Does no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "mail.h"
+#include "mail_data.h"
 
 #include "proto/config.pb-c.h"
 

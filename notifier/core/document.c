@@ -4,7 +4,7 @@
 
 #include "base/guard.h"
 #include "base/str.h"
-#include "mail.h"
+#include "mail_data.h"
 
 #include <stdarg.h>
 #include <stdint.h>

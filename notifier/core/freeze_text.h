@@ -2,7 +2,8 @@
  * revoked before signing. Does no I/O.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "mail.h"
+#include "base/arena.h"
+#include "mail_data.h"
 
 struct document;
 

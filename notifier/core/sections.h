@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "document.h"
-#include "mail.h"
+#include "mail_data.h"
 
 /* Each adds a heading and facts to the document, or nothing when nothing is known. */
 void section_artifact(struct document *d, const struct mail_story *s);

@@ -2,7 +2,7 @@
  * between the relay's answer and delivery_over. A row is due, then sent or refused, then done or
  * failed: what became of it was told. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "notifier.h"
+#include "notifier_context.h"
 
 struct delivery {
     const char *id;

@@ -1,5 +1,7 @@
 /* Sends what is due: checks whose address it is, composes, hands to the relay, says what came of
  * it. SPDX-License-Identifier: Apache-2.0 */
+#include "sender.h"
+
 #include "alerts/admin_alerts.h"
 #include "alerts/freeze_alerts.h"
 #include "base/clock.h"

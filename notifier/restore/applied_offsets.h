@@ -3,7 +3,7 @@
  * that were reported as sent are not sent again.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "notifier.h"
+#include "notifier_context.h"
 
 /* Blocks until the database contains all delivery reports and the requests are up to date with
  * cs.events. Every thread calls this before it handles a mail; one does the work while the

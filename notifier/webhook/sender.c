@@ -1,6 +1,8 @@
 /* Runs the thread that sends webhooks. Many calls run at once, but only a few per receiver, so
  * that a receiver that hangs does not delay the others.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sender.h"
+
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"

@@ -9,7 +9,7 @@
 #include "base/str.h"
 #include "codec/message.h"
 #include "core/webhook_payload.h"
-#include "notifier.h"
+#include "notifier_context.h"
 #include "queue.h"
 
 #include "proto/common.pb-c.h"
