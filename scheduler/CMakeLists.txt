@@ -5,12 +5,14 @@ cs_library(cs_scheduler_core
           txn/result_buffer.c
   DEPS cs_base cs_codec cs_trust cs_evidence cs_crypto cs_model cs_proto)
 cs_library(cs_scheduler
-  SOURCES clock_check.c database.c gauges.c metrics.c options.c owners.c scheduler.c
-          handlers/approval.c handlers/commands.c handlers/decisions.c handlers/deferred_jobs.c handlers/dispatch.c
-          handlers/evidence.c handlers/key_ownership.c handlers/keygen_jobs.c handlers/notices.c handlers/results.c
-          handlers/revision_order.c handlers/revoked_certificate.c handlers/revoked_policy.c handlers/timers.c
+  SOURCES clock_check.c gauges.c metrics.c options.c owners.c sched_context.c scheduler.c
+          handlers/approval.c handlers/certificate.c handlers/commands.c handlers/deadline.c handlers/decisions.c
+          handlers/deferred_jobs.c handlers/deferred_retry.c handlers/dispatch.c handlers/evidence.c
+          handlers/key_ownership.c handlers/keygen_jobs.c handlers/notices.c handlers/results.c
+          handlers/revision_order.c handlers/revoked_certificate.c handlers/revoked_policy.c handlers/revoked_scan.c
+          handlers/timers.c handlers/transition.c
           lease/lease.c lease/lease_issue.c lease/lease_scopes.c
-          restore/config_lag.c restore/restore.c restore/restore_finish.c
+          restore/config_lag.c restore/published.c restore/restore.c restore/restore_finish.c
           txn/apply.c txn/batch.c txn/relay.c txn/retention.c txn/store.c
   DEPS cs_scheduler_core cs_base cs_codec cs_trust cs_evidence cs_crypto cs_model cs_service cs_connections cs_topics
        cs_cluster cs_kafka cs_mariadb cs_fsblob cs_certificate cs_succession cs_registry

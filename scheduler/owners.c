@@ -1,22 +1,17 @@
 /* Partitions come and go: epochs make sure that only one scheduler changes a partition's requests.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "owners.h"
+
 #include "base/clock.h"
 #include "base/failpoint.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "lease/lease.h"
+#include "restore/restore.h"
 #include "txn/relay.h"
 
 #include <string.h>
 #include <time.h>
-
-int64_t sched_owned(const struct sched *s)
-{
-    uint64_t mask = 0;
-    for (int p = 0; p < SCHED_PARTITIONS; p++)
-        mask |= s->owned[p].mine ? (uint64_t)1 << p : 0;
-    return (int64_t)mask;
-}
 
 /* Between tries while the database is away: it tells nobody that it is back. */
 static void back_off(void)

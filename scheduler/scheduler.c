@@ -13,6 +13,7 @@
 #include "gauges.h"
 #include "lease/lease.h"
 #include "metrics.h"
+#include "owners.h"
 #include "store/cluster.h"
 #include "store/registry.h"
 #include "txn/apply.h"
@@ -170,7 +171,6 @@ static enum cs_rc open_trust(struct sched *s, struct cs_err *err)
 
 static enum cs_rc open_bus(struct sched *s, struct cs_err *err)
 {
-    static const char *const topics[] = {"cs.commands", "cs.results", "cs.notices"};
     struct cs_kafka_options k = cs_connection_kafka(s->options, "countersign-scheduler");
     k.group = "scheduler";
     const struct cs_bus_rebalance rb = {
@@ -180,8 +180,7 @@ static enum cs_rc open_bus(struct sched *s, struct cs_err *err)
     if (s->producer == NULL)
         CS_TRY(cs_kafka_producer_open(&k, &s->producer, err));
     s->bus = cs_kafka_producer_port(s->producer);
-    CS_TRY(cs_kafka_consumer_join(&k, topics, sizeof(topics) / sizeof(topics[0]), &rb, &s->consumer,
-                                  err));
+    CS_TRY(cs_kafka_consumer_join(&k, sched_inputs, SCHED_INPUTS, &rb, &s->consumer, err));
     s->in = cs_kafka_consumer_port(s->consumer);
     return CS_OK;
 }

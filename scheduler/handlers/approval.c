@@ -1,16 +1,21 @@
 /* From an inspected request to invitations, or straight to the authorization.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "approval.h"
+
 #include "base/guard.h"
 #include "base/uuid.h"
+#include "certificate.h"
 #include "codec/message.h"
 #include "codec/sizes.h"
 #include "config/certificate.h"
 #include "crypto/hash.h"
+#include "deadline.h"
 #include "deferred_jobs.h"
+#include "dispatch.h"
 #include "evidence.h"
 #include "evidence/evidence.h"
-#include "key_ownership.h"
-#include "restore/restore.h"
+#include "transition.h"
+#include "txn/store.h"
 
 #include "proto/jobs.pb-c.h"
 
@@ -48,51 +53,6 @@ static enum cs_rc adopt_policy(struct batch *b, struct request *q,
     r->pool = (*policy)->pool;
     q->dirty = true;
     return CS_OK;
-}
-
-static enum cs_rc revoked(struct batch *b, struct request *q,
-                          const Cs__Config__Certificate *certificate, const struct cs_err *why,
-                          struct cs_err *err)
-{
-    const char *text = cs_arena_printf(b->a,
-                                       "nothing new is signed with certificate '%s': %s. Submit it "
-                                       "again once its signing policy has another certificate",
-                                       certificate->slug, why->msg);
-    return text == NULL ? nomem(err) : batch_end(b, q, EV_FAIL, why->code, text, err);
-}
-
-/* Whether the request goes on. What could not verify is refused before anybody is asked; keyd asks
- * the same again before it uses the key. */
-static enum cs_rc certificate_signs(struct batch *b, struct request *q,
-                                    const Cs__Config__Certificate *certificate, bool *out,
-                                    struct cs_err *err)
-{
-    struct cs_err why = {0};
-    *out = !CS_GUARD("scheduler-certificate") ||
-           cs_certificate_check(certificate, b->now_ms, &b->s->chains, &why) == CS_OK ||
-           (q->r->is_hash && !cs_certificate_ended(&why));
-    if (*out)
-        return key_ownership_check_certificate(b, q, certificate, out, err);
-    return strcmp(why.code, "certificate.revoked") == 0
-               ? revoked(b, q, certificate, &why, err)
-               : batch_end(b, q, EV_FAIL, why.code, cs_arena_strdup(b->a, why.msg), err);
-}
-
-enum cs_rc approval_stands(struct batch *b, struct request *q, bool *out, struct cs_err *err)
-{
-    struct config_at c;
-    struct cs_err why = {0};
-    CS_TRY(key_ownership_check_authorized(b, q, out, err));
-    if (!*out)
-        return CS_OK;
-    const enum cs_rc rc =
-        store_config(b, q->r->certificate_id, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, &c, err);
-    if (rc == CS_NOT_FOUND) /* removed: what was authorized is signed */
-        return CS_OK;
-    CS_TRY(rc);
-    const Cs__Config__Certificate *certificate = (const Cs__Config__Certificate *)c.entity;
-    *out = !CS_GUARD("scheduler-revoked") || cs_certificate_standing(certificate, &why) == CS_OK;
-    return *out ? CS_OK : revoked(b, q, certificate, &why, err);
 }
 
 static size_t size_of(const Cs__Commands__RequestSubmitted *s,
@@ -185,7 +145,7 @@ enum cs_rc approval_inspect(struct batch *b, struct request *q, struct cs_err *e
     q->r->round++;
     if (q->r->state != CS__EVENTS__STATE__STATE_INSPECTING) { /* one that waits goes on waiting */
         q->r->waits_since_ms = 0;
-        q->r->deadline_ms = timers_deadline(q, b->now_ms + INSPECTION_TTL_MS);
+        q->r->deadline_ms = deadline_capped(q, b->now_ms + INSPECTION_TTL_MS);
     }
     CS_TRY(batch_transition(b, q, EV_INSPECT, err));
     return emit_inspection(b, q, (const Cs__Config__ArtifactConfiguration *)configuration.entity,
@@ -254,27 +214,6 @@ static enum cs_rc build_body(struct batch *b, struct request *q,
     r->authorization_body = cs_field_data(bytes);
     r->authorization_sha256 = cs_field_data(cs_bytes(sha256, CS_SHA256_SIZE));
     return CS_OK;
-}
-
-enum cs_rc approval_close(struct batch *b, struct request *q, Cs__Store__Invitation *inv,
-                          const char *state, const char *reason, struct cs_err *err)
-{
-    Cs__Common__Header h = CS__COMMON__HEADER__INIT;
-    Cs__Events__InvitationVoided m = CS__EVENTS__INVITATION_VOIDED__INIT;
-    const struct cs_value v[] = {CS_VT(state), CS_VT(inv->invitation_id)};
-    if (!inv->open)
-        return CS_OK;
-    inv->open = false;
-    q->dirty = true;
-    CS_TRY(cs_db_exec(b->s->db, "UPDATE invitations SET state=? WHERE invitation_id=?", v, 2, NULL,
-                      err));
-    m.header = &h;
-    m.organization_id = q->r->organization_id;
-    m.request_id = q->r->request_id;
-    m.invitation_id = inv->invitation_id;
-    m.approver_id = inv->approver_id;
-    m.reason = cs_field_text(reason);
-    return batch_emit(b, q, "cs.events", &m.base, &h, NULL, err);
 }
 
 /* An empty place for an invitation that the notifier will make. */
@@ -387,7 +326,7 @@ static enum cs_rc ask(struct batch *b, struct request *q, const Cs__Config__Sign
     if (all == NULL || list == NULL)
         return nomem(err);
     for (size_t i = 0; i < q->r->n_invitations; i++)
-        CS_TRY(approval_close(b, q, q->r->invitations[i], "superseded", "superseded", err));
+        CS_TRY(invitation_close(b, q, q->r->invitations[i], "superseded", "superseded", err));
     q->r->n_votes = 0; /* they bound to another body */
     q->r->reminded = false;
     q->r->reminder_at_ms = b->now_ms + (int64_t)policy->approval_ttl_s * 500;
@@ -463,9 +402,9 @@ enum cs_rc approval_begin(struct batch *b, struct request *q, struct cs_err *err
         return CS_OK;
     const int64_t approval_ms = policy->quorum == 0 ? 0 : (int64_t)policy->approval_ttl_s * 1000;
     const int64_t expires =
-        timers_deadline(q, b->now_ms + approval_ms + (int64_t)policy->signing_ttl_s * 1000);
+        deadline_capped(q, b->now_ms + approval_ms + (int64_t)policy->signing_ttl_s * 1000);
     CS_TRY(build_body(b, q, policy, &at, expires, err));
-    q->r->deadline_ms = policy->quorum == 0 ? expires : timers_deadline(q, b->now_ms + approval_ms);
+    q->r->deadline_ms = policy->quorum == 0 ? expires : deadline_capped(q, b->now_ms + approval_ms);
     if (policy->quorum == 0)
         return approval_authorize(b, q, err);
     Cs__Config__SigningPolicy present;
@@ -522,6 +461,6 @@ enum cs_rc approval_authorize(struct batch *b, struct request *q, struct cs_err 
     m.job_partition = q->begun ? r->job_place - 1 : 0;
     CS_TRY(batch_emit(b, q, "cs.events", &m.base, &h, &r->authorization_envelope, err));
     for (size_t i = 0; i < r->n_invitations; i++)
-        CS_TRY(approval_close(b, q, r->invitations[i], "voided", "decided", err));
+        CS_TRY(invitation_close(b, q, r->invitations[i], "voided", "decided", err));
     return q->begun ? CS_OK : batch_transition(b, q, EV_AUTHORIZE, err);
 }

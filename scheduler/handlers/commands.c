@@ -1,11 +1,17 @@
 /* What clients asked for: submissions, cancellations, mails sent again, keys tried again. Decisions
  * are in decisions.c. SPDX-License-Identifier: Apache-2.0 */
+#include "commands.h"
+
+#include "approval.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/str.h"
 #include "base/uuid.h"
+#include "decisions.h"
 #include "deferred_jobs.h"
 #include "keygen_jobs.h"
+#include "transition.h"
+#include "txn/store.h"
 
 #include "proto/leases.pb-c.h"
 

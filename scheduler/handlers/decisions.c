@@ -1,10 +1,15 @@
 /* Decisions: who it was, what it says, whether it counts, and what follows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "decisions.h"
+
+#include "approval.h"
 #include "base/guard.h"
 #include "base/log.h"
+#include "certificate.h"
 #include "crypto/hash.h"
 #include "model/factors.h"
-#include "txn/batch.h"
+#include "transition.h"
+#include "txn/store.h"
 
 #include <string.h>
 
@@ -66,7 +71,7 @@ static enum cs_rc wrong_code(struct batch *b, struct request *q, struct judged *
     CS_TRY(save_tries(b, j->inv, err));
     if (j->tries_left > 0 || !CS_GUARD("scheduler-tries"))
         return CS_OK;
-    CS_TRY(approval_close(b, q, j->inv, "voided", "too_many_tries", err));
+    CS_TRY(invitation_close(b, q, j->inv, "voided", "too_many_tries", err));
     if (j->inv->generation >= POLICY_MAX_GENERATIONS) {
         cs_log_warn("invitation.exhausted", CS_KS("request", q->r->request_id),
                     CS_KS("approver", j->inv->approver_id));
@@ -180,7 +185,7 @@ static enum cs_rc close_invitations_of(struct batch *b, struct request *q, const
 {
     for (size_t i = 0; i < q->r->n_invitations; i++) {
         if (strcmp(q->r->invitations[i]->approver_id, approver_id) == 0)
-            CS_TRY(approval_close(b, q, q->r->invitations[i], "used", "decided", err));
+            CS_TRY(invitation_close(b, q, q->r->invitations[i], "used", "decided", err));
     }
     return CS_OK;
 }
@@ -207,7 +212,7 @@ static enum cs_rc count(struct batch *b, struct request *q, const struct cs_even
         return denied(b, q, j, err);
     if (policy_approvals(q->r) < q->r->quorum)
         return batch_transition(b, q, EV_VOTE, err);
-    CS_TRY(approval_stands(b, q, &stands, err));
+    CS_TRY(certificate_check_again(b, q, &stands, err));
     return stands ? approval_authorize(b, q, err) : CS_OK;
 }
 

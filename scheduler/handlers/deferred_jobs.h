@@ -3,7 +3,7 @@
  *
  * Requests of one policy revision that wait for the same reason form a group. The scheduler
  * periodically retries one request of each group. When that succeeds, the whole group is
- * released. All functions run in the batch's transaction.
+ * released (deferred_retry.h). All functions run in the batch's transaction.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "txn/batch.h"
@@ -28,8 +28,8 @@ enum cs_rc deferred_jobs_remove_by_id(struct batch *b, const char *request_id,
                                       struct cs_err *err) CS_MUST_CHECK;
 /* Makes every group of the pool due at once, after a correction. A NULL 'pool' means all pools. */
 enum cs_rc deferred_jobs_retry(struct batch *b, const char *pool, struct cs_err *err) CS_MUST_CHECK;
-/* Handles new records on cs.config. It checks the frozen groups again and retries the groups whose
- * policy has changed. After a change of the trust registry it retries every group. */
-enum cs_rc deferred_jobs_config_changed(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
-/* Resumes the requests of released groups, and retries one request of each group that is due. */
-enum cs_rc deferred_jobs_run(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
+
+/* Takes the request out of its group and clears its reason for waiting. The group stays as it is.
+ */
+enum cs_rc deferred_jobs_leave_group(struct batch *b, struct request *q,
+                                     struct cs_err *err) CS_MUST_CHECK;

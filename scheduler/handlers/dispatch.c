@@ -1,8 +1,11 @@
 /* Sends waiting requests to the signers, as the meter allows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "dispatch.h"
+
 #include "base/failpoint.h"
 #include "base/guard.h"
 #include "base/uuid.h"
+#include "certificate.h"
 #include "codec/message.h"
 #include "codec/uses.h"
 #include "core/meter.h"
@@ -10,7 +13,8 @@
 #include "deferred_jobs.h"
 #include "evidence.h"
 #include "evidence/evidence.h"
-#include "restore/restore.h"
+#include "restore/published.h"
+#include "transition.h"
 
 #include "proto/jobs.pb-c.h"
 
@@ -88,7 +92,7 @@ enum cs_rc dispatch_one(struct batch *b, struct request *q, struct cs_err *err)
         return cs_err_set(err, CS_CONFLICT, "request %s is not queued", q->r->request_id);
     cs_event_id_derive(q->r->request_id, "dispatch", dispatch_number(q->r), cause);
     b->cause = cause;
-    CS_TRY(approval_stands(b, q, &stands, err));
+    CS_TRY(certificate_check_again(b, q, &stands, err));
     if (!stands)
         return CS_OK;
     CS_FAILPOINT("scheduler.evidence.before_stored");

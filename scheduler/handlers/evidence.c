@@ -6,6 +6,7 @@
 #include "base/hex.h"
 #include "codec/message.h"
 #include "codec/uses.h"
+#include "txn/store.h"
 
 #include <string.h>
 

@@ -4,7 +4,8 @@
 
 #include "base/guard.h"
 #include "codec/message.h"
-#include "restore/restore.h"
+#include "restore/published.h"
+#include "transition.h"
 
 /* Uses the registry file as it is now, because an assignment may be younger than the batch. */
 static enum cs_rc check_now(struct batch *b, const struct cs_key_access *access,

@@ -9,6 +9,7 @@
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "key_ownership.h"
+#include "txn/store.h"
 
 #include "proto/jobs.pb-c.h"
 #include "proto/results.pb-c.h"

@@ -1,8 +1,9 @@
 /* The notifier's invitations: accepted ones are stored, then re-emitted; only then they are mailed.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "notices.h"
+
 #include "base/guard.h"
 #include "base/log.h"
-#include "txn/batch.h"
 
 #include "proto/notices.pb-c.h"
 

@@ -1,11 +1,17 @@
 /* What signers found and made. The first result of a job wins; later ones change nothing.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "results.h"
+
+#include "approval.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "codec/message.h"
 #include "codec/uses.h"
+#include "deadline.h"
 #include "deferred_jobs.h"
 #include "keygen_jobs.h"
+#include "transition.h"
+#include "txn/store.h"
 
 #include "proto/results.pb-c.h"
 
@@ -81,7 +87,7 @@ static enum cs_rc wait_longer(struct batch *b, struct request *q, struct cs_err 
         (int64_t)((const Cs__Config__SigningPolicy *)at.entity)->signing_ttl_s * 1000;
     q->r->waits_since_ms = b->now_ms;
     if (b->now_ms + ms > q->r->deadline_ms)
-        q->r->deadline_ms = timers_deadline(q, b->now_ms + ms);
+        q->r->deadline_ms = deadline_capped(q, b->now_ms + ms);
     return CS_OK;
 }
 

@@ -5,7 +5,7 @@
 #include "base/guard.h"
 #include "base/str.h"
 #include "codec/field.h"
-#include "scheduler.h"
+#include "sched_context.h"
 #include "txn/batch.h"
 #include "txn/store.h"
 

@@ -2,17 +2,17 @@
  * the authorization. Signers refuse such requests too, but a request may wait a long time before
  * a signer sees it.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "base/clock.h"
+#include "revoked_policy.h"
+
 #include "base/guard.h"
-#include "deferred_jobs.h"
-#include "txn/apply.h"
-#include "txn/batch.h"
+#include "transition.h"
+#include "txn/store.h"
 
 #include <string.h>
 
 /* After LAPSE_MS, every lease without the revocation has expired. No signer starts to use the
  * key any more, and a running signer reports the failure itself. */
-enum { LAPSE_MS = 4000, EVERY_MS = 3000, MAX_PER_TICK = 200 };
+enum { LAPSE_MS = 4000 };
 
 /* Returns CS_OK if the revision in 'envelope' revokes what revision 'older' authorized, and
  * CS_NOT_FOUND, CS_DENIED or CS_INVALID if it does not. As in leases (deny_list.c), a revision
@@ -31,9 +31,8 @@ static enum cs_rc check_revokes_older(struct batch *b, const char *policy_id, ui
     return p->revokes_older ? revision_order_check(b, p, err) : CS_NOT_FOUND;
 }
 
-/* Finds a later revision that revokes 'revision'. Sets at->change to NULL if there is none. */
-static enum cs_rc find_revoking_revision(struct batch *b, const char *policy_id, uint64_t revision,
-                                         struct config_at *at, struct cs_err *err)
+enum cs_rc revoked_find_revision(struct batch *b, const char *policy_id, uint64_t revision,
+                                 struct config_at *at, struct cs_err *err)
 {
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VT(policy_id), CS_VI((int64_t)revision),
@@ -60,7 +59,7 @@ enum cs_rc revoked_end(struct batch *b, struct request *q, bool *ended, struct c
     if (!CS_GUARD("scheduler-revoked-policy") || (r->state != CS__EVENTS__STATE__STATE_QUEUED &&
                                                   r->state != CS__EVENTS__STATE__STATE_SIGNING))
         return CS_OK;
-    CS_TRY(find_revoking_revision(b, r->policy_id, r->policy_revision, &at, err));
+    CS_TRY(revoked_find_revision(b, r->policy_id, r->policy_revision, &at, err));
     if (at.change == NULL)
         return CS_OK;
     *ended = true;
@@ -75,61 +74,4 @@ enum cs_rc revoked_end(struct batch *b, struct request *q, bool *ended, struct c
                               (unsigned long long)at.revision);
     return text == NULL ? cs_err_set(err, CS_NOMEM, "no memory")
                         : batch_end(b, q, EV_FAIL, "keys.policy_revoked", text, err);
-}
-
-/* Skips requests whose key has been used, because their signature exists or is about to. */
-static enum cs_rc fail_revoked_requests(struct batch *b, const char *policy_id, int64_t revision,
-                                        struct cs_err *err)
-{
-    struct cs_rows rows;
-    int partition = -1;
-    bool ready = false;
-    const struct cs_value v[] = {CS_VT(policy_id), CS_VI(revision), CS_VI(sched_owned(b->s)),
-                                 CS_VI(MAX_PER_TICK)};
-    CS_TRY(cs_db_query(b->s->db,
-                       deferred_jobs_enabled(b)
-                           ? "SELECT request_id, partition_no FROM requests WHERE policy_id=? AND "
-                             "policy_revision=? AND ((? >> partition_no) & 1) = 1 AND state IN "
-                             "(5,6) AND (state=5 OR key_used_at_ms IS NULL) ORDER BY partition_no "
-                             "LIMIT ?"
-                           : "SELECT request_id, partition_no FROM requests WHERE policy_id=? AND "
-                             "policy_revision=? AND ((? >> partition_no) & 1) = 1 AND state=5 "
-                             "ORDER BY partition_no LIMIT ?",
-                       v, 4, b->a, &rows, err));
-    for (size_t i = 0; i < rows.rows; i++) {
-        const int one = (int)cs_cell_int(&rows, i, 1);
-        if (one != partition) {
-            CS_TRY(store_check_owner(b, one, err));
-            CS_TRY(apply_caught_up(b, one, &ready, err));
-        }
-        partition = one;
-        if (ready)
-            CS_TRY(batch_step(b, cs_cell_text(&rows, i, 0), timers_apply, err));
-    }
-    if (rows.rows == MAX_PER_TICK)
-        b->s->revoked_look_ms = 0; /* the next tick handles the rest */
-    return CS_OK;
-}
-
-enum cs_rc revoked_run(struct batch *b, struct cs_err *err)
-{
-    struct cs_rows rows;
-    const int64_t now = cs_monotonic_ms();
-    if (now < b->s->revoked_look_ms)
-        return CS_OK;
-    b->s->revoked_look_ms = now + EVERY_MS;
-    CS_TRY(cs_db_query(b->s->db,
-                       "SELECT r.policy_id, r.policy_revision FROM (SELECT DISTINCT state, "
-                       "partition_no, policy_id, policy_revision FROM requests WHERE state IN "
-                       "(5,6)) r JOIN config_revisions c ON c.entity_id=r.policy_id AND c.is_head "
-                       "WHERE c.revision>r.policy_revision GROUP BY r.policy_id, r.policy_revision",
-                       NULL, 0, b->a, &rows, err));
-    for (size_t i = 0; i < rows.rows; i++) {
-        struct config_at at;
-        const int64_t revision = cs_cell_int(&rows, i, 1);
-        CS_TRY(find_revoking_revision(b, cs_cell_text(&rows, i, 0), (uint64_t)revision, &at, err));
-        if (at.change != NULL)
-            CS_TRY(fail_revoked_requests(b, cs_cell_text(&rows, i, 0), revision, err));
-    }
-    return CS_OK;
 }

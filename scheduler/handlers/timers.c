@@ -1,9 +1,16 @@
 /* What happens by itself: reminders, deadlines, and a changed policy for those who wait.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "timers.h"
+
+#include "approval.h"
 #include "base/guard.h"
 #include "base/uuid.h"
+#include "certificate.h"
 #include "codec/message.h"
-#include "txn/batch.h"
+#include "deadline.h"
+#include "revoked_policy.h"
+#include "transition.h"
+#include "txn/store.h"
 
 #include <string.h>
 
@@ -62,21 +69,6 @@ static enum cs_rc policy_changed(struct batch *b, struct request *q, bool *chang
     return approval_begin(b, q, err);
 }
 
-/* When its submitter wants it to be over; INT64_MAX when nothing was said. */
-static int64_t canceled_at(const struct request *q)
-{
-    const uint32_t seconds = q->submitted->cancellation_timeout_s;
-    return seconds == 0 || !CS_GUARD("scheduler-cancellation-timeout")
-               ? INT64_MAX
-               : q->r->submitted_at_ms + (int64_t)seconds * 1000;
-}
-
-int64_t timers_deadline(const struct request *q, int64_t deadline_ms)
-{
-    const int64_t canceled_ms = canceled_at(q);
-    return canceled_ms < deadline_ms ? canceled_ms : deadline_ms;
-}
-
 /* The evidence that a signer has ends at the same moment: no key is used afterwards. */
 static enum cs_rc cancel(struct batch *b, struct request *q, struct cs_err *err)
 {
@@ -93,7 +85,7 @@ static enum cs_rc cancel(struct batch *b, struct request *q, struct cs_err *err)
 
 static enum cs_rc expire(struct batch *b, struct request *q, struct cs_err *err)
 {
-    if (b->now_ms >= canceled_at(q))
+    if (b->now_ms >= deadline_of_submitter(q))
         return cancel(b, q, err);
     switch ((int)q->r->state) {
     case CS__EVENTS__STATE__STATE_INSPECTING:
@@ -133,10 +125,10 @@ enum cs_rc timers_apply(struct batch *b, struct request *q, struct cs_err *err)
         return CS_OK;
     if (q->r->state == CS__EVENTS__STATE__STATE_AWAITING_APPROVAL ||
         q->r->state == CS__EVENTS__STATE__STATE_QUEUED)
-        CS_TRY(approval_stands(b, q, &stands, err));
+        CS_TRY(certificate_check_again(b, q, &stands, err));
     if (!stands)
         return CS_OK;
-    if (b->now_ms >= timers_deadline(q, q->r->deadline_ms))
+    if (b->now_ms >= deadline_capped(q, q->r->deadline_ms))
         return expire(b, q, err);
     if (q->r->state == CS__EVENTS__STATE__STATE_AWAITING_APPROVAL && !q->r->reminded &&
         b->now_ms >= q->r->reminder_at_ms)

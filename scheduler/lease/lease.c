@@ -8,6 +8,8 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "connections/connections.h"
+#include "deny_list.h"
+#include "lease_contents.h"
 #include "lease_issue.h"
 #include "lease_scopes.h"
 

@@ -5,7 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "evidence/scope.h"
-#include "scheduler.h"
+#include "sched_context.h"
 
 enum { LEASE_EVERY_MS = 500 };
 

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "codec/field.h"
+#include "deny_list.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -8,6 +8,7 @@
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/message.h"
+#include "lease_contents.h"
 #include "metrics.h"
 
 #include <string.h>

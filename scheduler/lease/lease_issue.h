@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "lease_contents.h"
-#include "scheduler.h"
+#include "sched_context.h"
 
 /* The time for which a lease is valid. */
 enum { LEASE_LIFE_MS = 2000 };

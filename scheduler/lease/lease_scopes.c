@@ -8,6 +8,7 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
+#include "lease_contents.h"
 
 #include "proto/commands.pb-c.h"
 

@@ -2,9 +2,9 @@
  * decided under outdated configuration. After a restore, a gateway copies the missing revisions
  * back.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "config_lag.h"
 #include "base/uuid.h"
 #include "codec/envelope.h"
-#include "restore.h"
 
 #include "proto/config.pb-c.h"
 

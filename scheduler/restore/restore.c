@@ -14,19 +14,25 @@
 #include "base/str.h"
 #include "base/uuid.h"
 #include "codec/message.h"
+#include "config_lag.h"
+#include "handlers/approval.h"
 #include "handlers/deferred_jobs.h"
+#include "handlers/dispatch.h"
+#include "handlers/timers.h"
+#include "handlers/transition.h"
+#include "published.h"
 #include "restore_finish.h"
 #include "store/cluster.h"
+#include "txn/apply.h"
+#include "txn/store.h"
 
 #include "proto/events.pb-c.h"
 #include "proto/results.pb-c.h"
 
 #include <string.h>
 
-enum { INPUTS = 3, BUCKETS = 4096, WAIT_MS = 1000, EMPTY_POLLS = 60, ARENA = 64 << 20 };
+enum { BUCKETS = 4096, WAIT_MS = 1000, EMPTY_POLLS = 60, ARENA = 64 << 20 };
 enum { SKEW_MS = 60000 };
-
-static const char *const input_topics[INPUTS] = {"cs.commands", "cs.results", "cs.notices"};
 
 /* An input record that may be the cause of an event. */
 struct input {
@@ -40,11 +46,11 @@ struct input {
 
 /* Reads topics from the database's offsets to the end offsets at the start of the restore. */
 struct topic_reader {
-    const char *topics[INPUTS]; /* n of them */
+    const char *topics[SCHED_INPUTS]; /* n of them */
     struct cs_kafka_consumer *consumer;
     const struct cs_bus_consumer *port;
-    int64_t next[INPUTS];
-    int64_t end[INPUTS];
+    int64_t next[SCHED_INPUTS];
+    int64_t end[SCHED_INPUTS];
     size_t n;
 };
 
@@ -58,7 +64,7 @@ struct restore {
     struct recorded *group; /* the events of the current cause, in order */
     struct recorded **last;
     struct input *buckets[BUCKETS];
-    int64_t applied_to[INPUTS]; /* one past the offset of the newest replayed cause */
+    int64_t applied_to[SCHED_INPUTS]; /* one past the offset of the newest replayed cause */
     size_t applied;
     bool unmarked; /* an older version did not record the database's offset in cs.events */
     bool restored; /* Kafka has events that the database did not know, or the jobs were lost */
@@ -131,7 +137,7 @@ static bool is_at_end(const struct topic_reader *in)
 static enum cs_rc begin_reading(struct restore *r, struct topic_reader *in,
                                 const char *const *topics, size_t n, struct cs_err *err)
 {
-    struct cs_bus_position p[INPUTS];
+    struct cs_bus_position p[SCHED_INPUTS];
     in->n = n;
     for (size_t i = 0; i < n; i++) {
         int64_t low = 0;
@@ -229,7 +235,7 @@ static enum cs_rc index_input(struct restore *r, size_t topic, const struct cs_r
 {
     struct cs_event e;
     cs_arena_reset(r->scratch);
-    if (cs_open(r->s->opener, record->value, input_topics[topic], r->partition, r->scratch, &e,
+    if (cs_open(r->s->opener, record->value, sched_inputs[topic], r->partition, r->scratch, &e,
                 NULL) != CS_OK ||
         !may_cause(e.type->name) || !cs_uuid_valid(e.header->event_id))
         return CS_OK; /* normal processing reports invalid records */
@@ -276,58 +282,6 @@ static bool is_derived(const char *cause, const char *request_id, const char *wh
     char id[CS_UUID_TEXT];
     cs_event_id_derive(request_id, what, n, id);
     return strcmp(id, cause) == 0;
-}
-
-const Cs__Events__RequestStateChanged *restore_published(const struct batch *b,
-                                                         const char *request_id)
-{
-    const Cs__Events__RequestStateChanged *newest = NULL;
-    for (const struct recorded *e = b->recorded; e != NULL; e = e->next) {
-        const Cs__Events__RequestStateChanged *m =
-            (const Cs__Events__RequestStateChanged *)e->event.message;
-        if (strcmp(e->event.type->name, "cs.events.RequestStateChanged") == 0 &&
-            strcmp(m->request_id, request_id) == 0)
-            newest = m;
-    }
-    return newest;
-}
-
-unsigned restore_job_partition(const struct batch *b, const char *request_id)
-{
-    for (const struct recorded *e = b->recorded; e != NULL; e = e->next) {
-        const Cs__Events__RequestAuthorized *m =
-            (const Cs__Events__RequestAuthorized *)e->event.message;
-        if (strcmp(e->event.type->name, "cs.events.RequestAuthorized") == 0 &&
-            strcmp(m->request_id, request_id) == 0)
-            return m->dispatched ? 1 + m->job_partition : 0;
-    }
-    return 0;
-}
-
-static struct cs_bytes body_of(const struct cs_event *e)
-{
-    if (strcmp(e->type->name, "cs.events.InvitationsRequested") == 0)
-        return cs_field_bytes(
-            &((const Cs__Events__InvitationsRequested *)e->message)->authorization_body);
-    if (strcmp(e->type->name, "cs.events.RequestAuthorized") == 0)
-        return cs_field_bytes(
-            &((const Cs__Events__RequestAuthorized *)e->message)->authorization_body);
-    return (struct cs_bytes){0};
-}
-
-uint64_t restore_policy_revision(struct batch *b, const char *policy_id)
-{
-    for (const struct recorded *e = b->recorded; e != NULL; e = e->next) {
-        const struct cs_bytes body = body_of(&e->event);
-        ProtobufCMessage *m = NULL;
-        if (body.len == 0 || cs_message_unpack(&cs__evidence__authorization_body__descriptor, body,
-                                               b->a, &m, NULL) != CS_OK)
-            continue;
-        const Cs__Evidence__AuthorizationBody *a = (const Cs__Evidence__AuthorizationBody *)m;
-        if (strcmp(a->policy_id, policy_id) == 0)
-            return a->policy_revision;
-    }
-    return 0;
 }
 
 /* Replays a step that could not be completed: the request fails with the published reason. */
@@ -450,7 +404,7 @@ static enum cs_rc apply_cause(struct restore *r, struct batch *b, bool *done, st
     if (in->offset >= r->applied_to[in->topic])
         r->applied_to[in->topic] = in->offset + 1;
     const void *copy = cs_arena_memdup(b->a, in->value.ptr, in->value.len);
-    const struct cs_record record = {.topic = input_topics[in->topic],
+    const struct cs_record record = {.topic = sched_inputs[in->topic],
                                      .partition = r->partition,
                                      .offset = in->offset,
                                      .value = cs_bytes(copy, in->value.len)};
@@ -624,7 +578,7 @@ static enum cs_rc catch_up(struct restore *r, struct cs_err *err)
         return r->unmarked ? save_end(r, err) : CS_OK;
     CS_TRY(config_lag_check(r->s, err));
     CS_TRY(restore_finish_begin(&r->settling, r->s, r->partition, err));
-    CS_TRY(begin_reading(r, &r->inputs, input_topics, INPUTS, err));
+    CS_TRY(begin_reading(r, &r->inputs, sched_inputs, SCHED_INPUTS, err));
     while (!is_at_end(&r->events))
         CS_TRY(read_some(r, &r->events, handle_event, err));
     CS_TRY(end_group(r, true, err));

@@ -8,7 +8,11 @@
 #include "base/mem.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
-#include "restore.h"
+#include "handlers/approval.h"
+#include "handlers/dispatch.h"
+#include "handlers/transition.h"
+#include "txn/apply.h"
+#include "txn/store.h"
 
 #include "proto/jobs.pb-c.h"
 

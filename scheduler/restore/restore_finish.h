@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/uuid.h"
-#include "scheduler.h"
+#include "sched_context.h"
 
 /* An outbox row that existed when the restore began. */
 struct outbox_row {

@@ -9,13 +9,21 @@
 #include "base/str.h"
 #include "base/trace.h"
 #include "codec/uses.h"
+#include "handlers/commands.h"
 #include "handlers/deferred_jobs.h"
+#include "handlers/deferred_retry.h"
+#include "handlers/dispatch.h"
 #include "handlers/keygen_jobs.h"
+#include "handlers/notices.h"
+#include "handlers/results.h"
 #include "handlers/revoked_certificate.h"
+#include "handlers/revoked_scan.h"
+#include "handlers/timers.h"
+#include "handlers/transition.h"
 #include "metrics.h"
 #include "relay.h"
-#include "restore/restore.h"
 #include "retention.h"
+#include "store.h"
 
 #include <string.h>
 
@@ -329,27 +337,6 @@ enum cs_rc apply_records(struct sched *s, const struct cs_record *records, size_
     return cs_err_set(err, CS_FATAL, "a batch that cannot be applied");
 }
 
-enum cs_rc apply_caught_up(struct batch *b, int partition, bool *out, struct cs_err *err)
-{
-    const struct cs_bus_consumer *c = b->s->in;
-    *out = false;
-    for (size_t i = 0; i < sizeof(sources) / sizeof(sources[0]); i++) {
-        struct cs_rows rows;
-        int64_t low = 0;
-        int64_t high = 0;
-        const struct cs_value v[] = {CS_VT(sources[i].topic), CS_VI(partition)};
-        CS_TRY(c->watermarks(c->self, sources[i].topic, partition, &low, &high, err));
-        CS_TRY(cs_db_query(
-            b->s->db, "SELECT next_offset FROM consumed_offsets WHERE topic=? AND partition_no=?",
-            v, 2, b->a, &rows, err));
-        const int64_t next = rows.rows == 1 ? cs_cell_int(&rows, 0, 0) : 0;
-        if (CS_GUARD("scheduler-timer-order") && next < high && low < high)
-            return CS_OK;
-    }
-    *out = true;
-    return CS_OK;
-}
-
 static enum cs_rc due_requests(struct batch *b, int partition, struct cs_rows *rows,
                                struct cs_err *err)
 {
@@ -378,7 +365,7 @@ static enum cs_rc partition_timers(struct batch *b, int partition, struct id_lis
     if (rows.rows + waiting.n == 0)
         return CS_OK;
     CS_TRY(store_check_owner(b, partition, err));
-    CS_TRY(apply_caught_up(b, partition, &ready, err));
+    CS_TRY(store_caught_up(b, partition, &ready, err));
     CS_FAILPOINT("scheduler.timers.due");
     for (size_t i = 0; ready && i < rows.rows; i++)
         CS_TRY(batch_step(b, cs_cell_text(&rows, i, 0), timers_apply, err));
@@ -486,7 +473,7 @@ static enum cs_rc current_partitions(struct batch *b, int64_t *mask, struct cs_e
         if (!o->mine)
             continue;
         if (!current)
-            CS_TRY(apply_caught_up(b, p, &current, err));
+            CS_TRY(store_caught_up(b, p, &current, err));
         if (current)
             b->s->current[p] = o->epoch;
         if (current || !CS_GUARD("scheduler-inbox-unread"))

@@ -2,7 +2,7 @@
  * after all in-sync replicas have it. Only the scheduler's main thread uses this module.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "scheduler.h"
+#include "sched_context.h"
 
 /* Waits until the rows sent earlier are acknowledged, then sends the new rows of the owned
  * partitions without waiting for them. After CS_RETRY, the next call resends the unacknowledged

@@ -1,15 +1,16 @@
 /* The scheduler's SQL: everything of one batch in one transaction.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "store.h"
+
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/str.h"
-#include "batch.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
 #include "evidence/evidence.h"
-#include "restore/restore.h"
+#include "restore/published.h"
 
 #include "proto/audit.pb-c.h"
 
@@ -65,17 +66,6 @@ enum cs_rc store_seen_all(struct batch *b, const struct store_event *events, siz
                            &rows, &affected, err));
     *again = CS_GUARD("scheduler-inbox") && affected < n;
     return CS_OK;
-}
-
-enum cs_rc store_requests(struct batch *b, const char *const *ids, size_t n, struct cs_rows *out,
-                          struct cs_err *err)
-{
-    static const struct cs_db_list sql =
-        CS_DB_IN("SELECT record, version, partition_no FROM requests WHERE request_id IN");
-    struct cs_value v[STORE_REQUESTS];
-    for (size_t i = 0; i < n; i++)
-        v[i] = CS_VT(ids[i]);
-    return cs_db_query_in(b->s->db, &sql, (struct cs_db_values){v, 0, n}, b->a, out, err);
 }
 
 /* It never goes back: timers wait until everything before them is applied, and whoever was stopped
@@ -567,4 +557,25 @@ enum cs_rc store_quarantine(struct batch *b, const struct cs_record *r, const st
         m.value = cs_field_data(r->value);
     CS_TRY(cs_message_pack(&m.base, b->a, &bytes, err));
     return batch_emit_raw(b, r->partition, "cs.quarantine", "scheduler", bytes, err);
+}
+
+enum cs_rc store_caught_up(struct batch *b, int partition, bool *out, struct cs_err *err)
+{
+    const struct cs_bus_consumer *c = b->s->in;
+    *out = false;
+    for (size_t i = 0; i < SCHED_INPUTS; i++) {
+        struct cs_rows rows;
+        int64_t low = 0;
+        int64_t high = 0;
+        const struct cs_value v[] = {CS_VT(sched_inputs[i]), CS_VI(partition)};
+        CS_TRY(c->watermarks(c->self, sched_inputs[i], partition, &low, &high, err));
+        CS_TRY(cs_db_query(
+            b->s->db, "SELECT next_offset FROM consumed_offsets WHERE topic=? AND partition_no=?",
+            v, 2, b->a, &rows, err));
+        const int64_t next = rows.rows == 1 ? cs_cell_int(&rows, 0, 0) : 0;
+        if (CS_GUARD("scheduler-timer-order") && next < high && low < high)
+            return CS_OK;
+    }
+    *out = true;
+    return CS_OK;
 }

@@ -3,14 +3,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/mariadb/mariadb.h"
+#include "batch.h"
 #include "port/bus.h"
 
 #include "proto/config.pb-c.h"
 
-struct batch;
-
-/* The maximum number of requests that store_requests reads at once. */
-enum { STORE_REQUESTS = CS_DB_LIST };
 /* Records that the key has been used for the requests in b->used. */
 enum cs_rc store_keys_used(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
 /* Seals the events emitted so far under one signature, and stores the envelopes in the request
@@ -20,14 +17,6 @@ enum cs_rc store_seal(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc store_save_requests(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
 /* Writes the batch's events to the outbox. */
 enum cs_rc store_save_outbox(struct batch *b, struct cs_err *err) CS_MUST_CHECK;
-/* A verified and decoded configuration revision. */
-struct config_at {
-    struct cs_bytes envelope;
-    struct cs_bytes body;
-    uint64_t revision;
-    const ProtobufCMessage *entity;
-    const Cs__Config__ConfigChanged *change;
-};
 /* Loads the newest revision of an entity. For a signing policy it loads the newest one that is
  * in effect, which requires the administrators' signatures that the minimum key policy demands.
  * Returns CS_NOT_FOUND if there is none. If revisions exist but none is in effect, the code is
@@ -56,10 +45,6 @@ enum cs_rc store_seen_all(struct batch *b, const struct store_event *events, siz
 /* Records 'next' as the next offset to read from the topic's partition. */
 enum cs_rc store_offset(struct batch *b, const char *topic, int partition, int64_t next,
                         struct cs_err *err) CS_MUST_CHECK;
-/* Reads the requests with these IDs, skipping unknown IDs. Each row has the columns record,
- * version and partition. */
-enum cs_rc store_requests(struct batch *b, const char *const *ids, size_t n, struct cs_rows *out,
-                          struct cs_err *err) CS_MUST_CHECK;
 /* Returns CS_RETRY "scheduler.clock" while this host's clock and the database's differ by more
  * than 10 s. A successful comparison is reused for a second, unless the clock is stepped.
  * Defined in clock_check.c. */
@@ -71,3 +56,8 @@ enum cs_rc store_check_owner(struct batch *b, int partition, struct cs_err *err)
  */
 enum cs_rc store_quarantine(struct batch *b, const struct cs_record *r, const struct cs_err *why,
                             struct cs_err *err) CS_MUST_CHECK;
+
+/* Sets *out to whether every record of the partition's input topics has been applied. Timers
+ * wait for this, so that a command that arrived in time takes effect. */
+enum cs_rc store_caught_up(struct batch *b, int partition, bool *out,
+                           struct cs_err *err) CS_MUST_CHECK;
