@@ -109,7 +109,7 @@ static enum cs_rc count_queues(struct sched *s, struct cs_err *err)
     static const char missing[] = "SELECT g.pool, g.code, COUNT(*) FROM waiting w JOIN waits g ON "
                                   "g.wait_id=w.wait_id GROUP BY g.pool, g.code";
     CS_TRY(count_by(s, SCHEDULER_WAITING, queued, err));
-    if (!s->has_waits)
+    if (!s->handlers.deferred.has_tables)
         return CS_OK;
     CS_TRY(count_by(s, SCHEDULER_UNBEGUN, not_started, err));
     return count_by(s, SCHEDULER_MISSING, missing, err);

@@ -43,10 +43,10 @@ static enum cs_rc claim(struct sched *s, int partition, struct cs_err *err)
         return cs_err_set(err, CS_RETRY, "partition %d was claimed by another at once", partition);
     s->owned[partition] = (struct owned){.mine = true, .epoch = (uint64_t)cs_cell_int(&rows, 0, 0)};
     if (partition == 0)
-        leases_own(s->leases, s->owned[0].epoch);
-    s->relay_due = true;
-    s->backlog = true;
-    s->rest_until_ms = 0;
+        leases_own(s->lease.thread, s->owned[0].epoch);
+    s->txn.relay_due = true;
+    s->handlers.dispatch.backlog = true;
+    s->txn.idle_until_ms = 0;
     cs_log_info("partition.owned", CS_KI("partition", partition),
                 CS_KI("epoch", s->owned[partition].epoch));
     return CS_OK;
@@ -113,13 +113,13 @@ void owners_revoked(void *ctx, const struct cs_bus_position *p, size_t n, bool l
 {
     struct sched *s = ctx;
     relay_stop(s);
-    s->hold.n = 0; /* whoever gets their partitions reads them again */
+    s->txn.results.n = 0; /* whoever gets their partitions reads them again */
     for (size_t i = 0; i < n; i++) {
         if (strcmp(p[i].topic, "cs.commands") != 0 || p[i].partition >= SCHED_PARTITIONS)
             continue;
         s->owned[p[i].partition].mine = false;
         if (p[i].partition == 0)
-            leases_own(s->leases, 0);
+            leases_own(s->lease.thread, 0);
         cs_log_info("partition.gone", CS_KI("partition", p[i].partition), CS_KI("lost", lost));
     }
 }

@@ -57,10 +57,12 @@ static void say_trouble(struct sched *s, const struct cs_err *err)
 static void say_well(struct sched *s)
 {
     static const char *const parts[] = {"mariadb", "clock", "artifacts", "scheduler"};
-    const char *ill = s->unsent.rc == CS_OK ? NULL : readiness_cause(&s->unsent);
+    const char *ill = s->handlers.dispatch.error.rc == CS_OK
+                          ? NULL
+                          : readiness_cause(&s->handlers.dispatch.error);
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
         const bool ok = ill == NULL || strcmp(parts[i], ill) != 0;
-        cs_app_check(s->app, parts[i], ok, ok ? "" : s->unsent.msg);
+        cs_app_check(s->app, parts[i], ok, ok ? "" : s->handlers.dispatch.error.msg);
     }
 }
 
@@ -69,10 +71,10 @@ static void renew_trust(struct sched *s)
 {
     cs_reloader_poll_now(
         s->live); /* a revision may need an administrator who was added a moment ago */
-    cs_trust_free(s->batch_trust);
-    cs_signing_key_free(s->batch_key);
-    s->batch_trust = cs_reloader_trust(s->live);
-    s->batch_key = cs_reloader_key(s->live);
+    cs_trust_free(s->txn.trust);
+    cs_signing_key_free(s->txn.key);
+    s->txn.trust = cs_reloader_trust(s->live);
+    s->txn.key = cs_reloader_key(s->live);
 }
 
 /* The batch stays in hand until it is applied: nothing is skipped. */
@@ -131,16 +133,16 @@ static void tick(struct sched *s)
     s->next_tick_ms = now + TICK_MS;
     if (relay_is_busy(s))
         relay(s, relay_run);
-    const bool sent = !s->relay_due;
+    const bool sent = !s->txn.relay_due;
     const enum cs_rc rc = apply_when_due(s, &err);
     if (rc == CS_OK) {
-        if (sent && s->relay_due)
+        if (sent && s->txn.relay_due)
             relay(s, relay_run);
         sweep(s);
-        if (s->freeing)
+        if (s->handlers.deferred.more_due)
             s->next_tick_ms = now;
-        if (s->unsent.rc != CS_OK)
-            say_trouble(s, &s->unsent);
+        if (s->handlers.dispatch.error.rc != CS_OK)
+            say_trouble(s, &s->handlers.dispatch.error);
         say_well(s);
         return;
     }
@@ -190,7 +192,7 @@ static enum cs_rc check_registry(const struct sched *s, struct cs_err *err)
 {
     if (!CS_GUARD("scheduler-registry-no-way-back"))
         return CS_OK;
-    return cs_registry_not_older(s->db, s->batch_trust, err);
+    return cs_registry_not_older(s->db, s->txn.trust, err);
 }
 
 /* What is open already stays. */
@@ -198,7 +200,7 @@ static enum cs_rc open_parts(struct sched *s, struct cs_err *err)
 {
     if (s->db == NULL)
         CS_TRY(sched_open_database(s, &s->db, err));
-    if (s->leases != NULL)
+    if (s->lease.thread != NULL)
         return CS_OK;
     CS_TRY(check_registry(s, err));
     if (s->consumer == NULL) {
@@ -206,7 +208,7 @@ static enum cs_rc open_parts(struct sched *s, struct cs_err *err)
         CS_TRY(cs_cluster_same(s->db, &k, err));
         CS_TRY(open_bus(s, err));
     }
-    return leases_start(s, &s->leases, err);
+    return leases_start(s, &s->lease.thread, err);
 }
 
 /* Without the database nothing is decided: the scheduler waits for it, and says so. */
@@ -233,17 +235,18 @@ static bool wait_for_parts(struct sched *s)
  * files have others to go on with. */
 static bool is_patient(const struct sched *s, const struct cs_record *r)
 {
-    return cs_now_ms() < s->crowded_until_ms || pick_partition_has_job(&s->spread, r->key);
+    return cs_now_ms() < s->handlers.dispatch.busy_until_ms ||
+           pick_partition_has_job(&s->handlers.dispatch.picker, r->key);
 }
 
 /* When it came, whenever it is applied. */
 static void hear(struct sched *s, const struct cs_record *r)
 {
-    if (!pick_partition_has_job(&s->spread, r->key))
+    if (!pick_partition_has_job(&s->handlers.dispatch.picker, r->key))
         return;
     cs_arena_reset(s->arena);
     if (strcmp(cs_envelope_peek(r->value, s->arena).type, "cs.results.SigningCompleted") == 0)
-        pick_partition_record_result(&s->spread, r->key, cs_now_ms());
+        pick_partition_record_result(&s->handlers.dispatch.picker, r->key, cs_now_ms());
 }
 
 /* What is applied now, in records[]: with results, all that were held before them. Commands go
@@ -251,7 +254,7 @@ static void hear(struct sched *s, const struct cs_record *r)
 static size_t gather(struct sched *s, struct cs_record *records, size_t n)
 {
     const int64_t now = cs_monotonic_ms();
-    const bool due = result_buffer_left_ms(&s->hold, now, 1) == 0;
+    const bool due = result_buffer_left_ms(&s->txn.results, now, 1) == 0;
     size_t results = 0;
     size_t patient = 0;
     for (size_t i = 0; i < n; i++) {
@@ -261,13 +264,13 @@ static size_t gather(struct sched *s, struct cs_record *records, size_t n)
         results += result;
         patient += result && is_patient(s, &records[i]);
     }
-    const bool may_wait = results < n ? !result_buffer_is_late(&s->hold, now) : !due;
-    if (may_wait && patient == results && s->hold.n + results <= RESULT_BUFFER_RECORDS) {
+    const bool may_wait = results < n ? !result_buffer_is_late(&s->txn.results, now) : !due;
+    if (may_wait && patient == results && s->txn.results.n + results <= RESULT_BUFFER_RECORDS) {
         const size_t others = result_buffer_move_last(records, n, "cs.results");
-        if (results == 0 || result_buffer_add(&s->hold, records + others, results, now))
+        if (results == 0 || result_buffer_add(&s->txn.results, records + others, results, now))
             return others;
     }
-    return result_buffer_release(&s->hold, records, n);
+    return result_buffer_release(&s->txn.results, records, n);
 }
 
 static void take(struct sched *s, struct cs_record *records, size_t polled)
@@ -275,9 +278,9 @@ static void take(struct sched *s, struct cs_record *records, size_t polled)
     const size_t n = gather(s, records, polled);
     if (n > 0 && !apply_pass_by(s, records, n))
         apply(s, records, n);
-    if (n > 0 && s->relay_due)
+    if (n > 0 && s->txn.relay_due)
         relay(s, relay_send);
-    else if (n == 0 && s->hold.n == 0 && s->relay != NULL)
+    else if (n == 0 && s->txn.results.n == 0 && s->txn.relay != NULL)
         relay(s, relay_run); /* no batch came to take them out */
 }
 
@@ -291,8 +294,8 @@ static void *run(void *arg)
     while (!atomic_load(&s->stop)) {
         struct cs_err err = {0};
         size_t n = 0;
-        const int ms = result_buffer_left_ms(&s->hold, cs_monotonic_ms(),
-                                             s->relay != NULL ? RELAYING_MS : POLL_MS);
+        const int ms = result_buffer_left_ms(&s->txn.results, cs_monotonic_ms(),
+                                             s->txn.relay != NULL ? RELAYING_MS : POLL_MS);
         const enum cs_rc rc =
             c->poll(c->self, records, SCHED_RECORDS - RESULT_BUFFER_RECORDS, ms, &n, &err);
         cs_app_check(s->app, "kafka", rc == CS_OK, rc == CS_OK ? "" : err.msg);
@@ -319,9 +322,10 @@ enum cs_rc scheduler_start(struct cs_app *app, void **state, struct cs_err *err)
     s->app = app;
     s->options = cs_app_options(app);
     s->instance = cs_option_text(s->options, "service.instance");
-    s->meter = (unsigned)cs_option_number(s->options, "meter.per_project_and_lane");
-    s->keys_deadline_ms = cs_option_number(s->options, "keys.deadline");
-    if ((s->hold.a = cs_arena_new(RESULT_BUFFER_ARENA)) == NULL)
+    s->handlers.dispatch.limit =
+        (unsigned)cs_option_number(s->options, "meter.per_project_and_lane");
+    s->handlers.keygen.timeout_ms = cs_option_number(s->options, "keys.deadline");
+    if ((s->txn.results.a = cs_arena_new(RESULT_BUFFER_ARENA)) == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     cs_uuid_random(s->boot_id);
     cs_app_check(app, "kafka", false, "not connected yet");
@@ -344,7 +348,7 @@ void scheduler_drain(void *state)
     if (s->running)
         pthread_join(s->thread, NULL);
     s->running = false;
-    leases_own(s->leases, 0);
+    leases_own(s->lease.thread, 0);
     if (relay_is_busy(s))
         relay(s, relay_run);
 }
@@ -359,17 +363,17 @@ void scheduler_stop(void *state)
     if (s->running)
         pthread_join(s->thread, NULL);
     relay_stop(s);
-    leases_stop(s->leases);
-    s->leases = NULL; /* closing the consumer tells of revoked partitions once more */
+    leases_stop(s->lease.thread);
+    s->lease.thread = NULL; /* closing the consumer tells of revoked partitions once more */
     cs_kafka_consumer_close(s->consumer);
     cs_kafka_producer_close(s->producer);
     cs_db_close(s->db);
     cs_opener_free(s->opener);
-    cs_trust_free(s->batch_trust);
-    cs_signing_key_free(s->batch_key);
+    cs_trust_free(s->txn.trust);
+    cs_signing_key_free(s->txn.key);
     cs_reloader_close(s->live);
     cs_blobs_close(s->blobs);
     cs_arena_free(s->arena);
-    cs_arena_free(s->hold.a);
+    cs_arena_free(s->txn.results.a);
     cs_free(s);
 }

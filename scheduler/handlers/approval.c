@@ -193,7 +193,7 @@ static enum cs_rc build_body(struct batch *b, struct request *q,
         return nomem(err);
     cs_sha256(at->body.ptr, at->body.len, policy_sha256);
     cs_sha256(q->submitted_payload.ptr, q->submitted_payload.len, payload_sha256);
-    body.environment = cs_field_text(cs_trust_environment(b->s->batch_trust));
+    body.environment = cs_field_text(cs_trust_environment(b->s->txn.trust));
     body.organization_id = r->organization_id;
     body.request_id = r->request_id;
     body.artifact_sha256 = r->is_hash ? cs_field_data(cs_bytes(payload_sha256, CS_SHA256_SIZE))

@@ -29,9 +29,10 @@ enum cs_rc certificate_signs(struct batch *b, struct request *q,
                              struct cs_err *err)
 {
     struct cs_err why = {0};
-    *out = !CS_GUARD("scheduler-certificate") ||
-           cs_certificate_check(certificate, b->now_ms, &b->s->chains, &why) == CS_OK ||
-           (q->r->is_hash && !cs_certificate_ended(&why));
+    *out =
+        !CS_GUARD("scheduler-certificate") ||
+        cs_certificate_check(certificate, b->now_ms, &b->s->handlers.valid_chains, &why) == CS_OK ||
+        (q->r->is_hash && !cs_certificate_ended(&why));
     if (*out)
         return key_ownership_check_certificate(b, q, certificate, out, err);
     return strcmp(why.code, "certificate.revoked") == 0

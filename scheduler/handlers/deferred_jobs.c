@@ -17,19 +17,20 @@ bool deferred_jobs_enabled(struct batch *b)
     struct sched *s = b->s;
     struct cs_rows rows;
     const int64_t now = cs_monotonic_ms();
-    if (s->has_waits || now < s->waits_look_ms)
-        return s->has_waits;
-    s->waits_look_ms = now + TABLE_CHECK_MS;
-    s->has_waits = cs_db_query(s->db,
-                               "SELECT 1 FROM information_schema.tables WHERE "
-                               "table_schema=DATABASE() AND table_name='waiting'",
-                               NULL, 0, b->a, &rows, NULL) == CS_OK &&
-                   rows.rows == 1;
-    if (!s->has_waits)
+    if (s->handlers.deferred.has_tables || now < s->handlers.deferred.next_check_ms)
+        return s->handlers.deferred.has_tables;
+    s->handlers.deferred.next_check_ms = now + TABLE_CHECK_MS;
+    s->handlers.deferred.has_tables =
+        cs_db_query(s->db,
+                    "SELECT 1 FROM information_schema.tables WHERE "
+                    "table_schema=DATABASE() AND table_name='waiting'",
+                    NULL, 0, b->a, &rows, NULL) == CS_OK &&
+        rows.rows == 1;
+    if (!s->handlers.deferred.has_tables)
         cs_log_warn("waits.off", CS_KS("msg", "the database was not migrated, or its grants are "
                                               "older: jobs that wait keep their places until "
                                               "'countersign-migrate up' and 'grants' were run"));
-    return s->has_waits;
+    return s->handlers.deferred.has_tables;
 }
 
 /* Derives the group's ID from the error code and the policy revision, which determines the key.

@@ -40,7 +40,7 @@ enum cs_rc deferred_jobs_config_changed(struct batch *b, struct cs_err *err)
     const struct cs_value v[] = {CS_VI(b->now_ms), CS_VI(UNTIL_UNFROZEN)};
     if (!deferred_jobs_enabled(b))
         return CS_OK;
-    if (leases_registry_changed(b->s->leases) || !CS_GUARD("scheduler-retry-own-changes"))
+    if (leases_registry_changed(b->s->lease.thread) || !CS_GUARD("scheduler-retry-own-changes"))
         return deferred_jobs_retry(b, NULL, err);
     CS_TRY(cs_db_exec(b->s->db, "UPDATE waits SET retry_at_ms=? WHERE retry_at_ms=?", v, 2, NULL,
                       err));
@@ -75,7 +75,7 @@ static enum cs_rc resume_released(struct batch *b, struct cs_err *err)
                        v, 2, b->a, &rows, err));
     for (size_t i = 0; i < rows.rows; i++)
         CS_TRY(batch_step(b, cs_cell_text(&rows, i, 0), resume_request, err));
-    b->s->freeing = rows.rows == MAX_RESUMED;
+    b->s->handlers.deferred.more_due = rows.rows == MAX_RESUMED;
     return CS_OK;
 }
 
@@ -107,9 +107,10 @@ static enum cs_rc send_unless_frozen(struct batch *b, struct request *q, struct 
     const struct cs_value v[] = {CS_VI(UNTIL_UNFROZEN), CS_VT(q->r->waits_for)};
     if (strcmp(q->r->waiting_code, "keys.frozen") != 0 ||
         lease_scope_of_request(q->r, b->a, &scope, NULL) != CS_OK ||
-        !leases_is_frozen(b->s->leases, &scope) || !CS_GUARD("scheduler-frozen-no-retry"))
+        !leases_is_frozen(b->s->lease.thread, &scope) || !CS_GUARD("scheduler-frozen-no-retry"))
         return resend_job(b, q, err);
-    b->s->freeing = true; /* this sent no job, so the next due groups follow at once */
+    b->s->handlers.deferred.more_due =
+        true; /* this sent no job, so the next due groups follow at once */
     return cs_db_exec(b->s->db,
                       "UPDATE waits SET retry_at_ms=?, tries=0, probe_id='' WHERE wait_id=?", v, 2,
                       NULL, err);

@@ -128,7 +128,7 @@ struct places {
 static enum cs_rc count_places(struct batch *b, struct places *p, struct cs_err *err)
 {
     struct cs_rows rows;
-    const unsigned all = meter_places(b->s->meter, p->like->lane);
+    const unsigned all = meter_places(b->s->handlers.dispatch.limit, p->like->lane);
     const struct cs_value v[] = {CS_VI(CS__EVENTS__STATE__STATE_QUEUED),
                                  CS_VI(CS__EVENTS__STATE__STATE_SIGNING), CS_VT(p->like->pool),
                                  CS_VT(p->like->lane), CS_VT(p->like->project_id)};
@@ -158,8 +158,9 @@ static enum cs_rc take_place(struct batch *b, Cs__Store__RequestRecord *r, struc
             CS_TRY(count_places(b, p, err));
     }
     if (p->free-- > 0)
-        r->job_place = 1 + (unsigned)pick_partition_for_job(&b->s->spread, r->request_id, p->topic,
-                                                            p->partitions, b->now_ms);
+        r->job_place =
+            1 + (unsigned)pick_partition_for_job(&b->s->handlers.dispatch.picker, r->request_id,
+                                                 p->topic, p->partitions, b->now_ms);
     return CS_OK;
 }
 
@@ -215,7 +216,7 @@ static enum cs_rc load_loads(struct batch *b, struct choice *c, struct cs_err *e
             (struct meter_load){cs_cell_text(&rows, i, 0), cs_cell_text(&rows, i, 1),
                                 cs_cell_text(&rows, i, 2), (unsigned)cs_cell_int(&rows, i, 3)};
         if (cs_cell_int(&rows, i, 3) >= CROWD && strcmp(cs_cell_text(&rows, i, 1), "fast") != 0)
-            b->s->crowded_until_ms = b->now_ms + CROWDED_MS;
+            b->s->handlers.dispatch.busy_until_ms = b->now_ms + CROWDED_MS;
     }
     return CS_OK;
 }
@@ -233,7 +234,7 @@ static enum cs_rc load_group(struct batch *b, const struct meter_load *group, st
             strcmp(l->pool, group->pool) == 0)
             outstanding = l->outstanding;
     }
-    const unsigned places = meter_places(b->s->meter, group->lane);
+    const unsigned places = meter_places(b->s->handlers.dispatch.limit, group->lane);
     size_t room = outstanding < places ? places - outstanding : 0;
     if (room > MAX_WAITING - c->n)
         room = MAX_WAITING - c->n;
@@ -274,7 +275,7 @@ static enum cs_rc load_waiting(struct batch *b, struct choice *c, struct cs_err 
     if (rows.rows == 0)
         return CS_OK;
     CS_TRY(load_loads(b, c, err));
-    const size_t first = b->s->turn++ % rows.rows;
+    const size_t first = b->s->handlers.dispatch.turn++ % rows.rows;
     for (size_t i = 0; i < rows.rows; i++) {
         const size_t at = (first + i) % rows.rows;
         const struct meter_load group = {cs_cell_text(&rows, at, 3), cs_cell_text(&rows, at, 2),
@@ -291,8 +292,8 @@ static bool is_stored(struct batch *b, enum cs_rc rc, const struct cs_err *err)
         rc == CS_RETRY && CS_GUARD("scheduler-store-alone") ? readiness_cause(err) : "";
     if (part == NULL || strcmp(part, "artifacts") != 0)
         return true;
-    b->s->unsent = *err;
-    b->s->backlog = true;
+    b->s->handlers.dispatch.error = *err;
+    b->s->handlers.dispatch.backlog = true;
     b->about = NULL;
     return false;
 }
@@ -312,7 +313,7 @@ static enum cs_rc send_chosen(struct batch *b, const struct choice *c, struct cs
 
 static enum cs_rc choice_new(struct batch *b, struct choice *c, struct cs_err *err)
 {
-    b->s->unsent = (struct cs_err){0};
+    b->s->handlers.dispatch.error = (struct cs_err){0};
     *c = (struct choice){.loads = cs_arena_alloc(b->a, MAX_LOADS * sizeof(*c->loads)),
                          .waiting = cs_arena_alloc(b->a, MAX_WAITING * sizeof(*c->waiting))};
     return c->loads != NULL && c->waiting != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "no memory");
@@ -340,7 +341,7 @@ static bool load_new(struct batch *b, struct choice *c)
 enum cs_rc dispatch_new(struct batch *b, struct cs_err *err)
 {
     struct choice c;
-    if (b->s->backlog || !b->dispatch_due)
+    if (b->s->handlers.dispatch.backlog || !b->dispatch_due)
         return CS_OK;
     CS_TRY(choice_new(b, &c, err));
     if (!load_new(b, &c) || (c.n > 0 && b->places != NULL)) /* places that are not written yet */
@@ -349,9 +350,10 @@ enum cs_rc dispatch_new(struct batch *b, struct cs_err *err)
     if (c.n == 0)
         return CS_OK;
     CS_TRY(load_loads(b, &c, err));
-    const size_t chosen = meter_choose(c.loads, &c.n_loads, MAX_LOADS, c.waiting, c.n, b->s->meter);
+    const size_t chosen =
+        meter_choose(c.loads, &c.n_loads, MAX_LOADS, c.waiting, c.n, b->s->handlers.dispatch.limit);
     CS_TRY(send_chosen(b, &c, err));
-    b->dispatch_due = chosen < c.n || b->s->backlog;
+    b->dispatch_due = chosen < c.n || b->s->handlers.dispatch.backlog;
     return CS_OK;
 }
 
@@ -360,7 +362,8 @@ enum cs_rc dispatch_run(struct batch *b, struct cs_err *err)
     struct choice c;
     CS_TRY(choice_new(b, &c, err));
     CS_TRY(load_waiting(b, &c, err));
-    const size_t chosen = meter_choose(c.loads, &c.n_loads, MAX_LOADS, c.waiting, c.n, b->s->meter);
-    b->s->backlog = c.more || chosen < c.n;
+    const size_t chosen =
+        meter_choose(c.loads, &c.n_loads, MAX_LOADS, c.waiting, c.n, b->s->handlers.dispatch.limit);
+    b->s->handlers.dispatch.backlog = c.more || chosen < c.n;
     return send_chosen(b, &c, err);
 }

@@ -15,7 +15,7 @@ static enum cs_rc check_now(struct batch *b, const struct cs_key_access *access,
     if (s->live != NULL)
         cs_reloader_poll_now(s->live);
     CS_AUTO(cs_trust) trust =
-        s->live != NULL ? cs_reloader_trust(s->live) : cs_trust_ref(s->batch_trust);
+        s->live != NULL ? cs_reloader_trust(s->live) : cs_trust_ref(s->txn.trust);
     return cs_key_owners_check(s->db, trust, access, status, err);
 }
 
@@ -38,13 +38,13 @@ static enum cs_rc check_request(struct batch *b, struct request *q,
     if (b->restoring)
         return repeat_decision(b, q, allowed, err);
     *allowed = !CS_GUARD("scheduler-key-owner") ||
-               cs_key_cache_get(&s->permitted_keys, s->batch_trust, access, &status);
+               cs_key_cache_get(&s->handlers.permitted_keys, s->txn.trust, access, &status);
     if (*allowed)
         return CS_OK;
     const enum cs_rc rc = check_now(b, access, &status, &why);
     *allowed = rc == CS_OK;
     if (*allowed) {
-        cs_key_cache_put(&s->permitted_keys, s->batch_trust, access, &status);
+        cs_key_cache_put(&s->handlers.permitted_keys, s->txn.trust, access, &status);
         return CS_OK;
     }
     if (!cs_key_is_refusal(why.code)) {
@@ -103,7 +103,7 @@ enum cs_rc key_ownership_check_key_request(struct batch *b, const Cs__Commands__
     }
     if (m->owned_keys_only)
         return CS_OK;
-    CS_TRY(cs_key_owners_load(b->s->db, b->s->batch_trust, cs_bytes_str(m->label), &records, err));
+    CS_TRY(cs_key_owners_load(b->s->db, b->s->txn.trust, cs_bytes_str(m->label), &records, err));
     if (!cs_several_organizations(&records, m->header->occurred_at_ms))
         return CS_OK;
     return cs_err_code(err, CS_DENIED, CS_KEY_NOT_OWNED,

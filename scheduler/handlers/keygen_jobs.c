@@ -38,15 +38,15 @@ static bool has_table(struct batch *b)
     struct sched *s = b->s;
     struct cs_rows rows;
     const int64_t now = cs_monotonic_ms();
-    if (s->has_keys || now < s->keys_look_ms)
-        return s->has_keys;
-    s->keys_look_ms = now + TABLE_CHECK_MS;
-    s->has_keys = cs_db_query(s->db,
-                              "SELECT 1 FROM information_schema.tables WHERE "
-                              "table_schema=DATABASE() AND table_name='pool_keys'",
-                              NULL, 0, b->a, &rows, NULL) == CS_OK &&
-                  rows.rows == 1;
-    return s->has_keys;
+    if (s->handlers.keygen.has_table || now < s->handlers.keygen.next_check_ms)
+        return s->handlers.keygen.has_table;
+    s->handlers.keygen.next_check_ms = now + TABLE_CHECK_MS;
+    s->handlers.keygen.has_table = cs_db_query(s->db,
+                                               "SELECT 1 FROM information_schema.tables WHERE "
+                                               "table_schema=DATABASE() AND table_name='pool_keys'",
+                                               NULL, 0, b->a, &rows, NULL) == CS_OK &&
+                                   rows.rows == 1;
+    return s->handlers.keygen.has_table;
 }
 
 /* An older keyd would ignore the request's ownership fields and use any key with that label. */
@@ -128,7 +128,8 @@ enum cs_rc keygen_jobs_requested(struct batch *b, const struct cs_event *e, int 
                               .pool = m->pool,
                               .traceparent = e->header->traceparent,
                               .partition = partition,
-                              .ends_at_ms = e->header->occurred_at_ms + b->s->keys_deadline_ms,
+                              .ends_at_ms =
+                                  e->header->occurred_at_ms + b->s->handlers.keygen.timeout_ms,
                               .attempt = 1,
                               .request = cs_bytes(envelope, e->envelope.len)};
     const struct cs_value v[] = {CS_VT(k.key_id),

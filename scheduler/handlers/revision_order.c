@@ -14,8 +14,8 @@
 /* Revisions are immutable, so a successful check is cached. */
 static bool is_cached(const struct sched *s, const Cs__Config__SigningPolicy *p)
 {
-    for (size_t i = 0; i < PLACES; i++) {
-        const struct placed *k = &s->placed[i];
+    for (size_t i = 0; i < ORDERED_REVISIONS; i++) {
+        const struct ordered_revision *k = &s->handlers.ordered_revisions[i];
         if (k->revision == p->revision && strcmp(k->policy, p->id) == 0 &&
             cs_bytes_eq(cs_field_bytes(&p->previous_sha256),
                         cs_bytes(k->previous, sizeof(k->previous))))
@@ -26,7 +26,8 @@ static bool is_cached(const struct sched *s, const Cs__Config__SigningPolicy *p)
 
 static void add_to_cache(struct sched *s, const Cs__Config__SigningPolicy *p)
 {
-    struct placed *k = &s->placed[s->next_placed++ % PLACES];
+    struct ordered_revision *k =
+        &s->handlers.ordered_revisions[s->handlers.next_ordered_revision++ % ORDERED_REVISIONS];
     if (p->previous_sha256.len != sizeof(k->previous) ||
         cs_strf(k->policy, sizeof(k->policy), NULL, "%s", p->id) != CS_OK)
         return;

@@ -41,7 +41,7 @@ static enum cs_rc fail_revoked_requests(struct batch *b, const char *policy_id, 
             CS_TRY(batch_step(b, cs_cell_text(&rows, i, 0), timers_apply, err));
     }
     if (rows.rows == MAX_PER_TICK)
-        b->s->revoked_look_ms = 0; /* the next tick handles the rest */
+        b->s->handlers.next_revoked_scan_ms = 0; /* the next tick handles the rest */
     return CS_OK;
 }
 
@@ -49,9 +49,9 @@ enum cs_rc revoked_run(struct batch *b, struct cs_err *err)
 {
     struct cs_rows rows;
     const int64_t now = cs_monotonic_ms();
-    if (now < b->s->revoked_look_ms)
+    if (now < b->s->handlers.next_revoked_scan_ms)
         return CS_OK;
-    b->s->revoked_look_ms = now + EVERY_MS;
+    b->s->handlers.next_revoked_scan_ms = now + EVERY_MS;
     CS_TRY(cs_db_query(b->s->db,
                        "SELECT r.policy_id, r.policy_revision FROM (SELECT DISTINCT state, "
                        "partition_no, policy_id, policy_revision FROM requests WHERE state IN "

@@ -85,7 +85,7 @@ enum cs_rc batch_transition(struct batch *b, struct request *q, enum machine_eve
     r->version++;
     r->answering = false;
     if (r->is_hash && next != CS__EVENTS__STATE__STATE_SIGNING)
-        pick_partition_forget_job(&b->s->spread, r->request_id);
+        pick_partition_forget_job(&b->s->handlers.dispatch.picker, r->request_id);
     q->dirty = true;
     if (machine_final(next))
         CS_TRY(deferred_jobs_remove(b, q, err));

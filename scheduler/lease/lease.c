@@ -80,7 +80,7 @@ static void apply_record(struct leases *l, const struct cs_record *r)
     if (rc != CS_OK)
         cs_log_error("config.ignored", CS_KS("topic", r->topic), CS_KI("offset", r->offset),
                      CS_KS("code", err.code), CS_KERR(&err));
-    atomic_store(&l->s->corrected, true); /* the record may unblock waiting requests */
+    atomic_store(&l->s->lease.config_changed, true); /* the record may unblock waiting requests */
     l->issuer.head = r->offset + 1;
     cs_arena_reset(l->issuer.arena);
 }

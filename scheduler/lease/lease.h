@@ -20,7 +20,8 @@ void leases_stop(struct leases *l);
 void leases_own(struct leases *l, uint64_t epoch);
 
 /* Returns whether a freeze, and no revocation, covers the scope in the part of cs.config that has
- * been read. Each later record sets sched.corrected. Any thread may call it; 'l' may be NULL. */
+ * been read. Each later record sets lease_state.config_changed. Any thread may call it; 'l' may be
+ * NULL. */
 bool leases_is_frozen(struct leases *l, const struct cs_scope *scope);
 /* Returns true once after the scheduler starts and once after each change of the trust registry.
  * Any thread may call it; 'l' may be NULL. */

@@ -55,12 +55,12 @@ enum cs_rc config_lag_check(struct sched *s, struct cs_err *err)
     struct lag_check l = {.s = s, .a = a};
     const struct cs_kafka_taker taker = {
         .take = check_revision_stored, .ctx = &l, .stop = &s->stop};
-    if (s->configured)
+    if (s->config_caught_up)
         return CS_OK;
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
     CS_TRY(s->in->watermarks(s->in->self, all.topic, 0, &all.next, &all.end, err));
     CS_TRY(cs_kafka_read(&s->kafka, &all, 1, &taker, err));
-    s->configured = true;
+    s->config_caught_up = true;
     return CS_OK;
 }

@@ -225,7 +225,7 @@ static void undo(struct batch *b)
 {
     cs_db_rollback(b->s->db);
     relay_ended(b->s, false);
-    b->s->backlog = true;
+    b->s->handlers.dispatch.backlog = true;
 }
 
 enum cs_rc apply_commit(struct batch *b, enum cs_rc rc, struct cs_err *err)
@@ -238,8 +238,8 @@ enum cs_rc apply_commit(struct batch *b, enum cs_rc rc, struct cs_err *err)
         undo(b);
         return rc;
     }
-    for (size_t i = 0; i < b->s->n_sequences; i++)
-        b->s->sequences[i].kept = b->s->sequences[i].next;
+    for (size_t i = 0; i < b->s->txn.n_sequences; i++)
+        b->s->txn.sequences[i].kept = b->s->txn.sequences[i].next;
     relay_ended(b->s, true);
     count_ended(b);
     for (size_t i = 0; i < b->n_spans; i++)
@@ -305,7 +305,7 @@ bool apply_pass_by(struct sched *s, const struct cs_record *records, size_t n)
     }
     for (size_t i = 0; i < n; i++)
         s->owned[records[i].partition].passed = records[i].offset + 1;
-    s->rest_until_ms = 0;
+    s->txn.idle_until_ms = 0;
     return true;
 }
 
@@ -318,7 +318,7 @@ enum cs_rc apply_records(struct sched *s, const struct cs_record *records, size_
     t.records = records;
     t.n = n;
     t.one_by_one = false;
-    s->rest_until_ms = 0;
+    s->txn.idle_until_ms = 0;
     faults.n = 0;
     for (size_t tries = 0; tries <= n + 1 + 2 * (size_t)BATCH_FAULTS; tries++) {
         struct batch b;
@@ -379,17 +379,17 @@ static enum cs_rc timers(struct batch *b, bool corrected, struct cs_err *err)
 {
     struct id_list revoked = {0};
     CS_TRY(clock_check_skew(b, err));
-    if (corrected || b->s->revoked_wait)
+    if (corrected || b->s->txn.more_revoked)
         CS_TRY(revoked_certificate_list(b, &revoked, err));
     for (int p = 0; p < SCHED_PARTITIONS; p++) {
         if (b->s->owned[p].mine)
             CS_TRY(partition_timers(b, p, &revoked, err));
     }
-    b->s->revoked_wait = revoked.more;
+    b->s->txn.more_revoked = revoked.more;
     CS_TRY(revoked_run(b, err));
     CS_TRY(deferred_jobs_run(b, err));
     CS_TRY(keygen_jobs_run(b, err));
-    b->dispatch_due = b->dispatch_due || b->s->backlog;
+    b->dispatch_due = b->dispatch_due || b->s->handlers.dispatch.backlog;
     return finish(b, err);
 }
 
@@ -409,7 +409,7 @@ enum cs_rc apply_timers(struct sched *s, struct cs_err *err)
 {
     static struct faults faults; /* one thread */
     struct batch b;
-    const bool corrected = atomic_exchange(&s->corrected, false);
+    const bool corrected = atomic_exchange(&s->lease.config_changed, false);
     faults.n = 0;
     enum cs_rc rc = try_timers(s, corrected, &faults, &b, err);
     while (note_fault(&b, &faults, rc, err)) {
@@ -420,7 +420,7 @@ enum cs_rc apply_timers(struct sched *s, struct cs_err *err)
     for (int p = 0; rc == CS_OK && p < SCHED_PARTITIONS; p++)
         s->owned[p].passed = 0;
     if (rc != CS_OK && corrected)
-        atomic_store(&s->corrected, true);
+        atomic_store(&s->lease.config_changed, true);
     return rc;
 }
 
@@ -433,7 +433,8 @@ static enum cs_rc plan_rest(struct batch *b, struct cs_err *err)
         CS_VI(CS__EVENTS__STATE__STATE_INSPECTING), CS_VI(CS__EVENTS__STATE__STATE_QUEUED),
         CS_VI(CS__EVENTS__STATE__STATE_SIGNING), CS_VI(CS__EVENTS__STATE__STATE_AWAITING_APPROVAL),
         CS_VI(b->now_ms + LONGEST_REST_MS)};
-    if (b->s->backlog || b->s->freeing || b->s->revoked_wait || !b->s->has_keys)
+    if (b->s->handlers.dispatch.backlog || b->s->handlers.deferred.more_due ||
+        b->s->txn.more_revoked || !b->s->handlers.keygen.has_table)
         return CS_OK;
     CS_TRY(cs_db_query(b->s->db,
                        "SELECT EXISTS(SELECT 1 FROM requests WHERE state IN (?,?,?)) OR "
@@ -443,7 +444,7 @@ static enum cs_rc plan_rest(struct batch *b, struct cs_err *err)
                        "WHERE r.state=? AND (r.timer_at_ms<=? OR c.revision>r.policy_revision))",
                        v, 5, b->a, &rows, err));
     if (cs_cell_int(&rows, 0, 0) == 0)
-        b->s->rest_until_ms = b->now_ms + LONGEST_REST_MS;
+        b->s->txn.idle_until_ms = b->now_ms + LONGEST_REST_MS;
     return CS_OK;
 }
 
@@ -451,9 +452,9 @@ enum cs_rc apply_when_due(struct sched *s, struct cs_err *err)
 {
     struct batch b;
     batch_begin(&b, s);
-    if (b.now_ms < s->rest_until_ms && !atomic_load(&s->corrected))
+    if (b.now_ms < s->txn.idle_until_ms && !atomic_load(&s->lease.config_changed))
         return clock_check_skew(&b, err);
-    s->rest_until_ms = 0;
+    s->txn.idle_until_ms = 0;
     CS_TRY(apply_timers(s, err));
     batch_begin(&b, s);
     return plan_rest(&b, err);
@@ -469,13 +470,13 @@ static enum cs_rc current_partitions(struct batch *b, int64_t *mask, struct cs_e
     *mask = 0;
     for (int p = 0; p < SCHED_PARTITIONS; p++) {
         const struct owned *o = &b->s->owned[p];
-        bool current = b->s->current[p] == o->epoch;
+        bool current = b->s->txn.caught_up_epoch[p] == o->epoch;
         if (!o->mine)
             continue;
         if (!current)
             CS_TRY(store_caught_up(b, p, &current, err));
         if (current)
-            b->s->current[p] = o->epoch;
+            b->s->txn.caught_up_epoch[p] = o->epoch;
         if (current || !CS_GUARD("scheduler-inbox-unread"))
             *mask |= (int64_t)((uint64_t)1 << p);
     }
@@ -489,14 +490,14 @@ enum cs_rc apply_sweep(struct sched *s, struct cs_err *err)
     uint64_t invitations = 0;
     int64_t partitions = 0;
     const int64_t now = cs_monotonic_ms();
-    if (now < s->next_sweep_ms)
+    if (now < s->txn.next_sweep_ms)
         return CS_OK;
-    s->next_sweep_ms = now + SWEEP_MS;
+    s->txn.next_sweep_ms = now + SWEEP_MS;
     batch_begin(&b, s);
     CS_TRY(current_partitions(&b, &partitions, err));
     CS_TRY(retention_delete_inbox(s->db, b.now_ms, partitions, &events, err));
     CS_TRY(retention_delete_invitations(s->db, b.now_ms, b.a, &invitations, err));
     if (events == RETENTION_STEP_ROWS || invitations == RETENTION_STEP_ROWS)
-        s->next_sweep_ms = now;
+        s->txn.next_sweep_ms = now;
     return CS_OK;
 }

@@ -15,8 +15,9 @@ void batch_begin(struct batch *b, struct sched *s)
     cs_arena_reset(s->arena);
     *b = (struct batch){.s = s, .a = s->arena, .now_ms = cs_now_ms(), .cause = ""};
     b->last = &b->emissions;
-    for (size_t i = 0; i < s->n_sequences; i++) /* what a rolled back batch took is free again */
-        s->sequences[i].next = s->sequences[i].kept;
+    for (size_t i = 0; i < s->txn.n_sequences;
+         i++) /* what a rolled back batch took is free again */
+        s->txn.sequences[i].next = s->txn.sequences[i].kept;
 }
 
 static enum cs_rc nomem(struct cs_err *err)
@@ -163,13 +164,14 @@ enum cs_rc batch_new_request(struct batch *b, const struct cs_event *e, int part
 
 static struct sequence *sequence_of(struct sched *s, const char *topic, int partition)
 {
-    for (size_t i = 0; i < s->n_sequences; i++) {
-        if (s->sequences[i].partition == partition && strcmp(s->sequences[i].topic, topic) == 0)
-            return &s->sequences[i];
+    for (size_t i = 0; i < s->txn.n_sequences; i++) {
+        if (s->txn.sequences[i].partition == partition &&
+            strcmp(s->txn.sequences[i].topic, topic) == 0)
+            return &s->txn.sequences[i];
     }
-    if (s->n_sequences == SCHED_LANES || strlen(topic) >= sizeof(s->sequences[0].topic))
+    if (s->txn.n_sequences == TXN_SEQUENCES || strlen(topic) >= sizeof(s->txn.sequences[0].topic))
         return NULL;
-    struct sequence *q = &s->sequences[s->n_sequences++];
+    struct sequence *q = &s->txn.sequences[s->txn.n_sequences++];
     *q = (struct sequence){.partition = partition};
     memcpy(q->topic, topic, strlen(topic) + 1);
     return q;
@@ -193,7 +195,7 @@ static enum cs_rc fill_header(struct batch *b, const struct about *about, struct
     cs_event_id_derive(b->cause, e->type, ordinal_of(b, e->type), event_id);
     h->event_id = event_id;
     h->event_type = cs_field_text(e->type);
-    h->environment = cs_field_text(cs_trust_environment(b->s->batch_trust));
+    h->environment = cs_field_text(cs_trust_environment(b->s->txn.trust));
     h->aggregate_id = cs_field_text(about->id);
     h->aggregate_sequence = about->version;
     h->cause_event_id = cs_field_text(b->cause);

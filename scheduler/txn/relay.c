@@ -46,22 +46,22 @@ struct relay {
 
 static enum cs_rc begin(struct sched *s, struct cs_err *err)
 {
-    if (s->relay != NULL)
+    if (s->txn.relay != NULL)
         return CS_OK;
-    s->relay = cs_calloc(1, sizeof(*s->relay));
-    if (s->relay == NULL)
+    s->txn.relay = cs_calloc(1, sizeof(*s->txn.relay));
+    if (s->txn.relay == NULL)
         return cs_err_set(err, CS_NOMEM, "no memory");
-    pthread_mutex_init(&s->relay->lock, NULL);
-    cs_cond_init(&s->relay->answered);
+    pthread_mutex_init(&s->txn.relay->lock, NULL);
+    cs_cond_init(&s->txn.relay->answered);
     return CS_OK;
 }
 
 /* The next one reads the outbox from its beginning. Nothing is on its way. */
 static void end(struct sched *s)
 {
-    pthread_cond_destroy(&s->relay->answered);
-    pthread_mutex_destroy(&s->relay->lock);
-    cs_free(CS_STEAL(s->relay));
+    pthread_cond_destroy(&s->txn.relay->answered);
+    pthread_mutex_destroy(&s->txn.relay->lock);
+    cs_free(CS_STEAL(s->txn.relay));
 }
 
 static void acknowledged(void *ctx, enum cs_rc rc, int64_t offset, const char *detail)
@@ -84,7 +84,7 @@ static void acknowledged(void *ctx, enum cs_rc rc, int64_t offset, const char *d
 /* Once one has failed the rest is given up, so that nothing behind it overtakes it. */
 static void await_all(struct sched *s)
 {
-    struct relay *r = s->relay;
+    struct relay *r = s->txn.relay;
     bool abandoned = false;
     pthread_mutex_lock(&r->lock);
     while (r->missing > 0) {
@@ -113,7 +113,7 @@ static void extend(struct stretch *to, const struct stretch *more)
 /* Waits for what is on its way. */
 static enum cs_rc arrive(struct sched *s, struct cs_err *err)
 {
-    struct relay *r = s->relay;
+    struct relay *r = s->txn.relay;
     if (!r->sending)
         return CS_OK;
     await_all(s);
@@ -130,7 +130,7 @@ static enum cs_rc arrive(struct sched *s, struct cs_err *err)
 static enum cs_rc send_row(struct sched *s, const struct cs_rows *rows, size_t i,
                            struct cs_err *err)
 {
-    struct relay *r = s->relay;
+    struct relay *r = s->txn.relay;
     const int owner = (int)cs_cell_int(rows, i, 5);
     const int64_t id = cs_cell_int(rows, i, 0);
     const struct cs_record record = {.topic = cs_cell_text(rows, i, 1),
@@ -154,7 +154,7 @@ static enum cs_rc send_row(struct sched *s, const struct cs_rows *rows, size_t i
 /* The oldest rows that were not sent, of all partitions together. */
 static enum cs_rc send_some(struct sched *s, struct cs_err *err)
 {
-    struct relay *r = s->relay;
+    struct relay *r = s->txn.relay;
     struct cs_rows rows;
     const struct cs_value v[] = {CS_VI(r->sent_to), CS_VI(sched_owned(s))};
     cs_arena_reset(s->arena);
@@ -163,7 +163,7 @@ static enum cs_rc send_some(struct sched *s, struct cs_err *err)
                        "outbox WHERE id>? AND ((? >> partition_no) & 1) = 1 ORDER BY id LIMIT 500",
                        v, 2, s->arena, &rows, err));
     CS_TRY(arrive(s, err));
-    s->relay_due = rows.rows == ROWS;
+    s->txn.relay_due = rows.rows == ROWS;
     if (rows.rows == 0)
         return CS_OK;
     memset(r->sent, 0, sizeof(r->sent));
@@ -193,7 +193,7 @@ static enum cs_rc forget_arrived(struct sched *s, struct cs_err *err)
     struct cs_table gone = {ids, 0, 3};
     struct cs_table seen = {offsets, 0, 2};
     for (int p = 0; p < SCHED_PARTITIONS; p++) {
-        const struct stretch *of = &s->relay->arrived[p];
+        const struct stretch *of = &s->txn.relay->arrived[p];
         if (of->first > 0) {
             ids[3 * gone.rows] = CS_VI(p);
             ids[3 * gone.rows + 1] = CS_VI(of->first);
@@ -223,14 +223,14 @@ static void forgotten(struct relay *r)
 /* In a transaction of its own. */
 static enum cs_rc forget_now(struct sched *s, struct cs_err *err)
 {
-    if (!has_arrived(s->relay))
+    if (!has_arrived(s->txn.relay))
         return CS_OK;
     CS_TRY(cs_db_begin(s->db, err));
     enum cs_rc rc = forget_arrived(s, err);
     if (rc == CS_OK)
         rc = cs_db_commit(s->db, err);
     if (rc == CS_OK)
-        forgotten(s->relay);
+        forgotten(s->txn.relay);
     else
         cs_db_rollback(s->db);
     return rc;
@@ -243,7 +243,7 @@ static enum cs_rc finish(struct sched *s, struct cs_err *err)
     const enum cs_rc sent = arrive(s, err);
     const enum cs_rc gone =
         cs_db_connected(s->db) ? forget_now(s, sent == CS_OK ? err : &why) : CS_OK;
-    s->relay_due = s->relay_due || sent != CS_OK || has_arrived(s->relay);
+    s->txn.relay_due = s->txn.relay_due || sent != CS_OK || has_arrived(s->txn.relay);
     end(s);
     return sent != CS_OK ? sent : gone;
 }
@@ -251,17 +251,17 @@ static enum cs_rc finish(struct sched *s, struct cs_err *err)
 void relay_stop(struct sched *s)
 {
     struct cs_err err = {0};
-    if (s->relay != NULL && finish(s, &err) != CS_OK)
+    if (s->txn.relay != NULL && finish(s, &err) != CS_OK)
         cs_log_info("relay.later", CS_KERR(&err));
 }
 
 enum cs_rc relay_send(struct sched *s, struct cs_err *err)
 {
     enum cs_rc rc = begin(s, err);
-    while (rc == CS_OK && s->relay_due)
+    while (rc == CS_OK && s->txn.relay_due)
         rc = send_some(s, err);
     if (rc != CS_OK) {
-        s->relay_due = true;
+        s->txn.relay_due = true;
         relay_stop(s);
     }
     return rc;
@@ -270,7 +270,7 @@ enum cs_rc relay_send(struct sched *s, struct cs_err *err)
 /* Two statements, however many rows: so not with each of many small batches. */
 enum cs_rc relay_delete_acknowledged(struct sched *s, struct cs_err *err)
 {
-    struct relay *r = s->relay;
+    struct relay *r = s->txn.relay;
     if (r == NULL || !has_arrived(r) || cs_monotonic_ms() - r->forgot_ms < FORGET_MS)
         return CS_OK;
     r->forgetting = true;
@@ -279,16 +279,16 @@ enum cs_rc relay_delete_acknowledged(struct sched *s, struct cs_err *err)
 
 void relay_ended(struct sched *s, bool committed)
 {
-    if (s->relay == NULL)
+    if (s->txn.relay == NULL)
         return;
-    if (s->relay->forgetting && committed)
-        forgotten(s->relay);
-    s->relay->forgetting = false;
+    if (s->txn.relay->forgetting && committed)
+        forgotten(s->txn.relay);
+    s->txn.relay->forgetting = false;
 }
 
 bool relay_is_busy(const struct sched *s)
 {
-    return s->relay_due || s->relay != NULL;
+    return s->txn.relay_due || s->txn.relay != NULL;
 }
 
 enum cs_rc relay_run(struct sched *s, struct cs_err *err)

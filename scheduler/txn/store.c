@@ -214,14 +214,14 @@ struct changes {
 /* A hash has no name whose words a gateway would have to come back for. */
 static enum cs_rc write_new(struct sched *s, const struct cs_table *rows, struct cs_err *err)
 {
-    if (!s->lacks_words) {
+    if (!s->txn.lacks_worded_column) {
         const enum cs_rc rc = cs_db_exec_rows(
             s->db, INSERT_REQUEST(", worded", ",artifact_sha256 IS NULL"), rows, NULL, err);
         if (rc != CS_INVALID)
             return rc;
     }
     CS_TRY(cs_db_exec_rows(s->db, INSERT_REQUEST("", ""), rows, NULL, err));
-    s->lacks_words = true;
+    s->txn.lacks_worded_column = true;
     return CS_OK;
 }
 
@@ -325,7 +325,7 @@ static enum cs_rc seal_all(struct batch *b, struct cs_err *err)
     }
     for (size_t at = 0; at < n; at += CS_MERKLE_MAX_LEAVES) {
         const size_t some = n - at < CS_MERKLE_MAX_LEAVES ? n - at : CS_MERKLE_MAX_LEAVES;
-        CS_TRY(cs_envelope_seal(b->s->batch_key, p + at, some, b->a, sealed + at, err));
+        CS_TRY(cs_envelope_seal(b->s->txn.key, p + at, some, b->a, sealed + at, err));
     }
     for (struct emission *e = b->emissions; e != NULL; e = e->next) {
         if (e->envelope.ptr == NULL)
@@ -359,7 +359,7 @@ enum cs_rc store_save_outbox(struct batch *b, struct cs_err *err)
         if (!e->recorded)
             add_row(&rows, v);
     }
-    b->s->relay_due = b->s->relay_due || b->n_emissions > 0;
+    b->s->txn.relay_due = b->s->txn.relay_due || b->n_emissions > 0;
     return cs_db_exec_rows(b->s->db,
                            "INSERT INTO outbox(partition_no, topic, topic_partition, record_key, "
                            "envelope) VALUES(?,?,?,?,?)",
@@ -413,7 +413,7 @@ static enum cs_rc usable(struct batch *b, struct cs_bytes envelope, const char *
         !CS_GUARD("scheduler-policy-binding"))
         return CS_OK;
     const Cs__Config__SigningPolicy *p = (const Cs__Config__SigningPolicy *)out->entity;
-    CS_TRY(cs_evidence_binds(b->s->batch_trust, out->change, p, b->now_ms, err));
+    CS_TRY(cs_evidence_binds(b->s->txn.trust, out->change, p, b->now_ms, err));
     return revision_order_check(b, p, err);
 }
 
@@ -422,11 +422,13 @@ static void tell_unbinding(struct batch *b, const char *entity_id, uint64_t revi
                            const struct cs_err *why)
 {
     struct sched *s = b->s;
-    if (s->unbinding_logged != revision || strcmp(s->unbinding, entity_id) != 0)
+    if (s->txn.not_binding_revision != revision ||
+        strcmp(s->txn.not_binding_policy, entity_id) != 0)
         cs_log_error("policy.not_binding", CS_KS("policy", entity_id), CS_KI("revision", revision),
                      CS_KS("code", why->code), CS_KERR(why));
-    s->unbinding_logged = revision;
-    cs_ignore(cs_strf(s->unbinding, sizeof(s->unbinding), NULL, "%s", entity_id),
+    s->txn.not_binding_revision = revision;
+    cs_ignore(cs_strf(s->txn.not_binding_policy, sizeof(s->txn.not_binding_policy), NULL, "%s",
+                      entity_id),
               "only for the log");
 }
 

@@ -111,15 +111,15 @@ static void open_scheduler(struct world *w, struct sched *s)
                                     .database = "countersign",
                                     .allow_weak = true};
     int applied = 0;
-    *s = (struct sched){.batch_trust = w->trust,
+    *s = (struct sched){.txn.trust = w->trust,
                         .opener = w->opener,
-                        .batch_key = w->s->keys[STORY_SCHEDULER],
+                        .txn.key = w->s->keys[STORY_SCHEDULER],
                         .blobs = w->blobs,
                         .bus = &w->out,
                         .in = &w->in,
                         .instance = "1",
-                        .meter = 16,
-                        .keys_deadline_ms = 3600000};
+                        .handlers.dispatch.limit = 16,
+                        .handlers.keygen.timeout_ms = 3600000};
     cs_uuid_random(s->boot_id);
     s->arena = cs_arena_new(ARENA);
     assert_non_null(s->arena);
@@ -653,11 +653,11 @@ static void revoked_certificate_fails_pending_request(void **state)
     until_inspecting(w, 1);
     inspected(w, record(w)->job_id);
     apply_last(w, &w->a);
-    atomic_store(&w->a.corrected, true);
+    atomic_store(&w->a.lease.config_changed, true);
     assert_ok(apply_timers(&w->a, &err), &err);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_AWAITING_APPROVAL);
     revoke(w);
-    atomic_store(&w->a.corrected, true);
+    atomic_store(&w->a.lease.config_changed, true);
     w->kafka.unread = true; /* an earlier record may still change the outcome */
     assert_ok(apply_timers(&w->a, &err), &err);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_AWAITING_APPROVAL);
@@ -671,13 +671,13 @@ static void revoked_certificate_prevents_dispatch(void **state)
 {
     struct world *w = *state;
     struct cs_err err = {0};
-    w->a.meter = 0;
+    w->a.handlers.dispatch.limit = 0;
     set_policy(w, 0, 3600);
     submit(w, true);
     apply_last(w, &w->a);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_QUEUED);
     revoke(w);
-    w->a.meter = 16;
+    w->a.handlers.dispatch.limit = 16;
     assert_ok(apply_timers(&w->a, &err), &err);
     assert_revoked(w);
     cs_uuid_random(w->request);
@@ -854,7 +854,7 @@ static void backlog_of_another_project_causes_no_delay(void **state)
     submit(w, true);
     apply_last(w, &w->a);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
-    assert_true(w->a.backlog);
+    assert_true(w->a.handlers.dispatch.backlog);
     assert_int_equal(count(w, "SELECT COUNT(*) FROM requests WHERE project_id='another' AND "
                               "state=6 AND request_id<>?"),
                      128);
@@ -921,7 +921,7 @@ static void revise(struct world *w, enum story_role by, uint64_t revision, enum 
                          "VALUES(?,?,?,7,'x',?,?,?,TRUE,0)",
                          v, 6, NULL, &err),
               &err);
-    w->a.revoked_look_ms = 0;
+    w->a.handlers.next_revoked_scan_ms = 0;
     assert_ok(apply_timers(&w->a, &err), &err);
 }
 
@@ -1015,7 +1015,7 @@ static void issues_leases_only_as_up_to_date_owner(void **state)
                              .standing = deny_list_new(),
                              .arena = w->a.arena,
                              .environment = cs_trust_environment(w->trust),
-                             .key = w->a.batch_key};
+                             .key = w->a.txn.key};
     const uint64_t epoch = w->a.owned[0].epoch;
     cs_uuid_random(s.boot_id);
     assert_ok(lease_issue(&l, epoch, &err), &err);
@@ -1372,7 +1372,7 @@ static void deferred_request_holds_no_queue_slot(void **state)
 {
     struct world *w = *state;
     const int64_t others = count(w, "SELECT COUNT(*) FROM requests WHERE state=6 AND ?<>''");
-    w->a.meter = (unsigned)others + 1; /* one slot is free */
+    w->a.handlers.dispatch.limit = (unsigned)others + 1; /* one slot is free */
     set_policy(w, 0, 3600);
     submit_another(w);
     given_back(w, "keys.not_found", 1);
@@ -1497,13 +1497,15 @@ static void correction_triggers_immediate_retry(void **state)
                          "WHERE w.request_id=?",
                          later, 1, NULL, &err),
               &err);
-    atomic_store(&w->a.corrected, true); /* the policy has not changed since the last retry */
+    atomic_store(&w->a.lease.config_changed,
+                 true); /* the policy has not changed since the last retry */
     run_timers(w);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_QUEUED);
     assert_ok(cs_db_exec(w->b.db, "UPDATE waiting SET tried_at_ms=0 WHERE request_id=?", later, 1,
                          NULL, &err),
               &err);
-    atomic_store(&w->a.corrected, true); /* now its newest revision is younger than that retry */
+    atomic_store(&w->a.lease.config_changed,
+                 true); /* now its newest revision is younger than that retry */
     run_timers(w);
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
     completed(w, record(w)->job_id);
@@ -1907,7 +1909,7 @@ static void rebuilds_requests_from_kafka(void **state)
 static void sweep(struct world *w)
 {
     struct cs_err err = {0};
-    w->a.next_sweep_ms = 0;
+    w->a.txn.next_sweep_ms = 0;
     assert_ok(apply_sweep(&w->a, &err), &err);
 }
 
@@ -2021,7 +2023,7 @@ static void fast_hashes_respect_the_concurrency_limit(void **state)
         cs_db_exec(w->a.db, "UPDATE requests SET state=? WHERE state IN (5,6)", v, 1, NULL, &err),
         &err);
     w->fast = true;
-    w->a.meter = 1;
+    w->a.handlers.dispatch.limit = 1;
     set_policy(w, 0, 3600);
     for (unsigned i = 0; i < N; i++) {
         cs_uuid_random(w->request);
