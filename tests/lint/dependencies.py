@@ -2,6 +2,7 @@
 """Checks which C files include which: the layers of ARCHITECTURE.md, third-party headers, and cycles.
 SPDX-License-Identifier: Apache-2.0
 
+Cycles are rejected between the parts listed in MAY_USE, and between the modules (x.c with x.h) of each program.
 Each #include is resolved to a file, as the compiler resolves it, so the result does not depend on how the include is spelled.
 """
 
@@ -174,20 +175,35 @@ def check_file(path: str, sources: dict[str, str], headers: list[str]) -> Iterat
             yield f"{path}: no file may include both {one} and {other}"
 
 
+def module_of(path: str) -> str:
+    """Returns the name that x.c and x.h share: their path without the extension."""
+    return os.path.splitext(path)[0]
+
+
+def check_acyclic(graph: dict[str, set[str]], what: str) -> Iterator[str]:
+    """Yields a problem that names one cycle, if the graph has any."""
+    try:
+        TopologicalSorter(graph).prepare()
+    except CycleError as cycle:
+        yield f"include cycle between {what}: " + " -> ".join(reversed(cycle.args[1]))
+
+
 def find_problems(sources: dict[str, str]) -> list[str]:
     problems: list[str] = []
-    graph: dict[str, set[str]] = {}
+    parts: dict[str, set[str]] = {}
+    modules: dict[str, dict[str, set[str]]] = {program: {} for program in PROGRAMS}
     for path in sources:
         if part_of(path) not in MAY_USE:
             problems.append(f"{path}: add '{part_of(path)}' to MAY_USE and to ARCHITECTURE.md")
             continue
         headers: list[str] = []
         problems += check_file(path, sources, headers)
-        graph.setdefault(part_of(path), set()).update({part_of(h) for h in headers} - {part_of(path)})
-    try:
-        TopologicalSorter(graph).prepare()
-    except CycleError as cycle:
-        problems.append("include cycle: " + " -> ".join(reversed(cycle.args[1])))
+        parts.setdefault(part_of(path), set()).update({part_of(h) for h in headers} - {part_of(path)})
+        if (program := path.split("/")[0]) in PROGRAMS:
+            modules[program].setdefault(module_of(path), set()).update({module_of(h) for h in headers} - {module_of(path)})
+    problems += check_acyclic(parts, "parts")
+    for graph in modules.values():
+        problems += check_acyclic(graph, "modules")
     return problems
 
 
@@ -198,7 +214,8 @@ def missed_violations() -> Iterator[str]:
         "may not include signer/children.h": {"gateway/a.c": '#include "children.h"', "signer/children.h": ""},
         "may not include gateway/gateway.h": {"gateway/core/a.c": '#include "gateway.h"', "gateway/gateway.h": ""},
         "may include mysql.h": {"gateway/a.c": "#include <mysql.h>"},
-        "include cycle": {"lib/base/a.h": '#include "crypto/b.h"', "lib/crypto/b.h": '#include "base/a.h"'},
+        "cycle between modules": {"cli/a.c": '#include "b.h"', "cli/a.h": "", "cli/b.h": '#include "a.h"'},
+        "cycle between parts": {"lib/base/a.h": '#include "crypto/b.h"', "lib/crypto/b.h": '#include "base/a.h"'},
     }
     for expected, sources in examples.items():
         if not any(expected in problem for problem in find_problems(sources)):
