@@ -16,7 +16,8 @@ struct cs_format;
 struct cs_roots;
 
 enum {
-    /* newest Manifest.rules; 0 is for one PE file, 1 for ZIP archives */
+    /* The newest Manifest.rules. 0 is for one PE file, and 1 adds ZIP archives and detached
+     * signatures. 2 adds cabinets, catalogs, scripts, MSI files and APPX or MSIX packages. */
     CS_PLAN_RULES = 2,
     CS_PLAN_INSTALLERS = 4,      /* lowest cs_artifact_reader() that needs CS_PLAN_RULES */
     CS_PLAN_MAX_BYTES = 15000000 /* largest manifest; it must fit in a 16 MiB response */
