@@ -1,2 +1,2 @@
-# The PowerShell module: nothing to build.
+# Installs the PowerShell module, which needs no build step.
 install(DIRECTORY Countersign DESTINATION share/powershell/Modules COMPONENT cli)
