@@ -105,14 +105,20 @@ static struct cs_yaml *tree_of(struct call *c, const json_t *j)
               : json_is_integer(j) ? cs_arena_printf(c->a, "%lld", (long long)json_integer_value(j))
               : json_is_real(j)    ? cs_arena_printf(c->a, "%.17g", json_real_value(j))
                                    : "";
-    if (json_is_array(j) && json_array_size(j) <= CS_ORG_MAX + 1)
-        n->items = cs_arena_alloc(c->a, (json_array_size(j) + 1) * sizeof(*n->items));
-    for (size_t i = 0; n->items != NULL && i < json_array_size(j); i++) {
-        const json_t *one = json_array_get(j, i);
+    /* One entry beyond the limit is enough for the reader to reject the list as too long. */
+    const size_t count = json_array_size(j) > CS_ORG_MAX ? CS_ORG_MAX + 1 : json_array_size(j);
+    if (json_is_array(j)) {
+        n->items = cs_arena_alloc(c->a, (count + 1) * sizeof(*n->items));
+        if (n->items == NULL)
+            return NULL;
+    }
+    for (; n->n < count; n->n++) {
+        const json_t *one = json_array_get(j, n->n);
         /* Lists hold strings. Any other element becomes null, so it is reported but not
          * traversed. */
         n->items[n->n] = tree_of(c, json_is_string(one) ? one : json_null());
-        n->n += n->items[n->n] != NULL;
+        if (n->items[n->n] == NULL)
+            return NULL;
     }
     return n;
 }
@@ -149,13 +155,12 @@ static const struct cs_yaml *object_tree(struct call *c, const json_t *from)
 static void add_error(json_t *errors, const char *field, const char *what)
 {
     char name[ENTITY_NAME];
-    entity_name(*field == '\0' ? "entity" : field, name);
-    json_t *list = json_object_get(errors, name);
-    if (list == NULL) {
-        list = json_array();
-        json_object_set_new(errors, name, list);
-    }
-    json_array_append_new(list, json_string(what));
+    char shortened[ENTITY_NAME]; /* at a character boundary, because a JSON key must be UTF-8 */
+    cs_str_cut(shortened, sizeof(shortened), *field == '\0' ? "entity" : field);
+    entity_name(shortened, name);
+    if (json_object_get(errors, name) == NULL)
+        json_object_set_new(errors, name, json_array());
+    json_array_append_new(json_object_get(errors, name), json_string(what));
 }
 
 static void report_error(void *ctx, const char *field, const char *what)

@@ -112,7 +112,7 @@ static enum cs_rc check_claims(const json_t *claims, const struct token_rules *r
         return refuse(err, "it was made for another application");
     if (strcmp(string_member(claims, "nonce"), r->nonce) != 0 && CS_GUARD("openid-nonce"))
         return refuse(err, "it belongs to another attempt to sign in");
-    if (json_integer_value(json_object_get(claims, "exp")) + LEEWAY_S < r->now_s &&
+    if (json_integer_value(json_object_get(claims, "exp")) < r->now_s - LEEWAY_S &&
         CS_GUARD("openid-expiry"))
         return refuse(err, "its time is over; look at the clocks of both machines");
     if (string_member(claims, "sub")[0] == '\0')

@@ -3,6 +3,7 @@
  * 401.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "auth/accounts.h"
+#include "auth/handlers.h"
 #include "auth/login_throttle.h"
 #include "auth/passwords.h"
 #include "base/log.h"
@@ -13,9 +14,6 @@
 #include "http/answer.h"
 
 #include <assert.h>
-
-/* The handler under test, in gateway/auth/signin.c. */
-void handle_signin(struct call *c);
 
 FUZZ_WRAP(account_find_by_email);
 FUZZ_WRAP(login_throttle_allow);
