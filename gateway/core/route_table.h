@@ -6,14 +6,15 @@
  *
  *   ROUTE(method, path, id, name, needs, begin, handler)
  *
- * method   A GET row also matches HEAD.
- * path     In lower case. '@' stands for the organization's id, '#' for another id, '$' for the
- * name of a pool or provider, and '%' for a kind of entity. id       A new constant of enum
- * route_id. To reuse the id of an earlier row, write ROUTE_ALSO. name     The route's name in
- * metrics and traces. needs    What http/dispatch.c checks and prepares for the handler; see enum
- * needs there. begin    Runs before the body arrives, for handlers that stream it. Otherwise NULL.
- * handler  Runs after the body has arrived, and must answer the call. It is NULL only for the
- *          health check, which http/dispatch.c answers itself.
+ * - method: A GET row also matches HEAD.
+ * - path: In lower case. '@' stands for the organization's id, '#' for another id, '$' for the name
+ *   of a pool or provider, and '%' for a kind of entity.
+ * - id: A new constant of enum route_id. To reuse the id of an earlier row, write ROUTE_ALSO.
+ * - name: The route's name in metrics and traces.
+ * - needs: What http/dispatch.c checks and prepares for the handler; see enum needs there.
+ * - begin: Runs before the body arrives, for handlers that stream it. Otherwise NULL.
+ * - handler: Runs after the body has arrived, and must answer the call. It is NULL only for the
+ *   health check, which http/dispatch.c answers itself.
  *
  * If several rows match, route_find prefers one with the right method, then one whose ids are
  * well-formed, and then the first. */
