@@ -128,7 +128,7 @@ cs_scenarios(e2e pages.py LONG WEB
   works_with_the_keyboard_alone
   saves_profile_settings
   application_pages_are_accessible)
-cs_scenarios(e2e founding.py WEB comes_from_nothing_to_a_signed_file)
+cs_scenarios(e2e onboarding.py WEB comes_from_nothing_to_a_signed_file)
 cs_scenarios(e2e setup.py WEB sets_up_a_project_in_a_browser_and_signs)
 cs_scenarios(e2e setup.py LONG WEB
   creates_a_policy_without_listing_users
@@ -150,12 +150,12 @@ cs_scenarios(e2e administration.py LONG WEB
   user_pages_are_accessible
   freeze_pages_are_accessible
   organization_pages_are_accessible)
-cs_scenarios(e2e choices.py honors_notification_preferences compares_with_the_last_release shows_what_is_stuck)
+cs_scenarios(e2e preferences.py honors_notification_preferences compares_with_the_last_release shows_what_is_stuck)
 cs_scenarios(e2e renames.py logs_every_rename shows_slug_beside_name)
 cs_scenarios(e2e renames.py LONG WEB shows_ci_badge_in_a_browser)
 cs_scenarios(e2e providers.py LONG WEB keeps_form_input_across_provider_sign_in)
 cs_scenarios(e2e providers.py signs_in_with_a_provider assumes_verified_email_only_by_option decides_with_a_provider_alone binds_an_identity_by_invitation signs_the_command_line_in_with_a_browser)
-cs_scenarios(e2e deep.py signs_what_is_in_an_archive signs_beside_files rejects_archives_that_mismatch_the_configuration)
+cs_scenarios(e2e archive_signing.py signs_what_is_in_an_archive signs_beside_files rejects_archives_that_mismatch_the_configuration)
 cs_scenarios(e2e access.py ends_event_streams_with_their_credentials hides_requests_from_other_uploaders)
 cs_scenarios(e2e installers.py rejects_burn_bundles_with_advice)
 cs_scenarios(e2e uploads.py submits_before_its_file resubmits_under_another_policy)
@@ -172,7 +172,7 @@ set_tests_properties(${powershell} PROPERTIES SKIP_RETURN_CODE 77) # without Pow
 set_tests_properties(e2e_powershell_streams_large_files PROPERTIES TIMEOUT 900)
 cs_scenarios(e2e github.py signs_for_the_github_action finds_the_request_of_a_github_rerun explains_rejections_to_the_github_action)
 cs_scenarios(e2e github.py LONG asks_the_github_that_the_operator_names)
-cs_scenarios(e2e following.py streams_state_changes finds_files_by_words streams_only_readable_requests)
+cs_scenarios(e2e event_stream.py streams_state_changes finds_files_by_words streams_only_readable_requests)
 
 # Who finds which request again, and what ends by itself.
 cs_scenarios(e2e repeats.py
@@ -239,11 +239,11 @@ cs_scenarios(e2e-outages signer_setup.py LONG
   waits_for_a_parser_that_cannot_run
   waits_for_a_digest_program_that_cannot_run
   fails_a_lost_upload_in_a_store_without_a_marker)
-cs_scenarios(e2e-outages deep.py signs_same_archive_after_a_signer_crash)
-cs_scenarios(e2e-outages deep.py LONG signs_same_archive_after_a_crash_at_any_step)
-cs_scenarios(e2e-outages places.py signer_skips_a_canceled_job readiness_names_the_artifact_store freeze_rejects_new_and_holds_accepted_requests
+cs_scenarios(e2e-outages archive_signing.py signs_same_archive_after_a_signer_crash)
+cs_scenarios(e2e-outages archive_signing.py LONG signs_same_archive_after_a_crash_at_any_step)
+cs_scenarios(e2e-outages deferred_jobs.py signer_skips_a_canceled_job readiness_names_the_artifact_store freeze_rejects_new_and_holds_accepted_requests
   a_frozen_key_is_replaced a_newer_policy_revokes_what_is_not_signed)
-cs_scenarios(e2e-outages places.py LONG missing_key_blocks_no_other_request signer_reports_unavailable_dependencies
+cs_scenarios(e2e-outages deferred_jobs.py LONG missing_key_blocks_no_other_request signer_reports_unavailable_dependencies
   a_scheduler_waits_for_its_database)
 cs_scenarios(e2e-outages administration.py LONG shows_webhook_deliveries)
 cs_scenarios(e2e-outages webhooks.py

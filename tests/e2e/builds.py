@@ -9,7 +9,7 @@ import json
 import time
 
 from entities import call, policy, project, tag
-from following import Listener
+from event_stream import Listener
 from issuer import COMMIT, Issuer, Key, b64, believing, github, gitlab
 from world import API, ENV, check, cli, decide, download, http, invitation, mails, multipart, osslsigncode_accepts, run_scenario, status_of, unique_pe, wait_final, wait_until
 

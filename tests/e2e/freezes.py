@@ -11,8 +11,8 @@ import sys
 import uuid
 from pathlib import Path
 
+from deferred_jobs import all_wait, figure, with_policy
 from organization import Organization, trust
-from places import all_wait, figure, with_policy
 from world import (
     ENV,
     ROOT,

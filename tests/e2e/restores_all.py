@@ -14,7 +14,7 @@ import sys
 import threading
 import uuid
 
-from filled import DAEMONS, fill, is_told_as_lost, load
+from populate import DAEMONS, fill, is_told_as_lost, load
 from world import API, ENV, ROOT, RUN, STACK, TMP, check, cli, http, option_file, read_env, run_scenario, runbook, stop, submit, unique_pe, wait_final
 
 

@@ -9,7 +9,7 @@ import re
 import shutil
 import uuid
 
-from filled import BRIEF, DAEMONS, fill, one_end_each, uses
+from populate import BRIEF, DAEMONS, fill, one_end_each, uses
 from world import API, ENV, RUN, TMP, apply, check, cli, decide, http, invitation, mails, run_scenario, runbook, sql, stack, start, status_of, stop, submit, unique_pe, wait_final, wait_until
 
 DATABASE = ("gateway", "scheduler", "notifier")  # who uses it, in the order in which they start

@@ -10,7 +10,7 @@ import re
 import shutil
 import subprocess
 
-from filled import fill
+from populate import fill
 from topics import by_hand
 from world import (
     API,

@@ -9,7 +9,7 @@ import subprocess
 import threading
 
 import world
-from filled import fill
+from populate import fill
 from world import ENV, RUN, TMP, check, cli, runbook, start, stop, wait_until
 
 LOG = f"{RUN}/log"

@@ -6,7 +6,7 @@ foreach(t test_queue test_roots)
   target_include_directories(${t} PRIVATE ${CMAKE_SOURCE_DIR}/signer)
 endforeach()
 
-cs_test(test_nursery SOURCES test_nursery.c DEPS cs_children cs_sandbox cs_codec cs_harness cs_base)
+cs_test(test_fork_server SOURCES test_fork_server.c DEPS cs_children cs_sandbox cs_codec cs_harness cs_base)
 
 # Builds an archive for the tests of archive handling, here and for keyd.
 cs_library(signer_suite SOURCES suite.c DEPS audit_story digest_made cs_digest PACKAGES PkgConfig::CMOCKA)

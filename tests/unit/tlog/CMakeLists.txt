@@ -1,5 +1,5 @@
 cs_test(test_tlog SOURCES test_tlog.c DEPS cs_tlog cs_harness)
 cs_test(test_tlog_note SOURCES test_note.c DEPS cs_tlog cs_harness)
 cs_test(test_tlog_cosignature SOURCES test_cosignature.c DEPS cs_tlog cs_harness)
-cs_test(test_tlog_recovered SOURCES test_recovered.c DEPS cs_tlog cs_harness)
+cs_test(test_tlog_declared_loss SOURCES test_declared_loss.c DEPS cs_tlog cs_harness)
 cs_test(test_tlog_alarm SOURCES test_alarm.c DEPS cs_tlog cs_harness)

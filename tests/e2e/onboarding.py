@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tests the path of a new company from an empty organization to its first signed file, in Chromium. This file prepares
 the installation, and web/tests/founding.mjs has the browser steps.
-Run one scenario with `founding.py NAME`, or with `ctest -R e2e_NAME`.
+Run one scenario with `onboarding.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import json
 import os

@@ -52,7 +52,7 @@ static void assert_response(struct cs_fork_server *n, const char *verb, const ch
     CS_AUTO_FD in = open(CS_SOURCE_DIR "/LICENSE", O_RDONLY | O_CLOEXEC);
     ProtobufCMessage *m = NULL;
     struct cs_err err = {0};
-    const struct child_question q = {.path = CS_BINARY_DIR "/tests-bin/test_nursery",
+    const struct child_question q = {.path = CS_BINARY_DIR "/tests-bin/test_fork_server",
                                      .nursery = n,
                                      .verb = verb,
                                      .in = in,

@@ -1,6 +1,6 @@
 """Tests jobs that wait for an operator. They report the cause, hold no queue slot, can be canceled, and are signed
 once when the cause is fixed.
-Run one scenario with `places.py NAME`, or with `ctest -R e2e_NAME`.
+Run one scenario with `deferred_jobs.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import json

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Tests the live stream of state changes, and the search for requests by words in their file names.
-Run one scenario with `following.py NAME`, or with `ctest -R e2e_NAME`.
+Run one scenario with `event_stream.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 
 import http.client

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tests user preferences and overviews: notifications, substitute approvers, the comparison with the previous release,
 and stuck requests.
-Run one scenario with `choices.py NAME`, or with `ctest -R e2e_NAME`.
+Run one scenario with `preferences.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import datetime
 import json

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Tests signing the files inside archives on a complete installation.
-Run one scenario with `deep.py NAME`, or with `ctest -R e2e_NAME`.
+Run one scenario with `archive_signing.py NAME`, or with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
 import glob
 import io
