@@ -35,8 +35,18 @@ static struct row {
      "what stands beside the leaf is judged by whoever verifies the signature", false},
     {"certificate_body.chain?1?", "*", "hash", HELPED,
      "the signature of a bare hash has no certificates with it", false},
-    {"certificate_body.chain", "dropped", "hash", HELPED,
-     "the same: the leaf, which the policy names, is still there", false},
+    {"certificate_body.chain?1?", "changed", "*", HELPED,
+     "keyd does not verify the root's own signature; the approved leaf still signs", false},
+    {"certificate_body.chain", "dropped", "*", HELPED,
+     "a chain may omit its root; the leaf that the policy names is still there", false},
+    {"certificate_body.successor_*", "*", "*", HELPED,
+     "the gateway plans renewals with it; the policy names the leaf by its digest", false},
+    {"certificate_body.@(revoked_ms|revocation_reason)", "*", "*", HELPED,
+     "the scheduler enforces revocation, and adding one permits nothing", false},
+    {"@(policy|certificate).@(rename|key_records)", "added", "*", HELPED,
+     "keyd reads neither; it takes key owners from the trust registry", false},
+    {"authorization.@(dispatched|job_partition)", "*", "*", ALONE,
+     "records where the job went, for a database restore", false},
     {"inspection.job_id", "*", "@(quorum0|mail*|session)", HELPED,
      "which run of inspection found the manifest; the manifest is what was approved", false},
     {"invitation.deny_proof_sha256", "changed", "mail*", HELPED,
@@ -48,6 +58,8 @@ static struct row {
     {"decision.decision", "DECISION_APPROVE", "mail*", HELPED, "what the code says as well", false},
     {"decision.factors?0?.session.session_id", "*", "session", HELPED,
      "the gateway vouches for the log-in; which one it was is for the log", false},
+    {"decision.factors?0?.session.opened_*", "*", "session", HELPED,
+     "the assurance 'session' accepts any session that the gateway vouches for", false},
     {"decision.comment*", "*", "@(mail*|session)", HELPED, "text for people", false}};
 
 /* Of the header of an authorization; with the scheduler's key, of all others that it vouches for.
@@ -70,6 +82,7 @@ static struct header_row {
     {"occurred_at_ms", "@(changed|swapped)", "a moment within what clocks may differ", false},
     {"schema_version", "*", "what it was written with", false},
     {"min_reader_version", "dropped", "fewer demands on the reader", false},
+    {"min_reader_version", "changed", "a version that this keyd still understands", false},
     {"traceparent", "*", "for traces", false}};
 
 static bool match(const char *pattern, const char *text)
