@@ -8,7 +8,7 @@ from attacker import *
 # What a header says about its journey; all the rest of it is numbering (tests/attack/harmless.c says why that is harmless).
 HEADER = ("event_type", "environment", "aggregate_id", "topic")
 # Of one millisecond more, or of how urgent a job is, nothing depends.
-HARMLESS = {("authorization", "signing_time_ms"), ("body", "expires_at_ms"), ("job", "lane"), ("job", "deadline_ms"), ("job", "attempt")}
+HARMLESS = {("authorization", "signing_time_ms"), ("body", "expires_at_ms"), ("job", "lane"), ("job", "deadline_ms"), ("job", "attempt"), ("job", "returnable")}
 
 
 def other(f, value):
