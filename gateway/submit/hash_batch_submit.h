@@ -15,4 +15,4 @@ struct hash_batch_entry {
 };
 
 /* Submits 'n' entries of type struct hash_batch_entry. This is a hash_batch_sender. */
-void hash_batch_submit(void *const *riders, size_t n);
+void hash_batch_submit(void *const *entries, size_t n);

@@ -66,7 +66,7 @@ bool kafka_refused_topic(char *topic, size_t size);
 enum cs_rc kafka_tls(rd_kafka_conf_t *conf, const struct cs_kafka_options *o,
                      struct cs_err *err) CS_MUST_CHECK;
 /* librdkafka's log lines about TLS end up in the client's trouble. */
-void kafka_tls_heard(const rd_kafka_t *rk, const char *words);
+void kafka_tls_heard(const rd_kafka_t *rk, const char *message);
 /* A question that Kafka did not answer: the class of 'e', and what TLS said a moment ago with what
  * to do about it ("kafka.tls"). */
 enum cs_rc kafka_unanswered(const rd_kafka_t *rk, rd_kafka_resp_err_t e, struct cs_err *err);

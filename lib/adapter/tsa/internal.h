@@ -88,7 +88,7 @@ void tsa_describe_status(const TS_STATUS_INFO *status, struct cs_buf *out);
 void tsa_describe_page(const char *status_line, const char *type, struct cs_bytes page,
                        struct cs_buf *out);
 
-/* Validates 'answer' as the response to 'req', appends its token unchanged to *token, and sets
+/* Validates 'response' as the reply to 'req', appends its token unchanged to *token, and sets
  * *time_ms to the token's time. Returns CS_RETRY ("tsa.bad_answer") if it is invalid. */
-enum cs_rc tsa_take(const struct cs_tsa *t, TS_REQ *req, struct cs_bytes answer,
+enum cs_rc tsa_take(const struct cs_tsa *t, TS_REQ *req, struct cs_bytes response,
                     struct cs_buf *token, int64_t *time_ms, struct cs_err *err) CS_MUST_CHECK;
