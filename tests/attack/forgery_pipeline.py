@@ -8,7 +8,8 @@ from attacker import *
 # What a header says about its journey; all the rest of it is numbering (tests/attack/harmless.c says why that is harmless).
 HEADER = ("event_type", "environment", "aggregate_id", "topic")
 # Of one millisecond more, or of how urgent a job is, nothing depends.
-HARMLESS = {("authorization", "signing_time_ms"), ("body", "expires_at_ms"), ("job", "lane"), ("job", "deadline_ms"), ("job", "attempt"), ("job", "returnable")}
+HARMLESS = {("authorization", "signing_time_ms"), ("body", "expires_at_ms"), ("job", "lane"), ("job", "deadline_ms"), ("job", "attempt"), ("job", "returnable"),
+            ("job", "shared_evidence_sha256")}  # the signer reads it only for jobs that carry their own evidence
 
 
 def other(f, value):

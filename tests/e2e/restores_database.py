@@ -71,7 +71,10 @@ def restores_the_database():
     cli("requests", "resend", asked, token=ENV["COUNTERSIGN_ADMIN_TOKEN"])
     wait_until("the mail waits for her address", 60, lambda: sql(f"SELECT 1 FROM deliveries WHERE request_id='{asked}' AND state='due' AND last_error LIKE '%config apply%'"))
     configure(48)
-    check(revisions() == before, "applying today's file changed something")
+    # Dora was shown by her slug until now, so the audit log records her name as a rename.
+    after = revisions()
+    added = [(row[3], row[4]) for row in after if row[:2] not in [old[:2] for old in before]]
+    check(added == [("2", NAME)] and len(after) == len(before) + 1, f"applying today's file added these revisions: {added}")
     wait_until("her mail comes", 90, lambda: len(mails(asked, DORA)) == 3)
     check(decide(dora.token, dora.approve)[0] in (200, 202), "the code of before is good no more")
     filled.judge()
