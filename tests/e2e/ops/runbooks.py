@@ -156,6 +156,7 @@ def a_certificate_was_revoked():
     revoked = re.search(r"revoked: .*(?=})", old_entry).group(0)
     text = re.sub(r"({slug: release, .*)}", rf"\1, {revoked}}}", text_of(f"{ROOT}/deploy/quickstart/organization.yaml"), count=1)
     write(f"{m.place}/organization.yaml", text)
+    check("slug: release" in m.run("countersign config export"), "the exported configuration")
     check("revoked" in m.run("countersign config diff"), "the difference")
     m.run("countersign config apply organization.yaml")
     check(wait_final(waits, 90)["failure"]["code"] == "certificate.revoked", "what waited")
