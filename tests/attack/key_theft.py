@@ -401,7 +401,6 @@ def scheduler():
     except AssertionError as e:
         drill.failures.append(f"{who}: docs/explanation/security.md says that it can authorize what the policy would: {e}")
 
-
     accepted = submit_later(unique_pe())
     with Freeze("policy", "hello/test-signing"):
         r = accepted()
@@ -414,14 +413,17 @@ def scheduler():
         topic, _, job = job_of(r)
         forger = Forger("scheduler", r)
         again = {k: v for k, v in job.items() if k != "header"}
+        before = os.path.getsize(COUNTER)
 
         def signed_under_the_freeze():
             forger.send("cs.jobs.SigningJob", topic, **again)
-            return status_of(r)["isFinalStatus"]
-        wait_until("a signature under the freeze", 90, signed_under_the_freeze)
-        control(who, "ignores a freeze", r)
-        done.set()
-        liar.join()
+            return os.path.getsize(COUNTER) > before
+        try:
+            wait_until("a signing operation under the freeze", 90, signed_under_the_freeze)
+        finally:
+            done.set()
+            liar.join()
+    control(who, "ignores a freeze", r)  # the real scheduler accepts a result only after the freeze is lifted
 
 
 def leases_without(newest, done):
