@@ -3,6 +3,7 @@
 #include "verdict.h"
 
 #include "base/guard.h"
+#include "clock_check.h"
 #include "codec/message.h"
 #include "http/answer.h"
 #include "http/rate_limit.h"
@@ -60,6 +61,13 @@ static const struct {
 
 void verdict_refusal(struct call *c, const char *code)
 {
+    /* An approver who reads that the deadline has passed does not try again, so a gateway whose
+     * clock is wrong must not claim it. */
+    struct cs_err err = {0};
+    if (strcmp(code, "decision.expired") == 0 && clock_check(c->g, &err) != CS_OK) {
+        answer_error(c, &err);
+        return;
+    }
     for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
         if (strcmp(refusals[i].code, code) == 0) {
             answer_problem(c, refusals[i].status, refusals[i].code, NULL, "%s", refusals[i].text);

@@ -5,6 +5,7 @@
 #include "auth/authenticate.h"
 #include "base/clock.h"
 #include "base/guard.h"
+#include "clock_check.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
 
@@ -81,15 +82,16 @@ static enum cs_rc read_row(struct call *c, const char *request_id,
     return CS_OK;
 }
 
-static enum cs_rc check_open(int64_t expires_at_ms, struct cs_err *err)
+static enum cs_rc check_open(struct call *c, int64_t expires_at_ms, struct cs_err *err)
 {
     if (expires_at_ms < 0)
         return cs_err_code(err, CS_DENIED, "upload.canceled",
                            "this request was canceled; submit it again");
-    if (expires_at_ms < cs_now_ms())
-        return cs_err_code(err, CS_DENIED, "upload.expired",
-                           "the upload deadline has passed; submit the request again");
-    return CS_OK;
+    if (expires_at_ms >= cs_now_ms())
+        return CS_OK;
+    CS_TRY(clock_check(c->g, err));
+    return cs_err_code(err, CS_DENIED, "upload.expired",
+                       "the upload deadline has passed; submit the request again");
 }
 
 enum cs_rc deferred_upload_get(struct call *c, const char *request_id,
@@ -98,7 +100,7 @@ enum cs_rc deferred_upload_get(struct call *c, const char *request_id,
     Cs__Commands__RequestSubmitted *m = NULL;
     int64_t expires_at_ms = 0;
     CS_TRY(read_row(c, request_id, &m, &expires_at_ms, err));
-    CS_TRY(check_open(expires_at_ms, err));
+    CS_TRY(check_open(c, expires_at_ms, err));
     *out = m;
     return CS_OK;
 }
@@ -119,7 +121,7 @@ enum cs_rc deferred_upload_get_own(struct call *c, const char *request_id,
     CS_TRY(read_row(c, request_id, &m, &expires_at_ms, err));
     if (!deferred_upload_is_submitter(c, m))
         return cs_err_set(err, CS_DENIED, "another user submitted this request");
-    CS_TRY(check_open(expires_at_ms, err));
+    CS_TRY(check_open(c, expires_at_ms, err));
     *out = m;
     return CS_OK;
 }

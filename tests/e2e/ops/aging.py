@@ -105,15 +105,21 @@ def wrong_signer_clock_fails_no_request() -> None:
 
 
 def wrong_gateway_clock_fails_no_request() -> None:
-    """The gateway asks the client to retry. It accepts no request and no policy with a wrong time."""
+    """The gateway asks the client to retry. It accepts no request and no policy with a wrong time, and reports no deadline as passed."""
+    pending = submit(unique_pe(), "release-signing")
+    mail = invitation(pending, "alice@example.com")
     with adjustable_clock("gateway") as clock:
         clock.write_text("+600")
         wait_until("the gateway reports its clock", 30, lambda: b"ahead of the database" in ready("gateway")[2])
         policy = {"project": "hello", "slug": "wrong-clock", "name": "Wrong clock", "certificate": "test-rsa", "quorum": 0, "submitters": ["ci"]}
         for status, headers, body in (post_file(unique_pe()), http("POST", f"{API}/SigningPolicies", policy, token=ENV["COUNTERSIGN_ADMIN_TOKEN"])):
             check(status == 503 and "Retry-After" in headers and b"clock" in body, f"{status} {body!r}")
+        clock.write_text("+900000")  # after the approval deadline
+        check(decide(mail.token, mail.approve)[0] == 503, "the approver was not asked to try again")
         clock.write_text("0")
         wait_until("the gateway is ready", 60, lambda: ready("gateway")[0] == 200)
+        check(decide(mail.token, mail.approve)[0] in (200, 202), "the approval was refused")
+        wait_final(pending, expect="Completed")
         wait_final(submit(unique_pe()), expect="Completed")
 
 
