@@ -995,9 +995,9 @@ def everything_said():
     topics = ["cs.commands", "cs.config", "cs.events", "cs.results", "cs.notices", "cs.inspections.default", "cs.jobs.default.fast", "cs.jobs.default.normal", "cs.jobs.default.bulk"]
     out = cli("events", "tail", "--json", "--from-beginning", "--until-end", *[a for t in topics for a in ("--topic", t)]).stdout
     lines = [json.loads(l) for l in out.split("\n") if l]
-    refused = [l for l in lines if "refused" in l]
+    refused = [l for l in lines if l.get("refused") not in (None, "envelope.wrong_role")]  # other scenarios forge such records
     check(not refused, f"refused: {refused[:3]}")
-    return [(l["type"], l["topic"], l["partition"], l["key"], l["event"]) for l in lines]
+    return [(l["type"], l["topic"], l["partition"], l["key"], l["event"]) for l in lines if "refused" not in l]
 
 
 def in_the_log(key):

@@ -209,9 +209,10 @@ def findings():
 
 
 def events(topic):
-    """Everything that a topic has, as `countersign events tail` tells it."""
+    """Returns a topic's valid events, as `countersign events tail` prints them. Other scenarios may have left forged records."""
     out = cli("events", "tail", "--topic", topic, "--from-beginning", "--until-end", "--json").stdout
-    return [json.loads(line) for line in out.split("\n") if line.startswith("{")]
+    records = (json.loads(line) for line in out.split("\n") if line.startswith("{"))
+    return [record for record in records if "refused" not in record]
 
 
 def session(who):

@@ -327,8 +327,10 @@ class Judge:
             job = r.m["job_id"], r.m["item_id"]
             if job not in told or r.at_ms < told[job].at_ms:
                 told[job] = r
-        for r in self.started.values():
+        for use, r in self.started.items():
             first = told.get((r.m["job_id"], r.m["item_id"]))
+            if first is self.made.get(use):  # the first use's own record; keyd's clock may have been set back in between
+                continue
             if first and r.at_ms > first.at_ms + TOGETHER_MS:
                 self.bad("used_again", r.m["request_id"], f"{r}: the key is used again, {r.at_ms - first.at_ms} ms after the signature of that job was told of ({first})")
 

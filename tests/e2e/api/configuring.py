@@ -198,8 +198,7 @@ def refreezes_after_an_administrator_is_removed():
     def thaw(key):
         cli("thaw", "key", "release", "--key", ENV["COUNTERSIGN_ADMIN_KEY"], "--key", key, token=ADMIN)
 
-    def approved():
-        r = submit(unique_pe(), "release-signing")
+    def approved(r):
         alice = invitation(r, "alice@example.com")
         check(decide(alice.token, alice.approve)[0] in (200, 202), "approval")
         return r
@@ -207,11 +206,12 @@ def refreezes_after_an_administrator_is_removed():
     cli("freeze", "key", "release", "--reason", "a test", token=ADMIN)
     thaw(key)
     check(not frozen(), "it is thawed")
-    wait_final(approved(), 90, expect="Completed")
+    wait_final(approved(submit(unique_pe(), "release-signing")), 90, expect="Completed")
+    r = submit(unique_pe(), "release-signing")  # the gateway refuses new requests during a freeze
     try:
         cli("trust", "administrator", "remove", first)
         wait_until("the gateway says that it is frozen again", 30, frozen)
-        r = approved()
+        approved(r)
         wait_until("no key is used for it", 60, lambda: "frozen" in json.dumps(status_of(r)))
     finally:
         thaw(other)

@@ -185,7 +185,7 @@ def policy_signatures_cover_the_reviewed_revision():
     p = sign(changes, "--same-as", other, code=None)
     check(p.returncode != 0 and f"defines signing policy '{GUARDED}' differently: quorum" in p.stderr, f"not one's own file: {p.stderr}")
     shown = sign(changes, "--same-as", yaml).stdout
-    for word in ("* quorum", "1  ->  2", "guarded: C=AT,O=Hello Software,CN=Guarded, by ", "not_after_ms"):
+    for word in ("* quorum", "1  ->  2", "guarded: C=AT,O=Hello Software,CN=Guarded, issued by ", "not_after_ms"):
         check(word in shown, f"not shown before signing: {word!r}\n{shown}")
     p = sign(change_bytes(changes, f"{TMP}/certificate.json", b"\x42\x20"), code=None)
     check(p.returncode != 0 and "would sign with a different one" in p.stderr, f"another certificate than it names: {p.stderr}")

@@ -63,7 +63,7 @@ def lets_people_in(m):
     check(re.fullmatch("[0-9a-f]{64}\n", text_of(f"{m.place}/accounts.key")), "the key of the accounts")
     m.run("countersign users invite ada")
     m.run("countersign users invite SLUG", put={"SLUG": "bob"})
-    check("/account#" in m.run("countersign-gateway --config /etc/countersign/gateway.yaml --user ada", put={"/etc/countersign/": ""}), "a link without a mail")
+    check("/account#" in m.run("countersign-gateway --config /etc/countersign/gateway.yaml --user ada", more=" --organization hello", put={"/etc/countersign/": ""}), "a link without a mail")
 
 
 def comes_and_goes(m):
