@@ -2240,8 +2240,12 @@ paths:
       tags: [Administration]
       operationId: listFreezes
       summary: "List current and past freezes"
+      parameters:
+        - {name: kind, in: query, description: "Also report what lifting a freeze of this kind would require. The list is not filtered.", schema: {enum: [key, policy, project, organization, token]}}
+        - {name: target, in: query, description: "The ID or name of that freeze's target. Not required for an organization.", schema: {type: string}}
       responses:
         "200": {description: "The freezes.", content: {application/json: {schema: {$ref: "#/components/schemas/FreezeList"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -2279,7 +2283,7 @@ paths:
       tags: [Administration]
       operationId: thaw
       summary: "Lift a freeze"
-      description: "A protected key requires the signatures of two administrators."
+      description: "One administrator lifts a freeze that covers only Standard keys. A Protected key requires the signatures of two administrators."
       requestBody:
         content:
           application/json:
@@ -2609,6 +2613,7 @@ components:
         key: {type: string}
         chain: {type: string, description: "The certificate and its issuers, in PEM format."}
         purpose: {enum: [test, release]}
+        minimumApprovals: {type: integer, minimum: 0, maximum: 36500, description: "The fewest approvals that a signing policy with this certificate, or with its successor, may require. If omitted, it is 0. A value above an existing policy is rejected with `policy.below_minimum`."}
         successor: {type: string, description: "The certificate that replaces this one. Signing policies that name this certificate sign with the successor."}
         takesOver: {type: string, description: "When the successor takes over, such as 2027-01-31T10:00:00Z. If omitted, it takes over immediately."}
         revoked: {type: string, description: "The time as of which the CA revoked the certificate. Countersign no longer signs with it."}
@@ -2626,6 +2631,7 @@ components:
         key: {type: string}
         chain: {type: string, description: "The certificate and its issuers, in PEM format."}
         purpose: {enum: [test, release]}
+        minimumApprovals: {type: integer, minimum: 0, maximum: 36500, description: "The fewest approvals that a signing policy with this certificate, or with its successor, may require. If omitted, it is 0. A value above an existing policy is rejected with `policy.below_minimum`."}
         successor: {type: string, description: "The certificate that replaces this one. Signing policies that name this certificate sign with the successor."}
         takesOver: {type: string, description: "When the successor takes over, such as 2027-01-31T10:00:00Z. If omitted, it takes over immediately."}
         revoked: {type: string, description: "The time as of which the CA revoked the certificate. Countersign no longer signs with it."}
@@ -2788,6 +2794,22 @@ components:
         requestsPerDay: {type: integer, minimum: 0}
         retentionDays: {type: integer, minimum: 0, maximum: 36500}
       additionalProperties: false
+    CertificateProtection:
+      type: object
+      description: "The key's protection level and the effective minimum for signing policies. A policy below it is rejected with `policy.below_minimum`. Absent if the trust registry has no minimum key policy for the key or its pool."
+      required: [level, spkiSha256, minimumApprovals, keyMinimumApprovals, minimumAssurance, hashesAllowed, administratorSignatures, signaturesPerHour, enrolledAdministrators]
+      properties:
+        level: {enum: [standard, protected]}
+        spkiSha256: {$ref: "#/components/schemas/Sha256"}
+        minimumApprovals: {type: integer, minimum: 0, description: "The highest of the minimums of the key, the certificate and its predecessors."}
+        keyMinimumApprovals: {type: integer, minimum: 0, description: "The minimum in the trust registry, which only the root key can change."}
+        inheritedFrom: {type: string, description: "The slug of the predecessor that sets `minimumApprovals`, if one does."}
+        minimumAssurance: {enum: [none, session, email-token, session+email-token, passkey]}
+        hashesAllowed: {type: boolean, description: "False if the key forbids hashes, or if an approval is required."}
+        administratorSignatures: {type: integer, minimum: 0, description: "How many administrators must sign each change of a signing policy."}
+        signaturesPerHour: {type: integer, minimum: 0, description: "The key's hourly limit. 0 means no limit."}
+        enrolledAdministrators: {type: integer, minimum: 0, description: "How many administrators have a key in the trust registry for this organization."}
+      additionalProperties: false
     CertificateDetails:
       type: object
       required: [subject, issuer, serialNumber, notBefore, notAfter, sha256, sha1, keyType, usedBy]
@@ -2801,6 +2823,7 @@ components:
         sha1: {type: string, description: "The SHA-1 fingerprint, which Windows calls the thumbprint."}
         keyType: {type: string, description: "The key algorithm, such as RSA-3072."}
         problem: {type: string, description: "The reason why the certificate cannot sign now."}
+        protection: {$ref: "#/components/schemas/CertificateProtection"}
         keyAlert: {type: string, description: "Present if the certificate can sign, but an operator should assign its key. Since before the upgrade, the key has been shared with another organization or used through a second signer pool."}
         usedBy:
           type: array
@@ -3814,4 +3837,6 @@ components:
         freezes: {type: array, items: {$ref: "#/components/schemas/Freeze"}}
         you: {type: string, description: "The caller."}
         environment: {type: string}
+        enrolledAdministrators: {type: integer, minimum: 0, description: "How many administrators have a key in the trust registry for this organization."}
+        signaturesToThaw: {type: integer, minimum: 0, description: "How many administrators would have to sign to lift the freeze that the query names."}
       additionalProperties: false

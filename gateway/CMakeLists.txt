@@ -34,7 +34,7 @@ cs_library(cs_gateway
           http/access_log.c http/answer.c http/cookies.c http/dispatch.c http/files.c http/json_fields.c
           http/rate_limit.c
           keys/freeze.c keys/freeze_check.c keys/freeze_target.c keys/key_ownership.c keys/keygen.c keys/pin_resume.c
-          keys/policies.c keys/pools.c keys/public_key.c
+          keys/policies.c keys/pools.c keys/protection.c keys/public_key.c
           requests/artifact.c requests/audit_leaves.c requests/by_certificate.c requests/contents.c
           requests/contents_json.c requests/event_buffer.c requests/event_stream.c requests/items_json.c requests/list.c
           requests/lost_submissions.c requests/manifest.c requests/pending.c

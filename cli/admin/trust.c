@@ -110,18 +110,16 @@ static enum cs_rc init(const struct cli_args *args, struct trust_store *s, struc
     const char *pool = cli_value(args, "pool");
     const struct trust_root root = {.where = cli_value(args, "root-key"),
                                     .plain = cli_switch(args, "plain-root-key")};
-    Cs__Trust__Floor strict = CS__TRUST__FLOOR__INIT;
+    Cs__Trust__Floor standard = CS__TRUST__FLOOR__INIT;
     CS_TRY(cli_need(args, "directory", &directory, err));
     CS_TRY(cli_need(args, "environment", &environment, err));
     if (!cs_slug_valid(pool))
         return cli_usage_error(err, "invalid pool name '%s': use only a-z 0-9 . _ -", pool);
     CS_TRY(trust_store_create(s, directory, environment, &root, err));
     CS_TRY(make_services(s, pool, err));
-    /* A key that nobody spoke about is a release key. */
-    strict.min_quorum = 1;
-    strict.min_assurance = CS__TRUST__ASSURANCE__ASSURANCE_EMAIL_TOKEN;
-    strict.administrator_signatures = 1;
-    CS_TRY(trust_store_set_pool_floor(s, pool, &strict, err));
+    /* New keys are Standard, so that a first signature needs nothing but the browser. */
+    standard.hash_signing_allowed = true;
+    CS_TRY(trust_store_set_pool_floor(s, pool, &standard, err));
     CS_TRY(trust_store_save(s, err));
     cli_printf(args,
                "%s: created the trust root, the trust registry and six service keys for "
@@ -129,6 +127,10 @@ static enum cs_rc init(const struct cli_args *args, struct trust_store *s, struc
                directory, environment);
     cli_printf(args, "root key       %s\n", cs_signing_key_id(admin_key_signing_key(s->root)));
     tell_root(args, s, &root, directory);
+    cli_printf(args,
+               "Signing keys in pool '%s' are Standard: administrators manage them in the browser. "
+               "To protect a key against a compromised server, run 'countersign trust protect'.\n",
+               pool);
     return CS_OK;
 }
 
@@ -170,8 +172,8 @@ void trust_organization(const struct cli_args *args, const struct trust_store *s
         cs_entity_id(s->registry.environment, "organization", "", slug, out);
 }
 
-static enum cs_rc number(const struct cli_args *args, const char *name, uint32_t *out,
-                         struct cs_err *err)
+enum cs_rc trust_read_number(const struct cli_args *args, const char *name, uint32_t *out,
+                             struct cs_err *err)
 {
     char *end = NULL;
     const char *text = cli_value(args, name);
@@ -187,9 +189,9 @@ static enum cs_rc read_floor(const struct cli_args *args, Cs__Trust__Floor *f, s
     const char *assurance = cli_value(args, "assurance");
     const char *hashes = cli_value(args, "hashes");
     cs__trust__floor__init(f);
-    CS_TRY(number(args, "quorum", &f->min_quorum, err));
-    CS_TRY(number(args, "administrator-signatures", &f->administrator_signatures, err));
-    CS_TRY(number(args, "uses-per-hour", &f->uses_per_hour, err));
+    CS_TRY(trust_read_number(args, "quorum", &f->min_quorum, err));
+    CS_TRY(trust_read_number(args, "administrator-signatures", &f->administrator_signatures, err));
+    CS_TRY(trust_read_number(args, "uses-per-hour", &f->uses_per_hour, err));
     const int i = cs_assurance_parse(assurance);
     if (i < 0)
         return cli_usage_error(err,

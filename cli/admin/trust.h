@@ -27,6 +27,9 @@ enum cs_rc trust_service_path(const struct trust_store *s, const char *role, con
 enum cs_rc trust_write_log_key(const struct trust_store *s, const uint8_t *public_key,
                                struct cs_err *err) CS_MUST_CHECK;
 
+/* Parses the option 'name', which must have a default, as an unsigned number. */
+enum cs_rc trust_read_number(const struct cli_args *args, const char *name, uint32_t *out,
+                             struct cs_err *err) CS_MUST_CHECK;
 /* Reads the leaf certificate of a PEM file. */
 enum cs_rc trust_read_certificate(const char *path, struct cs_certificate_facts *out,
                                   struct cs_err *err) CS_MUST_CHECK;

@@ -2,30 +2,11 @@
  * remain.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
+#include "evidence/protection.h"
 #include "trust.h"
 
 #include <stdio.h>
 #include <string.h>
-
-/* Counts the administrators with a valid key for 'organization', or for any organization if it
- * is "". As in evidence/administrators.c, several keys with the same name are one person. */
-static unsigned count_administrators(const Cs__Trust__Registry *r, const char *organization,
-                                     int64_t now_ms)
-{
-    const char *seen[TRUST_MAX_KEYS];
-    unsigned n = 0;
-    for (size_t i = 0; i < r->n_administrator_keys && n < TRUST_MAX_KEYS; i++) {
-        const Cs__Trust__AdministratorKey *k = r->administrator_keys[i];
-        bool counts = k->revoked_at_ms == 0 && (k->not_after_ms == 0 || now_ms < k->not_after_ms) &&
-                      (*organization == '\0' || *k->organization_id == '\0' ||
-                       strcmp(k->organization_id, organization) == 0);
-        for (unsigned s = 0; s < n && counts; s++)
-            counts = strcmp(seen[s], k->name) != 0;
-        if (counts)
-            seen[n++] = k->name;
-    }
-    return n;
-}
 
 static void warn_of_floor(const char *what, const char *name, const Cs__Trust__Floor *f,
                           unsigned have)
@@ -45,7 +26,7 @@ void trust_warn_too_few_admins(const struct trust_store *s)
 {
     const Cs__Trust__Registry *r = &s->registry;
     const int64_t now = cs_now_ms();
-    const unsigned all = count_administrators(r, "", now);
+    const unsigned all = cs_enrolled_administrators(r, "", now);
     if (all == 0)
         fputs("countersign: warning: no administrator remains who can sign a signing policy change "
               "or thaw a protected key\n",
@@ -54,7 +35,7 @@ void trust_warn_too_few_admins(const struct trust_store *s)
         warn_of_floor("pool", r->pool_floors[i]->pool, r->pool_floors[i]->floor, all);
     for (size_t i = 0; i < r->n_key_floors; i++)
         warn_of_floor("key", r->key_floors[i]->label, r->key_floors[i]->floor,
-                      count_administrators(r, r->key_floors[i]->organization_id, now));
+                      cs_enrolled_administrators(r, r->key_floors[i]->organization_id, now));
 }
 
 bool trust_is_administrator(const struct trust_store *s, const char *key_id)

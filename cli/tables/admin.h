@@ -37,6 +37,7 @@ int trust_run_administrator_remove(const struct cli_args *args);
 int trust_run_revoke(const struct cli_args *args);
 int trust_run_rotate(const struct cli_args *args);
 int trust_run_floor(const struct cli_args *args);
+int trust_run_protect(const struct cli_args *args);
 int trust_run_assign(const struct cli_args *args);
 int trust_run_restrict(const struct cli_args *args);
 int trust_run_show(const struct cli_args *args);

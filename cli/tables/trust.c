@@ -1,6 +1,7 @@
 /* Defines the commands and options of ../admin/trust.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli.h"
+#include "connection_options.h"
 #include "tables/admin.h"
 
 #define TRUST_DIRECTORY_FLAG                                                                       \
@@ -114,6 +115,19 @@ static const struct cli_flag floor_flags[] = {
      "An administrator key: a file, or pkcs11:token=LABEL;object=LABEL. Lowering a minimum that "
      "requires two administrators needs both of their keys."},
     CLI_FLAGS_END};
+static const struct cli_flag protect_flags[] = {
+    TRUST_DIRECTORY_FLAG,
+    TRUST_ROOT_FLAG,
+    {"quorum", CLI_VALUE, NULL, "1",
+     "Minimum number of approvals. A higher minimum of the key or the certificate is kept."},
+    {"spki-sha256", CLI_VALUE, NULL, NULL,
+     "The key's SHA-256, as the certificate's page shows it. With this option and "
+     "--organization-id, the command also works without a connection to the gateway."},
+    {"pool", CLI_VALUE, NULL, NULL,
+     "The key's signer pool. Required only without a connection to the gateway, if there are "
+     "several pools."},
+    CLI_GATEWAY_OPTIONS,
+    CLI_FLAGS_END};
 static const struct cli_flag assign_flags[] = {
     TRUST_DIRECTORY_FLAG,
     TRUST_JSON_FLAG,
@@ -147,7 +161,8 @@ const struct cli_command cli_trust[] = {
     {.name = "trust init",
      .summary = "Create the root key and the trust registry",
      .description = "Generates the root key and the service keys of a new installation, and writes "
-                    "the trust registry that lists them.",
+                    "the trust registry that lists them. The signing keys of the first pool are "
+                    "Standard until you run `trust protect`.",
      .examples = "countersign trust init --directory trust --environment production\n",
      .words = CLI_ANY_WORDS,
      .flags = init_flags,
@@ -196,6 +211,16 @@ const struct cli_command cli_trust[] = {
      .words = "ROLE",
      .flags = trust_rotate_flags,
      .run = CLI_ADMIN_RUN(trust_run_rotate)},
+    {.name = "trust protect",
+     .summary = "Turn a Standard key into a Protected key",
+     .description = "The key of the certificate then requires an approval by e-mail code, signs no "
+                    "hashes, and accepts only signing policies that an administrator signed. Two "
+                    "administrators must be enrolled. The command lists the signing policies that "
+                    "now need a signature, and never lowers a minimum.",
+     .examples = "countersign trust protect release --directory trust\n",
+     .words = "CERTIFICATE",
+     .flags = protect_flags,
+     .run = CLI_ADMIN_RUN(trust_run_protect)},
     {.name = "trust floor",
      .summary = "Set a key's minimum signing requirements",
      .description = "Sets the minimum key policy (floor) of one signing key, or of a signer pool. "

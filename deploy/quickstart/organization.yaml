@@ -7,6 +7,7 @@ organization:
 
   users:
     - {slug: ada, name: Ada Administrator, email: ada@example.com, roles: [global-administrator]}
+    - {slug: otto, name: Otto Administrator, email: otto@example.com, roles: [certificate-administrator]}
     - {slug: alice, name: Alice Approver, email: alice@example.com}
     - {slug: bob, name: Bob Approver, email: bob@example.com}
     - {slug: carol, name: Carol Approver, email: carol@example.com}

@@ -13,6 +13,7 @@
 #include "http/access_log.h"
 #include "http/answer.h"
 #include "keys/key_ownership.h"
+#include "keys/protection.h"
 #include "relay.h"
 #include "users/distinct_people.h"
 #include "users/renames.h"
@@ -239,7 +240,8 @@ bool changes_apply(struct call *c, struct changes *ch, bool *sent)
         return false;
     }
     webhook_urls_drop_unchanged(c, ch);
-    if (!permitted(c, ch) || !key_ownership_check_changes(c, ch))
+    if (!permitted(c, ch) || !key_ownership_check_changes(c, ch) ||
+        !protection_check_changes(c, ch))
         return false;
     err.rc = webhook_urls_seal(c, ch, &err);
     if (err.rc != CS_OK) {

@@ -14,6 +14,7 @@
 #include "handlers.h"
 #include "http/answer.h"
 #include "keys/key_ownership.h"
+#include "keys/protection.h"
 #include "revision_check.h"
 #include "webhook_urls.h"
 
@@ -87,7 +88,8 @@ static void put_hex(json_t *j, const char *name, const uint8_t *bytes, size_t n)
 }
 
 /* Adds the details from the X.509 certificate, and any problem that prevents its use. */
-static void put_details(struct call *c, json_t *j, const Cs__Config__Certificate *m)
+static void put_details(struct call *c, json_t *j, const Cs__Config__Certificate *m,
+                        const struct protection *minimums)
 {
     struct cs_certificate_facts facts;
     struct cs_err err = {0};
@@ -106,10 +108,21 @@ static void put_details(struct call *c, json_t *j, const Cs__Config__Certificate
         answer_set(d, "problem", err.msg);
     if (alert != NULL)
         answer_set(d, "keyAlert", alert);
+    json_t *protection = protection_describe(c, minimums, m->id);
+    if (protection != NULL)
+        json_object_set_new(d, "protection", protection);
     json_object_set_new(j, "details", d);
 }
 
-static json_t *describe(const struct entity *e, const struct view_entity *is)
+/* Returns NULL unless the call is about certificates. */
+static const struct protection *load_minimums(const struct entity *e)
+{
+    return e->kind->kind == CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE ? protection_load(e->c)
+                                                                        : NULL;
+}
+
+static json_t *describe(const struct entity *e, const struct view_entity *is,
+                        const struct protection *minimums)
 {
     struct call *c = e->c;
     const struct cs_build_head head = {
@@ -127,13 +140,13 @@ static json_t *describe(const struct entity *e, const struct view_entity *is)
     if (is->unsigned_by > 0)
         json_object_set_new(j, "signaturesMissing", json_integer((json_int_t)is->unsigned_by));
     if (is->kind == CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE)
-        put_details(c, j, (const Cs__Config__Certificate *)is->message);
+        put_details(c, j, (const Cs__Config__Certificate *)is->message, minimums);
     return j;
 }
 
 static void answer_entity(const struct entity *e, unsigned status, const struct view_entity *is)
 {
-    json_t *j = describe(e, is);
+    json_t *j = describe(e, is, load_minimums(e));
     if (j == NULL) {
         answer_later(e->c, "out of memory");
         return;
@@ -164,13 +177,14 @@ static void list(const struct entity *e)
         return;
     }
     qsort(all, n, sizeof(*all), by_slug);
+    const struct protection *minimums = load_minimums(e);
     json_t *list = json_array();
     for (size_t i = 0; i < n; i++) {
         const char *in = project == NULL ? NULL : entity_project(c, &all[i]);
         if (all[i].deleted || !entity_visible(c, &all[i]) ||
             (project != NULL && (in == NULL || strcasecmp(in, project) != 0)))
             continue;
-        json_t *j = describe(e, &all[i]);
+        json_t *j = describe(e, &all[i], minimums);
         if (j != NULL)
             json_array_append_new(list, j);
     }

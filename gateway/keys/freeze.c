@@ -20,6 +20,7 @@
 #include "http/access_log.h"
 #include "http/answer.h"
 #include "model/ids.h"
+#include "protection.h"
 #include "storage/revision_queries.h"
 
 #include <string.h>
@@ -133,11 +134,34 @@ static void apply_and_answer(struct call *c, const Cs__Config__Freeze *f,
 
 /* --- GET and POST Freezes --------------------------------------------------------------------- */
 
+/* Computes the signatures that lifting a freeze of the query's "kind" and "target" would need.
+ * Returns false after it answered the call. */
+static bool preview_thaw(struct call *c, unsigned *signatures)
+{
+    struct freeze_target t;
+    Cs__Config__Freeze f = CS__CONFIG__FREEZE__INIT;
+    json_t *query = json_pack("{s:s*,s:s*}", "kind", http_query(c->http, "kind"), "target",
+                              http_query(c->http, "target"));
+    const bool found = freeze_target_read(c, query, &t);
+    json_decref(query);
+    if (!found)
+        return false;
+    f.organization_id = c->route.organization;
+    f.kind = cs_field_text(t.kind);
+    f.target = t.target;
+    *signatures = signatures_needed(c, &f);
+    return true;
+}
+
 static void list_freezes(struct call *c)
 {
     struct view_entity *all = NULL;
     struct cs_err err = {0};
     size_t n = 0;
+    unsigned signatures = 0;
+    const bool preview = http_query(c->http, "kind") != NULL;
+    if (preview && !preview_thaw(c, &signatures))
+        return;
     err.rc = view_list(c->g->view, c->route.organization, CS__CONFIG__ENTITY_KIND__ENTITY_FREEZE,
                        c->a, &all, &n, &err);
     if (err.rc != CS_OK) {
@@ -149,9 +173,13 @@ static void list_freezes(struct call *c)
     for (size_t i = 0; i < n; i++)
         json_array_append_new(items, describe(c, &all[i], by_key));
     json_decref(by_key);
-    answer_json(c, 200,
-                json_pack("{s:o,s:s,s:s}", "freezes", items, "you", c->who.user->slug,
-                          "environment", cs_reloader_environment(c->g->live)));
+    json_t *answer =
+        json_pack("{s:o,s:s,s:s,s:i}", "freezes", items, "you", c->who.user->slug, "environment",
+                  cs_reloader_environment(c->g->live), "enrolledAdministrators",
+                  (int)protection_enrolled_administrators(c));
+    if (preview)
+        json_object_set_new(answer, "signaturesToThaw", json_integer(signatures));
+    answer_json(c, 200, answer);
 }
 
 /* Exceeds both the view's and the database's latest revision, so that a stale one cannot block a

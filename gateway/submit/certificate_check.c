@@ -104,6 +104,14 @@ bool certificate_check_submission(struct call *c, const Cs__Config__SigningPolic
                        err.msg);
         return false;
     }
+    /* Two concurrent changes, or an older gateway, can leave a policy below the minimum. */
+    if (p->quorum < m->minimum_approvals) {
+        answer_problem(c, 400, "policy.below_minimum", field,
+                       "certificate '%s' has a minimum of %u approvals, but the signing policy "
+                       "requires %u; ask an administrator to raise the policy's required approvals",
+                       m->slug, m->minimum_approvals, p->quorum);
+        return false;
+    }
     cs_reloader_poll_now(c->g->live); /* the minimum key policy may have just been set */
     CS_AUTO(cs_trust) trust = cs_reloader_trust(c->g->live);
     if (cs_trust_floor(trust, m->organization_id, m->pool, cs_field_bytes(&m->spki_sha256), &floor,

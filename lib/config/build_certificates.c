@@ -200,6 +200,7 @@ enum cs_rc build_certificate(struct cs_build *b, const struct cs_organization *o
         (ProtobufCBinaryData){.data = out->facts.spki_sha256, .len = CS_SHA256_SIZE};
     out->m.key_type = out->facts.key_type;
     out->m.purpose = build_text(c->purpose);
+    out->m.minimum_approvals = (uint32_t)c->minimum_approvals;
     const Cs__Config__Certificate *before = (const Cs__Config__Certificate *)build_previous_body(
         b, id, &cs__config__certificate__descriptor);
     out->known = cs_certificate_same(before, &out->m);

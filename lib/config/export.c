@@ -153,6 +153,7 @@ static enum cs_rc certificate(struct cs_build *b, const void *body, void *out, s
     c->pool = m->pool;
     c->key = m->key_label;
     c->purpose = m->purpose;
+    c->minimum_approvals = m->minimum_approvals;
     c->successor = null_if_empty(cs_build_slug(b, m->successor_id));
     if (m->successor_from_ms > 1)
         CS_TRY(format_time(b, m->successor_from_ms, &c->takes_over, err));

@@ -72,6 +72,9 @@ static const struct cs_field certificate_fields[] = {
      "[accepted formats](../how-to/admin/certificates.md#the-chain-file)."},
     {"purpose", CS_FIELD_TEXT, 0, AT(cs_org_certificate, purpose), 0, NULL,
      "`test` (the default) or `release`."},
+    {"minimum-approvals", CS_FIELD_NUMBER, 0, AT(cs_org_certificate, minimum_approvals), 0, NULL,
+     "The fewest approvals that a signing policy with this certificate, or with its successor, may "
+     "require. Default: 0."},
     {"successor", CS_FIELD_TEXT, 0, AT(cs_org_certificate, successor), 0, NULL,
      "The certificate that replaces this one in the signing policies that name this one."},
     {"takes-over", CS_FIELD_TIME, 0, AT(cs_org_certificate, takes_over), 0, NULL,

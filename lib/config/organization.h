@@ -51,6 +51,7 @@ struct cs_org_certificate {
     const char *takes_over; /* RFC 3339: when */
     const char *revoked;    /* RFC 3339: since when; NULL: it is not */
     const char *revocation_reason;
+    int64_t minimum_approvals;
 };
 struct cs_org_configuration {
     const char *slug;

@@ -158,6 +158,11 @@ enum cs_rc chain_floor(struct chain *c, struct cs_err *err)
                            "requires %u; require more approvals or choose another certificate",
                            c->floor.min_quorum, c->floor.min_quorum == 1 ? "" : "s",
                            c->policy->quorum);
+    if (c->policy->quorum < c->certificate->minimum_approvals)
+        return cs_err_code(err, CS_DENIED, "policy.below_minimum",
+                           "the certificate's minimum is %u approvals, but the signing policy "
+                           "requires %u; raise the policy's required approvals",
+                           c->certificate->minimum_approvals, c->policy->quorum);
     CS_TRY(open_entity(c, &c->bundle->policy, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY,
                        "evidence.policy", &cc, err));
     return cs_evidence_binds(c->trust, cc, c->policy, 0, err);

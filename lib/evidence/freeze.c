@@ -7,11 +7,11 @@
 #include "base/uuid.h"
 #include "crypto/hash.h"
 #include "evidence/evidence.h"
+#include "evidence/protection.h"
 #include "evidence/thaw_scope.h"
 #include "model/ids.h"
 
 #include "proto/config.pb-c.h"
-#include "proto/trust.pb-c.h"
 
 #include <string.h>
 
@@ -21,8 +21,7 @@ bool cs_key_protected(const struct cs_trust *trust, const char *organization_id,
     struct cs_floor f;
     if (cs_trust_floor(trust, organization_id, key->pool, key->spki_sha256, &f, NULL) != CS_OK)
         return true;
-    return f.min_assurance > CS__TRUST__ASSURANCE__ASSURANCE_SESSION ||
-           f.administrator_signatures > 0;
+    return cs_floor_protects(&f);
 }
 
 unsigned cs_thaw_signatures(const struct cs_trust *trust, const char *organization_id,
@@ -57,12 +56,22 @@ unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct cs_thaw
                               const Cs__Config__Freeze *f)
 {
     uint8_t spki[CS_SHA256_SIZE];
-    const struct cs_frozen_key key = {cs_bytes(spki, sizeof(spki)), ""};
+    struct cs_floor own;
+    struct cs_err why = {0};
     if (strcmp(f->kind, "key") != 0)
         return cs_thaw_scope_signatures(reach, trust, f);
     if (cs_hex_decode(f->target, spki, sizeof(spki), NULL) != CS_OK)
         return CS_THAW_SIGNATURES;
-    return cs_thaw_signatures(trust, f->organization_id, &key, 1);
+    if (cs_trust_floor(trust, f->organization_id, "", cs_bytes(spki, sizeof(spki)), &own, &why) ==
+        CS_OK)
+        return cs_floor_protects(&own) ? CS_THAW_SIGNATURES : 0;
+    if (strcmp(why.code, "trust.no_floor") != 0)
+        return CS_THAW_SIGNATURES;
+    /* The key has its pool's minimum. A freeze does not name the pool, because the gateway could
+     * name any. The policies' history does, and the gateway can only add to it. */
+    if (cs_thaw_scope_covers(reach, f))
+        return cs_thaw_scope_signatures(reach, trust, f);
+    return cs_pools_all_standard(cs_trust_registry(trust)) ? 0 : CS_THAW_SIGNATURES;
 }
 
 /* Checks that the id is the one derived from the target. Each target has one freeze, so a

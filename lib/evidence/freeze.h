@@ -32,7 +32,8 @@ unsigned cs_thaw_signatures(const struct cs_trust *trust, const char *organizati
 bool cs_freeze_well_formed(const struct Cs__Config__Freeze *f);
 
 /* Returns how many administrators must sign to lift this freeze. 'reach' lists the keys that
- * signing policies have used (thaw_scope.h). */
+ * signing policies have used (thaw_scope.h). A key without a minimum policy of its own is protected
+ * if any pool through which a policy used it is. If no policy used it, every pool counts. */
 unsigned cs_freeze_signatures(const struct cs_trust *trust, const struct cs_thaw_scope *reach,
                               const struct Cs__Config__Freeze *f);
 /* Validates a revision of a freeze that is newer than the last valid one. 'frozen' is the state

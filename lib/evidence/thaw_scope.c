@@ -3,6 +3,7 @@
 #include "evidence/thaw_scope.h"
 
 #include "base/guard.h"
+#include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "base/uuid.h"
@@ -143,11 +144,24 @@ static bool covers(const struct policy_key *r, const Cs__Config__Freeze *f)
 {
     if (CS_GUARD("thaw-own-organization") && strcmp(f->organization_id, r->organization) != 0)
         return false;
+    if (strcmp(f->kind, "key") == 0) {
+        char digest[2 * CS_SHA256_SIZE + 1];
+        cs_hex_encode(r->spki_sha256, sizeof(r->spki_sha256), digest);
+        return strcmp(f->target, digest) == 0;
+    }
     if (strcmp(f->kind, "policy") == 0)
         return strcmp(f->target, r->policy) == 0;
     if (strcmp(f->kind, "project") == 0)
         return strcmp(f->target, r->project) == 0;
     return strcmp(f->kind, "organization") == 0 && strcmp(f->target, r->organization) == 0;
+}
+
+bool cs_thaw_scope_covers(const struct cs_thaw_scope *list, const Cs__Config__Freeze *freeze)
+{
+    const struct policy_key *r = first_of(list);
+    while (r != NULL && !covers(r, freeze))
+        r = r->next;
+    return r != NULL;
 }
 
 unsigned cs_thaw_scope_signatures(const struct cs_thaw_scope *list, const struct cs_trust *trust,

@@ -30,7 +30,9 @@ enum cs_rc cs_thaw_scope_save(const struct cs_thaw_scope *list, struct cs_buf *o
 enum cs_rc cs_thaw_scope_restore(struct cs_bytes kept, struct cs_thaw_scope **list,
                                  struct cs_err *err) CS_MUST_CHECK;
 
-/* Returns how many administrators must sign to lift this freeze of a policy, project or
+/* Returns true if the freeze covers a key that a policy of its organization has used. */
+bool cs_thaw_scope_covers(const struct cs_thaw_scope *list, const Cs__Config__Freeze *freeze);
+/* Returns how many administrators must sign to lift this freeze of a key, policy, project or
  * organization. Only the policies of the freeze's own organization count. */
 unsigned cs_thaw_scope_signatures(const struct cs_thaw_scope *list, const struct cs_trust *trust,
                                   const Cs__Config__Freeze *freeze);

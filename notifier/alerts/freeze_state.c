@@ -75,16 +75,18 @@ static enum cs_rc scan_page(struct policy_scan *w, struct cs_err *err)
     return CS_OK;
 }
 
-/* Stops at the first protected key, because further revisions cannot change the result. */
+/* Stops at the first protected key, because further revisions cannot change the result. A frozen
+ * key can count as protected until a revision names its pool. */
 static enum cs_rc scan_policies(struct policy_scan *w, struct cs_err *err)
 {
-    while (!w->cursor.finished && cs_freeze_signatures(w->trust, w->reach, w->f) == 0)
+    while (!w->cursor.finished && (!cs_thaw_scope_covers(w->reach, w->f) ||
+                                   cs_freeze_signatures(w->trust, w->reach, w->f) == 0))
         CS_TRY(scan_page(w, err));
     return CS_OK;
 }
 
-/* Collects the policy history that matters for this freeze. None is needed for the freeze of a
- * key or an API token. The caller frees *out. */
+/* Collects the policy history that matters for this freeze. None is needed for the freeze of an
+ * API token. The caller frees *out. */
 static enum cs_rc read_thaw_scope(struct reader *r, const struct cs_trust *trust,
                                   const Cs__Config__Freeze *f, struct cs_thaw_scope **out,
                                   struct cs_err *err)
@@ -98,7 +100,7 @@ static enum cs_rc read_thaw_scope(struct reader *r, const struct cs_trust *trust
         .cursor = {.organization_id = f->organization_id,
                    .policy_id = strcmp(f->kind, "policy") == 0 ? f->target : NULL}};
     *out = NULL;
-    if (strcmp(f->kind, "key") == 0 || strcmp(f->kind, "token") == 0)
+    if (strcmp(f->kind, "token") == 0)
         return CS_OK;
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");

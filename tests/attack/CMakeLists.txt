@@ -70,6 +70,9 @@ cs_stack_drill(forgery_pipeline)
 # Tests each attacker in the table of docs/explanation/security.md, who holds one stolen key or one access.
 cs_stack_drill(key_theft)
 
+# Tests that the gateway's key and the database can sign with a Standard key, but not after `trust protect`.
+cs_stack_drill(protected_key)
+
 # Tests users and programs that are not authorized to decide.
 cs_stack_drill(approvals)
 set_tests_properties(attack_approvals PROPERTIES TIMEOUT 3600) # --full: 100,000 guesses, and a browser that opens the links of 500 mails

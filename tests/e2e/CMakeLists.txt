@@ -299,6 +299,9 @@ cs_scenarios(e2e-outages notices/webhooks.py LONG
   alerts_on_quarantined_records
   alerts_on_failed_signins
   mails_signed_auditor_alarms)
+cs_scenarios(e2e api/protection.py standard_key_signs_and_unfreezes_without_keys enforces_minimum_approvals)
+cs_scenarios(e2e-outages api/protection.py LONG protects_a_key_as_the_manual_says)
+cs_scenarios(e2e api/protection.py LONG WEB shows_protection_in_a_browser)
 cs_scenarios(e2e api/ownership.py
   rejects_another_organizations_key
   shares_a_key_by_assignment)

@@ -4,6 +4,7 @@ import { mount } from 'svelte';
 import './tokens.css';
 import './app.css';
 import './people.css';
+import './protection.css';
 import './setup.css';
 import Shell from './Shell.svelte';
 import { start } from './lib/router.svelte.ts';

@@ -22,7 +22,7 @@ const signed = (n, fileName, more = {}) => ({
 });
 
 /** Mocks a gateway that stores the posted freezes. 'said' collects the request bodies. */
-function world({ roles = ['global-administrator'], freezes = [], refuse = [], signatures = 0, policies, certificates } = {}) {
+function world({ roles = ['global-administrator'], freezes = [], refuse = [], signatures = 0, enrolled = 2, policies, certificates } = {}) {
   const said = [];
   const asked = [];
   const frozen = () => freezes.find((f) => f.frozen);
@@ -35,7 +35,7 @@ function world({ roles = ['global-administrator'], freezes = [], refuse = [], si
       if (path.endsWith('/Projects')) return { projects: [{ projectId: id(4), projectSlug: 'hello', projectName: 'Hello', artifactConfigurations: [{ artifactConfigurationId: id(5), artifactConfigurationSlug: 'any', artifactConfigurationName: 'Any', isDefault: true }] }], largestFile: 10_000_000 };
       if (path.endsWith('/SigningPolicies')) return { signingPolicies: typeof all === 'function' ? all() : all };
       if (path.endsWith('/Certificates')) return { certificates: certificates ?? (roles.length > 0 ? [certificate(11, 'release', 'Release 2026'), certificate(12, 'test', 'Test')] : []) };
-      if (path.endsWith('/Freezes')) return { freezes, you: 'ada', environment: 'x' };
+      if (path.endsWith('/Freezes')) return { freezes, you: 'ada', environment: 'x', enrolledAdministrators: enrolled, ...(query.get('kind') && { signaturesToThaw: signatures }) };
       if (path.endsWith('/Drafts')) return { drafts: [] };
       if (path.endsWith('/SigningRequests')) {
         asked.push(Object.fromEntries(query));
@@ -93,6 +93,16 @@ test('shows the impact of freezing a key, then freezes and unfreezes it', () => 
     assert.deepEqual(gateway.said.at(-1), { path: `Freezes/${id(41)}/Thaw`, body: {} });
   });
 });
+
+test('warns before a freeze that too few administrators could lift it', () =>
+  visitStub(world({ signatures: 2, enrolled: 1 }), '/stop/key/release', async (page, visits) => {
+    await page.getByRole('complementary').getByText('Only 1 administrator is enrolled.').first().waitFor();
+    await visits.looked(page, 'stop-too-few', [390, 1280]);
+    await button(page, /^Freeze$/).click();
+    await page.getByRole('dialog').getByText('2 administrators must sign').waitFor();
+    await page.getByRole('dialog').getByText('Only 1 administrator is enrolled.').waitFor();
+    await visits.looked(page, 'stop-too-few-question', [390, 1280]);
+  }));
 
 test('shows the commands that unfreeze a protected key', () =>
   visitStub(world({ freezes: [{ id: id(41), kind: 'policy', target: 'x', name: 'hello/release', by: 'bob', reason: '<b>wrong</b> file', frozen: true, revision: 3, signaturesToThaw: 2, body: '' }] }), '/stop/policy/hello/release', async (page, visits) => {

@@ -1,5 +1,5 @@
 # Tests the real command-line client against a mock gateway.
-foreach(part downloads profiles handover progress exits mistakes builds origins identities changes resigns retries)
+foreach(part downloads profiles handover progress exits mistakes builds origins identities changes protect resigns retries)
   add_test(NAME cli_${part} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/${part}.py $<TARGET_FILE:countersign>)
   set_tests_properties(cli_${part} PROPERTIES LABELS contract TIMEOUT 300)
 endforeach()

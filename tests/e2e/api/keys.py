@@ -58,7 +58,7 @@ def spki_sha256(public_key):
 
 
 def configure(label, chain):
-    """The certificate and a test policy of its name; what nobody spoke about is a release key, so the root key says that this one is for tests."""
+    """Gives the key a minimum key policy for tests, and adds its certificate and a test policy of the same name."""
     subprocess.run([f"{ENV['COUNTERSIGN_BIN']}/countersign", "trust", "floor", "--directory", f"{RUN}/trust", "--certificate", chain, "--organization", "hello", "--quorum", "0",
                     "--assurance", "none", "--administrator-signatures", "0"], check=True, capture_output=True, env=dict(ENV, COUNTERSIGN_ROOT_PASSPHRASE_FILE=f"{RUN}/trust/root.passphrase"))
     text = Path(f"{ROOT}/deploy/quickstart/organization.yaml").read_text()

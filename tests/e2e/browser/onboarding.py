@@ -12,6 +12,7 @@ from pathlib import Path
 
 from api.accounts import mailed_link
 from browser.pages import executable
+from support.organization import require_signed_policies
 from world import ENV, ROOT, RUN, TMP, URL, check, cli, fail, http, invitation, osslsigncode_accepts, run_scenario, wait_until
 
 
@@ -45,8 +46,10 @@ def comes_from_nothing_to_a_signed_file():
     cookie = tell("is_welcome", links=[invited])
     tell("invites_two_people", cookie=cookie)
     tell("gets_a_certificate", cookie=cookie)
-    tell("makes_a_project", cookie=cookie)
     api = f"{URL}/Api/v1/{organization}"
+    for certificate in json.loads(http("GET", f"{api}/Certificates", token=token)[2])["certificates"]:
+        require_signed_policies(company, certificate["chain"])
+    tell("makes_a_project", cookie=cookie)
     draft = json.loads(http("GET", f"{api}/Drafts", token=token)[2])["drafts"][0]["draftId"]
     cli("policy", "sign", "--organization-id", organization, "--draft", draft, "--key", key, "--yes", token=token)
     tell("sends_a_file", links=[link("omar")])

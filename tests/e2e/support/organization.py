@@ -23,6 +23,13 @@ def trust(*arguments):
     return done.stdout
 
 
+def require_signed_policies(organization_slug, certificate_pem):
+    """Gives the certificate's key a minimum key policy under which every change of a signing policy becomes a draft."""
+    path = Path(f"{TMP}/{uuid.uuid4().hex}.pem")
+    path.write_text(certificate_pem)
+    trust("floor", "--certificate", str(path), "--organization", organization_slug, "--quorum", "1", "--assurance", "session", "--administrator-signatures", "1")
+
+
 class Organization:
     """An organization and the API token of its global administrator, whose slug is "ada"."""
 

@@ -10,7 +10,7 @@ import uuid
 
 from api.accounts import Browser, mailed_link
 from support.github_standin import WEB
-from support.organization import PE_CONFIGURATION, Organization
+from support.organization import PE_CONFIGURATION, Organization, require_signed_policies
 from world import check, invitation, multipart, unique_pe, wait_until
 
 UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
@@ -84,6 +84,7 @@ class Tenant(Organization):
         check(self.key["state"] == strict["state"] == "made", f"{self.slug} cannot use a key label that another organization uses: {self.key} {strict}")
         self.ids["Keys"] = self.key["keyId"]
         self.allow_test_signing(self.key["certificate"])
+        require_signed_policies(self.slug, strict["certificate"])
         for name, slug, key in (("certificate", "signing", self.key), ("Certificates", "spare", self.key), ("strict certificate", "strict", strict)):
             self._add(name, "Certificates", slug=slug, key=key["label"], chain=key["certificate"], purpose="test")
 
@@ -97,7 +98,7 @@ class Tenant(Organization):
                                                 trustedBuilds=[rule + REPOSITORY, f"{rule}acme/{self.slug}"])["id"]
         self.ids["release policy"] = self.create_policy("release-signing", "signing", name=self.display_name, quorum=1, approvers=["alice"], submitters=["ci"], assurance="session")["id"]
         self.ids["SigningPolicies"] = self.create_policy("spare", "signing", name=self.display_name)["id"]
-        # The pool's minimum key policy applies to the second key, so this policy waits for an administrator's signature.
+        # The second key is Protected, so this policy waits for an administrator's signature.
         self._add("Drafts", "SigningPolicies", "draftId", project="hello", slug="strict", certificate="strict", quorum=1, approvers=["alice"], submitters=["ci"])
         self._add("Webhooks", "Webhooks", slug="hook", url=self.receiver.url, authorization=self.display_name)
 

@@ -24,6 +24,7 @@
 #include "keys/freeze.h"
 #include "keys/handlers.h"
 #include "keys/key_ownership.h"
+#include "keys/protection.h"
 #include "store/webhook_key.h"
 #include "users/distinct_people.h"
 #include "users/renames.h"
@@ -84,6 +85,13 @@ const char *http_path(const struct http_call *c)
     (void)c;
     return "/";
 }
+const char *http_query(const struct http_call *c, const char *name)
+{
+    (void)c;
+    (void)name;
+    return NULL;
+}
+
 const char *http_header(const struct http_call *c, const char *name)
 {
     (void)c;
@@ -443,6 +451,18 @@ enum cs_rc cs_trust_floor(const struct cs_trust *t, const char *organization_id,
 {
     (void)t, (void)organization_id, (void)pool, (void)spki_sha256, (void)out;
     return cs_err_set(err, CS_DENIED, "no registry");
+}
+
+bool protection_check_changes(struct call *c, const struct changes *ch)
+{
+    (void)c, (void)ch;
+    return true;
+}
+
+unsigned protection_enrolled_administrators(struct call *c)
+{
+    (void)c;
+    return 0;
 }
 
 bool key_ownership_check_changes(struct call *c, struct changes *ch)

@@ -1,5 +1,8 @@
 cs_test(test_gateway_core SOURCES test_core.c DEPS cs_gateway_core cs_harness cs_base)
 target_include_directories(test_gateway_core PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
+cs_test(test_gateway_protection SOURCES test_protection.c ${CMAKE_SOURCE_DIR}/gateway/keys/protection.c ${CMAKE_SOURCE_DIR}/gateway/admin/config_view.c
+  DEPS trust_registry cs_gateway_core cs_evidence cs_entity cs_fields cs_trust cs_codec cs_model cs_harness cs_base PACKAGES PkgConfig::JANSSON Threads::Threads)
+target_include_directories(test_gateway_protection PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_disposition SOURCES test_disposition.c DEPS cs_gateway_core cs_harness cs_base)
 target_include_directories(test_gateway_disposition PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_fingerprint SOURCES test_fingerprint.c DEPS cs_gateway_core cs_harness cs_base)

@@ -312,6 +312,41 @@ static void protected_key_of_another_organization_adds_no_signatures(void **stat
     cs_thaw_scope_free(reach);
 }
 
+static void pool_of_the_policies_decides_who_thaws_a_key(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    char digest[2 * CS_SHA256_SIZE + 1];
+    const struct target key = {"key", digest};
+    cs_hex_encode(w->story->spki_sha256, CS_SHA256_SIZE, digest);
+    /* No policy names the pool yet, and one of the two pools is protected. */
+    assert_ok(put_freeze_of(w, &key, &key, 1, false, 0, false, &err), &err);
+    assert_rc(CS_DENIED, put_freeze_of(w, &key, &key, 2, true, 0, false, &err));
+    assert_ok(put_policy_of(w, 1, STORY_PROJECT, "trial", false, false, &err), &err);
+    assert_ok(put_freeze_of(w, &key, &key, 3, true, 0, false, &err), &err);
+    assert_int_equal(lease(w)->n_freezes, 0);
+    /* Once a protected pool has used the key, a later revision cannot undo that. */
+    assert_ok(put_policy_of(w, 2, STORY_PROJECT, "default", false, false, &err), &err);
+    assert_ok(put_policy_of(w, 3, STORY_PROJECT, "trial", false, false, &err), &err);
+    assert_ok(put_freeze_of(w, &key, &key, 4, false, 0, false, &err), &err);
+    assert_rc(CS_DENIED, put_freeze_of(w, &key, &key, 5, true, 1, false, &err));
+    assert_int_equal(lease(w)->n_freezes, 1);
+    assert_ok(put_freeze_of(w, &key, &key, 6, true, 3, false, &err), &err);
+}
+
+static void unused_key_needs_no_signatures_if_all_pools_are_standard(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    char digest[2 * CS_SHA256_SIZE + 1];
+    const struct target key = {"key", digest};
+    cs_hex_encode(w->story->spki_sha256, CS_SHA256_SIZE, digest);
+    make_trust(w, 0);
+    assert_ok(put_freeze_of(w, &key, &key, 1, false, 0, false, &err), &err);
+    assert_ok(put_freeze_of(w, &key, &key, 2, true, 0, false, &err), &err);
+    assert_int_equal(lease(w)->n_freezes, 0);
+}
+
 static void rejects_empty_freeze(void **state)
 {
     struct world *w = *state;
@@ -454,6 +489,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_freeze_is_in_the_lease_until_it_is_thawed),
         TEST(two_administrators_thaw_a_protected_key),
+        TEST(pool_of_the_policies_decides_who_thaws_a_key),
+        TEST(unused_key_needs_no_signatures_if_all_pools_are_standard),
         TEST(protected_key_of_another_organization_adds_no_signatures),
         TEST(rejects_empty_freeze),
         TEST(moved_policy_stays_protected),

@@ -30,6 +30,21 @@ export async function loadStops(me: Me): Promise<Freeze[]> {
   if (!seesStops(me)) return [];
   return (await got(api.GET('/Api/v1/{organizationId}/Freezes', { params: { path: { organizationId: me.organizationId } } }))).freezes.filter((f) => f.frozen);
 }
+
+/** The administrator signatures that lifting a freeze needs, and the number of administrators who could give them. */
+export interface ThawRequirement {
+  signatures: number;
+  enrolled: number;
+}
+/** Returns what lifting a freeze of this target would require. Returns null if the gateway does not report it, because that must
+ * never prevent a freeze. */
+export async function loadThawRequirement(me: Me, kind: Kind, target: string): Promise<ThawRequirement | null> {
+  if (!seesStops(me)) return null;
+  const params = { path: { organizationId: me.organizationId }, query: { kind, target } };
+  const answer = await got(api.GET('/Api/v1/{organizationId}/Freezes', { params })).catch(() => null);
+  return answer?.signaturesToThaw === undefined ? null : { signatures: answer.signaturesToThaw, enrolled: answer.enrolledAdministrators ?? 0 };
+}
+
 /** Returns the freeze of this kind and target, if any. */
 export const stopOf = (all: Freeze[], kind: Kind, target = ''): Freeze | undefined => all.find((f) => f.kind === kind && (kind === 'organization' || f.name === target));
 

@@ -6,7 +6,7 @@
   import { onNews } from '../lib/live.svelte.ts';
   import { letsGoOn, seesConfiguration } from '../lib/may.ts';
   import { settled } from '../lib/router.svelte.ts';
-  import { IN_FLIGHT, loadStops, sameKey, stopPage, subjectOf, type Kind, type Subject, type World } from '../lib/stops.ts';
+  import { IN_FLIGHT, loadStops, loadThawRequirement, sameKey, stopPage, subjectOf, type Kind, type Subject, type ThawRequirement, type World } from '../lib/stops.ts';
   import { visible } from '../lib/text.js';
   import Blank from '../parts/Blank.svelte';
   import Loading from '../parts/Loading.svelte';
@@ -30,6 +30,7 @@
   interface Shown {
     subject: Subject | null;
     world: World;
+    requirement: ThawRequirement | null;
     waiting: number;
     more: boolean;
   }
@@ -41,17 +42,18 @@
     const here = place;
     try {
       const params = { params: { path } };
-      const [{ projects }, { signingPolicies: policies }, { certificates }, stops] = await Promise.all([
+      const [{ projects }, { signingPolicies: policies }, { certificates }, stops, requirement] = await Promise.all([
         got(api.GET('/Api/v1/{organizationId}/Projects', params)),
         got(api.GET('/Api/v1/{organizationId}/SigningPolicies', params)),
         got(api.GET('/Api/v1/{organizationId}/Certificates', params)),
         loadStops(me),
+        loadThawRequirement(me, kind, target),
       ]);
       const world = { projects, policies, certificates, stops };
       const subject = subjectOf(kind, target, world);
       const query = { ...subject?.filter, status: IN_FLIGHT };
       const waiting = subject ? await got(api.GET('/Api/v1/{organizationId}/SigningRequests', { params: { path, query } })) : { signingRequests: [] };
-      shown = { subject, world, waiting: waiting.signingRequests.length, more: waiting.next !== undefined };
+      shown = { subject, world, requirement, waiting: waiting.signingRequests.length, more: waiting.next !== undefined };
       settled(here);
     } catch (cause) {
       trouble = cause;
@@ -98,7 +100,7 @@
       <Effects {me} {subject} projects={shown.world.projects} waiting={shown.waiting} more={shown.more} />
       {#if subject.freeze && subject.freeze.signaturesToThaw > 0 && letsGoOn(me)}<Signatures freeze={subject.freeze} />{/if}
     </div>
-    <Decision {me} {subject} onchange={load} />
+    <Decision {me} {subject} requirement={shown.requirement} onchange={load} />
   </div>
   {#if kind === 'organization' && narrower.length > 0}
     <section class="card" aria-labelledby="now">

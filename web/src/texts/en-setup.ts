@@ -50,6 +50,7 @@ export const setup = {
     default: 'Default',
     xml: 'Configuration XML',
     chain: 'Certificate chain',
+    minimumApprovals: 'Minimum approvals',
     successor: 'Successor',
     takesOver: 'Successor start date',
     revoked: 'Revoked',

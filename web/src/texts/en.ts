@@ -2,6 +2,7 @@
 // A {time} usually includes its preposition ("today at 14:02", "on 3 May at 09:00"), so it cannot follow "until" or "since".
 // SPDX-License-Identifier: Apache-2.0
 import { people } from './en-people.ts';
+import { protection } from './en-protection.ts';
 import { setup } from './en-setup.ts';
 import { stop } from './en-stop.ts';
 
@@ -10,6 +11,7 @@ const many = (n: number, one: string, more: string) => (n === 1 ? one : more).re
 export const en = {
   product: 'Countersign',
   people,
+  protection,
   setup,
   stop,
   warnings: { title: 'Warnings', line: '{path}: {message}', omitted: (n: number) => many(n, '# more warning is not shown.', '# more warnings are not shown.') },

@@ -6,12 +6,14 @@
   import { isUnclear } from '../../lib/decide.ts';
   import { Attempt } from '../../lib/form.svelte.ts';
   import { letsGoOn, stops } from '../../lib/may.ts';
-  import type { Subject } from '../../lib/stops.ts';
+  import type { Subject, ThawRequirement } from '../../lib/stops.ts';
   import { t } from '../../texts/index.ts';
   import Icon from '../Icon.svelte';
   import Say from '../Say.svelte';
+  import TooFewAdministrators from '../certificates/TooFewAdministrators.svelte';
+  import Requirement from './Requirement.svelte';
 
-  let { me, subject, onchange }: { me: Me; subject: Subject; onchange: () => Promise<void> } = $props();
+  let { me, subject, requirement, onchange }: { me: Me; subject: Subject; requirement: ThawRequirement | null; onchange: () => Promise<void> } = $props();
   const words = t.stop;
   const path = $derived({ organizationId: me.organizationId });
   const { kind, target, name, frozen, freeze } = $derived(subject);
@@ -63,11 +65,13 @@
     {/if}
     {#if !frozen}
       <p class="small">{stops(me) ? words.alone : words.notYours}</p>
+      {#if stops(me) && requirement}<Requirement {requirement} />{/if}
       {#if stops(me)}<div class="actions"><button class="deny" onclick={ask}>{kind === 'organization' ? words.askAll : words.ask}</button></div>{/if}
     {:else if !letsGoOn(me) || !freeze}
       <p class="small">{words.goOnNotYours}</p>
     {:else if freeze.signaturesToThaw > 0}
       <p class="small">{words.signatures(freeze.signaturesToThaw)}</p>
+      {#if requirement && requirement.enrolled < freeze.signaturesToThaw}<TooFewAdministrators enrolled={requirement.enrolled} consequence={t.protection.enrollToUnfreeze} />{/if}
     {:else}
       <p class="small">{words.goOnText}</p>
       <div class="actions"><button onclick={ask}>{words.goOn}</button></div>
@@ -78,6 +82,7 @@
     <form onsubmit={send}>
       <h2 id="stop-title"><Say text={(frozen ? words.goOnQuestion : words.question)[kind]} {name} /></h2>
       <p>{#if frozen}{words.goOnText}{:else}{letsGoOn(me) ? words.text : words.textNoUndo}{/if}</p>
+      {#if !frozen && requirement}<Requirement {requirement} />{/if}
       <div class="field">
         <label for="why">{frozen ? words.goOnReason : words.reason}</label>
         <textarea id="why" rows="2" maxlength="200" required={!frozen} readonly={saving.busy} aria-invalid={saving.wrong['reason'] ? true : undefined} aria-describedby="why-hint" bind:this={field} bind:value={reason}></textarea>
