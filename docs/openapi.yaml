@@ -22,6 +22,7 @@ tags:
   - {name: Accounts, description: "Sign in and manage your own account."}
   - {name: GitHub, description: "The endpoints that SignPath's GitHub action calls when its connector-url ends in /Api/GitHub."}
   - {name: Administration}
+  - {name: Organizations, description: "Create organizations, and list your own."}
   - {name: Service}
 
 paths:
@@ -363,6 +364,175 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Signup:
+    get:
+      tags: [Organizations]
+      operationId: signupOptions
+      summary: "Get the ways in which a visitor can create an organization"
+      security: []
+      responses:
+        "200": {description: "The options of this installation.", content: {application/json: {schema: {$ref: "#/components/schemas/SignupOptions"}}}}
+        "503": {$ref: "#/components/responses/TryLater"}
+    post:
+      tags: [Organizations]
+      operationId: signUp
+      summary: "Create an organization and your account with a first-run link or a registration link"
+      description: "The user of a first-run link also becomes an instance administrator. Sign in afterward."
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [token, organizationName, organizationSlug, name, slug, password]
+              properties:
+                token: {type: string, maxLength: 200}
+                organizationName: {type: string, maxLength: 200}
+                organizationSlug: {type: string, maxLength: 100}
+                name: {type: string, maxLength: 200, description: "The name of the first administrator."}
+                slug: {type: string, maxLength: 100, description: "The slug of the first administrator."}
+                email: {type: string, maxLength: 254, description: "Required with a first-run link. A registration link determines the address."}
+                password: {type: string, maxLength: 4096}
+              additionalProperties: false
+      responses:
+        "201": {description: "The organization was created.", content: {application/json: {schema: {$ref: "#/components/schemas/NewOrganization"}}}}
+        "202": {description: "The organization is saved, and appears once Kafka is available.", content: {application/json: {schema: {$ref: "#/components/schemas/NewOrganization"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Signup/Link:
+    post:
+      tags: [Organizations]
+      operationId: describeSignupLink
+      summary: "Check a first-run link or a registration link without using it"
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [token]
+              properties:
+                token: {type: string, maxLength: 200}
+              additionalProperties: false
+      responses:
+        "200": {description: "The link is valid.", content: {application/json: {schema: {$ref: "#/components/schemas/SignupLink"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Signup/Register:
+    post:
+      tags: [Organizations]
+      operationId: register
+      summary: "E-mail a link that creates an organization"
+      description: "Requires the gateway option registration.enabled."
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [address]
+              properties:
+                address: {type: string, maxLength: 254}
+              additionalProperties: false
+      responses:
+        "202": {description: "The e-mail is queued.", content: {application/json: {schema: {$ref: "#/components/schemas/Nothing"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Organizations:
+    get:
+      tags: [Organizations]
+      operationId: listOrganizations
+      summary: "List all organizations of the installation"
+      description: "Requires the session of an instance administrator."
+      responses:
+        "200": {description: "The organizations, oldest first.", content: {application/json: {schema: {$ref: "#/components/schemas/OrganizationList"}}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+    post:
+      tags: [Organizations]
+      operationId: createOrganization
+      summary: "Create an organization and invite its first administrator"
+      description: "Requires the session of an instance administrator."
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [organizationName, organizationSlug, name, slug, email]
+              properties:
+                organizationName: {type: string, maxLength: 200}
+                organizationSlug: {type: string, maxLength: 100}
+                name: {type: string, maxLength: 200, description: "The name of the first administrator."}
+                slug: {type: string, maxLength: 100, description: "The slug of the first administrator."}
+                email: {type: string, maxLength: 254}
+              additionalProperties: false
+      responses:
+        "201": {description: "The organization was created.", content: {application/json: {schema: {$ref: "#/components/schemas/NewOrganization"}}}}
+        "202": {description: "The organization is saved, and appears once Kafka is available.", content: {application/json: {schema: {$ref: "#/components/schemas/NewOrganization"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Organizations/{entityId}/Invite:
+    parameters:
+      - {$ref: "#/components/parameters/entityId"}
+    post:
+      tags: [Organizations]
+      operationId: inviteFirstAdministrator
+      summary: "Resend the invitation of an organization's first administrator"
+      description: "Requires the session of an instance administrator."
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+      responses:
+        "202": {description: "The e-mail is queued.", content: {application/json: {schema: {$ref: "#/components/schemas/FirstInvitation"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Me/Organizations:
+    get:
+      tags: [Organizations]
+      operationId: myOrganizations
+      summary: "List the organizations in which your e-mail address has an account"
+      description: "Requires a session. Other organizations are listed only after you have used a link that was e-mailed to your current address."
+      responses:
+        "200": {description: "The current organization comes first.", content: {application/json: {schema: {$ref: "#/components/schemas/Memberships"}}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/TryLater"}
 
@@ -1463,6 +1633,46 @@ paths:
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/TryLater"}
 
+  /Api/v1/{organizationId}/FailingWebhooks:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    get:
+      tags: [Administration]
+      operationId: listFailingWebhooks
+      summary: "List the webhooks whose latest delivery attempt failed"
+      responses:
+        "200": {description: "The failing webhooks.", content: {application/json: {schema: {$ref: "#/components/schemas/FailingWebhooks"}}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/{organizationId}/Webhooks/{entityId}/Test:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+      - {$ref: "#/components/parameters/entityId"}
+    post:
+      tags: [Administration]
+      operationId: testWebhook
+      summary: "Send a test delivery"
+      description: "The payload has the status Test and a SigningRequestId of zeros. It is attempted once."
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+      responses:
+        "202": {description: "The delivery is queued.", content: {application/json: {schema: {$ref: "#/components/schemas/TestDelivery"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
   /Api/v1/{organizationId}/Webhooks/{entityId}/Deliveries:
     parameters:
       - {$ref: "#/components/parameters/organizationId"}
@@ -2445,6 +2655,67 @@ components:
       properties:
         sessions: {type: array, items: {$ref: "#/components/schemas/Session"}}
       additionalProperties: false
+    SignupOptions:
+      type: object
+      required: [firstRun, registration]
+      properties:
+        firstRun: {type: boolean, description: "The installation has no organization yet."}
+        registration: {type: boolean, description: "Self-registration is available."}
+      additionalProperties: false
+    SignupLink:
+      type: object
+      required: [firstRun, expiresAt]
+      properties:
+        firstRun: {type: boolean}
+        address: {type: string, description: "The address that a registration link confirms."}
+        expiresAt: {$ref: "#/components/schemas/Time"}
+      additionalProperties: false
+    NewOrganization:
+      type: object
+      required: [organizationId, pending]
+      properties:
+        organizationId: {$ref: "#/components/schemas/Id"}
+        pending: {type: boolean}
+        invitedUntil: {$ref: "#/components/schemas/Time", description: "Absent if no invitation was sent."}
+      additionalProperties: false
+    FirstInvitation:
+      type: object
+      required: [invitedUntil]
+      properties:
+        invitedUntil: {$ref: "#/components/schemas/Time"}
+      additionalProperties: false
+    OrganizationList:
+      type: object
+      required: [organizations]
+      properties:
+        organizations:
+          type: array
+          items:
+            type: object
+            required: [organizationId, organizationSlug, organizationName, createdAt, awaitsAdministrator]
+            properties:
+              organizationId: {$ref: "#/components/schemas/Id"}
+              organizationSlug: {type: string}
+              organizationName: {type: string}
+              createdAt: {$ref: "#/components/schemas/Time"}
+              awaitsAdministrator: {type: boolean, description: "The only user has not accepted an invitation yet."}
+            additionalProperties: false
+      additionalProperties: false
+    Memberships:
+      type: object
+      required: [organizations, addressConfirmed]
+      properties:
+        addressConfirmed: {type: boolean}
+        organizations:
+          type: array
+          items:
+            type: object
+            required: [organizationId]
+            properties:
+              organizationId: {$ref: "#/components/schemas/Id"}
+              organizationName: {type: string}
+            additionalProperties: false
+      additionalProperties: false
     Me:
       type: object
       required: [userId, slug, isCi, roles, organizationId]
@@ -2457,6 +2728,7 @@ components:
         roles: {type: array, items: {type: string}}
         organizationId: {$ref: "#/components/schemas/Id"}
         organizationName: {type: string}
+        instanceAdministrator: {type: boolean, description: "Present in the session of a user who may list and create organizations."}
         session: {$ref: "#/components/schemas/Session"}
         csrfToken: {type: string, description: "The value for the X-CSRF-Token header, which every call that changes data requires."}
         token:
@@ -2509,6 +2781,7 @@ components:
       required: [invitation, expiresAt, secondFactor]
       properties:
         invitation: {type: boolean, description: "True for an administrator's invitation, false for a password reset."}
+        organizationId: {$ref: "#/components/schemas/Id"}
         expiresAt: {$ref: "#/components/schemas/Time"}
         secondFactor: {type: boolean, description: "True if sign-in will require a code from the authenticator app."}
         name: {type: string}
@@ -2938,6 +3211,27 @@ components:
       properties:
         keys: {type: array, items: {$ref: "#/components/schemas/PoolKey"}}
       additionalProperties: false
+    TestDelivery:
+      type: object
+      required: [deliveryId]
+      properties:
+        deliveryId: {$ref: "#/components/schemas/Id"}
+      additionalProperties: false
+    FailingWebhooks:
+      type: object
+      required: [webhooks]
+      properties:
+        webhooks:
+          type: array
+          items:
+            type: object
+            required: [webhookId, at]
+            properties:
+              webhookId: {$ref: "#/components/schemas/Id"}
+              at: {$ref: "#/components/schemas/Time"}
+              answer: {type: integer, description: "The HTTP status of the response."}
+            additionalProperties: false
+      additionalProperties: false
     DeliveryList:
       type: object
       required: [deliveries]
@@ -2950,7 +3244,7 @@ components:
             properties:
               deliveryId: {$ref: "#/components/schemas/Id"}
               signingRequestId: {$ref: "#/components/schemas/Id"}
-              status: {enum: [Completed, Failed, Denied, Canceled]}
+              status: {enum: [Completed, Failed, Denied, Canceled, Test]}
               state: {enum: [waiting, delivered, failed]}
               attempts: {type: integer, minimum: 0}
               at: {$ref: "#/components/schemas/Time", description: "The time of the last delivery attempt, or else the time when the signing request finished."}

@@ -6,27 +6,17 @@
 #include "base/file.h"
 #include "base/guard.h"
 #include "base/str.h"
-#include "config/build.h"
 #include "gateway.h"
+#include "instance/new_organization.h"
+#include "invite_command.h"
 #include "model/address.h"
 #include "model/ids.h"
-#include "model/roles.h"
 #include "storage/purge.h"
 
 #include <stdio.h>
 #include <string.h>
 
 enum { TURN_S = 3 };
-
-/* What is written. */
-struct setup {
-    struct cs_arena *a;
-    const char *token_file;
-    const char *organization_id;
-    Cs__Config__ConfigChanged *changes[3];
-    size_t n;
-    struct config_person person;
-};
 
 static enum cs_rc need(const struct cs_options *o, const char *name, const char **out,
                        struct cs_err *err)
@@ -36,118 +26,67 @@ static enum cs_rc need(const struct cs_options *o, const char *name, const char 
                          : cs_err_set(err, CS_INVALID, "missing required option --%s", name);
 }
 
-static enum cs_rc take_revision(void *self, const struct cs_build_revision *r, struct cs_err *err)
+/* The token is saved first, because it cannot be retrieved later. */
+static enum cs_rc write_all(struct call *c, struct new_organization *organization,
+                            const char *token_file, struct cs_err *err)
 {
-    struct setup *s = self;
-    Cs__Config__ConfigChanged *m = cs_arena_alloc(s->a, sizeof(*m));
-    if (m == NULL)
-        return cs_err_set(err, CS_NOMEM, "out of memory");
-    cs__config__config_changed__init(m);
-    m->organization_id = cs_field_text(s->organization_id);
-    m->kind = (Cs__Config__EntityKind)r->kind;
-    m->entity_id = cs_field_text(r->id);
-    m->revision = r->revision;
-    m->body = cs_field_data(r->body);
-    s->changes[s->n++] = m;
-    return CS_OK;
-}
-
-static enum cs_rc take_person(void *self, const char *user_id, const char *name, const char *email,
-                              struct cs_err *err)
-{
-    struct setup *s = self;
-    (void)err;
-    s->person = (struct config_person){.user_id = user_id, .name = name, .email = email};
-    return CS_OK;
-}
-
-/* Before anything is written: a token that nobody has is worth nothing. */
-static enum cs_rc take_secret(void *self, const char *token, const char *secret, struct cs_err *err)
-{
-    const struct setup *s = self;
-    const char *line = cs_arena_printf(s->a, "%s\n", secret);
-    (void)token;
+    const char *line = cs_arena_printf(c->a, "%s\n", organization->token);
     if (line == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
-    return cs_file_write_atomic(s->token_file, line, strlen(line), 0600, err);
-}
-
-static void tell_nobody(void *self, const char *change, const char *what, uint64_t revision,
-                        const char *detail)
-{
-    (void)self;
-    (void)change;
-    (void)what;
-    (void)revision;
-    (void)detail;
-}
-
-static enum cs_rc write_all(struct gateway *g, struct setup *s, struct cs_err *err)
-{
-    struct cs_db *db = NULL;
-    const struct config_write write = {
-        .changes = s->changes, .n = s->n, .people = &s->person, .n_people = 1};
-    CS_TRY(dbpool_take(g->db, &db, err));
-    enum cs_rc rc = config_writer_registry(g->admin.writer, db, err);
-    if (rc == CS_OK)
-        rc = config_writer_apply(g->admin.writer, db, &write, err);
-    const bool there = rc == CS_CONFLICT;
-    if (rc == CS_OK)
-        rc = outbox_send(db, g->publisher, TURN_S, err);
-    dbpool_give(g->db, db);
-    if (there)
+    CS_TRY(cs_file_write_atomic(token_file, line, strlen(line), 0600, err));
+    CS_TRY(dbpool_take(c->g->db, &c->db, err));
+    CS_TRY(config_writer_registry(c->g->admin.writer, c->db, err));
+    enum cs_rc rc = new_organization_lock_and_store(c, organization, NULL, err);
+    if (rc == CS_CONFLICT)
         return cs_err_set(err, rc, "this organization, administrator or API token already exists");
+    if (rc == CS_OK)
+        rc = outbox_send(c->db, c->g->publisher, TURN_S, err);
     return rc == CS_CONFLICT ? CS_OK : rc; /* a gateway that runs already brings it to cs.config */
 }
 
-/* An organisation of one person, with one token, out of the same words as every other. */
-static enum cs_rc build(struct gateway *g, struct setup *s, struct cs_org_user *user,
-                        const char *slug, const char *name, struct cs_err *err)
+/* The organization works without the invitation, so a failure is only a warning. */
+static void invite_administrator(struct call *c, const struct new_organization *organization)
 {
-    char id[CS_UUID_TEXT];
-    const char *environment = cs_reloader_environment(g->live);
-    struct cs_org_token token = {.user = user->slug, .name = "bootstrap"};
-    const struct cs_organization o = {
-        .slug = slug, .name = name, .users = user, .n_users = 1, .tokens = &token, .n_tokens = 1};
-    const struct cs_build_port port = {.self = s,
-                                       .revision = take_revision,
-                                       .person = take_person,
-                                       .secret = take_secret,
-                                       .tell = tell_nobody};
-    cs_entity_id(environment, "organization", "", slug, id);
-    s->organization_id = cs_arena_strdup(s->a, id);
-    struct cs_build b = {.a = s->a,
-                         .environment = environment,
-                         .organization_id = s->organization_id,
-                         .port = &port};
-    if (s->organization_id == NULL)
-        return cs_err_set(err, CS_NOMEM, "out of memory");
-    return cs_build_organization(&b, &o, err);
+    const struct password_link_options link = {.user = organization->user, .invitation = true};
+    struct cs_err err = {0};
+    int64_t until_ms = 0;
+    c->g->public_url = cs_option_text(c->g->options, "public_url");
+    if (c->g->auth.sealing_keys == NULL || c->g->public_url[0] == '\0')
+        cs_err_set(&err, CS_INVALID, "accounts.key or public_url is not set");
+    else
+        err.rc = password_link_send(c, &link, &until_ms, &err);
+    if (err.rc == CS_OK)
+        fprintf(stderr, "An invitation will be e-mailed to %s.\n", organization->user_email);
+    else
+        fprintf(stderr,
+                "countersign-gateway bootstrap: no invitation was sent: %s; 'countersign-gateway "
+                "invite' prints a link\n",
+                err.msg);
 }
 
-static enum cs_rc bootstrap(struct gateway *g, struct setup *s, const struct cs_options *o,
-                            struct cs_err *err)
+static enum cs_rc bootstrap(struct call *c, const struct cs_options *o, struct cs_err *err)
 {
-    const char *slug = NULL;
-    const char *name = NULL;
-    struct cs_org_user user = {.slug = cs_option_text(o, "administrator"),
-                               .name = cs_option_text(o, "administrator_name"),
-                               .roles = {.list = {CS_GLOBAL_ADMINISTRATOR}, .n = 1}};
+    const char *token_file = NULL;
+    struct new_organization organization = {.user_slug = cs_option_text(o, "administrator"),
+                                            .user_name = cs_option_text(o, "administrator_name"),
+                                            .with_token = true};
     char address[CS_MAIL_ADDRESS];
-    CS_TRY(need(o, "organization", &slug, err));
-    CS_TRY(need(o, "name", &name, err));
-    CS_TRY(need(o, "administrator_email", &user.email, err));
-    if (cs_mail_address(user.email, address, err) != CS_OK)
+    CS_TRY(need(o, "organization", &organization.slug, err));
+    CS_TRY(need(o, "name", &organization.name, err));
+    CS_TRY(need(o, "administrator_email", &organization.user_email, err));
+    if (cs_mail_address(organization.user_email, address, err) != CS_OK)
         return cs_err_wrap(err, "administrator_email");
-    CS_TRY(need(o, "token_file", &s->token_file, err));
-    if (!cs_slug_valid(slug))
+    CS_TRY(need(o, "token_file", &token_file, err));
+    if (!cs_slug_valid(organization.slug))
         return cs_err_set(err, CS_INVALID, "invalid organization slug '%s': use only a-z 0-9 . _ -",
-                          slug);
-    CS_TRY(wiring_open(g, o, err));
-    CS_TRY(build(g, s, &user, slug, name, err));
-    CS_TRY(write_all(g, s, err));
-    printf("organization %s\nadministrator %s\ntoken in %s\n", s->organization_id,
-           s->person.user_id, s->token_file);
+                          organization.slug);
+    CS_TRY(wiring_open(c->g, o, err));
+    CS_TRY(new_organization_build(c, &organization, err));
+    CS_TRY(write_all(c, &organization, token_file, err));
+    if (cs_option_number(o, "administrator_invitation") != 0)
+        invite_administrator(c, &organization);
+    printf("organization %s\nadministrator %s\ntoken in %s\n", organization.id,
+           organization.user->id, token_file);
     return CS_OK;
 }
 
@@ -188,13 +127,15 @@ static int run_purge(const struct cs_options *o)
 static int run_bootstrap(const struct cs_options *o)
 {
     struct gateway g = {0};
-    struct setup s = {.a = cs_arena_new(1 << 20)};
+    struct call c = {.g = &g, .a = cs_arena_new(1 << 20)};
     struct cs_err err = {0};
-    const enum cs_rc rc = s.a == NULL ? CS_NOMEM : bootstrap(&g, &s, o, &err);
+    const enum cs_rc rc = c.a == NULL ? CS_NOMEM : bootstrap(&c, o, &err);
     if (rc != CS_OK)
         fprintf(stderr, "countersign-gateway bootstrap: %s\n", err.msg);
+    if (c.db != NULL)
+        dbpool_give(g.db, c.db);
     wiring_close(&g);
-    cs_arena_free(s.a);
+    cs_arena_free(c.a);
     return rc == CS_OK ? 0 : 1;
 }
 
@@ -204,9 +145,11 @@ int gateway_command(const struct cs_options *o, const char *const *words, size_t
         return run_bootstrap(o);
     if (n == 1 && strcmp(words[0], "purge") == 0)
         return run_purge(o);
-    if (n == 1 && strcmp(words[0], "invite") == 0)
-        return invite_run(o);
-    fprintf(stderr, "countersign-gateway: unknown command; the commands are 'bootstrap', 'invite' "
-                    "and 'purge'\n");
+    int status = 0;
+    if (n == 1 && account_command_run(words[0], o, &status))
+        return status;
+    fprintf(stderr, "countersign-gateway: unknown command; the commands are 'bootstrap', 'invite', "
+                    "'purge', 'setup-link', 'grant-instance-administrator' and "
+                    "'remove-instance-administrator'\n");
     return 2;
 }

@@ -15,6 +15,7 @@
 #include "core/route.h"
 #include "crypto/chain.h"
 #include "http/state.h"
+#include "instance/state.h"
 #include "keys/state.h"
 #include "publish/publish.h"
 #include "requests/state.h"
@@ -65,6 +66,7 @@ struct gateway {
     struct gateway_approval approval;
     struct gateway_auth auth;
     struct gateway_http http;
+    struct gateway_instance instance;
     struct gateway_keys keys;
     struct gateway_requests requests;
     struct gateway_storage storage;

@@ -68,6 +68,11 @@ static const struct cs_option own[] = {
      "A session expires this long after sign-in, even if it is active."},
     {"accounts.invitation_time", CS_OPTION_DURATION, "3d", 1000, 30LL * 86400000, 0,
      "How long an invitation link is valid. Each link can be used once."},
+    {"registration.enabled", CS_OPTION_BOOLEAN, "false", 0, 0, 0,
+     "Let anyone who confirms an e-mail address create an organization (self-registration)."},
+    {"registration.per_hour", CS_OPTION_INTEGER, "30", 1, 100000, 0,
+     "Maximum number of registration e-mails per hour, across all gateways. In addition, one "
+     "client address may request 10 per hour, and one mailbox receives at most 3."},
     {"idempotency.window", CS_OPTION_DURATION, "15m", 1000, 86400000, 0,
      "How long a duplicate submission without an Idempotency-Key returns the original request."},
     {"retention.artifacts", CS_OPTION_DURATION, "90d", 1000, 3650LL * 86400000, 0,
@@ -100,9 +105,11 @@ static const struct cs_option own[] = {
      "bootstrap: name of the first administrator."},
     {"administrator_email", CS_OPTION_TEXT, NULL, 0, 0, 0,
      "bootstrap: e-mail address of the first administrator."},
+    {"administrator_invitation", CS_OPTION_BOOLEAN, "true", 0, 0, 0,
+     "bootstrap: e-mail an invitation to the first administrator."},
     {"user", CS_OPTION_TEXT, NULL, 0, 0, 0,
      "invite: slug of the user to invite. The link for choosing a password is printed instead of "
-     "e-mailed."},
+     "e-mailed. grant-instance-administrator and remove-instance-administrator: slug of the user."},
     {"token_file", CS_OPTION_PATH, NULL, 0, 0, 0,
      "bootstrap: file to which the administrator's API token is written (mode 0600)."},
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};

@@ -7,6 +7,7 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vite';
 import { formats } from './formats.js';
 import { language } from './language.js';
+import { manual } from './manual.js';
 
 /** Each file once more, compressed: the gateway hands that out to whoever takes it. */
 const compressed = {
@@ -17,7 +18,7 @@ const compressed = {
 };
 
 export default defineConfig({
-  plugins: [svelte(), formats, language, compressed],
+  plugins: [svelte(), formats, language, manual, compressed],
   build: {
     outDir: 'dist',
     assetsDir: 'assets',

@@ -13,6 +13,7 @@ GRANT SELECT, INSERT, UPDATE (acknowledged), DELETE ON submissions TO countersig
 GRANT SELECT, INSERT, DELETE ON purged TO countersign_gateway;
 GRANT SELECT, INSERT, UPDATE (version, sealed), DELETE ON accounts TO countersign_gateway;
 GRANT SELECT, INSERT, DELETE ON identities TO countersign_gateway;
+GRANT SELECT, INSERT, DELETE ON signup_links TO countersign_gateway;
 GRANT SELECT, INSERT, UPDATE (expires_at_ms), DELETE ON uploads TO countersign_gateway;
 GRANT SELECT, INSERT, DELETE ON request_words TO countersign_gateway;
 GRANT SELECT, INSERT, UPDATE, DELETE ON settings TO countersign_gateway;
@@ -48,6 +49,7 @@ GRANT SELECT ON config_revisions TO countersign_notifier;
 GRANT SELECT ON requests TO countersign_notifier;
 GRANT SELECT ON pool_keys TO countersign_notifier;
 GRANT SELECT ON users_private TO countersign_notifier;
+GRANT SELECT ON signup_links TO countersign_notifier;
 GRANT SELECT ON settings TO countersign_notifier;
 -- Who can sign in: the mail's link takes them there.
 GRANT SELECT (user_id) ON accounts TO countersign_notifier;

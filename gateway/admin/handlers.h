@@ -56,6 +56,10 @@ void handle_draft_discard(struct call *c);
 void handle_delivery_list(struct call *c);
 /* Requests that a webhook delivery be sent again. */
 void handle_redelivery(struct call *c);
+/* Handles POST Webhooks/{id}/Test, which queues a test delivery. */
+void handle_test_delivery(struct call *c);
+/* Handles GET FailingWebhooks, which lists the webhooks whose latest delivery attempt failed. */
+void handle_failing_webhooks(struct call *c);
 
 /* --- policy_dry_run.c ------------------------------------------------------------------------- */
 

@@ -6,6 +6,7 @@
 #include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
+#include "store/query.h"
 
 #include <string.h>
 
@@ -128,4 +129,88 @@ void handle_redelivery(struct call *c)
     struct view_entity e;
     if (find_webhook(c, &e))
         redeliver(c, e.id);
+}
+
+/* The delivery expires at once, so the notifier makes a single attempt. It belongs to no signing
+ * request. A webhook has one pending test at a time. */
+static enum cs_rc insert_test_delivery(struct call *c, const char *webhook_id, const char *id,
+                                       struct cs_err *err)
+{
+    uint64_t added = 0;
+    const int64_t now = cs_now_ms();
+    const struct cs_value v[] = {CS_VT(id),        CS_VT(webhook_id), CS_VT(c->route.organization),
+                                 CS_VI(now),       CS_VI(now),        CS_VI(now),
+                                 CS_VT(webhook_id)};
+    CS_TRY(cs_db_exec(c->db,
+                      "INSERT INTO webhook_deliveries(delivery_id, webhook_id, organization_id, "
+                      "request_id, status, state, due_at_ms, until_ms, at_ms) SELECT ?, ?, ?, "
+                      "'00000000-0000-0000-0000-000000000000', 'Test', 'due', ?, ?, ? FROM DUAL "
+                      "WHERE NOT EXISTS (SELECT 1 FROM webhook_deliveries WHERE state='due' AND "
+                      "webhook_id=? AND status='Test')",
+                      v, 7, &added, err));
+    return added > 0 ? CS_OK
+                     : cs_err_code(err, CS_CONFLICT, "webhooks.waiting",
+                                   "a test delivery is still pending; wait for its result");
+}
+
+void handle_test_delivery(struct call *c)
+{
+    struct cs_err err = {0};
+    struct json_fields f = {.c = c};
+    struct view_entity e;
+    char id[CS_UUID_TEXT];
+    if (!find_webhook(c, &e) || !json_fields_finish(&f))
+        return;
+    cs_uuid_random(id);
+    if (((const Cs__Config__Webhook *)e.message)->disabled)
+        answer_problem(c, 409, "webhooks.disabled", NULL,
+                       "this webhook is disabled; enable it before you send a test delivery");
+    else if (insert_test_delivery(c, e.id, id, &err) != CS_OK)
+        answer_error(c, &err);
+    else
+        answer_json(c, 202, json_pack("{s:s}", "deliveryId", id));
+}
+
+static enum cs_rc add_if_failing(struct call *c, const char *webhook_id, json_t *list,
+                                 struct cs_err *err)
+{
+    struct cs_rows rows;
+    CS_TRY(cs_query_rows(c->db,
+                         CS_QUERY("SELECT state, at_ms, answer FROM webhook_deliveries WHERE "
+                                  "webhook_id=? AND (attempts>0 OR state<>'due') ORDER BY at_ms "
+                                  "DESC LIMIT 1",
+                                  CS_VT(webhook_id)),
+                         c->a, &rows, err));
+    if (rows.rows == 0 || strcmp(state_of(cs_cell_text(&rows, 0, 0)), "delivered") == 0)
+        return CS_OK;
+    json_t *j = json_pack("{s:s,s:o}", "webhookId", webhook_id, "at",
+                          answer_time(cs_cell_int(&rows, 0, 1)));
+    if (cs_cell_int(&rows, 0, 2) != 0)
+        json_object_set_new(j, "answer", json_integer(cs_cell_int(&rows, 0, 2)));
+    json_array_append_new(list, j);
+    return CS_OK;
+}
+
+void handle_failing_webhooks(struct call *c)
+{
+    const struct subject nothing = {0};
+    struct cs_err err = {0};
+    struct view_entity *all = NULL;
+    size_t n = 0;
+    if (!authorize(c->who.user, ACTION_READ_CONFIGURATION, &nothing)) {
+        answer_forbidden(c);
+        return;
+    }
+    json_t *list = json_array();
+    err.rc = view_list(c->g->view, c->route.organization, CS__CONFIG__ENTITY_KIND__ENTITY_WEBHOOK,
+                       c->a, &all, &n, &err);
+    for (size_t i = 0; i < n && err.rc == CS_OK; i++) {
+        if (!all[i].deleted)
+            err.rc = add_if_failing(c, all[i].id, list, &err);
+    }
+    if (err.rc == CS_OK)
+        answer_json(c, 200, json_pack("{s:O}", "webhooks", list));
+    else
+        answer_error(c, &err);
+    json_decref(list);
 }

@@ -15,6 +15,7 @@
 #include "requests/status.h"
 #include "sealing_keys.h"
 #include "sessions.h"
+#include "storage/instance_queries.h"
 
 #include "proto/commands.pb-c.h"
 
@@ -22,8 +23,8 @@
 
 enum { RESET_MS = 60 * 60 * 1000, MOST_KEYS = 8, MAX_LINK = 2048 };
 
-enum cs_rc password_link_create(struct call *c, const struct password_link_options *o,
-                                const char **out, int64_t *expires_at_ms, struct cs_err *err)
+static enum cs_rc create_link(struct call *c, const struct password_link_options *o, bool mailed,
+                              const char **out, int64_t *expires_at_ms, struct cs_err *err)
 {
     Cs__Accounts__Link m = CS__ACCOUNTS__LINK__INIT;
     Cs__Accounts__Account *account = NULL;
@@ -38,11 +39,20 @@ enum cs_rc password_link_create(struct call *c, const struct password_link_optio
     m.version = account->version;
     m.invitation = o->invitation;
     m.resets_second_factor = o->resets_second_factor;
+    m.from_operator = c->http == NULL;
+    if (mailed)
+        CS_TRY(instance_query_revision(c->db, o->user->id, c->a, &m.mailed_at_revision, err));
     CS_TRY(
         sealing_keys_seal_text(c->g->auth.sealing_keys, SEALED_LINK, &m.base, c->a, &token, err));
     *expires_at_ms = m.expires_at_s * 1000;
     *out = cs_arena_printf(c->a, "%s/account#%s", c->g->public_url, token);
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "out of memory");
+}
+
+enum cs_rc password_link_create(struct call *c, const struct password_link_options *o,
+                                const char **out, int64_t *expires_at_ms, struct cs_err *err)
+{
+    return create_link(c, o, false, out, expires_at_ms, err);
 }
 
 /* Encrypts one copy of the link for each currently valid notifier key. */
@@ -81,7 +91,7 @@ enum cs_rc password_link_send(struct call *c, const struct password_link_options
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Commands__AccountLinkIssued m = CS__COMMANDS__ACCOUNT_LINK_ISSUED__INIT;
     const char *link = NULL;
-    CS_TRY(password_link_create(c, o, &link, expires_at_ms, err));
+    CS_TRY(create_link(c, o, true, &link, expires_at_ms, err));
     CS_TRY(seal_link(c, link, &m, err));
     m.header = &h;
     m.organization_id = o->user->organization_id;
@@ -93,6 +103,21 @@ enum cs_rc password_link_send(struct call *c, const struct password_link_options
     return request_command(c->g, o->user->id, &m.base, err);
 }
 
+enum cs_rc password_link_send_registration(struct call *c, const char *link_id, const char *url,
+                                           int64_t expires_at_ms, struct cs_err *err)
+{
+    Cs__Common__Header h = CS__COMMON__HEADER__INIT;
+    Cs__Commands__AccountLinkIssued m = CS__COMMANDS__ACCOUNT_LINK_ISSUED__INIT;
+    CS_TRY(seal_link(c, url, &m, err));
+    m.header = &h;
+    m.organization_id = cs_field_text(link_id);
+    m.user_id = cs_field_text(link_id);
+    m.invitation = true;
+    m.expires_at_ms = expires_at_ms;
+    call_release_db(c);
+    return request_command(c->g, link_id, &m.base, err);
+}
+
 enum cs_rc password_link_revoke(struct call *c, const char *user_id, struct cs_err *err)
 {
     Cs__Accounts__Account *account = NULL;
@@ -101,6 +126,16 @@ enum cs_rc password_link_revoke(struct call *c, const char *user_id, struct cs_e
 }
 
 /* --- using a link ----------------------------------------------------------------------------- */
+
+/* Prepares what using the link changes, whichever credential the caller then stores. A reset by an
+ * organization's administrator must not pass on the role of instance administrator. */
+static void prepare_account(struct password_link *l)
+{
+    if (l->link->invitation && !l->link->from_operator)
+        l->account->instance_administrator_since = 0;
+    if (l->account->n_identities == 0) /* a linked identity may belong to an earlier holder */
+        l->account->address_confirmed_since = l->link->mailed_at_revision;
+}
 
 bool password_link_verify(struct call *c, const char *token, struct password_link *out)
 {
@@ -117,8 +152,10 @@ bool password_link_verify(struct call *c, const char *token, struct password_lin
         return false;
     }
     if (out->user != NULL && out->account->version == out->link->version &&
-        (cs_now_ms() < out->link->expires_at_s * 1000 || !CS_GUARD("gateway-link-time")))
+        (cs_now_ms() < out->link->expires_at_s * 1000 || !CS_GUARD("gateway-link-time"))) {
+        prepare_account(out);
         return true;
+    }
     answer_problem(c, 403, "account.link", NULL,
                    "this link is invalid, has expired or was already used; request a new one on "
                    "the sign-in page, or ask an administrator for a new invitation");
@@ -132,6 +169,7 @@ static void describe(struct call *c, const struct password_link *l)
     json_t *j = json_pack("{s:b,s:o,s:b}", "invitation", l->link->invitation, "expiresAt",
                           answer_time(l->link->expires_at_s * 1000), "secondFactor",
                           l->account->totp_secret.len > 0 && !l->link->resets_second_factor);
+    answer_set(j, "organizationId", l->user->organization_id);
     if (cs_db_query(c->db, "SELECT name, email FROM users_private WHERE user_id=?", v, 1, c->a,
                     &rows, NULL) == CS_OK &&
         rows.rows == 1) {

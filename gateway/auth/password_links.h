@@ -28,10 +28,12 @@ struct password_link {
 /* Verifies a link's token and fills *out. If the link is invalid, used or expired, it answers
  * 403 and returns false. */
 bool password_link_verify(struct call *c, const char *token, struct password_link *out);
-/* Runs 'countersign-gateway invite', which prints a link for initial setup or for when all users
- * are locked out. Returns the exit status. */
-int invite_run(const struct cs_options *o);
 /* Creates a link and publishes it to Kafka, encrypted for the notifiers, which mail it. Needs
  * c->db, and releases it before publishing. Returns CS_RETRY if the outcome is unknown. */
 enum cs_rc password_link_send(struct call *c, const struct password_link_options *o,
                               int64_t *expires_at_ms, struct cs_err *err) CS_MUST_CHECK;
+/* Publishes a registration link (instance/signup_links.h) in the same way. Neither a user nor an
+ * organization exists yet, so the event has 'link_id' as both ids; notifiers recognize it by that.
+ */
+enum cs_rc password_link_send_registration(struct call *c, const char *link_id, const char *url,
+                                           int64_t expires_at_ms, struct cs_err *err) CS_MUST_CHECK;

@@ -66,6 +66,22 @@ ROUTE("POST", "api/v1/accounts/link", ROUTE_ACCOUNT_LINK,
     "account_link", VIEW | ACCOUNTS | JSON | DATABASE, NULL, handle_password_link)
 ROUTE("POST", "api/v1/accounts/reset", ROUTE_ACCOUNT_RESET,
     "account_reset", VIEW | ACCOUNTS | JSON | DATABASE, NULL, handle_password_reset)
+ROUTE("GET", "api/v1/signup", ROUTE_SIGNUP,
+    "signup", VIEW | DATABASE, NULL, handle_signup_options)
+ROUTE_ALSO("POST", "api/v1/signup", ROUTE_SIGNUP,
+    "signup", VIEW | ACCOUNTS | JSON | DATABASE, NULL, handle_signup)
+ROUTE_ALSO("POST", "api/v1/signup/link", ROUTE_SIGNUP,
+    "signup", VIEW | ACCOUNTS | JSON | DATABASE, NULL, handle_signup_link)
+ROUTE_ALSO("POST", "api/v1/signup/register", ROUTE_SIGNUP,
+    "signup", VIEW | ACCOUNTS | JSON | DATABASE, NULL, handle_registration)
+ROUTE("GET", "api/v1/organizations", ROUTE_ORGANIZATIONS,
+    "organizations", CALLER | ACCOUNTS | SESSION | DATABASE, NULL, handle_organization_list)
+ROUTE_ALSO("POST", "api/v1/organizations", ROUTE_ORGANIZATIONS,
+    "organizations", OWN_ACCOUNT, NULL, handle_organization_create)
+ROUTE_ALSO("POST", "api/v1/organizations/#/invite", ROUTE_ORGANIZATIONS,
+    "organizations", OWN_ACCOUNT, NULL, handle_organization_invite)
+ROUTE_ALSO("GET", "api/v1/me/organizations", ROUTE_ORGANIZATIONS,
+    "organizations", CALLER | ACCOUNTS | SESSION | DATABASE, NULL, handle_memberships)
 ROUTE("GET", "api/v1/providers", ROUTE_PROVIDERS,
     "providers", 0, NULL, handle_oidc_providers)
 ROUTE("POST", "api/v1/providers/$/signin", ROUTE_PROVIDER_BEGIN,
@@ -164,6 +180,10 @@ ROUTE("GET", "api/v1/@/webhooks/#/deliveries", ROUTE_DELIVERIES,
     "deliveries", CALLER | JSON | DATABASE, NULL, handle_delivery_list)
 ROUTE_ALSO("POST", "api/v1/@/webhooks/#/deliveries", ROUTE_DELIVERIES,
     "deliveries", CALLER | JSON | DATABASE, NULL, handle_redelivery)
+ROUTE_ALSO("POST", "api/v1/@/webhooks/#/test", ROUTE_DELIVERIES,
+    "deliveries", CALLER | JSON | DATABASE, NULL, handle_test_delivery)
+ROUTE_ALSO("GET", "api/v1/@/failingwebhooks", ROUTE_DELIVERIES,
+    "deliveries", CALLER | DATABASE, NULL, handle_failing_webhooks)
 ROUTE("POST", "api/v1/@/artifactconfigurations/trial", ROUTE_SAMPLE,
     "trial", CALLER, begin_artifact_dry_run, handle_artifact_dry_run)
 ROUTE("POST", "api/v1/@/signingpolicies/#/trial", ROUTE_TRIAL,

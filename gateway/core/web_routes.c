@@ -3,6 +3,7 @@
 #include "web_routes.h"
 
 #include "base/buf.h"
+#include "base/str.h"
 
 #include <string.h>
 #include <strings.h>
@@ -20,11 +21,8 @@ const char *web_routes_file(const char *path, bool browser)
     static const struct {
         const char *path; /* exact paths; those under /web/ are matched below */
         const char *file;
-    } pages[] = {{"/decide", "/decide.html"},
-                 {"/", "/app.html"},
-                 {"/account", "/app.html"},
-                 {"/signin", "/app.html"},
-                 {"/profile", "/app.html"}};
+    } pages[] = {{"/decide", "/decide.html"}, {"/", "/app.html"},      {"/account", "/app.html"},
+                 {"/signin", "/app.html"},    {"/setup", "/app.html"}, {"/profile", "/app.html"}};
     size_t len = strlen(path);
     while (len > 1 && path[len - 1] == '/')
         len--;
@@ -33,6 +31,23 @@ const char *web_routes_file(const char *path, bool browser)
             return pages[i].file;
     }
     return strncasecmp(path, "/web/", 5) == 0 || (browser && !is_file(path)) ? "/app.html" : path;
+}
+
+bool web_routes_manual_file(const char *path, char *out, size_t size)
+{
+    static const char root[] = "/manual";
+    size_t len = strlen(path);
+    if (strcmp(path, root) != 0 && !cs_str_starts(path, "/manual/"))
+        return false;
+    while (path[len - 1] == '/')
+        len--;
+    const char *dot = strrchr(path, '.');
+    const char *ending = ".html";
+    if (len == strlen(root))
+        ending = "/index.html";
+    else if (dot != NULL && (strcmp(dot, ".png") == 0 || strcmp(dot, ".css") == 0))
+        ending = "";
+    return len < size && cs_strf(out, size, NULL, "%.*s%s", (int)len, path, ending) == CS_OK;
 }
 
 bool web_routes_is_browser(const char *accept)

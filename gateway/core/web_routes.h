@@ -9,6 +9,11 @@
  * not name a file. Other clients still get 404 for unknown paths. */
 const char *web_routes_file(const char *path, bool browser);
 
+/* Returns whether 'path' is in the manual. If so, it writes the name of the built file to 'out':
+ * "/manual/reference/cli" is served by "/manual/reference/cli.html". Returns false if the name is
+ * longer than 'size'. */
+bool web_routes_manual_file(const char *path, char *out, size_t size);
+
 /* Returns whether an Accept header comes from a browser. It tests for XHTML, because some HTTP
  * libraries accept HTML by default. */
 bool web_routes_is_browser(const char *accept);

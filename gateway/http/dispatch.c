@@ -15,6 +15,7 @@
 #include "github/github.h"
 #include "github/handlers.h"
 #include "handlers.h"
+#include "instance/handlers.h"
 #include "keys/freeze.h"
 #include "keys/handlers.h"
 #include "metrics.h"

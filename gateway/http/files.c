@@ -68,8 +68,11 @@ static int open_compressed(struct call *c, const char *directory, const char *pa
 void handle_static_file(struct call *c)
 {
     const char *directory = cs_option_text(c->g->options, "web.directory");
-    const char *path =
-        web_routes_file(http_path(c->http), web_routes_is_browser(http_header(c->http, "Accept")));
+    const bool browser = web_routes_is_browser(http_header(c->http, "Accept"));
+    char page[256];
+    const char *path = web_routes_manual_file(http_path(c->http), page, sizeof(page))
+                           ? page
+                           : web_routes_file(http_path(c->http), browser);
     struct stat st;
     const char *type = type_of(path);
     const bool known = directory[0] != '\0' && type != NULL && harmless(path);

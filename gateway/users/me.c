@@ -5,6 +5,7 @@
 #include "auth/sessions.h"
 #include "handlers.h"
 #include "http/answer.h"
+#include "instance/administrators.h"
 #include "model/factors.h"
 #include "requests/status.h"
 #include "settings.h"
@@ -81,6 +82,11 @@ json_t *me_document(struct call *c, const Cs__Accounts__Account *m)
             json_object_set_new(token, "expiresAt", answer_time(c->who.token->expires_at_ms));
         json_object_set_new(j, "token", token);
     }
+    bool instance_administrator = false;
+    if (m != NULL && c->who.session != NULL &&
+        instance_administrator_check(c, m, &instance_administrator, NULL) == CS_OK &&
+        instance_administrator)
+        json_object_set_new(j, "instanceAdministrator", json_true());
     if (!u->is_ci)
         json_object_set_new(j, "settings", settings_document(settings_read(c, u->id)));
     if (m != NULL)

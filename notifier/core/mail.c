@@ -308,8 +308,30 @@ static void end_of_link(struct document *d, const struct words *w)
                   section_moment(d->arena, w->s->expires_at_ms));
 }
 
+/* Anyone can request this mail for any address, so it contains no text that they chose. */
+static void registered(struct document *d, const struct words *w)
+{
+    d->tone = TONE_ASK;
+    d->subject = "Confirm your e-mail address";
+    d->title = "Confirm your e-mail address";
+    d->preheader = "Finish creating your organization.";
+    document_add(d, BLOCK_PARAGRAPH,
+                 "We received a request to create a Countersign organization with this e-mail "
+                 "address. Open the link to name the organization and set a password.",
+                 "");
+    document_add(d, BLOCK_SPACE, "", "");
+    document_add(d, BLOCK_LINK, "Create organization", w->o->link);
+    document_addf(d, BLOCK_NOTICE, "The link can be used once and expires on %s.",
+                  section_moment(d->arena, w->s->expires_at_ms));
+    document_add(d, BLOCK_SMALL, "If you didn't request this, you can ignore this e-mail.", "");
+}
+
 static void invited(struct document *d, const struct words *w)
 {
+    if (w->s->registration) {
+        registered(d, w);
+        return;
+    }
     const char *where = either(document_clean(d->arena, w->s->organization, 100), "Countersign");
     d->tone = TONE_ASK;
     d->subject = cs_arena_printf(d->arena, "You are invited to %s", where);

@@ -111,6 +111,7 @@ struct mail_story {
     const char *project;
     const char *policy;
     uint32_t quorum;
+    bool registration; /* an invitation that confirms a self-registration */
     struct mail_user requester;
     const char *description;
     int64_t submitted_at_ms;

@@ -47,6 +47,20 @@ enum cs_rc password_link_open(struct reader *r, const Cs__Events__AccountLinkToM
         return cs_err_code(err, CS_CONFLICT, "notifier.link", "the password link has expired");
     *out =
         (struct password_link){.by = story_user(r, issued->by == NULL ? NULL : issued->by->user_id),
-                               .expires_at_ms = issued->expires_at_ms};
+                               .expires_at_ms = issued->expires_at_ms,
+                               .registration = strcmp(issued->organization_id, user_id) == 0};
     return unseal(r, issued, &out->url, err);
+}
+
+enum cs_rc password_link_registrant(struct reader *r, const char *link_id, const char **address,
+                                    struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value v[] = {CS_VT(link_id)};
+    CS_TRY(cs_db_query(r->db, "SELECT email FROM signup_links WHERE link_id=?", v, 1, r->a, &rows,
+                       err));
+    if (rows.rows != 1)
+        return cs_err_set(err, CS_NOT_FOUND, "the registration link was used or has expired");
+    *address = cs_cell_text(&rows, 0, 0);
+    return CS_OK;
 }

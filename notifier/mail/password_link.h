@@ -10,6 +10,7 @@ struct password_link {
     const char *url;
     struct mail_user by; /* the user who sent the invitation */
     int64_t expires_at_ms;
+    bool registration; /* it creates an organization, and its recipient is not a user yet */
 };
 
 /* Verifies and decrypts the link for 'user_id'. Returns CS_DENIED if no gateway signed it or it
@@ -18,3 +19,7 @@ struct password_link {
 enum cs_rc password_link_open(struct reader *r, const struct Cs__Events__AccountLinkToMail *m,
                               const char *user_id, struct password_link *out,
                               struct cs_err *err) CS_MUST_CHECK;
+/* Reads the address for which a registration link was requested. Returns CS_NOT_FOUND if the link
+ * was used or has expired. */
+enum cs_rc password_link_registrant(struct reader *r, const char *link_id, const char **address,
+                                    struct cs_err *err) CS_MUST_CHECK;

@@ -312,14 +312,22 @@ static enum cs_rc write_invitation(struct sender *s, const struct delivery *d,
 {
     const Cs__Events__AccountLinkToMail *m = (const Cs__Events__AccountLinkToMail *)asked->message;
     struct password_link link;
-    CS_TRY(address_letter(s, d, l, err));
-    CS_TRY(check_user(s, l, d->recipient_id, err));
     CS_TRY(password_link_open(&s->r, m, d->recipient_id, &link, err));
+    if (link.registration) {
+        l->to.name = "";
+        l->order.recipient = "";
+        l->order.kind = d->kind;
+        CS_TRY(password_link_registrant(&s->r, d->recipient_id, &l->to.address, err));
+    } else {
+        CS_TRY(address_letter(s, d, l, err));
+        CS_TRY(check_user(s, l, d->recipient_id, err));
+    }
     CS_TRY(cs_strf(l->link, sizeof(l->link), err, "%s", link.url));
     l->order.link = l->link;
     l->story.mail =
         (struct mail_story){.expires_at_ms = link.expires_at_ms,
                             .actor = link.by,
+                            .registration = link.registration,
                             .organization = story_entity_name(
                                 &s->r, d->organization_id, &cs__config__organization__descriptor)};
     return CS_OK;

@@ -153,6 +153,9 @@ cs_scenarios(e2e browser/pages.py LONG WEB
   works_with_the_keyboard_alone
   saves_profile_settings
   application_pages_are_accessible)
+cs_scenarios(e2e api/organizations.py instance_administrator_creates_organizations organization_administrator_cannot_gain_the_instance_role
+  lists_memberships_only_for_a_confirmed_address)
+cs_scenarios(e2e api/organizations.py LONG registration_is_optional_confirmed_and_limited)
 cs_scenarios(e2e browser/onboarding.py WEB comes_from_nothing_to_a_signed_file)
 cs_scenarios(e2e browser/setup.py WEB sets_up_a_project_in_a_browser_and_signs)
 cs_scenarios(e2e browser/setup.py LONG WEB
@@ -283,6 +286,7 @@ cs_scenarios(e2e-outages notices/webhooks.py
   delivers_subscribed_webhook_events
   sends_webhooks_after_a_notifier_crash
   blocks_webhooks_to_unlisted_private_addresses)
+cs_scenarios(e2e-outages notices/webhook_tests.py LONG test_delivery_shows_whether_a_webhook_fails)
 cs_scenarios(e2e-outages notices/webhook_urls.py keeps_webhook_urls_secret)
 cs_scenarios(e2e-outages notices/webhook_urls.py LONG delivers_and_seals_old_webhooks)
 cs_scenarios(e2e-outages recovery/restores_all.py leaves_the_pin_out_of_a_backup)
@@ -364,6 +368,13 @@ cs_installation(e2e-revocations --no-job)
 set_tests_properties(e2e-revocations_up e2e-revocations_down PROPERTIES LABELS "e2e;long")
 cs_scenarios(e2e-revocations api/freezes.py LONG shared_key_is_frozen_separately many_revocations_stop_no_other_signing)
 set_tests_properties(e2e_many_revocations_stop_no_other_signing PROPERTIES TIMEOUT 1200)
+
+# A first-run link works once, so each of these scenarios needs its own empty installation.
+cs_installation(e2e-empty --empty)
+cs_installation(e2e-empty-web --empty)
+set_tests_properties(e2e-empty_up e2e-empty_down e2e-empty-web_up e2e-empty-web_down PROPERTIES LABELS "e2e;long")
+cs_scenarios(e2e-empty api/organizations.py LONG first_run_link_works_once)
+cs_scenarios(e2e-empty-web browser/first_run.py LONG WEB creates_and_switches_organizations_in_a_browser)
 
 # Whatever anybody may ask, by somebody who may do everything.
 cs_installation(e2e-schema --no-job)

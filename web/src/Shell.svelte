@@ -1,11 +1,12 @@
 <!-- Wraps every page with the navigation and the current user. It shows the sign-in form in place, so the page keeps its input.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
-  import { onMount } from 'svelte';
+  import { onMount, untrack } from 'svelte';
   import { Refusal, api, got, signedInAs, whenSignedOut, type Me } from './lib/client.ts';
   import { atTime, longZone, showTimesIn } from './lib/format.ts';
-  import type { IconName } from './lib/icons.ts';
   import { connection, listen, onNews } from './lib/live.svelte.ts';
+  import { onSwitch, rememberOrganization } from './lib/memberships.ts';
+  import { menuOf } from './lib/menu.ts';
   import { place } from './lib/router.svelte.ts';
   import { visible } from './lib/text.js';
   import { who } from './lib/who.svelte.ts';
@@ -14,6 +15,7 @@
   import Mark from './parts/Mark.svelte';
   import Say from './parts/Say.svelte';
   import SignIn from './pages/SignIn.svelte';
+  import TopBar from './parts/organizations/TopBar.svelte';
   import Trouble from './parts/Trouble.svelte';
   import { t } from './texts/index.ts';
 
@@ -34,7 +36,12 @@
     document.addEventListener('visibilitychange', () => {
       if (asks && document.visibilityState === 'visible') void look();
     });
-    if (!at.gate) void look();
+    onSwitch(() => me && void look());
+  });
+  // This also runs when the user navigates back from a page that needs no session.
+  const needsSession = $derived(!at.gate);
+  $effect(() => {
+    if (needsSession) untrack(() => void look());
   });
 
   async function look() {
@@ -51,6 +58,7 @@
     // A different user signed in, so none of the previous user's data may stay on the page.
     if (me && me.userId !== now.userId) location.reload();
     signedInAs(now);
+    rememberOrganization(now);
     showTimesIn(now.settings?.timeZone);
     who.me = now;
     asks = false;
@@ -66,17 +74,9 @@
   }
   onNews(count);
 
-  const links: { to: string; icon: IconName; text: string }[] = [
-    { to: '/', icon: 'home', text: t.frame.home },
-    { to: '/requests', icon: 'requests', text: t.frame.requests },
-    { to: '/projects', icon: 'project', text: t.setup.projects },
-    { to: '/certificates', icon: 'certificate', text: t.setup.certificates },
-    { to: '/people', icon: 'people', text: t.people.title },
-    { to: '/activity', icon: 'activity', text: t.people.activity },
-  ];
   /** A detail page, such as a request, belongs to its list's menu item but is not the list itself. */
   const belongs: Record<string, string> = { '/requests': 'requestId', '/projects': 'project', '/certificates': 'certificate', '/people': 'user' };
-  const current = (to: string) => (at.path === to ? 'page' : at.parts[belongs[to] ?? ''] ? 'true' : undefined);
+  const current = (to: string) => (at.path.replace(/^\/organization$/, '/settings') === to ? 'page' : at.parts[belongs[to] ?? ''] ? 'true' : undefined);
 
   // A new page starts at the top, also for screen readers, and closes the mobile menu.
   let shown = '';
@@ -112,7 +112,7 @@
       <nav class="nav" id="nav" popover aria-label={t.frame.main} bind:this={nav}>
         <a class="button" href="/new" aria-current={current('/new')}><Icon name="plus" /> {t.frame.newRequest}</a>
         <ul>
-          {#each links as link (link.to)}
+          {#each menuOf(me) as link (link.to)}
             <li>
               <a href={link.to} aria-current={current(link.to)}>
                 <Icon name={link.icon} /> {link.text}
@@ -121,15 +121,25 @@
             </li>
           {/each}
         </ul>
+        <ul class="nav-footer">
+          <li><a href="/organizations" aria-current={current('/organizations')}><Icon name="switch" /> {me.instanceAdministrator ? t.organizations.title : t.organizations.frame.switch}</a></li>
+        </ul>
         <a class="me" href="/profile" aria-current={current('/profile')}><span><strong><bdi>{visible(me.name ?? me.slug)}</bdi></strong>{t.frame.profile}</span></a>
       </nav>
     </header>
     <div class="page">
+      <TopBar />
       <main id="main" tabindex="-1" bind:this={main}>
         {#if connection.lostAt}
           <div class="notice wait" role="status">
             <h2><Icon name="offline" /> <Say text={t.states.offlineTitle} time={atTime(connection.lostAt.toISOString())} /></h2>
             <p class="small">{t.states.offline}</p>
+          </div>
+        {/if}
+        {#if at.parts['organizationId'] && at.parts['organizationId'].toLowerCase() !== me.organizationId}
+          <div class="notice wait" role="status">
+            <p><b>{t.organizations.frame.otherTitle}</b></p>
+            <p class="small"><Say text={t.organizations.frame.other} name={me.organizationName ?? ''} /> <a href="/switch/{at.parts['organizationId'].toLowerCase()}?next={encodeURIComponent(at.path)}">{t.organizations.frame.switch}</a></p>
           </div>
         {/if}
         {#key at.path}

@@ -5,6 +5,7 @@ import './tokens.css';
 import './app.css';
 import './people.css';
 import './protection.css';
+import './organizations.css';
 import './setup.css';
 import Shell from './Shell.svelte';
 import { start } from './lib/router.svelte.ts';

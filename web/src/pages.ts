@@ -1,4 +1,4 @@
-// Maps paths to pages. To add a page, add a file in pages/ and a line here. Shell.svelte defines the navigation.
+// Maps paths to pages. To add a page, add a file in pages/ and a line here. lib/menu.ts defines the navigation.
 // SPDX-License-Identifier: Apache-2.0
 import type { Component } from 'svelte';
 import type { Me } from './lib/client.ts';
@@ -42,9 +42,15 @@ const pages: Entry[] = [
   { path: '/stop/token/{user}/{token}', page: () => import('./pages/Stop.svelte') },
   { path: '/people', page: () => import('./pages/People.svelte') },
   { path: '/organization', page: () => import('./pages/Organization.svelte') },
+  { path: '/settings', page: () => import('./pages/Organization.svelte') },
+  { path: '/organizations', page: () => import('./pages/Organizations.svelte') },
   { path: '/activity', page: () => import('./pages/Activity.svelte') },
   { path: '/web/{organizationId}/signingrequests/{requestId}', page: () => import('./pages/Request.svelte'), mailed: true },
   { path: '/account', gate: () => import('./pages/FollowLink.svelte'), mailed: true },
+  { path: '/setup', gate: () => import('./pages/Setup.svelte'), mailed: true },
+  { path: '/register', gate: () => import('./pages/Register.svelte') },
+  { path: '/switch', gate: () => import('./pages/SwitchOrganization.svelte') },
+  { path: '/switch/{organizationId}', gate: () => import('./pages/SwitchOrganization.svelte') },
   { path: '/signin', gate: () => import('./pages/CommandLine.svelte') },
 ];
 const missing: Entry = { path: '', page: () => import('./pages/Missing.svelte') };

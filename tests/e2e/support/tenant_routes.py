@@ -30,6 +30,8 @@ def hash_body(shared, **names):
 
 # These operations return nothing that belongs to an organization. Identity providers are configured by the operator.
 INSTALLATION_WIDE = {"health", "description", "listProviders", "beginWithProvider", "returnFromProvider", "redeemCode"}
+# These create or list organizations. api/organizations.py tests who may call them.
+INSTALLATION_WIDE |= {"signupOptions", "signUp", "describeSignupLink", "register", "listOrganizations", "createOrganization", "inviteFirstAdministrator", "myOrganizations"}
 
 # These operations have no organization in their path. A session, a link or an approval mail determines it, and the scenario calls each of them.
 BY_CREDENTIAL = {"signIn", "listSessions", "signOut", "signOutEverywhere", "me", "rename", "changeSettings", "changePassword", "beginSecondFactor", "confirmSecondFactor",
@@ -57,6 +59,7 @@ def reads(shared):
         ("timeline", Call("signed", query="log=true")),
         ("uploaded", Call("awaits upload")),
         ("listDeliveries", Call("Webhooks")),
+        ("listFailingWebhooks", Call()),
         ("findRepeat", Call(query="projectSlug=hello&signingPolicySlug=test-signing", headers={"Idempotency-Key": "release-1"})),
         ("getOrganization", Call()),
         ("getConfiguration", Call()),
@@ -114,6 +117,7 @@ def changes(tenant):
         ("signDraft", Call("Drafts", {"signatures": []})),
         ("discardDraft", Call("Drafts")),
         ("deliverAgain", Call("Webhooks", {"deliveryId": tenant.ids["delivery"]})),
+        ("testWebhook", Call("Webhooks", {})),
         ("freeze", Call(body={"kind": "token", "target": tenant.ids["frozen token"], "reason": "Frozen again"})),
         ("thaw", Call("Freezes", {"reason": "The token was found"})),
         *((f"change{name}", Call(kind, {"name": "Renamed"})) for name, kind in KINDS.items()),

@@ -510,10 +510,30 @@ static void parts_of_uploads_are_read(void **state)
         assert_false(content_range_parse(wrong[i], &p));
 }
 
+static void manual_paths_map_to_built_files(void **state)
+{
+    static const char *const rows[][2] = {
+        {"/manual", "/manual/index.html"},
+        {"/manual/", "/manual/index.html"},
+        {"/manual/reference/cli/", "/manual/reference/cli.html"},
+        {"/manual/source/organization.yaml", "/manual/source/organization.yaml.html"},
+        {"/manual/pictures/send.png", "/manual/pictures/send.png"},
+        {"/manual/manual.css", "/manual/manual.css"}};
+    char file[64];
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        assert_true(web_routes_manual_file(rows[i][0], file, sizeof(file)));
+        assert_string_equal(file, rows[i][1]);
+    }
+    assert_false(web_routes_manual_file("/manuals", file, sizeof(file)));
+    assert_false(web_routes_manual_file("/manual/reference/cli", file, 24));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(paths_find_their_routes),
                                        cmocka_unit_test(browsers_find_pages_and_errors_stay_text),
+                                       cmocka_unit_test(manual_paths_map_to_built_files),
                                        cmocka_unit_test(names_are_found_by_their_words),
                                        cmocka_unit_test(parts_of_uploads_are_read),
                                        cmocka_unit_test(a_release_is_compared_with_the_one_before),

@@ -17,6 +17,8 @@ export const changesProjects = has('global-administrator', 'project-administrato
 export const changesPolicies = has('global-administrator', 'certificate-administrator');
 /** Whether the user may change the project's artifact configurations. */
 export const changesContents = (me: Me, project: { mayConfigure: boolean } | null): boolean => changesProjects(me) || (project?.mayConfigure ?? false);
+/** Whether the user may list users. */
+export const seesPeople = has('global-administrator', 'user-administrator', 'global-reader');
 /** Whether the user may grant roles. */
 export const givesRoles = has('global-administrator');
 /** Whether the user may manage users and groups. */

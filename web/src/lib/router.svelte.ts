@@ -55,6 +55,13 @@ export function go(to: string, replace = false): void {
   now = read();
 }
 
+/** Navigates like a link: it asks first if the page has unsaved input. Returns false if the user stays. */
+export function leaveFor(to: string): boolean {
+  if (held !== '' && !confirm(held)) return false;
+  go(to);
+  return true;
+}
+
 /** Follows internal links without a page load. Clicks with a modifier key and external links are left to the browser. */
 function follow(event: MouseEvent): void {
   const link = event.target instanceof Element ? event.target.closest('a') : null;

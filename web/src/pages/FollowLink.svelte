@@ -4,6 +4,7 @@
   import { onMount } from 'svelte';
   import { Refusal, api, got, words } from '../lib/client.ts';
   import { deadline } from '../lib/format.ts';
+  import { announceSwitch } from '../lib/memberships.ts';
   import Field from '../parts/Field.svelte';
   import Mark from '../parts/Mark.svelte';
   import Providers from '../parts/Providers.svelte';
@@ -47,7 +48,7 @@
       await got(api.POST('/Api/v1/Accounts/Link', { body: { token, password } }));
       history.replaceState(null, '', '/');
       // With an authenticator, or when sign-in is delayed, the next page prompts the user instead.
-      if (!link.secondFactor && link.address) await got(api.POST('/Api/v1/Sessions', { body: { address: link.address, password } })).catch(() => {});
+      if (!link.secondFactor && link.address) await got(api.POST('/Api/v1/Sessions', { body: { address: link.address, password, ...(link.organizationId && { organizationId: link.organizationId }) } })).then(announceSwitch, () => {});
       location.assign(link.invitation && !link.secondFactor ? '/profile' : '/');
     } catch (cause) {
       fail(cause);

@@ -14,6 +14,8 @@
   import { loadStops, stopOf, stopPage, type Freeze } from '../lib/stops.ts';
   import Settings from '../parts/people/Settings.svelte';
   import Webhooks from '../parts/people/Webhooks.svelte';
+  import Command from '../parts/setup/Command.svelte';
+  import { manual } from '../lib/manual.ts';
   import type { PageProps } from '../pages.ts';
   import { t } from '../texts/index.ts';
 
@@ -45,7 +47,6 @@
 
 <div class="lead with-actions">
   <div>
-    <ol class="trail"><li><a href="/people">{t.people.organization.back}</a></li><li aria-current="page">{t.people.organization.title}</li></ol>
     <h1>{t.people.organization.title}</h1>
     {#if organization}<p class="soft"><Say text={t.people.organization.lead} name={organization.name} /></p>{/if}
   </div>
@@ -55,6 +56,13 @@
 {#if !sees}
   <NoPermission {me} title={t.people.closed.organization} />
 {:else if organization}
+  <section class="card organization-id" aria-labelledby="organization-id">
+    <div class="head">
+      <h2 id="organization-id">{t.organizations.id}</h2>
+      <p class="small soft">{t.organizations.idHint} <a href={manual('how-to/ci/ci-integration')} target="_blank">{t.organizations.manual}</a></p>
+    </div>
+    <Command line={me.organizationId} />
+  </section>
   <Settings {me} bind:organization {users} />
   <Webhooks {me} named={place.path === '' ? '' : location.hash.slice(1)} />
   <History {me} kind="Organization" id={organization.id} />

@@ -1,12 +1,14 @@
 <!-- Signs a user in with a password and an authenticator code. It also handles password reset and sign-in delays.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { Refusal, api, got, words, type Me } from '../lib/client.ts';
   import { visible } from '../lib/text.js';
   import Field from '../parts/Field.svelte';
   import Mark from '../parts/Mark.svelte';
   import Providers from '../parts/Providers.svelte';
   import Say from '../parts/Say.svelte';
+  import SignupOffer from '../parts/organizations/SignupOffer.svelte';
   import { t } from '../texts/index.ts';
 
   interface Props {
@@ -15,11 +17,14 @@
     known?: Me | null;
     /** The secret from the e-mail link that led here. The e-mail's codes work without signing in. */
     mailed?: string;
+    /** The e-mail address to start with, and the name of the organization, when a user switches. */
+    email?: string;
+    organizationName?: string;
     onenter: (me: Me) => void;
   }
-  let { organizationId, known = null, mailed = '', onenter }: Props = $props();
+  let { organizationId, known = null, mailed = '', email = '', organizationName = '', onenter }: Props = $props();
   let step = $state<'password' | 'code' | 'forgotten' | 'mailed' | 'wait'>('password');
-  let typedAddress = $state('');
+  let typedAddress = $state(untrack(() => email));
   let password = $state('');
   let code = $state('');
   let chosen = $state('');
@@ -75,7 +80,7 @@
 
 <div class="gate">
   <main>
-    <Mark organization={known?.organizationName ?? ''} />
+    <Mark organization={known?.organizationName ?? organizationName} />
     <section class="card">
       {#if step === 'password'}
         {#if known}
@@ -110,6 +115,7 @@
           <p class="small"><button class="quiet" onclick={() => location.reload()}><Say text={t.signIn.notMe} name={known.name ?? known.slug} /></button></p>
         {:else}
           <p class="small"><button class="quiet" onclick={() => ((step = 'forgotten'), (trouble = ''))}>{t.signIn.forgotten}</button></p>
+          <SignupOffer />
         {/if}
         {#if mailed}
           <div class="notice">

@@ -206,9 +206,8 @@ export const people = {
   saveOnTop: 'Save my changes',
 
   organization: {
-    title: 'Organization settings',
+    title: 'Settings',
     lead: 'These settings apply to all users of {name}.',
-    back: 'Users and groups',
     name: 'Name',
     nameHint: 'Shown in e-mails and in the web application.',
     contact: 'Contact',

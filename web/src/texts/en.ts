@@ -3,6 +3,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { people } from './en-people.ts';
 import { protection } from './en-protection.ts';
+import { organizations } from './en-organizations.ts';
 import { setup } from './en-setup.ts';
 import { stop } from './en-stop.ts';
 
@@ -12,6 +13,7 @@ export const en = {
   product: 'Countersign',
   people,
   protection,
+  organizations,
   setup,
   stop,
   warnings: { title: 'Warnings', line: '{path}: {message}', omitted: (n: number) => many(n, '# more warning is not shown.', '# more warnings are not shown.') },

@@ -1,4 +1,4 @@
-<!-- Creates or edits a webhook: its URL and events. It also shows the recent responses.
+<!-- Creates or edits a webhook: its URL and events.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { untrack } from 'svelte';
@@ -8,7 +8,6 @@
   import Field from '../Field.svelte';
   import History from '../History.svelte';
   import Say from '../Say.svelte';
-  import Deliveries from './Deliveries.svelte';
   import { proposeSlug } from './directory.ts';
   import { Attempt, Edited, isPending } from '../../lib/form.svelte.ts';
   import Outcome from './Outcome.svelte';
@@ -129,7 +128,6 @@
     {/if}
   </form>
   {#if webhook}
-    {#if may}<Deliveries {me} webhookId={webhook.id} />{/if}
     <History {me} kind="Webhooks" id={webhook.id} />
   {/if}
 </div>

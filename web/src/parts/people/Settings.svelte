@@ -53,7 +53,7 @@
 </script>
 
 <form class="card" onsubmit={save} aria-labelledby="{id}-title">
-  <h2 id="{id}-title" class="visually-hidden">{t.people.organization.title}</h2>
+  <h2 id="{id}-title">{t.organizations.general}</h2>
   <fieldset disabled={!may} class="fields">
     <Field label={t.people.organization.name} hint={t.people.organization.nameHint} required maxlength={200} wrong={attempt.wrong['name']} bind:value={draft.now.name} />
     <div class="pair wide">
