@@ -52,6 +52,7 @@ cs_library(cli_resign
   PACKAGES PkgConfig::JANSSON)
 cs_program(countersign-admin
   SOURCES main.c ${tables} admin/trust.c admin/trust_assign.c admin/trust_keys.c admin/trust_admins.c admin/trust_protect.c admin/policy.c admin/policy_check.c ops/kafka.c admin/config.c admin/config_pending.c admin/config_changes.c admin/config_export.c artifact/artifact_config.c artifact/roots.c
+          admin/certificate_import.c
           admin/certificates.c ops/events.c reports/audit.c admin/freeze.c resign/resign.c resign/resign_retry.c resign/resign_select.c resign/resign_run.c ops/top.c artifact/compare.c artifact/convert_script.c artifact/script_text.c
   DEPS cli_client cs_digest cli_audit cli_contents cli_keys cli_report cli_resign cli_scrape cs_base cs_codec cs_trust
        cs_crypto cs_evidence cs_model cs_address cs_organization cs_build cs_codec_json cs_kafka cs_curl cs_plan cs_format

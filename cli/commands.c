@@ -38,7 +38,7 @@ const struct command_topic command_topics[] = {
     {NULL, "tokens", "List, create and revoke API tokens"},
     {NULL, "config", "Apply and export the organization's configuration"},
     {NULL, "policy", "Sign changes to signing policies"},
-    {NULL, "certificates", "Download certificate signing requests"},
+    {NULL, "certificates", "Import PFX files and download CSRs"},
     {"Audit and respond to incidents", "audit", "Search and verify the audit log"},
     {NULL, "freeze", NULL},
     {NULL, "freezes", NULL},

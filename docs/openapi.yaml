@@ -1586,6 +1586,57 @@ paths:
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/TryLater"}
 
+  /Api/v1/{organizationId}/SignerPools:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    get:
+      tags: [Administration]
+      operationId: listSignerPools
+      summary: "List the signer pools that the organization may use, with their keys for PFX imports"
+      responses:
+        "200": {description: "The signer pools.", content: {application/json: {schema: {$ref: "#/components/schemas/SignerPoolList"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/{organizationId}/CertificatePreview:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    post:
+      tags: [Administration]
+      operationId: previewCertificate
+      summary: "Describe a certificate file without adding it"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [chain]
+              properties:
+                chain: {type: string, description: "The certificate and its issuers, in PEM format and in any order."}
+              additionalProperties: false
+      responses:
+        "200":
+          description: "The chain that the file contains."
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [chain]
+                properties:
+                  chain: {$ref: "#/components/schemas/CertificateChain"}
+                additionalProperties: false
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
   /Api/v1/{organizationId}/Keys:
     parameters:
       - {$ref: "#/components/parameters/organizationId"}
@@ -1604,7 +1655,7 @@ paths:
     post:
       tags: [Administration]
       operationId: makeKey
-      summary: "Generate a key in a signer pool's HSM, with a certificate signing request (CSR)"
+      summary: "Generate or import a key in a signer pool's HSM, with a certificate signing request (CSR)"
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PoolKeyWords"}}}}
       responses:
         "202": {description: "Key generation is requested. Poll `GET Keys/{keyId}` for the result.", content: {application/json: {schema: {$ref: "#/components/schemas/PoolKey"}}}}
@@ -3097,6 +3148,8 @@ components:
         keyType: {type: string, description: "The key algorithm, such as RSA-3072."}
         problem: {type: string, description: "The reason why the certificate cannot sign now."}
         protection: {$ref: "#/components/schemas/CertificateProtection"}
+        chain: {$ref: "#/components/schemas/CertificateChain"}
+        successorWarning: {type: string, description: "Present if the successor has another subject. Auto-updaters and MSIX packages may then refuse updates."}
         keyAlert: {type: string, description: "Present if the certificate can sign, but an operator should assign its key. Since before the upgrade, the key has been shared with another organization or used through a second signer pool."}
         usedBy:
           type: array
@@ -3170,6 +3223,32 @@ components:
               wouldBe: {enum: [signed, denied, waits, refused]}
             additionalProperties: false
       additionalProperties: false
+    SignerPoolList:
+      type: object
+      required: [signerPools]
+      properties:
+        signerPools:
+          type: array
+          items:
+            type: object
+            required: [name, importKeys]
+            properties:
+              name: {type: string}
+              importKeys: {type: array, items: {type: string}, description: "The X25519 public keys of the pool's key daemons, in base64. Encrypt a PFX file to all of them."}
+            additionalProperties: false
+      additionalProperties: false
+    CertificateChain:
+      type: array
+      description: "The signing certificate, followed by its issuers."
+      items:
+        type: object
+        required: [subject, issuer, notAfter, sha256]
+        properties:
+          subject: {type: string}
+          issuer: {type: string}
+          notAfter: {$ref: "#/components/schemas/Time"}
+          sha256: {$ref: "#/components/schemas/Sha256"}
+        additionalProperties: false
     PoolKeyWords:
       type: object
       required: [label]
@@ -3180,6 +3259,11 @@ components:
         subject: {type: string, maxLength: 1000, description: "The certificate's subject, such as CN=Example,O=Example Org,C=AT. If omitted, the label is used as the common name."}
         selfSigned: {type: boolean, description: "Also creates a self-signed certificate for testing. Systems trust it only if they are configured to."}
         existing: {type: boolean, description: "Creates only a CSR, for a key that the organization already owns. Any other label fails with `keys.missing`."}
+        validDays: {type: integer, minimum: 1, maximum: 3650, description: "The validity of the self-signed certificate in days. Defaults to 365."}
+        encryptedPfx: {type: string, description: "Imports the key from a PFX (PKCS #12) file instead of generating it. The file and its password are encrypted to the pool's `importKeys` and encoded in base64. The manual's page on keys and certificates specifies the format."}
+        certificateName: {type: string, description: "The name of the certificate that the key is for. Clients use it to finish the setup later."}
+        purpose: {enum: [test, release], description: "The purpose of the certificate that the key is for."}
+        renews: {type: string, description: "The SHA-256 fingerprint of the certificate that is being renewed."}
       additionalProperties: false
     PoolKey:
       type: object
@@ -3201,7 +3285,11 @@ components:
             message: {type: string}
           additionalProperties: false
         request: {type: string, description: "The certificate signing request (CSR) for the CA, in PEM format."}
-        certificate: {type: string, description: "The self-signed certificate, in PEM format."}
+        certificate: {type: string, description: "The self-signed certificate, or the certificates of an imported PFX file, in PEM format."}
+        imported: {type: boolean, description: "True if the key comes from a PFX file."}
+        certificateName: {type: string, description: "The name of the certificate that the key is for. Clients use it to finish the setup later."}
+        purpose: {enum: [test, release], description: "The purpose of the certificate that the key is for."}
+        renews: {type: string, description: "The SHA-256 fingerprint of the certificate that is being renewed."}
         signed: {type: string, description: "`request`, `certificate` and `spkiSha256` as signed by the key daemon, in base64. Present only when you get a single key. `countersign certificates csr` verifies this value, so it does not need to trust the gateway."}
         spkiSha256: {$ref: "#/components/schemas/Sha256"}
       additionalProperties: false

@@ -36,6 +36,7 @@ cs_library(cs_gateway
           auth/address_history.c instance/administrators.c instance/memberships.c instance/new_organization.c
           instance/organizations.c instance/registration.c instance/signup.c instance/signup_links.c
           storage/instance_queries.c
+          keys/certificate_facts.c keys/pfx_import.c
           keys/freeze.c keys/freeze_check.c keys/freeze_target.c keys/key_ownership.c keys/keygen.c keys/pin_resume.c
           keys/policies.c keys/pools.c keys/protection.c keys/public_key.c
           requests/artifact.c requests/audit_leaves.c requests/by_certificate.c requests/contents.c

@@ -26,6 +26,7 @@
 #include "http/access_log.h"
 #include "http/rate_limit.h"
 #include "instance/signup_links.h"
+#include "keys/pfx_import.h"
 #include "requests/event_buffer.h"
 #include "requests/search_index.h"
 #include "storage/purge.h"
@@ -265,6 +266,7 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
         artifact_dry_run_open(cs_option_text(cs_app_options(app), "samples.trusted_roots"));
     CS_TRY(cs_periodic_start(purge_tick, g, &g->storage.purge_thread, err));
     CS_TRY(cs_periodic_start(signup_links_tick, g, &g->instance.links_thread, err));
+    CS_TRY(cs_periodic_start(pfx_import_sweep_tick, g, &g->keys.pfx_sweep_thread, err));
     CS_TRY(cs_periodic_start(search_index_tick, g, &g->requests.search_index_thread, err));
     CS_TRY(cs_periodic_start(token_usage_flush, g, &g->auth.token_usage_thread, err));
     CS_TRY(cs_periodic_start(certificate_rollover_tick, g, &g->admin.rollover_thread, err));
@@ -315,6 +317,7 @@ void gateway_stop(void *state)
         pthread_join(g->admin.feed_thread, NULL);
     cs_periodic_stop(g->storage.purge_thread);
     cs_periodic_stop(g->instance.links_thread);
+    cs_periodic_stop(g->keys.pfx_sweep_thread);
     cs_periodic_stop(g->requests.search_index_thread);
     cs_periodic_stop(g->auth.token_usage_thread);
     cs_periodic_stop(g->admin.rollover_thread);

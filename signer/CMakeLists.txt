@@ -15,13 +15,15 @@ cs_library(cs_signer
   PACKAGES Threads::Threads PkgConfig::CRYPTO)
 cs_program(countersign-signer SOURCES main.c DEPS cs_signer)
 cs_program(countersign-parser
-  SOURCES child/parser_main.c child/rebuild.c child/child_io.c
-  DEPS cs_base cs_codec cs_format cs_plan cs_sandbox)
+  SOURCES child/parser_main.c child/rebuild.c child/child_io.c child/pfx.c pfx_key.c
+  DEPS cs_base cs_codec cs_crypto cs_format cs_plan cs_sandbox
+  PACKAGES PkgConfig::CRYPTO)
+target_include_directories(countersign-parser PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 cs_program(countersign-digest
   SOURCES child/digest_main.c child/child_io.c
   DEPS cs_base cs_codec cs_digest cs_sandbox)
 cs_program(countersign-keyd
-  SOURCES digest_request.c module_environment.c
+  SOURCES digest_request.c module_environment.c pfx_key.c keyd/keyd_import.c
           keyd/keyd.c keyd/keyd_digest.c keyd/keyd_events.c keyd/keyd_keygen.c keyd/keyd_label.c keyd/keyd_lease.c
           keyd/keyd_limit.c keyd/keyd_main.c keyd/keyd_pin.c keyd/keyd_snapshot.c keyd/keyd_use.c
   DEPS cs_children cs_base cs_codec cs_trust cs_evidence cs_signature cs_pkcs11 cs_softkeys cs_sandbox cs_crypto

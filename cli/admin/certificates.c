@@ -4,6 +4,8 @@
  * The command verifies the key daemon's signature on the CSR. An administrator who has a CA
  * certify a protected key therefore need not trust the gateway.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "certificates.h"
+
 #include "base/file.h"
 #include "base/hex.h"
 #include "base/str.h"
@@ -68,7 +70,8 @@ static enum cs_rc no_csr_error(const json_t *k, struct cs_err *err)
 
 /* --- verifying the key daemon's event --------------------------------------------------------- */
 
-static enum cs_rc load_trust(const struct cli_args *args, struct cs_trust **out, struct cs_err *err)
+enum cs_rc certificates_load_trust(const struct cli_args *args, struct cs_trust **out,
+                                   struct cs_err *err)
 {
     const char *registry = cli_value(args, "registry");
     const char *root = NULL;
@@ -101,13 +104,13 @@ static enum cs_rc check_key_event(const struct cs_event *e, const char *id, stru
     return CS_OK;
 }
 
-static enum cs_rc verify(const struct cli_args *args, const json_t *k, struct cs_arena *a,
-                         struct cs_event *out, struct cs_err *err)
+enum cs_rc certificates_verify_key(const struct cli_args *args, const json_t *k, struct cs_arena *a,
+                                   struct cs_event *out, struct cs_err *err)
 {
     CS_AUTO(cs_trust) trust = NULL;
     CS_AUTO_BUF raw = CS_BUF_INIT(CS_ENVELOPE_MAX);
     const char *encoded = cli_member(k, "signed");
-    CS_TRY(load_trust(args, &trust, err));
+    CS_TRY(certificates_load_trust(args, &trust, err));
     CS_AUTO(cs_opener) opener = cs_opener_new(trust);
     CS_TRY(cs_base64_decode(encoded, strlen(encoded), &raw, err));
     const void *copy = cs_arena_memdup(a, raw.ptr, raw.len);
@@ -178,7 +181,7 @@ static enum cs_rc csr(const struct cli_args *args, struct cs_err *err)
     CS_TRY(get(h, path, &k, err));
     if (strcmp(cli_member(k, "state"), "made") != 0)
         return no_csr_error(k, err);
-    CS_TRY(verify(args, k, a, &e, err));
+    CS_TRY(certificates_verify_key(args, k, a, &e, err));
     return write_request(args, (const Cs__Results__KeyMade *)e.message, err);
 }
 

@@ -42,6 +42,7 @@ int trust_run_assign(const struct cli_args *args);
 int trust_run_restrict(const struct cli_args *args);
 int trust_run_show(const struct cli_args *args);
 int certificates_run_csr(const struct cli_args *args);
+int certificates_run_import(const struct cli_args *args);
 int audit_run_verify(const struct cli_args *args);
 int audit_run_replay(const struct cli_args *args);
 int audit_run_show(const struct cli_args *args);

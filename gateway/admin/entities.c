@@ -13,6 +13,7 @@
 #include "entity_json.h"
 #include "handlers.h"
 #include "http/answer.h"
+#include "keys/certificate_facts.h"
 #include "keys/key_ownership.h"
 #include "keys/protection.h"
 #include "revision_check.h"
@@ -111,6 +112,7 @@ static void put_details(struct call *c, json_t *j, const Cs__Config__Certificate
     json_t *protection = protection_describe(c, minimums, m->id);
     if (protection != NULL)
         json_object_set_new(d, "protection", protection);
+    certificate_facts_add(c, m, d);
     json_object_set_new(j, "details", d);
 }
 

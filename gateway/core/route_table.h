@@ -170,6 +170,10 @@ ROUTE_ALSO("DELETE", "api/v1/@/tokens/#", ROUTE_TOKENS,
     "tokens", CALLER | JSON, NULL, handle_token_revoke)
 ROUTE("POST", "api/v1/@/tokens/#/renew", ROUTE_TOKEN_RENEW,
     "tokens", CALLER | JSON, NULL, handle_token_rotate)
+ROUTE("GET", "api/v1/@/signerpools", ROUTE_SIGNER_POOLS,
+    "keys", CALLER, NULL, handle_pool_list)
+ROUTE("POST", "api/v1/@/certificatepreview", ROUTE_CERTIFICATE_PREVIEW,
+    "keys", CALLER | JSON, NULL, handle_certificate_preview)
 ROUTE("GET", "api/v1/@/keys", ROUTE_KEYS,
     "keys", CALLER | JSON | DATABASE, NULL, handle_key_list)
 ROUTE_ALSO("POST", "api/v1/@/keys", ROUTE_KEYS,

@@ -5,6 +5,11 @@
 
 struct call;
 
+/* --- certificate_facts.c ---------------------------------------------------------------------- */
+
+/* Describes the chain in a certificate file, and stores nothing. */
+void handle_certificate_preview(struct call *c);
+
 /* --- freeze.c --------------------------------------------------------------------------------- */
 
 /* Lists the organization's freezes. */
@@ -20,7 +25,7 @@ void handle_thaw(struct call *c);
 void handle_key_list(struct call *c);
 /* Returns one key generation request. */
 void handle_key_get(struct call *c);
-/* Asks a signer pool to generate a key. */
+/* Asks a signer pool to generate or import a key. */
 void handle_key_create(struct call *c);
 
 /* --- pin_resume.c ----------------------------------------------------------------------------- */
@@ -32,3 +37,8 @@ void handle_pin_resume(struct call *c);
 
 /* Lists the signing policies that the caller may use to sign hashes. */
 void handle_cryptoki_policies(struct call *c);
+
+/* --- pools.c ---------------------------------------------------------------------------------- */
+
+/* Lists the signer pools that the organization may use, with their import keys. */
+void handle_pool_list(struct call *c);

@@ -1,17 +1,20 @@
-/* Handles key generation in a pool's HSM token. The gateway publishes the request, the scheduler
- * records it, and keyd generates the key. keyd's signed result is passed to the client
+/* Handles key generation and import in a pool's HSM token. The gateway publishes the request, the
+ * scheduler records it, and keyd generates the key. keyd's signed result is passed to the client
  * unchanged.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "adapter/fsblob/pfx_uploads.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "codec/envelope.h"
 #include "core/authorize.h"
+#include "crypto/hash.h"
 #include "crypto/request.h"
 #include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
 #include "key_ownership.h"
+#include "pfx_import.h"
 #include "pools.h"
 #include "requests/requests.h"
 
@@ -20,6 +23,7 @@
 #include <string.h>
 
 enum { MOST_LABEL = 100, MOST_SUBJECT = 1000, KNOW_MS = 3000, FIRST_PAUSE_MS = 25 };
+enum { MOST_NAME = 800, MOST_VALID_DAYS = 3650 };
 
 #define COLUMNS "SELECT key_id, state, asked_at_ms, code, message, request, made FROM pool_keys "
 
@@ -43,6 +47,16 @@ static void describe_made(struct call *c, struct cs_bytes envelope, bool whole, 
     cs_free(text);
 }
 
+static void describe_request(const Cs__Commands__KeyRequested *m, json_t *j)
+{
+    answer_set(j, "subject", m->subject);
+    answer_set(j, "certificateName", m->certificate_name);
+    answer_set(j, "purpose", m->certificate_purpose);
+    answer_set(j, "renews", m->renews);
+    if (m->pfx_sha256.len > 0)
+        json_object_set_new(j, "imported", json_true());
+}
+
 /* Returns NULL if the row cannot be parsed. */
 static json_t *describe(struct call *c, const struct cs_rows *rows, size_t i, bool whole)
 {
@@ -56,7 +70,10 @@ static json_t *describe(struct call *c, const struct cs_rows *rows, size_t i, bo
         json_pack("{s:s,s:s,s:s,s:s,s:s,s:o}", "keyId", cs_cell_text(rows, i, 0), "pool", m->pool,
                   "label", m->label, "type", m->type, "state", cs_cell_text(rows, i, 1), "askedAt",
                   answer_time(cs_cell_int(rows, i, 2)));
-    answer_set(j, "subject", m->subject);
+    describe_request(m, j);
+    /* The signer deletes the upload too, but a client may learn the result a moment earlier. */
+    if (whole && m->pfx_sha256.len > 0 && strcmp(cs_cell_text(rows, i, 1), "asked") != 0)
+        cs_pfx_upload_delete(c->g->blobs, m->key_id);
     if (code[0] != '\0')
         json_object_set_new(
             j, "failure",
@@ -178,8 +195,30 @@ static const char *text_or(const char *text, const char *missing)
     return text != NULL ? text : missing;
 }
 
-/* Parses the body. On failure it answers with all errors and returns false. */
-static bool parse_request(struct call *c, Cs__Commands__KeyRequested *m)
+/* Parses the members that describe the key's future certificate. */
+static void parse_certificate(struct json_fields *f, Cs__Commands__KeyRequested *m)
+{
+    uint8_t sha256[CS_SHA256_SIZE];
+    const char *name = text_or(json_fields_text(f, "certificateName", MOST_NAME, false), "");
+    const char *purpose = text_or(json_fields_text(f, "purpose", MOST_LABEL, false), "");
+    const char *renews = text_or(json_fields_text(f, "renews", MOST_LABEL, false), "");
+    m->valid_days = (uint32_t)json_fields_number(f, "validDays", 1, MOST_VALID_DAYS, 0);
+    if (m->valid_days > 0 && !m->self_signed)
+        json_fields_error(f, "validDays", "requires selfSigned");
+    if (!is_label(name))
+        json_fields_error(f, "certificateName", "must not contain control characters");
+    if (purpose[0] != '\0' && strcmp(purpose, "test") != 0 && strcmp(purpose, "release") != 0)
+        json_fields_error(f, "purpose", "must be test or release");
+    if (renews[0] != '\0' && cs_hex_decode(renews, sha256, sizeof(sha256), NULL) != CS_OK)
+        json_fields_error(f, "renews", "must be a certificate's SHA-256 fingerprint");
+    m->certificate_name = cs_field_text(name);
+    m->certificate_purpose = cs_field_text(purpose);
+    m->renews = cs_field_text(renews);
+}
+
+/* Parses the body, and sets *pfx to the upload if there is one. On failure it answers with all
+ * errors and returns false. */
+static bool parse_request(struct call *c, Cs__Commands__KeyRequested *m, struct cs_bytes *pfx)
 {
     struct json_fields f = {.c = c};
     struct cs_err why = {0};
@@ -190,6 +229,10 @@ static bool parse_request(struct call *c, Cs__Commands__KeyRequested *m)
     const char *given_subject = text_or(json_fields_text(&f, "subject", MOST_SUBJECT, false), "");
     m->self_signed = json_fields_boolean(&f, "selfSigned", false);
     m->existing = json_fields_boolean(&f, "existing", false);
+    parse_certificate(&f, m);
+    *pfx = pfx_import_parse(&f);
+    if (pfx->len > 0 && (m->self_signed || m->existing))
+        json_fields_error(&f, "encryptedPfx", "cannot be combined with selfSigned or existing");
     if (!pool_exists(c->g, pool))
         json_fields_error(&f, "pool",
                           "unknown signer pool; the gateway's topics.pools lists the valid pools");
@@ -201,7 +244,7 @@ static bool parse_request(struct call *c, Cs__Commands__KeyRequested *m)
         json_fields_error(&f, "subject", "%s", why.msg);
     m->pool = cs_field_text(pool);
     m->label = cs_field_text(text_or(label, ""));
-    m->type = cs_field_text(m->existing ? "" : type); /* an existing key has a type already */
+    m->type = cs_field_text(m->existing || pfx->len > 0 ? "" : type); /* the key has its type */
     m->subject = cs_field_text(given_subject);
     return json_fields_finish(&f);
 }
@@ -218,8 +261,25 @@ static json_t *answer_of(struct call *c, const Cs__Commands__KeyRequested *m, in
         return j;
     j = json_pack("{s:s,s:s,s:s,s:s,s:s,s:o}", "keyId", m->key_id, "pool", m->pool, "label",
                   m->label, "type", m->type, "state", "asked", "askedAt", answer_time(asked_at_ms));
-    answer_set(j, "subject", m->subject);
+    describe_request(m, j);
     return j;
+}
+
+/* The event carries only the upload's digest. If Kafka does not acknowledge it, the client gets an
+ * error and starts over, so the upload is deleted. */
+static enum cs_rc publish_import(struct call *c, Cs__Commands__KeyRequested *m, struct cs_bytes pfx,
+                                 struct cs_err *err)
+{
+    uint8_t *sha256 = cs_arena_alloc(c->a, CS_SHA256_SIZE);
+    if (sha256 == NULL)
+        return cs_err_set(err, CS_NOMEM, "out of memory");
+    cs_sha256(pfx.ptr, pfx.len, sha256);
+    m->pfx_sha256 = cs_field_data(cs_bytes(sha256, CS_SHA256_SIZE));
+    CS_TRY(cs_pfx_upload_put(c->g->blobs, m->key_id, pfx, err));
+    const enum cs_rc rc = request_command(c->g, m->key_id, &m->base, err);
+    if (rc != CS_OK)
+        cs_pfx_upload_delete(c->g->blobs, m->key_id);
+    return rc;
 }
 
 static void request_key(struct call *c)
@@ -229,7 +289,8 @@ static void request_key(struct call *c)
     struct cs_rows rows;
     struct cs_err err = {0};
     char id[CS_UUID_TEXT];
-    if (!parse_request(c, &m))
+    struct cs_bytes pfx = {0};
+    if (!parse_request(c, &m, &pfx))
         return;
     cs_uuid_random(id);
     m.header = &h;
@@ -241,7 +302,8 @@ static void request_key(struct call *c)
         err.rc = key_ownership_fill_request(c, &m, &err);
     call_release_db(c);
     if (err.rc == CS_OK)
-        err.rc = request_command(c->g, id, &m.base, &err);
+        err.rc = pfx.len > 0 ? publish_import(c, &m, pfx, &err)
+                             : request_command(c->g, id, &m.base, &err);
     if (err.rc == CS_OK)
         answer_json(c, 202, answer_of(c, &m, cs_now_ms()));
     else if (cs_key_is_refusal(err.code))

@@ -92,6 +92,8 @@ enum cs_rc audit_ownership_event(struct audit_ownership *o, const struct audit_p
     if (e->message->descriptor != &cs__results__key_made__descriptor)
         return CS_OK;
     const Cs__Results__KeyMade *m = (const Cs__Results__KeyMade *)e->message;
+    if (m->imported) /* the organization supplied the private key that signed this CSR */
+        return CS_OK;
     const struct audit_key_use csr = {.access = {.organization_id = m->organization_id,
                                                  .pool = e->pool,
                                                  .spki_sha256 = cs_field_bytes(&m->key_spki_sha256),

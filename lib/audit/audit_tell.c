@@ -360,8 +360,10 @@ static enum cs_rc key_requested(const struct told *t, struct cs_err *err)
     const Cs__Commands__KeyRequested *m = (const Cs__Commands__KeyRequested *)t->e->message;
     return cs_buf_addf(t->out, err, "%s requested %s '%s'%s%s in pool %s%s%s%s",
                        m->principal == NULL ? "?" : audit_name(t->names, m->principal->user_id),
-                       m->existing ? "a CSR for the key" : "a new key", m->label,
-                       m->type[0] == '\0' ? "" : ", ", m->type, m->pool,
+                       m->pfx_sha256.len > 0 ? "the import of a PFX file as the key"
+                       : m->existing         ? "a CSR for the key"
+                                             : "a new key",
+                       m->label, m->type[0] == '\0' ? "" : ", ", m->type, m->pool,
                        m->subject[0] == '\0' ? "" : ", subject ", m->subject,
                        m->self_signed ? ", with a self-signed certificate" : "");
 }
@@ -387,6 +389,9 @@ static enum cs_rc key_making(const struct told *t, struct cs_err *err)
 static enum cs_rc key_made(const struct told *t, struct cs_err *err)
 {
     const Cs__Results__KeyMade *m = (const Cs__Results__KeyMade *)t->e->message;
+    if (m->imported)
+        return cs_buf_addf(t->out, err, "key '%s' (%s) imported from a PFX file", m->label,
+                           m->type);
     return cs_buf_addf(t->out, err, "CSR%s created for the key '%s' (%s), subject %s",
                        m->uses > 1 ? " and certificate" : "", m->label, m->type, m->subject);
 }

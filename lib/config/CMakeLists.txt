@@ -14,7 +14,7 @@ cs_library(cs_config
 target_include_directories(cs_config PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 cs_library(cs_fields SOURCES fields.c DEPS cs_base cs_proto)
 cs_library(cs_organization SOURCES organization.c print.c DEPS cs_base cs_config cs_fields cs_yaml)
-cs_library(cs_certificate SOURCES certificate.c DEPS cs_base cs_codec cs_crypto cs_proto)
+cs_library(cs_certificate SOURCES certificate.c subject_change.c DEPS cs_base cs_codec cs_crypto cs_proto)
 cs_library(cs_entity SOURCES entity.c DEPS cs_proto)
 cs_library(cs_succession SOURCES revision_order.c DEPS cs_base cs_codec cs_crypto cs_proto)
 cs_library(cs_build

@@ -239,6 +239,7 @@ static enum cs_rc build_all_entities(struct cs_build *b, const struct cs_organiz
     for (size_t i = 0; i < o->n_certificates; i++)
         CS_TRY(build_report_and_continue(b, build_certificate(b, o, &o->certificates[i], w, err),
                                          err));
+    build_check_successors(b, w);
     for (size_t i = 0; i < o->n_projects; i++)
         CS_TRY(build_report_and_continue(b, build_project(b, w, &o->projects[i], err), err));
     for (size_t i = 0; i < o->n_webhooks; i++)

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "codec/field.h"
 #include "config/certificate.h"
+#include "config/subject_change.h"
 #include "crypto/hash.h"
 
 #include <string.h>
@@ -142,6 +143,35 @@ static enum cs_rc set_successor(struct cs_build *b, const struct cs_organization
     return c->takes_over == NULL ? CS_OK : cs_time_parse(c->takes_over, &m->successor_from_ms, err);
 }
 
+static void warn_of_subject_change(struct cs_build *b, const char *what,
+                                   const Cs__Config__Certificate *current,
+                                   const Cs__Config__Certificate *next)
+{
+    const char *warning = current == NULL ? NULL : cs_subject_change_warning(current, next, b->a);
+    if (warning != NULL)
+        build_warn(b, what, "%s", warning);
+}
+
+void build_check_successors(struct cs_build *b, const struct built *w)
+{
+    for (size_t i = 0; i < w->n_certificates; i++) {
+        const Cs__Config__Certificate *m = &w->certificates[i].m;
+        const char *what = NULL;
+        if (m->successor_id[0] == '\0' ||
+            build_display_name(b, "certificate", m->slug, &what, NULL) != CS_OK)
+            continue;
+        const Cs__Config__Certificate *before =
+            (const Cs__Config__Certificate *)build_previous_body(
+                b, m->id, &cs__config__certificate__descriptor);
+        const bool replaced = before != NULL && before->successor_from_ms <= cs_now_ms() &&
+                              strcmp(before->successor_id, m->successor_id) == 0;
+        for (size_t k = 0; !replaced && k < w->n_certificates; k++) {
+            if (strcmp(w->certificates[k].m.id, m->successor_id) == 0)
+                warn_of_subject_change(b, what, m, &w->certificates[k].m);
+        }
+    }
+}
+
 /* Returns the member that the user must correct. A member that is absent from a file has no line
  * number, so in that case returns the other revocation member. */
 static const void *revocation_at(const struct cs_build *b, const struct cs_org_certificate *c,
@@ -204,6 +234,7 @@ enum cs_rc build_certificate(struct cs_build *b, const struct cs_organization *o
     const Cs__Config__Certificate *before = (const Cs__Config__Certificate *)build_previous_body(
         b, id, &cs__config__certificate__descriptor);
     out->known = cs_certificate_same(before, &out->m);
+    warn_of_subject_change(b, what, before, &out->m);
     CS_TRY(set_revocation(b, c, what, before, &out->m, err));
     CS_TRY(build_error_at(b, &c->successor, set_successor(b, o, c, w, &out->m, err)));
     CS_TRY(build_error_at(b, &c->chain, validate_certificate(b, o, c, what, out, err)));

@@ -139,6 +139,8 @@ enum cs_rc build_check_not_erased(const struct built_user *u, const char *what, 
 enum cs_rc build_certificate(struct cs_build *b, const struct cs_organization *o,
                              const struct cs_org_certificate *c, struct built *w,
                              struct cs_err *err) CS_MUST_CHECK;
+/* Warns about each successor in 'w' that has another subject and has not taken over yet. */
+void build_check_successors(struct cs_build *b, const struct built *w);
 /* Builds the project 'p' and adds it to 'w' (build_projects.c). Unless b->alone is set, also
  * builds its artifact configurations and signing policies. */
 enum cs_rc build_project(struct cs_build *b, struct built *w, const struct cs_org_project *p,

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "crypto/hash.h"
+#include "crypto/key_agreement.h"
 #include "crypto/sealed.h"
 
 #include <sodium.h>
@@ -136,6 +137,18 @@ enum cs_rc cs_unseal_own(const struct cs_signing_key *k, struct cs_bytes sealed,
                            "the data cannot be decrypted with this key");
     out->len += n;
     return CS_OK;
+}
+
+bool cs_signing_key_agree(const struct cs_signing_key *k, const uint8_t peer[CS_X25519_SIZE],
+                          uint8_t own[CS_X25519_SIZE], uint8_t shared[CS_X25519_SIZE])
+{
+    uint8_t secret[CS_X25519_SIZE];
+    const bool ok = k->sign == NULL &&
+                    crypto_sign_ed25519_pk_to_curve25519(own, k->public_key) == 0 &&
+                    crypto_sign_ed25519_sk_to_curve25519(secret, k->secret) == 0 &&
+                    crypto_scalarmult(shared, secret, peer) == 0;
+    cs_wipe(secret, sizeof(secret));
+    return ok;
 }
 
 bool cs_sign_verify(const uint8_t public_key[CS_ED25519_PUBLIC], const void *p, size_t n,

@@ -26,8 +26,9 @@ static inline const char *cs_key_type(const struct cs_key *k, char out[CS_KEY_TY
 /* A key pair to be made. Borrowed. */
 struct cs_key_wanted {
     const char *label;
-    const char *type; /* "rsa-3072", "rsa-4096", "ec-p256", "ec-p384" */
-    const char *id;   /* at most CS_KEY_WANTED_ID letters: which making this is */
+    const char *type;             /* "rsa-3072", "rsa-4096", "ec-p256", "ec-p384" */
+    const char *id;               /* at most CS_KEY_WANTED_ID letters: which making this is */
+    struct evp_pkey_st *imported; /* a private key to store instead of generating one, or NULL */
 };
 enum { CS_KEY_WANTED_ID = 64 };
 

@@ -87,6 +87,7 @@ static enum cs_rc add_key_event(struct cs_key_records *r, const struct cs_event 
     /* The pool comes from the registry entry of the keyd that signed the event. */
     set_key(&record, e->pool, m->label, cs_field_bytes(&m->key_spki_sha256));
     record.created = m->created;
+    record.imported = m->imported;
     return add_with_header(r, &record, e, err);
 }
 

@@ -24,6 +24,7 @@ struct cs_key_record {
     enum cs_key_record_kind kind;
     bool before_ownership; /* written by a version without key ownership */
     bool created;          /* KEY_MADE: keyd states that it created the key */
+    bool imported;         /* KEY_MADE: the key came from a PFX file */
     bool deleted;          /* CERTIFICATE: this revision deletes it */
     int64_t at_ms;
     uint64_t revision;

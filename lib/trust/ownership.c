@@ -124,18 +124,6 @@ struct check {
     const struct cs_key_record *creation;
 };
 
-static const struct cs_key_record *find_creation(const struct check *c)
-{
-    const struct cs_key_record *first = NULL;
-    for (size_t i = 0; i < c->records->n; i++) {
-        const struct cs_key_record *r = &c->records->list[i];
-        if (r->kind == CS_RECORD_KEY_MADE && cs_key_record_has_key(r, c->access->spki_sha256) &&
-            (first == NULL || r->at_ms < first->at_ms) && is_creation(c->records, r))
-            first = r;
-    }
-    return first;
-}
-
 /* Returns whether the record registers a certificate for the key. Of the revisions that older
  * versions wrote, only the last one counts: it is the state at the upgrade. */
 static bool is_certificate_of_key(const struct check *c, const struct cs_key_record *r)
@@ -157,6 +145,28 @@ static bool is_claim(const struct check *c, const struct cs_key_record *r)
 {
     return is_certificate_of_key(c, r) &&
            (r->before_ownership || !cs_several_organizations(c->records, r->at_ms));
+}
+
+/* An imported key may have been in use before. Its import does not change its owner or its pool. */
+static bool was_claimed_before(const struct check *c, const struct cs_key_record *import)
+{
+    for (size_t i = 0; i < c->records->n; i++) {
+        if (c->records->list[i].at_ms < import->at_ms && is_claim(c, &c->records->list[i]))
+            return true;
+    }
+    return false;
+}
+
+static const struct cs_key_record *find_creation(const struct check *c)
+{
+    const struct cs_key_record *first = NULL;
+    for (size_t i = 0; i < c->records->n; i++) {
+        const struct cs_key_record *r = &c->records->list[i];
+        if (r->kind == CS_RECORD_KEY_MADE && cs_key_record_has_key(r, c->access->spki_sha256) &&
+            (first == NULL || r->at_ms < first->at_ms) && is_creation(c->records, r))
+            first = r;
+    }
+    return first != NULL && first->imported && was_claimed_before(c, first) ? NULL : first;
 }
 
 /* --- the owner -------------------------------------------------------------------------------- */

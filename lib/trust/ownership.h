@@ -4,7 +4,8 @@
  *
  * The first of these sources that knows the public key names its owners:
  *   1. the registry: a key assignment, else a key floor;
- *   2. keyd's record that it created the key for an organization;
+ *   2. keyd's record that it created the key for an organization, or imported it before any
+ *      certificate claimed it;
  *   3. certificates: one that was registered while the installation had one organization, or one
  *      that existed at the upgrade from a version without key ownership.
  * A key's pool is the one in its assignment, else the one that created it, else the pool of its

@@ -8,6 +8,7 @@
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "key_ownership.h"
+#include "model/key_import.h"
 #include "txn/store.h"
 
 #include "proto/jobs.pb-c.h"
@@ -39,7 +40,8 @@ static bool has_table(struct batch *b)
     return table->present;
 }
 
-/* An older keyd would ignore the request's ownership fields and use any key with that label. */
+/* An older keyd would ignore the request's ownership fields and use any key with that label. It
+ * also cannot import keys or set a certificate's validity. */
 static uint32_t reader_version(struct batch *b, struct cs_bytes request)
 {
     ProtobufCMessage *stored = NULL;
@@ -47,8 +49,16 @@ static uint32_t reader_version(struct batch *b, struct cs_bytes request)
                            NULL) != CS_OK)
         return KEY_OWNERSHIP_VERSION;
     const Cs__Commands__KeyRequested *m = (const Cs__Commands__KeyRequested *)stored;
-    return m->owned_keys_only || m->n_other_pool_keys > 0 ? KEY_OWNERSHIP_VERSION
-                                                          : KEY_JOBS_VERSION;
+    const bool needs_newer = m->owned_keys_only || m->n_other_pool_keys > 0 ||
+                             m->pfx_sha256.len > 0 || m->valid_days > 0;
+    return needs_newer ? KEY_OWNERSHIP_VERSION : KEY_JOBS_VERSION;
+}
+
+/* An import ends sooner than other key requests, so that its upload is not kept for long. */
+static int64_t timeout_ms(const struct batch *b, const Cs__Commands__KeyRequested *m)
+{
+    const int64_t configured = b->s->handlers.keygen.timeout_ms;
+    return m->pfx_sha256.len > 0 && configured > CS_PFX_IMPORT_MS ? CS_PFX_IMPORT_MS : configured;
 }
 
 static enum cs_rc send_job(struct batch *b, const struct key_job *k, struct cs_err *err)
@@ -119,8 +129,7 @@ enum cs_rc keygen_jobs_requested(struct batch *b, const struct cs_event *e, int 
                               .pool = m->pool,
                               .traceparent = e->header->traceparent,
                               .partition = partition,
-                              .ends_at_ms =
-                                  e->header->occurred_at_ms + b->s->handlers.keygen.timeout_ms,
+                              .ends_at_ms = e->header->occurred_at_ms + timeout_ms(b, m),
                               .attempt = 1,
                               .request = cs_bytes(envelope, e->envelope.len)};
     const struct cs_value v[] = {CS_VT(k.key_id),

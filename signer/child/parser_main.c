@@ -1,5 +1,6 @@
 /* countersign-parser: the only program that reads artifacts' insides. One job, confined, then gone.
  * "inspect" answers with a manifest, "assemble" writes a signature into a new file.
+ * "pfx" reads a PFX file for keyd.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/file.h"
@@ -8,6 +9,7 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "format/format.h"
+#include "pfx.h"
 #include "plan/plan.h"
 #include "rebuild.h"
 
@@ -131,6 +133,7 @@ int main(int argc, char **argv)
     const char *verb = child_verb(argv[1]);
     const enum cs_rc rc = strcmp(verb, "inspect") == 0     ? inspect(a, &err)
                           : strcmp(verb, "assemble") == 0  ? assemble(a, &err)
+                          : strcmp(verb, "pfx") == 0       ? pfx_run(a, &err)
                           : strcmp(verb, "self-test") == 0 ? child_self_test(a, &err)
                                                            : CS_INVALID;
     if (rc != CS_OK)

@@ -78,6 +78,8 @@ void keyd_done(struct keyd *k)
 {
     for (size_t i = 0; i < KEYD_PENDING; i++)
         forget(&k->pending[i]);
+    for (size_t i = 0; i < KEYD_MAKINGS; i++)
+        cs_free(k->makings[i].imported_certificates);
     cs_free(k->uses);
     keyd_limits_done(&k->limits);
     keyd_seen_forget(&k->seen);

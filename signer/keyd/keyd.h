@@ -66,6 +66,7 @@ struct keyd_making {
     int partition;
     uint64_t use_number; /* of the first */
     uint32_t uses;
+    char *imported_certificates; /* owned; PEM from the PFX file, or NULL */
 };
 
 /* What a signature would be over. */

@@ -1,4 +1,4 @@
-/* Generates or finds a key in the HSM token at a gateway's request, and signs its CSR.
+/* Generates, imports or finds a key in the HSM token at a gateway's request, and signs its CSR.
  *
  * Besides keyd_use.c, this is the only code in keyd that signs with a key (`lint key` checks
  * that). It signs only a CSR for that key or a self-signed certificate. Both are built here from
@@ -7,10 +7,12 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/hex.h"
+#include "base/mem.h"
 #include "codec/field.h"
 #include "crypto/hash.h"
 #include "crypto/request.h"
 #include "keyd.h"
+#include "keyd_import.h"
 #include "keyd_label.h"
 #include "trust/ownership.h"
 
@@ -22,16 +24,17 @@
 
 /* KEY_EVENTS_VERSION is the first schema version whose readers know these events and count the
  * signing operations in them. */
-enum { KEY_EVENTS_VERSION = 3, MAX_PEM = 16384, SERIAL = 16 };
+enum { KEY_EVENTS_VERSION = 3, MAX_PEM = 16384, SERIAL = 16, DEFAULT_VALID_DAYS = 365 };
 static const int64_t max_age_ms = 24 * 3600000LL; /* the scheduler gives up earlier */
 static const int64_t skew_ms = 300000;            /* tolerated clock difference */
-static const int64_t valid_ms = 365 * 86400000LL; /* of a self-signed certificate */
+static const int64_t day_ms = 86400000;
 
 /* A verified KeyRequested event. It lives in the arena of the worker's request. */
 struct key_request {
     const Cs__Commands__KeyRequested *m;
     int64_t asked_at_ms;
     uint8_t sha256[CS_SHA256_SIZE]; /* of the signed payload; identifies this key generation */
+    EVP_PKEY *imported;             /* borrowed; NULL unless the key comes from a PFX file */
 };
 
 /* Verifies that a gateway of this environment sent the request to this pool within the last day. */
@@ -44,6 +47,7 @@ static enum cs_rc verify_request(struct keyd *k, const Cs__Signer__KeydRequest *
         return cs_err_code(err, CS_DENIED, "keyd.request", "a %s event is not a key request",
                            e.type->name);
     out->m = (const Cs__Commands__KeyRequested *)e.message;
+    out->imported = NULL;
     out->asked_at_ms = e.header->occurred_at_ms;
     const int64_t age_ms = cs_now_ms() - out->asked_at_ms;
     if (CS_GUARD("keyd-make-pool") && strcmp(out->m->pool, k->o.pool) != 0)
@@ -173,7 +177,8 @@ static enum cs_rc create_key(const struct keyd *k, const struct key_request *w,
     const struct cs_keys *keys = k->keys;
     const struct cs_key *own = NULL;
     char id[2 * CS_SHA256_SIZE + 1];
-    struct cs_key_wanted wanted = {.label = w->m->label, .type = w->m->type, .id = id};
+    struct cs_key_wanted wanted = {
+        .label = w->m->label, .type = w->m->type, .id = id, .imported = w->imported};
     cs_hex_encode(w->sha256, sizeof(w->sha256), id);
     CS_TRY(find_own(k, w, suffixed, &own, err));
     if (own == NULL) {
@@ -219,6 +224,12 @@ static struct keyd_making *find_slot(struct keyd *k, const char *key_id)
     return NULL;
 }
 
+static void release_slot(struct keyd_making *s)
+{
+    cs_free(s->imported_certificates);
+    *s = (struct keyd_making){0};
+}
+
 static struct keyd_about event_subject(const struct keyd_making *s)
 {
     return (struct keyd_about){.aggregate_id = s->key_id,
@@ -244,6 +255,24 @@ static enum cs_rc seal_key_making(struct keyd *k, struct keyd_making *s, struct 
     return keyd_seal(k, &of, &m.base, a, &answer->started, err);
 }
 
+/* The slot keeps the file's certificates for the event that ends the import. */
+static enum cs_rc import_key(const struct keyd *k, const Cs__Signer__KeydRequest *q,
+                             const struct key_request *w, struct keyd_making *s,
+                             const struct cs_key **out, struct cs_err *err)
+{
+    CS_CLEANUP(keyd_import_done) struct keyd_import file = {0};
+    struct key_request with_key = *w;
+    if (w->m->existing || w->m->self_signed)
+        return cs_err_code(err, CS_INVALID, "keys.malformed",
+                           "an import cannot name an existing key or a self-signed certificate");
+    CS_TRY(keyd_import_read(k, w->m, cs_field_bytes(&q->encrypted_pfx), &file, err));
+    with_key.imported = file.key;
+    CS_TRY(find_key(k, &with_key, out, err));
+    cs_free(s->imported_certificates);
+    s->imported_certificates = CS_STEAL(file.certificates);
+    return CS_OK;
+}
+
 static enum cs_rc prepare_key(struct keyd *k, const Cs__Signer__KeydRequest *q,
                               const struct key_request *w, struct keyd_making *s,
                               struct cs_err *err)
@@ -254,7 +283,8 @@ static enum cs_rc prepare_key(struct keyd *k, const Cs__Signer__KeydRequest *q,
         return cs_err_code(err, CS_INVALID, "keyd.job", "the key or the job has no valid ID");
     CS_TRY(cs_csr_subject(w->m->subject, w->m->label, subject,
                           err)); /* fail before a key is created */
-    CS_TRY(find_key(k, w, &key, err));
+    CS_TRY(w->m->pfx_sha256.len > 0 ? import_key(k, q, w, s, &key, err)
+                                    : find_key(k, w, &key, err));
     memcpy(s->key_id, w->m->key_id, sizeof(s->key_id));
     memcpy(s->job_id, q->job_id, sizeof(s->job_id));
     memcpy(s->asked_sha256, w->sha256, sizeof(s->asked_sha256));
@@ -279,7 +309,7 @@ enum cs_rc keyd_make(struct keyd *k, const Cs__Signer__KeydRequest *q, struct cs
     if (rc == CS_OK)
         rc = seal_key_making(k, s, a, answer, err);
     if (rc != CS_OK)
-        *s = (struct keyd_making){0};
+        release_slot(s);
     return rc;
 }
 
@@ -328,9 +358,10 @@ static enum cs_rc certify(struct keyd *k, const struct key_request *w, Cs__Resul
                            w->m->label);
     const struct cs_csr own_request = {
         .spki = c.key->spki, .subject = m->subject, .self = &c, .sign = certify_sign};
+    const int64_t days = w->m->valid_days > 0 ? w->m->valid_days : DEFAULT_VALID_DAYS;
     const struct cs_self_signed as = {.serial = cs_bytes(w->sha256, SERIAL),
                                       .from_ms = w->asked_at_ms,
-                                      .until_ms = w->asked_at_ms + valid_ms};
+                                      .until_ms = w->asked_at_ms + days * day_ms};
     m->type = cs_arena_strdup(a, cs_key_type(c.key, type));
     CS_TRY(cs_csr_make(&own_request, &request, err));
     CS_TRY(copy_pem(&request, a, &m->request, err));
@@ -358,6 +389,9 @@ static enum cs_rc seal_key_made(struct keyd *k, const struct key_request *w,
     m.label = w->m->label;
     m.subject = subject;
     m.created = !w->m->existing;
+    m.imported = s->imported_certificates != NULL;
+    if (m.imported)
+        m.certificate = s->imported_certificates;
     m.requested_by_older = w->m->header->schema_version <= CS_SCHEMA_BEFORE_OWNERSHIP;
     m.key_spki_sha256 = cs_field_data(cs_bytes(s->spki_sha256, sizeof(s->spki_sha256)));
     m.first_use_number = s->use_number;
@@ -378,6 +412,6 @@ enum cs_rc keyd_certify(struct keyd *k, const Cs__Signer__KeydRequest *q, struct
         return cs_err_code(err, CS_RETRY, "keyd.not_started",
                            "this signing operation has no write-ahead record");
     const enum cs_rc rc = seal_key_made(k, &w, s, a, answer, err);
-    *s = (struct keyd_making){0};
+    release_slot(s);
     return rc;
 }

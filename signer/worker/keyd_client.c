@@ -820,6 +820,8 @@ static enum cs_rc make_step(struct use *u, const struct keyd_wanted *w,
     q.job_id = cs_field_text(w->job_id);
     q.partition = u->partition;
     q.key_request = cs_field_data(w->request);
+    if (making)
+        q.encrypted_pfx = cs_field_data(w->encrypted_pfx);
     const bool first = lock_for_first(u);
     enum cs_rc rc = CS_OK;
     if (!making && u->l->boot != u->boot)

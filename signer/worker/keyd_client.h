@@ -118,7 +118,8 @@ enum cs_rc keyd_client_look(struct keyd_client *c, const struct keyd_question *a
 struct keyd_wanted {
     const char *key_id;
     const char *job_id;
-    struct cs_bytes request; /* envelope cs.commands.KeyRequested: all that keyd goes by */
+    struct cs_bytes request;       /* envelope cs.commands.KeyRequested: all that keyd goes by */
+    struct cs_bytes encrypted_pfx; /* the upload that the request names; empty unless it imports */
 };
 /* Made or found, KeyMaking acknowledged, certified, KeyMade acknowledged. Errors are keyd's own,
  * with their codes; CS_RETRY as for keyd_client_sign. What it is asked twice it does once. */

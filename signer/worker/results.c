@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "results.h"
 
+#include "adapter/fsblob/pfx_uploads.h"
 #include "base/clock.h"
 #include "base/failpoint.h"
 #include "base/str.h"
@@ -59,7 +60,9 @@ enum cs_rc result_failed(struct worker *w, const struct result_of *of, const str
         key.key_id = cs_field_text(of->request_id);
         key.job_id = cs_field_text(of->job_id);
         key.failure = &f.message;
-        return result_publish(w, of, &key.base, 0, err);
+        CS_TRY(result_publish(w, of, &key.base, 0, err));
+        cs_pfx_upload_delete(w->blobs, of->request_id);
+        return CS_OK;
     }
     inspection.header = signing.header = &h;
     inspection.request_id = signing.request_id = cs_field_text(of->request_id);

@@ -157,6 +157,8 @@ cs_scenarios(e2e api/organizations.py instance_administrator_creates_organizatio
   lists_memberships_only_for_a_confirmed_address)
 cs_scenarios(e2e api/organizations.py LONG registration_is_optional_confirmed_and_limited)
 cs_scenarios(e2e browser/onboarding.py WEB comes_from_nothing_to_a_signed_file)
+cs_scenarios(e2e browser/certificates.py WEB imports_a_pfx_file_in_a_browser)
+cs_scenarios(e2e browser/certificates.py LONG WEB creates_and_renews_certificates_in_a_browser)
 cs_scenarios(e2e browser/setup.py WEB sets_up_a_project_in_a_browser_and_signs)
 cs_scenarios(e2e browser/setup.py LONG WEB
   creates_a_policy_without_listing_users
@@ -164,7 +166,6 @@ cs_scenarios(e2e browser/setup.py LONG WEB
   trusts_a_build_in_a_browser
   waits_for_administrators
   rejects_a_web_server_certificate
-  makes_keys_for_certificates
   setup_pages_are_accessible
   setup_pages_are_accessible_to_submitters)
 cs_scenarios(e2e browser/administration.py WEB invites_a_user_in_a_browser shows_impact_before_disabling_a_user changes_the_organisation_in_two_windows freezes_a_policy_in_a_browser)
@@ -313,6 +314,8 @@ cs_scenarios(e2e-outages api/ownership.py LONG
   restricts_a_pool
   alerts_an_organization_that_lost_its_key
   keeps_ownership_after_a_database_restore)
+cs_scenarios(e2e api/certificate_import.py imports_a_pfx_file_and_signs warns_about_a_successor_with_another_subject)
+cs_scenarios(e2e-outages api/certificate_import.py LONG imports_pfx_files_of_common_tools deletes_an_expired_pfx_upload)
 cs_scenarios(e2e-outages api/keys.py
   an_authority_certifies_a_key_that_was_asked_for
   signer_crash_creates_no_second_key

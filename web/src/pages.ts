@@ -34,6 +34,10 @@ const pages: Entry[] = [
   { path: '/projects/{project}/policies/{policy}', page: () => import('./pages/Policy.svelte') },
   { path: '/projects/{project}/configurations/{configuration}', page: () => import('./pages/Configuration.svelte') },
   { path: '/certificates', page: () => import('./pages/Certificates.svelte') },
+  { path: '/certificates/{certificate}', page: () => import('./pages/Certificate.svelte') },
+  { path: '/certificates/{certificate}/renew', page: () => import('./pages/RenewCertificate.svelte') },
+  { path: '/certificates/new/{method}', page: () => import('./pages/NewCertificate.svelte') },
+  { path: '/certificates/keys/{key}', page: () => import('./pages/PendingKey.svelte') },
   // E-mails also link to this path.
   { path: '/stop/key/{certificate}', page: () => import('./pages/Stop.svelte') },
   { path: '/stop/policy/{project}/{policy}', page: () => import('./pages/Stop.svelte') },

@@ -50,16 +50,14 @@ const chapters = {
   },
 
   async gets_a_certificate() {
-    const page = await open('/certificates');
-    await page.getByRole('button', { name: 'New certificate' }).click();
-    await page.getByLabel('HSM key label (cannot be changed)').fill(company);
-    await page.getByLabel('Subject').fill('CN=New Ltd,O=New Ltd,C=AT');
-    await page.getByRole('button', { name: 'Generate key' }).click();
-    await page.getByRole('heading', { name: `Key "${company}" is ready` }).waitFor({ timeout: 60_000 });
+    const page = await open('/certificates/new/csr');
+    await page.getByLabel('Common name').fill('New Ltd');
     await page.getByRole('radio', { name: /^Test/ }).check();
     await page.getByLabel('Name', { exact: true }).fill('New Ltd');
+    await page.getByRole('button', { name: 'Create CSR' }).click();
+    await page.getByRole('button', { name: 'Download CSR' }).waitFor({ timeout: 60_000 });
     const download = page.waitForEvent('download');
-    await page.getByRole('button', { name: `${company}.csr` }).click();
+    await page.getByRole('button', { name: 'Download CSR' }).click();
     const [request, answer] = [`${given.pictures}/request.csr`, `${given.pictures}/answer.pem`];
     await (await download).saveAs(request);
     const { certificates: d } = given;

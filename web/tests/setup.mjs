@@ -1,14 +1,9 @@
 // Tests the signing setup pages against a running gateway, one scenario per run: setup.mjs STORY. The variable STORY holds the
-// inputs as JSON: url, pictures, people {name: {address, cookie}}; depending on the scenario, project, policy, name, files; and, to
-// act as a CA, certificates, extensions, request.
+// inputs as JSON: url, pictures, people {name: {address, cookie}}; depending on the scenario, project, policy, name, files.
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
-import { promisify } from 'node:util';
 import { Visits } from './visits.js';
 
-const run = promisify(execFile);
 const given = JSON.parse(process.env.STORY);
 const visits = new Visits(given.url, given.pictures);
 const open = (who, path, options) => visits.open(path, { cookie: given.people[who].cookie, ...options });
@@ -19,6 +14,13 @@ async function add(page, field, name) {
   await group.getByRole('combobox').selectOption({ label: name });
   await group.getByRole('button', { name: 'Add' }).click();
   await group.getByRole('button', { name: `Remove ${name}` }).waitFor();
+}
+
+/** Chooses a certificate file, and waits until the page has read it. */
+async function chooseCertificate(page, file) {
+  await page.getByLabel('Or paste the certificate').fill('');
+  await page.getByLabel(/^Certificate file/).setInputFiles(file);
+  await page.waitForFunction(() => document.querySelector('textarea').value !== '');
 }
 
 const stories = {
@@ -187,85 +189,45 @@ const stories = {
 
   async brings_a_certificate() {
     const [web, code] = given.files;
-    const page = await open('ada', '/certificates');
-    await page.getByRole('button', { name: 'New certificate' }).click();
-    await page.getByLabel('HSM key label (cannot be changed)').fill('test-rsa');
+    const page = await open('ada', '/certificates/new/existing');
+    await page.getByLabel('HSM key label').fill('test-rsa');
     await page.getByRole('radio', { name: /^Test/ }).check();
     await page.getByLabel('Name', { exact: true }).fill(given.name);
-    await page.getByLabel(/^Certificate file/).setInputFiles(web);
+    await chooseCertificate(page, web);
     await page.getByRole('button', { name: 'Upload certificate' }).click();
     await page.getByRole('alert').filter({ hasText: 'web.pem' }).waitFor();
     assert.equal(await page.getByLabel('Or paste the certificate').getAttribute('aria-invalid'), 'true');
     await visits.looked(page, 'refused');
-    await page.getByLabel(/^Certificate file/).setInputFiles(code);
+    await chooseCertificate(page, code);
     await page.getByRole('button', { name: 'Upload certificate' }).click();
     await page.getByText(`Certificate "${given.name}" added`).waitFor();
-    const row = page.getByRole('row').filter({ has: page.locator('b', { hasText: given.name }) });
-    assert.match(await row.innerText(), /49 days left/);
+    await page.getByText('49 days left').waitFor();
 
     // Set a successor, then remove it.
-    await page.getByRole('button', { name: `Set successor (${given.name})` }).click();
+    await page.getByRole('button', { name: 'Set successor' }).click();
     await page.getByLabel('Successor', { exact: true }).selectOption({ label: 'Test (RSA)' });
+    await page.getByRole('dialog').getByText('The subject changes.').waitFor();
     await page.getByLabel('Start date').fill('2099-01-31');
     await page.getByRole('button', { name: 'Save' }).click();
-    await row.getByText('Will be replaced by Test (RSA) on 31 January 2099.').waitFor();
-    await page.getByRole('button', { name: `Set successor (${given.name})` }).click();
+    await page.getByText('Will be replaced by Test (RSA) on 31 January 2099.').waitFor();
+    await page.getByRole('button', { name: 'Set successor' }).click();
     await page.getByLabel('Successor', { exact: true }).selectOption('None');
     await page.getByRole('button', { name: 'Save' }).click();
-    await row.getByText('Will be replaced by').waitFor({ state: 'detached' });
+    await page.getByText('Will be replaced by').waitFor({ state: 'detached' });
 
     // Mark the certificate as revoked by its CA, then undo that as a mistake.
-    await row.getByText('Details').click();
-    await page.getByRole('button', { name: `Mark as revoked (${given.name})` }).click();
+    await page.getByRole('button', { name: 'Mark as revoked' }).click();
     await page.getByLabel('Revocation time').fill('2999-01-31T10:00');
     await page.getByLabel('Reason').fill('The key was stolen');
     await page.getByRole('button', { name: 'Save' }).click();
     await page.getByLabel('Revocation time').and(page.locator('[aria-invalid=true]')).waitFor();
     await page.getByLabel('Revocation time').fill('2026-01-31T10:00');
     await page.getByRole('button', { name: 'Save' }).click();
-    await row.getByText('31 Jan 2026, 10:00: The key was stolen').waitFor();
-    await page.getByRole('button', { name: `Edit revocation (${given.name})` }).click();
+    await page.getByText('31 Jan 2026, 10:00: The key was stolen').waitFor();
+    await page.getByRole('button', { name: 'Edit revocation' }).click();
     await page.getByLabel('Revocation time').fill('');
     await page.getByRole('button', { name: 'Save' }).click();
-    await row.getByText('The key was stolen').waitFor({ state: 'detached' });
-  },
-
-  /** Creates a test certificate in one click. Then creates a key and a CSR, uploads the issued certificate, and repeats that for a
-   * renewal. */
-  async makes_keys() {
-    const page = await open('ada', '/certificates');
-    await page.getByRole('button', { name: 'Create test certificate' }).click();
-    await page.getByText(/^Certificate "Test \d{4}.*" added\./).waitFor({ timeout: 60_000 });
-
-    const answered = async () => {
-      const download = page.waitForEvent('download');
-      await page.getByRole('button', { name: `${given.name}.csr` }).click();
-      await (await download).saveAs(given.request);
-      const { certificates: d, extensions } = given;
-      await run('openssl', ['x509', '-req', '-in', given.request, '-CA', `${d}/ca.pem`, '-CAkey', `${d}/ca.key`, '-CAcreateserial', '-days', '400', '-extfile', extensions, '-out', given.files[0]]);
-      await page.getByLabel('Or paste the certificate').fill((await readFile(given.files[0], 'utf8')) + (await readFile(`${d}/ca.pem`, 'utf8')));
-      await page.getByRole('button', { name: 'Upload certificate' }).click();
-    };
-    await page.getByRole('button', { name: 'New certificate' }).click();
-    await page.getByLabel('HSM key label (cannot be changed)').fill(given.name);
-    await page.getByLabel('Subject').fill('CN=Example Ltd,O=Example Ltd,C=AT');
-    await page.getByRole('button', { name: 'Generate key' }).click();
-    await page.getByRole('heading', { name: `Key "${given.name}" is ready` }).waitFor({ timeout: 60_000 });
-    await page.getByRole('code').filter({ hasText: `countersign certificates csr ${given.name}` }).waitFor();
-    await page.getByRole('radio', { name: /^Test/ }).check();
-    await page.getByLabel('Name', { exact: true }).fill(given.name);
-    await visits.looked(page, 'request');
-    await page.getByLabel('Or paste the certificate').fill(await readFile(`${given.certificates}/test-rsa.pem`, 'utf8'));
-    await page.getByRole('button', { name: 'Upload certificate' }).click();
-    await page.getByRole('alert').filter({ hasText: `This certificate does not match the key ${given.name}` }).waitFor();
-    await answered();
-    await page.getByText(`Certificate "${given.name}" added`).waitFor();
-
-    await page.getByRole('button', { name: `Renew ${given.name}` }).click();
-    await page.getByRole('button', { name: 'Create CSR' }).click();
-    await page.getByRole('button', { name: `${given.name}.csr` }).waitFor({ timeout: 60_000 });
-    await answered();
-    await page.getByText(`Certificate "${given.name}" renewed`).waitFor();
+    await page.getByText('The key was stolen').waitFor({ state: 'detached' });
   },
 
   async setup_pages_are_accessible() {
@@ -295,7 +257,8 @@ const stories = {
     await look('ada', '/projects/hello/configurations/new', 'configuration-new', 'Template');
     await look('dora', '/projects/hello/configurations/archive', 'configuration-developer', 'Artifact configuration not available');
     await look('ada', '/certificates', 'certificates', 'Test (RSA)', unfold);
-    await look('ada', '/certificates', 'certificates-new', 'Test (RSA)', (page) => page.getByRole('button', { name: 'New certificate' }).click());
+    await look('ada', '/certificates/new/csr', 'certificates-new', 'Common name');
+    await look('ada', '/certificates/test-rsa', 'certificate', 'Serial number', unfold);
     await look('dora', '/certificates', 'certificates-locked', 'You do not have permission to view certificates');
   },
 };

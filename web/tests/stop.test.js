@@ -222,12 +222,13 @@ test('shows frozen keys and revocations in the certificate list', () => {
     await other.getByText('Key compromise').waitFor();
     assert.equal(await page.getByRole('row', { name: /^Test/ }).getByText('Frozen').count(), 0);
     await visits.looked(page, 'certificates-stopped', WIDTHS);
-    await other.getByText('Details').click();
-    await button(page, 'Edit revocation (Release 2027)').click();
+    await other.getByRole('link', { name: 'Release 2027', exact: true }).click();
+    await button(page, 'Edit revocation').click();
     assert.equal(await page.getByLabel('Revocation time').inputValue(), '2026-12-24T09:00');
     await visits.looked(page, 'certificates-revocation');
     await page.keyboard.press('Escape');
     await page.getByLabel('Revocation time').waitFor({ state: 'hidden' });
+    await page.goBack();
     await page.getByRole('link', { name: 'Freeze (Test)' }).click();
     await heading(page, 'Freeze the key of Test?').waitFor();
   });

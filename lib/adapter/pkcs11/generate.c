@@ -93,7 +93,7 @@ enum cs_rc cs_pkcs11_generate(struct cs_pkcs11 *t, const char *label, const char
     const enum cs_rc found = pkcs11_private_key(t, label, &there, err);
     if (found != CS_NOT_FOUND)
         return found == CS_OK ? pkcs11_taken(label, err) : found;
-    return generate(t, &(const struct cs_key_wanted){label, type, label}, pair, err);
+    return generate(t, &(const struct cs_key_wanted){label, type, label, NULL}, pair, err);
 }
 
 /* Several signers may have one token, and for a moment one job; a token that was given up may still
@@ -103,7 +103,7 @@ static enum cs_rc generate_alone(struct cs_pkcs11 *t, const struct cs_key_wanted
 {
     CK_OBJECT_HANDLE pair[2] = {0, 0};
     size_t n = 0;
-    CS_TRY(generate(t, w, pair, err));
+    CS_TRY(w->imported != NULL ? pkcs11_store(t, w, pair, err) : generate(t, w, pair, err));
     CS_TRY(pkcs11_count(t, w->id, &n, err));
     if (n < 2)
         return CS_OK;

@@ -86,9 +86,11 @@ static enum cs_rc create(struct cs_pkcs11 *t, CK_ATTRIBUTE *of, size_t n, CK_OBJ
     return rv == CKR_OK ? CS_OK : pkcs11_fail(t, rv, "C_CreateObject", err);
 }
 
-static enum cs_rc import(struct cs_pkcs11 *t, const char *label, EVP_PKEY *key,
-                         struct key_components *n, struct cs_err *err)
+static enum cs_rc import(struct cs_pkcs11 *t, const struct cs_key_wanted *w,
+                         struct key_components *n, CK_OBJECT_HANDLE created[2], struct cs_err *err)
 {
+    EVP_PKEY *key = w->imported;
+    const char *label = w->label;
     CK_OBJECT_CLASS private_class = CKO_PRIVATE_KEY;
     CK_OBJECT_CLASS public_class = CKO_PUBLIC_KEY;
     const bool rsa = EVP_PKEY_is_a(key, "RSA") == 1;
@@ -96,7 +98,7 @@ static enum cs_rc import(struct cs_pkcs11 *t, const char *label, EVP_PKEY *key,
     CK_ATTRIBUTE priv[9 + PARTS] = {{CKA_CLASS, &private_class, sizeof(private_class)},
                                     {CKA_KEY_TYPE, &type, sizeof(type)},
                                     {CKA_LABEL, pkcs11_unconst(label), strlen(label)},
-                                    {CKA_ID, pkcs11_unconst(label), strlen(label)},
+                                    {CKA_ID, pkcs11_unconst(w->id), strlen(w->id)},
                                     {CKA_TOKEN, &yes, sizeof(yes)},
                                     {CKA_PRIVATE, &yes, sizeof(yes)},
                                     {CKA_SENSITIVE, &yes, sizeof(yes)},
@@ -108,7 +110,6 @@ static enum cs_rc import(struct cs_pkcs11 *t, const char *label, EVP_PKEY *key,
                                priv[3],
                                priv[4],
                                {CKA_VERIFY, &yes, sizeof(yes)}};
-    CK_OBJECT_HANDLE created[2] = {0, 0};
     size_t n_priv = 2;
     if (!rsa && EVP_PKEY_is_a(key, "EC") != 1)
         return cs_err_code(err, CS_UNSUPPORTED, "keys.type",
@@ -126,18 +127,26 @@ static enum cs_rc import(struct cs_pkcs11 *t, const char *label, EVP_PKEY *key,
     return rc;
 }
 
+enum cs_rc pkcs11_store(struct cs_pkcs11 *t, const struct cs_key_wanted *w,
+                        CK_OBJECT_HANDLE pair[2], struct cs_err *err)
+{
+    struct key_components n;
+    const enum cs_rc rc = import(t, w, &n, pair, err);
+    OPENSSL_cleanse(&n, sizeof(n));
+    return rc;
+}
+
 enum cs_rc cs_pkcs11_import(struct cs_pkcs11 *t, const char *label, EVP_PKEY *key,
                             struct cs_err *err)
 {
     CK_OBJECT_HANDLE existing = 0;
-    struct key_components n;
+    CK_OBJECT_HANDLE pair[2] = {0, 0};
+    const struct cs_key_wanted w = {.label = label, .id = label, .imported = key};
     CS_TRY(pkcs11_session(t, err));
     const enum cs_rc found = pkcs11_private_key(t, label, &existing, err);
     if (found == CS_OK)
         return pkcs11_taken(label, err);
     if (found != CS_NOT_FOUND)
         return found;
-    const enum cs_rc rc = import(t, label, key, &n, err);
-    OPENSSL_cleanse(&n, sizeof(n));
-    return rc;
+    return pkcs11_store(t, &w, pair, err);
 }

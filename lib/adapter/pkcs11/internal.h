@@ -113,3 +113,8 @@ enum cs_rc pkcs11_use(struct cs_pkcs11 *t, const struct pkcs11_input *in, uint8_
                       struct cs_err *err) CS_MUST_CHECK;
 enum cs_rc pkcs11_sign(void *self, const struct cs_key *key, const struct cs_sign_input *in,
                        struct cs_buf *out, struct cs_err *err) CS_MUST_CHECK;
+
+/* Stores w->imported in the token, and sets 'pair' to its public and its private object. The
+ * session must be open. */
+enum cs_rc pkcs11_store(struct cs_pkcs11 *t, const struct cs_key_wanted *w,
+                        CK_OBJECT_HANDLE pair[2], struct cs_err *err) CS_MUST_CHECK;

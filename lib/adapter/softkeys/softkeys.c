@@ -312,6 +312,8 @@ static enum cs_rc generate(struct cs_softkeys *s, const struct cs_key_wanted *w,
                            struct cs_err *err)
 {
     CS_TRY(cs_mkdir_p(s->directory, 0700, err));
+    if (w->imported != NULL)
+        return write_key(s, w->imported, path, w->id, err);
     EVP_PKEY *pkey = make(w->type);
     if (pkey == NULL)
         return cs_err_code(err, CS_INVALID, "keys.type",
@@ -335,7 +337,7 @@ enum cs_rc cs_softkeys_generate(struct cs_softkeys *s, const char *label, const 
     CS_TRY(path_of(s, label, path, err));
     if (access(path, F_OK) == 0)
         return taken(label, err);
-    return generate(s, &(const struct cs_key_wanted){label, type, ""}, path, err);
+    return generate(s, &(const struct cs_key_wanted){label, type, "", NULL}, path, err);
 }
 
 enum cs_rc cs_softkeys_import(struct cs_softkeys *s, const char *label, EVP_PKEY *key,

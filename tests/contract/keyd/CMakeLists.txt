@@ -10,6 +10,8 @@ cs_test(contract_keyd_archives SOURCES test_archives.c ${CMAKE_SOURCE_DIR}/signe
 cs_test(contract_contents SOURCES test_contents.c ${CMAKE_SOURCE_DIR}/signer/worker/content_digests.c ${CMAKE_SOURCE_DIR}/signer/digest_request.c ${CMAKE_SOURCE_DIR}/lib/inspect/children.c
   DEPS keyd_world cs_signature cs_evidence cs_sandbox LABELS contract)
 cs_test(contract_keyd_making SOURCES test_making.c DEPS keyd_world cs_trust cs_crypto LABELS contract)
+cs_test(contract_keyd_import SOURCES test_import.c DEPS keyd_world cs_trust cs_crypto PACKAGES PkgConfig::CRYPTO LABELS contract)
+add_dependencies(contract_keyd_import countersign-keyd countersign-digest countersign-parser)
 cs_test(contract_keyd_module SOURCES test_module.c DEPS keyd_world cs_pkcs11 PACKAGES PkgConfig::CRYPTO LABELS contract)
 add_dependencies(contract_keyd_module pkcs11_shim clock_shim)
 foreach(t contract_keyd contract_keyd_module contract_keyd_archives contract_keyd_making contract_contents)

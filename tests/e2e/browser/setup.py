@@ -147,13 +147,6 @@ def rejects_a_web_server_certificate():
     check(configured("Certificates", name)["purpose"] == "test", "the certificate")
 
 
-def makes_keys_for_certificates():
-    """The signers make keys; an authority answers their requests, and the answer becomes a certificate and renews it."""
-    name = f"key-{uuid.uuid4().hex[:6]}"
-    tell("makes_keys", people("ada"), name=name, files=[f"{TMP}/answer.pem"], request=f"{TMP}/request.csr", certificates=ENV["COUNTERSIGN_CERTIFICATES"], extensions=f"{ENV['COUNTERSIGN_CERTIFICATES']}/ext")
-    check(configured("Certificates", name)["revision"] == 2, "a renewal is another revision")
-
-
 def setup_pages_are_accessible():
     """Each page in a phone's width and a desk's, light and dark, without anything that axe knows to be wrong."""
     tell("setup_pages_are_accessible", people("ada"))

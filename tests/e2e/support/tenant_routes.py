@@ -3,10 +3,11 @@ operation of docs/openapi.yaml is missing here.
 SPDX-License-Identifier: Apache-2.0"""
 import base64
 import dataclasses
+from pathlib import Path
 
 from support.organization import PE_CONFIGURATION
 from support.tenant import REPOSITORY, SLUGS
-from world import multipart
+from world import ENV, multipart
 
 
 @dataclasses.dataclass
@@ -45,7 +46,7 @@ def reads(shared):
     searches = ["", "fileName=hello", f"sha256={shared.sha256}", "status=WaitingForApproval", "projectSlug=hello&signingPolicySlug=test-signing", "submitter=ci",
                 "certificateSlug=signing&signedFrom=2020-01-01", "stuck=true"]
     return [
-        *((f"list{kind}", Call()) for kind in (*KINDS.values(), "Users", "Tokens", "Drafts", "Keys", "Freezes", "Changes", "OrganizationChanges")),
+        *((f"list{kind}", Call()) for kind in (*KINDS.values(), "Users", "Tokens", "Drafts", "Keys", "SignerPools", "Freezes", "Changes", "OrganizationChanges")),
         *((f"get{name}", Call(kind)) for name, kind in (KINDS | {"User": "Users", "Draft": "Drafts", "Key": "Keys"}).items()),
         *(("listChangesOf", Call(kind)) for kind in (*KINDS.values(), "Users", "Tokens")),
         *(("listRequests", Call(query=query)) for query in searches),
@@ -102,6 +103,7 @@ def changes(tenant):
         ("addSigningPolicy", Call(body=new | {"project": "hello", "certificate": "signing", "quorum": 0, "submitters": ["ci"]})),
         ("addWebhook", Call(body=new | {"url": tenant.receiver.url, "disabled": True})),
         ("createToken", Call(body={"name": "new"})),
+        ("previewCertificate", Call(body={"chain": Path(f"{ENV['COUNTERSIGN_CERTIFICATES']}/test-rsa.pem").read_text()})),
         ("makeKey", Call(body={"label": f"{shared.key_label}-new", "type": "ec-p256"})),
         ("resumeKeys", Call()),
         ("changeOrganization", Call(body={"timeZone": "Europe/Vienna"})),

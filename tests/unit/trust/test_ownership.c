@@ -296,6 +296,25 @@ static void restricted_pool_admits_only_listed_organizations(void **state)
     assert_string_equal(use(f, "beta", "soft"), "");
 }
 
+static void import_key(struct fixture *f, const char *organization, const char *pool)
+{
+    struct cs_key_record *made = add(f, CS_RECORD_KEY_MADE, "import", organization, pool);
+    made->created = made->imported = true;
+}
+
+static void import_keeps_the_owner_and_pool_of_a_claimed_key(void **state)
+{
+    struct fixture *f = *state;
+    f->upgraded = true;
+    add_certificate(f, "acme", "hsm");
+    add_organization(f, "beta");
+    import_key(f, "beta", "soft");
+    import_key(f, "acme", "soft");
+    assert_string_equal(use(f, "acme", "hsm"), "");
+    assert_string_equal(use(f, "acme", "soft"), CS_KEY_OTHER_POOL);
+    assert_string_equal(use(f, "beta", "soft"), CS_KEY_NOT_OWNED);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -309,6 +328,7 @@ int main(void)
         TEST(assignment_ends_the_alert_of_a_shared_key),
         TEST(upgrade_ignores_deleted_and_rekeyed_certificates),
         TEST(key_stays_in_its_pool),
+        TEST(import_keeps_the_owner_and_pool_of_a_claimed_key),
         TEST(upgrade_keeps_a_second_pool_with_an_alert),
         TEST(restricted_pool_admits_only_listed_organizations)};
     return cmocka_run_group_tests(tests, NULL, NULL);

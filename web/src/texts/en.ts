@@ -1,6 +1,7 @@
 // Defines the English texts of the application. The page fills in {name}, which may appear anywhere in a sentence.
 // A {time} usually includes its preposition ("today at 14:02", "on 3 May at 09:00"), so it cannot follow "until" or "since".
 // SPDX-License-Identifier: Apache-2.0
+import { certificates } from './en-certificates.ts';
 import { people } from './en-people.ts';
 import { protection } from './en-protection.ts';
 import { organizations } from './en-organizations.ts';
@@ -11,6 +12,7 @@ const many = (n: number, one: string, more: string) => (n === 1 ? one : more).re
 
 export const en = {
   product: 'Countersign',
+  certificates,
   people,
   protection,
   organizations,

@@ -12,7 +12,7 @@
     Organization: () => '/organization',
     Users: (c) => `/people#${c.slug}`,
     Groups: (c) => `/people#${c.slug}`,
-    Certificates: (c) => `/certificates#${c.slug}`,
+    Certificates: (c) => `/certificates/${c.slug}`,
     Projects: (c) => `/projects/${c.slug}`,
     ArtifactConfigurations: (c) => (c.project ? `/projects/${c.project}/configurations/${c.slug}` : ''),
     SigningPolicies: (c) => (c.project ? `/projects/${c.project}/policies/${c.slug}` : ''),

@@ -8,18 +8,18 @@
   import { t } from '../../texts/index.ts';
   import Field from '../Field.svelte';
   import Say from '../Say.svelte';
-  import Meanwhile from './Meanwhile.svelte';
+  import Meanwhile from '../setup/Meanwhile.svelte';
+  import SubjectChange from './SubjectChange.svelte';
 
   type Certificate = Schemas['SigningCertificate'];
   let { me, certificate, others, ondone }: { me: Me; certificate: Certificate; others: Certificate[]; ondone: (said: string) => void } = $props();
   const id = $props.id();
-  const words = t.setup.certificate;
+  const words = t.certificates.successor;
   const saving = new Attempt(['successor', 'takesOver']);
   let chosen = $state('');
   let from = $state('');
   let box = $state<HTMLDialogElement>();
 
-  /** The form opens on demand, because listing all certificates in every row would be too long. */
   let asked = $state(false);
 
   async function ask() {
@@ -38,25 +38,26 @@
     const answer = await saving.make(() => got(api.PUT('/Api/v1/{organizationId}/Certificates/{entityId}', { params, body })));
     if (!answer) return;
     box?.close();
-    ondone(isPending(answer) ? (answer.draftId ? words.waitsForSignatures : t.setup.waitsForKafka) : t.setup.inForce);
+    ondone(isPending(answer) ? (answer.draftId ? t.certificates.waitsForSignatures : t.setup.waitsForKafka) : t.setup.inForce);
   }
 </script>
 
-<button class="quiet" type="button" onclick={ask}>{words.successor}<span class="visually-hidden">{` (${visible(certificate.name)})`}</span></button>
+<button type="button" onclick={ask}>{words.action}</button>
 {#if asked}
   <dialog class="confirm plain" bind:this={box} aria-labelledby="{id}-title" onclose={() => (asked = false)}>
     <form onsubmit={save}>
-      <h2 id="{id}-title"><Say text={words.successorQuestion} name={certificate.name} /></h2>
-      <p>{words.successorText}</p>
+      <h2 id="{id}-title"><Say text={words.title} name={certificate.name} /></h2>
+      <p>{words.intro}</p>
       <div class="field">
-        <label for="{id}-who">{words.successorWho}</label>
+        <label for="{id}-who">{words.label}</label>
         <select id="{id}-who" aria-invalid={saving.wrong['successor'] ? true : undefined} bind:value={chosen}>
-          <option value="">{words.successorNone}</option>
+          <option value="">{words.none}</option>
           {#each others as one (one.id)}<option value={one.slug}>{visible(one.name)}</option>{/each}
         </select>
         {#if saving.wrong['successor']}<p class="problem small">{saving.wrong['successor']}</p>{/if}
       </div>
-      {#if chosen}<Field label={words.successorFrom} hint={words.successorFromHint} type="date" wrong={saving.wrong['takesOver']} bind:value={from} />{/if}
+      {#if chosen}<Field label={words.from} hint={words.fromHint} type="date" wrong={saving.wrong['takesOver']} bind:value={from} />{/if}
+      <SubjectChange current={certificate.details?.subject} next={others.find((one) => one.slug === chosen)?.details?.subject} />
       <Meanwhile changes={saving.missed} />
       {#if saving.trouble}<p class="problem" role="alert">{saving.trouble}</p>{/if}
       <div class="actions">

@@ -5,15 +5,14 @@
   import { api, got, type Me, type Schemas } from '../../lib/client.ts';
   import { Attempt, ifMatch, isPending } from '../../lib/form.svelte.ts';
   import { stopPage } from '../../lib/stops.ts';
-  import { visible } from '../../lib/text.js';
   import { t } from '../../texts/index.ts';
   import Field from '../Field.svelte';
   import Say from '../Say.svelte';
-  import Meanwhile from './Meanwhile.svelte';
+  import Meanwhile from '../setup/Meanwhile.svelte';
 
   let { me, certificate, ondone }: { me: Me; certificate: Schemas['SigningCertificate']; ondone: (said: string) => void } = $props();
   const id = $props.id();
-  const words = t.setup.certificate;
+  const words = t.certificates.revocation;
   const saving = new Attempt(['revoked', 'revocationReason']);
   let from = $state('');
   let reason = $state('');
@@ -42,18 +41,18 @@
     const answer = await saving.make(() => got(api.PUT('/Api/v1/{organizationId}/Certificates/{entityId}', { params, body })));
     if (!answer) return;
     box?.close();
-    ondone(isPending(answer) ? (answer.draftId ? words.waitsForSignatures : t.setup.waitsForKafka) : t.setup.inForce);
+    ondone(isPending(answer) ? (answer.draftId ? t.certificates.waitsForSignatures : t.setup.waitsForKafka) : t.setup.inForce);
   }
 </script>
 
-<button class="quiet" type="button" onclick={ask}>{certificate.revoked ? words.editRevocation : words.revocation}<span class="visually-hidden">{words.revocationWhat(visible(certificate.name))}</span></button>
+<button type="button" onclick={ask}>{certificate.revoked ? words.edit : words.action}</button>
 {#if asked}
   <dialog class="confirm plain" bind:this={box} aria-labelledby="{id}-title" onclose={() => (asked = false)}>
     <form onsubmit={save}>
-      <h2 id="{id}-title"><Say text={words.revocationQuestion} name={certificate.name} /></h2>
-      <p><Say text={words.revocationText} stop={{ href: stopPage('key', certificate.slug), text: words.revocationStop }} /></p>
-      <Field label={words.revocationTime} hint={words.revocationTimeHint} type="datetime-local" wrong={saving.wrong['revoked']} bind:value={from} />
-      {#if from}<Field label={words.revocationReason} hint={words.revocationReasonHint} required maxlength={200} autocomplete="off" wrong={saving.wrong['revocationReason']} bind:value={reason} />{/if}
+      <h2 id="{id}-title"><Say text={words.title} name={certificate.name} /></h2>
+      <p><Say text={words.intro} stop={{ href: stopPage('key', certificate.slug), text: words.freeze }} /></p>
+      <Field label={words.time} hint={words.timeHint} type="datetime-local" wrong={saving.wrong['revoked']} bind:value={from} />
+      {#if from}<Field label={words.reason} hint={words.reasonHint} required maxlength={200} autocomplete="off" wrong={saving.wrong['revocationReason']} bind:value={reason} />{/if}
       <Meanwhile changes={saving.missed} />
       {#if saving.trouble}<p class="problem" role="alert">{saving.trouble}</p>{/if}
       <div class="actions">
