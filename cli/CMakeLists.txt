@@ -36,7 +36,7 @@ cs_library(cli_audit
   DEPS cs_audit cli_words
   PACKAGES PkgConfig::JANSSON PkgConfig::SODIUM)
 # Values of the configuration as people read them.
-cs_library(cli_words SOURCES admin/policy_show.c DEPS cs_base cs_codec_json cs_crypto cs_proto PACKAGES PkgConfig::JANSSON)
+cs_library(cli_words SOURCES admin/policy_show.c DEPS cs_base cs_codec_json cs_crypto cs_proto cs_webauthn PACKAGES PkgConfig::JANSSON)
 # Keys of people and the trust directory: a library for the same reason.
 cs_library(cli_keys
   SOURCES admin/change_file.c admin/admin_key.c admin/trust_store.c

@@ -39,7 +39,7 @@ SECTIONS = (
      "not_allowed original parameter query range request route settings signing submission try_later upload"),
     ("Approvals", "[Approving signing requests](../how-to/admin/approvers.md)", "approval decision invitation"),
     ("Authentication", "[Sign-in and single sign-on](../how-to/admin/single-sign-on.md)",
-     "account accounts authenticator link password provider second_factor session signin token"),
+     "account accounts authenticator link passkey password provider second_factor session signin token webauthn"),
     ("Trusted builds", "[Trusted builds](../how-to/ci/trusted-builds.md#errors)", "build_system identity"),
     ("GitHub action", "[GitHub action](../how-to/ci/github.md#errors)", "github"),
     ("Downloads from a URL", "[Jenkins](../how-to/ci/jenkins.md#errors)", "retrieval"),

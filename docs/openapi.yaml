@@ -88,6 +88,7 @@ paths:
                 token: {type: string, description: "The part of the link after the `#`."}
                 code: {type: string, description: "The approval code or the denial code from the e-mail. The code determines the decision. Common variations in how it is typed are accepted."}
                 comment: {type: string, maxLength: 2000}
+                passkey: {$ref: "#/components/schemas/PasskeyResponse", description: "Required to approve if the policy's assurance is `passkey`. The 403 response `decision.passkey_required` carries its prompt."}
                 dryRun: {type: boolean, description: "If true, only reports whether the code approves or denies. An incorrect code still counts as an attempt."}
       responses:
         "200":
@@ -121,6 +122,7 @@ paths:
                 address: {type: string, maxLength: 254, description: "The user's e-mail address."}
                 password: {type: string, maxLength: 4096}
                 code: {type: string, maxLength: 64, description: "A code from the authenticator app, or a recovery code. If a code is required but missing, the response is 401 `session.code_missing`."}
+                passkey: {$ref: "#/components/schemas/PasskeyResponse", description: "The second factor, in place of `code`. The 401 responses `session.code_missing` and `session.passkey_missing` carry its prompt."}
                 organizationId: {$ref: "#/components/schemas/Id"}
               additionalProperties: false
       responses:
@@ -229,8 +231,9 @@ paths:
           application/json:
             schema:
               type: object
-              required: [password, newPassword]
+              required: [newPassword]
               properties:
+                passkey: {$ref: "#/components/schemas/PasskeyResponse", description: "An assertion for `Me/Challenge`, in place of `password`."}
                 password: {type: string, maxLength: 4096}
                 newPassword: {type: string, maxLength: 4096, description: "At least 12 characters."}
               additionalProperties: false
@@ -295,7 +298,7 @@ paths:
     post:
       tags: [Accounts]
       operationId: removeSecondFactor
-      summary: "Disable two-factor authentication with an authenticator code or a recovery code"
+      summary: "Remove the authenticator app, with one of its codes, a recovery code or a passkey"
       security: [{session: []}]
       requestBody:
         required: true
@@ -303,16 +306,165 @@ paths:
           application/json:
             schema:
               type: object
-              required: [code]
               properties:
+                passkey: {$ref: "#/components/schemas/PasskeyResponse", description: "An assertion for `Me/Challenge`, in place of `code`."}
                 code: {type: string, maxLength: 64}
               additionalProperties: false
       responses:
-        "200": {description: "Two-factor authentication is disabled.", content: {application/json: {schema: {$ref: "#/components/schemas/Nothing"}}}}
+        "200": {description: "The authenticator app is removed.", content: {application/json: {schema: {$ref: "#/components/schemas/Nothing"}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Me/Passkeys:
+    get:
+      tags: [Accounts]
+      operationId: listPasskeys
+      summary: "List your passkeys"
+      security: [{session: []}]
+      responses:
+        "200": {description: "The caller's passkeys.", content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyList"}}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+    post:
+      tags: [Accounts]
+      operationId: registerPasskey
+      summary: "Register a passkey"
+      description: "The response replaces the session cookie and the CSRF token. The sign-in must be more recent than `sessions.confirm_time`; otherwise the response is 403 `session.confirm`."
+      security: [{session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, passkey]
+              properties:
+                name: {type: string, maxLength: 100}
+                passkey: {$ref: "#/components/schemas/PasskeyResponse"}
+              additionalProperties: false
+      responses:
+        "201": {description: "The passkey is registered.", content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyAdded"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Me/Passkeys/Challenge:
+    post:
+      tags: [Accounts]
+      operationId: beginPasskey
+      summary: "Get the challenge for registering a passkey"
+      description: "Pass the user's id as the WebAuthn user handle, and `credentialIds` as `excludeCredentials`. The sign-in must be more recent than `sessions.confirm_time`; otherwise the response is 403 `session.confirm`."
+      security: [{session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+      responses:
+        "200": {description: "A challenge that works once, within five minutes.", content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyPrompt"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Me/Passkeys/{passkeyId}:
+    parameters:
+      - {name: passkeyId, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+    delete:
+      tags: [Accounts]
+      operationId: deletePasskey
+      summary: "Delete one of your passkeys"
+      description: "The sign-in must be more recent than `sessions.confirm_time`; otherwise the response is 403 `session.confirm`."
+      security: [{session: []}]
+      responses:
+        "200": {description: "The passkey is deleted.", content: {application/json: {schema: {$ref: "#/components/schemas/Me"}}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Me/Challenge:
+    post:
+      tags: [Accounts]
+      operationId: beginConfirmation
+      summary: "Get a challenge to confirm your identity with a passkey"
+      description: "The assertion replaces the current password or the code in `Me/Password` and `Me/SecondFactor/Remove`."
+      security: [{session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+      responses:
+        "200": {description: "A challenge that works once, within five minutes.", content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyPrompt"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Sessions/Challenge:
+    post:
+      tags: [Accounts]
+      operationId: beginPasskeySignIn
+      summary: "Get a challenge to sign in with a passkey"
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+      responses:
+        "200": {description: "A challenge that works once, within five minutes.", content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyPrompt"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/Sessions/Passkey:
+    post:
+      tags: [Accounts]
+      operationId: signInWithPasskey
+      summary: "Sign in with a passkey"
+      description: "The response sets the session cookie. The assertion must include `userHandle`."
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [passkey]
+              properties:
+                passkey: {$ref: "#/components/schemas/PasskeyResponse"}
+              additionalProperties: false
+      responses:
+        "200": {description: "The user is signed in.", content: {application/json: {schema: {$ref: "#/components/schemas/Me"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/TryLater"}
@@ -2669,6 +2821,7 @@ components:
           properties:
             errors: {type: array, minItems: 1, items: {type: object, required: [error, howToFix], properties: {error: {type: string}, howToFix: {type: string}}, additionalProperties: false}}
           additionalProperties: false
+        passkey: {$ref: "#/components/schemas/PasskeyPrompt", description: "Present if the call can be repeated with a passkey assertion."}
         triesLeft: {type: integer, minimum: 0, maximum: 4, description: "The number of attempts left after an incorrect code."}
         signingRequestId: {$ref: "#/components/schemas/Id", description: "Present in the 503 response to a fast request or hash request that was accepted but is not signed yet. The request's status shows what it is waiting for."}
         organizations:
@@ -2694,7 +2847,7 @@ components:
         openedAt: {$ref: "#/components/schemas/Time"}
         seenAt: {$ref: "#/components/schemas/Time"}
         endsAt: {$ref: "#/components/schemas/Time", description: "The latest time at which the session expires."}
-        openedWith: {type: array, minItems: 1, items: {enum: [password, totp, recovery-code, identity-provider]}}
+        openedWith: {type: array, minItems: 1, items: {enum: [password, totp, recovery-code, identity-provider, passkey]}}
         strong: {type: boolean, description: "True if the sign-in used a factor that cannot be obtained or reset through the user's mailbox. Only such a session counts as a factor in addition to an e-mail code."}
         current: {type: boolean, description: "True for the session that made this call."}
         address: {type: string}
@@ -2767,6 +2920,52 @@ components:
               organizationName: {type: string}
             additionalProperties: false
       additionalProperties: false
+    PasskeyPrompt:
+      description: "The input for the browser's WebAuthn call. Binary values are base64url text without padding."
+      type: object
+      required: [challenge, relyingParty, credentialIds]
+      properties:
+        challenge: {type: string}
+        relyingParty: {type: string}
+        credentialIds: {type: array, items: {type: string}}
+      additionalProperties: false
+    PasskeyResponse:
+      description: "The result of the browser's WebAuthn call, with user verification. All values are base64url text without padding."
+      type: object
+      required: [challenge, credentialId, authenticatorData, clientDataJson]
+      properties:
+        challenge: {type: string, description: "The challenge of the prompt."}
+        credentialId: {type: string}
+        authenticatorData: {type: string}
+        clientDataJson: {type: string}
+        signature: {type: string, description: "Assertions only."}
+        userHandle: {type: string, description: "Assertions only."}
+        publicKey: {type: string, description: "Registrations only: the SubjectPublicKeyInfo from `getPublicKey()`."}
+    Passkey:
+      type: object
+      required: [passkeyId, name, createdAt, origin, fingerprint]
+      properties:
+        passkeyId: {$ref: "#/components/schemas/Id"}
+        name: {type: string}
+        createdAt: {$ref: "#/components/schemas/Time"}
+        origin: {type: string, description: "The site at which the passkey works."}
+        fingerprint: {type: string, pattern: "^[0-9a-f]{32}$", description: "What `countersign policy sign` shows for this passkey."}
+      additionalProperties: false
+    PasskeyList:
+      type: object
+      required: [passkeys]
+      properties:
+        passkeys: {type: array, items: {$ref: "#/components/schemas/Passkey"}}
+        origin: {type: string, description: "The site at which passkeys can be registered."}
+        unavailable: {type: string, description: "In place of `origin`: why the installation's URL does not allow passkeys."}
+      additionalProperties: false
+    PasskeyAdded:
+      type: object
+      required: [passkey, me]
+      properties:
+        passkey: {$ref: "#/components/schemas/Passkey"}
+        me: {$ref: "#/components/schemas/Me"}
+      additionalProperties: false
     Me:
       type: object
       required: [userId, slug, isCi, roles, organizationId]
@@ -2781,6 +2980,7 @@ components:
         organizationName: {type: string}
         instanceAdministrator: {type: boolean, description: "Present in the session of a user who may list and create organizations."}
         session: {$ref: "#/components/schemas/Session"}
+        twoFactorRequired: {type: boolean, description: "True if the organization requires two-factor authentication. A session that is not strong can then only enroll a second factor; other calls get 403 `session.two_factor_required`."}
         csrfToken: {type: string, description: "The value for the X-CSRF-Token header, which every call that changes data requires."}
         token:
           type: object
@@ -2796,7 +2996,9 @@ components:
           required: [password, secondFactor, recoveryCodesLeft, identities]
           properties:
             password: {type: boolean}
-            secondFactor: {type: boolean}
+            secondFactor: {type: boolean, description: "True if the account has an authenticator app or a passkey."}
+            authenticator: {type: boolean, description: "True if the account has an authenticator app."}
+            passkeys: {type: integer, minimum: 0}
             recoveryCodesLeft: {type: integer, minimum: 0, maximum: 10}
             identities: {type: integer, minimum: 0}
           additionalProperties: false
@@ -3101,6 +3303,7 @@ components:
         contact: {type: string}
         timeZone: {type: string, description: "A time zone, such as Europe/Vienna."}
         largestFile: {type: string, description: "The maximum artifact size, such as 500M or 4G."}
+        requireTwoFactor: {type: boolean}
         requestsPerDay: {type: integer, minimum: 0}
         retentionDays: {type: integer, minimum: 0, maximum: 36500}
       additionalProperties: false
@@ -3115,6 +3318,7 @@ components:
         contact: {type: string}
         timeZone: {type: string, description: "A time zone, such as Europe/Vienna."}
         largestFile: {type: string, description: "The maximum artifact size, such as 500M or 4G."}
+        requireTwoFactor: {type: boolean}
         requestsPerDay: {type: integer, minimum: 0}
         retentionDays: {type: integer, minimum: 0, maximum: 36500}
       additionalProperties: false
@@ -3791,6 +3995,7 @@ components:
         reason: {type: string, maxLength: 16384, description: "An alias of `comment`."}
         token: {type: string, description: "The token from the link in the approval e-mail. Required if the signing policy requires the e-mail code."}
         code: {type: string, description: "The code from the approval e-mail that matches this decision."}
+        passkey: {$ref: "#/components/schemas/PasskeyResponse", description: "Required to approve if the policy's assurance is `passkey`. The 403 response `decision.passkey_required` carries its prompt."}
     Nothing: {type: object, additionalProperties: false}
     Recorded:
       type: object
@@ -3862,6 +4067,7 @@ components:
         submittedAt: {$ref: "#/components/schemas/Time"}
         expiresAt: {$ref: "#/components/schemas/Time"}
         approver: {$ref: "#/components/schemas/Named"}
+        passkeyStatus: {enum: [ready, missing, pending], description: "Present if approving requires a passkey. With `missing` the approver has none, and with `pending` the signing policy does not list it yet."}
         decisions:
           type: array
           items:

@@ -25,9 +25,10 @@ cs_library(cs_gateway
           admin/drafts.c admin/entities.c admin/entity_build.c
           admin/entity_json.c admin/feed.c admin/isolation.c admin/outbox.c admin/policy_dry_run.c admin/projects.c
           admin/relay.c admin/revision_check.c admin/webhook_deliveries.c admin/webhook_urls.c
-          approval/action.c approval/decide.c approval/preview.c approval/verdict.c
+          approval/action.c approval/decide.c approval/passkey_factor.c approval/preview.c approval/verdict.c
           auth/accounts.c auth/authenticate.c auth/ci_identity.c auth/login_alerts.c auth/login_throttle.c
           auth/oidc_login.c auth/oidc_providers.c auth/password_links.c auth/passwords.c auth/revocations.c
+          auth/passkey_challenge.c auth/passkey_json.c auth/passkey_publish.c auth/passkeys.c auth/two_factor_rule.c
           auth/sealing_keys.c auth/second_factor.c auth/sessions.c auth/signin.c auth/token_usage.c
           github/github.c github/github_api.c github/github_origin.c github/github_ref.c github/github_request.c
           github/github_rerun.c github/github_response.c
@@ -56,7 +57,7 @@ cs_library(cs_gateway
        cs_threads cs_base cs_codec cs_summary cs_trust cs_evidence cs_crypto cs_model cs_address
        cs_publish cs_service cs_connections cs_registry cs_topics cs_cluster cs_kafka cs_mariadb cs_redis cs_fsblob
        cs_http cs_config cs_certificate cs_build cs_organization cs_password cs_logsource cs_retrieve cs_openid
-       cs_proof cs_yaml cs_children cs_webhook_key cs_webhook_url
+       cs_proof cs_yaml cs_children cs_webauthn cs_webhook_key cs_webhook_url
   PACKAGES PkgConfig::JANSSON PkgConfig::CRYPTO Threads::Threads)
 cs_program(countersign-gateway SOURCES main.c DEPS cs_gateway)
 target_include_directories(cs_gateway PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

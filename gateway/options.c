@@ -62,6 +62,8 @@ static const struct cs_option own[] = {
      "keys only after a signing policy trusts a build from that issuer."},
     {"builds.ca_file", CS_OPTION_PATH, "", 0, 0, 0,
      "PEM file of the root CAs to trust for builds.issuers. Default: the system's CAs."},
+    {"sessions.confirm_time", CS_OPTION_DURATION, "15m", 1000, 86400000, 0,
+     "For this long after sign-in, a user can add or delete passkeys without signing in again."},
     {"sessions.idle", CS_OPTION_DURATION, "1h", 1000, 30LL * 86400000, 0,
      "A session expires after this period of inactivity."},
     {"sessions.lifetime", CS_OPTION_DURATION, "12h", 1000, 30LL * 86400000, 0,

@@ -8,6 +8,7 @@
 #include "base/str.h"
 #include "codec/json.h"
 #include "crypto/hash.h"
+#include "webauthn/webauthn.h"
 
 #include <string.h>
 
@@ -64,6 +65,38 @@ static enum cs_rc add_approver(const struct policy_context *c, const json_t *app
                        hash == NULL ? "none" : hash);
 }
 
+/* codec/json.h writes short values in hexadecimal and long ones in base64. A DER key in base64
+ * begins with 'M', so it is never valid hexadecimal. */
+static void fingerprint_of(const char *text, char out[CS_WEBAUTHN_FINGERPRINT])
+{
+    CS_AUTO_BUF der = CS_BUF_INIT(CS_WEBAUTHN_MAX_PUBLIC_KEY);
+    uint8_t short_key[64];
+    const size_t n = strlen(text);
+    if (n <= 2 * sizeof(short_key) && cs_hex_decode(text, short_key, n / 2, NULL) == CS_OK)
+        cs_webauthn_fingerprint(cs_bytes(short_key, n / 2), out);
+    else if (cs_base64_decode(text, n, &der, NULL) == CS_OK)
+        cs_webauthn_fingerprint(cs_buf_view(&der), out);
+}
+
+/* An administrator compares each fingerprint with the one in the approver's profile. */
+static enum cs_rc add_passkeys(const json_t *approver, struct cs_buf *out, struct cs_err *err)
+{
+    const json_t *passkey = NULL;
+    size_t i = 0;
+    json_array_foreach(json_object_get(approver, "passkeys"), i, passkey)
+    {
+        char fingerprint[CS_WEBAUTHN_FINGERPRINT] = "invalid";
+        const char *key = json_string_value(json_object_get(passkey, "public_key"));
+        const char *origin = json_string_value(json_object_get(passkey, "origin"));
+        const char *party = json_string_value(json_object_get(passkey, "relying_party"));
+        if (key != NULL)
+            fingerprint_of(key, fingerprint);
+        CS_TRY(cs_buf_addf(out, err, " [passkey %s for %s at %s]", fingerprint,
+                           party == NULL ? "" : party, origin == NULL ? "" : origin));
+    }
+    return CS_OK;
+}
+
 /* Shows every field that is set, because the signature on a policy covers all of its rules. */
 static enum cs_rc add_trusted_build(const struct policy_context *c, const json_t *rule,
                                     struct cs_buf *out, struct cs_err *err)
@@ -107,8 +140,10 @@ enum cs_rc policy_value(const struct policy_context *c, const json_t *v, struct 
         }
         return CS_OK;
     case JSON_OBJECT:
-        return json_object_get(v, "issuer") != NULL ? add_trusted_build(c, v, out, err)
-                                                    : add_approver(c, v, out, err);
+        if (json_object_get(v, "issuer") != NULL)
+            return add_trusted_build(c, v, out, err);
+        CS_TRY(add_approver(c, v, out, err));
+        return add_passkeys(v, out, err);
     case JSON_REAL:
     case JSON_NULL:
     default:
@@ -199,8 +234,11 @@ enum cs_rc policy_show(FILE *to, const Cs__Config__SigningPolicy *old,
                        struct cs_err *err)
 {
     CS_TRY(reject_unknown_fields(&fresh->base, err));
-    for (size_t i = 0; i < fresh->n_approvers; i++)
+    for (size_t i = 0; i < fresh->n_approvers; i++) {
         CS_TRY(reject_unknown_fields(&fresh->approvers[i]->base, err));
+        for (size_t k = 0; k < fresh->approvers[i]->n_passkeys; k++)
+            CS_TRY(reject_unknown_fields(&fresh->approvers[i]->passkeys[k]->base, err));
+    }
     for (size_t i = 0; i < fresh->n_trusted_builds; i++)
         CS_TRY(reject_unknown_fields(&fresh->trusted_builds[i]->base, err));
     json_t *was = old == NULL ? NULL : cs_message_json(&old->base);

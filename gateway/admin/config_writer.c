@@ -13,6 +13,7 @@
 #include "config/revision_order.h"
 #include "config_view.h"
 #include "crypto/hash.h"
+#include "evidence/passkey.h"
 #include "storage/revision_writes.h"
 #include "store/database_clock.h"
 #include "store/registry.h"
@@ -57,6 +58,20 @@ struct sealed {
     const char *event_id;
 };
 
+/* A daemon that cannot verify passkeys must stop at a policy that requires them. */
+static uint32_t reader_version(const ProtobufCMessage *m, struct cs_arena *a)
+{
+    const Cs__Config__ConfigChanged *change = (const Cs__Config__ConfigChanged *)m;
+    ProtobufCMessage *body = NULL;
+    if (m->descriptor != &cs__config__config_changed__descriptor ||
+        change->kind != CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY ||
+        cs_message_unpack(&cs__config__signing_policy__descriptor, cs_field_bytes(&change->body), a,
+                          &body, NULL) != CS_OK)
+        return 1;
+    const Cs__Config__SigningPolicy *p = (const Cs__Config__SigningPolicy *)body;
+    return p->min_assurance == CS__TRUST__ASSURANCE__ASSURANCE_PASSKEY ? CS_READER_PASSKEYS : 1;
+}
+
 static enum cs_rc seal(struct config_writer *w, ProtobufCMessage *m, Cs__Common__Header *h,
                        const char *key, uint64_t revision, uint64_t sequence, struct cs_arena *a,
                        struct sealed *out, struct cs_err *err)
@@ -79,7 +94,7 @@ static enum cs_rc seal(struct config_writer *w, ProtobufCMessage *m, Cs__Common_
     h->topic = cs_field_text("cs.config");
     h->occurred_at_ms = cs_now_ms();
     h->schema_version = CS_SCHEMA_VERSION;
-    h->min_reader_version = 1;
+    h->min_reader_version = reader_version(m, a);
     CS_TRY(cs_message_pack(m, a, &bytes, err));
     const struct cs_payload payload = {.type = m->descriptor->name, .bytes = bytes};
     out->key = key;

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "revision_check.h"
 
+#include "auth/two_factor_rule.h"
 #include "config/artifact/artifact.h"
 #include "config/artifact/schema.h"
 #include "core/authorize.h"
@@ -52,6 +53,8 @@ const char *revision_check(struct call *c, const struct view_entity *e, struct c
     const void *body = e->message;
     if (view_slug(e)[0] == '\0')
         return "the slug is required";
+    if (e->kind == CS__CONFIG__ENTITY_KIND__ENTITY_ORGANIZATION)
+        return two_factor_check_change(c, body);
     if (e->kind == CS__CONFIG__ENTITY_KIND__ENTITY_ARTIFACT_CONFIGURATION)
         return check_configuration(c, body, err);
     if (e->kind == CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE)

@@ -6,6 +6,7 @@
 #include "handlers.h"
 #include "http/answer.h"
 #include "invitation.h"
+#include "passkey_factor.h"
 #include "store/requests.h"
 #include "submit/deferred_upload.h"
 #include "verdict.h"
@@ -93,7 +94,8 @@ static void decide(struct call *c, const struct found_request *f, struct code *k
 {
     Cs__Commands__SessionFactor session;
     Cs__Commands__Factor factor;
-    Cs__Commands__Factor *factors[2];
+    struct passkey_factor passkey;
+    Cs__Commands__Factor *factors[3];
     Cs__Commands__DecisionSubmitted m = CS__COMMANDS__DECISION_SUBMITTED__INIT;
     if (!judge_code(c, k))
         return;
@@ -110,6 +112,9 @@ static void decide(struct call *c, const struct found_request *f, struct code *k
     m.factors = factors;
     m.comment = comment;
     m.authorization_sha256 = f->r->authorization_sha256;
+    if (k->sent && !k->wrong && c->route.id == ROUTE_APPROVE &&
+        !passkey_factor_add(c, &k->i, &passkey, &m))
+        return;
     verdict_decide(c, c->route.request, &m);
 }
 

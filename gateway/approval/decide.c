@@ -5,6 +5,7 @@
 #include "handlers.h"
 #include "http/answer.h"
 #include "invitation.h"
+#include "passkey_factor.h"
 #include "storage/request_queries.h"
 #include "verdict.h"
 
@@ -159,7 +160,8 @@ static void submit(struct call *c, const struct invitation *i, const uint8_t *pr
 {
     Cs__Commands__EmailTokenFactor f;
     Cs__Commands__Factor factor;
-    Cs__Commands__Factor *factors[] = {&factor};
+    struct passkey_factor passkey;
+    Cs__Commands__Factor *factors[2] = {&factor};
     Cs__Commands__DecisionSubmitted m = CS__COMMANDS__DECISION_SUBMITTED__INIT;
     invitation_factor(i, proof, &f, &factor);
     m.organization_id = i->r->organization_id;
@@ -168,6 +170,9 @@ static void submit(struct call *c, const struct invitation *i, const uint8_t *pr
     m.n_factors = 1;
     m.comment = comment;
     m.authorization_sha256 = i->r->authorization_sha256;
+    if (invitation_meaning(i, proof) == CS__COMMANDS__DECISION__DECISION_APPROVE &&
+        !passkey_factor_add(c, i, &passkey, &m))
+        return;
     verdict_decide(c, i->request_id, &m);
 }
 

@@ -4,6 +4,7 @@
 #include "handlers.h"
 #include "http/answer.h"
 #include "invitation.h"
+#include "passkey_factor.h"
 #include "requests/contents.h"
 #include "requests/status.h"
 #include "users/user_names.h"
@@ -90,6 +91,7 @@ static json_t *document(struct call *c, const struct invitation *i)
                                       answer_hex(&s->artifact->sha256)));
     answer_set(j, "description", user_names_decrypt(c, s->description));
     answer_set(j, "webLink", request_page(c, i->r->organization_id, i->request_id));
+    answer_set(j, "passkeyStatus", passkey_factor_status(c, i));
     put_names(c, j, i);
     return j;
 }

@@ -5,9 +5,11 @@
 #include "base/guard.h"
 #include "clock_check.h"
 #include "codec/message.h"
+#include "evidence/passkey.h"
 #include "http/answer.h"
 #include "http/rate_limit.h"
 #include "metrics.h"
+#include "model/factors.h"
 #include "users/personal_text.h"
 
 #include "proto/events.pb-c.h"
@@ -47,7 +49,10 @@ static const struct {
      "only the signing policy's approvers can approve or deny this request"},
     {"decision.assurance", 403,
      "the signing policy requires stronger authentication: enter the code from the e-mail and, if "
-     "the policy also requires it, sign in with two-factor authentication"},
+     "the policy also requires it, sign in with two-factor authentication or use your passkey"},
+    {"decision.passkey", 403,
+     "your passkey could not be verified; try again, and confirm with your PIN, fingerprint or "
+     "face"},
     {"decision.voided", 409,
      "this e-mail is no longer valid because too many incorrect codes were entered; use the new "
      "e-mail that was sent to you"},
@@ -145,6 +150,24 @@ static void wait_for(struct call *c, struct waiter *me)
         answer_verdict(c, (const Cs__Events__DecisionRecorded *)m);
 }
 
+/* An older daemon would not count an assertion, or a sign-in with a passkey beside an e-mail code.
+ */
+static bool relies_on_passkey(const Cs__Commands__DecisionSubmitted *m)
+{
+    for (size_t i = 0; i < m->n_factors; i++) {
+        const Cs__Commands__Factor *f = m->factors[i];
+        if (f->kind_case == CS__COMMANDS__FACTOR__KIND_PASSKEY)
+            return true;
+        if (f->kind_case != CS__COMMANDS__FACTOR__KIND_SESSION || m->n_factors == 1)
+            continue;
+        for (size_t k = 0; k < f->session->n_opened_with; k++) {
+            if (strcmp(f->session->opened_with[k], CS_FACTOR_PASSKEY) == 0)
+                return true;
+        }
+    }
+    return false;
+}
+
 void verdict_decide(struct call *c, const char *request_id, Cs__Commands__DecisionSubmitted *m)
 {
     struct cs_err err = {0};
@@ -152,6 +175,8 @@ void verdict_decide(struct call *c, const char *request_id, Cs__Commands__Decisi
     char event_id[CS_UUID_TEXT];
     cs_uuid_random(event_id);
     h.event_id = event_id;
+    if (relies_on_passkey(m))
+        h.min_reader_version = CS_READER_PASSKEYS;
     m->header = &h;
     struct waiter *me = waiter_new(c->g->requests.waiters, event_id);
     err.rc = request_command(c->g, request_id, &m->base, &err);

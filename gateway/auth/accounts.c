@@ -131,6 +131,30 @@ enum cs_rc account_erase(struct cs_db *db, const char *user_id, struct cs_err *e
     return cs_db_exec(db, "DELETE FROM identities WHERE user_id=?", v, 1, NULL, err);
 }
 
+/* --- second factors --------------------------------------------------------------------------- */
+
+const Cs__Accounts__Passkey *account_passkey(const Cs__Accounts__Account *m,
+                                             struct cs_bytes credential_id)
+{
+    for (size_t i = 0; i < m->n_passkeys; i++) {
+        if (cs_bytes_eq(cs_field_bytes(&m->passkeys[i]->credential_id), credential_id))
+            return m->passkeys[i];
+    }
+    return NULL;
+}
+
+bool account_has_second_factor(const Cs__Accounts__Account *m)
+{
+    return m->totp_secret.len > 0 || m->n_passkeys > 0;
+}
+
+void account_clear_second_factors(Cs__Accounts__Account *m)
+{
+    m->totp_secret = (ProtobufCBinaryData){0};
+    m->n_recovery_sha256 = 0;
+    m->n_passkeys = 0;
+}
+
 /* --- finding ------------------------------------------------------------------------------------
  */
 

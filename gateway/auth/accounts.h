@@ -22,6 +22,15 @@ enum cs_rc account_invite(struct call *c, Cs__Accounts__Account *m, int64_t unti
  * have these tables yet. */
 enum cs_rc account_erase(struct cs_db *db, const char *user_id, struct cs_err *err) CS_MUST_CHECK;
 
+/* Returns the account's passkey with this credential id, or NULL. */
+const Cs__Accounts__Passkey *account_passkey(const Cs__Accounts__Account *m,
+                                             struct cs_bytes credential_id);
+/* Returns whether the account has an authenticator app or a passkey. */
+bool account_has_second_factor(const Cs__Accounts__Account *m);
+/* Removes the authenticator app, the recovery codes and all passkeys from 'm'. The caller writes
+ * the account, and then calls passkey_publish. */
+void account_clear_second_factors(Cs__Accounts__Account *m);
+
 /* Finds the account that is linked to this OpenID identity. Returns CS_NOT_FOUND if there is
  * none. */
 enum cs_rc account_of_identity(struct call *c, const char *issuer, const char *subject,

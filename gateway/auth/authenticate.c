@@ -12,6 +12,7 @@
 #include "http/answer.h"
 #include "sessions.h"
 #include "token_usage.h"
+#include "two_factor_rule.h"
 
 #include <string.h>
 #include <strings.h>
@@ -274,7 +275,8 @@ bool authenticate_still_valid(const struct call *c, struct cs_arena *scratch)
     if (c->who.build != NULL)
         return build_still_valid(&again);
     if (c->who.session != NULL)
-        return account_user(&again, c->who.user->id) != NULL && session_is_open(&again);
+        return account_user(&again, c->who.user->id) != NULL && session_is_open(&again) &&
+               !two_factor_missing(&again);
     const char *header = http_header(c->http, "Authorization");
     return header != NULL &&
            find_token(&again, header + 7 + strspn(header + 7, " "), &token, &user);

@@ -9,6 +9,23 @@ struct call;
 
 /* Signs a user in with a password, and opens a session. */
 void handle_signin(struct call *c);
+/* Signs a user in with a passkey alone, and opens a session. */
+void handle_passkey_signin(struct call *c);
+
+/* --- passkeys.c ------------------------------------------------------------------------------- */
+
+/* Lists the caller's passkeys. */
+void handle_passkey_list(struct call *c);
+/* Issues the challenge for registering a passkey. */
+void handle_passkey_register_challenge(struct call *c);
+/* Issues the challenge with which a signed-in user confirms their identity. */
+void handle_passkey_confirm_challenge(struct call *c);
+/* Issues the challenge for signing in with a passkey alone. */
+void handle_passkey_signin_challenge(struct call *c);
+/* Verifies and stores a new passkey of the caller. */
+void handle_passkey_register(struct call *c);
+/* Deletes one of the caller's passkeys. */
+void handle_passkey_delete(struct call *c);
 
 /* --- password_links.c ------------------------------------------------------------------------- */
 

@@ -16,6 +16,7 @@
 #include "login_throttle.h"
 #include "model/factors.h"
 #include "oidc_providers.h"
+#include "passkey_publish.h"
 #include "password_links.h"
 #include "port/cache.h"
 #include "sealing_keys.h"
@@ -246,16 +247,16 @@ static bool accept_invitation(struct call *c, const struct oidc_provider *p,
         return false;
     if (!l.link->invitation) /* mailbox access alone is enough to get a reset link */
         err.rc = unknown_user_error(&err, p);
-    if (err.rc == CS_OK && l.link->resets_second_factor) {
-        l.account->totp_secret = (ProtobufCBinaryData){0};
-        l.account->n_recovery_sha256 = 0;
-    }
+    if (err.rc == CS_OK && l.link->resets_second_factor)
+        account_clear_second_factors(l.account);
     if (err.rc == CS_OK)
         err.rc = link_identity(c, p, who, l.account, &err);
     if (err.rc == CS_OK)
         err.rc = session_close_all(c, l.user->id, NULL, &err);
     if (err.rc != CS_OK)
         answer_error(c, &err);
+    else
+        passkey_publish(c, l.account);
     *user_id = l.user->id;
     return err.rc == CS_OK;
 }

@@ -10,6 +10,8 @@
 #include "http/answer.h"
 #include "http/json_fields.h"
 #include "login_throttle.h"
+#include "passkey_challenge.h"
+#include "passkey_publish.h"
 #include "passwords.h"
 #include "requests/requests.h"
 #include "requests/status.h"
@@ -168,7 +170,7 @@ static void describe(struct call *c, const struct password_link *l)
     const struct cs_value v[] = {CS_VT(l->user->id)};
     json_t *j = json_pack("{s:b,s:o,s:b}", "invitation", l->link->invitation, "expiresAt",
                           answer_time(l->link->expires_at_s * 1000), "secondFactor",
-                          l->account->totp_secret.len > 0 && !l->link->resets_second_factor);
+                          account_has_second_factor(l->account) && !l->link->resets_second_factor);
     answer_set(j, "organizationId", l->user->organization_id);
     if (cs_db_query(c->db, "SELECT name, email FROM users_private WHERE user_id=?", v, 1, c->a,
                     &rows, NULL) == CS_OK &&
@@ -187,10 +189,8 @@ static enum cs_rc set_password(struct call *c, struct password_link *l, const ch
     CS_TRY(passwords_hash(c, password, &m->password_hash, err));
     m->password_at_ms = cs_now_ms();
     m->password_by_mail = !l->link->invitation;
-    if (l->link->resets_second_factor) {
-        m->totp_secret = (ProtobufCBinaryData){0};
-        m->n_recovery_sha256 = 0;
-    }
+    if (l->link->resets_second_factor)
+        account_clear_second_factors(m);
     CS_TRY(account_write(c, m, err));
     return session_close_all(c, m->user_id, NULL, err);
 }
@@ -219,6 +219,7 @@ void handle_password_link(struct call *c)
     cs_log_info("account.password", CS_KS("user", l.user->slug),
                 CS_KS("by", l.link->invitation ? "invitation" : "mail"));
     describe(c, &l);
+    passkey_publish(c, l.account);
 }
 
 /* --- forgotten passwords ------------------------------------------------------------------------
@@ -254,27 +255,41 @@ void handle_password_reset(struct call *c)
 
 /* --- changing a password ---------------------------------------------------------------------- */
 
+/* Verifies the current password, or the body's passkey if 'password' is NULL. An account without a
+ * password gets its first one only by invitation. Returns false after it answered the call. */
+static bool confirm_identity(struct call *c, const Cs__Accounts__Account *m, const char *password)
+{
+    struct cs_err err = {0};
+    bool right = false;
+    if (password == NULL && m->password_hash[0] != '\0')
+        return passkey_challenge_confirm(c, m);
+    if (password != NULL)
+        err.rc = passwords_verify(c, password, m->password_hash, &right, &err);
+    if (err.rc != CS_OK) {
+        answer_error(c, &err);
+    } else if (!right) {
+        login_throttle_count_failure(c, c->who.user->id);
+        answer_problem(c, 400, "account.password", "password", "the password is incorrect");
+    }
+    return err.rc == CS_OK && right;
+}
+
 /* Handles PUT Me/Password {"password", "newPassword"}, and revokes the user's other sessions. */
 void handle_password_change(struct call *c)
 {
     struct cs_err err = {0};
     struct json_fields f = {.c = c};
     Cs__Accounts__Account *m = NULL;
-    bool right = false;
-    const char *old = json_fields_text(&f, "password", 4096, true);
+    const bool by_passkey = json_fields_object(&f, "passkey") != NULL;
+    const char *old = json_fields_text(&f, "password", 4096, !by_passkey);
     const char *new = json_fields_text(&f, "newPassword", 4096, true);
     if (new != NULL && cs_password_validate(new, &err) != CS_OK)
         json_fields_error(&f, "newPassword", "%s", err.msg);
     if (!json_fields_finish(&f) || !login_throttle_allow(c, c->who.user->id))
         return;
     err.rc = account_read(c, c->who.user->id, &m, &err);
-    if (err.rc == CS_OK)
-        err.rc = passwords_verify(c, old, m->password_hash, &right, &err);
-    if (err.rc == CS_OK && !right) {
-        login_throttle_count_failure(c, c->who.user->id);
-        answer_problem(c, 400, "account.password", "password", "the password is incorrect");
+    if (err.rc == CS_OK && !confirm_identity(c, m, old))
         return;
-    }
     if (err.rc == CS_OK)
         err.rc = passwords_hash(c, new, &m->password_hash, &err);
     if (err.rc == CS_OK) {

@@ -14,9 +14,11 @@
 #include "http/json_fields.h"
 #include "login_throttle.h"
 #include "model/factors.h"
+#include "passkey_challenge.h"
 #include "port/cache.h"
 #include "sealing_keys.h"
 #include "sessions.h"
+#include "two_factor_rule.h"
 #include "users/me.h"
 
 #include <string.h>
@@ -100,16 +102,35 @@ static void pending_secret(struct call *c, const Cs__Accounts__Account *m,
     sealing_keys_derive(c->g->auth.sealing_keys, "countersign/totp/v1", parts, 2, out);
 }
 
-/* Mailbox access alone must not lead to a factor that is trusted more than the mailbox. */
-static bool may_begin(struct call *c, const Cs__Accounts__Account *m)
+/* A session can be older than the account's first second factor. */
+bool second_factor_session_suffices(struct call *c, const Cs__Accounts__Account *m)
 {
     const Cs__Accounts__Session *s = c->who.session;
-    if (m->totp_secret.len > 0) {
-        answer_problem(
-            c, 409, "second_factor.there", NULL,
-            "two-factor authentication is already set up; remove the current authenticator first");
+    if (!account_has_second_factor(m) || cs_factors_strong(s->opened_with, s->n_opened_with) ||
+        !CS_GUARD("gateway-second-factor-session"))
+        return true;
+    answer_problem(c, 403, "session.confirm", NULL,
+                   "sign in again with your second factor before you change two-factor "
+                   "authentication");
+    return false;
+}
+
+bool second_factor_may_remain(struct call *c, const Cs__Accounts__Account *m)
+{
+    if (account_has_second_factor(m) || m->password_hash[0] == '\0' || !two_factor_required(c))
+        return true;
+    answer_problem(c, 409, "second_factor.last", NULL,
+                   "your organization requires two-factor authentication; add another passkey or "
+                   "an authenticator app before you remove your last second factor");
+    return false;
+}
+
+/* Mailbox access alone must not lead to a factor that is trusted more than the mailbox. */
+bool second_factor_may_add(struct call *c, const Cs__Accounts__Account *m)
+{
+    const Cs__Accounts__Session *s = c->who.session;
+    if (!second_factor_session_suffices(c, m))
         return false;
-    }
     if (!m->password_by_mail || cs_factors_strong(s->opened_with, s->n_opened_with) ||
         !CS_GUARD("gateway-second-factor-by-mail"))
         return true;
@@ -117,6 +138,16 @@ static bool may_begin(struct call *c, const Cs__Accounts__Account *m)
                    "you cannot set up two-factor authentication, because your password was reset "
                    "by e-mail and anyone with access to your mailbox could have done that; ask an "
                    "administrator for a new invitation first");
+    return false;
+}
+
+static bool may_begin(struct call *c, const Cs__Accounts__Account *m)
+{
+    if (m->totp_secret.len == 0)
+        return second_factor_may_add(c, m);
+    answer_problem(
+        c, 409, "second_factor.there", NULL,
+        "two-factor authentication is already set up; remove the current authenticator first");
     return false;
 }
 
@@ -157,14 +188,16 @@ static json_t *make_recovery(struct call *c, Cs__Accounts__Account *m)
     return codes;
 }
 
-/* Replaces the session with one that also records the authenticator as a factor. */
-static enum cs_rc renew_session(struct call *c, struct cs_err *err)
+enum cs_rc second_factor_renew_session(struct call *c, const char *factor, struct cs_err *err)
 {
     const Cs__Accounts__Session *old = c->who.session;
     const Cs__Accounts__Session *s = NULL;
-    struct session_factors o = {.user_id = c->who.user->id, .with = {CS_FACTOR_TOTP}, .n = 1};
-    for (size_t i = 0; i < old->n_opened_with && o.n < SESSION_MAX_FACTORS; i++)
-        o.with[o.n++] = old->opened_with[i];
+    struct session_factors o = {
+        .user_id = c->who.user->id, .with = {factor}, .n = 1, .opened_at_ms = old->opened_at_ms};
+    for (size_t i = 0; i < old->n_opened_with && o.n < SESSION_MAX_FACTORS; i++) {
+        if (strcmp(old->opened_with[i], factor) != 0)
+            o.with[o.n++] = old->opened_with[i];
+    }
     CS_TRY(session_open(c, &o, &s, err));
     me_set_principal(c, c->who.user, s);
     return session_close(c, old, err);
@@ -192,7 +225,7 @@ static void confirm_setup(struct call *c, Cs__Accounts__Account *m)
     if (err.rc == CS_OK)
         err.rc = account_write(c, m, &err);
     if (err.rc == CS_OK)
-        err.rc = renew_session(c, &err);
+        err.rc = second_factor_renew_session(c, CS_FACTOR_TOTP, &err);
     if (err.rc != CS_OK) {
         json_decref(codes);
         answer_error(c, &err);
@@ -202,25 +235,36 @@ static void confirm_setup(struct call *c, Cs__Accounts__Account *m)
     answer_json(c, 200, json_pack("{s:o,s:o}", "recoveryCodes", codes, "me", me_document(c, m)));
 }
 
+/* Returns false after it answered the call. */
+static bool confirm_with_code(struct call *c, Cs__Accounts__Account *m, const char *code)
+{
+    struct cs_err err = {0};
+    const char *factor = NULL;
+    err.rc = second_factor_verify(c, m, code, &factor, &err);
+    if (err.rc != CS_OK) {
+        answer_error(c, &err);
+    } else if (factor == NULL) {
+        login_throttle_count_failure(c, c->who.user->id);
+        answer_problem(c, 400, "second_factor.code", "code",
+                       "enter a valid code from your authenticator app, or a recovery code");
+    }
+    return err.rc == CS_OK && factor != NULL;
+}
+
 static void remove_authenticator(struct call *c, Cs__Accounts__Account *m)
 {
     struct cs_err err = {0};
     struct json_fields f = {.c = c};
-    const char *code = json_fields_text(&f, "code", 64, true);
-    const char *factor = NULL;
-    if (!json_fields_finish(&f) || !login_throttle_allow(c, c->who.user->id))
+    const bool by_passkey = json_fields_object(&f, "passkey") != NULL;
+    const char *code = json_fields_text(&f, "code", 64, !by_passkey);
+    Cs__Accounts__Account without = *m;
+    without.totp_secret = (ProtobufCBinaryData){0};
+    without.n_recovery_sha256 = 0;
+    if (!json_fields_finish(&f) || !login_throttle_allow(c, c->who.user->id) ||
+        !second_factor_may_remain(c, &without) ||
+        !(by_passkey ? passkey_challenge_confirm(c, m) : confirm_with_code(c, m, code)))
         return;
-    err.rc = second_factor_verify(c, m, code, &factor, &err);
-    if (err.rc == CS_OK && factor == NULL) {
-        login_throttle_count_failure(c, c->who.user->id);
-        answer_problem(c, 400, "second_factor.code", "code",
-                       "enter a valid code from your authenticator app, or a recovery code");
-        return;
-    }
-    m->totp_secret = (ProtobufCBinaryData){0};
-    m->n_recovery_sha256 = 0;
-    if (err.rc == CS_OK)
-        err.rc = account_write(c, m, &err);
+    err.rc = account_write(c, &without, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return;
@@ -229,8 +273,7 @@ static void remove_authenticator(struct call *c, Cs__Accounts__Account *m)
     answer_json(c, 200, json_object());
 }
 
-/* Returns false after it answered the call. */
-static bool read_own_account(struct call *c, Cs__Accounts__Account **out)
+bool second_factor_read_account(struct call *c, Cs__Accounts__Account **out)
 {
     struct cs_err err = {0};
     err.rc = account_read(c, c->who.user->id, out, &err);
@@ -242,20 +285,20 @@ static bool read_own_account(struct call *c, Cs__Accounts__Account **out)
 void handle_second_factor_begin(struct call *c)
 {
     Cs__Accounts__Account *m = NULL;
-    if (read_own_account(c, &m))
+    if (second_factor_read_account(c, &m))
         begin_setup(c, m);
 }
 
 void handle_second_factor_confirm(struct call *c)
 {
     Cs__Accounts__Account *m = NULL;
-    if (read_own_account(c, &m))
+    if (second_factor_read_account(c, &m))
         confirm_setup(c, m);
 }
 
 void handle_second_factor_remove(struct call *c)
 {
     Cs__Accounts__Account *m = NULL;
-    if (read_own_account(c, &m))
+    if (second_factor_read_account(c, &m))
         remove_authenticator(c, m);
 }

@@ -77,8 +77,8 @@ static enum cs_rc fill_session(struct call *c, const struct session_factors *o, 
     s->sha256 = cs_field_data(cs_bytes(sha256, CS_SHA256_SIZE));
     s->session_id = id;
     s->user_id = cs_field_text(o->user_id);
-    s->opened_at_ms = cs_now_ms();
-    s->seen_at_ms = s->opened_at_ms;
+    s->seen_at_ms = cs_now_ms();
+    s->opened_at_ms = o->opened_at_ms != 0 ? o->opened_at_ms : s->seen_at_ms;
     s->ends_at_ms = s->opened_at_ms + cs_option_number(c->g->options, "sessions.lifetime");
     s->address = address;
     for (size_t i = 0; i < o->n; i++)

@@ -13,6 +13,7 @@ struct session_factors {
     const char *user_id;
     const char *with[SESSION_MAX_FACTORS];
     size_t n;
+    int64_t opened_at_ms; /* when the user signed in; 0 means now */
 };
 
 /* Creates a session and adds its cookie to the response. Returns CS_RETRY "session.store" if

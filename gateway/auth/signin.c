@@ -1,14 +1,17 @@
 /* Handles POST Sessions, the sign-in with e-mail address, password and, if the account has one,
- * a second factor.
+ * a second factor. Also handles POST Sessions/Passkey, the sign-in with a passkey alone.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "accounts.h"
 #include "base/guard.h"
 #include "base/log.h"
+#include "crypto/hash.h"
 #include "handlers.h"
 #include "http/answer.h"
 #include "http/json_fields.h"
 #include "login_throttle.h"
 #include "model/factors.h"
+#include "passkey_challenge.h"
+#include "passkey_publish.h"
 #include "passwords.h"
 #include "second_factor.h"
 #include "sessions.h"
@@ -22,6 +25,7 @@ struct attempt {
     const char *password;
     const char *code;
     const char *organization_id;
+    bool has_passkey; /* the body has a passkey assertion */
     struct account_person person;
     Cs__Accounts__Account *account;
     json_t *places; /* the organizations in which the password matches */
@@ -29,11 +33,9 @@ struct attempt {
 
 static void refuse(struct call *c, const struct attempt *t, const char *code, const char *detail)
 {
-    if (strcmp(code, "session.code_missing") != 0) {
-        login_throttle_count_failure(c, t->address);
-        cs_log_info("signin.refused", CS_KS("code", code),
-                    CS_KS("user", t->person.user == NULL ? "" : t->person.user->slug));
-    }
+    login_throttle_count_failure(c, t->address);
+    cs_log_info("signin.refused", CS_KS("code", code),
+                CS_KS("user", t->person.user == NULL ? "" : t->person.user->slug));
     http_reply_header(c->http, "WWW-Authenticate", "Bearer");
     answer_problem(c, 401, code, NULL, "%s", detail);
 }
@@ -59,16 +61,53 @@ static enum cs_rc find_person(struct call *c, struct attempt *t, struct cs_err *
     return n > 0 ? CS_OK : passwords_verify(c, t->password, NULL, &right, err);
 }
 
+/* The password was correct, so this is not a failed attempt. */
+static void ask_for_second(struct call *c, const Cs__Accounts__Account *m)
+{
+    const bool has_app = m->totp_secret.len > 0;
+    const char *code = has_app ? "session.code_missing" : "session.passkey_missing";
+    const char *detail =
+        has_app
+            ? "two-factor authentication is required; enter the code from your authenticator app"
+            : "two-factor authentication is required; use your passkey in a browser. On the "
+              "command line, use an API token or add an authenticator app to your profile";
+    json_t *prompt = NULL;
+    http_reply_header(c->http, "WWW-Authenticate", "Bearer");
+    if (m->n_passkeys > 0 &&
+        passkey_challenge_issue(c, PASSKEY_SECOND_FACTOR, m, &prompt, NULL) == CS_OK)
+        answer_problem_with(c, 401, code, "passkey", prompt, detail);
+    else
+        answer_problem(c, 401, code, NULL, "%s", detail);
+}
+
+/* Adds the passkey to 'o' if its assertion is valid. Returns false after it answered the call. */
+static bool check_passkey(struct call *c, const struct attempt *t, enum passkey_purpose purpose,
+                          const struct passkey_response *response, struct session_factors *o)
+{
+    struct cs_err err = {0};
+    err.rc = passkey_challenge_verify(c, purpose, t->account, response, &err);
+    if (err.rc == CS_DENIED)
+        refuse(c, t, err.code, err.msg);
+    else if (err.rc != CS_OK)
+        answer_error(c, &err);
+    else
+        o->with[o->n++] = CS_FACTOR_PASSKEY;
+    return err.rc == CS_OK;
+}
+
 /* Verifies the second factor, if any. Returns false after it answered the call. */
 static bool check_second(struct call *c, struct attempt *t, struct session_factors *o)
 {
     struct cs_err err = {0};
     const char *factor = NULL;
-    if (t->account->totp_secret.len == 0)
+    struct passkey_response response;
+    if (!account_has_second_factor(t->account))
         return true;
-    if (t->code == NULL) {
-        refuse(c, t, "session.code_missing",
-               "two-factor authentication is required; enter the code from your authenticator app");
+    if (t->has_passkey)
+        return passkey_json_read(c, &response) &&
+               check_passkey(c, t, PASSKEY_SECOND_FACTOR, &response, o);
+    if (t->code == NULL || t->account->totp_secret.len == 0) {
+        ask_for_second(c, t->account);
         return false;
     }
     const size_t recovery = t->account->n_recovery_sha256;
@@ -86,22 +125,28 @@ static bool check_second(struct call *c, struct attempt *t, struct session_facto
     return factor != NULL && err.rc == CS_OK;
 }
 
-static void open_session(struct call *c, struct attempt *t)
+static void open_session(struct call *c, const struct attempt *t, const struct session_factors *o)
 {
     struct cs_err err = {0};
     const Cs__Accounts__Session *s = NULL;
-    struct session_factors o = {.user_id = t->person.user_id, .with = {CS_FACTOR_PASSWORD}, .n = 1};
-    if (!check_second(c, t, &o))
-        return;
-    err.rc = session_open(c, &o, &s, &err);
+    err.rc = session_open(c, o, &s, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
         return;
     }
     me_set_principal(c, t->person.user, s);
     cs_log_info("signin.opened", CS_KS("user", t->person.user->slug),
-                CS_KS("session", s->session_id), CS_KS("with", o.with[o.n - 1]));
-    answer_json(c, 200, me_document(c, t->account));
+                CS_KS("session", s->session_id), CS_KS("with", o->with[o->n - 1]));
+    json_t *me = me_document(c, t->account);
+    passkey_publish(c, t->account);
+    answer_json(c, 200, me);
+}
+
+static void sign_in_with_password(struct call *c, struct attempt *t)
+{
+    struct session_factors o = {.user_id = t->person.user_id, .with = {CS_FACTOR_PASSWORD}, .n = 1};
+    if (check_second(c, t, &o))
+        open_session(c, t, &o);
 }
 
 void handle_signin(struct call *c)
@@ -111,6 +156,7 @@ void handle_signin(struct call *c)
     struct attempt t = {.address = json_fields_text(&f, "address", 254, true),
                         .password = json_fields_text(&f, "password", 4096, true),
                         .code = json_fields_text(&f, "code", 64, false),
+                        .has_passkey = json_fields_object(&f, "passkey") != NULL,
                         .organization_id = json_fields_id(&f, "organizationId", false)};
     if (!json_fields_finish(&f) || !login_throttle_allow(c, t.address))
         return;
@@ -127,6 +173,39 @@ void handle_signin(struct call *c)
                             "this e-mail and password match accounts in several organizations; "
                             "choose one (organizationId)");
     else
-        open_session(c, &t);
+        sign_in_with_password(c, &t);
     json_decref(t.places);
+}
+
+/* The user handle is the user's id. An unknown or disabled user gets the same response as an
+ * unknown passkey. */
+void handle_passkey_signin(struct call *c)
+{
+    struct cs_err err = {0};
+    struct json_fields f = {.c = c};
+    struct passkey_response response;
+    char user_id[CS_UUID_TEXT] = "";
+    Cs__Accounts__Account none = CS__ACCOUNTS__ACCOUNT__INIT;
+    struct attempt t = {.account = &none};
+    struct session_factors o = {.user_id = user_id};
+    json_fields_object(&f, "passkey");
+    if (!json_fields_finish(&f) || !passkey_json_read(c, &response))
+        return;
+    if (response.user_handle.len == CS_UUID_TEXT - 1)
+        memcpy(user_id, response.user_handle.ptr, response.user_handle.len);
+    /* Failures count per credential. User ids are public, and must not let others lock a user
+     * out. */
+    char credential[2 * CS_SHA256_SIZE + 1];
+    cs_sha256_hex(response.credential_id.ptr, response.credential_id.len, credential);
+    t.address = credential;
+    if (!login_throttle_allow(c, t.address))
+        return;
+    t.person = (struct account_person){
+        .user_id = user_id, .user = cs_uuid_valid(user_id) ? account_user(c, user_id) : NULL};
+    if (t.person.user != NULL)
+        err.rc = account_read(c, user_id, &t.account, &err);
+    if (err.rc != CS_OK)
+        answer_error(c, &err);
+    else if (check_passkey(c, &t, PASSKEY_SIGN_IN, &response, &o) && t.person.user != NULL)
+        open_session(c, &t, &o);
 }

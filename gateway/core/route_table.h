@@ -42,6 +42,10 @@ ROUTE("POST", "api/v1/decisions/preview", ROUTE_PREVIEW,
     "preview", VIEW | JSON | DATABASE, NULL, handle_decision_preview)
 ROUTE("POST", "api/v1/sessions", ROUTE_SIGN_IN,
     "sign_in", VIEW | ACCOUNTS | JSON | DATABASE, NULL, handle_signin)
+ROUTE("POST", "api/v1/sessions/challenge", ROUTE_SIGN_IN_CHALLENGE,
+    "passkeys", ACCOUNTS | JSON, NULL, handle_passkey_signin_challenge)
+ROUTE("POST", "api/v1/sessions/passkey", ROUTE_SIGN_IN_PASSKEY,
+    "sign_in", VIEW | ACCOUNTS | JSON | DATABASE, NULL, handle_passkey_signin)
 ROUTE("GET", "api/v1/sessions", ROUTE_SESSIONS,
     "sessions", CALLER | ACCOUNTS, NULL, handle_session_list)
 ROUTE_ALSO("DELETE", "api/v1/sessions", ROUTE_SESSIONS,
@@ -62,6 +66,16 @@ ROUTE_ALSO("PUT", "api/v1/me/secondfactor", ROUTE_SECOND_FACTOR,
     "second_factor", OWN_ACCOUNT, NULL, handle_second_factor_confirm)
 ROUTE("POST", "api/v1/me/secondfactor/remove", ROUTE_SECOND_FACTOR_REMOVE,
     "second_factor", OWN_ACCOUNT, NULL, handle_second_factor_remove)
+ROUTE("GET", "api/v1/me/passkeys", ROUTE_PASSKEYS,
+    "passkeys", CALLER | ACCOUNTS | SESSION | DATABASE, NULL, handle_passkey_list)
+ROUTE_ALSO("POST", "api/v1/me/passkeys", ROUTE_PASSKEYS,
+    "passkeys", OWN_ACCOUNT, NULL, handle_passkey_register)
+ROUTE_ALSO("POST", "api/v1/me/passkeys/challenge", ROUTE_PASSKEYS,
+    "passkeys", OWN_ACCOUNT, NULL, handle_passkey_register_challenge)
+ROUTE_ALSO("DELETE", "api/v1/me/passkeys/#", ROUTE_PASSKEYS,
+    "passkeys", CALLER | ACCOUNTS | SESSION | DATABASE, NULL, handle_passkey_delete)
+ROUTE("POST", "api/v1/me/challenge", ROUTE_CONFIRM_CHALLENGE,
+    "passkeys", OWN_ACCOUNT, NULL, handle_passkey_confirm_challenge)
 ROUTE("POST", "api/v1/accounts/link", ROUTE_ACCOUNT_LINK,
     "account_link", VIEW | ACCOUNTS | JSON | DATABASE, NULL, handle_password_link)
 ROUTE("POST", "api/v1/accounts/reset", ROUTE_ACCOUNT_RESET,

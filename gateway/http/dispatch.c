@@ -6,6 +6,7 @@
 #include "approval/handlers.h"
 #include "auth/authenticate.h"
 #include "auth/handlers.h"
+#include "auth/two_factor_rule.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
@@ -105,7 +106,7 @@ static bool admit(struct call *c, const struct handler *h)
     }
     if ((h->needs & TOKEN) == 0)
         return may_have_account(c, h);
-    if (!authenticate(c) || !within_limit(c))
+    if (!authenticate(c) || !within_limit(c) || !two_factor_admit(c))
         return false;
     const Cs__Config__Freeze *f = freeze_of(c, "token", c->who.key);
     if (CS_GUARD("gateway-token-frozen") && f != NULL) {

@@ -3,6 +3,7 @@
 #include "me.h"
 
 #include "auth/sessions.h"
+#include "auth/two_factor_rule.h"
 #include "handlers.h"
 #include "http/answer.h"
 #include "instance/administrators.h"
@@ -87,14 +88,17 @@ json_t *me_document(struct call *c, const Cs__Accounts__Account *m)
         instance_administrator_check(c, m, &instance_administrator, NULL) == CS_OK &&
         instance_administrator)
         json_object_set_new(j, "instanceAdministrator", json_true());
+    if (two_factor_required(c))
+        json_object_set_new(j, "twoFactorRequired", json_true());
     if (!u->is_ci)
         json_object_set_new(j, "settings", settings_document(settings_read(c, u->id)));
     if (m != NULL)
-        json_object_set_new(j, "account",
-                            json_pack("{s:b,s:b,s:i,s:i}", "password", m->password_hash[0] != '\0',
-                                      "secondFactor", m->totp_secret.len > 0, "recoveryCodesLeft",
-                                      (int)m->n_recovery_sha256, "identities",
-                                      (int)m->n_identities));
+        json_object_set_new(
+            j, "account",
+            json_pack("{s:b,s:b,s:b,s:i,s:i,s:i}", "password", m->password_hash[0] != '\0',
+                      "secondFactor", account_has_second_factor(m), "authenticator",
+                      m->totp_secret.len > 0, "passkeys", (int)m->n_passkeys, "recoveryCodesLeft",
+                      (int)m->n_recovery_sha256, "identities", (int)m->n_identities));
     return j;
 }
 

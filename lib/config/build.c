@@ -218,6 +218,7 @@ enum cs_rc build_organization(struct cs_build *b, const struct cs_organization *
     m.name = build_text(o->name);
     m.contact_id = build_text(contact);
     m.time_zone = build_text(o->time_zone);
+    m.require_two_factor = o->require_two_factor;
     m.largest_file = (uint64_t)o->largest_file;
     m.requests_per_day = (uint32_t)o->requests_per_day;
     m.retention_days = (uint32_t)o->retention_days;

@@ -181,6 +181,12 @@ enum cs_rc build_user(struct cs_build *b, const struct cs_org_user *u, struct bu
     m->is_ci = u->ci;
     m->disabled = u->disabled || u->forgotten;
     m->forgotten = u->forgotten;
+    const Cs__Config__User *old =
+        (const Cs__Config__User *)build_previous_body(b, id, &cs__config__user__descriptor);
+    if (old != NULL && !u->forgotten && !u->ci) { /* only the user registers and deletes them */
+        m->passkeys = old->passkeys;
+        m->n_passkeys = old->n_passkeys;
+    }
     CS_TRY(set_roles(b, u, what, m, err));
     CS_TRY(build_error_at(b, &u->slug, check_no_group(b, w, u->slug, what, err)));
     CS_TRY(set_responsible(b, u, w, what, m, err));

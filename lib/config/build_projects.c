@@ -101,6 +101,10 @@ static enum cs_rc set_approvers(struct cs_build *b, const struct built *w,
         all[i].user_id = u->m.id;
         all[i].address_hash = u->m.address_hash;
         all[i].address_salt = u->m.address_salt;
+        if (cs_assurance_parse(p->assurance) == (int)CS__TRUST__ASSURANCE__ASSURANCE_PASSKEY) {
+            all[i].passkeys = u->m.passkeys;
+            all[i].n_passkeys = u->m.n_passkeys;
+        }
         CS_TRY(set_person_hash(b, m->id, u->email, &all[i], err));
         m->approvers[m->n_approvers++] = &all[i];
     }

@@ -50,6 +50,7 @@ static enum cs_rc organization(struct cs_build *b, const void *body, void *out, 
     o->name = m->name;
     o->contact = null_if_empty(cs_build_slug(b, m->contact_id));
     o->time_zone = null_if_empty(m->time_zone);
+    o->require_two_factor = m->require_two_factor;
     o->largest_file = (int64_t)m->largest_file;
     o->requests_per_day = m->requests_per_day;
     o->retention_days = m->retention_days;

@@ -245,6 +245,8 @@ static const struct cs_field organization_fields[] = {
      "The user to contact for help and permissions."},
     {"time-zone", CS_FIELD_ZONE, 0, AT(cs_organization, time_zone), 0, NULL,
      "Time zone for users who have not chosen one, such as `Europe/Vienna`."},
+    {"require-two-factor", CS_FIELD_BOOLEAN, 0, AT(cs_organization, require_two_factor), 0, NULL,
+     "Users must sign in with a second factor or single sign-on. API tokens are not affected."},
     {"largest-file", CS_FIELD_SIZE, 0, AT(cs_organization, largest_file), 0, NULL,
      "Maximum artifact size, such as `500M` or `4G`. `limits.artifact_bytes` also applies."},
     {"requests-per-day", CS_FIELD_COUNT, 0, AT(cs_organization, requests_per_day), 0, NULL,

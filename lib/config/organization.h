@@ -104,6 +104,7 @@ struct cs_organization {
     const char *name;
     const char *contact; /* a user's slug */
     const char *time_zone;
+    bool require_two_factor;
     int64_t largest_file; /* bytes; this and the next: 0 where nothing is said */
     int64_t requests_per_day;
     int64_t retention_days;

@@ -5,6 +5,7 @@
 
 #include "base/guard.h"
 #include "crypto/hash.h"
+#include "evidence/passkey.h"
 #include "model/factors.h"
 
 #include <string.h>
@@ -106,20 +107,40 @@ static enum cs_rc session_factor(struct chain *c, const Cs__Commands__DecisionSu
     return CS_OK;
 }
 
+/* It runs after email_factor, which has established the approver and the decision. */
+static enum cs_rc passkey_factor(const struct chain *c, const Cs__Commands__PasskeyFactor *f,
+                                 struct vote *v, struct cs_err *err)
+{
+    const struct cs_passkey_decision d = {.authorization_sha256 =
+                                              cs_bytes(c->body_sha256, sizeof(c->body_sha256)),
+                                          .approver_id = v->approver_id,
+                                          .decision = CS__COMMANDS__DECISION__DECISION_APPROVE};
+    if (CS_GUARD("evidence-passkey-mail") && !v->by_mail)
+        return cs_err_code(err, CS_DENIED, "evidence.passkey",
+                           "a passkey approval is valid only together with the e-mail code");
+    if (CS_GUARD("evidence-passkey"))
+        CS_TRY(cs_passkey_verify(c->policy, &d, f, err));
+    v->assurance = CS__TRUST__ASSURANCE__ASSURANCE_PASSKEY;
+    return CS_OK;
+}
+
 /* One of each kind at most, and none that nobody verifies. */
 static enum cs_rc check_factors(const Cs__Commands__DecisionSubmitted *d, struct cs_err *err)
 {
     size_t sessions = 0;
     size_t mails = 0;
+    size_t passkeys = 0;
     for (size_t i = 0; i < d->n_factors; i++) {
         sessions += d->factors[i]->kind_case == CS__COMMANDS__FACTOR__KIND_SESSION;
         mails += d->factors[i]->kind_case == CS__COMMANDS__FACTOR__KIND_EMAIL_TOKEN;
+        passkeys += d->factors[i]->kind_case == CS__COMMANDS__FACTOR__KIND_PASSKEY;
     }
     if (CS_GUARD("evidence-factors") &&
-        (sessions > 1 || mails > 1 || sessions + mails != d->n_factors || d->n_factors == 0))
+        (sessions > 1 || mails > 1 || passkeys > 1 || sessions + mails + passkeys != d->n_factors ||
+         d->n_factors == 0))
         return cs_err_code(err, CS_DENIED, "evidence.proof",
                            "invalid authentication factors in a decision (%zu given): only one "
-                           "session and one e-mail code are allowed",
+                           "session, one e-mail code and one passkey are allowed",
                            d->n_factors);
     return CS_OK;
 }
@@ -153,6 +174,10 @@ static enum cs_rc judge(struct chain *c, const ProtobufCBinaryData *envelope, st
     }
     if (!v->approves)
         return cs_err_code(err, CS_DENIED, "evidence.denied", "an approver denied the request");
+    for (size_t i = 0; i < d->n_factors; i++) {
+        if (d->factors[i]->kind_case == CS__COMMANDS__FACTOR__KIND_PASSKEY)
+            CS_TRY(passkey_factor(c, d->factors[i]->passkey, v, err));
+    }
     if (CS_GUARD("evidence-factors") &&
         d->decision != CS__COMMANDS__DECISION__DECISION_UNSPECIFIED &&
         d->decision != CS__COMMANDS__DECISION__DECISION_APPROVE)

@@ -9,6 +9,7 @@
 #define CS_FACTOR_TOTP "totp"
 #define CS_FACTOR_RECOVERY "recovery-code"
 #define CS_FACTOR_IDENTITY "identity-provider"
+#define CS_FACTOR_PASSKEY "passkey"
 
 /* Returns whether any of the n factors can be neither obtained nor reset through the user's
  * mailbox. Only a session with such a factor adds security to a code sent by e-mail. */

@@ -70,6 +70,13 @@ const char *policy_refusal_known(const char *code)
     return "decision.malformed";
 }
 
+/* An approver who has no passkey at hand must still be able to stop a request. */
+static bool is_exempt_denial(const Cs__Config__SigningPolicy *p, const struct policy_decision *d)
+{
+    return d->decision == CS__COMMANDS__DECISION__DECISION_DENY &&
+           p->min_assurance == CS__TRUST__ASSURANCE__ASSURANCE_PASSKEY;
+}
+
 const char *policy_refusal(const Cs__Store__RequestRecord *r, const Cs__Config__SigningPolicy *p,
                            const Cs__Common__Principal *submitter, const struct policy_decision *d)
 {
@@ -83,7 +90,8 @@ const char *policy_refusal(const Cs__Store__RequestRecord *r, const Cs__Config__
         return "decision.not_an_approver";
     if (CS_GUARD("scheduler-distinct") && policy_has_voted(r, d->approver_id))
         return "decision.voted";
-    if (CS_GUARD("scheduler-assurance") && d->assurance < p->min_assurance)
+    if (CS_GUARD("scheduler-assurance") && d->assurance < p->min_assurance &&
+        !is_exempt_denial(p, d))
         return "decision.assurance";
     return NULL;
 }

@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "certificate.h"
 #include "crypto/hash.h"
+#include "evidence/passkey.h"
 #include "model/factors.h"
 #include "transition.h"
 #include "txn/store.h"
@@ -126,6 +127,29 @@ static void judge_session(const struct request *q, const Cs__Commands__SessionFa
         j->refusal = "decision.malformed";
 }
 
+/* A denial needs no passkey. An approval that keyd would reject is refused here, so that the
+ * approver can try again. */
+static void check_passkey(const struct request *q, const Cs__Config__SigningPolicy *p,
+                          struct judged *j)
+{
+    const struct cs_passkey_decision d = {.authorization_sha256 =
+                                              cs_field_bytes(&q->r->authorization_sha256),
+                                          .approver_id = j->d.approver_id,
+                                          .decision = j->d.decision};
+    if (j->d.decision != CS__COMMANDS__DECISION__DECISION_APPROVE)
+        return;
+    for (size_t i = 0; i < j->m->n_factors; i++) {
+        const Cs__Commands__Factor *f = j->m->factors[i];
+        if (f->kind_case != CS__COMMANDS__FACTOR__KIND_PASSKEY)
+            continue;
+        if (CS_GUARD("scheduler-passkey") &&
+            (j->inv == NULL || cs_passkey_verify(p, &d, f->passkey, NULL) != CS_OK))
+            j->refusal = "decision.passkey";
+        else
+            j->d.assurance = CS__TRUST__ASSURANCE__ASSURANCE_PASSKEY;
+    }
+}
+
 static enum cs_rc judge(struct batch *b, struct request *q, struct judged *j, struct cs_err *err)
 {
     struct config_at at;
@@ -144,6 +168,9 @@ static enum cs_rc judge(struct batch *b, struct request *q, struct judged *j, st
         return CS_OK;
     }
     CS_TRY(store_config_open(b, cs_field_bytes(&q->r->policy_envelope), &at, err));
+    check_passkey(q, (const Cs__Config__SigningPolicy *)at.entity, j);
+    if (j->refusal != NULL)
+        return CS_OK;
     j->refusal = policy_refusal(q->r, (const Cs__Config__SigningPolicy *)at.entity,
                                 q->submitted->submitter, &j->d);
     if (j->refusal != NULL)
@@ -174,6 +201,8 @@ static enum cs_rc add_vote(struct batch *b, struct request *q, const struct cs_e
     v->invitation_id = j->inv != NULL ? j->inv->invitation_id : cs_field_text("");
     v->comment = j->m->comment;
     v->event_id = e->header->event_id;
+    if (e->header->min_reader_version > 1)
+        v->min_reader_version = e->header->min_reader_version;
     list[r->n_votes++] = v;
     r->votes = list;
     q->dirty = true;

@@ -68,6 +68,10 @@ static enum cs_rc send_job(struct batch *b, struct request *q,
         h.min_reader_version = CS_CARRIED_VERSION;
     if (r->manifest_rules >= CS_RULES_SIGNATURE_COUNTS)
         h.min_reader_version = CS_READER_SIGNATURE_COUNTS;
+    for (size_t i = 0; i < r->n_votes; i++) {
+        if (r->votes[i]->min_reader_version > h.min_reader_version)
+            h.min_reader_version = r->votes[i]->min_reader_version;
+    }
     const struct about about = {.topic = topic,
                                 .id = r->request_id,
                                 .version = r->version,

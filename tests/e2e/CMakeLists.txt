@@ -145,6 +145,9 @@ cs_scenarios(e2e api/accounts.py
   resets_a_password_by_mail
   enforces_documented_permissions
   prevents_self_granted_roles)
+cs_scenarios(e2e api/passkeys.py signs_in_with_a_passkey approves_with_a_passkey requires_two_factor_authentication)
+cs_scenarios(e2e api/passkeys.py LONG expires_passkey_challenges)
+cs_scenarios(e2e api/passkeys.py LONG WEB uses_passkeys_in_a_browser)
 cs_scenarios(e2e browser/pages.py WEB sends_and_approves_in_a_browser)
 cs_scenarios(e2e browser/pages.py LONG WEB
   follows_the_manual

@@ -87,7 +87,7 @@ def http(method, url, body=None, headers=None, token=ENV["COUNTERSIGN_TOKEN"], t
         answer = r.status, r.headers, r.read()
     except urllib.error.HTTPError as e:
         answer = e.code, e.headers, e.read()
-    known = re.sub(r"^http://127\.0\.0\.1:\d+(?=/Api/(v1|GitHub)/)", URL, url)  # other gateways answer alike
+    known = re.sub(r"^http://(?:127\.0\.0\.1|localhost):\d+(?=/Api/(v1|GitHub)/)", URL, url)  # other gateways answer alike
     if known.startswith(URL):
         wrong = DESCRIPTION.judge(method, known, *answer)
         check(not wrong, f"{method} {url} answered {answer[0]}, not as docs/openapi.yaml says: {wrong}")

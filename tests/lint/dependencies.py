@@ -30,7 +30,7 @@ MAY_USE = {
     "crypto": "",
     "detached": "crypto",
     "digest": "",
-    "evidence": "codec crypto model trust",
+    "evidence": "codec crypto model trust webauthn",
     "format": "authenticode model",
     "inspect": "codec crypto sandbox",
     "model": "crypto",
@@ -46,6 +46,7 @@ MAY_USE = {
     "tlog": "codec crypto port",
     "topics": "adapter/kafka connections service yaml",
     "trust": "codec crypto",
+    "webauthn": "crypto",
     "yaml": "",
     "adapter/curl": "",
     "adapter/fsblob": "port",
@@ -69,7 +70,7 @@ MAY_USE = {
     ),
     "cli": (
         "adapter/curl adapter/kafka adapter/logsource adapter/pkcs11 api_client audit codec config crypto digest "
-        "evidence format model plan port proof signature tlog trust"
+        "evidence format model plan port proof signature tlog trust webauthn"
     ),
     "clients": "api_client",
     "deploy": (
@@ -79,7 +80,7 @@ MAY_USE = {
     "gateway": (
         "adapter/fsblob adapter/http adapter/kafka adapter/logsource adapter/mariadb adapter/openid adapter/redis "
         "adapter/retrieve codec config connections crypto evidence inspect model port proof publish service store "
-        "summary tlog topics trust yaml"
+        "summary tlog topics trust webauthn yaml"
     ),
     "gateway/core": "codec config crypto model",
     "notifier": (
@@ -107,7 +108,7 @@ THIRD_PARTY = {
     "gnutls/": ("lib/adapter/http", "lib/crypto/password.c"),
     "hiredis": ("lib/adapter/redis",),
     "idn2.h": ("lib/model",),
-    "jansson.h": ("gateway", "cli", "clients/pkcs11", "lib/adapter/openid", "lib/adapter/otlp", "lib/adapter/smtp", "lib/api_client", "lib/codec", "lib/proof", "lib/audit"),
+    "jansson.h": ("gateway", "cli", "clients/pkcs11", "lib/adapter/openid", "lib/adapter/otlp", "lib/adapter/smtp", "lib/api_client", "lib/codec", "lib/proof", "lib/audit", "lib/webauthn"),
     "jose/": ("lib/adapter/openid",),
     "liboath/": ("lib/crypto/password.c",),
     "librdkafka/": ("lib/adapter/kafka",),

@@ -18,6 +18,7 @@
   import Loading from './parts/Loading.svelte';
   import Mark from './parts/Mark.svelte';
   import Notice from './parts/Notice.svelte';
+  import PasskeyNotice from './parts/PasskeyNotice.svelte';
   import Say from './parts/Say.svelte';
   import SignedInOnly from './parts/SignedInOnly.svelte';
   import Stated from './parts/Stated.svelte';
@@ -102,6 +103,7 @@
       <Certificate certificate={shown.certificate} />
       <Stated request={{ origin: shown.origin, parameters: shown.parameters }} />
       <Decisions decisions={[...(shown.decisions ?? []), ...(own ? [own] : [])]} quorum={shown.signingPolicy?.quorum ?? 1} />
+      {#if !opening && !own && shown.passkeyStatus}<PasskeyNotice status={shown.passkeyStatus} />{/if}
       {#if !opening && shown.signingPolicy?.assurance === 'session+email-token'}
         <SignedInOnly {token} page={shown.webLink} />
       {:else if !opening}

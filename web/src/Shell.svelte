@@ -21,6 +21,7 @@
 
   const me = $derived(who.me);
   const at = $derived(place.now);
+  const mustEnroll = $derived(me?.twoFactorRequired === true && me.session?.strong === false);
   // A filter change keeps the page mounted, so typing is not interrupted.
   const page = $derived(at.page);
   const coming = $derived(page?.());
@@ -62,6 +63,7 @@
     showTimesIn(now.settings?.timeZone);
     who.me = now;
     asks = false;
+    if (mustEnroll) return;
     listen(now.organizationId);
     void count();
   }
@@ -93,6 +95,8 @@
   {#await at.gate() then { default: Gate }}<Gate place={at} />{/await}
 {:else if asks}
   <SignIn known={me} organizationId={at.parts['organizationId'] ?? ''} mailed={at.secret} onenter={enter} />
+{:else if me && mustEnroll}
+  {#await import('./pages/EnrollSecondFactor.svelte') then { default: Enroll }}<Enroll user={me} />{/await}
 {:else if !me}
   <div class="gate">
     <main>
@@ -103,7 +107,7 @@
   </div>
 {/if}
 
-{#if me && !at.gate}
+{#if me && !at.gate && !mustEnroll}
   <div class="frame" hidden={asks}>
     <a class="skip" href="#main" onclick={(e) => (e.preventDefault(), main?.focus())}>{t.frame.skip}</a>
     <header class="side">

@@ -17,6 +17,7 @@ import time
 import urllib.request
 import uuid
 
+from support.passkey import touch_every_passkey_route
 from world import (
     API,
     ENV,
@@ -122,6 +123,7 @@ def touch_every_account_route():
     for path in ("Me", "Sessions", "Providers", f"{ORG}/Projects", f"{ORG}/SigningPolicies"):
         b.call("GET", path)
     b.call("PUT", "Me", {"name": f"{address} himself"})
+    touch_every_passkey_route(b, user)
     b.call("PUT", "Me/Settings", {"timeZone": "Europe/Vienna"})
     b.call("POST", "Me/SecondFactor/Remove", {"code": recovery[0]})
     b.call("PUT", "Me/Password", {"password": PASSWORD, "newPassword": PASSWORD + "!"})

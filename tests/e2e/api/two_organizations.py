@@ -19,6 +19,7 @@ from support import tenant_routes
 from support.github_standin import GitHub, Server
 from support.issuer import Issuer
 from support.issuer import github as github_claims
+from support.passkey import touch_every_passkey_route
 from support.tenant import REPOSITORY, UUID, SharedValues, Tenant, searchable_text
 from support.tenant_routes import Call
 from world import DESCRIPTION, ENV, check, decide, findings, http, run_scenario, unique_pe, wait_until
@@ -249,6 +250,7 @@ class Scenario:
         recovery_codes = own("PUT", "Me/SecondFactor", {"code": totp(secret)})["recoveryCodes"]
         Browser(first.url).sign_in(address, first.password)  # needs no code
         own("POST", "Me/SecondFactor/Remove", {"code": recovery_codes[0]})
+        touch_every_passkey_route(browser, second.ids["alice"], second.url)
         own("PUT", "Me/Password", {"password": second.password, "newPassword": f"{second.password}!"})
         browser.call("PUT", "Me", {"name": f"Alice of {first.slug}"})  # A name is unique only within an organization.
         browser.call("PUT", "Me", {"name": f"Alice of {second.slug}"})
@@ -321,10 +323,10 @@ def isolates_two_organizations():
         first, second = Tenant.create(), Tenant.create()
         receivers = [stack.enter_context(Receiver()) for _ in range(2)]
         stack.enter_context(notifier(HERE))
-        gateway = stack.enter_context(asking(hub, f"builds.issuers: {issuer.url}", "public_url: http://127.0.0.1:{port}"))
+        gateway = stack.enter_context(asking(hub, f"builds.issuers: {issuer.url}", "public_url: http://localhost:{port}"))
         for tenant, receiver in zip((first, second), receivers, strict=True):
             stack.callback(tenant.clean_up)
-            tenant.populate(shared, f"http://127.0.0.1:{gateway.port}", receiver)
+            tenant.populate(shared, f"http://localhost:{gateway.port}", receiver)
         stream = stack.enter_context(urllib.request.urlopen(urllib.request.Request(f"{second.api}/Events", headers={"Authorization": f"Bearer {second.token}"}), timeout=120))
         first.wait_for_requests()
         second.wait_for_requests()

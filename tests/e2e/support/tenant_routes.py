@@ -36,6 +36,7 @@ INSTALLATION_WIDE |= {"signupOptions", "signUp", "describeSignupLink", "register
 
 # These operations have no organization in their path. A session, a link or an approval mail determines it, and the scenario calls each of them.
 BY_CREDENTIAL = {"signIn", "listSessions", "signOut", "signOutEverywhere", "me", "rename", "changeSettings", "changePassword", "beginSecondFactor", "confirmSecondFactor",
+                 "listPasskeys", "beginPasskey", "registerPasskey", "deletePasskey", "beginConfirmation", "beginPasskeySignIn", "signInWithPasskey",
                  "removeSecondFactor", "followLink", "forgotPassword", "previewDecision", "decide"}
 
 KINDS = {"Group": "Groups", "Certificate": "Certificates", "Project": "Projects", "ArtifactConfiguration": "ArtifactConfigurations", "SigningPolicy": "SigningPolicies", "Webhook": "Webhooks"}

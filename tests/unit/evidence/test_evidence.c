@@ -3,11 +3,13 @@
 #include "codec/field.h"
 #include "harness/harness.h"
 #include "unit/audit/story.h"
+#include "unit/webauthn/authenticator.h"
 
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
 #include "evidence/evidence.h"
+#include "evidence/passkey.h"
 
 #include "proto/commands.pb-c.h"
 #include "proto/config.pb-c.h"
@@ -566,6 +568,111 @@ static void add_sessions(struct chain *c, const char *second_factor)
     }
 }
 
+/* The passkey that the policy lists for its approvers. */
+static Cs__Config__Passkey listed_passkey = CS__CONFIG__PASSKEY__INIT;
+
+static void list_passkey(Cs__Config__SigningPolicy *p)
+{
+    static Cs__Config__Passkey *list[] = {&listed_passkey};
+    ask_for_passkeys(p);
+    for (size_t i = 0; i < p->n_approvers; i++) {
+        p->approvers[i]->passkeys = list;
+        p->approvers[i]->n_passkeys = 1;
+    }
+}
+
+enum passkey_fault {
+    NO_FAULT,
+    OTHER_KEY,
+    UNLISTED,
+    OTHER_AUTHORIZATION,
+    OTHER_APPROVER,
+    FOR_DENIAL,
+    NO_CODE
+};
+
+static void add_assertion(struct chain *c, size_t i, EVP_PKEY *key, enum passkey_fault fault)
+{
+    uint8_t challenge[CS_SHA256_SIZE];
+    Cs__Commands__PasskeyFactor passkey = CS__COMMANDS__PASSKEY_FACTOR__INIT;
+    Cs__Commands__Factor factor = CS__COMMANDS__FACTOR__INIT;
+    Cs__Commands__DecisionSubmitted *d =
+        (Cs__Commands__DecisionSubmitted *)inside(c, &c->b->decisions[i]);
+    const struct cs_passkey_decision decision = {
+        .authorization_sha256 = fault == OTHER_AUTHORIZATION
+                                    ? cs_bytes(c->policy_sha256, CS_SHA256_SIZE)
+                                    : cs_field_bytes(&d->authorization_sha256),
+        .approver_id = fault == OTHER_APPROVER ? REQUEST : d->approver_id,
+        .decision = fault == FOR_DENIAL ? CS__COMMANDS__DECISION__DECISION_DENY : d->decision};
+    cs_passkey_challenge(&decision, challenge);
+    const struct ceremony ceremony = authenticator_ceremony(cs_bytes(challenge, sizeof(challenge)));
+    const struct cs_webauthn_response r = authenticator_respond(key, &ceremony, c->a);
+    passkey.credential_id = cs_field_data(cs_bytes_str(fault == UNLISTED ? "other" : "listed"));
+    passkey.authenticator_data = cs_field_data(r.authenticator_data);
+    passkey.client_data_json = cs_field_data(r.client_data_json);
+    passkey.signature = cs_field_data(r.signature);
+    factor.kind_case = CS__COMMANDS__FACTOR__KIND_PASSKEY;
+    factor.passkey = &passkey;
+    Cs__Commands__Factor *factors[] = {&factor, d->factors[0], d->factors[1]};
+    d->factors = factors;
+    d->n_factors = fault == NO_CODE ? 2 : 3;
+    put_back(c, &c->b->decisions[i], STORY_GATEWAY, &d->base);
+}
+
+static void approve_with_passkeys(struct chain *c, enum passkey_fault fault)
+{
+    struct cs_err err = {0};
+    EVP_PKEY *key = EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256");
+    EVP_PKEY *other = EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256");
+    listed_passkey.credential_id = cs_field_data(cs_bytes_str("listed"));
+    listed_passkey.public_key = cs_field_data(authenticator_public_key(key, c->a));
+    listed_passkey.relying_party = cs_field_text("sign.example");
+    listed_passkey.origin = cs_field_text("https://sign.example");
+    add_sessions(c, "passkey");
+    change_policy(c, list_passkey);
+    for (size_t i = 0; i < c->b->n_decisions; i++)
+        add_assertion(c, i, fault == OTHER_KEY ? other : key, fault);
+    Cs__Events__RequestAuthorized *m =
+        (Cs__Events__RequestAuthorized *)inside(c, &c->b->authorization);
+    assert_ok(cs_evidence_grounds(c->b, c->a, m->grounds_sha256.data, &err), &err);
+    put_back(c, &c->b->authorization, STORY_SCHEDULER, &m->base);
+    EVP_PKEY_free(key);
+    EVP_PKEY_free(other);
+}
+static void passkey_and_code(struct chain *c)
+{
+    approve_with_passkeys(c, NO_FAULT);
+}
+static void passkey_with_other_key(struct chain *c)
+{
+    approve_with_passkeys(c, OTHER_KEY);
+}
+static void passkey_unlisted(struct chain *c)
+{
+    approve_with_passkeys(c, UNLISTED);
+}
+static void passkey_for_other_authorization(struct chain *c)
+{
+    approve_with_passkeys(c, OTHER_AUTHORIZATION);
+}
+static void passkey_for_other_approver(struct chain *c)
+{
+    approve_with_passkeys(c, OTHER_APPROVER);
+}
+static void passkey_for_denial(struct chain *c)
+{
+    approve_with_passkeys(c, FOR_DENIAL);
+}
+static void passkey_without_code(struct chain *c)
+{
+    approve_with_passkeys(c, NO_CODE);
+}
+static void passkey_session_without_assertion(struct chain *c)
+{
+    add_sessions(c, "passkey");
+    change_policy(c, ask_for_passkeys);
+}
+
 static void ask_for_both(Cs__Config__SigningPolicy *p)
 {
     p->min_assurance = CS__TRUST__ASSURANCE__ASSURANCE_SESSION_EMAIL_TOKEN;
@@ -709,6 +816,15 @@ static const struct {
     /* A floor above session wants administrators' signatures before anything else. */
     {"below the floor's assurance", floor_wants_passkeys, "evidence.administrator_signatures"},
     {"below the policy's assurance", policy_wants_passkeys, "evidence.floor"},
+    {"a passkey and the e-mail code", passkey_and_code, NULL},
+    {"an assertion by another key", passkey_with_other_key, "evidence.passkey"},
+    {"a passkey that the policy does not list", passkey_unlisted, "evidence.passkey"},
+    {"an assertion for another authorization", passkey_for_other_authorization, "evidence.passkey"},
+    {"an assertion for another approver", passkey_for_other_approver, "evidence.passkey"},
+    {"an assertion for a denial", passkey_for_denial, "evidence.passkey"},
+    {"a passkey without the e-mail code", passkey_without_code, "evidence.passkey"},
+    {"a sign-in with a passkey, but no assertion", passkey_session_without_assertion,
+     "evidence.floor"},
     {"a code where a session is wanted, too", code_without_a_session, "evidence.floor"},
     {"a code and a session with an authenticator", code_and_session, NULL},
     {"a code and a session by password alone", code_and_a_session_that_mail_gives,

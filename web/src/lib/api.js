@@ -1,5 +1,7 @@
 // The two calls of the decision page (web/API.md).
 // SPDX-License-Identifier: Apache-2.0
+import { usePasskey } from './passkeys.ts';
+
 const PATIENCE_MS = 20_000;
 
 /**
@@ -23,9 +25,14 @@ export function checkCode(token, code) {
   return post('/Api/v1/Decisions', { token, code, dryRun: true });
 }
 
-/** Decides. */
-export function decide(token, code, comment) {
-  return post('/Api/v1/Decisions', { token, code, comment });
+/** Decides. If the signing policy requires a passkey, the browser asks for it. */
+export async function decide(token, code, comment) {
+  const answer = await post('/Api/v1/Decisions', { token, code, comment });
+  if (!answer.body.passkey) return answer;
+  return usePasskey(answer.body.passkey).then(
+    (passkey) => post('/Api/v1/Decisions', { token, code, comment, passkey }),
+    (cause) => ({ status: 403, body: { code: 'decision.passkey', detail: cause.message } }),
+  );
 }
 
 async function post(path, body) {

@@ -21,6 +21,9 @@ export type Origin = Schemas['Origin'];
 
 /** A failed API call, with a message for the user. */
 export class Refusal extends Error {
+  /** The prompt to answer, if the call can be repeated with a passkey. */
+  passkey: Schemas['PasskeyPrompt'] | undefined;
+
   constructor(
     /** The HTTP status, or 0 if there was no response. */
     readonly status: number,
@@ -46,6 +49,12 @@ export function whenSignedOut(then: () => void) {
   ended = then;
 }
 
+/** Shows the sign-in form, as if the session had ended. */
+export function askToSignIn() {
+  csrf = '';
+  ended();
+}
+
 /** Sets the CSRF token for later calls from the current user; null clears it. */
 export function signedInAs(me: Me | null) {
   csrf = me?.csrfToken ?? '';
@@ -57,8 +66,9 @@ async function refusal(response: Response): Promise<Refusal> {
     csrf = '';
     ended();
   }
+  if (problem.code === 'session.two_factor_required') location.reload(); // the application then shows the enrollment page
   const said = t.refusals[problem.code ?? ''] ?? sentence(problem.detail ?? t.states.failed);
-  return new Refusal(response.status, problem.code ?? '', said, problem.errors, problem.organizations, problem.triesLeft, problem.changes);
+  return Object.assign(new Refusal(response.status, problem.code ?? '', said, problem.errors, problem.organizations, problem.triesLeft, problem.changes), { passkey: problem.passkey });
 }
 
 /** The API client. A call returns a successful response or throws a Refusal. */

@@ -1,6 +1,7 @@
 // Submits the current user's decisions on one or more signing requests.
 // SPDX-License-Identifier: Apache-2.0
 import { Refusal, api, got, type Request, type Row } from './client.ts';
+import { usePasskey } from './passkeys.ts';
 
 export type Intent = 'Approve' | 'Deny';
 export interface Code {
@@ -14,7 +15,11 @@ export type Decidable = Pick<Row, 'signingRequestId' | 'fileName' | 'approvals' 
 export async function decide(organizationId: string, request: Decidable, intent: Intent, comment: string, code: Code | null): Promise<boolean> {
   const path = `/Api/v1/{organizationId}/SigningRequests/{requestId}/${intent}` as const;
   const body = { ...(comment && { comment }), ...code };
-  const answer = await got<object>(api.POST(path, { params: { path: { organizationId, requestId: request.signingRequestId } }, body }));
+  const params = { path: { organizationId, requestId: request.signingRequestId } };
+  const answer = await got<object>(api.POST(path, { params, body })).catch(async (cause: unknown) => {
+    if (!(cause instanceof Refusal) || !cause.passkey) throw cause;
+    return got<object>(api.POST(path, { params, body: { ...body, passkey: await usePasskey(cause.passkey) } }));
+  });
   return !('recorded' in answer);
 }
 

@@ -49,6 +49,7 @@ export function closed(invitationState) {
 export function refused({ status, body }, step) {
   const known = BY_CODE[body.code];
   if (known) return final(known);
+  if (body.code?.includes('passkey')) return { tone: 'bad', title: t.passkeys.approval.failed, text: body.detail.replace(/^./, (c) => c.toUpperCase()).replace(/\.?$/, '.'), retry: true };
   if (status === 409) return final(CLOSED.used);
   if (status === 410) return final(CLOSED.expired);
   if (status === 403 && typeof body.triesLeft === 'number') return wrongCode(body.triesLeft);

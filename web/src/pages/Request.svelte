@@ -24,6 +24,7 @@
   import Loading from '../parts/Loading.svelte';
   import Past from '../parts/Past.svelte';
   import Proof from '../parts/Proof.svelte';
+  import PasskeyNotice from '../parts/PasskeyNotice.svelte';
   import Question from '../parts/Question.svelte';
   import Quotes from '../parts/Quotes.svelte';
   import Say from '../parts/Say.svelte';
@@ -94,7 +95,7 @@
   const name = $derived(visible(request?.fileName ?? request?.signingRequestId ?? ''));
   const policy = $derived(policies.find((p) => p.signingPolicyId === request?.signingPolicyId));
   const asked = $derived(request ? asksMe(request, me.userId) : false);
-  const byCode = $derived(policy?.assurance.includes('email-token') ?? false);
+  const byCode = $derived(/email-token|passkey/.test(policy?.assurance ?? ''));
   const needsFactor = $derived(policy?.assurance === 'session+email-token' && me.session?.strong === false);
   const off = $derived(connection.lostAt !== null);
   const can = (what: 'cancel' | 'resend') => request?.actions?.includes(what) ?? false;
@@ -159,6 +160,7 @@
           <dd><Say text={t.request.askedText} names={list(others)} /></dd>
         {/if}
       </dl>
+      {#if asked && policy?.assurance === 'passkey'}<PasskeyNotice status={me.account?.passkeys ? 'ready' : 'missing'} />{/if}
       {#if asked && needsFactor}
         <p class="notice wait small"><Say text={t.request.factorNeeded} add={{ href: '/profile#authenticator', text: t.request.factorAdd }} /></p>
       {:else if asked && byCode}

@@ -171,7 +171,7 @@
   let picked = $state<string[]>([]);
   let question = $state<Question>();
   let said = $state('');
-  const byCode = (r: Row) => policies.find((p) => p.signingPolicyId === r.signingPolicyId)?.assurance.includes('email-token') ?? true;
+  const byCode = (r: Row) => /email-token|passkey/.test(policies.find((p) => p.signingPolicyId === r.signingPolicyId)?.assurance ?? 'email-token');
   const pickedRows = $derived((found?.rows ?? []).filter((r) => picked.includes(r.signingRequestId) && asksMe(r, me.userId)));
   const ask = (intent: Intent) => question?.ask(intent, pickedRows);
   function decided(words: string) {

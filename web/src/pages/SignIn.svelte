@@ -1,8 +1,10 @@
-<!-- Signs a user in with a password and an authenticator code. It also handles password reset and sign-in delays.
+<!-- Signs a user in with a passkey, or with a password and a second factor. It also handles password reset and sign-in delays.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { Refusal, api, got, words, type Me } from '../lib/client.ts';
+  import { consumeConfirmationRequest } from '../lib/confirmation.ts';
+  import { passkeysUnavailable, usePasskey, type PasskeyResponse } from '../lib/passkeys.ts';
   import { visible } from '../lib/text.js';
   import Field from '../parts/Field.svelte';
   import Mark from '../parts/Mark.svelte';
@@ -31,6 +33,9 @@
   let organizations = $state<Refusal['organizations']>([]);
   let trouble = $state('');
   let busy = $state(false);
+  /** The second factors that the account has. They are known once the password was accepted. */
+  let factors = $state.raw({ app: true, passkey: false });
+  const confirming = consumeConfirmationRequest();
   const address = $derived(known?.email ?? typedAddress);
 
   async function attempt(what: () => Promise<void>) {
@@ -47,20 +52,42 @@
 
   function judge(cause: unknown) {
     const code_ = cause instanceof Refusal ? cause.code : '';
-    if (code_ === 'session.code_missing') step = 'code';
-    else if (code_ === 'session.store') step = 'wait';
+    if (cause instanceof Refusal && ['session.code_missing', 'session.passkey_missing'].includes(code_)) {
+      factors = { app: code_ === 'session.code_missing', passkey: cause.passkey !== undefined };
+      step = 'code';
+    } else if (code_ === 'session.store') step = 'wait';
     else trouble = words(cause);
     if (cause instanceof Refusal) organizations = cause.organizations;
     if (code_ === 'session.code_wrong') code = '';
   }
 
+  function signIn(second: { code?: string; passkey?: PasskeyResponse }) {
+    const which = chosen || known?.organizationId || organizationId;
+    return got(api.POST('/Api/v1/Sessions', { body: { address, password, ...second, ...(which && { organizationId: which }) } }));
+  }
+
   const enter = (event: SubmitEvent) => {
     event.preventDefault();
-    void attempt(async () => {
-      const which = chosen || known?.organizationId || organizationId;
-      onenter(await got(api.POST('/Api/v1/Sessions', { body: { address, password, ...(code && { code }), ...(which && { organizationId: which }) } })));
-    });
+    void attempt(async () => onenter(await signIn(code ? { code } : {})));
   };
+
+  /** Sends the password again first, because each try needs a new challenge. */
+  const enterWithPasskeyAsSecondFactor = () =>
+    attempt(async () => {
+      const me = await signIn({}).catch(async (cause: unknown) => {
+        if (!(cause instanceof Refusal) || !cause.passkey) throw cause;
+        return signIn({ passkey: await usePasskey(cause.passkey) });
+      });
+      onenter(me);
+    });
+
+  const enterWithPasskey = () =>
+    attempt(async () => {
+      const reason = passkeysUnavailable();
+      if (reason) throw new Error(reason);
+      const passkey = await usePasskey(await got(api.POST('/Api/v1/Sessions/Challenge', { body: {} })));
+      onenter(await got(api.POST('/Api/v1/Sessions/Passkey', { body: { passkey } })));
+    });
 
   const reset = (event: SubmitEvent) => {
     event.preventDefault();
@@ -85,8 +112,8 @@
       {#if step === 'password'}
         {#if known}
           <div class="head">
-            <h1>{t.signIn.againTitle}</h1>
-            <p class="soft">{t.signIn.again}</p>
+            <h1>{confirming ? t.passkeys.confirmTitle : t.signIn.againTitle}</h1>
+            <p class="soft">{confirming ? t.passkeys.confirmText : t.signIn.again}</p>
           </div>
         {:else}
           <h1>{t.signIn.title}</h1>
@@ -111,6 +138,7 @@
           {/if}
           <button class="primary" aria-disabled={busy}>{t.signIn.title}</button>
         </form>
+        <button aria-disabled={busy} onclick={enterWithPasskey}>{t.passkeys.use}</button>
         {#if known}
           <p class="small"><button class="quiet" onclick={() => location.reload()}><Say text={t.signIn.notMe} name={known.name ?? known.slug} /></button></p>
         {:else}
@@ -126,13 +154,17 @@
       {:else if step === 'code'}
         <div class="head">
           <h1>{t.signIn.codeTitle}</h1>
-          <p class="soft">{t.signIn.codeText}</p>
+          <p class="soft">{factors.app ? t.signIn.codeText : t.passkeys.secondText}</p>
         </div>
-        <form onsubmit={enter}>
-          <Field label={t.signIn.code} hint={t.signIn.codeHint} class="mono" autocomplete="one-time-code" autocapitalize="characters" spellcheck="false" required bind:value={code} />
-          {#if trouble}<p class="problem" role="alert">{trouble}</p>{/if}
-          <button class="primary" aria-disabled={busy}>{t.signIn.goOn}</button>
-        </form>
+        {#if factors.app}
+          <form onsubmit={enter}>
+            <Field label={t.signIn.code} hint={t.signIn.codeHint} class="mono" autocomplete="one-time-code" autocapitalize="characters" spellcheck="false" required bind:value={code} />
+            <button class="primary" aria-disabled={busy}>{t.signIn.goOn}</button>
+          </form>
+        {/if}
+        {#if factors.passkey}<button class={[!factors.app && 'primary']} aria-disabled={busy} onclick={enterWithPasskeyAsSecondFactor}>{t.passkeys.use}</button>{/if}
+        {#if trouble}<p class="problem" role="alert">{trouble}</p>{/if}
+        {#if !factors.app}<p class="small soft">{t.passkeys.lost}</p>{/if}
         <p class="small"><button class="quiet" onclick={again}>{t.signIn.switchAccount}</button></p>
       {:else if step === 'forgotten'}
         <div class="head">

@@ -391,6 +391,7 @@ export const people = {
       contact: 'Contact',
       timeZone: 'Time zone',
       largestFile: 'Maximum artifact size',
+      requireTwoFactor: 'Require two-factor authentication',
       requestsPerDay: 'Maximum requests per day',
       url: 'Payload URL',
       statuses: 'Events',

@@ -153,7 +153,7 @@ export const setup = {
       session: ['Sign-in or e-mail code', 'Signed-in approvers do not need a code.'],
       'email-token': ['E-mail code', 'Approvers do not need to sign in.'],
       'session+email-token': ['Sign-in and e-mail code', 'Approvers must sign in with two-factor authentication and enter the code.'],
-      passkey: ['Passkey', ''],
+      passkey: ['Passkey and e-mail code', 'Approvers must enter the code and confirm with a passkey from their profile.'],
     } as Record<string, [string, string]>,
     approvalTimeHint: 'A request expires if it is not approved within this time.',
     builds: 'Trusted builds',

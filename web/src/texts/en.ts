@@ -2,6 +2,7 @@
 // A {time} usually includes its preposition ("today at 14:02", "on 3 May at 09:00"), so it cannot follow "until" or "since".
 // SPDX-License-Identifier: Apache-2.0
 import { certificates } from './en-certificates.ts';
+import { passkeys } from './en-passkeys.ts';
 import { people } from './en-people.ts';
 import { protection } from './en-protection.ts';
 import { organizations } from './en-organizations.ts';
@@ -13,6 +14,7 @@ const many = (n: number, one: string, more: string) => (n === 1 ? one : more).re
 export const en = {
   product: 'Countersign',
   certificates,
+  passkeys,
   people,
   protection,
   organizations,
@@ -670,9 +672,9 @@ export const en = {
     oldPassword: 'Current password',
     newPassword: 'New password',
     passwordChanged: 'Password changed',
-    authenticator: 'Two-factor authentication',
+    authenticator: 'Authenticator app',
     authenticatorOn: (codes: number) => `Sign-in requires a code from your authenticator app. You have ${many(codes, '# recovery code', '# recovery codes')} left.`,
-    authenticatorOff: 'Add two-factor authentication to protect your account.',
+    authenticatorOff: 'Use codes from an app on your phone as your second factor.',
     authenticatorAdd: 'Set up authenticator app',
     authenticatorRemove: 'Disable',
     authenticatorRemoveWhat: ' two-factor authentication',

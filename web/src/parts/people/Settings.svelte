@@ -7,6 +7,7 @@
   import { who } from '../../lib/who.svelte.ts';
   import { t } from '../../texts/index.ts';
   import Field from '../Field.svelte';
+  import TwoFactorSetting from '../TwoFactorSetting.svelte';
   import { type User } from './directory.ts';
   import { Attempt, Edited, isPending } from '../../lib/form.svelte.ts';
   import Outcome from './Outcome.svelte';
@@ -24,6 +25,7 @@
     name: o.name,
     contact: o.contact ?? '',
     timeZone: o.timeZone ?? '',
+    requireTwoFactor: o.requireTwoFactor ?? false,
     largestFile: o.largestFile ?? '',
     requestsPerDay: o.requestsPerDay?.toString() ?? '',
     retentionDays: o.retentionDays?.toString() ?? '',
@@ -76,6 +78,7 @@
         <p class={attempt.wrong['timeZone'] ? 'problem small' : 'hint'} id="{id}-zone-hint">{attempt.wrong['timeZone'] ?? t.people.organization.zoneHint}</p>
       </div>
     </div>
+    <TwoFactorSetting bind:checked={draft.now.requireTwoFactor} />
     <fieldset>
       <legend>{t.people.organization.limits}</legend>
       <div class="pair wide">

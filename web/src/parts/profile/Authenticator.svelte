@@ -3,6 +3,7 @@
 <script lang="ts">
   import { encode } from 'uqr';
   import { api, got, signedInAs, words, type Me } from '../../lib/client.ts';
+  import { confirmWithPasskey } from '../../lib/confirmation.ts';
   import { t } from '../../texts/index.ts';
   import Field from '../Field.svelte';
   import Icon from '../Icon.svelte';
@@ -15,6 +16,8 @@
   let trouble = $state('');
   let removing = $state(false);
 
+  // An older gateway reports only secondFactor.
+  const hasApp = $derived(me.account?.authenticator ?? me.account?.secondFactor ?? false);
   const picture = $derived(secret ? encode(secret.uri, { border: 2 }) : null);
   /** Draws each dark module of the QR code as a square in one SVG path. */
   const dark = $derived(picture?.data.flatMap((row, y) => row.flatMap((on, x) => (on ? [`M${x} ${y}h1v1h-1z`] : []))).join('') ?? '');
@@ -40,20 +43,18 @@
       secret = null;
     });
   };
-  const remove = (event: SubmitEvent) => {
-    event.preventDefault();
-    void attempt(async () => {
-      await got(api.POST('/Api/v1/Me/SecondFactor/Remove', { body: { code } }));
-      if (me.account) me = { ...me, account: { ...me.account, secondFactor: false } };
+  const remove = (byPasskey: boolean) =>
+    attempt(async () => {
+      await got(api.POST('/Api/v1/Me/SecondFactor/Remove', { body: byPasskey ? { passkey: await confirmWithPasskey() } : { code } }));
+      if (me.account) me = { ...me, account: { ...me.account, authenticator: false, secondFactor: Boolean(me.account.passkeys) } };
       removing = false;
       codes = [];
     });
-  };
 </script>
 
 <div class="split" id="authenticator">
   <h3><Icon name="phone" /> {t.profile.authenticator}</h3>
-  {#if me.account?.secondFactor && !removing}<button class="quiet" onclick={() => (removing = true)}>{t.profile.authenticatorRemove}<span class="visually-hidden">{t.profile.authenticatorRemoveWhat}</span></button>{/if}
+  {#if hasApp && !removing}<button class="quiet" onclick={() => (removing = true)}>{t.profile.authenticatorRemove}<span class="visually-hidden">{t.profile.authenticatorRemoveWhat}</span></button>{/if}
 </div>
 {#if codes.length > 0}
   <div class="notice good" role="status">
@@ -71,14 +72,14 @@
     <div class="actions"><button class="primary">{t.profile.turnOn}</button></div>
   </form>
 {:else if removing}
-  <form onsubmit={remove}>
+  <form onsubmit={(event) => (event.preventDefault(), remove(false))}>
     <Field label={t.profile.authenticatorRemoveCode} class="mono" autocomplete="one-time-code" required bind:value={code} />
-    <div class="actions"><button class="deny">{t.profile.authenticatorRemoveDo}</button> <button type="button" onclick={() => (removing = false)}>{t.states.cancel}</button></div>
+    <div class="actions"><button class="deny">{t.profile.authenticatorRemoveDo}</button> {#if me.account?.passkeys}<button type="button" onclick={() => remove(true)}>{t.passkeys.confirm}</button>{/if} <button type="button" onclick={() => (removing = false)}>{t.states.cancel}</button></div>
   </form>
-{:else if me.account?.secondFactor}
+{:else if me.account && hasApp}
   <p class="small soft">{t.profile.authenticatorOn(me.account.recoveryCodesLeft)}</p>
 {:else if me.account}
   <p class="small soft">{t.profile.authenticatorOff}</p>
-  <div class="actions"><button class="primary" onclick={begin}>{t.profile.authenticatorAdd}</button></div>
+  <div class="actions"><button onclick={begin}>{t.profile.authenticatorAdd}</button></div>
 {/if}
 {#if trouble}<p class="problem" role="alert">{trouble}</p>{/if}

@@ -30,7 +30,7 @@
   // A quorum above the number of approvers stays in the list while it is selected. The user must correct it before saving.
   const counts = $derived(Array.from({ length: Math.max(people, policy.quorum) + 1 }, (_, n) => n));
   const times = (now: string) => [...new Set(['1h', '4h', '24h', '3d', '7d', now])];
-  const assurances: Assurance[] = ['session', 'email-token', 'session+email-token'];
+  const assurances: Assurance[] = ['session', 'email-token', 'session+email-token', 'passkey'];
   const was = (slugs: string[] | undefined, now: string[]) => (before && slugs && slugs.join() !== now.join() ? list(slugs.map((slug) => nameOf(names, slug))) || t.setup.people.nobody : '');
 
   let showsBuilds = $state(untrack(() => policy.trustedBuilds.length + policy.buildSystems.length > 0));
