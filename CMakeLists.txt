@@ -27,7 +27,7 @@ add_custom_target(cli)
 include(CountersignPackages)
 
 if(CS_CLI_ONLY)
-  foreach(part lib/base lib/crypto lib/adapter/curl lib/api_client)
+  foreach(part lib/base lib/crypto lib/digest lib/adapter/curl lib/api_client)
     add_subdirectory(${part} EXCLUDE_FROM_ALL)
   endforeach()
 else()

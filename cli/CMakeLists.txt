@@ -8,7 +8,8 @@ cs_library(cli_client
           client/base_url.c client/browser_login.c client/download.c client/http.c client/login.c client/pin_resume.c
           client/preflight.c client/profile.c client/receipt.c client/request_report.c client/requests.c client/session.c
           client/state_file.c client/submission.c client/users.c client/waiting.c
-  DEPS cli_build cli_report cs_api_client cs_base cs_crypto cs_curl
+          client/identity.c client/verify.c
+  DEPS cli_build cli_report cs_api_client cs_base cs_crypto cs_curl cs_digest
   PACKAGES PkgConfig::JANSSON)
 set(tables audit certificates compare config configuration convert_script events freeze policy resign top trust)
 list(TRANSFORM tables REPLACE ".+" "tables/\\0.c")
@@ -32,7 +33,7 @@ endif()
 
 # The reports that the audit commands print. It is a library so that tests can call it.
 cs_library(cli_audit
-  SOURCES reports/audit_changes.c reports/audit_csv.c reports/audit_filter.c reports/audit_list.c reports/audit_show.c
+  SOURCES reports/audit_changes.c reports/audit_csv.c reports/audit_filter.c reports/audit_find.c reports/audit_list.c reports/audit_show.c
   DEPS cs_audit cli_words
   PACKAGES PkgConfig::JANSSON PkgConfig::SODIUM)
 # Values of the configuration as people read them.

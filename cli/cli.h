@@ -35,6 +35,7 @@ extern const struct cli_command cli_configuration[];
 extern const struct cli_command cli_policy[];
 extern const struct cli_command cli_requests[];
 extern const struct cli_command cli_resign[];
+extern const struct cli_command cli_verify[];
 extern const struct cli_command cli_events[];
 extern const struct cli_command cli_keys[];
 extern const struct cli_command cli_certificates[];

@@ -9,10 +9,10 @@
 #include <string.h>
 
 static const struct cli_command *const tables[] = {
-    cli_requests, cli_resign, cli_compare, cli_convert_script, cli_configuration, cli_login,
-    cli_profiles, cli_people, cli_config,  cli_policy,         cli_certificates,  cli_trust,
-    cli_freeze,   cli_audit,  cli_top,     cli_events,         cli_keys,          cli_completion,
-    NULL};
+    cli_requests,      cli_verify,       cli_resign,   cli_compare,    cli_convert_script,
+    cli_configuration, cli_login,        cli_profiles, cli_people,     cli_config,
+    cli_policy,        cli_certificates, cli_trust,    cli_freeze,     cli_audit,
+    cli_top,           cli_events,       cli_keys,     cli_completion, NULL};
 
 const struct command_topic command_topics[] = {
     {"Sign files", "submit", NULL},
@@ -28,6 +28,7 @@ const struct command_topic command_topics[] = {
     {"Prepare and check files", "configuration", "Generate and test artifact configurations"},
     {NULL, "convert-script", NULL},
     {NULL, "compare", NULL},
+    {NULL, "verify", NULL},
     {"Set up this client", "login", NULL},
     {NULL, "logout", NULL},
     {NULL, "whoami", NULL},

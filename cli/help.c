@@ -17,6 +17,11 @@ const struct help_status help_statuses[] = {
     {CLI_TIMED_OUT, "`--timeout` expired; the request or configuration change continues"},
     {CLI_NOT_ALLOWED, "Authentication failed, the user lacks permission, or signing is frozen"},
     {CLI_UNREACHABLE, "The gateway or Kafka is unreachable, or did not respond in time"},
+    {10, "`verify`: no signing request matches the file"},
+    {11, "`verify`: the file was submitted, but this copy is not signed"},
+    {12, "`verify`: the file was modified after signing"},
+    {13, "`verify`: the file was signed elsewhere"},
+    {14, "`verify`: the result is inconclusive"},
     {CLI_USAGE, "Usage error, such as an unknown option, a missing or invalid value, or a command "
                 "that is not installed"},
     {0, NULL}};

@@ -51,7 +51,7 @@ SECTIONS = (
     ("Keys and certificates", "[Keys and certificates](../how-to/admin/certificates.md)", "certificate csr key keyd keys pfx resign revocation"),
     ("Freezes", "[Freezing and limiting signing](../how-to/operate/freeze.md)", "freeze lease"),
     ("Trust and evidence", "[Security model](../explanation/security.md)", "envelope evidence job trust"),
-    ("Audit log", "[Auditing](../how-to/operate/audit.md#when-it-does-not-pass)", "audit auditor checkpoint cosignature counter note proof receipt tlog witness"),
+    ("Audit log", "[Auditing](../how-to/operate/audit.md#when-it-does-not-pass)", "audit auditor checkpoint cosignature counter note proof receipt tlog verify witness"),
     ("Webhooks", "[Webhooks](../how-to/ci/webhooks.md#errors)", "webhook webhooks"),
     ("Servers and connections", "[Troubleshooting](../how-to/operate/troubleshooting.md)",
      "blob cache db disk health http kafka mail notifier recover redis restore scheduler smtp tls trace tsa"),

@@ -1935,7 +1935,7 @@ paths:
         - {name: signedFrom, in: query, schema: {type: string}, description: "Returns only requests signed (`finishedAt`) on or after this date or time, most recently signed first. The other filters still apply."}
         - {name: waitsFor, in: query, schema: {const: me}, description: "Returns only requests that await the caller's decision, the first to expire first. There is no cursor, and the other filters are ignored."}
         - {name: stuck, in: query, schema: {const: "true"}, description: "Returns only blocked requests, oldest first. `waiting` or `frozen` gives the cause. There is no cursor, and the other filters are ignored."}
-        - {name: sha256, in: query, schema: {type: string, pattern: "^[0-9A-Fa-f]{64}$"}, description: "The SHA-256 of the submitted artifact."}
+        - {name: sha256, in: query, schema: {type: string, pattern: "^[0-9A-Fa-f]{64}$"}, description: "The SHA-256 of the artifact or of a file inside it, before or after signing."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 100}}
         - {name: cursor, in: query, schema: {type: string}, description: "The `next` value from the previous page."}
         - {name: before, in: query, deprecated: true, schema: {type: string}, description: "An alias of `cursor`. It also accepts a time in milliseconds since 1970."}
@@ -2713,6 +2713,75 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/{organizationId}/Files/Verify:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    post:
+      tags: [Signing requests]
+      operationId: verifyFile
+      summary: "Find out from a file's digests whether it was signed here"
+      description: "Searches the signing requests that the caller may read, including the files inside their artifacts. Hash requests are not searched. Send both `digests` and `signatures`, or neither. With `sha256` alone, only exact copies are found."
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [sha256]
+              additionalProperties: false
+              properties:
+                sha256: {type: string, pattern: "^[0-9A-Fa-f]{64}$", description: "The SHA-256 of the whole file."}
+                digests: {type: array, maxItems: 4, items: {type: string, pattern: "^([0-9A-Fa-f]{2})+$"}, description: "The Authenticode digests, computed from the file: with SHA-256, and with each other algorithm that its signatures use."}
+                signatures: {type: array, maxItems: 32, items: {type: string, pattern: "^[0-9A-Fa-f]{64}$"}, description: "The SHA-256 of each embedded signature's value (`encryptedDigest`). Empty if the file has no signature."}
+      responses:
+        "200": {description: "The verdict.", content: {application/json: {schema: {$ref: "#/components/schemas/FileVerification"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/{organizationId}/Files/VerifyUpload:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    post:
+      tags: [Signing requests]
+      operationId: verifyUploadedFile
+      summary: "Upload a file to find out whether it was signed here"
+      description: "Works like `Files/Verify`, but the gateway computes the digests. It parses the file in a sandbox and does not keep it."
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema: {type: string, format: binary}
+      responses:
+        "200": {description: "The verdict.", content: {application/json: {schema: {$ref: "#/components/schemas/FileVerification"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
+  /Api/v1/{organizationId}/SigningRequests/{requestId}/Proof:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+      - {$ref: "#/components/parameters/requestId"}
+    get:
+      tags: [Signing requests]
+      operationId: proof
+      summary: "Download the complete proof of a finished signing request"
+      description: "The proof discloses nothing of other organizations or requests. So it contains no trust registry if the registry names another organization, and a hash request that was signed in a batch has no proof (404, `proof.shared_record`)."
+      responses:
+        "200": {description: "The request's audit log entries, evidence and manifest (see proto/INTERFACES.md, Proof files). `countersign audit check` verifies them offline.", content: {application/json: {schema: {$ref: "#/components/schemas/Proof"}}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/TryLater"}
 
@@ -4388,6 +4457,61 @@ components:
         signaturesToThaw: {type: integer, minimum: 0}
         body: {$ref: "#/components/schemas/Base64"}
       additionalProperties: false
+    FileVerification:
+      type: object
+      required: [verdict, reason, message, sha256]
+      properties:
+        verdict: {type: string, enum: [signed, unknown, unsigned, modified, signedElsewhere, inconclusive]}
+        reason:
+          type: string
+          enum: [sha256, digestAndSignature, detachedSignature, noMatch, submittedFile, sameContent, contentChanged, signatureAreaChanged, otherSignature, notInspected, recordsMissing, indexing]
+        message: {type: string, description: "The reason in full sentences."}
+        sha256: {$ref: "#/components/schemas/Sha256"}
+        file:
+          type: object
+          description: "The request's file that matches."
+          required: [role, inner]
+          properties:
+            path: {type: string}
+            inner: {type: boolean, description: "True for a file inside the artifact."}
+            role: {type: string, enum: [embeddedSignature, detachedSignature, container, signatureFile, unchanged], description: "What the request does with the file. A `container` has no signature of its own, but holds signed files."}
+            sha256: {$ref: "#/components/schemas/Sha256"}
+            signedSha256: {$ref: "#/components/schemas/Sha256"}
+        signingRequest: {$ref: "#/components/schemas/RequestList/properties/signingRequests/items"}
+        origin: {$ref: "#/components/schemas/Origin"}
+        certificate:
+          type: object
+          description: "The certificate that signed. Present only if the verdict is `signed` or `modified`."
+          required: [slug, name, subject, issuer, serialNumber, sha256, sha1]
+          properties:
+            slug: {type: string}
+            name: {type: string}
+            purpose: {type: string}
+            subject: {type: string}
+            issuer: {type: string}
+            serialNumber: {type: string}
+            sha256: {$ref: "#/components/schemas/Sha256"}
+            sha1: {type: string}
+            revokedAt: {$ref: "#/components/schemas/Time"}
+    Proof:
+      type: object
+      required: [format, kind, request, checkpoint, leaves, blobs, registries]
+      properties:
+        format: {const: countersign-proof/v1}
+        kind: {const: request}
+        request: {$ref: "#/components/schemas/Id"}
+        checkpoint: {type: string}
+        leaves:
+          type: array
+          items:
+            type: object
+            required: [index, entry, proof]
+            properties:
+              index: {type: integer, minimum: 0}
+              entry: {type: string}
+              proof: {type: array, items: {type: string}}
+        blobs: {type: array, items: {type: string}}
+        registries: {type: array, items: {type: string}}
     Receipt:
       type: object
       required: [format, kind, request, checkpoint, leaves, blobs, registries]

@@ -1,12 +1,14 @@
 # The gateway is three libraries and main.c, so that tests can link it. The core does no I/O.
 cs_library(cs_gateway_core
   SOURCES core/authorize.c core/ci_claims.c core/content_range.c core/disposition.c core/event_size.c core/fingerprint.c
+          core/file_verdict.c
           core/github_fixes.c core/hash_parse.c core/log_redact.c core/multipart.c core/policy_dry_run.c core/query.c
           core/queue_eta.c core/range.c core/repository.c core/route.c core/search_terms.c core/web_routes.c
   DEPS cs_base cs_codec cs_crypto cs_fields cs_model cs_proto)
 # The SQL for requests and configuration revisions needs only a database connection.
 cs_library(cs_gateway_sql
   SOURCES storage/list_query.c storage/request_queries.c storage/revision_queries.c storage/revision_writes.c
+          storage/digest_queries.c
           storage/search_queries.c storage/submission_queries.c
   DEPS cs_base cs_mariadb cs_proto cs_store)
 # The description of the API is compiled in: what is served is what this gateway was built with.
@@ -52,8 +54,10 @@ cs_library(cs_gateway
           submit/submit.c submit/submit_url.c submit/upload.c submit/url_download.c
           users/distinct_people.c users/erasure.c users/me.c users/personal_text.c users/renames.c users/settings.c
           users/settings_update.c users/tokens.c users/user_names.c users/users.c
+          verify/by_digests.c verify/by_upload.c verify/digest_index.c verify/lookup.c verify/proof.c
+          verify/recorded_files.c
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_yaml.h
-  DEPS cs_gateway_core cs_gateway_sql cs_store
+  DEPS cs_gateway_core cs_gateway_sql cs_store cs_audit
        cs_threads cs_base cs_codec cs_summary cs_trust cs_evidence cs_crypto cs_model cs_address
        cs_publish cs_service cs_connections cs_registry cs_topics cs_cluster cs_kafka cs_mariadb cs_redis cs_fsblob
        cs_http cs_config cs_certificate cs_build cs_organization cs_password cs_logsource cs_retrieve cs_openid

@@ -28,6 +28,7 @@
 #include "topics/watch.h"
 #include "trust/opener.h"
 #include "users/state.h"
+#include "verify/state.h"
 
 #include "proto/common.pb-c.h"
 
@@ -72,6 +73,7 @@ struct gateway {
     struct gateway_storage storage;
     struct gateway_submit submit;
     struct gateway_users users;
+    struct gateway_verify verify;
 };
 
 extern const struct cs_option *const gateway_options[];

@@ -9,7 +9,7 @@ cs_library(cs_signer
           worker/assemble.c worker/content_digests.c worker/hash_batch.c worker/inspect.c worker/jobs.c
           worker/keygen_job.c worker/lease_feed.c worker/queue.c worker/readiness.c worker/recent_ids.c
           worker/result_replay.c worker/results.c worker/self_test.c worker/sign.c worker/sign_batch.c
-          worker/sign_level.c worker/worker.c worker/worker_context.c
+          worker/sign_level.c worker/signed_files.c worker/worker.c worker/worker_context.c
   DEPS cs_keyd_client cs_children cs_base cs_codec cs_trust cs_evidence cs_publish cs_service cs_connections cs_topics cs_threads
        cs_kafka cs_fsblob cs_tsa cs_sandbox cs_signature cs_model cs_crypto
   PACKAGES Threads::Threads PkgConfig::CRYPTO)

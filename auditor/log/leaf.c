@@ -45,6 +45,10 @@ size_t leaf_blobs(const struct cs_record *r, struct cs_arena *a, char out[LEAF_B
     const ProtobufCMessage *started =
         cs_payload_as(&p, &cs__results__signing_started__descriptor, a);
     const Cs__Jobs__SigningJob *job = cs_payload_as(&p, &cs__jobs__signing_job__descriptor, a);
+    const Cs__Results__SigningCompleted *result =
+        cs_payload_as(&p, &cs__results__signing_completed__descriptor, a);
+    if (result != NULL)
+        return name_blob("manifests", cs_field_bytes(&result->signed_files_sha256), out[0]);
     if (inspection != NULL)
         return name_blob("manifests", cs_field_bytes(&inspection->manifest_sha256), out[0]);
     if (started != NULL)

@@ -13,12 +13,12 @@
 
 enum { WAIT_MS = 30000, STEP_MS = 250 };
 
-static enum cs_rc fetch_once(struct cli_http *h, const char *id, const char *path,
+static enum cs_rc fetch_once(struct cli_http *h, const char *id, const char *what, const char *path,
                              struct cs_err *err)
 {
     char url[128];
     struct cli_response answer = {0};
-    CS_TRY(cs_strf(url, sizeof(url), err, "/SigningRequests/%.60s/Receipt", id));
+    CS_TRY(cs_strf(url, sizeof(url), err, "/SigningRequests/%.60s/%s", id, what));
     const struct cli_request q = {.method = "GET", .path = url, .out_fd = -1};
     enum cs_rc rc = cli_http_call(h, &q, &answer, err);
     if (rc == CS_OK)
@@ -27,19 +27,31 @@ static enum cs_rc fetch_once(struct cli_http *h, const char *id, const char *pat
     return rc;
 }
 
-enum cs_rc cli_receipt_fetch(struct cli_http *h, const char *id, const char *path,
-                             struct cs_err *err)
+/* Retries until the audit log has the request. 'what' is "Receipt" or "Proof". */
+static enum cs_rc fetch(struct cli_http *h, const char *id, const char *what, const char *path,
+                        struct cs_err *err)
 {
     const int64_t until = cs_monotonic_ms() + WAIT_MS;
     const struct timespec step = {.tv_nsec = STEP_MS * 1000000L};
     for (;;) {
         cs_err_clear(err);
-        const enum cs_rc rc = fetch_once(h, id, path, err);
-        if (rc != CS_CONFLICT || strcmp(err->code, "receipt.not_logged") != 0 ||
+        const enum cs_rc rc = fetch_once(h, id, what, path, err);
+        if (rc != CS_CONFLICT || strstr(err->code, ".not_logged") == NULL ||
             cs_monotonic_ms() >= until)
             return rc;
         nanosleep(&step, NULL);
     }
+}
+
+enum cs_rc cli_receipt_fetch(struct cli_http *h, const char *id, const char *path,
+                             struct cs_err *err)
+{
+    return fetch(h, id, "Receipt", path, err);
+}
+
+enum cs_rc cli_proof_fetch(struct cli_http *h, const char *id, const char *path, struct cs_err *err)
+{
+    return fetch(h, id, "Proof", path, err);
 }
 
 int cli_receipt_run(const struct cli_args *a)

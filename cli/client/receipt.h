@@ -11,3 +11,6 @@ enum cs_rc cli_receipt_fetch(struct cli_http *h, const char *id, const char *pat
                              struct cs_err *err) CS_MUST_CHECK;
 /* Runs `countersign receipt` and returns its exit status. */
 int cli_receipt_run(const struct cli_args *a);
+/* Like cli_receipt_fetch, for the request's complete proof. */
+enum cs_rc cli_proof_fetch(struct cli_http *h, const char *id, const char *path,
+                           struct cs_err *err) CS_MUST_CHECK;

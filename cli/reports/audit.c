@@ -10,6 +10,7 @@
 #include "base/file.h"
 #include "base/str.h"
 #include "cli.h"
+#include "client/identity.h"
 #include "ops/kafka.h"
 #include "output.h"
 #include "proof/proof.h"
@@ -173,7 +174,11 @@ int audit_run_show(const struct cli_args *args)
         return AUDIT_CANNOT;
     const struct audit_telling t = {.json = cli_switch(args, "json"),
                                     .whole = cli_switch(args, "whole")};
-    const enum cs_rc rc = audit_show(&q, cli_word(args), &t, report, &err);
+    enum cs_rc rc = audit_show(&q, cli_word(args), &t, report, &err);
+    /* A slug or an ID takes precedence over a file of the same name. */
+    struct cs_identity file;
+    if (rc == CS_NOT_FOUND && cli_identify(cli_word(args), &file, &(struct cs_err){0}) == CS_OK)
+        rc = audit_show_file(&q, &file, &t, report, &err);
     return finish(report, &err, rc);
 }
 
@@ -203,7 +208,8 @@ int audit_run_prove(const struct cli_args *args)
 
 int audit_run_check(const struct cli_args *args)
 {
-    struct audit_question q = {.log_key = cli_value(args, "key")};
+    struct audit_question q = {.log_key = cli_value(args, "key"),
+                               .registry = cli_value(args, "registry")};
     struct cs_err err = {0};
     const char *const *words = NULL;
     CS_AUTO_BUF text = CS_BUF_INIT(CS_PROOF_MAX);

@@ -6,6 +6,7 @@
 #include "audit/audit_table.h"
 #include "audit/audit_tell.h"
 #include "audit_csv.h"
+#include "audit_find.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/hex.h"
@@ -31,6 +32,7 @@ enum { HEX = 65, NEAR = 60 };
 /* What is known of one request: ids, as its events say them. */
 struct row {
     bool completed;
+    bool has_inner; /* a file inside the artifact has the SHA-256 of the filter */
     bool by_signer; /* who says so; else the scheduler */
     int64_t at_ms;
     uint64_t leaf;
@@ -62,7 +64,8 @@ struct listing {
     const struct audit_filter *filter;
     const struct audit_telling *telling;
     struct audit_config config;
-    struct cs_opener *opener; /* borrowed */
+    struct cs_opener *opener;     /* borrowed */
+    struct cs_log_source *source; /* borrowed */
     struct audit_table *rows;
     struct audit_table *certificate; /* that the filter means: see mean() */
     struct audit_table *project;
@@ -147,19 +150,31 @@ static void note_completed(struct row *r, uint64_t leaf, const struct cs_event *
         digest(&made->sha256, r->signed_sha256);
 }
 
-enum kind { OTHER, SUBMITTED, AUTHORIZED, COMPLETED, ENDED };
+enum kind { OTHER, SUBMITTED, AUTHORIZED, COMPLETED, ENDED, INSPECTED };
 
 static enum kind kind_of(const char *type)
 {
     static const char *const types[] = {[SUBMITTED] = "cs.commands.RequestSubmitted",
                                         [AUTHORIZED] = "cs.events.RequestAuthorized",
                                         [COMPLETED] = "cs.results.SigningCompleted",
-                                        [ENDED] = "cs.events.RequestStateChanged"};
+                                        [ENDED] = "cs.events.RequestStateChanged",
+                                        [INSPECTED] = "cs.results.InspectionCompleted"};
     for (size_t i = 1; i < sizeof(types) / sizeof(types[0]); i++) {
         if (strcmp(types[i], type) == 0)
             return (enum kind)i;
     }
     return OTHER;
+}
+
+static enum cs_rc note_inner_files(const struct listing *l, struct row *r, const struct cs_event *e,
+                                   struct cs_err *err)
+{
+    uint8_t sha256[32];
+    enum audit_match match = AUDIT_MATCH_NONE;
+    if (cs_hex_decode(l->filter->sha256, sha256, sizeof(sha256), NULL) == CS_OK)
+        CS_TRY(audit_find_inner(l->source, e, sha256, &match, err));
+    r->has_inner = r->has_inner || match != AUDIT_MATCH_NONE;
+    return CS_OK;
 }
 
 static enum cs_rc note(struct listing *l, const struct cs_event *e, uint64_t leaf,
@@ -175,6 +190,9 @@ static enum cs_rc note(struct listing *l, const struct cs_event *e, uint64_t lea
     if (r == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
     set_id(r->request, id);
+    CS_TRY(note_inner_files(l, r, e, err));
+    if (kind == INSPECTED)
+        return CS_OK;
     if (kind == SUBMITTED)
         return note_submitted(r, e, err);
     if (kind == AUTHORIZED)
@@ -197,7 +215,9 @@ static enum cs_rc each_leaf(void *self, const struct audit_leaf *leaf, struct cs
         return CS_OK;
     CS_TRY(audit_config_add_leaf(&l->config, leaf, err));
     const struct cs_bytes value = cs_field_bytes(&leaf->entry->value);
-    if (cs_envelope_parse(value, 0, leaf->arena, &raw, NULL) != CS_OK || kind_of(raw.type) == OTHER)
+    if (cs_envelope_parse(value, 0, leaf->arena, &raw, NULL) != CS_OK ||
+        kind_of(raw.type) == OTHER ||
+        (kind_of(raw.type) == INSPECTED && l->filter->sha256[0] == '\0'))
         return CS_OK;
     if (cs_open(l->opener, value, leaf->entry->topic, leaf->entry->partition, leaf->arena, &e,
                 NULL) != CS_OK) {
@@ -337,7 +357,7 @@ static enum answer numbered(const struct listing *l, const struct row *r)
 static enum answer of_artifact(const struct listing *l, const struct row *r)
 {
     const char *f = l->filter->sha256;
-    if (*f == '\0' || strcmp(f, r->sha256) == 0 || strcmp(f, r->signed_sha256) == 0)
+    if (*f == '\0' || r->has_inner || strcmp(f, r->sha256) == 0 || strcmp(f, r->signed_sha256) == 0)
         return YES;
     return r->file == NULL ? PERHAPS : NO;
 }
@@ -470,7 +490,7 @@ static void look_at(void *ctx, const void *key, size_t len, void *value)
     const struct row *r = value;
     (void)key;
     (void)len;
-    s->found = s->found || try_digits(&s->near, s->typed, r->sha256) ||
+    s->found = s->found || r->has_inner || try_digits(&s->near, s->typed, r->sha256) ||
                try_digits(&s->near, s->typed, r->signed_sha256);
 }
 
@@ -482,8 +502,12 @@ static void check_artifact(const struct listing *l)
     if (*s.typed == '\0')
         return;
     audit_table_each(l->rows, look_at, &s);
-    if (!s.found)
-        say_near("file with the SHA-256", s.typed, &s.near);
+    if (s.found)
+        return;
+    say_near("file with the SHA-256", s.typed, &s.near);
+    fputs("countersign: older versions did not record the signed hashes of inner files; "
+          "'countersign audit show FILE' also searches by signature\n",
+          stderr);
 }
 
 /* An empty list may be the truth, or a slip of the pen. */
@@ -702,6 +726,7 @@ static enum cs_rc list(struct audit_opened *o, const struct audit_filter *f,
                            "no trust registry signed by this root key was found; check that "
                            "root.pub belongs to this installation");
     l.opener = newest->opener;
+    l.source = o->source;
     l.rows = audit_table_new(sizeof(struct row));
     enum cs_rc rc = l.rows == NULL ? cs_err_set(err, CS_NOMEM, "out of memory")
                                    : audit_config_init(&l.config, err);

@@ -3,10 +3,13 @@
 #include "audit_show.h"
 
 #include "audit/audit_sequence.h"
+#include "audit/audit_summary.h"
 #include "audit/audit_tell.h"
 #include "audit_changes.h"
+#include "audit_find.h"
 #include "base/clock.h"
 #include "base/guard.h"
+#include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "base/uuid.h"
@@ -19,7 +22,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { LINE = 2000 };
+enum { LINE = 2000, SUMMARY_FILES = 10 };
 
 /* One event of the request. */
 struct line {
@@ -39,6 +42,8 @@ struct showing {
     struct audit_config config;   /* when everything is read */
     struct audit_names names;
     struct audit_sequence numbers;
+    struct audit_summary *facts;
+    json_t *summary;               /* NULL: the id is not a signing request's */
     struct audit_index_read *pick; /* NULL: everything is read */
     struct line *lines;
     size_t n;
@@ -78,6 +83,7 @@ static enum cs_rc learn(void *self, const struct audit_leaf *l, struct cs_err *e
         cs_open(s->newest->opener, cs_field_bytes(&l->entry->value), l->entry->topic,
                 l->entry->partition, l->arena, &e, NULL) != CS_OK)
         return CS_OK;
+    audit_summary_add(s->facts, &e, l->arena);
     return audit_names_learn(&s->names, &e, l->arena, err);
 }
 
@@ -123,6 +129,7 @@ static enum cs_rc tell_event(struct showing *s, const struct audit_cached_leaf *
 {
     CS_AUTO_BUF text = CS_BUF_INIT(LINE);
     CS_TRY(audit_sequence_add(&s->numbers, e, err));
+    audit_summary_add(s->facts, e, s->kept.a);
     CS_TRY(audit_tell(&s->names, e, s->request, s->kept.a, &text, err));
     return add_line(s, l, e, cs_buf_cstr(&text), err);
 }
@@ -169,6 +176,7 @@ static enum cs_rc tell_all(struct showing *s, struct audit_opened *o, struct cs_
     for (size_t i = 0; i < s->kept.n; i++)
         CS_TRY(tell(s, &s->kept.leaves[i], err));
     qsort(s->lines, s->n, sizeof(s->lines[0]), by_time);
+    s->summary = audit_summary_json(s->facts, &s->names, o->source);
     return CS_OK;
 }
 
@@ -177,7 +185,9 @@ static enum cs_rc tell_all(struct showing *s, struct audit_opened *o, struct cs_
 
 static enum cs_rc init(struct showing *s, const char *request, struct cs_err *err)
 {
-    *s = (struct showing){.request = request};
+    *s = (struct showing){.request = request, .facts = audit_summary_new(request)};
+    if (s->facts == NULL)
+        return cs_err_set(err, CS_NOMEM, "out of memory");
     CS_TRY(audit_leaf_cache_init(&s->kept, err));
     CS_TRY(audit_config_init(&s->config, err));
     CS_TRY(audit_sequence_init(&s->numbers, err));
@@ -187,6 +197,8 @@ static enum cs_rc init(struct showing *s, const char *request, struct cs_err *er
 static void done(struct showing *s)
 {
     cs_free(s->lines);
+    audit_summary_free(s->facts);
+    json_decref(s->summary);
     audit_index_read_close(s->pick);
     audit_names_done(&s->names);
     audit_sequence_done(&s->numbers);
@@ -252,7 +264,7 @@ static enum cs_rc by_reading(struct showing *s, const struct audit_question *q,
 /* --- on paper ----------------------------------------------------------------------------------
  */
 
-static void print_json(const struct showing *s)
+static void print_json(const struct showing *s, json_t *file)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < s->n; i++) {
@@ -265,6 +277,10 @@ static void print_json(const struct showing *s)
                                               "offset", (json_int_t)l->offset));
     }
     json_t *o = json_pack("{s:s,s:o}", "request", s->request, "events", list);
+    if (file != NULL)
+        json_object_set(o, "file", file);
+    if (s->summary != NULL)
+        json_object_set(o, "summary", s->summary);
     json_dumpf(o, stdout, JSON_INDENT(2));
     putchar('\n');
     json_decref(o);
@@ -279,6 +295,10 @@ static bool of_key(const struct showing *s)
 static void print_text(const struct showing *s)
 {
     printf("%s %s\n", of_key(s) ? "Key" : "Request", s->request);
+    if (s->summary != NULL) {
+        audit_summary_print(stdout, s->summary, SUMMARY_FILES);
+        putchar('\n');
+    }
     for (size_t i = 0; i < s->n; i++) {
         const struct line *l = &s->lines[i];
         char at[CS_TIME_TEXT];
@@ -290,10 +310,10 @@ static void print_text(const struct showing *s)
     }
 }
 
-static void print(const struct showing *s, bool json)
+static void print(const struct showing *s, const struct audit_telling *t)
 {
-    if (json)
-        print_json(s);
+    if (t->json)
+        print_json(s, t->file);
     else
         print_text(s);
     if (s->pick != NULL && !s->numbers.ended)
@@ -335,7 +355,7 @@ static enum cs_rc show_read(struct showing *s, const struct audit_question *q,
     if (s->n == 0)
         return cs_err_code(err, CS_NOT_FOUND, "audit.request_missing",
                            "the audit log has no records for request %s", s->request);
-    print(s, t->json);
+    print(s, t);
     return CS_OK;
 }
 
@@ -350,7 +370,7 @@ static enum cs_rc show_id(const struct audit_question *q, const char *id,
     if (!t->whole && rc == CS_OK)
         rc = by_index(&s, q, o, &why);
     if (rc == CS_OK)
-        print(&s, t->json);
+        print(&s, t);
     const bool configured = s.configured;
     done(&s);
     if (rc == CS_OK)
@@ -378,5 +398,35 @@ enum cs_rc audit_show(const struct audit_question *q, const char *what,
                               : show_entity(q, what, t, report, o, err);
     audit_opened_done(o);
     cs_free(o);
+    return rc;
+}
+
+enum cs_rc audit_show_file(const struct audit_question *q, const struct cs_identity *file,
+                           const struct audit_telling *t, struct audit_report *report,
+                           struct cs_err *err)
+{
+    static const struct {
+        const char *name;
+        const char *text;
+    } matches[] = {
+        [AUDIT_MATCH_SUBMITTED] = {"submitted", "Submitted: this is the file as the request below "
+                                                "received it."},
+        [AUDIT_MATCH_MODIFIED] = {"modified", "Modified after signing: the file has a signature of "
+                                              "the request below, but is not what it returned."},
+        [AUDIT_MATCH_SIGNATURE] = {"digestAndSignature",
+                                   "Signed here: the file's Authenticode digest and signature "
+                                   "match the request below."},
+        [AUDIT_MATCH_SIGNED] = {"signed",
+                                "Signed here: the request below returned exactly this file."}};
+    struct audit_found found = {.match = AUDIT_MATCH_NONE};
+    struct audit_telling with_file = *t;
+    char sha256[2 * sizeof(file->sha256) + 1];
+    CS_TRY(audit_find_file(q, file, report, &found, err));
+    cs_hex_encode(file->sha256, sizeof(file->sha256), sha256);
+    if (!t->json)
+        printf("%s\n\n", matches[found.match].text);
+    with_file.file = json_pack("{s:s,s:s}", "sha256", sha256, "match", matches[found.match].name);
+    const enum cs_rc rc = audit_show(q, found.request_id, &with_file, report, err);
+    json_decref(with_file.file);
     return rc;
 }

@@ -62,6 +62,8 @@ static const struct cli_flag check_flags[] = {
      "The audit log's verifier key, or a file that contains it. By default, the auditor keys in "
      "the proof's trust registry are used."},
     {"trust", CLI_VALUE, "COUNTERSIGN_TRUST", NULL, "The trust root file (root.pub)."},
+    {"registry", CLI_VALUE, NULL, NULL,
+     "A root-signed trust registry, for a proof that contains none."},
     {"json", CLI_SWITCH, NULL, NULL, "Print the result as JSON."},
     WITNESS_FLAGS,
     CLI_FLAGS_END};
@@ -83,7 +85,8 @@ static const struct cli_flag list_flags[] = {
      "the certificate's SHA-1 (the thumbprint that Windows shows)."},
     {"serial", CLI_VALUE, NULL, NULL,
      "Only signatures whose certificate has this serial number (hexadecimal or decimal)."},
-    {"sha256", CLI_VALUE, NULL, NULL, "Only the file with this SHA-256, before or after signing."},
+    {"sha256", CLI_VALUE, NULL, NULL,
+     "Only artifacts that are or contain the file with this SHA-256, before or after signing."},
     {"changes", CLI_SWITCH, NULL, NULL,
      "List configuration changes instead of signatures, with the user and the old and new values."},
     {"csv", CLI_SWITCH, NULL, NULL, "Print the result as CSV with a header row."},
@@ -111,8 +114,10 @@ const struct cli_command cli_audit[] = {
      .run = CLI_ADMIN_RUN(audit_run_replay)},
     {.name = "audit show",
      .summary = "Show the history of a request or configured object",
-     .description = "REQUEST is the ID of a signing request, or the slug or ID of a configured "
-                    "object. Write a signing policy as PROJECT/POLICY.",
+     .description =
+         "REQUEST is the ID of a signing request, or the slug or ID of a configured "
+         "object. Write a signing policy as PROJECT/POLICY. REQUEST may also be the path of "
+         "a file; the command then shows the request that signed or received the file.",
      .examples = "countersign audit show \"$REQUEST_ID\" --log https://audit.example.com \\\n"
                  "  --trust root.pub\n",
      .words = "REQUEST",
@@ -130,7 +135,9 @@ const struct cli_command cli_audit[] = {
     {.name = "audit check",
      .summary = "Verify a proof or receipt offline",
      .description =
-         "Verifies a file from `audit prove` or `receipt`. It needs only the trust root.",
+         "Verifies a file from `audit prove`, `verify --proof`, `receipt` or the web application. "
+         "It needs only the trust root. For a complete proof, it also prints the files, the "
+         "certificate, the policy, the submitter, the build and the approvers.",
      .examples = "countersign audit check proof.json --trust root.pub\n",
      .words = "FILE",
      .flags = check_flags,

@@ -20,6 +20,8 @@ GRANT SELECT, INSERT, UPDATE, DELETE ON settings TO countersign_gateway;
 GRANT SELECT, INSERT, UPDATE ON token_uses TO countersign_gateway;
 GRANT SELECT, UPDATE (worded) ON requests TO countersign_gateway;
 GRANT SELECT ON invitations TO countersign_gateway;
+GRANT SELECT, INSERT ON request_digests TO countersign_gateway;
+GRANT UPDATE (digest_stage) ON requests TO countersign_gateway;
 GRANT SELECT, INSERT, DELETE ON change_origins TO countersign_gateway;
 GRANT SELECT, INSERT, UPDATE, DELETE ON drafts TO countersign_gateway;
 -- Written here, read by the notifier alone.

@@ -132,6 +132,12 @@ ROUTE("GET", "api/v1/@/signingrequests/#/buildsettingsfile", ROUTE_SETTINGS,
     "build_settings", CALLER | DATABASE, NULL, handle_artifact_download)
 ROUTE("GET", "api/v1/@/signingrequests/#/receipt", ROUTE_RECEIPT,
     "receipt", CALLER | DATABASE, NULL, handle_receipt)
+ROUTE("GET", "api/v1/@/signingrequests/#/proof", ROUTE_PROOF,
+    "proof", CALLER | DATABASE, NULL, handle_proof)
+ROUTE("POST", "api/v1/@/files/verify", ROUTE_VERIFY,
+    "verify", CALLER | JSON | DATABASE, NULL, handle_verify_digests)
+ROUTE("POST", "api/v1/@/files/verifyupload", ROUTE_VERIFY_UPLOAD,
+    "verify", CALLER, begin_verify_upload, handle_verify_upload)
 ROUTE("GET", "api/v1/@/signingrequests/#/contents", ROUTE_CONTENTS,
     "contents", CALLER | DATABASE, NULL, handle_contents)
 ROUTE("GET", "api/v1/@/signingrequests/#/timeline", ROUTE_TIMELINE,

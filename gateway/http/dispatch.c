@@ -24,6 +24,7 @@
 #include "requests/handlers.h"
 #include "submit/handlers.h"
 #include "users/handlers.h"
+#include "verify/handlers.h"
 
 #include <string.h>
 #include <strings.h>

@@ -218,6 +218,8 @@ static enum cs_rc query(struct call *c, struct list_request *w, struct cs_rows *
         CS_TRY(cs_schema_has(c->db, CS_FEATURE_LIST_INDEXES, c->a, &w->q.migrated, err));
         atomic_store(&c->g->requests.lists_migrated, w->q.migrated);
     }
+    if (w->q.sha256 != NULL)
+        CS_TRY(cs_schema_has(c->db, CS_FEATURE_DIGEST_INDEX, c->a, &w->q.by_digests, err));
     const enum cs_rc rc = list_query_run(c->db, &w->q, c->a, rows, err);
     if (rc != CS_OK)
         atomic_store(&c->g->requests.lists_migrated, false);

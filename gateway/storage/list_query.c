@@ -6,6 +6,7 @@
 #include "list_query.h"
 
 #include "base/guard.h"
+#include "digest_queries.h"
 #include "store/schema.h"
 
 #include "proto/events.pb-c.h"
@@ -131,13 +132,38 @@ static enum cs_rc is_visible(struct sql_builder *w, struct cs_err *err)
     return add_sql(w, ")", err);
 }
 
+/* Appends a table of the requests that have a file with the SHA-256. The digest index lags behind,
+ * so submitted artifacts are also searched directly. */
+static enum cs_rc add_file_table(struct sql_builder *w, struct cs_err *err)
+{
+    const struct cs_value sha256 = CS_VB(cs_bytes(w->q->sha256, 32));
+    CS_TRY(add_value(w, "(SELECT request FROM request_digests WHERE organization=?",
+                     CS_VT(w->q->organization), err));
+    CS_TRY(add_value(w, " AND digest=?", sha256, err));
+    CS_TRY(add_value(w, " AND kind<=?", CS_VI(DIGEST_SIGNED_FILE), err));
+    CS_TRY(add_value(w,
+                     " UNION SELECT request_id FROM requests FORCE INDEX (by_file) WHERE "
+                     "organization_id=?",
+                     CS_VT(w->q->organization), err));
+    return add_value(w, " AND artifact_sha256=?) with_file", sha256, err);
+}
+
+static enum cs_rc has_file(struct sql_builder *w, struct cs_err *err)
+{
+    if (!w->q->by_digests)
+        return add_value(w, " AND artifact_sha256=?", CS_VB(cs_bytes(w->q->sha256, 32)), err);
+    CS_TRY(add_sql(w, " AND request_id IN (SELECT request FROM ", err));
+    CS_TRY(add_file_table(w, err));
+    return add_sql(w, ")", err);
+}
+
 /* Applies the submitter, digest and state filters, and visibility. */
 static enum cs_rc is_listed(struct sql_builder *w, struct cs_err *err)
 {
     if (w->q->by != NULL)
         CS_TRY(add_value(w, " AND submitter_id=?", CS_VT(w->q->by), err));
     if (w->q->sha256 != NULL)
-        CS_TRY(add_value(w, " AND artifact_sha256=?", CS_VB(cs_bytes(w->q->sha256, 32)), err));
+        CS_TRY(has_file(w, err));
     if (w->q->states != 0)
         CS_TRY(add_value(w, " AND (? >> state & 1)=1", CS_VI(w->q->states), err));
     return is_visible(w, err);
@@ -228,6 +254,8 @@ static const struct access_path *organization_path(const struct sql_builder *w)
     static const struct access_path slow = {NULL, NULL, NULL, "organization_id=?", is_listed, 0};
     static const struct access_path file = {NULL,      "by_file", NULL, "organization_id=?",
                                             is_listed, 0};
+    static const struct access_path any_file = {NULL,      "PRIMARY", NULL, "organization_id=?",
+                                                is_listed, 0};
     static const struct access_path all = {" UNION ALL ",       "by_time", "by_state",
                                            "organization_id=?", NULL,      0};
     static const struct access_path recent = {" UNION ALL ",       "by_time",  "by_state",
@@ -238,7 +266,7 @@ static const struct access_path *organization_path(const struct sql_builder *w)
     if (!q->migrated)
         return &slow;
     if (q->sha256 != NULL)
-        return &file;
+        return q->by_digests ? &any_file : &file;
     if (w->among_recent)
         return &recent;
     if (q->whole)

@@ -32,6 +32,7 @@ struct list_query {
     uint32_t states;                /* a mask with bit 1 << cs.events.State; 0: any */
     struct list_query_ids words;    /* each must be a prefix of a term in the file name */
     const uint8_t *sha256;          /* of the artifact, CS_SHA256_SIZE bytes; NULL: any */
+    bool by_digests; /* it also matches signed and inner files; needs CS_FEATURE_DIGEST_INDEX */
     const struct list_query_revisions *revisions; /* only under these revisions; NULL: any */
     size_t n_revisions;
     int64_t signed_ms; /* only requests signed at or after this time; the order and 'before' then

@@ -5,6 +5,7 @@
 
 #include "audit_chain.h"
 #include "audit_open.h"
+#include "audit_summary.h"
 #include "audit_tell.h"
 #include "audit_uses.h"
 #include "audit_witness.h"
@@ -34,6 +35,8 @@ struct checking {
     struct cs_arena *a; /* reset after each leaf */
     struct audit_uses uses;
     struct audit_chain chain;
+    struct audit_names names;
+    struct audit_summary *summary;
     uint64_t made;
 };
 
@@ -90,7 +93,10 @@ static enum cs_rc check_event(struct checking *c, const struct audit_place *wher
     if (strcmp(e->type->name, "cs.results.SignatureMade") == 0)
         c->made += cs_uses_count(e->message);
     CS_TRY(audit_uses_event(&c->uses, where, e, err));
-    report_facts(c, e);
+    if (strcmp(e->header->aggregate_id, c->p.request) == 0)
+        report_facts(c, e);
+    CS_TRY(audit_names_learn(&c->names, e, c->a, err));
+    audit_summary_add(c->summary, e, c->a);
     /* A receipt proves only that the request's final state is in the log. */
     return c->p.kind == CS_PROOF_RECEIPT ? CS_OK
                                          : audit_chain_event(&c->chain, where, e, c->a, err);
@@ -131,10 +137,18 @@ static enum cs_rc check_leaf(struct checking *c, const struct cs_proof_leaf *l, 
     return CS_OK;
 }
 
-static enum cs_rc load_registries(struct checking *c, struct cs_err *err)
+static enum cs_rc load_registries(struct checking *c, const struct audit_question *q,
+                                  struct cs_err *err)
 {
     for (size_t i = 0; i < c->p.n_registries; i++)
         CS_TRY(audit_trust_add(&c->o.trust, c->p.registries[i], err));
+    if (q->registry != NULL || c->p.n_registries == 0)
+        CS_TRY(audit_registry(&c->o, q, err));
+    if (c->p.n_registries == 0 && c->o.trust.n == 0 && c->o.trust.refused == 0)
+        return cs_err_code(err, CS_NOT_FOUND, "audit.no_registry",
+                           "the proof contains no trust registry, because the registry names other "
+                           "organizations; get registry.bin from the operator and pass it with "
+                           "--registry");
     if (c->o.trust.refused > 0)
         audit_finding(c->report, AUDIT_UNAUTHORIZED, NULL, "audit.registry_refused",
                       "a trust registry in the proof was not signed by the root key");
@@ -179,13 +193,18 @@ static enum cs_rc check_all_leaves(struct checking *c, struct cs_err *err)
     if (c->made > 0 && c->chain.verified == 0 && audit_findings(c->report, AUDIT_UNAUTHORIZED) == 0)
         audit_finding(c->report, AUDIT_INCOMPLETE, NULL, "audit.use_not_announced",
                       "the proof shows a signature but has no write-ahead record for it");
+    audit_report_set_summary(c->report, audit_summary_json(c->summary, &c->names, c->o.source));
     return CS_OK;
 }
 
 static enum cs_rc check(struct checking *c, const struct audit_question *q, struct cs_err *err)
 {
+    c->summary = audit_summary_new(c->p.request);
+    if (c->summary == NULL)
+        return cs_err_set(err, CS_NOMEM, "out of memory");
+    CS_TRY(audit_names_init(&c->names, err));
     CS_TRY(audit_trust_open(&c->o.trust, q->trust_root, err));
-    CS_TRY(load_registries(c, err));
+    CS_TRY(load_registries(c, q, err));
     CS_TRY(cs_log_source_virtual(&c->p, fetch_blob, &c->o.source, err));
     CS_TRY(check_head(c, q, err));
     CS_TRY(audit_uses_init(&c->uses, c->report, err));
@@ -211,6 +230,8 @@ enum cs_rc audit_check(const struct audit_question *q, struct cs_bytes file,
     enum cs_rc rc = cs_proof_parse(file, all, &c->p, err);
     if (rc == CS_OK)
         rc = check(c, q, err);
+    audit_summary_free(c->summary);
+    audit_names_done(&c->names);
     audit_uses_done(&c->uses);
     audit_chain_done(&c->chain);
     audit_opened_done(&c->o);

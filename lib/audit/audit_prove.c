@@ -1,13 +1,16 @@
-/* Builds a proof file in two passes over the log.
+/* Builds a proof file, in two passes over the log or through the log's index.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_prove.h"
 
 #include "adapter/logsource/tiles.h"
 #include "audit_chain.h"
+#include "audit_index_read.h"
 #include "audit_open.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/mem.h"
+#include "base/str.h"
+#include "base/uuid.h"
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/message.h"
@@ -16,20 +19,32 @@
 #include "tlog/edge.h"
 
 #include "proto/audit.pb-c.h"
+#include "proto/commands.pb-c.h"
 #include "proto/config.pb-c.h"
 #include "proto/events.pb-c.h"
 #include "proto/evidence.pb-c.h"
 #include "proto/jobs.pb-c.h"
 #include "proto/results.pb-c.h"
+#include "proto/trust.pb-c.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { ARENA = 512 << 20, BLOB_MAX = 64 << 20, DIGESTS = 1024, RESULT_MS = 60000 };
+enum { ARENA = 512 << 20, BLOB_MAX = 64 << 20, DIGESTS = 1024, ENTITIES = 256, RESULT_MS = 60000 };
+
+/* A configured entity that the request refers to. */
+struct entity {
+    char id[CS_UUID_TEXT];
+    bool needs_name; /* the proof lacks a revision that has the entity's slug */
+};
 
 struct proving {
     struct audit_opened *o;
     const char *request;
+    const char *organization;       /* the only one that the proof may disclose; NULL: any */
+    struct audit_index_read *index; /* NULL: the whole log is read */
+    struct entity entities[ENTITIES];
+    size_t n_entities;
     struct cs_arena *a; /* holds the copied leaves and blobs */
     struct cs_proof p;
     struct cs_proof_leaf leaves[CS_PROOF_LEAVES];
@@ -61,6 +76,40 @@ static bool raw_of(const struct audit_leaf *l, struct cs_raw_envelope *out)
     return l->entry != NULL &&
            cs_envelope_parse(cs_bytes(l->entry->value.data, l->entry->value.len), 0, l->arena, out,
                              NULL) == CS_OK;
+}
+
+static struct entity *find_entity(struct proving *v, const char *id)
+{
+    for (size_t i = 0; i < v->n_entities; i++) {
+        if (strcmp(v->entities[i].id, id) == 0)
+            return &v->entities[i];
+    }
+    return NULL;
+}
+
+static void add_entity(struct proving *v, const char *id, bool needs_name)
+{
+    if (v->n_entities == ENTITIES || !cs_uuid_valid(id) || find_entity(v, id) != NULL)
+        return;
+    struct entity *e = &v->entities[v->n_entities++];
+    cs_str_cut(e->id, sizeof(e->id), id);
+    e->needs_name = needs_name;
+}
+
+/* Events name users and projects by id. Their revisions let the reader of the proof see slugs. */
+static void add_named_entities(struct proving *v, const struct audit_leaf *l)
+{
+    const struct cs_payload p = cs_envelope_peek(cs_field_bytes(&l->entry->value), l->arena);
+    const Cs__Commands__RequestSubmitted *submitted =
+        cs_payload_as(&p, &cs__commands__request_submitted__descriptor, l->arena);
+    const Cs__Events__RequestAuthorized *authorized =
+        cs_payload_as(&p, &cs__events__request_authorized__descriptor, l->arena);
+    if (submitted != NULL)
+        add_entity(v, submitted->project_id, true);
+    if (submitted != NULL && submitted->submitter != NULL)
+        add_entity(v, submitted->submitter->user_id, true);
+    for (size_t i = 0; authorized != NULL && i < authorized->n_approver_ids; i++)
+        add_entity(v, authorized->approver_ids[i], true);
 }
 
 static void record_final_state(struct proving *v, const struct cs_raw_envelope *raw,
@@ -137,6 +186,9 @@ static void add_digest(struct proving *v, const ProtobufCBinaryData *envelope, s
         return;
     cs_sha256(raw.payload.ptr, raw.payload.len, v->digests[v->n_digests++]);
     add_previous(v, raw.payload, a);
+    const Cs__Config__ConfigChanged *c = change_in(raw.payload, a);
+    if (c != NULL)
+        add_entity(v, c->entity_id, false);
 }
 
 /* Adds an operation's evidence, and notes the configuration records that the evidence refers to. */
@@ -164,6 +216,20 @@ static enum cs_rc add_manifest(struct proving *v, const struct cs_raw_envelope *
                     &blob, err);
 }
 
+/* An older auditor did not copy this blob, and the proof is valid without it. */
+static enum cs_rc add_signed_files(struct proving *v, const struct cs_raw_envelope *raw,
+                                   struct cs_arena *a, struct cs_err *err)
+{
+    ProtobufCMessage *m = NULL;
+    struct cs_bytes blob;
+    CS_TRY(
+        cs_message_unpack(&cs__results__signing_completed__descriptor, raw->payload, a, &m, err));
+    const struct cs_bytes sha256 =
+        cs_field_bytes(&((const Cs__Results__SigningCompleted *)m)->signed_files_sha256);
+    const enum cs_rc rc = sha256.len == 0 ? CS_OK : add_blob(v, sha256, &blob, err);
+    return rc == CS_NOT_FOUND ? CS_OK : rc;
+}
+
 /* One record may cover several requests while it has the key of only one of them. */
 static enum cs_rc collect_uses(struct proving *v, const struct audit_leaf *l, struct cs_err *err)
 {
@@ -171,7 +237,12 @@ static enum cs_rc collect_uses(struct proving *v, const struct audit_leaf *l, st
     const ProtobufCMessage *m = cs_uses_in(cs_field_bytes(&l->entry->value), l->arena);
     if (m == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
-    cs_uses_of(m, v->request, &use);
+    const size_t own = cs_uses_of(m, v->request, &use);
+    if (v->organization != NULL && own != cs_uses_count(m))
+        return cs_err_code(err, CS_DENIED, "proof.shared_record",
+                           "this request was signed in a batch, so its proof would disclose other "
+                           "requests; download its receipt, or ask an auditor to run 'countersign "
+                           "audit prove'");
     CS_TRY(add_leaf(v, l, err));
     return use.blob_sha256.len == 0 ? CS_OK : add_evidence(v, use.blob_sha256, l->arena, err);
 }
@@ -189,6 +260,9 @@ static enum cs_rc collect_request(void *self, const struct audit_leaf *l, struct
         return CS_OK;
     CS_TRY(add_leaf(v, l, err));
     record_final_state(v, &raw, l);
+    add_named_entities(v, l);
+    if (strcmp(raw.type, "cs.results.SigningCompleted") == 0)
+        return add_signed_files(v, &raw, l->arena, err);
     if (strcmp(raw.type, "cs.results.InspectionCompleted") == 0)
         return add_manifest(v, &raw, l->arena, err);
     return CS_OK;
@@ -205,6 +279,11 @@ static bool is_wanted(const struct proving *v, struct cs_bytes of)
     return false;
 }
 
+static bool belongs_to_reader(const struct proving *v, const Cs__Config__ConfigChanged *c)
+{
+    return v->organization == NULL || strcmp(c->organization_id, v->organization) == 0;
+}
+
 /* Second pass: collects the referenced configuration and every registry. */
 static enum cs_rc collect_configuration(void *self, const struct audit_leaf *l, struct cs_err *err)
 {
@@ -215,7 +294,11 @@ static enum cs_rc collect_configuration(void *self, const struct audit_leaf *l, 
     bool wanted = strcmp(raw.type, "cs.config.RegistryPublished") == 0 || is_wanted(v, raw.payload);
     if (!wanted && strcmp(raw.type, "cs.config.ConfigChanged") == 0) {
         const Cs__Config__ConfigChanged *c = change_in(raw.payload, l->arena);
-        wanted = c != NULL && is_wanted(v, cs_field_bytes(&c->body));
+        struct entity *e = c == NULL ? NULL : find_entity(v, c->entity_id);
+        wanted = c != NULL && (is_wanted(v, cs_field_bytes(&c->body)) ||
+                               (e != NULL && e->needs_name && belongs_to_reader(v, c)));
+        if (wanted && e != NULL)
+            e->needs_name = false;
     }
     return wanted ? add_leaf(v, l, err) : CS_OK;
 }
@@ -245,8 +328,44 @@ static enum cs_rc prove_leaves(struct proving *v, struct cs_err *err)
     return CS_OK;
 }
 
+static bool has_other_id(const struct proving *v, char *const *ids, size_t n)
+{
+    for (size_t i = 0; i < n; i++) {
+        if (ids[i][0] != '\0' && strcmp(ids[i], v->organization) != 0)
+            return true;
+    }
+    return false;
+}
+
+static bool names_other_organization(const struct proving *v, const struct cs_trust *trust)
+{
+    ProtobufCMessage *m = NULL;
+    if (cs_envelope_stored(cs_trust_registry_envelope(trust), &cs__trust__registry__descriptor,
+                           v->a, &m, NULL) != CS_OK)
+        return true;
+    const Cs__Trust__Registry *r = (const Cs__Trust__Registry *)m;
+    bool other = false;
+    for (size_t i = 0; i < r->n_administrator_keys; i++)
+        other = other || has_other_id(v, &r->administrator_keys[i]->organization_id, 1);
+    for (size_t i = 0; i < r->n_key_floors; i++)
+        other = other || has_other_id(v, &r->key_floors[i]->organization_id, 1);
+    for (size_t i = 0; i < r->n_key_assignments; i++)
+        other = other || has_other_id(v, r->key_assignments[i]->organization_ids,
+                                      r->key_assignments[i]->n_organization_ids);
+    for (size_t i = 0; i < r->n_pool_restrictions; i++)
+        other = other || has_other_id(v, r->pool_restrictions[i]->organization_ids,
+                                      r->pool_restrictions[i]->n_organization_ids);
+    return other;
+}
+
 static enum cs_rc add_registries(struct proving *v, struct cs_err *err)
 {
+    /* The root key signs a registry as a whole, so nothing can be removed from it. A subset of the
+     * versions could hide a revocation or a floor, so the proof gets all of them or none. */
+    for (size_t i = 0; v->organization != NULL && i < v->o->trust.n; i++) {
+        if (names_other_organization(v, v->o->trust.versions[i].trust))
+            return CS_OK;
+    }
     for (size_t i = 0; i < v->o->trust.n; i++) {
         if (v->p.n_registries == CS_PROOF_REGISTRIES)
             return cs_err_set(err, CS_LIMIT,
@@ -262,18 +381,23 @@ static enum cs_rc collect(struct proving *v, struct cs_err *err)
 {
     struct audit_walk w = {
         .source = v->o->source, .head = v->o->checkpoint.head, .self = v, .leaf = collect_request};
-    CS_TRY(audit_walk(&w, err));
+    CS_TRY(v->index != NULL ? audit_index_read(v->index, v->request, v, collect_request, err)
+                            : audit_walk(&w, err));
     if (!v->finished || result_is_to_come(v))
         return cs_err_code(err, CS_NOT_FOUND, "audit.request_missing",
                            "the audit log has %s for request %s",
                            v->p.n_leaves == 0 ? "no records" : "no final state yet", v->request);
     w.leaf = collect_configuration;
-    CS_TRY(audit_walk(&w, err));
+    if (v->index == NULL)
+        CS_TRY(audit_walk(&w, err));
+    for (size_t i = 0; v->index != NULL && i < v->n_entities; i++)
+        CS_TRY(audit_index_read(v->index, v->entities[i].id, v, collect_configuration, err));
     CS_TRY(prove_leaves(v, err));
     return add_registries(v, err);
 }
 
-static enum cs_rc prove(struct audit_opened *o, const char *request_id, struct cs_buf *out,
+static enum cs_rc prove(struct audit_opened *o, struct audit_index_read *index,
+                        const char *request_id, const char *organization_id, struct cs_buf *out,
                         struct cs_err *err)
 {
     struct proving *v = cs_calloc(1, sizeof(*v));
@@ -283,6 +407,8 @@ static enum cs_rc prove(struct audit_opened *o, const char *request_id, struct c
     }
     v->o = o;
     v->request = request_id;
+    v->organization = organization_id;
+    v->index = index;
     v->p = (struct cs_proof){.kind = CS_PROOF_REQUEST,
                              .request = request_id,
                              .checkpoint = cs_buf_view(&o->note),
@@ -306,7 +432,23 @@ enum cs_rc audit_prove(const struct audit_question *q, const char *request_id, s
     enum cs_rc rc = audit_open(q, report, o, err);
     /* Do not build a proof from a damaged log. */
     if (rc == CS_OK && audit_findings(report, AUDIT_INTEGRITY) == 0)
-        rc = prove(o, request_id, out, err);
+        rc = prove(o, NULL, request_id, NULL, out, err);
+    audit_opened_done(o);
+    cs_free(o);
+    return rc;
+}
+
+enum cs_rc audit_prove_for(const struct audit_question *q, const char *request_id,
+                           const char *organization_id, struct cs_buf *out, struct cs_err *err)
+{
+    struct audit_index_read *index = NULL;
+    struct audit_opened *o = cs_calloc(1, sizeof(*o));
+    if (o == NULL)
+        return cs_err_set(err, CS_NOMEM, "out of memory");
+    enum cs_rc rc = audit_index_read_open(q, o, &index, err);
+    if (rc == CS_OK)
+        rc = prove(o, index, request_id, organization_id, out, err);
+    audit_index_read_close(index);
     audit_opened_done(o);
     cs_free(o);
     return rc;

@@ -11,6 +11,14 @@
 enum cs_rc audit_prove(const struct audit_question *q, const char *request_id, struct cs_buf *out,
                        struct audit_report *report, struct cs_err *err) CS_MUST_CHECK;
 
+/* Like audit_prove, for a member of the request's organization. It reads through the log's index,
+ * and discloses nothing of other organizations or requests. If a trust registry names another
+ * organization, the proof contains no registries. Returns CS_DENIED "proof.shared_record" for a
+ * hash request that was signed in a batch. */
+enum cs_rc audit_prove_for(const struct audit_question *q, const char *request_id,
+                           const char *organization_id, struct cs_buf *out,
+                           struct cs_err *err) CS_MUST_CHECK;
+
 /* Verifies a proof file or a receipt using only the trust root; q->log is not used. Findings and
  * facts go to 'report'. Returns CS_INVALID ("proof.malformed") if the file cannot be parsed. */
 enum cs_rc audit_check(const struct audit_question *q, struct cs_bytes file,

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_report.h"
 
+#include "audit_summary.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/str.h"
@@ -24,6 +25,7 @@ struct audit_report {
     json_t *findings;
     json_t *warnings;
     json_t *facts;
+    json_t *summary; /* NULL: none */
 };
 
 static const char *const names[CLASSES] = {"pass", "integrity", "incomplete", "unauthorized",
@@ -66,6 +68,7 @@ void audit_report_free(struct audit_report *r)
     json_decref(r->findings);
     json_decref(r->warnings);
     json_decref(r->facts);
+    json_decref(r->summary);
     cs_free(r);
 }
 
@@ -176,6 +179,12 @@ void audit_fact(struct audit_report *r, const char *name, const char *fmt, ...)
     json_object_set_new(r->facts, name, json_string(text));
 }
 
+void audit_report_set_summary(struct audit_report *r, json_t *summary)
+{
+    json_decref(r->summary);
+    r->summary = summary;
+}
+
 void audit_progress(struct audit_report *r, const char *what, uint64_t done, uint64_t total)
 {
     const int64_t now = cs_monotonic_ms();
@@ -205,6 +214,8 @@ static void end_json(struct audit_report *r, int status)
     json_object_set_new(o, "verdict", json_string(names[status]));
     json_object_set_new(o, "exitStatus", json_integer(status));
     json_object_set(o, "facts", r->facts);
+    if (r->summary != NULL && status == AUDIT_PASS)
+        json_object_set(o, "summary", r->summary);
     json_object_set(o, "findings", r->findings);
     json_object_set(o, "warnings", r->warnings);
     json_dumpf(o, r->to, JSON_INDENT(2));
@@ -225,6 +236,10 @@ int audit_report_end(struct audit_report *r)
     for (int c = 1; c < CLASSES; c++) {
         if (r->counts[c] > SHOWN)
             fprintf(r->to, "%s: %zu more\n", names[c], r->counts[c] - SHOWN);
+    }
+    if (r->summary != NULL && status == AUDIT_PASS) {
+        audit_summary_print(r->to, r->summary, SIZE_MAX);
+        fputc('\n', r->to);
     }
     json_object_foreach(r->facts, key, value)
     {

@@ -36,6 +36,7 @@ void audit_place_keep(struct audit_kept_place *out, const struct audit_place *wh
 struct audit_place audit_place_of(const struct audit_kept_place *kept);
 
 struct audit_report;
+struct json_t;
 
 /* Findings are written to 'to' as they come (text), or with the summary at the end (JSON): without
  * an end nobody hears of them. Progress
@@ -55,6 +56,9 @@ size_t audit_findings(const struct audit_report *r, enum audit_class c);
 bool audit_is_clean(const struct audit_report *r);
 /* A fact of the summary: "leaves", "123". Copied. */
 void audit_fact(struct audit_report *r, const char *name, const char *fmt, ...) CS_PRINTF(3, 4);
+/* Sets the summary of a request (audit_summary.h) and takes ownership of it. The report shows it
+ * only if the audit passes. */
+void audit_report_set_summary(struct audit_report *r, struct json_t *summary);
 void audit_progress(struct audit_report *r, const char *what, uint64_t done, uint64_t total);
 /* Writes the summary; returns the exit status: integrity, unauthorized, incomplete, cannot, pass,
  * the first of them that occurred. */

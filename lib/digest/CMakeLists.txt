@@ -1,5 +1,5 @@
 cs_library(cs_digest
-  SOURCES list.c pe_api.c signed_data.c signed_data_split.c sort.c timestamp.c unpack.c verify.c walk.c
+  SOURCES identify.c list.c pe_api.c signed_data.c signed_data_split.c sort.c timestamp.c unpack.c verify.c walk.c
           compare/compare.c compare/compare_files.c compare/compare_signed.c
           formats/armor.c formats/cab.c formats/cab_files.c formats/catalog.c formats/compound.c
           formats/compound_slack.c formats/detached.c formats/lzx.c formats/msi.c formats/msi_files.c formats/msix.c

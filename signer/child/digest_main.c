@@ -5,7 +5,9 @@
 #include "codec/failure.h"
 #include "codec/field.h"
 #include "digest/digest.h"
+#include "digest/identify.h"
 
+#include "proto/files.pb-c.h"
 #include "proto/signer_internal.pb-c.h"
 
 #include <stdio.h>
@@ -162,15 +164,42 @@ static enum cs_rc run(const char *what, struct cs_arena *a, struct cs_err *err)
     return child_answer(&answer.base, a, err);
 }
 
+/* Implements the verb "identify", which reports the digests of any file. */
+static enum cs_rc identify(struct cs_arena *a, struct cs_err *err)
+{
+    Cs__Files__IdentifyAnswer answer = CS__FILES__IDENTIFY_ANSWER__INIT;
+    ProtobufCBinaryData digests[CS_IDENTITY_DIGESTS];
+    ProtobufCBinaryData signatures[CS_IDENTITY_SIGNATURES];
+    struct ProtobufCMessage *q = NULL;
+    struct cs_identity id;
+    CS_TRY(child_begin(&cs__files__identify_request__descriptor, a, &q, err));
+    struct cs_spool unpacked = room();
+    CS_TRY(cs_second_identify(CS_WHOLE(CHILD_IN), &unpacked, &id, err));
+    for (size_t i = 0; i < id.n_digests; i++)
+        digests[i] = cs_field_data(cs_bytes(id.digests[i].bytes, id.digests[i].len));
+    for (size_t i = 0; i < id.n_signatures; i++)
+        signatures[i] = cs_field_data(cs_bytes(id.signatures[i], sizeof(id.signatures[i])));
+    answer.sha256 = cs_field_data(cs_bytes(id.sha256, sizeof(id.sha256)));
+    answer.digests = digests;
+    answer.n_digests = id.n_digests;
+    answer.signatures = signatures;
+    answer.n_signatures = id.n_signatures;
+    return child_answer(&answer.base, a, err);
+}
+
 int main(int argc, char **argv)
 {
     struct cs_err err = {0};
     struct cs_arena *a = cs_arena_new(ARENA_MAX);
     const char *verb = argc == 2 ? child_verb(argv[1]) : "";
     const bool self_test = strcmp(verb, "self-test") == 0;
-    if (a == NULL || (!self_test && strcmp(verb, "digest") != 0 && strcmp(verb, "verify") != 0))
+    const bool identifies = strcmp(verb, "identify") == 0;
+    if (a == NULL ||
+        (!self_test && !identifies && strcmp(verb, "digest") != 0 && strcmp(verb, "verify") != 0))
         return 2;
-    const enum cs_rc rc = self_test ? child_self_test(a, &err) : run(verb, a, &err);
+    const enum cs_rc rc = self_test    ? child_self_test(a, &err)
+                          : identifies ? identify(a, &err)
+                                       : run(verb, a, &err);
     if (rc != CS_OK)
         fprintf(stderr, "countersign-digest %s: %s\n", verb, err.msg);
     _exit(rc == CS_OK ? 0 : 1); /* libraries that tidy up would take longer than the job */

@@ -289,5 +289,6 @@ enum cs_rc assemble_end(struct signing *s, Cs__Common__Artifact *out, struct cs_
     if (s->n == 0)
         return return_unchanged(s, out, err);
     CS_TRY(verify(s, err));
+    CS_TRY(signed_files_list(s, err));
     return publish_blob(s, out, err);
 }

@@ -185,6 +185,7 @@ static enum cs_rc run(struct signing *s, struct cs_err *err)
     } else {
         CS_TRY(assemble_end(s, &artifact, err));
         m.signed_artifact = &artifact;
+        CS_TRY(signed_files_store(s, &m, err));
         m.verified_only = s->n == 0;
         m.timestamp_authority = cs_arena_strdup(s->h->arena, s->authority);
         m.timestamp_ms = s->timestamp_ms;

@@ -5,7 +5,9 @@
 #include "results.h"
 
 #include "proto/evidence.pb-c.h"
+#include "proto/files.pb-c.h"
 #include "proto/jobs.pb-c.h"
+#include "proto/results.pb-c.h"
 
 /* One use of the key. */
 struct signed_item {
@@ -35,6 +37,7 @@ struct signing {
     int current;  /* owned; the artifact as it is below the level in hand; -1: as submitted */
     struct cs_blob_draft draft; /* of what is written */
     bool drafted;
+    Cs__Files__SignedFiles signed_files;
 };
 
 /* How many bytes of the job's bundle its announcement has to carry. */
@@ -55,5 +58,11 @@ enum cs_rc assemble_level(struct signing *s, unsigned level, struct cs_err *err)
  * signed, that is the submitted artifact. */
 enum cs_rc assemble_end(struct signing *s, Cs__Common__Artifact *out,
                         struct cs_err *err) CS_MUST_CHECK;
+/* Fills s->signed_files from the verified draft (signed_files.c). A file that cannot be read is
+ * logged and left out; only a temporary fault is an error. */
+enum cs_rc signed_files_list(struct signing *s, struct cs_err *err) CS_MUST_CHECK;
+/* Stores s->signed_files, unless it is empty, and names the blob in 'result'. */
+enum cs_rc signed_files_store(struct signing *s, Cs__Results__SigningCompleted *result,
+                              struct cs_err *err) CS_MUST_CHECK;
 /* Forgets what was only kept for another try of this job. */
 void assemble_forget(struct signing *s);

@@ -79,7 +79,7 @@ MAY_USE = {
     ),
     "gateway": (
         "adapter/fsblob adapter/http adapter/kafka adapter/logsource adapter/mariadb adapter/openid adapter/redis "
-        "adapter/retrieve codec config connections crypto evidence inspect model port proof publish service store "
+        "adapter/retrieve audit codec config connections crypto evidence inspect model port proof publish service store "
         "summary tlog topics trust webauthn yaml"
     ),
     "gateway/core": "codec config crypto model",

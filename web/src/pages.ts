@@ -28,6 +28,7 @@ const pages: Entry[] = [
   { path: '/', page: () => import('./pages/Home.svelte') },
   { path: '/requests', page: () => import('./pages/Requests.svelte') },
   { path: '/new', page: () => import('./pages/NewRequest.svelte') },
+  { path: '/verify', page: () => import('./pages/Verify.svelte') },
   { path: '/profile', page: () => import('./pages/Profile.svelte') },
   { path: '/projects', page: () => import('./pages/Projects.svelte') },
   { path: '/projects/{project}', page: () => import('./pages/Project.svelte') },

@@ -118,7 +118,7 @@ function api(req, res, script) {
 }
 
 async function file(req, res) {
-  const path = req.url === '/decide' ? 'decide.html' : /^\/($|Web\/|new|requests|stop|certificates)/.test(req.url) ? 'app.html' : normalize(req.url.split('?')[0]).replace(/^\/+/, '');
+  const path = req.url === '/decide' ? 'decide.html' : /^\/($|Web\/|new|verify|requests|stop|certificates)/.test(req.url) ? 'app.html' : normalize(req.url.split('?')[0]).replace(/^\/+/, '');
   const head = { 'Content-Security-Policy': CSP, 'Referrer-Policy': 'no-referrer', 'X-Content-Type-Options': 'nosniff' };
   try {
     const bytes = await readFile(join(DIST, path));

@@ -54,7 +54,7 @@ def unfreeze_is_thaw(program):
 
 
 def mistyped_words_get_a_suggestion(program):
-    for typed, meant in (("sumbit a.exe", "'submit'"), ("help sumbit", "'submit'"), ("audit verfy", "'audit verify'"), ("adit verify", "'audit'"), ("verify", "'audit verify'"),
+    for typed, meant in (("sumbit a.exe", "'submit'"), ("help sumbit", "'submit'"), ("audit verfy", "'audit verify'"), ("adit verify", "'audit'"), ("replay", "'audit replay'"),
                          ("trust administrator remvoe x", "'trust administrator remove'"), ("users disabel bob", "'users disable'"), ("thaw sing f", "'thaw sign'"),
                          ("unfreez", "'unfreeze'"), ("--verison", "--version"), ("submit a.exe --projcet x", "--project"), ("submit a.exe --out=x", "--output"),
                          ("submit a.exe -policy x", "--policy"), ("audit list --sinse 2026-01-01", "--since")):

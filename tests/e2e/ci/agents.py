@@ -13,7 +13,7 @@ from api.accounts import PASSWORD, person
 from world import ENV, ORG, ROOT, TMP, URL, check, osslsigncode_accepts, run_scenario, unique_pe
 
 BUILD = os.environ["COUNTERSIGN_BUILD"]
-LIBRARIES = {"libc6", "libcurl4", "libjansson4", "libsodium23", "libssl3", "libuuid1"}
+LIBRARIES = {"libc6", "libcurl4", "libjansson4", "libsodium23", "libssl3", "libuuid1", "zlib1g"}
 SHARED = ("man/man1/countersign.1.gz", "man/man1/countersign-submit.1.gz", "bash-completion/completions/countersign", "zsh/vendor-completions/_countersign",
           "fish/vendor_completions.d/countersign.fish", "powershell/Modules/Countersign/Countersign.psd1", "doc/countersign/copyright")
 

@@ -3,6 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
+#include "gateway/storage/digest_queries.h"
+#include "gateway/storage/list_query.h"
 #include "gateway/storage/request_queries.h"
 #include "gateway/storage/revision_queries.h"
 #include "gateway/storage/revision_writes.h"
@@ -13,6 +15,7 @@
 #include "store/schema.h"
 
 #include <cmocka.h>
+#include <string.h>
 
 #define POLICY CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY
 #define USER CS__CONFIG__ENTITY_KIND__ENTITY_USER
@@ -323,6 +326,71 @@ static bool has_feature(enum cs_schema_feature feature)
     return present;
 }
 
+static size_t count_pending(enum digest_stage stage, const char *organization)
+{
+    struct digest_cursor at = {.stage = stage, .organization = organization};
+    struct cs_rows rows;
+    struct cs_rows rest;
+    OK(digest_query_pending(db, &at, a, &rows, &err));
+    OK(digest_query_pending(db, &at, a, &rest, &err));
+    assert_int_equal(rest.rows, 0);
+    return rows.rows;
+}
+
+static size_t count_listed(const char *organization, const uint8_t *sha256)
+{
+    const struct list_query q = {.organization = organization,
+                                 .whole = true,
+                                 .sha256 = sha256,
+                                 .by_digests = true,
+                                 .before = {.at_ms = INT64_MAX},
+                                 .limit = 10,
+                                 .migrated = true};
+    struct cs_rows rows;
+    OK(list_query_run(db, &q, a, &rows, &err));
+    return rows.rows;
+}
+
+static void indexes_and_finds_requests_by_digest(void **state)
+{
+    struct digest_key key = {.kind = DIGEST_SIGNED_FILE, .digest = {1}};
+    const struct cs_value row[] = {CS_VT("org"), CS_VB(cs_bytes(key.digest, 32)), CS_VI(key.kind),
+                                   CS_VI(1), CS_VT("signed")};
+    struct cs_column ids;
+    bool backlog = false;
+    (void)state;
+    add_request("signed", 7, 0, 1);
+    add_request("old", 7, 0, 2);
+    add_request("hash", 7, 0, 3);
+    add_request("inspecting", 3, 0, 4);
+    run("UPDATE requests SET digest_stage=0 WHERE request_id IN ('old', 'hash')");
+    run("UPDATE requests SET artifact_sha256=NULL WHERE request_id='hash'");
+    assert_int_equal(count_pending(DIGEST_STAGE_NEW, "org"), 1);
+    assert_int_equal(count_pending(DIGEST_STAGE_NEW, "other"), 0);
+    assert_int_equal(count_pending(DIGEST_STAGE_BACKLOG, NULL), 1);
+    OK(digest_query_has_backlog(db, a, &backlog, &err));
+    assert_true(backlog);
+
+    const struct cs_table one = {row, 1, DIGEST_COLUMNS};
+    const struct cs_table none = {NULL, 0, DIGEST_COLUMNS};
+    OK(digest_query_store(db, &one, "signed", DIGEST_STAGE_DONE, &err));
+    OK(digest_query_store(db, &one, "signed", DIGEST_STAGE_NEW, &err));
+    OK(digest_query_store(db, &none, "old", DIGEST_STAGE_DONE, &err));
+    assert_int_equal(count_pending(DIGEST_STAGE_NEW, NULL), 0);
+    OK(digest_query_has_backlog(db, a, &backlog, &err));
+    assert_false(backlog);
+
+    OK(digest_query_find(db, "org", &key, a, &ids, &err));
+    assert_int_equal(ids.n, 1);
+    assert_text(ids.of[0], "signed");
+    OK(digest_query_find(db, "other", &key, a, &ids, &err));
+    assert_int_equal(ids.n, 0);
+    assert_int_equal(count_listed("org", key.digest), 1);
+    assert_int_equal(count_listed("other", key.digest), 0);
+    memset(key.digest, 's', sizeof(key.digest)); /* the submitted artifact needs no index row */
+    assert_int_equal(count_listed("org", key.digest), 3);
+}
+
 static void detects_each_feature_on_its_own(void **state)
 {
     static const char *const renames[CS_FEATURES][3] = {
@@ -332,6 +400,7 @@ static void detects_each_feature_on_its_own(void **state)
         [CS_FEATURE_PURGE_PROGRESS] = {"TABLE", "purged"},
         [CS_FEATURE_INVITATIONS_BY_AGE] = {"INDEX", "by_age", "invitations"},
         [CS_FEATURE_SEARCH_FLAG] = {"COLUMN", "worded", "requests"},
+        [CS_FEATURE_DIGEST_INDEX] = {"INDEX", "by_digest_stage", "requests"},
         [CS_FEATURE_POOL_KEYS] = {"TABLE", "pool_keys"},
         [CS_FEATURE_SIGNED_INDEX] = {"INDEX", "by_signed", "requests"}};
     (void)state;
@@ -379,6 +448,7 @@ int main(int argc, char **argv)
                                        TEST(finds_earlier_requests_for_reruns_and_quotas),
                                        TEST(finds_the_requests_that_a_revocation_affects),
                                        TEST(a_postponed_request_stays_open_but_is_not_due),
+                                       TEST(indexes_and_finds_requests_by_digest),
                                        TEST(detects_each_feature_on_its_own),
                                        TEST(the_cache_notices_a_later_migration)};
     if (argc != 3)

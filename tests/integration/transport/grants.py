@@ -11,8 +11,9 @@ R, W, RW = {"SELECT"}, {"INSERT"}, {"SELECT", "INSERT"}
 
 # What each needs, and no more. A set of columns: only these are updated. Tables that are not named: nothing.
 NEEDS = {
-    "gateway": {"config_revisions": (RW, {"is_head"}), "config_outbox": (RW | {"DELETE"}, set()), "users_private": (RW | {"DELETE"}, None), "submissions": (RW | {"DELETE"}, {"acknowledged"}), "requests": (R, {"worded"}),
+    "gateway": {"config_revisions": (RW, {"is_head"}), "config_outbox": (RW | {"DELETE"}, set()), "users_private": (RW | {"DELETE"}, None), "submissions": (RW | {"DELETE"}, {"acknowledged"}), "requests": (R, {"worded", "digest_stage"}),
                 "invitations": (R, set()), "consumed_offsets": (R, set()), "purged": (RW | {"DELETE"}, set()), "installation": (RW, set()), "accounts": (RW | {"DELETE"}, {"version", "sealed"}),
+                "request_digests": (RW, set()),
                 "identities": (RW | {"DELETE"}, set()), "uploads": (RW | {"DELETE"}, {"expires_at_ms"}), "request_words": (RW | {"DELETE"}, set()), "settings": (RW | {"DELETE"}, None), "token_uses": (RW, None),
                 "signup_links": (RW | {"DELETE"}, set()),
                 "drafts": (RW | {"DELETE"}, None), "change_origins": (RW | {"DELETE"}, set()), "webhook_secrets": (RW | {"DELETE"}, None), "webhook_deliveries": (RW, set()), "pool_keys": (R, set()), "failed_signins": (W, set())},

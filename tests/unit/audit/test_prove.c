@@ -10,6 +10,7 @@
 #include "base/str.h"
 #include "harness/harness.h"
 #include "proof/proof.h"
+#include "tlog/key_index.h"
 
 #include <cmocka.h>
 #include <jansson.h>
@@ -107,6 +108,42 @@ static void verifies_proof_without_the_log(void **state)
     /* The request's records, the registry, the certificate and the policy then in force. */
     assert_int_equal(json_array_size(json_object_get(p.file, "leaves")), 15);
     assert_int_equal(json_array_size(json_object_get(p.file, "blobs")), 2);
+    done(&p);
+}
+
+static void summarizes_a_proof_built_through_the_index(void **state)
+{
+    CS_AUTO(story) s = a_story();
+    CS_AUTO_BUF text = CS_BUF_INIT(CS_PROOF_MAX);
+    struct cs_err err = {0};
+    struct proved p;
+    char *printed = NULL;
+    size_t size = 0;
+    (void)state;
+    s->owner = STORY_ORGANIZATION;
+    story_new_registry(s);
+    prove(&p, s, request, CS_OK);
+    story_write(s, p.directory, 7);
+    char index[320];
+    assert_ok(cs_strf(index, sizeof(index), &err, "%s/places", p.log), &err);
+    assert_ok(cs_file_write_atomic(index, CS_KEY_INDEX_HEAD, CS_KEY_INDEX_HEAD_BYTES, 0644, &err),
+              &err);
+    const struct audit_question q = {.log = p.log, .trust_root = p.root};
+    assert_ok(audit_prove_for(&q, request, STORY_ORGANIZATION, &text, &err), &err);
+    FILE *f = open_memstream(&printed, &size);
+    CS_AUTO(audit_report) report = audit_report_new(f, false);
+    assert_ok(audit_check(&q, cs_buf_view(&text), report, &err), &err);
+    assert_int_equal(audit_report_end(report), AUDIT_PASS);
+    fclose(f);
+    assert_non_null(strstr(printed, "Artifact:"));
+    assert_non_null(strstr(printed, "Approver:"));
+    assert_string_equal(printed + size - 5, "PASS\n");
+    free(printed);
+
+    /* The registry names the story's organization, so no other one may receive it. */
+    text.len = 0;
+    assert_ok(audit_prove_for(&q, request, "another", &text, &err), &err);
+    assert_non_null(strstr(cs_buf_cstr(&text), "\"registries\": []"));
     done(&p);
 }
 
@@ -334,6 +371,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(verifies_proof_without_the_log),
+        cmocka_unit_test(summarizes_a_proof_built_through_the_index),
         cmocka_unit_test(includes_previous_policy_revision),
         cmocka_unit_test(unknown_and_unfinished_requests_have_no_proof),
         cmocka_unit_test(rejects_proof_with_missing_parts),

@@ -6,6 +6,7 @@
   import { visible } from '../lib/text.js';
   import { t } from '../texts/index.ts';
   import Icon from './Icon.svelte';
+  import ProofButton from './verify/ProofButton.svelte';
 
   let { organizationId, request }: { organizationId: string; request: Request } = $props();
   const receipt = $derived(`/Api/v1/${organizationId}/SigningRequests/${request.signingRequestId}/Receipt`);
@@ -42,6 +43,11 @@
     <dt>{t.request.proofSignature}</dt>
     <dd><span class="state good"><Icon name="checked" /> {t.request.proofValid}</span> <p class="small soft">{t.request.proofSignatureText}</p></dd>
     {#if logged !== 'none'}
+      <dt>{t.verify.proof}</dt>
+      <dd>
+        <ProofButton {organizationId} requestId={request.signingRequestId} />
+        <p class="small soft">{t.verify.proofText}</p>
+      </dd>
       <dt>{t.request.proofLog}</dt>
       <dd>
         {#if logged === 'there'}<a href={receipt} download="{request.signingRequestId}.proof">{t.request.proofDownload}</a>{:else}{t.request.proofSoon}{/if}
@@ -57,6 +63,10 @@
     {#if request.fileName}
       <dt>{t.request.checkSigner}</dt>
       <dd><code class="code" translate="no">osslsigncode verify {file}</code></dd>
+    {/if}
+    {#if logged !== 'none'}
+      <dt>{t.verify.proofCheck}</dt>
+      <dd><code class="code" translate="no">countersign audit check {request.signingRequestId}.proof.json --trust root.pub</code></dd>
     {/if}
     <dt>{t.request.checkPeople}</dt>
     <dd><code class="code" translate="no">countersign audit show {request.signingRequestId}</code></dd>

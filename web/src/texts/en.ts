@@ -8,6 +8,7 @@ import { protection } from './en-protection.ts';
 import { organizations } from './en-organizations.ts';
 import { setup } from './en-setup.ts';
 import { stop } from './en-stop.ts';
+import { verify } from './en-verify.ts';
 
 const many = (n: number, one: string, more: string) => (n === 1 ? one : more).replace('#', new Intl.NumberFormat('en').format(n));
 
@@ -20,6 +21,7 @@ export const en = {
   organizations,
   setup,
   stop,
+  verify,
   warnings: { title: 'Warnings', line: '{path}: {message}', omitted: (n: number) => many(n, '# more warning is not shown.', '# more warnings are not shown.') },
   title: (page: string) => `${page} · Countersign`,
   others: (n: number) => many(n, '# other', '# others'),
