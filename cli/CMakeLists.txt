@@ -33,8 +33,9 @@ endif()
 
 # The reports that the audit commands print. It is a library so that tests can call it.
 cs_library(cli_audit
-  SOURCES reports/audit_changes.c reports/audit_csv.c reports/audit_filter.c reports/audit_find.c reports/audit_list.c reports/audit_show.c
-  DEPS cs_audit cli_words
+  SOURCES reports/audit_activity.c
+          reports/audit_changes.c reports/audit_csv.c reports/audit_filter.c reports/audit_find.c reports/audit_list.c reports/audit_show.c
+  DEPS cs_model cs_audit cli_words
   PACKAGES PkgConfig::JANSSON PkgConfig::SODIUM)
 # Values of the configuration as people read them.
 cs_library(cli_words SOURCES admin/policy_show.c DEPS cs_base cs_codec_json cs_crypto cs_proto cs_webauthn PACKAGES PkgConfig::JANSSON)

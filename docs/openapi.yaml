@@ -1690,6 +1690,36 @@ paths:
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/TryLater"}
 
+  /Api/v1/{organizationId}/AuditEvents:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    get:
+      tags: [Administration]
+      operationId: listAuditEvents
+      summary: "List the activity of the organization, an entity or a signing request, newest first"
+      description: >-
+        Returns configuration changes, sign-ins, account changes, key creations, submissions, decisions and downloads. The
+        list contains only entries that the caller may see. A page can have fewer entries than `limit`, or none; the list is
+        complete when `next` is absent.
+      parameters:
+        - {name: entity, in: query, schema: {type: string}, description: "The ID of a user, certificate, project, signing policy, other entity or signing request. Without it, the list covers the organization, and requires an administrator role or the Global reader role."}
+        - {name: type, in: query, schema: {type: string}, description: "A comma-separated list of `changes`, `sign-ins`, `accounts`, `keys`, `requests`, `decisions` and `downloads`."}
+        - {name: kind, in: query, schema: {type: string}, description: "Returns only configuration changes of this kind of entity, such as `SigningPolicies` or `Freezes`."}
+        - {name: user, in: query, schema: {type: string}, description: "Returns only actions by the user with this slug."}
+        - {name: from, in: query, schema: {type: string}, description: "Returns only entries on or after this date (2026-12-31, UTC) or time."}
+        - {name: to, in: query, schema: {type: string}, description: "Returns only entries up to this date or time. A date includes the whole day."}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+        - {name: cursor, in: query, schema: {type: string}, description: "The `next` value from the previous page."}
+        - {name: log, in: query, schema: {const: "true"}, description: "Adds each entry's index in the audit log. This is slower."}
+      responses:
+        "200": {description: "One page of entries.", content: {application/json: {schema: {$ref: "#/components/schemas/AuditEvents"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
   /Api/v1/{organizationId}/Organization/Activity:
     parameters:
       - {$ref: "#/components/parameters/organizationId"}
@@ -3124,6 +3154,8 @@ components:
         forgotten: {type: boolean}
         roles: {type: array, items: {type: string}}
         invitedUntil: {$ref: "#/components/schemas/Time", description: "When the user's pending invitation link expires."}
+        secondFactor: {type: boolean, description: "Whether the user has two-factor authentication. Absent for CI users and erased users."}
+        lastSignInAt: {$ref: "#/components/schemas/Time", description: "When the user last signed in. Absent if no sign-in is recorded."}
       additionalProperties: false
     UserList:
       type: object
@@ -3451,34 +3483,89 @@ components:
           before: {type: string}
           after: {type: string}
         additionalProperties: false
+    AuditEvents:
+      type: object
+      required: [events]
+      properties:
+        events: {type: array, items: {$ref: "#/components/schemas/AuditEvent"}}
+        next: {type: string, description: "The cursor of the next page. It is absent on the last page."}
+        logUnavailable: {type: boolean, description: "True if `log=true` was given and the audit log could not be searched."}
+      additionalProperties: false
+    AuditEvent:
+      type: object
+      required: [eventId, at, type, action, count]
+      properties:
+        eventId: {type: string, description: "The ID of the signed event."}
+        at: {$ref: "#/components/schemas/Time"}
+        type: {enum: [changes, sign-ins, accounts, keys, requests, decisions, downloads]}
+        action: {type: string, description: "What happened, such as `sign-in.failed`. Later versions may add actions."}
+        count: {type: integer, minimum: 1, description: "How often it happened. Repeated actions share one entry."}
+        lastAt: {$ref: "#/components/schemas/Time", description: "The last occurrence, if there was more than one."}
+        by: {$ref: "#/components/schemas/AuditUser", description: "The authenticated user who acted."}
+        user: {$ref: "#/components/schemas/AuditUser", description: "The user whose account the entry concerns."}
+        with: {type: string, description: "The name of the API token that was used, or `session`."}
+        from: {type: string, description: "The client's IP address, until the user's personal data is erased."}
+        detail: {type: string, description: "The authentication factors, the downloaded file, or an error code."}
+        request:
+          type: object
+          required: [signingRequestId, status]
+          properties:
+            signingRequestId: {$ref: "#/components/schemas/Id"}
+            status: {type: string, description: "The current status."}
+            fileName: {type: string, description: "Absent for a hash request."}
+            project: {type: string}
+            signingPolicy: {type: string}
+          additionalProperties: false
+        key:
+          type: object
+          required: [keyId, label]
+          properties:
+            keyId: {$ref: "#/components/schemas/Id"}
+            label: {type: string}
+            type: {type: string}
+            subject: {type: string}
+          additionalProperties: false
+        change: {$ref: "#/components/schemas/Change"}
+        leaf: {type: integer, minimum: 0, description: "With `log=true`, the event's index in the audit log once it is logged."}
+      additionalProperties: false
+    AuditUser:
+      type: object
+      required: [userId, name]
+      properties:
+        userId: {$ref: "#/components/schemas/Id"}
+        name: {type: string}
+        slug: {type: string}
+        isCi: {type: boolean}
+      additionalProperties: false
     Changes:
       type: array
-      items:
-        type: object
-        required: [kind, id, slug, revision, change, at, fields]
-        properties:
-          kind: {type: string, description: "The kind of entity, as named in the routes."}
-          id: {$ref: "#/components/schemas/Id"}
-          slug: {type: string}
-          project: {type: string, description: "The project, if the entity belongs to one."}
-          revision: {type: integer, minimum: 1}
-          change: {enum: [made, changed, removed]}
-          at: {$ref: "#/components/schemas/Time"}
-          by:
-            type: object
-            required: [userId, name]
-            properties:
-              userId: {$ref: "#/components/schemas/Id"}
-              name: {type: string}
-              slug: {type: string}
-              isCi: {type: boolean}
-            additionalProperties: false
-          with: {type: string, description: "The name of the API token that made the change, or `session`."}
-          from: {type: string, description: "The client's IP address, for as long as it is retained."}
-          fields: {$ref: "#/components/schemas/ChangedFields"}
-          signedBy: {type: array, items: {type: string}, description: "The administrators who signed the change with their administrator keys."}
-          leaf: {type: integer, minimum: 0, description: "The index of the change in the audit log."}
-        additionalProperties: false
+      items: {$ref: "#/components/schemas/Change"}
+    Change:
+      type: object
+      required: [kind, id, slug, revision, change, at, fields]
+      properties:
+        kind: {type: string, description: "The kind of entity, as named in the routes."}
+        id: {$ref: "#/components/schemas/Id"}
+        slug: {type: string}
+        project: {type: string, description: "The project, if the entity belongs to one."}
+        revision: {type: integer, minimum: 1}
+        change: {enum: [made, changed, removed]}
+        at: {$ref: "#/components/schemas/Time"}
+        by:
+          type: object
+          required: [userId, name]
+          properties:
+            userId: {$ref: "#/components/schemas/Id"}
+            name: {type: string}
+            slug: {type: string}
+            isCi: {type: boolean}
+          additionalProperties: false
+        with: {type: string, description: "The name of the API token that made the change, or `session`."}
+        from: {type: string, description: "The client's IP address, for as long as it is retained."}
+        fields: {$ref: "#/components/schemas/ChangedFields"}
+        signedBy: {type: array, items: {type: string}, description: "The administrators who signed the change with their administrator keys."}
+        leaf: {type: integer, minimum: 0, description: "The index of the change in the audit log."}
+      additionalProperties: false
     Trial:
       type: object
       required: [requests, otherwise]

@@ -1,6 +1,7 @@
 /* What the gateway's files share: connections, the configuration in memory, the waiters.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "activity/state.h"
 #include "adapter/fsblob/fsblob.h"
 #include "adapter/http/http.h"
 #include "adapter/kafka/kafka.h"
@@ -63,6 +64,7 @@ struct gateway {
     atomic_llong database_clock_until_ms;  /* monotonic: when that offset stops being used */
 
     /* Each of these is defined in the state.h of its folder. */
+    struct gateway_activity activity;
     struct gateway_admin admin;
     struct gateway_approval approval;
     struct gateway_auth auth;

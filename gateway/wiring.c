@@ -1,5 +1,7 @@
 /* What the gateway and its bootstrap both open, and the gateway's start and end.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "activity/follow.h"
+#include "activity/publish.h"
 #include "adapter/fsblob/store_check.h"
 #include "admin/artifact_dry_run.h"
 #include "admin/certificate_rollover.h"
@@ -260,6 +262,8 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
     CS_TRY(cs_periodic_start(clock_check_tick, g, &g->clock_checker, err));
     CS_TRY(relay_start(g, &g->admin.relay, err));
     CS_TRY(revocations_start(g, &g->auth.revocations, err));
+    CS_TRY(cs_periodic_start(activity_publish_tick, g, &g->activity.publish_thread, err));
+    CS_TRY(cs_periodic_start(activity_follow_tick, g, &g->activity.follow_thread, err));
     if (pthread_create(&g->admin.feed_thread, NULL, feed_run, g) != 0)
         return cs_err_set(err, CS_FATAL, "cannot start a thread: %s", strerror(errno));
     g->admin.feed_started = true;
@@ -317,6 +321,8 @@ void gateway_stop(void *state)
     http_server_stop(g->http.server);
     if (g->admin.feed_started)
         pthread_join(g->admin.feed_thread, NULL);
+    cs_periodic_stop(g->activity.publish_thread);
+    cs_periodic_stop(g->activity.follow_thread);
     cs_periodic_stop(g->storage.purge_thread);
     cs_periodic_stop(g->instance.links_thread);
     cs_periodic_stop(g->keys.pfx_sweep_thread);

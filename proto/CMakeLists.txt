@@ -1,5 +1,5 @@
 # Generated C lives in the build tree, compiled without our warnings and included as system headers.
-set(CS_PROTOS accounts audit commands common config envelope events evidence files jobs leases notices results
+set(CS_PROTOS accounts activity audit commands common config envelope events evidence files jobs leases notices results
     signer_internal store trust)
 set(generated)
 foreach(name ${CS_PROTOS})

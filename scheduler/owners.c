@@ -6,6 +6,8 @@
 #include "base/failpoint.h"
 #include "base/guard.h"
 #include "base/log.h"
+#include "base/str.h"
+#include "codec/message.h"
 #include "lease/lease.h"
 #include "restore/restore.h"
 #include "txn/relay.h"
@@ -27,7 +29,9 @@ static enum cs_rc claim(struct sched *s, int partition, struct cs_err *err)
     CS_AUTO(cs_arena) a = cs_arena_new(1 << 16);
     struct cs_rows rows;
     const int64_t now = cs_now_ms();
-    const struct cs_value v[] = {CS_VI(partition), CS_VT(s->boot_id), CS_VI(now),
+    char owner[100]; /* gateways read the schema version to learn which events they may publish */
+    CS_TRY(cs_strf(owner, sizeof(owner), err, "%s schema=%d", s->boot_id, CS_SCHEMA_VERSION));
+    const struct cs_value v[] = {CS_VI(partition), CS_VT(owner), CS_VI(now),
                                  CS_VI(CS_GUARD("scheduler-epoch-restored") ? now : 1)};
     if (a == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");

@@ -590,8 +590,8 @@ static enum cs_rc collect_ids(const struct audit_config *c, const char *what, js
     return CS_OK;
 }
 
-enum cs_rc audit_changes_show(const struct audit_config *c, const char *what, bool json,
-                              struct cs_err *err)
+enum cs_rc audit_changes_show(const struct audit_config *c, const char *what, json_t *activity,
+                              bool json, struct cs_err *err)
 {
     json_t *ids = json_object();
     json_t *list = json_array();
@@ -604,7 +604,8 @@ enum cs_rc audit_changes_show(const struct audit_config *c, const char *what, bo
     json_decref(ids);
     if (rc != CS_OK || json) {
         if (rc == CS_OK)
-            print_json(json_pack("{s:s,s:O}", "entity", what, "changes", list));
+            print_json(
+                json_pack("{s:s,s:O,s:O}", "entity", what, "changes", list, "activity", activity));
         json_decref(list);
         return rc;
     }

@@ -17,9 +17,9 @@ const char *audit_print_untrusted_label(const char *text);
 
 /* Prints to stdout the changes and freezes of every entity that matches 'what': an id, a slug,
  * "project/policy" or "registry". If none matches, returns CS_NOT_FOUND ("audit.unknown") and
- * suggests a similar name. */
-enum cs_rc audit_changes_show(const struct audit_config *c, const char *what, bool json,
-                              struct cs_err *err) CS_MUST_CHECK;
+ * suggests a similar name. JSON output also has the array 'activity' (audit_activity.h). */
+enum cs_rc audit_changes_show(const struct audit_config *c, const char *what, json_t *activity,
+                              bool json, struct cs_err *err) CS_MUST_CHECK;
 
 /* Prints every change of the configuration, oldest first; of the filter only the times count. */
 enum cs_rc audit_changes(const struct audit_question *q, const struct audit_filter *f,

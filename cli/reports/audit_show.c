@@ -5,6 +5,7 @@
 #include "audit/audit_sequence.h"
 #include "audit/audit_summary.h"
 #include "audit/audit_tell.h"
+#include "audit_activity.h"
 #include "audit_changes.h"
 #include "audit_find.h"
 #include "base/clock.h"
@@ -325,6 +326,19 @@ static void print(const struct showing *s, const struct audit_telling *t)
 /* --- what is configured ------------------------------------------------------------------------
  */
 
+static enum cs_rc print_entity(const struct audit_activity_query *query, bool json,
+                               struct audit_report *report, struct cs_err *err)
+{
+    json_t *activity = json_array();
+    enum cs_rc rc = audit_activity_read(query, report, activity, err);
+    if (rc == CS_OK)
+        rc = audit_changes_show(query->config, query->what, activity, json, err);
+    if (rc == CS_OK && !json)
+        audit_activity_print(activity);
+    json_decref(activity);
+    return rc;
+}
+
 static enum cs_rc show_entity(const struct audit_question *q, const char *what,
                               const struct audit_telling *t, struct audit_report *report,
                               struct audit_opened *o, struct cs_err *err)
@@ -333,8 +347,9 @@ static enum cs_rc show_entity(const struct audit_question *q, const char *what,
     enum cs_rc rc = audit_config_init(&c, err);
     if (rc == CS_OK)
         rc = audit_config_read(q, t->whole, report, o, &c, err);
+    const struct audit_activity_query query = {q, &c, what, t->whole};
     if (rc == CS_OK)
-        rc = audit_changes_show(&c, what, t->json, err);
+        rc = print_entity(&query, t->json, report, err);
     audit_config_done(&c);
     return rc;
 }
@@ -350,7 +365,8 @@ static enum cs_rc show_read(struct showing *s, const struct audit_question *q,
     CS_TRY(by_reading(s, q, report, o, err));
     if (s->configured) {
         CS_TRY(audit_config_open(&s->config, &o->trust, err));
-        return audit_changes_show(&s->config, s->request, t->json, err);
+        const struct audit_activity_query query = {q, &s->config, s->request, t->whole};
+        return print_entity(&query, t->json, report, err);
     }
     if (s->n == 0)
         return cs_err_code(err, CS_NOT_FOUND, "audit.request_missing",

@@ -30,6 +30,9 @@ GRANT SELECT, INSERT ON webhook_deliveries TO countersign_gateway;
 GRANT SELECT ON pool_keys TO countersign_gateway;
 GRANT INSERT ON failed_signins TO countersign_gateway;
 GRANT SELECT ON consumed_offsets TO countersign_gateway;
+GRANT SELECT ON partition_owners TO countersign_gateway;
+GRANT SELECT, INSERT, UPDATE (occurrences, last_at_ms, client, pending, publish_at_ms) ON activity TO countersign_gateway;
+GRANT SELECT, INSERT, UPDATE ON activity_offsets TO countersign_gateway;
 GRANT SELECT, INSERT ON installation TO countersign_gateway;
 
 GRANT SELECT ON config_revisions TO countersign_scheduler;
@@ -53,6 +56,8 @@ GRANT SELECT ON pool_keys TO countersign_notifier;
 GRANT SELECT ON users_private TO countersign_notifier;
 GRANT SELECT ON signup_links TO countersign_notifier;
 GRANT SELECT ON settings TO countersign_notifier;
+-- A draft's content can hold webhook secrets, so the notifier cannot read it.
+GRANT SELECT (draft_id, organization_id, user_id, created_at_ms) ON drafts TO countersign_notifier;
 -- Who can sign in: the mail's link takes them there.
 GRANT SELECT (user_id) ON accounts TO countersign_notifier;
 GRANT SELECT, INSERT, UPDATE (state, attempts, due_at_ms, claimed_until_ms, last_error), DELETE ON deliveries TO countersign_notifier;

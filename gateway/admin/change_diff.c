@@ -363,6 +363,21 @@ static enum cs_rc read_page(const struct history *h, struct query_cursor *at, js
     return CS_OK;
 }
 
+enum cs_rc change_diff_describe(struct call *c, struct cs_build *b, const struct history_row *row,
+                                const Cs__Config__ConfigChanged *change, json_t **out,
+                                struct cs_err *err)
+{
+    const struct history h = {.c = c, .b = b};
+    struct revision r = revision_of(row);
+    json_t *list = json_array();
+    r.change = change;
+    const enum cs_rc rc = describe(&h, &r, list, err);
+    if (rc == CS_OK)
+        *out = json_incref(json_array_get(list, 0));
+    json_decref(list);
+    return rc;
+}
+
 enum cs_rc change_diff_preview(struct call *c, const Cs__Config__ConfigChanged *m, json_t *out,
                                struct cs_err *err)
 {

@@ -25,6 +25,14 @@ struct change_diff_query {
 enum cs_rc change_diff_list(struct call *c, const struct change_diff_query *q, json_t **out,
                             const char **next, struct cs_err *err) CS_MUST_CHECK;
 
+struct cs_build;
+struct history_row;
+/* Stores in *out one element of the list of changes, which the caller releases. 'change' is the
+ * event in the row's envelope, and 'b' resolves ids to names. Needs c->db. */
+enum cs_rc change_diff_describe(struct call *c, struct cs_build *b, const struct history_row *row,
+                                const Cs__Config__ConfigChanged *change, json_t **out,
+                                struct cs_err *err) CS_MUST_CHECK;
+
 /* Describes a change that is not applied yet. It adds "fields" to 'out', and "project" if the
  * entity is in one. Needs c->db. */
 enum cs_rc change_diff_preview(struct call *c, const Cs__Config__ConfigChanged *m, json_t *out,

@@ -1,5 +1,6 @@
 /* What the gateway reads: the whole of cs.config, then it, cs.events and cs.results as they come.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "activity/follow.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
@@ -132,6 +133,7 @@ static void take_over(struct feed *f)
 
 static void take_event(struct feed *f, const struct cs_event *e)
 {
+    activity_follow_notify(f->g, e);
     if (strcmp(e->type->name, "cs.events.RequestStateChanged") == 0)
         waiters_wake(f->g->requests.waiters, e->header->aggregate_id, e->payload);
     else if (strcmp(e->type->name, "cs.events.DecisionRecorded") == 0)

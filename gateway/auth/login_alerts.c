@@ -4,6 +4,7 @@
 #include "login_alerts.h"
 
 #include "accounts.h"
+#include "activity/record.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
@@ -37,6 +38,7 @@ static enum cs_rc insert_alert(struct call *c, const Cs__Config__User *u, int64_
     char cause[100];
     char id[CS_UUID_TEXT];
     access_client(c, client);
+    activity_record(c, CS_ACTION_SIGN_IN_BLOCKED, u == NULL ? NULL : u->id, NULL);
     CS_TRY(cs_strf(cause, sizeof(cause), err, "%s %" PRId64, who, now / DAY_MS));
     cs_event_id_derive(cause, "failed_signins", 0, id);
     const struct cs_value v[] = {CS_VT(id),

@@ -2,6 +2,7 @@
  * callback, and the return to the web page or CLI that started it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "accounts.h"
+#include "activity/record.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/hex.h"
@@ -176,6 +177,7 @@ static enum cs_rc link_identity(struct call *c, const struct oidc_provider *p,
     all[m->n_identities++] = one;
     m->identities = all;
     CS_TRY(account_write(c, m, err));
+    activity_record(c, CS_ACTION_IDENTITY_LINKED, m->user_id, p->slug);
     cs_log_info("account.identity", CS_KS("user", m->user_id), CS_KS("provider", p->slug));
     return CS_OK;
 }
@@ -303,6 +305,7 @@ static enum cs_rc finish(struct call *c, const Cs__Accounts__State *s,
     const char *code = NULL;
     if (s->challenge[0] == '\0') {
         CS_TRY(session_open(c, &o, &session, err));
+        activity_record_sign_in(c, session);
         cs_log_info("signin.opened", CS_KS("user", u->slug), CS_KS("session", session->session_id),
                     CS_KS("with", s->provider));
         redirect(c, s->then);
@@ -421,6 +424,7 @@ void handle_session_redeem(struct call *c)
         return;
     }
     me_set_principal(c, u, session);
+    activity_record_sign_in(c, session);
     cs_log_info("signin.opened", CS_KS("user", u->slug), CS_KS("session", session->session_id),
                 CS_KS("with", "handover"));
     answer_json(c, 200, me_document(c, account));

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "password_links.h"
 
+#include "activity/record.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
@@ -192,6 +193,10 @@ static enum cs_rc set_password(struct call *c, struct password_link *l, const ch
     if (l->link->resets_second_factor)
         account_clear_second_factors(m);
     CS_TRY(account_write(c, m, err));
+    activity_record(c, CS_ACTION_PASSWORD_SET, m->user_id,
+                    l->link->invitation ? "invitation" : "reset-link");
+    if (l->link->resets_second_factor)
+        activity_record(c, CS_ACTION_SECOND_FACTOR_REMOVED, m->user_id, "invitation");
     return session_close_all(c, m->user_id, NULL, err);
 }
 
@@ -296,6 +301,8 @@ void handle_password_change(struct call *c)
         m->password_at_ms = cs_now_ms();
         err.rc = account_write(c, m, &err);
     }
+    if (err.rc == CS_OK)
+        activity_record(c, CS_ACTION_PASSWORD_CHANGED, c->who.user->id, NULL);
     if (err.rc == CS_OK)
         err.rc = session_close_all(c, c->who.user->id, c->who.session->session_id, &err);
     if (err.rc != CS_OK)

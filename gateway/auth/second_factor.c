@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "second_factor.h"
 
+#include "activity/record.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/hex.h"
@@ -231,6 +232,7 @@ static void confirm_setup(struct call *c, Cs__Accounts__Account *m)
         answer_error(c, &err);
         return;
     }
+    activity_record(c, CS_ACTION_SECOND_FACTOR_ADDED, c->who.user->id, NULL);
     cs_log_info("account.second_factor", CS_KS("user", c->who.user->slug), CS_KS("is", "set up"));
     answer_json(c, 200, json_pack("{s:o,s:o}", "recoveryCodes", codes, "me", me_document(c, m)));
 }
@@ -269,6 +271,7 @@ static void remove_authenticator(struct call *c, Cs__Accounts__Account *m)
         answer_error(c, &err);
         return;
     }
+    activity_record(c, CS_ACTION_SECOND_FACTOR_REMOVED, c->who.user->id, NULL);
     cs_log_info("account.second_factor", CS_KS("user", c->who.user->slug), CS_KS("is", "removed"));
     answer_json(c, 200, json_object());
 }

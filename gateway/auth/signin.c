@@ -2,6 +2,7 @@
  * a second factor. Also handles POST Sessions/Passkey, the sign-in with a passkey alone.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "accounts.h"
+#include "activity/record.h"
 #include "base/guard.h"
 #include "base/log.h"
 #include "crypto/hash.h"
@@ -34,6 +35,8 @@ struct attempt {
 static void refuse(struct call *c, const struct attempt *t, const char *code, const char *detail)
 {
     login_throttle_count_failure(c, t->address);
+    activity_record_failed_sign_in(c, t->person.user_id, t->address, t->organization_id,
+                                   t->account == NULL ? "password" : "second-factor");
     cs_log_info("signin.refused", CS_KS("code", code),
                 CS_KS("user", t->person.user == NULL ? "" : t->person.user->slug));
     http_reply_header(c->http, "WWW-Authenticate", "Bearer");
@@ -135,6 +138,7 @@ static void open_session(struct call *c, const struct attempt *t, const struct s
         return;
     }
     me_set_principal(c, t->person.user, s);
+    activity_record_sign_in(c, s);
     cs_log_info("signin.opened", CS_KS("user", t->person.user->slug),
                 CS_KS("session", s->session_id), CS_KS("with", o->with[o->n - 1]));
     json_t *me = me_document(c, t->account);

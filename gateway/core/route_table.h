@@ -222,6 +222,8 @@ ROUTE_ALSO("DELETE", "api/v1/@/drafts/#", ROUTE_DRAFTS,
     "drafts", CALLER | JSON | DATABASE, NULL, handle_draft_discard)
 ROUTE("GET", "api/v1/@/activity", ROUTE_CHANGES,
     "activity", CALLER | DATABASE, NULL, handle_activity)
+ROUTE("GET", "api/v1/@/auditevents", ROUTE_AUDIT_EVENTS,
+    "activity", CALLER | DATABASE, NULL, handle_audit_events)
 ROUTE("GET", "api/v1/@/freezes", ROUTE_FREEZES,
     "freezes", CALLER | JSON, NULL, handle_freeze_list)
 ROUTE_ALSO("POST", "api/v1/@/freezes", ROUTE_FREEZES,

@@ -1,6 +1,7 @@
 /* From a call to its handler: route, token, organisation; small bodies are collected here.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "access_log.h"
+#include "activity/handlers.h"
 #include "admin/handlers.h"
 #include "answer.h"
 #include "approval/handlers.h"

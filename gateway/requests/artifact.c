@@ -1,5 +1,6 @@
 /* Downloads: signed and unsigned artifacts, ranges, HEAD.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "activity/record.h"
 #include "core/range.h"
 #include "handlers.h"
 #include "http/answer.h"
@@ -10,7 +11,17 @@
 #include <string.h>
 #include <unistd.h>
 
-static void send_range(struct call *c, const Cs__Common__Artifact *artifact, int fd, uint64_t size)
+static void record_download(struct call *c, const Cs__Store__RequestRecord *r)
+{
+    const char *file = c->route.id == ROUTE_SIGNED     ? "signed"
+                       : c->route.id == ROUTE_SETTINGS ? "build-settings"
+                                                       : "unsigned";
+    if (strcmp(http_method(c->http), "HEAD") != 0)
+        activity_record_download(c, r, file);
+}
+
+static void send_range(struct call *c, const Cs__Store__RequestRecord *record,
+                       const Cs__Common__Artifact *artifact, int fd, uint64_t size)
 {
     uint64_t first = 0;
     uint64_t length = size;
@@ -33,6 +44,7 @@ static void send_range(struct call *c, const Cs__Common__Artifact *artifact, int
                        (unsigned long long)size);
         return;
     }
+    record_download(c, record);
     answer_file_name(c, artifact->file_name);
     http_reply_header(c->http, "ETag", etag);
     http_reply_header(c->http, "Cache-Control", "private");
@@ -46,7 +58,8 @@ static void send_range(struct call *c, const Cs__Common__Artifact *artifact, int
                     length);
 }
 
-static void send_artifact(struct call *c, const Cs__Common__Artifact *artifact)
+static void send_artifact(struct call *c, const Cs__Store__RequestRecord *record,
+                          const Cs__Common__Artifact *artifact)
 {
     struct cs_err err = {0};
     int fd = -1;
@@ -59,7 +72,7 @@ static void send_artifact(struct call *c, const Cs__Common__Artifact *artifact)
     else if (rc != CS_OK)
         answer_later(c, err.msg);
     else
-        send_range(c, artifact, fd, size);
+        send_range(c, record, artifact, fd, size);
 }
 
 static const Cs__Common__Artifact *artifact_of(enum route_id route, const struct found_request *f)
@@ -95,7 +108,7 @@ void handle_artifact_download(struct call *c)
     call_release_db(c);
     const Cs__Common__Artifact *artifact = f.r == NULL ? NULL : artifact_of(c->route.id, &f);
     if (artifact != NULL)
-        send_artifact(c, artifact);
+        send_artifact(c, f.r, artifact);
     else if (c->route.id != ROUTE_SETTINGS && hash_payload_has(&f, c->route.id == ROUTE_SIGNED))
         hash_payload_send(c, &f, c->route.id == ROUTE_SIGNED);
     else

@@ -1,6 +1,7 @@
 /* Handles GET SigningRequests/{id}/Timeline, the history of a request in order. Each entry comes
  * from a signed event that the audit log keeps.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "activity/log_positions.h"
 #include "audit_leaves.h"
 #include "base/hex.h"
 #include "base/log.h"
@@ -23,6 +24,7 @@ struct timeline {
     json_t *lines;
     struct audit_leaf *logged;
     size_t n_logged;
+    struct log_position inspection; /* searched only if the record no longer has it */
 };
 
 /* One timeline entry and the event that it comes from. */
@@ -108,6 +110,14 @@ static void add_checked(struct timeline *s, const char *what, const ProtobufCBin
     add_entry(s, what, &h);
 }
 
+static void add_logged_inspection(struct timeline *s)
+{
+    if (s->inspection.found)
+        json_array_append_new(
+            s->lines, json_pack("{s:o,s:s,s:I}", "at", answer_time(s->inspection.at_ms), "what",
+                                "inspected", "logIndex", (json_int_t)s->inspection.leaf));
+}
+
 static void add_invitations(struct timeline *s, const Cs__Store__RequestRecord *r)
 {
     for (size_t i = 0; i < r->n_invitations; i++) {
@@ -171,8 +181,9 @@ static void sort(json_t *lines)
 
 /* Reading the audit log is slow, so it is done only for log=true, and without holding a database
  * connection. If the log is unavailable, the timeline has no log indexes. */
-static void find_in_log(struct timeline *s, const char *request_id)
+static void find_in_log(struct timeline *s, const Cs__Store__RequestRecord *r)
 {
+    const char *request_id = r->request_id;
     struct cs_err err = {0};
     const char *wanted = http_query(s->c->http, "log");
     if (wanted == NULL || strcmp(wanted, "true") != 0)
@@ -180,6 +191,13 @@ static void find_in_log(struct timeline *s, const char *request_id)
     call_release_db(s->c);
     if (audit_leaves_find(s->c, request_id, &s->logged, &s->n_logged, &err) != CS_OK)
         cs_log_info("timeline.log", CS_KS("request", request_id), CS_KERR(&err));
+    /* Earlier releases dropped the inspection of a request that was never authorized. */
+    if (s->n_logged == 0 || r->manifest_sha256.len == 0 || r->inspection_envelope.len > 0 ||
+        r->evidence_sha256.len > 0)
+        return;
+    s->inspection = (struct log_position){
+        .key = request_id, .type = "cs.results.InspectionCompleted", .at_ms = r->submitted_at_ms};
+    cs_ignore(log_positions_find(s->c, &s->inspection, 1, NULL), "the entry is then left out");
 }
 
 void handle_timeline(struct call *c)
@@ -190,7 +208,7 @@ void handle_timeline(struct call *c)
     if (!request_load(c, &f))
         return;
     if (f.r != NULL)
-        find_in_log(&s, f.r->request_id);
+        find_in_log(&s, f.r);
     err.rc = call_take_db(c, &err);
     if (err.rc != CS_OK) {
         answer_error(c, &err);
@@ -201,6 +219,7 @@ void handle_timeline(struct call *c)
         const Cs__Evidence__EvidenceBundle *e = evidence_of(c, f.r);
         add_submitted(&s, &f);
         add_checked(&s, "inspected", &f.r->inspection_envelope, e == NULL ? NULL : &e->inspection);
+        add_logged_inspection(&s);
         add_invitations(&s, f.r);
         add_decisions(&s, f.r);
         add_checked(&s, "authorized", &f.r->authorization_envelope,

@@ -71,16 +71,9 @@ enum cs_rc revision_query_policies_using(struct cs_db *db, const char *organizat
     return read_keys(db, q, a, out, err);
 }
 
-enum cs_rc revision_query_history(struct cs_db *db, const struct history_filter *filter,
-                                  struct cs_arena *a, struct history_rows *out, struct cs_err *err)
+static enum cs_rc read_history(struct cs_db *db, struct cs_query q, struct cs_arena *a,
+                               struct history_rows *out, struct cs_err *err)
 {
-    const bool all = filter->entity_id == NULL;
-    const struct cs_query q =
-        CS_QUERY(all ? SELECT_HISTORY("organization_id") : SELECT_HISTORY("entity_id"),
-                 CS_VT(all ? filter->organization_id : filter->entity_id),
-                 CS_VI(filter->before->at_ms), CS_VI(filter->before->at_ms),
-                 CS_VT(filter->before->id), CS_VI(filter->from_ms), CS_VI(filter->kind),
-                 CS_VI(filter->kind), CS_VI(filter->above), CS_VI(REVISION_HISTORY_ROWS));
     struct cs_rows rows;
     CS_TRY(cs_query_rows(db, q, a, &rows, err));
     struct history_row *of = cs_rows_array(&rows, sizeof(*of), a, err);
@@ -99,6 +92,32 @@ enum cs_rc revision_query_history(struct cs_db *db, const struct history_filter 
                                      .envelope = cs_cell(&rows, i, 9)};
     *out = (struct history_rows){.of = of, .n = rows.rows};
     return CS_OK;
+}
+
+enum cs_rc revision_query_history(struct cs_db *db, const struct history_filter *filter,
+                                  struct cs_arena *a, struct history_rows *out, struct cs_err *err)
+{
+    const bool all = filter->entity_id == NULL;
+    const struct cs_query q =
+        CS_QUERY(all ? SELECT_HISTORY("organization_id") : SELECT_HISTORY("entity_id"),
+                 CS_VT(all ? filter->organization_id : filter->entity_id),
+                 CS_VI(filter->before->at_ms), CS_VI(filter->before->at_ms),
+                 CS_VT(filter->before->id), CS_VI(filter->from_ms), CS_VI(filter->kind),
+                 CS_VI(filter->kind), CS_VI(filter->above), CS_VI(REVISION_HISTORY_ROWS));
+    return read_history(db, q, a, out, err);
+}
+
+enum cs_rc revision_query_mentions(struct cs_db *db, const struct mention_filter *filter,
+                                   struct cs_arena *a, struct history_rows *out, struct cs_err *err)
+{
+    const struct cs_query q = CS_QUERY(
+        SELECT_HISTORY("(INSTR(envelope, ?) OR INSTR(envelope, ?)) AND INSTR(envelope, ?) AND "
+                       "organization_id"),
+        CS_VT(filter->either[0]), CS_VT(filter->either[1]), CS_VT(filter->also),
+        CS_VT(filter->organization_id), CS_VI(filter->before->at_ms), CS_VI(filter->before->at_ms),
+        CS_VT(filter->before->id), CS_VI(filter->from_ms), CS_VI(filter->kind), CS_VI(filter->kind),
+        CS_VI(0), CS_VI(REVISION_HISTORY_ROWS));
+    return read_history(db, q, a, out, err);
 }
 
 enum cs_rc revision_query_users_by_slug(struct cs_db *db, const char *slug,

@@ -72,6 +72,22 @@ enum cs_rc revision_query_history(struct cs_db *db, const struct history_filter 
                                   struct cs_arena *a, struct history_rows *out,
                                   struct cs_err *err) CS_MUST_CHECK;
 
+/* Selects an organization's revisions by ids that occur anywhere in their events. This narrows the
+ * search; the caller checks in which field an id occurs. "" occurs in every event. */
+struct mention_filter {
+    const char *organization_id;
+    const char *either[2]; /* at least one of these occurs */
+    const char *also;      /* and this one occurs */
+    int kind;              /* 0: all kinds */
+    int64_t from_ms;
+    const struct query_cursor *before;
+};
+
+/* Reads up to REVISION_HISTORY_ROWS matching revisions, newest first. */
+enum cs_rc revision_query_mentions(struct cs_db *db, const struct mention_filter *filter,
+                                   struct cs_arena *a, struct history_rows *out,
+                                   struct cs_err *err) CS_MUST_CHECK;
+
 /* Reads the newest body of each user with this slug who is not deleted. An empty
  * 'organization_slug' searches all organizations. */
 enum cs_rc revision_query_users_by_slug(struct cs_db *db, const char *slug,

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "erasure.h"
 
+#include "activity/rows.h"
 #include "auth/accounts.h"
 #include "base/guard.h"
 
@@ -31,5 +32,6 @@ enum cs_rc personal_data_erase(struct cs_db *db, const ProtobufCMessage *body, s
     CS_TRY(account_erase(db, u->id, err));
     CS_TRY(settings_erase(db, u->id, err));
     CS_TRY(forget_origins(db, u->id, err));
+    CS_TRY(activity_rows_erase_user(db, u->id, err));
     return cs_db_exec(db, "DELETE FROM users_private WHERE user_id=?", id, 1, NULL, err);
 }

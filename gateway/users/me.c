@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "me.h"
 
+#include "activity/record.h"
 #include "auth/sessions.h"
 #include "auth/two_factor_rule.h"
 #include "handlers.h"
@@ -153,6 +154,8 @@ void handle_session_revoke(struct call *c)
         answer_error(c, &err);
         return;
     }
+    activity_record(c, CS_ACTION_SIGN_OUT, c->who.user->id,
+                    c->route.request[0] == '\0' ? "all-sessions" : NULL);
     const bool own =
         c->who.session != NULL &&
         (c->route.request[0] == '\0' || strcmp(c->route.request, c->who.session->session_id) == 0);

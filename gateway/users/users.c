@@ -1,5 +1,7 @@
 /* Lists, creates, changes, invites, disables and erases users.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "activity/record.h"
+#include "activity/rows.h"
 #include "admin/change_apply.h"
 #include "admin/change_diff.h"
 #include "admin/change_permissions.h"
@@ -47,13 +49,23 @@ static json_t *describe(struct call *c, const Cs__Config__User *u,
     return j;
 }
 
-/* Adds the expiry of an open invitation. An account row that no gateway sealed is ignored. */
-static void put_invitation(struct call *c, const Cs__Config__User *u, json_t *j)
+/* Adds the two-factor state, the last sign-in and the expiry of an open invitation. An account row
+ * that no gateway sealed is ignored. */
+static void put_account(struct call *c, const Cs__Config__User *u, json_t *j)
 {
     Cs__Accounts__Account *m = NULL;
-    if (c->g->auth.sealing_keys != NULL && !u->is_ci && !u->disabled && !u->forgotten &&
-        account_read(c, u->id, &m, NULL) == CS_OK && m->invited_until_s * 1000 > cs_now_ms())
+    bool recorded = false;
+    int64_t signed_in_ms = 0;
+    if (c->g->auth.sealing_keys == NULL || u->is_ci || u->forgotten ||
+        account_read(c, u->id, &m, NULL) != CS_OK)
+        return;
+    json_object_set_new(j, "secondFactor", json_boolean(m->totp_secret.len > 0));
+    if (!u->disabled && m->invited_until_s * 1000 > cs_now_ms())
         json_object_set_new(j, "invitedUntil", answer_time(m->invited_until_s * 1000));
+    if (activity_rows_available(c->g, c->db, c->a, &recorded, NULL) == CS_OK && recorded &&
+        activity_rows_last_sign_in(c->db, u->id, c->a, &signed_in_ms, NULL) == CS_OK &&
+        signed_in_ms != 0)
+        json_object_set_new(j, "lastSignInAt", answer_time(signed_in_ms));
 }
 
 /* Fills *out with the user's current definition, as organization.yaml would have it. */
@@ -101,7 +113,7 @@ static void list(struct call *c)
         json_t *one = describe(c, u, definition);
         json_object_set_new(one, "revision", json_integer((json_int_t)all[i].revision));
         json_array_append_new(users, one);
-        put_invitation(c, u, one);
+        put_account(c, u, one);
     }
     if (err.rc == CS_OK) {
         answer_json(c, 200, json_pack("{s:o}", "users", users));
@@ -179,7 +191,7 @@ static void answer_user(struct call *c, unsigned status, const struct view_entit
     }
     json_t *j = describe(c, u, definition);
     json_object_set_new(j, "revision", json_integer((json_int_t)e->revision));
-    put_invitation(c, u, j);
+    put_account(c, u, j);
     change_diff_set_etag(c, e);
     answer_json(c, status, j);
 }
@@ -300,6 +312,7 @@ static void withdraw(struct call *c, const Cs__Config__User *u)
         answer_error(c, &err);
         return;
     }
+    activity_record(c, CS_ACTION_INVITATION_REVOKED, u->id, NULL);
     cs_log_info("account.withdrawn", CS_KS("user", u->slug), CS_KS("by", c->who.user->slug));
     answer_json(c, 200, json_object());
 }

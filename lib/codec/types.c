@@ -4,6 +4,7 @@
 
 #include "base/str.h"
 
+#include "proto/activity.pb-c.h"
 #include "proto/commands.pb-c.h"
 #include "proto/config.pb-c.h"
 #include "proto/events.pb-c.h"
@@ -77,6 +78,8 @@ static const struct cs_event_type types[] = {
      &cs__notices__invitation_created__descriptor},
     {"cs.notices.DeliveryReported", "cs.notices", CS_ROLE_NOTIFIER,
      &cs__notices__delivery_reported__descriptor},
+    {"cs.commands.ActivityRecorded", "cs.commands", CS_ROLE_GATEWAY,
+     &cs__commands__activity_recorded__descriptor},
     {"cs.leases.Lease", "cs.leases", CS_ROLE_SCHEDULER, &cs__leases__lease__descriptor},
     {"cs.leases.KeysResume", "cs.leases", CS_ROLE_SCHEDULER, &cs__leases__keys_resume__descriptor},
     {"cs.leases.JobCanceled", "cs.leases", CS_ROLE_SCHEDULER,

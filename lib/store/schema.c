@@ -25,6 +25,7 @@ static const char *const probes[CS_FEATURES] = {
     [CS_FEATURE_SIGNUP_LINKS] = TABLE("signup_links"),
     [CS_FEATURE_SIGNED_INDEX] = INDEX("requests", "by_signed"),
     [CS_FEATURE_DIGEST_INDEX] = INDEX("requests", "by_digest_stage"),
+    [CS_FEATURE_ACTIVITY] = TABLE("activity_offsets"),
 };
 
 enum cs_rc cs_schema_has(struct cs_db *db, enum cs_schema_feature feature, struct cs_arena *a,

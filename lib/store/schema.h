@@ -20,6 +20,7 @@ enum cs_schema_feature {
     CS_FEATURE_SIGNUP_LINKS,       /* 014_signup_links.sql: the table 'signup_links' */
     CS_FEATURE_SIGNED_INDEX,       /* 013_signed.sql: the index of requests by finish time */
     CS_FEATURE_DIGEST_INDEX,       /* 014_digests.sql: the index of requests by file digests */
+    CS_FEATURE_ACTIVITY,           /* 014_activity.sql: the table 'activity_offsets' */
     CS_FEATURES
 };
 

@@ -3,6 +3,7 @@
 #include "admin_alerts.h"
 #include "alarms.h"
 #include "base/clock.h"
+#include "change_alerts.h"
 #include "codec/field.h"
 #include "codec/message.h"
 #include "config_lookup.h"
@@ -59,6 +60,7 @@ static enum cs_rc load_expiring(struct reader *r, const struct delivery *d, stru
                            "the certificate was renewed or revoked, or has expired");
     n->list = policies.at;
     n->n_list = policies.n;
+    n->page = cs_arena_printf(r->a, "/certificates/%s", c->slug);
     out->mail.certificate = (struct mail_certificate){.name = c->name,
                                                       .subject = f->subject,
                                                       .issuer = f->issuer,
@@ -209,6 +211,10 @@ enum cs_rc notice_read(struct reader *r, const struct delivery *d, const struct 
         CS_TRY(load_alarm(r, d, n, err));
     else if (d->kind == MAIL_KEY_OWNER)
         CS_TRY(load_key_owner(r, d, out, n, err));
+    else if (d->kind == MAIL_CHANGES || d->kind == MAIL_TOKENS)
+        CS_TRY(change_alerts_load_changes(r, d, n, err));
+    else if (d->kind == MAIL_DRAFT)
+        CS_TRY(change_alerts_load_draft(r, d, out, n, err));
     else if (d->kind == MAIL_STUCK)
         CS_TRY(load_stuck(r, d, out, n, err));
     else if (strcmp(asked->type->name, "cs.config.ConfigChanged") != 0)

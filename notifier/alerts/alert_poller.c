@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/str.h"
+#include "change_alerts.h"
 #include "codec/field.h"
 #include "codec/message.h"
 #include "config_lookup.h"
@@ -38,8 +39,9 @@ enum {
 
 struct alert_poller {
     struct reader r;
-    int64_t after_ms;        /* the option notices.after */
-    int64_t certificates_ms; /* last check, on the monotonic clock; 0 if none */
+    int64_t after_ms;          /* the option notices.after */
+    int64_t certificates_ms;   /* last check, on the monotonic clock; 0 if none */
+    int64_t expiry_checked_ms; /* last check for expiry, on the wall clock */
     struct alarms *alarms;
     bool started;
     bool off; /* the missing table has been logged */
@@ -75,16 +77,39 @@ static enum cs_rc check_certificate(struct alert_poller *w, const char *organiza
                           : admin_alerts_queue(&w->r, &s, err);
 }
 
+/* A new certificate or signing policy can make a warning due before the hourly check. */
+static enum cs_rc has_signing_changes(struct alert_poller *w, bool *out, struct cs_err *err)
+{
+    struct revision_rows certificates;
+    struct revision_rows policies;
+    const int64_t since_ms = w->expiry_checked_ms - LATE_MS;
+    CS_TRY(revisions_since(w->r.db, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, since_ms, w->r.a,
+                           &certificates, err));
+    CS_TRY(revisions_since(w->r.db, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, since_ms,
+                           w->r.a, &policies, err));
+    *out = certificates.n + policies.n > 0;
+    return CS_OK;
+}
+
 static enum cs_rc check_certificates(struct alert_poller *w, struct cs_err *err)
 {
     struct revision_rows all;
-    if (w->certificates_ms != 0 && cs_monotonic_ms() - w->certificates_ms < CERTIFICATES_MS)
+    const int64_t now = cs_now_ms();
+    const bool hourly =
+        w->certificates_ms == 0 || cs_monotonic_ms() - w->certificates_ms >= CERTIFICATES_MS;
+    bool due = hourly;
+    if (!due)
+        CS_TRY(has_signing_changes(w, &due, err));
+    if (!due)
         return CS_OK;
     CS_TRY(revisions_current_everywhere(w->r.db, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE,
                                         w->r.a, &all, err));
     for (size_t i = 0; i < all.n; i++)
         CS_TRY(check_certificate(w, all.at[i].organization_id, all.at[i].body, all.at[i].envelope,
                                  err));
+    w->expiry_checked_ms = now;
+    if (!hourly)
+        return CS_OK;
     CS_TRY(key_alerts_queue(&w->r, &all, err));
     w->certificates_ms = cs_monotonic_ms();
     return CS_OK;
@@ -233,6 +258,8 @@ static enum cs_rc poll_once(struct alert_poller *w, struct cs_err *err)
         rc = check_certificates(w, err);
     if (rc == CS_OK)
         rc = check_role_changes(w, err);
+    if (rc == CS_OK)
+        rc = change_alerts_poll(&w->r, err);
     if (rc == CS_OK)
         rc = check_blocked_requests(w, err);
     if (rc == CS_OK)

@@ -45,10 +45,11 @@ bool notice_is_recipient(const Cs__Config__User *u, enum mail_kind kind)
 {
     if (has_role(u, CS_GLOBAL_ADMINISTRATOR))
         return true;
-    if (kind == MAIL_SIGNINS)
+    if (kind == MAIL_SIGNINS || kind == MAIL_TOKENS)
         return has_role(u, CS_USER_ADMINISTRATOR);
     return (kind == MAIL_EXPIRING || kind == MAIL_STUCK || kind == MAIL_FROZEN ||
-            kind == MAIL_THAWED || kind == MAIL_KEY_OWNER) &&
+            kind == MAIL_THAWED || kind == MAIL_KEY_OWNER || kind == MAIL_CHANGES ||
+            kind == MAIL_DRAFT) &&
            has_role(u, CS_CERTIFICATE_ADMINISTRATOR);
 }
 
@@ -85,7 +86,7 @@ static void add_list(struct document *d, const char *label, const char *const *a
                      cs_arena_printf(d->arena, "and %zu more", n - (size_t)LISTED));
 }
 
-void notice_expiring(struct document *d, const struct mail_story *s)
+void notice_expiring(struct document *d, const struct mail_story *s, const char *link)
 {
     const char *name = clean(d, s->certificate.name, "(unnamed)");
     const char *until = section_moment(d->arena, s->certificate.not_after_ms);
@@ -102,12 +103,16 @@ void notice_expiring(struct document *d, const struct mail_story *s)
                   "The certificate expires on %s. After that, Countersign cannot sign with it. "
                   "Existing signatures that have a timestamp stay valid.",
                   until);
-    document_add(
+    const char *manual =
+        " See \"Renewing a certificate\" in the manual (docs/how-to/admin/certificates.md).";
+    document_addf(
         d, BLOCK_PARAGRAPH,
         "Get a new certificate from your CA. Then replace this certificate's chain, or select the "
         "new certificate in the signing policies below. These reminders stop when you have done "
-        "so. See \"Renewing a certificate\" in the manual (docs/how-to/admin/certificates.md).",
-        "");
+        "so.%s",
+        link == NULL ? manual : "");
+    if (link != NULL)
+        document_add(d, BLOCK_LINK, "View certificate", link);
     document_add(d, BLOCK_HEADING, "Affected policies", "");
     add_list(d, "Signing policy", s->notice->list, s->notice->n_list);
     section_certificate(d, &s->certificate);

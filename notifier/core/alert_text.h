@@ -34,8 +34,9 @@ struct notice_roles notice_roles_changed(const Cs__Config__User *before,
                                          const Cs__Config__User *after);
 
 /* Writes the alert about an expiring certificate. This and the following functions write the
- * subject, the title and everything after the greeting. */
-void notice_expiring(struct document *d, const struct mail_story *s);
+ * subject, the title and everything after the greeting. 'link' leads to the certificate's page;
+ * it is NULL if the recipient cannot sign in. */
+void notice_expiring(struct document *d, const struct mail_story *s, const char *link);
 /* Writes the alert about changed administrator roles. */
 void notice_roles(struct document *d, const struct mail_story *s);
 /* Writes the alert about blocked requests. 'link' leads to the first of them; it is NULL if the

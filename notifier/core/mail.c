@@ -3,6 +3,7 @@
 #include "mail.h"
 
 #include "alert_text.h"
+#include "change_text.h"
 #include "document.h"
 #include "freeze_text.h"
 #include "sections.h"
@@ -14,16 +15,17 @@
 #include <string.h>
 
 static const char *const names[] = {
-    [MAIL_APPROVAL] = "approval",  [MAIL_REMINDER] = "reminder",
-    [MAIL_DECIDED] = "decided",    [MAIL_SIGNED] = "signed",
-    [MAIL_FAILED] = "failed",      [MAIL_EXPIRED] = "expired",
-    [MAIL_CANCELED] = "canceled",  [MAIL_INVITED] = "invited",
-    [MAIL_RESET] = "reset",        [MAIL_HELD] = "held",
-    [MAIL_EXPIRING] = "expiring",  [MAIL_ROLES] = "roles",
-    [MAIL_STUCK] = "stuck",        [MAIL_FROZEN] = "frozen",
-    [MAIL_THAWED] = "thawed",      [MAIL_QUARANTINED] = "quarantined",
-    [MAIL_SIGNINS] = "signins",    [MAIL_ALARM] = "alarm",
-    [MAIL_KEY_OWNER] = "key-owner"};
+    [MAIL_APPROVAL] = "approval",   [MAIL_REMINDER] = "reminder",
+    [MAIL_DECIDED] = "decided",     [MAIL_SIGNED] = "signed",
+    [MAIL_FAILED] = "failed",       [MAIL_EXPIRED] = "expired",
+    [MAIL_CANCELED] = "canceled",   [MAIL_INVITED] = "invited",
+    [MAIL_RESET] = "reset",         [MAIL_HELD] = "held",
+    [MAIL_EXPIRING] = "expiring",   [MAIL_ROLES] = "roles",
+    [MAIL_STUCK] = "stuck",         [MAIL_FROZEN] = "frozen",
+    [MAIL_THAWED] = "thawed",       [MAIL_QUARANTINED] = "quarantined",
+    [MAIL_SIGNINS] = "signins",     [MAIL_ALARM] = "alarm",
+    [MAIL_KEY_OWNER] = "key-owner", [MAIL_CHANGES] = "changes",
+    [MAIL_TOKENS] = "tokens",       [MAIL_DRAFT] = "draft"};
 
 const char *mail_kind_name(enum mail_kind kind)
 {
@@ -370,7 +372,7 @@ static void reset(struct document *d, const struct words *w)
 static void expiring(struct document *d, const struct words *w)
 {
     greet(d, w);
-    notice_expiring(d, w->s);
+    notice_expiring(d, w->s, w->o->link);
 }
 
 static void roles(struct document *d, const struct words *w)
@@ -427,17 +429,37 @@ static void key_owner(struct document *d, const struct words *w)
     notice_key_owner(d, w->s);
 }
 
+static void changes(struct document *d, const struct words *w)
+{
+    greet(d, w);
+    change_text_changes(d, w->s, w->o->link);
+}
+
+static void tokens(struct document *d, const struct words *w)
+{
+    greet(d, w);
+    change_text_tokens(d, w->s, w->o->link);
+}
+
+static void draft(struct document *d, const struct words *w)
+{
+    greet(d, w);
+    change_text_draft(d, w->s, w->o->link);
+}
+
 typedef void composer(struct document *d, const struct words *w);
-static composer *const composers[] = {[MAIL_APPROVAL] = approval,  [MAIL_REMINDER] = reminder,
-                                      [MAIL_DECIDED] = decided,    [MAIL_SIGNED] = signed_mail,
-                                      [MAIL_FAILED] = failed,      [MAIL_EXPIRED] = expired,
-                                      [MAIL_CANCELED] = canceled,  [MAIL_INVITED] = invited,
-                                      [MAIL_RESET] = reset,        [MAIL_HELD] = held,
-                                      [MAIL_EXPIRING] = expiring,  [MAIL_ROLES] = roles,
-                                      [MAIL_STUCK] = stuck,        [MAIL_FROZEN] = frozen,
-                                      [MAIL_THAWED] = thawed,      [MAIL_QUARANTINED] = quarantined,
-                                      [MAIL_SIGNINS] = signins,    [MAIL_ALARM] = alarm,
-                                      [MAIL_KEY_OWNER] = key_owner};
+static composer *const composers[] = {
+    [MAIL_APPROVAL] = approval,   [MAIL_REMINDER] = reminder,
+    [MAIL_DECIDED] = decided,     [MAIL_SIGNED] = signed_mail,
+    [MAIL_FAILED] = failed,       [MAIL_EXPIRED] = expired,
+    [MAIL_CANCELED] = canceled,   [MAIL_INVITED] = invited,
+    [MAIL_RESET] = reset,         [MAIL_HELD] = held,
+    [MAIL_EXPIRING] = expiring,   [MAIL_ROLES] = roles,
+    [MAIL_STUCK] = stuck,         [MAIL_FROZEN] = frozen,
+    [MAIL_THAWED] = thawed,       [MAIL_QUARANTINED] = quarantined,
+    [MAIL_SIGNINS] = signins,     [MAIL_ALARM] = alarm,
+    [MAIL_KEY_OWNER] = key_owner, [MAIL_CHANGES] = changes,
+    [MAIL_TOKENS] = tokens,       [MAIL_DRAFT] = draft};
 
 static enum cs_rc check(const struct mail_order *o, const struct mail_story *s, struct cs_err *err)
 {

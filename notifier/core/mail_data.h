@@ -32,6 +32,9 @@ enum mail_kind {
     MAIL_SIGNINS,     /* somebody guesses passwords */
     MAIL_ALARM,       /* of an auditor */
     MAIL_KEY_OWNER,   /* a certificate's key needs an assignment */
+    MAIL_CHANGES,     /* signing policies or certificates changed (change_text.h) */
+    MAIL_TOKENS,      /* API tokens were created or rotated */
+    MAIL_DRAFT,       /* a draft waits for administrators' signatures */
     MAIL_KINDS
 };
 
@@ -58,6 +61,17 @@ struct mail_vote {
     const char *comment;
 };
 
+/* One configuration change. A mail lists at most MAIL_CHANGES_LISTED of them. */
+enum { MAIL_CHANGES_LISTED = 100 };
+struct mail_change {
+    const char *entity; /* "Signing policy" */
+    const char *name;   /* "hello/release-signing" */
+    const char *verb;   /* "created" */
+    const char *page;   /* the path of the entity's page; NULL if it was deleted */
+    struct mail_user by;
+    int64_t at_ms;
+};
+
 /* What administrators are told. */
 struct mail_notice {
     int64_t now_ms;
@@ -73,6 +87,10 @@ struct mail_notice {
     int64_t since_ms;
     const char *code;
     const char *message; /* why they wait; where the record lies; where the tries came from */
+    const char *page;    /* the path that the mail links to, or NULL */
+    const struct mail_change *changes;
+    size_t n_changes;
+    size_t total_changes; /* including those that are not listed */
 };
 
 /* A file that a freeze holds. */
@@ -119,6 +137,7 @@ struct mail_story {
     const char *file_name;
     uint64_t size;
     const uint8_t *sha256;                         /* 32 bytes */
+    const uint8_t *signed_sha256;                  /* 32 bytes, of the signed file */
     const struct Cs__Evidence__ManifestItem *file; /* what inspection found in it */
     const struct cs_summary *inside;               /* of an archive, else NULL */
     struct mail_certificate certificate;

@@ -57,6 +57,7 @@ void section_artifact(struct document *d, const struct mail_story *s)
     if (s->size != 0)
         document_add(d, BLOCK_FACT, "Size", size_text(d->arena, s->size));
     digest(d, "SHA-256", s->sha256, 32);
+    digest(d, "Signed file SHA-256", s->signed_sha256, 32);
     const char *requester = document_user(d->arena, &s->requester, "");
     if (requester == NULL || requester[0] != '\0')
         document_add(d, s->requester.is_ci ? BLOCK_CI_USER : BLOCK_FACT, "Submitted by", requester);

@@ -341,6 +341,8 @@ static enum cs_rc write_notice(struct sender *s, const struct delivery *d,
     CS_TRY(check_user(s, l, d->recipient_id, err));
     if (l->story.mail.stop != NULL)
         return put_page(s, l, d, freeze_page_path(s->r.a, l->story.mail.stop->command), err);
+    if (l->story.mail.notice->page != NULL)
+        return put_page(s, l, d, l->story.mail.notice->page, err);
     return d->kind == MAIL_STUCK ? put_link(s, l, d, NULL, err) : CS_OK;
 }
 

@@ -212,6 +212,8 @@ static void put_request(struct reader *r, struct story *s)
     s->mail.n_origin = q->n_origin;
     s->mail.origin_verified_by = q->origin_verified_by;
     s->mail.failure = s->r->failure;
+    if (s->r->signed_artifact != NULL && s->r->signed_artifact->sha256.len == CS_SHA256_SIZE)
+        s->mail.signed_sha256 = s->r->signed_artifact->sha256.data;
     s->mail.actor = story_user(r, s->r->by == NULL ? NULL : s->r->by->user_id);
     if (q->artifact != NULL) {
         s->mail.file_name = q->artifact->file_name;

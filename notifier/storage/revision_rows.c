@@ -115,6 +115,33 @@ enum cs_rc revisions_since(struct cs_db *db, Cs__Config__EntityKind kind, int64_
     return decode(&rows, a, out, err);
 }
 
+enum cs_rc revisions_unreported(struct cs_db *db, int64_t since_ms, struct cs_arena *a,
+                                struct revision_rows *out, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value v[] = {CS_VI(since_ms), CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_TOKEN),
+                                 CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE),
+                                 CS_VI(CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY),
+                                 CS_VI(REVISIONS_CHANGES)};
+    /* The condition on is_head is always true. It lets the database use the index by_time. */
+    CS_TRY(cs_db_query(db,
+                       "SELECT " COLUMNS ", '' FROM config_revisions c LEFT JOIN notices n ON "
+                       "n.notice_id=c.event_id WHERE (c.is_head=1 OR c.is_head IS NULL) AND "
+                       "c.created_at_ms>=? AND c.kind IN (?,?,?) AND n.notice_id IS NULL ORDER BY "
+                       "c.organization_id, c.created_at_ms, c.event_id LIMIT ?",
+                       v, 5, a, &rows, err));
+    return decode(&rows, a, out, err);
+}
+
+enum cs_rc revisions_by_event(struct cs_db *db, const char *event_id, struct cs_arena *a,
+                              const struct revision_row **out, struct cs_err *err)
+{
+    struct cs_rows rows;
+    const struct cs_value v[] = {CS_VT(event_id)};
+    CS_TRY(cs_db_query(db, SELECT_ROWS "event_id=?", v, 1, a, &rows, err));
+    return decode_first(&rows, a, out, err);
+}
+
 enum cs_rc revisions_policy_page(struct cs_db *db, struct policy_cursor *cursor, struct cs_arena *a,
                                  struct revision_rows *out, struct cs_err *err)
 {

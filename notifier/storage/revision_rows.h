@@ -62,6 +62,15 @@ enum cs_rc revisions_since(struct cs_db *db, Cs__Config__EntityKind kind, int64_
                            struct cs_arena *a, struct revision_rows *out,
                            struct cs_err *err) CS_MUST_CHECK;
 
+/* Lists up to REVISIONS_CHANGES revisions of signing policies, certificates and API tokens that
+ * were created at or after 'since_ms' and whose event has no row in 'notices'. They are ordered by
+ * organization, and then oldest first. The envelopes are left empty. */
+enum cs_rc revisions_unreported(struct cs_db *db, int64_t since_ms, struct cs_arena *a,
+                                struct revision_rows *out, struct cs_err *err) CS_MUST_CHECK;
+/* Sets *out to the revision that this event created, or to NULL if there is none. */
+enum cs_rc revisions_by_event(struct cs_db *db, const char *event_id, struct cs_arena *a,
+                              const struct revision_row **out, struct cs_err *err) CS_MUST_CHECK;
+
 /* The position in the history of an organization's signing policies. Set the first two members and
  * zero the rest. */
 struct policy_cursor {

@@ -197,6 +197,7 @@ static bool may_cause(const char *type)
            strcmp(type, "cs.results.SignatureMade") != 0 &&
            strncmp(type, "cs.results.Key", 14) != 0 &&
            strcmp(type, "cs.commands.KeyRequested") != 0 &&
+           strcmp(type, "cs.commands.ActivityRecorded") != 0 &&
            (strncmp(type, "cs.notices.", 11) != 0 ||
             strcmp(type, "cs.notices.InvitationCreated") == 0);
 }

@@ -267,7 +267,9 @@ static void drop_evidence(Cs__Store__RequestRecord *r)
 {
     if (r->is_hash) /* its bundle is no blob, and it has little else */
         return;
-    r->inspection_envelope = r->authorization_envelope = (ProtobufCBinaryData){0};
+    if (r->evidence_sha256.len > 0) /* without a bundle, the timeline needs the inspection */
+        r->inspection_envelope = (ProtobufCBinaryData){0};
+    r->authorization_envelope = (ProtobufCBinaryData){0};
     for (size_t i = 0; i < r->n_votes; i++)
         r->votes[i]->envelope = (ProtobufCBinaryData){0};
 }

@@ -7,6 +7,7 @@ import './certificates.css';
 import './people.css';
 import './protection.css';
 import './organizations.css';
+import './activity.css';
 import './setup.css';
 import Shell from './Shell.svelte';
 import { start } from './lib/router.svelte.ts';

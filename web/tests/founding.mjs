@@ -123,8 +123,8 @@ const chapters = {
     await told('/projects/tool');
     await told('/projects/tool/policies/release');
     await told('/projects/tool/configurations/program');
-    await told('/people#nina');
-    const page = await open('/activity');
+    await (await open('/people#nina')).getByRole('region', { name: 'Activity' }).getByRole('listitem').filter({ hasText: 'added the user' }).getByText('Fay Founder').waitFor();
+    const page = await open('/activity?type=changes');
     for (const what of ['Release', 'Tool', 'Program', 'New Ltd', 'Nina', 'Omar']) await page.getByText(what).locator('visible=true').first().waitFor();
   },
 };

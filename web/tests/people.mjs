@@ -64,6 +64,7 @@ const stories = {
     await ada.getByRole('checkbox', { name: /^Global reader/ }).check();
     await button(ada, 'Save').click();
     await ada.getByText('Changes saved').waitFor();
+    await ada.getByRole('link', { name: 'All users and groups' }).click();
     await ada.getByRole('row', { name: new RegExp(given.slug) }).getByText('Global reader').waitFor();
   },
 
@@ -105,6 +106,7 @@ const stories = {
     await ada.getByRole('link', { name: `${given.policy} in Hello` }).waitFor();
     await ada.getByText('To delete this group, first remove it').waitFor();
     assert.equal(await button(ada, /^Delete/).count(), 0);
+    await ada.getByRole('link', { name: 'All users and groups' }).click();
     await ada.getByRole('row', { name: new RegExp(given.slug.slice(5)) }).getByText('Used in 1 signing policy').waitFor();
   },
 
@@ -337,7 +339,7 @@ const stories = {
   async fits_people() {
     await look('ada', '/people', 'people', 'Build server');
     await look('ada', '/people#alice', 'person', 'Approver for', async (page) => {
-      await told(page);
+      await page.getByRole('region', { name: 'Activity' }).getByRole('listitem').first().waitFor();
       await page.locator('summary').filter({ hasText: 'Erase personal data' }).click();
     });
     await look('ada', '/people#ci', 'server', 'The build system authenticates with one of these tokens.', async (page) => {
@@ -367,7 +369,7 @@ const stories = {
 
   async fits_the_others() {
     await look('ada', `/organization#${given.slug}`, 'organization', 'Webhooks', (page) => page.getByRole('checkbox', { name: /^Disable webhook/ }).waitFor());
-    await look('ada', '/activity', 'activity', 'Ada Administrator', (page) => page.locator('summary', { hasText: 'Details' }).first().click());
+    await look('ada', '/activity?type=changes', 'activity', 'Ada Administrator', (page) => page.locator('summary', { hasText: 'Details' }).first().click());
     await look('ada', '/activity?user=bob&kind=Freezes', 'activity-none', 'No matching entries');
     for (const [path, title] of [['/people', 'permission to view users and groups'], ['/organization', 'permission to view the organization settings'], ['/activity', 'permission to view the audit log']]) await look('dora', path, `closed${path.replace('/', '-')}`, title);
     await look('clerk', '/people#alice', 'clerk', 'You do not have permission to view projects and signing policies.');

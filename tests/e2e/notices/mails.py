@@ -348,10 +348,10 @@ def sends_no_mail_for_old_freezes():
         wait_until("Kafka knows", 30, lambda: sql("SELECT COUNT(*) FROM deliveries WHERE kind='frozen' AND state<>'done' AND state<>'failed'") == [["0"]])
         stop("notifier")
         sql("DELETE FROM deliveries WHERE kind='frozen'")
-        sql("DELETE FROM notices WHERE notice_id<>'freezes' AND notice_id<>'roles'")
+        sql("DELETE FROM notices WHERE notice_id NOT IN ('freezes', 'roles', 'changes', 'drafts') AND notice_id NOT IN (SELECT event_id FROM config_revisions WHERE kind<>8)")
         sql("UPDATE consumed_offsets SET next_offset=0 WHERE topic='notifier:cs.notices'")
         start("notifier")
-        wait_until("it has looked at the freeze again", 60, lambda: sql("SELECT COUNT(*) FROM notices JOIN config_revisions ON event_id=notice_id") != [["0"]])
+        wait_until("it has looked at the freeze again", 60, lambda: sql("SELECT COUNT(*) FROM notices JOIN config_revisions ON event_id=notice_id WHERE kind=8") != [["0"]])
         wait_until("no such mail waits", 30, lambda: sql("SELECT COUNT(*) FROM deliveries WHERE kind='frozen' AND state='due'") == [["0"]])
     finally:
         thaw("beta-signing")

@@ -56,6 +56,7 @@ def reads(shared):
         ("proof", Call("signed")),
         ("listRequests", Call(query="waitsFor=me", as_approver=True)),
         ("listChanges", Call(query="user=ada&kind=Users")),
+        *(("listAuditEvents", Call(query=query)) for query in ("limit=200", "user=ada&log=true")),
         ("getRequest", Call("to approve")),
         ("getStatus", Call("awaits upload")),
         ("contents", Call("to approve")),
@@ -141,6 +142,7 @@ def with_foreign_ids(tenant, ids):
         ("resubmit", form([("OriginalSigningRequestId", tenant.ids["signed"]), ("SigningPolicyId", ids["policy"])])),
         ("signHash", Call(body=hash_body(tenant.shared, SigningPolicyId=ids["policy"]))),
         ("findRepeat", Call(query=f"signingPolicyId={ids['policy']}", headers={"Idempotency-Key": "release-1"})),
+        *(("listAuditEvents", Call(query=f"entity={ids[name]}")) for name in ("alice", "certificate", "project", "policy", "signed")),
         ("createToken", Call(body={"name": "foreign", "userId": ids["ci"]})),
         ("deliverAgain", Call("Webhooks", {"deliveryId": ids["delivery"]})),
         *(("freeze", Call(body={"kind": kind, "target": ids[name], "reason": "Not mine"}))

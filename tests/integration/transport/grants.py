@@ -12,6 +12,7 @@ R, W, RW = {"SELECT"}, {"INSERT"}, {"SELECT", "INSERT"}
 # What each needs, and no more. A set of columns: only these are updated. Tables that are not named: nothing.
 NEEDS = {
     "gateway": {"config_revisions": (RW, {"is_head"}), "config_outbox": (RW | {"DELETE"}, set()), "users_private": (RW | {"DELETE"}, None), "submissions": (RW | {"DELETE"}, {"acknowledged"}), "requests": (R, {"worded", "digest_stage"}),
+                "partition_owners": (R, set()), "activity": (RW, {"occurrences", "last_at_ms", "client", "pending", "publish_at_ms"}), "activity_offsets": (RW, None),
                 "invitations": (R, set()), "consumed_offsets": (R, set()), "purged": (RW | {"DELETE"}, set()), "installation": (RW, set()), "accounts": (RW | {"DELETE"}, {"version", "sealed"}),
                 "request_digests": (RW, set()),
                 "identities": (RW | {"DELETE"}, set()), "uploads": (RW | {"DELETE"}, {"expires_at_ms"}), "request_words": (RW | {"DELETE"}, set()), "settings": (RW | {"DELETE"}, None), "token_uses": (RW, None),
@@ -20,7 +21,7 @@ NEEDS = {
     "scheduler": {"config_revisions": (R, set()), "requests": (RW, None), "final_states": (W, set()), "invitations": (RW | {"DELETE"}, {"state", "wrong_tries"}), "inbox": (RW | {"DELETE"}, set()),
                   "outbox": (RW | {"DELETE"}, set()), "consumed_offsets": (RW, None), "partition_owners": (RW, None), "quarantine": (RW, set()),
                   "waits": (RW | {"DELETE"}, None), "waiting": (RW | {"DELETE"}, None), "installation": (RW | {"DELETE"}, set()), "pool_keys": (RW, None)},
-    "notifier": {"signup_links": (R, set()), "config_revisions": (R, set()), "requests": (R, set()), "users_private": (R, set()), "settings": (R, set()), "accounts": (R, set()), "deliveries": (RW | {"DELETE"}, {"state", "attempts", "due_at_ms", "claimed_until_ms", "last_error"}),
+    "notifier": {"signup_links": (R, set()), "config_revisions": (R, set()), "requests": (R, set()), "users_private": (R, set()), "settings": (R, set()), "drafts": (R, set()), "accounts": (R, set()), "deliveries": (RW | {"DELETE"}, {"state", "attempts", "due_at_ms", "claimed_until_ms", "last_error"}),
                  "consumed_offsets": (RW, None), "installation": (RW, set()), "pool_keys": (R, set()), "webhook_secrets": (R, set()), "webhook_deliveries": (RW | {"DELETE"}, None), "notices": (RW | {"DELETE"}, None), "failed_signins": (R | {"DELETE"}, set())},
 }
 

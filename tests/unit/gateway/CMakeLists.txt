@@ -1,3 +1,5 @@
+cs_test(test_activity_page SOURCES test_activity_page.c DEPS cs_harness cs_gateway cs_base PACKAGES PkgConfig::JANSSON)
+target_include_directories(test_activity_page PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_core SOURCES test_core.c DEPS cs_gateway_core cs_harness cs_base)
 target_include_directories(test_gateway_core PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_protection SOURCES test_protection.c ${CMAKE_SOURCE_DIR}/gateway/keys/protection.c ${CMAKE_SOURCE_DIR}/gateway/admin/config_view.c

@@ -59,8 +59,10 @@ static void alerts_only_active_administrators(void **state)
         assert_true(notice_is_recipient(&g, (enum mail_kind)kind));
         assert_int_equal(notice_is_recipient(&c, (enum mail_kind)kind),
                          kind == MAIL_EXPIRING || kind == MAIL_STUCK || kind == MAIL_FROZEN ||
-                             kind == MAIL_THAWED || kind == MAIL_KEY_OWNER);
-        assert_int_equal(notice_is_recipient(&o, (enum mail_kind)kind), kind == MAIL_SIGNINS);
+                             kind == MAIL_THAWED || kind == MAIL_KEY_OWNER ||
+                             kind == MAIL_CHANGES || kind == MAIL_DRAFT);
+        assert_int_equal(notice_is_recipient(&o, (enum mail_kind)kind),
+                         kind == MAIL_SIGNINS || kind == MAIL_TOKENS);
         Cs__Config__User away[] = {g, g, g};
         away[0].is_ci = 1;
         away[1].disabled = 1;

@@ -263,6 +263,46 @@ static void notices_say_what_their_golden_files_say(void **state)
     }
 }
 
+static void reports_many_changes_in_one_mail(void **state)
+{
+    static const struct mail_change changes[] = {
+        {"Signing policy", "hello/release", "changed", NULL, {"Ada", "ada", false}, 1769862896000},
+        {"Certificate", "old", "deleted", NULL, {0}, 1769862896000}};
+    struct mail_notice n = {.changes = changes, .n_changes = 2, .total_changes = 50};
+    struct example e;
+    struct mail_content c = {0};
+    CS_AUTO(cs_arena) a = cs_arena_new(MAIL_ARENA);
+    (void)state;
+    fill(&e);
+    e.order.kind = MAIL_CHANGES;
+    e.story.notice = &n;
+    compose(&e, a, &c);
+    assert_string_equal(c.subject, "[Countersign] 50 changes to signing policies and certificates");
+    assert_true(contains(&c.text, "Signing policy: hello/release, changed by Ada (ada) on 2026"));
+    assert_true(contains(&c.text, "Certificate: old, deleted by Countersign"));
+    assert_true(contains(&c.text, "Not listed: 48 more"));
+    mail_content_done(&c);
+    n.n_changes = n.total_changes = 1;
+    compose(&e, a, &c);
+    assert_string_equal(c.subject, "[Countersign] Signing policy hello/release was changed");
+    mail_content_done(&c);
+}
+
+static void signed_mail_has_the_signed_digest(void **state)
+{
+    static const uint8_t signed_digest[32] = {0xab, 0xcd};
+    struct example e;
+    struct mail_content c = {0};
+    CS_AUTO(cs_arena) a = cs_arena_new(MAIL_ARENA);
+    (void)state;
+    fill(&e);
+    e.order.kind = MAIL_SIGNED;
+    e.story.signed_sha256 = signed_digest;
+    compose(&e, a, &c);
+    assert_true(contains(&c.text, "Signed file SHA-256: abcd0000"));
+    mail_content_done(&c);
+}
+
 static const char *const stopped[] = {"Hello / Release signing", "Hello / Two-person signing"};
 static const struct mail_held waiting[] = {
     {"", "hello.exe", "Hello / Release signing", {0}, 1769949296000},
@@ -579,13 +619,17 @@ static void hostile_values_inject_nothing_into_notices(void **state)
 {
     static const char *const list[] = {evil};
     static const struct mail_held file = {evil, evil, evil, {evil, evil, false}, 1};
-    const struct mail_notice n = notice_of(list, evil);
+    static const struct mail_change change = {"Certificate",       evil, "created", NULL,
+                                              {evil, evil, false}, 1};
+    struct mail_notice n = notice_of(list, evil);
+    n.changes = &change;
+    n.n_changes = n.total_changes = 1;
     const struct mail_stop stop = {evil, evil, evil, evil, evil, 1, evil,  evil,
                                    evil, 1,    2,    list, 1,    1, &file, 1};
     (void)state;
     for (int kind = MAIL_HELD; kind < MAIL_KINDS; kind++) {
-        const bool linked =
-            kind == MAIL_STUCK || kind == MAIL_FROZEN || kind == MAIL_THAWED || kind == MAIL_HELD;
+        const bool linked = kind == MAIL_STUCK || kind == MAIL_FROZEN || kind == MAIL_THAWED ||
+                            kind == MAIL_HELD || kind == MAIL_EXPIRING || kind >= MAIL_CHANGES;
         struct example e;
         struct mail_content c = {0};
         CS_AUTO(cs_arena) a = cs_arena_new(MAIL_ARENA);
@@ -757,6 +801,8 @@ int main(void)
         cmocka_unit_test(name_cannot_imitate_ci_user),
         cmocka_unit_test(every_mail_says_what_its_golden_file_says),
         cmocka_unit_test(notices_say_what_their_golden_files_say),
+        cmocka_unit_test(reports_many_changes_in_one_mail),
+        cmocka_unit_test(signed_mail_has_the_signed_digest),
         cmocka_unit_test(hostile_values_inject_nothing_into_notices),
         cmocka_unit_test(freezes_say_what_their_golden_files_say),
         cmocka_unit_test(what_was_revoked_says_what_to_do),

@@ -70,7 +70,8 @@ function follow(event: MouseEvent): void {
   if (link.target || link.hasAttribute('download') || to.origin !== location.origin || !find(to.pathname).known) return;
   event.preventDefault();
   if (held !== '' && !confirm(held)) return;
-  if (to.pathname === location.pathname && to.search === location.search && to.hash !== '') document.getElementById(to.hash.slice(1))?.scrollIntoView();
+  const section = to.pathname === location.pathname && to.search === location.search ? document.getElementById(to.hash.slice(1)) : null;
+  if (section) section.scrollIntoView();
   else go(to.pathname + to.search + to.hash);
 }
 

@@ -1,4 +1,4 @@
-<!-- Lists users, groups and CI users with their permissions, and shows the one that the URL selects.
+<!-- Lists users, groups, CI users and API tokens. If the URL selects a user or group, its details replace the list.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount, tick } from 'svelte';
@@ -14,11 +14,13 @@
   import Trouble from '../parts/Trouble.svelte';
   import { addressWith } from '../parts/people/address.ts';
   import { named, nameOf, placesOf, readDirectory, readWritten, tokensOf, type Directory, type Group, type User, type Written } from '../parts/people/directory.ts';
+  import AllTokens from '../parts/people/AllTokens.svelte';
   import Invite from '../parts/people/Invite.svelte';
   import NewGroup from '../parts/people/NewGroup.svelte';
   import NoPermission from '../parts/people/NoPermission.svelte';
   import OneGroup from '../parts/people/OneGroup.svelte';
   import Person from '../parts/people/Person.svelte';
+  import TwoFactorBadge from '../parts/people/TwoFactorBadge.svelte';
   import { changesPeople } from '../lib/may.ts';
   import type { PageProps } from '../pages.ts';
   import { t } from '../texts/index.ts';
@@ -54,16 +56,9 @@
     go(`${addressWith('/people', place.query, '', '')}#${which}`);
     await tick();
     heading()?.focus({ preventScroll: true });
-    (document.getElementById('said') ?? heading())?.scrollIntoView();
+    scrollTo(0, 0);
   }
   const heading = () => document.querySelector<HTMLElement>('h2.chosen');
-  // Scroll to the user or group that a link selects.
-  let came = false;
-  $effect(() => {
-    if (came || !all) return;
-    came = true;
-    void tick().then(() => heading()?.scrollIntoView());
-  });
   async function made(words: string, which: string) {
     said = words;
     await load();
@@ -76,14 +71,14 @@
   }
 
   // --- list ---
-  type Tab = '' | 'people' | 'groups' | 'servers';
+  type Tab = '' | 'people' | 'groups' | 'servers' | 'tokens';
   const tab = $derived((place.query.get('show') ?? '') as Tab);
   const fits = (...words: (string | undefined)[]) => words.some((word) => word?.toLowerCase().includes(searched.trim().toLowerCase()));
   const byName = (a: { name?: string; slug: string }, b: { name?: string; slug: string }) => (a.name || a.slug).localeCompare(b.name || b.slug);
   const persons = $derived((all?.users ?? []).filter((u) => !u.isCi && ['', 'people'].includes(tab) && fits(u.name, u.slug, u.email)).sort((a, b) => Number(a.disabled) - Number(b.disabled) || byName(a, b)));
   const servers = $derived((all?.users ?? []).filter((u) => u.isCi && ['', 'servers'].includes(tab) && fits(u.name, u.slug)).sort(byName));
   const groups = $derived((all?.groups ?? []).filter((g) => ['', 'groups'].includes(tab) && fits(g.name, g.slug)).sort(byName));
-  const many = $derived((all?.users.length ?? 0) + (all?.groups.length ?? 0) > 12);
+  const many = $derived((all?.users.length ?? 0) + (all?.groups.length ?? 0) > 12 || (tab === 'tokens' && (all?.tokens.length ?? 0) > 12));
 
   interface State {
     icon: IconName;
@@ -119,6 +114,7 @@
     return t.people.namedIn(new Set([...places.approves, ...places.sends].map((p) => p.to)).size, new Set([...places.reads, ...places.configures].map((p) => p.to)).size);
   }
   const usedOf = (tokens: Token[]) => when(tokens.map((one) => one.lastUsedAt ?? '').sort().at(-1));
+  const lastSeen = (u: User, tokens: Token[]) => (u.isCi ? usedOf(tokens) && t.activity.users.tokenUsed(usedOf(tokens)) : when(u.lastSignInAt));
   const zone = shortZone();
 </script>
 
@@ -133,14 +129,15 @@
 {#snippet person(u: User)}
   {@const tokens = all ? tokensOf(all, u) : []}
   {@const is = stateOf(u, tokens)}
-  <tr aria-current={u.slug === slug ? 'true' : undefined}>
+  <tr>
     <td class="first">
       {#if u.isCi}<span class="ci-badge">{t.ciUser}</span>{/if}{@render link(u, nameOf(u))}{#if u.name}<span class="user-slug" translate="no">{` (${u.slug})`}</span>{/if}
       <span class="sub">{#if u.isCi}<Say text={t.people.answeredBy} who={all && u.responsible ? named(all, u.responsible) : ''} />{:else}<bdi>{visible(u.email)}</bdi>{/if}</span>
     </td>
-    <td><span class={['state', is.tone]}><Icon name={is.icon} /> {is.word}</span></td>
+    <td><span class={['state badge', is.tone]}><Icon name={is.icon} /> {is.word}</span></td>
     <td class="row">{mayOf(u)}</td>
-    <td class="when">{usedOf(tokens)}</td>
+    {#if u.secondFactor === undefined}<td></td>{:else}<td data-label="{t.activity.users.twoFactor}:"><TwoFactorBadge on={u.secondFactor} /></td>{/if}
+    <td class="when" data-label={u.isCi ? undefined : t.activity.users.signedIn}>{lastSeen(u, tokens)}</td>
   </tr>
 {/snippet}
 
@@ -161,10 +158,16 @@
       </div>
     {/if}
   </div>
-  {#if !user && !group}{@render outcome()}{/if}
+  {@render outcome()}
 
   {#if !all}
     {#if trouble}<Trouble cause={trouble} again={load} />{:else}<Loading />{/if}
+  {:else if user || group}
+    <p><a href={addressWith('/people', place.query, '', '')} onclick={() => (said = '')}>← {t.activity.users.back}</a></p>
+    {#if trouble}<Trouble cause={trouble} again={load} />{/if}
+    {#key slug}
+      {#if user}<Person {me} {user} {all} {written} onchange={load} />{:else if group}<OneGroup {me} {group} {all} {written} onchange={load} ongone={gone} />{/if}
+    {/key}
   {:else}
     <nav class="tabs" aria-label={t.people.quick}>
       {#each Object.entries(t.people.tabs) as [key, text] (key)}<a href={addressWith('/people', place.query, 'show', key)} aria-current={tab === key ? 'page' : undefined}>{text}</a>{/each}
@@ -175,19 +178,22 @@
       </form>
     {/if}
     {#if trouble}<Trouble cause={trouble} again={load} />{/if}
-    {#if persons.length + groups.length + servers.length > 0}
+    {#if tab === 'tokens'}
+      <AllTokens {me} {all} matches={fits} onchange={load} />
+    {:else if persons.length + groups.length + servers.length > 0}
       <section class="card sheet" aria-label={t.people.list}>
         <table class="list">
           <thead>
-            <tr><th scope="col">{t.people.name}</th><th scope="col">{t.people.state}</th><th scope="col">{t.people.may}</th><th scope="col">{t.people.lastCall(zone)}</th></tr>
+            <tr><th scope="col">{t.people.name}</th><th scope="col">{t.people.state}</th><th scope="col">{t.people.may}</th><th scope="col">{t.activity.users.twoFactor}</th><th scope="col">{t.activity.users.lastSignIn(zone)}</th></tr>
           </thead>
           <tbody>
             {#each persons as u (u.userId)}{@render person(u)}{/each}
             {#each groups as g (g.id)}
-              <tr aria-current={g.slug === slug ? 'true' : undefined}>
+              <tr>
                 <td class="first">{@render link(g, g.name)} <span class="sub">{t.people.group}</span></td>
                 <td><span class="state none"><Icon name="people" /> {t.people.members(g.members.length)}</span></td>
                 <td class="row">{mayOfGroup(g)}</td>
+                <td></td>
                 <td></td>
               </tr>
             {/each}
@@ -200,10 +206,8 @@
     {:else}
       <Blank icon="people" title={tab === 'servers' ? t.people.noServers : t.people.noGroups} text={tab === 'servers' ? t.people.noServersText : t.people.noGroupsText} />
     {/if}
-    {#if user || group}{@render outcome()}{/if}
-    {#key slug}
-      {#if user}<Person {me} {user} {all} {written} onchange={load} />{:else if group}<OneGroup {me} {group} {all} {written} onchange={load} ongone={gone} />{/if}
-    {/key}
+  {/if}
+  {#if all}
     <Invite bind:this={invite} {me} {all} onmade={made} />
     <NewGroup bind:this={newGroup} {me} {all} onmade={made} />
   {/if}

@@ -6,6 +6,7 @@
   import type { IconName } from '../lib/icons.ts';
   import { missing } from '../lib/standing.ts';
   import { t } from '../texts/index.ts';
+  import EntityActivity from './activity/EntityActivity.svelte';
   import Icon from './Icon.svelte';
   import Say from './Say.svelte';
 
@@ -15,6 +16,7 @@
     return (await got(api.GET('/Api/v1/{organizationId}/SigningRequests/{requestId}/Timeline', { params: { path, query: log ? { log: 'true' } : {} } }))).timeline;
   };
   type Line = Awaited<ReturnType<typeof ask>>[number];
+  let showsActivity = $state(false);
   let lines = $state.raw<Line[]>([]);
 
   const pictures: Record<Line['what'], [IconName, string]> = {
@@ -70,4 +72,8 @@
     {/each}
     {#each next as text (text)}<li class="next"><Icon name="next" /> <div>{text}</div></li>{/each}
   </ol>
+  <details class="more" bind:open={showsActivity}>
+    <summary><Icon name="chevron" /> {t.activity.ofRequest}</summary>
+    {#if showsActivity}<EntityActivity me={{ organizationId }} kind="SigningRequests" id={request.signingRequestId} revision={request.status} embedded />{/if}
+  </details>
 </section>

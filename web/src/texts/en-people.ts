@@ -18,13 +18,12 @@ export const people = {
   lead: 'Manage users, CI users, groups and roles. {organization}',
   toOrganization: 'Organization settings',
   quick: 'Quick filters',
-  tabs: { '': 'All', people: 'Users', groups: 'Groups', servers: 'CI users' } as Record<string, string>,
+  tabs: { '': 'All', people: 'Users', groups: 'Groups', servers: 'CI users', tokens: 'API tokens' } as Record<string, string>,
   search: 'Name or e-mail',
   list: 'Users, groups and CI users',
   name: 'Name',
   state: 'Status',
   may: 'Role',
-  lastCall: (zone: string) => `Token last used (${zone})`,
   noneTitle: 'No matching users or groups',
   none: 'The search covers names, e-mail addresses and slugs.',
   noGroups: 'No groups',
@@ -271,7 +270,7 @@ export const people = {
   },
 
   changes: {
-    lead: 'Configuration changes in this organization. No user, including administrators, can edit or delete an entry.',
+    lead: 'Changes, sign-ins, requests, decisions and downloads in this organization. No user, including administrators, can edit or delete an entry.',
     what: 'Category',
     everything: 'All categories',
     who: 'Actor',

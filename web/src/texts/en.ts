@@ -3,6 +3,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { certificates } from './en-certificates.ts';
 import { passkeys } from './en-passkeys.ts';
+import { activity } from './en-activity.ts';
 import { people } from './en-people.ts';
 import { protection } from './en-protection.ts';
 import { organizations } from './en-organizations.ts';
@@ -16,6 +17,7 @@ export const en = {
   product: 'Countersign',
   certificates,
   passkeys,
+  activity,
   people,
   protection,
   organizations,

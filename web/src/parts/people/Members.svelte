@@ -24,6 +24,12 @@
     if (next !== '') members = [...members, next];
     next = '';
   }
+  /** Saving the form also adds a user who is selected but not added yet. */
+  function addOnSubmit(select: HTMLSelectElement) {
+    const form = select.form;
+    form?.addEventListener('submit', add, { capture: true });
+    return () => form?.removeEventListener('submit', add, { capture: true });
+  }
 </script>
 
 <fieldset class="field" aria-describedby={wrong ? `${id}-wrong` : undefined}>
@@ -38,7 +44,7 @@
     <div class="field">
       <label for="{id}-next" class="small">{t.people.addMember}</label>
       <div class="beside">
-        <select id="{id}-next" bind:value={next}>
+        <select id="{id}-next" bind:value={next} {@attach addOnSubmit}>
           <option value="">{t.people.choose}</option>
           {#each others as u (u.userId)}<option value={u.slug}>{visible(userLabel(u))}</option>{/each}
         </select>

@@ -3,11 +3,11 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { api, got, type Me, type Schemas } from '../../lib/client.ts';
-  import { atTime } from '../../lib/format.ts';
+  import { atTime, when } from '../../lib/format.ts';
   import { visible } from '../../lib/text.js';
   import { fill, t } from '../../texts/index.ts';
+  import EntityActivity from '../activity/EntityActivity.svelte';
   import Field from '../Field.svelte';
-  import History from '../History.svelte';
   import Icon from '../Icon.svelte';
   import Say from '../Say.svelte';
   import { named, nameOf, tokensOf, type Directory, type User, type Written } from './directory.ts';
@@ -17,6 +17,7 @@
   import Outcome from './Outcome.svelte';
   import { changesPerson, givesRoles } from '../../lib/may.ts';
   import Roles from './Roles.svelte';
+  import TwoFactorBadge from './TwoFactorBadge.svelte';
   import UserTokens from './UserTokens.svelte';
   import { userLabel } from '../../lib/user.ts';
 
@@ -78,6 +79,12 @@
         <Say text={t.people.shortName} slug={user.slug} />
       </p>
     </div>
+    {#if user.secondFactor !== undefined}
+      <p class="account-facts small">
+        <span>{t.activity.users.twoFactor}: <TwoFactorBadge on={user.secondFactor} /></span>
+        <span>{t.activity.users.signedIn} {when(user.lastSignInAt) || t.activity.users.never}</span>
+      </p>
+    {/if}
     {#if user.forgotten}
       <p>{t.people.isForgotten}</p>
     {:else}
@@ -114,6 +121,7 @@
   </form>
   <Effects {me} {user} {all} {written} {onchange} />
   <div>
+    <EntityActivity {me} kind="Users" id={user.userId} revision={all} />
     {#if !user.isCi && !user.disabled && may}
       <form class="card" aria-labelledby="{id}-in" onsubmit={invite}>
         <div class="head">
@@ -132,6 +140,5 @@
     {/if}
     <UserTokens {me} {user} tokens={tokensOf(all, user)} policies={sendsFor} may={may || user.responsible === me.slug} {onchange} />
     {#if !user.forgotten && !user.isCi && may && user.userId !== me.userId}<Forget {me} {user} needed={all.users.some((u) => u.responsible === user.slug && !u.disabled)} {onchange} />{/if}
-    <History {me} kind="Users" id={user.userId} />
   </div>
 </article>
