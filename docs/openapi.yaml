@@ -1571,6 +1571,32 @@ paths:
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/TryLater"}
 
+  /Api/v1/{organizationId}/ArtifactConfigurations/Suggest:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    post:
+      tags: [Administration]
+      operationId: suggestArtifactConfiguration
+      summary: "Generate an artifact configuration from a sample file"
+      description: "Returns the same XML as `countersign configuration suggest`. The configuration signs the unsigned programs in the file and verifies those that are already signed. The gateway stores nothing."
+      requestBody:
+        required: true
+        content:
+          multipart/form-data:
+            schema:
+              type: object
+              required: [Artifact]
+              properties:
+                Artifact: {type: string, format: binary}
+      responses:
+        "200": {description: "The suggested configuration.", content: {application/json: {schema: {type: object, required: [xml], properties: {xml: {type: string}}, additionalProperties: false}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
   /Api/v1/{organizationId}/SigningPolicies/{entityId}/Trial:
     parameters:
       - {$ref: "#/components/parameters/organizationId"}
@@ -2462,7 +2488,7 @@ paths:
       tags: [Requests]
       operationId: deny
       summary: "Deny a signing request"
-      description: "Authentication is the same as for approving, and one denial ends the request."
+      description: "An approver's session or API token is enough under every signing policy; the e-mail code is optional. One denial ends the request."
       requestBody: *voteBody
       responses: *voteResponses
 
@@ -2500,7 +2526,14 @@ paths:
       tags: [Requests]
       operationId: resend
       summary: "Resend the outstanding approval e-mails of a pending signing request"
-      requestBody: *commandBody
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              allOf: [{$ref: "#/components/schemas/Comment"}]
+              properties:
+                onlyMine: {type: boolean, default: false, description: "Resends only the caller's own e-mail. Every approver of the signing policy may do this."}
       responses: *commandResponses
 
   /Api/v1/{organizationId}/SigningRequests/{requestId}/Contents:
@@ -3786,6 +3819,7 @@ components:
       type: object
       required: [signingPolicies]
       properties:
+        publicUrl: {type: string, description: "The URL at which clients reach the gateway. It is also the audience of CI identity tokens."}
         signingPolicies:
           type: array
           items:
@@ -4332,7 +4366,7 @@ components:
         productName: {type: string}
       additionalProperties: false
     LastSigned:
-      description: "The previous release: the most recent earlier signed artifact that has the same name apart from numbers, or else the same artifact configuration. Only artifacts that the caller may see, signed with a certificate of the same purpose, are considered."
+      description: "The previous release: the most recent earlier signed artifact with the same artifact configuration, a certificate of the same purpose, and the same name apart from numbers. An artifact with another name counts only if it has the same product name or, for archives, a file in common. Requests under the same signing policy are preferred. Every caller gets the same release; it is absent if the caller may not view it."
       type: object
       required: [signingRequestId, webLink, fileName, size, signedAt, origin, items, submitter]
       properties:

@@ -1,6 +1,6 @@
-/* Handles POST ArtifactConfigurations/Trial. The file goes to the signers' parser, in the same
- * sandbox (signer/DESIGN.md), and the result is rendered like a request's contents. Nothing is
- * stored.
+/* Handles POST ArtifactConfigurations/Trial and ArtifactConfigurations/Suggest. The file goes to
+ * the signers' parser, in the same sandbox (signer/DESIGN.md). A trial's result is rendered like a
+ * request's contents. Nothing is stored.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "artifact_dry_run.h"
 
@@ -77,6 +77,7 @@ struct sample {
     Cs__Jobs__InspectionJob job;
     Cs__Common__Artifact artifact;
     Cs__Common__KeyValue *parameters[MAX_PARAMETERS];
+    struct contents_filter filter;
     struct cs_err err; /* the first error; the rest of the body is discarded */
 };
 
@@ -192,44 +193,58 @@ void begin_artifact_dry_run(struct call *c)
 
 /* --- the response ----------------------------------------------------------------------------- */
 
-static enum cs_rc run_parser(struct sample *s, struct cs_arena *a, struct cs_bytes *manifest,
-                             struct cs_err *err)
+/* Runs the parser on the sample file. 'q' supplies the verb and the type of the response. */
+static enum cs_rc run_parser(struct sample *s, struct child_question q, struct cs_arena *a,
+                             struct ProtobufCMessage **out, struct cs_err *err)
 {
     struct artifact_dry_run *all = s->c->g->admin.dry_runs;
     struct cs_blob_draft room = {.fd = -1};
-    struct ProtobufCMessage *m = NULL;
     CS_AUTO_FD roots = -1;
     CS_TRY(roots_now(all->roots, &roots, err));
     CS_TRY(cs_blob_begin(s->c->g->blobs, &room, err));
-    const struct child_question q = {.path = all->parser,
-                                     .verb = "inspect",
-                                     .in = s->draft.fd,
-                                     .out = roots,
-                                     .room = room.fd,
-                                     .message = &s->job.base,
-                                     .answer = &cs__signer__inspect_answer__descriptor,
-                                     .timeout_ms = TIMEOUT_MS};
-    const enum cs_rc rc = child_ask(&q, a, &m, err);
+    q.path = all->parser;
+    q.in = s->draft.fd;
+    q.out = roots;
+    q.room = room.fd;
+    q.message = &s->job.base;
+    q.timeout_ms = TIMEOUT_MS;
+    const enum cs_rc rc = child_ask(&q, a, out, err);
     cs_blob_abort(&room);
-    CS_TRY(rc);
+    return rc;
+}
+
+static enum cs_rc inspect_to_json(struct sample *s, struct cs_arena *a, json_t *j,
+                                  struct cs_err *err)
+{
+    const struct child_question q = {.verb = "inspect",
+                                     .answer = &cs__signer__inspect_answer__descriptor};
+    struct ProtobufCMessage *m = NULL;
+    struct cs_summary survey;
+    CS_TRY(run_parser(s, q, a, &m, err));
     const Cs__Signer__InspectAnswer *answer = (const Cs__Signer__InspectAnswer *)m;
     if (answer->failure != NULL)
         return cs_failure_err(answer->failure, CS_INVALID, err);
-    *manifest = cs_bytes(answer->manifest.data, answer->manifest.len);
-    return CS_OK;
+    CS_TRY(cs_summary_read(cs_field_bytes(&answer->manifest), NULL, a, &survey, err));
+    return contents_json_add(s->c, j, &survey, &s->filter, err);
 }
 
-static enum cs_rc inspect_to_json(struct sample *s, const struct contents_filter *w, json_t *j,
+static enum cs_rc suggest_to_json(struct sample *s, struct cs_arena *a, json_t *j,
                                   struct cs_err *err)
 {
-    CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
-    struct cs_summary survey;
-    struct cs_bytes manifest;
-    if (a == NULL)
-        return cs_err_set(err, CS_NOMEM, "out of memory");
-    CS_TRY(run_parser(s, a, &manifest, err));
-    CS_TRY(cs_summary_read(manifest, NULL, a, &survey, err));
-    return contents_json_add(s->c, j, &survey, w, err);
+    const struct child_question q = {.verb = "suggest",
+                                     .answer = &cs__signer__suggest_answer__descriptor};
+    struct ProtobufCMessage *m = NULL;
+    CS_TRY(run_parser(s, q, a, &m, err));
+    const Cs__Signer__SuggestAnswer *answer = (const Cs__Signer__SuggestAnswer *)m;
+    if (answer->failure != NULL)
+        return cs_failure_err(answer->failure, CS_INVALID, err);
+    json_t *xml =
+        json_stringn((const char *)answer->configuration_xml.data, answer->configuration_xml.len);
+    if (json_object_set_new(j, "xml", xml) != 0)
+        return cs_err_code(err, CS_INVALID, "suggest.encoding",
+                           "cannot generate a configuration because a file name in the sample is "
+                           "not valid UTF-8; rename the file");
+    return CS_OK;
 }
 
 static bool finish_body(struct sample *s)
@@ -238,25 +253,24 @@ static bool finish_body(struct sample *s)
         s->err.rc = multipart_finish(&s->mp, &s->err);
     if (s->err.rc != CS_OK)
         answer_error(s->c, &s->err);
-    else if (s->job.artifact == NULL || s->job.configuration_xml.len == 0)
-        answer_problem(s->c, 400, "field.missing", s->job.artifact == NULL ? "Artifact" : "Xml",
-                       "a required part is missing; send the file as the part Artifact and the "
-                       "artifact configuration as the part Xml");
-    else
-        return true;
-    return false;
+    return s->err.rc == CS_OK;
 }
 
-void handle_artifact_dry_run(struct call *c)
+/* Answers the call with the members that 'fill' adds. At most AT_ONCE calls run the parser. */
+static void answer_from_parser(struct sample *s,
+                               enum cs_rc (*fill)(struct sample *, struct cs_arena *, json_t *,
+                                                  struct cs_err *))
 {
-    struct sample *s = c->upload;
-    struct contents_filter w;
+    struct call *c = s->c;
     struct cs_err err = {0};
-    if (!finish_body(s) || !contents_json_read_filter(c, &w))
+    CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
+    if (a == NULL) {
+        answer_later(c, "out of memory");
         return;
+    }
     json_t *j = json_object();
     if (atomic_fetch_add(&c->g->admin.dry_runs->busy, 1) < AT_ONCE)
-        err.rc = inspect_to_json(s, &w, j, &err);
+        err.rc = fill(s, a, j, &err);
     else
         cs_ignore(cs_err_code(&err, CS_RETRY, "sample.busy",
                               "the gateway is busy testing other sample files"),
@@ -268,4 +282,29 @@ void handle_artifact_dry_run(struct call *c)
     }
     json_decref(j);
     answer_error(c, &err);
+}
+
+void handle_artifact_dry_run(struct call *c)
+{
+    struct sample *s = c->upload;
+    if (!finish_body(s))
+        return;
+    if (s->job.artifact == NULL || s->job.configuration_xml.len == 0)
+        answer_problem(c, 400, "field.missing", s->job.artifact == NULL ? "Artifact" : "Xml",
+                       "a required part is missing; send the file as the part Artifact and the "
+                       "artifact configuration as the part Xml");
+    else if (contents_json_read_filter(c, &s->filter))
+        answer_from_parser(s, inspect_to_json);
+}
+
+void handle_artifact_suggestion(struct call *c)
+{
+    struct sample *s = c->upload;
+    if (!finish_body(s))
+        return;
+    if (s->job.artifact == NULL)
+        answer_problem(c, 400, "field.missing", "Artifact",
+                       "a required part is missing; send the file as the part Artifact");
+    else
+        answer_from_parser(s, suggest_to_json);
 }

@@ -72,3 +72,5 @@ void handle_policy_dry_run(struct call *c);
 void begin_artifact_dry_run(struct call *c);
 /* Tries an artifact configuration on a sample file. */
 void handle_artifact_dry_run(struct call *c);
+/* Generates an artifact configuration for the sample file that begin_artifact_dry_run received. */
+void handle_artifact_suggestion(struct call *c);

@@ -132,7 +132,8 @@ void handle_signing_policies(struct call *c)
                 list,
                 describe_policy(c, (const Cs__Config__SigningPolicy *)all[i].message, &project));
     }
-    answer_json(c, 200, json_pack("{s:o}", "signingPolicies", list));
+    answer_json(c, 200,
+                json_pack("{s:o,s:s}", "signingPolicies", list, "publicUrl", c->g->public_url));
 }
 
 /* --- projects -----------------------------------------------------------------------------------

@@ -172,6 +172,12 @@ static void cancel(struct call *c, const char *too_late, Cs__Common__SealedText 
     send_command(c, &m.base);
 }
 
+/* Approvers may have their own e-mail resent, but not those of the other approvers. */
+static bool resends_own_mail(const struct call *c)
+{
+    return c->route.id == ROUTE_RESEND && json_is_true(json_object_get(c->json, "onlyMine"));
+}
+
 static void resend(struct call *c)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
@@ -180,6 +186,8 @@ static void resend(struct call *c)
     m.organization_id = c->route.organization;
     m.request_id = c->route.request;
     m.principal = &c->who.id;
+    if (resends_own_mail(c))
+        m.approver_id = c->who.user->id;
     send_command(c, &m.base);
 }
 
@@ -216,7 +224,7 @@ static bool is_allowed(struct call *c, const struct found_request *f)
     s.submitter_id = f->request->submitter->user_id;
     authenticate_for_policy(c, f->r->policy_id);
     return authenticate_covers_policy(c, f->r->policy_id) &&
-           authorize(c->who.user, action_of(c), &s);
+           authorize(c->who.user, resends_own_mail(c) ? ACTION_DECIDE : action_of(c), &s);
 }
 
 /* To one who may see the request, why; to anybody else, nothing of it. */

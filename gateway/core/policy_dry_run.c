@@ -40,7 +40,8 @@ static bool is_valid_vote(const Cs__Config__SigningPolicy *p,
         approver = approver || strcmp(p->approvers[i]->user_id, v->approver_id) == 0;
     for (size_t i = 0; i < at; i++)
         approver = approver && strcmp(r->votes[i]->approver_id, v->approver_id) != 0;
-    return approver && v->assurance >= p->min_assurance &&
+    const bool denies = v->decision == CS__COMMANDS__DECISION__DECISION_DENY;
+    return approver && (denies || v->assurance >= p->min_assurance) &&
            strcmp(v->approver_id, submitter->user_id) != 0 &&
            strcmp(v->approver_id, submitter->responsible_user_id) != 0;
 }

@@ -210,6 +210,8 @@ ROUTE_ALSO("GET", "api/v1/@/failingwebhooks", ROUTE_DELIVERIES,
     "deliveries", CALLER | DATABASE, NULL, handle_failing_webhooks)
 ROUTE("POST", "api/v1/@/artifactconfigurations/trial", ROUTE_SAMPLE,
     "trial", CALLER, begin_artifact_dry_run, handle_artifact_dry_run)
+ROUTE_ALSO("POST", "api/v1/@/artifactconfigurations/suggest", ROUTE_SAMPLE,
+    "trial", CALLER, begin_artifact_dry_run, handle_artifact_suggestion)
 ROUTE("POST", "api/v1/@/signingpolicies/#/trial", ROUTE_TRIAL,
     "trial", CALLER | JSON | DATABASE, NULL, handle_policy_dry_run)
 ROUTE("GET", "api/v1/@/drafts", ROUTE_DRAFTS,

@@ -55,12 +55,22 @@ static void put_certificate(json_t *j, const Cs__Config__Certificate *m,
 
 enum { CANDIDATES = 20 };
 
+/* A project may sign several products, whose file names change only in their version, so the name
+ * matters most. The request's own policy comes next, because its users can all view the result. */
+enum likeness { SAME_POLICY = 1, SAME_NAME = 2 };
+
+/* The manifests of the artifact and of the previous release. */
+struct manifests {
+    struct manifest now;
+    struct manifest before;
+};
+
 /* The state of the search: the current request, and the best candidate so far. */
 struct search {
     struct call *c;
     const struct found_request *f;
     struct found_request found; /* found.r is NULL until there is a candidate */
-    bool same_product;
+    int rank;                   /* of that candidate: the sum of its enum likeness values */
 };
 
 static const char *purpose_of(struct call *c, const Cs__Config__SigningPolicy *p)
@@ -72,21 +82,22 @@ static const char *purpose_of(struct call *c, const Cs__Config__SigningPolicy *p
     return ((const Cs__Config__Certificate *)e.message)->purpose;
 }
 
-/* A project may sign several products, whose file names change only in their version. A matching
- * name wins. Without one, the newest request with the same artifact configuration is used. */
+/* Keeps the candidate with the highest rank, and among those the newest. */
 static void consider_candidate(struct search *s, const struct found_request *one)
 {
     const Cs__Common__Artifact *file = one->request->artifact;
     if (file == NULL ||
         strcmp(one->request->configuration_id, s->f->request->configuration_id) != 0)
         return;
-    const bool same =
+    const bool same_name =
         search_terms_same_product(file->file_name, s->f->request->artifact->file_name);
+    const bool same_policy = strcmp(one->r->policy_id, s->f->r->policy_id) == 0;
+    const int rank = (same_name ? SAME_NAME : 0) + (same_policy ? SAME_POLICY : 0);
     const bool newer = s->found.r == NULL || one->r->submitted_at_ms > s->found.r->submitted_at_ms;
-    if (same == s->same_product ? !newer : !same)
+    if (rank < s->rank || (rank == s->rank && !newer))
         return;
     s->found = *one;
-    s->same_product = same;
+    s->rank = rank;
 }
 
 static enum cs_rc search_policy(struct search *s, const char *policy_id, struct cs_err *err)
@@ -105,7 +116,7 @@ static enum cs_rc search_policy(struct search *s, const char *policy_id, struct 
 
 /* Only policies whose certificate has the same purpose are searched, so that a test signature is
  * never taken for a release. */
-static void search(struct search *s, const Cs__Config__User *reader)
+static void search(struct search *s)
 {
     struct call *c = s->c;
     struct view_entity *all = NULL;
@@ -118,13 +129,45 @@ static void search(struct search *s, const Cs__Config__User *reader)
         return;
     const char *purpose = purpose_of(c, about.policy);
     for (size_t i = 0; i < n; i++) {
-        const struct subject other = {.policy = (const Cs__Config__SigningPolicy *)all[i].message,
-                                      .project = about.project};
+        const Cs__Config__SigningPolicy *other = (const Cs__Config__SigningPolicy *)all[i].message;
         if (strcmp(all[i].parent, s->f->r->project_id) == 0 &&
-            strcmp(purpose_of(c, other.policy), purpose) == 0 &&
-            (authorize(reader, ACTION_READ, &other) || !CS_GUARD("gateway-last-signed")))
+            strcmp(purpose_of(c, other), purpose) == 0)
             cs_ignore(search_policy(s, all[i].id, NULL), "the comparison is optional");
     }
+}
+
+/* Archives are related if they have a file in common. Other artifacts are related if their version
+ * information names the same product. */
+static bool has_related_contents(const struct search *s)
+{
+    struct manifests m = {0};
+    const struct cs_summary *before = &m.before.survey;
+    struct cs_summary *now = &m.now.survey;
+    bool related = manifest_open(s->c, &s->f->r->manifest_sha256, NULL, &m.now) &&
+                   manifest_open(s->c, &s->found.r->manifest_sha256, NULL, &m.before);
+    if (related && now->n > 0)
+        related = cs_summary_compare(now, before, m.now.a, NULL) == CS_OK && now->compared &&
+                  now->n_removed < before->n;
+    else if (related)
+        related =
+            now->file.product[0] != '\0' && strcmp(now->file.product, before->file.product) == 0;
+    manifest_done(&m.now);
+    manifest_done(&m.before);
+    return related;
+}
+
+/* The choice does not depend on the reader. A reader who may not view the chosen release gets no
+ * comparison, and never one with another release. */
+static void find_previous_release(struct search *s, const Cs__Config__User *reader)
+{
+    struct subject about;
+    search(s);
+    if (s->found.r == NULL)
+        return;
+    request_subject(s->c, &s->found, &about);
+    if ((CS_GUARD("gateway-last-signed") && !authorize(reader, ACTION_READ, &about)) ||
+        (s->rank < SAME_NAME && !has_related_contents(s)))
+        s->found = (struct found_request){0};
 }
 
 static void put_last_signed(struct call *c, json_t *j, const struct found_request *f)
@@ -150,12 +193,6 @@ static void put_last_signed(struct call *c, json_t *j, const struct found_reques
 
 /* --- the response ----------------------------------------------------------------------------- */
 
-/* The manifests of the artifact and of the previous release. */
-struct manifests {
-    struct manifest now;
-    struct manifest before;
-};
-
 static enum cs_rc put_inside(struct call *c, json_t *j, const struct found_request *last,
                              const struct contents_filter *w, struct manifests *o,
                              struct cs_err *err)
@@ -177,7 +214,7 @@ bool contents_add_json(struct call *c, json_t *j, const struct found_request *f,
     const Cs__Config__Certificate *certificate = NULL;
     const bool known = describe_certificate(c, f->r->certificate_id, &certificate, &facts);
     if (f->request->artifact != NULL && reader != NULL)
-        search(&s, reader);
+        find_previous_release(&s, reader);
     json_object_set_new(j, "items", json_array());
     if (manifest_open(c, &f->r->manifest_sha256, known ? facts.subject : NULL, &o.now))
         err.rc = put_inside(c, j, &s.found, w, &o, &err);

@@ -109,11 +109,11 @@ static enum cs_rc append(struct call *c, json_t *list, const struct cs_summary *
     CS_TRY(cs_summary_open(i, c->a, &it, err));
     json_t *j = items_json_file(it);
     json_array_append_new(list, j);
+    if (i->marks != 0)
+        json_object_set_new(j, "remarks", remarks_of(i->marks));
     if (i == &s->file)
         return CS_OK;
     json_object_set_new(j, "group", json_string(groups[i->group]));
-    if (i->marks != 0)
-        json_object_set_new(j, "remarks", remarks_of(i->marks));
     if (s->compared)
         json_object_set_new(j, "change", json_string(changes[i->change]));
     return i->before != NULL && i->change == CS_SUMMARY_CHANGED ? put_before(c, j, i->before, err)

@@ -90,6 +90,8 @@ const char *policy_refusal(const Cs__Store__RequestRecord *r, const Cs__Config__
         return "decision.not_an_approver";
     if (CS_GUARD("scheduler-distinct") && policy_has_voted(r, d->approver_id))
         return "decision.voted";
+    if (d->decision == CS__COMMANDS__DECISION__DECISION_DENY)
+        return NULL; /* a denial signs nothing, so any authentication of an approver is enough */
     if (CS_GUARD("scheduler-assurance") && d->assurance < p->min_assurance &&
         !is_exempt_denial(p, d))
         return "decision.assurance";

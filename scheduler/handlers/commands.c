@@ -155,7 +155,8 @@ static enum cs_rc resend(struct batch *b, const struct cs_event *e, struct cs_er
         Cs__Common__Header h = CS__COMMON__HEADER__INIT;
         Cs__Events__InvitationIssued issued = CS__EVENTS__INVITATION_ISSUED__INIT;
         const Cs__Store__Invitation *inv = q->r->invitations[i];
-        if (!inv->open)
+        if (!inv->open ||
+            (m->approver_id[0] != '\0' && strcmp(m->approver_id, inv->approver_id) != 0))
             continue;
         issued.header = &h;
         issued.organization_id = q->r->organization_id;

@@ -1,6 +1,7 @@
 /* countersign-parser: the only program that reads artifacts' insides. One job, confined, then gone.
  * "inspect" answers with a manifest, "assemble" writes a signature into a new file.
  * "pfx" reads a PFX file for keyd.
+ * "suggest" returns an artifact configuration for a sample file.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/file.h"
@@ -11,6 +12,7 @@
 #include "format/format.h"
 #include "pfx.h"
 #include "plan/plan.h"
+#include "plan/suggest.h"
 #include "rebuild.h"
 
 #include "proto/signer_internal.pb-c.h"
@@ -20,7 +22,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { ARENA_MAX = 512 << 20 };
+enum { ARENA_MAX = 512 << 20, SUGGESTION_MAX = 16 << 20 };
 
 static const struct cs_root *root_list(Cs__Signer__Root *const *from, size_t n, struct cs_arena *a)
 {
@@ -82,6 +84,33 @@ static enum cs_rc inspect(struct cs_arena *a, struct cs_err *err)
     return child_answer(&answer.base, a, err);
 }
 
+static enum cs_rc suggest(struct cs_arena *a, struct cs_err *err)
+{
+    Cs__Signer__SuggestAnswer answer = CS__SIGNER__SUGGEST_ANSWER__INIT;
+    struct cs_failure failure;
+    struct ProtobufCMessage *m = NULL;
+    CS_AUTO_BUF xml = CS_BUF_INIT(SUGGESTION_MAX);
+    CS_TRY(child_begin(&cs__jobs__inspection_job__descriptor, a, &m, err));
+    const Cs__Jobs__InspectionJob *job = (const Cs__Jobs__InspectionJob *)m;
+    if (job->artifact == NULL)
+        return cs_err_set(err, CS_FATAL, "the parser did not receive the file's name");
+    struct cs_spool room = {.fd = CHILD_ROOM, .max = child_room()};
+    const struct cs_suggest sample = {.artifact = CS_WHOLE(CHILD_IN),
+                                      .name = job->artifact->file_name,
+                                      .room = &room,
+                                      .limits = CS_PLAN_LIMITS(room.max)};
+    const enum cs_rc rc = cs_plan_suggest(&sample, a, &xml, err);
+    if (rc == CS_RETRY || rc == CS_NOMEM || rc == CS_FATAL)
+        return rc;
+    if (rc != CS_OK) {
+        cs_failure_of(err, "parser.failed", &failure);
+        answer.failure = &failure.message;
+    } else {
+        answer.configuration_xml = cs_field_data(cs_buf_view(&xml));
+    }
+    return child_answer(&answer.base, a, err);
+}
+
 static enum cs_rc write_signed(const Cs__Signer__AssembleRequest *q, struct cs_arena *a,
                                struct cs_err *err)
 {
@@ -132,6 +161,7 @@ int main(int argc, char **argv)
         return 2;
     const char *verb = child_verb(argv[1]);
     const enum cs_rc rc = strcmp(verb, "inspect") == 0     ? inspect(a, &err)
+                          : strcmp(verb, "suggest") == 0   ? suggest(a, &err)
                           : strcmp(verb, "assemble") == 0  ? assemble(a, &err)
                           : strcmp(verb, "pfx") == 0       ? pfx_run(a, &err)
                           : strcmp(verb, "self-test") == 0 ? child_self_test(a, &err)

@@ -165,6 +165,8 @@ cs_scenarios(e2e api/organizations.py LONG registration_is_optional_confirmed_an
 cs_scenarios(e2e browser/onboarding.py WEB comes_from_nothing_to_a_signed_file)
 cs_scenarios(e2e browser/certificates.py WEB imports_a_pfx_file_in_a_browser)
 cs_scenarios(e2e browser/certificates.py LONG WEB creates_and_renews_certificates_in_a_browser)
+cs_scenarios(e2e browser/projects.py suggests_an_artifact_configuration denies_without_a_code_and_resends_own_mail compares_with_the_same_release_for_every_viewer)
+cs_scenarios(e2e browser/projects.py LONG WEB creates_a_project_and_runs_its_snippets)
 cs_scenarios(e2e browser/setup.py WEB sets_up_a_project_in_a_browser_and_signs)
 cs_scenarios(e2e browser/setup.py LONG WEB
   creates_a_policy_without_listing_users

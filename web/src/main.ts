@@ -8,6 +8,7 @@ import './people.css';
 import './protection.css';
 import './organizations.css';
 import './activity.css';
+import './projects.css';
 import './setup.css';
 import Shell from './Shell.svelte';
 import { start } from './lib/router.svelte.ts';

@@ -47,8 +47,8 @@ test('an archive is told in groups: what is signed, then the rest; what is odd, 
     assert.deepEqual(await texts(page, '.files h3 + p'), ['272 in bin/, 8 in tools/', '1 by Microsoft Corporation', '12 .html, 4 .png, 2 without an extension', 'COPYING']);
     const rows = await texts(page, '.files > section > ul > li');
     assert.match(rows[0], /^bin\/zlib1\.dll .*The existing signature by Somebody Else Inc\. will be replaced\. Company name is Somebody Else Inc\., but the other files have Example Ltd\.$/);
-    assert.match(rows[1], /^bin\/Example\.Telemetry\.dll .* New\. Version 4\.2\.$/);
-    assert.match(rows[2], /^bin\/Example\.Part0\.dll 1\.1 KiB Version 4\.2 \(previously 4\.1\)\.$/);
+    assert.match(rows[1], /^bin\/Example\.Telemetry\.dll .* New Version 4\.2\.$/);
+    assert.match(rows[2], /^bin\/Example\.Part0\.dll 1\.1 KiB Changed Version 4\.2 \(previously 4\.1\)\.$/);
     await page.getByText('300 (2 new, 31 changed, 1 removed)').waitFor();
     await page.getByText('bin/zlib1.dll').click();
     await page.getByText('CN=Somebody Else Inc.,C=US').waitFor();

@@ -125,9 +125,13 @@ test('names the previous release, and shows a small size change in bytes', () =>
   return visit({ preview: example({ lastSigned }) }, async (page) => {
     const changes = await page.getByRole('region', { name: 'Changes since boot.efi' }).innerText();
     assert.match(changes, /Compared with boot\.efi, signed on 5 January 2026\./);
+    assert.equal(await page.getByRole('link', { name: 'boot.efi' }).getAttribute('href'), '/Web/x/SigningRequests/y');
     assert.match(changes, /Size\s+1\.2 MiB \(1,239,041 bytes\)\s+1\.2 MiB \(1,239,040 bytes\)/);
   });
 });
+
+test("warns that a single file loses another publisher's signature", () =>
+  visit({ preview: example({ items: [{ ...example().items[0], remarks: ['signatureReplaced'] }] }) }, (page) => page.getByText('The existing signature by Old Example Ltd will be replaced.').waitFor()));
 
 test('denies', () =>
   visit({}, async (page, server) => {

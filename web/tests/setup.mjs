@@ -121,11 +121,13 @@ const stories = {
   async trusts_a_build() {
     const page = await open('ada', `/projects/hello/policies/${given.policy}`);
     await page.getByText('Trusted builds', { exact: true }).click();
-    const rules = page.getByLabel('Trusted build rules');
-    await rules.pressSequentially('user=ci issuer=https://ci.example repository=*/hello branch=main\n');
+    await page.getByRole('button', { name: 'Add rule' }).click();
+    const rule = page.getByRole('group', { name: 'Rule 1' });
+    await rule.getByLabel('Issuer URL').fill('https://ci.example');
+    await rule.getByLabel('Repository', { exact: true }).pressSequentially('*/hello');
     await page.getByRole('button', { name: 'Save changes' }).click();
     await page.getByText(/without wildcards in the owner/).first().waitFor();
-    await rules.fill(`  ${given.name}\n\n`);
+    await rule.getByLabel('Repository', { exact: true }).fill('  acme/hello ');
     await add(page, 'Trusted build systems', 'Build server (ci)');
     await visits.looked(page, 'trusted-builds');
     await page.getByRole('button', { name: 'Save changes' }).click();
@@ -183,6 +185,7 @@ const stories = {
     await add(page, 'Submitters', 'Build server (ci)');
     await add(page, 'Approvers', 'Alice Approver (alice)');
     await page.getByLabel('Certificate', { exact: true }).selectOption({ label: 'Release' });
+    await page.getByRole('radio', { name: /^E-mail code/ }).check();
     await page.getByRole('button', { name: 'Create policy' }).click();
     await page.getByRole('heading', { name: `Pending change to ${given.policy}: needs 1 administrator signature` }).waitFor();
   },

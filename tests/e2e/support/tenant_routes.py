@@ -120,6 +120,7 @@ def changes(tenant):
         ("tryArtifactConfiguration", form([("Xml", PE_CONFIGURATION)], [("Artifact", "hello.exe", shared.file)])),
         ("verifyFile", Call(body={"sha256": shared.sha256, "digests": [], "signatures": []})),
         ("verifyUploadedFile", Call(body=shared.file)),
+        ("suggestArtifactConfiguration", form([], [("Artifact", "hello.exe", shared.file)])),
         ("trySigningPolicy", Call("policy", {"hashes": False})),
         ("signDraft", Call("Drafts", {"signatures": []})),
         ("discardDraft", Call("Drafts")),

@@ -170,6 +170,21 @@ static void a_decision_counts_or_says_why_not(void **state)
     }
 }
 
+static void accepts_a_denial_below_the_required_assurance(void **state)
+{
+    (void)state;
+    struct world w;
+    struct policy_decision d = {.approver_id = "alice",
+                                .decision = CS__COMMANDS__DECISION__DECISION_DENY,
+                                .assurance = CS__TRUST__ASSURANCE__ASSURANCE_SESSION,
+                                .binds = true};
+    world_init(&w);
+    assert_null(policy_refusal(&w.r, &w.policy, &w.submitter, &d));
+    d.approver_id = "mallory";
+    assert_string_equal(policy_refusal(&w.r, &w.policy, &w.submitter, &d),
+                        "decision.not_an_approver");
+}
+
 /* What a gateway claims goes into the story only as one of the codes that there are. */
 static void a_refusal_is_one_of_those_that_there_are(void **state)
 {
@@ -266,14 +281,16 @@ static void trouble_is_the_parts_that_has_it(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(the_table_allows_exactly_this),
-                                       cmocka_unit_test(final_states_are_final),
-                                       cmocka_unit_test(a_decision_counts_or_says_why_not),
-                                       cmocka_unit_test(a_refusal_is_one_of_those_that_there_are),
-                                       cmocka_unit_test(the_same_person_counts_once),
-                                       cmocka_unit_test(one_project_cannot_starve_another),
-                                       cmocka_unit_test(what_is_outstanding_counts),
-                                       cmocka_unit_test(more_hashes_are_out_than_files),
-                                       cmocka_unit_test(trouble_is_the_parts_that_has_it)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_table_allows_exactly_this),
+        cmocka_unit_test(final_states_are_final),
+        cmocka_unit_test(a_decision_counts_or_says_why_not),
+        cmocka_unit_test(accepts_a_denial_below_the_required_assurance),
+        cmocka_unit_test(a_refusal_is_one_of_those_that_there_are),
+        cmocka_unit_test(the_same_person_counts_once),
+        cmocka_unit_test(one_project_cannot_starve_another),
+        cmocka_unit_test(what_is_outstanding_counts),
+        cmocka_unit_test(more_hashes_are_out_than_files),
+        cmocka_unit_test(trouble_is_the_parts_that_has_it)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

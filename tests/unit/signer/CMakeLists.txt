@@ -7,6 +7,8 @@ foreach(t test_queue test_roots)
 endforeach()
 
 cs_test(test_fork_server SOURCES test_fork_server.c DEPS cs_children cs_sandbox cs_codec cs_harness cs_base)
+cs_test(test_parser_suggest SOURCES test_parser_suggest.c DEPS cs_children cs_sandbox cs_codec cs_harness cs_base)
+add_dependencies(test_parser_suggest countersign-parser)
 
 # Builds an archive for the tests of archive handling, here and for keyd.
 cs_library(signer_suite SOURCES suite.c DEPS audit_story digest_made cs_digest PACKAGES PkgConfig::CMOCKA)

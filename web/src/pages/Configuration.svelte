@@ -5,6 +5,7 @@
   import { examples } from 'virtual:artifact-configuration';
   import { Refusal, api, got, type Project, type Schemas } from '../lib/client.ts';
   import { keep } from '../lib/kept.ts';
+  import { manual } from '../lib/manual.ts';
   import { go, hold, settled } from '../lib/router.svelte.ts';
   import { mistakeOf, type Mistake } from '../lib/setup/editor.ts';
   import { hunks } from '../lib/setup/hunks.ts';
@@ -15,12 +16,12 @@
   import Icon from '../parts/Icon.svelte';
   import Loading from '../parts/Loading.svelte';
   import Trouble from '../parts/Trouble.svelte';
-  import Command from '../parts/setup/Command.svelte';
   import Locked from '../parts/setup/Locked.svelte';
   import Meanwhile from '../parts/setup/Meanwhile.svelte';
   import NewName from '../parts/setup/NewName.svelte';
   import Remove from '../parts/setup/Remove.svelte';
   import Sample from '../parts/setup/Sample.svelte';
+  import SuggestConfiguration from '../parts/setup/SuggestConfiguration.svelte';
   import Versions from '../parts/setup/Versions.svelte';
   import XmlEditor from '../parts/setup/XmlEditor.svelte';
   import type { PageProps } from '../pages.ts';
@@ -167,6 +168,7 @@
             <h2 id="text">{words.title}</h2>
             {#if mistake}<span class="state bad" role="alert"><Icon name="warn" /> {words.errorIn(mistake.line)}</span>{/if}
           </div>
+          <SuggestConfiguration organizationId={me.organizationId} xml={edited.now.xml} onsuggested={put} />
           {#if isNew}
             <div class="field">
               <label for="begin">{words.begin}</label>
@@ -177,7 +179,7 @@
             </div>
           {/if}
           <XmlEditor label={words.title} bind:text={edited.now.xml} {mistake} />
-          <p class="small soft">{words.keys}</p>
+          <p class="small soft">{words.keys} <a href={manual('reference/artifact-configuration')}>{t.projects.suggest.manual}</a></p>
         </section>
 
         <section class="card" aria-labelledby="try">
@@ -186,10 +188,6 @@
             <p class="small soft">{words.tryText}</p>
           </div>
           <Sample organizationId={me.organizationId} xml={edited.now.xml} />
-          {#if isNew}
-            <p class="small soft">{words.suggestText}</p>
-            <Command line="countersign configuration suggest FILE" />
-          {/if}
         </section>
       </div>
 

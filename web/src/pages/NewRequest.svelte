@@ -91,13 +91,25 @@
   let stopper = new AbortController();
 
   /** Returns why the gateway would reject the file, so the user learns it before the upload. */
-  async function refusal(one: File): Promise<string> {
+  async function refusal(one: File, under = configuration): Promise<string> {
     if (one.size > largest) return fill(t.newRequest.tooLargeText, { size: size(one.size), most: size(largest) });
     const kind = await kindOf(one);
-    const named = { project: visible(project?.projectName), kind: takes, found: t.newRequest.found[kind] ?? '', pattern: visible(configuration?.fileName) };
-    if (kindFor(configuration?.element) !== '' && kindFor(configuration?.element) !== kind) return fill(t.newRequest.wrongKindText, named);
-    const pattern = configuration?.fileName;
+    const named = { project: visible(project?.projectName), kind: takes, found: t.newRequest.found[kind] ?? '', pattern: visible(under?.fileName) };
+    if (kindFor(under?.element) !== '' && kindFor(under?.element) !== kind) return fill(t.newRequest.wrongKindText, named);
+    const pattern = under?.fileName;
     return pattern && !pattern.includes('${') && !fitsPattern(pattern, one.name) ? fill(t.newRequest.wrongName, named) : '';
+  }
+
+  /** The slug of the artifact configuration that this page selected because of the file's type. */
+  let switchedTo = $state('');
+  /** Selects another artifact configuration of the project if the current one rejects the file and the other is for its type. */
+  async function selectMatchingConfiguration(one: File) {
+    if ((await refusal(one)) === '') return;
+    for (const other of project?.artifactConfigurations ?? []) {
+      if (kindFor(other.element) === '' || (await refusal(one, other)) !== '') continue;
+      typed.configurationSlug = switchedTo = other.artifactConfigurationSlug;
+      return;
+    }
   }
 
   /** A single ZIP archive is submitted as it is; any other selection is packed into one. */
@@ -124,7 +136,7 @@
 
   async function take(one: File | undefined, made: File[] = []) {
     if (!one || progress) return;
-    const why = await refusal(one).catch(words);
+    const why = await selectMatchingConfiguration(one).then(() => refusal(one)).catch(words);
     refused = why === '' ? null : { title: fill(one.size > largest ? t.newRequest.tooLarge : t.newRequest.wrongKind, { file: visible(one.name) }), text: why };
     if (why !== '') return;
     forget();
@@ -269,6 +281,9 @@
             <h3>{refused.title}</h3>
             <p>{refused.text}</p>
           </div>
+        {/if}
+        {#if file && switchedTo === configuration?.artifactConfigurationSlug}
+          <div class="notice" role="status"><p><Say text={t.projects.request.switched} name={configuration.artifactConfigurationName} /></p></div>
         {/if}
         {#if file}
           <div class="upload">

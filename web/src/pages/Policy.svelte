@@ -1,15 +1,16 @@
 <!-- Edits a signing policy and previews the effect of the change.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
-  import { onDestroy, onMount } from 'svelte';
+  import { onDestroy, onMount, tick } from 'svelte';
   import { Refusal, api, got, type Policy as Row, type Project, type Schemas } from '../lib/client.ts';
   import { keep } from '../lib/kept.ts';
+  import { manual } from '../lib/manual.ts';
   import { go, hold, settled } from '../lib/router.svelte.ts';
   import { loadDrafts, type Draft } from '../lib/setup/drafts.ts';
   import { difference } from '../lib/setup/lines.ts';
   import { changesPolicies, stops } from '../lib/may.ts';
   import { heads, loadNames, nameOf, type Names } from '../lib/setup/names.ts';
-  import { approvalsInWords, policyForm, policyLines, type Policy, type PolicyForm } from '../lib/setup/policy.ts';
+  import { NEW_POLICY_ASSURANCE, approvalsInWords, policyForm, policyLines, type Policy, type PolicyForm } from '../lib/setup/policy.ts';
   import { Attempt, type Changed, Edited, ifMatch, isPending } from '../lib/form.svelte.ts';
   import { stopPage, stopPageOf } from '../lib/stops.ts';
   import { visible } from '../lib/text.js';
@@ -18,11 +19,14 @@
   import Say from '../parts/Say.svelte';
   import Stopped from '../parts/Stopped.svelte';
   import Trouble from '../parts/Trouble.svelte';
+  import CiCredentials from '../parts/setup/CiCredentials.svelte';
+  import CiSnippets from '../parts/setup/CiSnippets.svelte';
   import Difference from '../parts/setup/Difference.svelte';
   import Locked from '../parts/setup/Locked.svelte';
   import Meanwhile from '../parts/setup/Meanwhile.svelte';
   import NewName from '../parts/setup/NewName.svelte';
   import PolicyFields from '../parts/setup/PolicyFields.svelte';
+  import PolicyStatus from '../parts/setup/PolicyStatus.svelte';
   import Remove from '../parts/setup/Remove.svelte';
   import Trial from '../parts/setup/Trial.svelte';
   import Waiting from '../parts/setup/Waiting.svelte';
@@ -45,6 +49,7 @@
     names: Names;
     certificates: Schemas['SigningCertificate'][];
     drafts: Draft[];
+    publicUrl: string;
   }
   let shown = $state.raw<Shown | null>(null);
   let entity = $state.raw<Policy | null>(null);
@@ -62,7 +67,7 @@
   async function load() {
     trouble = null;
     try {
-      const [{ projects }, { signingPolicies }] = await Promise.all([
+      const [{ projects }, { signingPolicies, publicUrl = location.origin }] = await Promise.all([
         got(api.GET('/Api/v1/{organizationId}/Projects', { params: { path } })),
         got(api.GET('/Api/v1/{organizationId}/SigningPolicies', { params: { path, query: { projectSlug } } })),
       ]);
@@ -72,15 +77,19 @@
       if (!project || locked) return;
       const [names, { certificates }, drafts] = await Promise.all([loadNames(me), got(api.GET('/Api/v1/{organizationId}/Certificates', { params: { path } })), loadDrafts(me)]);
       if (row && changesPolicies(me)) entity = await read(row.signingPolicyId);
-      shown = { project, row, names, certificates, drafts: drafts.filter((d) => d.entities.some((e) => e.id === row?.signingPolicyId)) };
-      if (!edited) edited = new Edited(policyForm(entity ?? {}));
+      shown = { project, row, names, publicUrl, certificates, drafts: drafts.filter((d) => d.entities.some((e) => e.id === row?.signingPolicyId)) };
+      if (!edited) edited = new Edited(policyForm(entity ?? { assurance: NEW_POLICY_ASSURANCE }));
       else if (entity) edited.meet(policyForm(entity));
       settled(place);
     } catch (cause) {
       trouble = cause;
     }
   }
-  onMount(load);
+  onMount(async () => {
+    await load();
+    await tick();
+    if (location.hash === '#ci') document.getElementById('ci')?.scrollIntoView();
+  });
 
   const before = $derived(shown && edited ? policyLines(edited.base, shown.names, shown.certificates) : []);
   const after = $derived(shown && edited ? policyLines(edited.now, shown.names, shown.certificates) : []);
@@ -155,32 +164,46 @@
         <li><a href="/projects/{project.projectSlug}"><bdi>{visible(project.projectName)}</bdi></a></li>
         <li>{words.all}</li>
       </ol>
-      <h1><bdi>{title}</bdi></h1>
-      <p class="soft">{words.text}</p>
+      <div class="title-row"><h1><bdi>{title}</bdi></h1> {#if row}<PolicyStatus policy={row} />{/if}</div>
+      {#if isNew}<p class="soft">{words.allText}</p>{/if}
     </div>
-    {#if row && row.frozen?.kind !== 'policy' && stops(me)}<a class="button" href={stopPage('policy', `${projectSlug}/${policySlug}`)}>{t.stop.ask}</a>{/if}
+    <div class="actions">
+      {#if entity}<a class="button" href="#settings">{t.projects.policy.edit}</a>{/if}
+      {#if row && row.frozen?.kind !== 'policy' && stops(me)}<a class="button" href={stopPage('policy', `${projectSlug}/${policySlug}`)}>{t.stop.ask}</a>{/if}
+    </div>
   </div>
   {#if row?.frozen}<Stopped {me} frozen={row.frozen} page={stopPageOf(row.frozen, row)} />{/if}
   {#each shown.drafts as draft (draft.draftId)}<Waiting {me} {draft} ondiscard={load} />{/each}
 
-  {#if !changesPolicies(me) && row}
+  {#if row}
     <section class="card" aria-labelledby="facts">
-      <h2 id="facts" class="visually-hidden">{words.inWords}</h2>
-      <dl class="facts">
-        <dt>{t.setup.fields['submitters']}</dt>
-        <dd>{#each row.submitters as user, i (user.userId)}{i > 0 ? ', ' : ''}<UserName {user} />{:else}{t.setup.people.nobody}{/each}</dd>
-        <dt>{words.approving}</dt>
-        <dd><bdi>{visible(approvalsInWords(row.quorum, row.approvers.map(userLabel)))}</bdi></dd>
-        {#if row.quorum > 0}
-          <dt>{words.how}</dt>
-          <dd>{words.assurances[row.assurance]?.[0]}</dd>
-        {/if}
-        <dt>{t.setup.fields['certificate']}</dt>
-        <dd><bdi>{visible(row.certificate?.name)}</bdi></dd>
+      <h2 id="facts">{t.projects.policy.overview}</h2>
+      <dl class="key-facts">
+        <div><dt>{t.setup.fields['certificate']}</dt><dd><bdi>{visible(row.certificate?.name)}</bdi></dd></div>
+        <div>
+          <dt>{t.setup.fields['submitters']}</dt>
+          <dd>{#each row.submitters as user, i (user.userId)}{i > 0 ? ', ' : ''}<UserName {user} />{:else}{t.setup.people.nobody}{/each}</dd>
+        </div>
+        <div>
+          <dt>{words.approving}</dt>
+          <dd><bdi>{visible(approvalsInWords(row.quorum, row.approvers.map(userLabel)))}</bdi> {#if row.quorum > 0}<span class="tag plain">{words.assurances[row.assurance]?.[0]}</span>{/if}</dd>
+        </div>
+        <div><dt>{t.projects.policy.organizationId}</dt><dd><code class="mono" translate="no">{me.organizationId}</code></dd></div>
+        <div><dt>{t.projects.policy.projectSlug}</dt><dd><code class="mono" translate="no">{row.projectSlug}</code></dd></div>
+        <div><dt>{t.projects.policy.policySlug}</dt><dd><code class="mono" translate="no">{row.signingPolicySlug}</code></dd></div>
       </dl>
-      <p class="small soft">{words.whoChanges}</p>
+      {#if !changesPolicies(me)}<p class="small soft">{words.whoChanges}</p>{/if}
     </section>
-  {:else}
+
+    <section class="card" aria-labelledby="ci">
+      <div class="split"><h2 id="ci">{t.projects.ci.title}</h2> <a class="small" href={manual('how-to/ci/ci-integration')}>{t.projects.ci.manual}</a></div>
+      <CiCredentials {me} projectName={project.projectName} {row} {entity} onchange={load} />
+      <CiSnippets target={{ url: shown.publicUrl.replace(/\/+$/, ''), organizationId: me.organizationId, project: row.projectSlug, policy: row.signingPolicySlug }} trustedBuilds={entity?.trustedBuilds ?? []} />
+    </section>
+  {/if}
+
+  {#if changesPolicies(me)}
+    {#if row}<h2 class="section-title" id="settings">{t.projects.policy.settings}</h2>{/if}
     <form class="release" onsubmit={save}>
       <div>
         <section class="card" aria-labelledby="called">

@@ -22,6 +22,7 @@
   import Trouble from '../parts/Trouble.svelte';
   import Access from '../parts/setup/Access.svelte';
   import About from '../parts/setup/About.svelte';
+  import PolicyStatus from '../parts/setup/PolicyStatus.svelte';
   import Remove from '../parts/setup/Remove.svelte';
   import Waiting from '../parts/setup/Waiting.svelte';
   import type { PageProps } from '../pages.ts';
@@ -32,6 +33,7 @@
   const slug = $derived(place.parts['project'] ?? '');
   const path = $derived({ organizationId: me.organizationId });
   const MOST = 5;
+  const columns = t.projects.columns;
 
   interface Shown {
     project: Project;
@@ -131,28 +133,42 @@
   {/if}
   {#each shown.drafts as draft (draft.draftId)}<Waiting {me} {draft} ondiscard={load} />{/each}
 
-  <div class="columns">
-    <div>
-      <section class="card" aria-labelledby="policies">
-        <div class="head">
-          <div class="split"><h2 id="policies">{t.setup.policy.all}</h2> {#if changesPolicies(me)}<a class="small" href="{here}/policies/new">{t.setup.policy.new}</a>{/if}</div>
-          <p class="small soft">{t.setup.policy.allText}</p>
-        </div>
-        <ul class="rows">
-          {#each policies as p (p.signingPolicyId)}
-            <li>
-              <div class="split">
-                <a class="name" href="{here}/policies/{p.signingPolicySlug}"><bdi>{visible(p.signingPolicyName)}</bdi></a>
-                {#if waits(shown.drafts, p)}<span class="state wait"><Icon name="clock" /> {t.setup.draft.waits}</span>{/if}
-              </div>
-              <p class="small">{t.newRequest.purposes[p.certificate?.purpose ?? '']} <bdi>{visible(approvalsInWords(p.quorum, p.approvers.map(userLabel)))}</bdi></p>
-              {#if p.certificate}<p class="small soft"><Say text={t.setup.policy.signedWith} certificate={p.certificate.name} /></p>{/if}
-              {#if p.frozen && !isWhole(p)}<Stopped {me} frozen={p.frozen} page={stopPageOf(p.frozen, p)} what={p.signingPolicyName} />{/if}
-            </li>
-          {:else}<li class="small soft">{t.setup.project.noPolicies}</li>{/each}
-        </ul>
-      </section>
+  {#each policies as p (p.signingPolicyId)}
+    {#if p.frozen && !isWhole(p)}<Stopped {me} frozen={p.frozen} page={stopPageOf(p.frozen, p)} what={p.signingPolicyName} />{/if}
+  {/each}
 
+  <section class="card sheet" aria-labelledby="policies">
+    <div class="split sheet-head">
+      <div class="head">
+        <h2 id="policies">{t.setup.policy.all}</h2>
+        <p class="small soft">{t.setup.policy.allText}</p>
+      </div>
+      {#if changesPolicies(me)}<a class="button" href="{here}/policies/new"><Icon name="plus" /> {t.setup.policy.new}</a>{/if}
+    </div>
+    {#if policies.length === 0}
+      <p class="sheet-note small soft">{t.setup.project.noPolicies}</p>
+    {:else}
+      <table class="list">
+        <thead><tr><th class="first">{columns.policy}</th><th>{columns.status}</th><th>{columns.approval}</th><th>{columns.actions}</th></tr></thead>
+        <tbody>
+          {#each policies as p (p.signingPolicyId)}
+            <tr>
+              <td class="first">
+                <a class="name" href="{here}/policies/{p.signingPolicySlug}"><bdi>{visible(p.signingPolicyName)}</bdi></a>
+                {#if p.certificate}<span class="sub"><Say text={t.setup.policy.signedWith} certificate={p.certificate.name} /></span>{/if}
+              </td>
+              <td class="row"><PolicyStatus policy={p} hasDraft={waits(shown.drafts, p)} /></td>
+              <td class="row"><bdi>{visible(approvalsInWords(p.quorum, p.approvers.map(userLabel)))}</bdi></td>
+              <td class="row"><span class="row-actions"><a href="{here}/policies/{p.signingPolicySlug}#ci">{t.projects.ci.setUp}</a></span></td>
+            </tr>
+          {/each}
+        </tbody>
+      </table>
+    {/if}
+  </section>
+
+  <div class={entity ? 'columns' : 'parts'}>
+    <div class="parts">
       <section class="card" aria-labelledby="releases">
         <div class="split"><h2 id="releases">{t.setup.project.releases}</h2> {#if releases.length > 0}<a class="small" href="/requests?projectSlug={project.projectSlug}">{t.home.all}</a>{/if}</div>
         <ul class="rows">
@@ -170,9 +186,7 @@
           {:else}<li class="small soft">{t.setup.project.noReleases}</li>{/each}
         </ul>
       </section>
-    </div>
 
-    <div>
       <section class="card" aria-labelledby="configurations">
         <div class="head">
           <div class="split"><h2 id="configurations">{t.setup.configuration.all}</h2> {#if changesContents(me, project)}<a class="small" href="{here}/configurations/new">{t.setup.configuration.new}</a>{/if}</div>
@@ -190,12 +204,14 @@
           {:else}<li class="small soft">{t.setup.configuration.none}</li>{/each}
         </ul>
       </section>
+    </div>
 
-      {#if entity}
+    {#if entity}
+      <div>
         <Access {me} {entity} names={shown.names} onsaved={load} />
         {#if changesProjects(me)}<About {me} {entity} onsaved={load} />{/if}
-      {/if}
-    </div>
+      </div>
+    {/if}
   </div>
 
   {#if entity}

@@ -2,19 +2,17 @@
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { api, got, type Me, type Policy, type Project } from '../lib/client.ts';
+  import { api, got, type Policy, type Project } from '../lib/client.ts';
   import { keep, recall } from '../lib/kept.ts';
-  import { go, settled } from '../lib/router.svelte.ts';
+  import { settled } from '../lib/router.svelte.ts';
   import { list } from '../lib/format.ts';
   import { changesProjects } from '../lib/may.ts';
-  import { Attempt, isPending } from '../lib/form.svelte.ts';
   import { visible } from '../lib/text.js';
   import Blank from '../parts/Blank.svelte';
-  import Field from '../parts/Field.svelte';
   import Icon from '../parts/Icon.svelte';
   import Loading from '../parts/Loading.svelte';
   import Trouble from '../parts/Trouble.svelte';
-  import NewName from '../parts/setup/NewName.svelte';
+  import NewProject from '../parts/setup/NewProject.svelte';
   import type { PageProps } from '../pages.ts';
   import { t } from '../texts/index.ts';
 
@@ -41,21 +39,9 @@
   onMount(load);
   const policiesOf = (of: Shown, p: Project) => visible(list(of.policies.filter((one) => one.projectSlug === p.projectSlug).map((one) => one.signingPolicyName)));
 
-  // --- new project ---
+  const isReady = (of: Shown, p: Project) => of.policies.some((one) => one.projectSlug === p.projectSlug && (one.hashesAllowed || p.artifactConfigurations.length > 0));
   let making = $state(false);
-  const typed = $state({ name: '', slug: '', description: '', repository: '' });
-  const saving = new Attempt(['name', 'slug', 'description', 'repository']);
-  let waits = $state(false);
-
-  async function make(event: SubmitEvent) {
-    event.preventDefault();
-    const body = Object.fromEntries(Object.entries(typed).filter(([, value]) => value.trim() !== ''));
-    const made = await saving.make(() => got(api.POST('/Api/v1/{organizationId}/Projects', { ...params, body })));
-    if (!made) return;
-    if (isPending(made)) waits = true;
-    else go(`/projects/${made.slug}`);
-  }
-  const mayMake = (who: Me) => changesProjects(who);
+  const columns = t.projects.columns;
 </script>
 
 <svelte:head><title>{t.title(t.setup.projects)}</title></svelte:head>
@@ -65,37 +51,32 @@
     <h1>{t.setup.projects}</h1>
     <p class="soft">{t.setup.projectsText}</p>
   </div>
-  {#if mayMake(me) && !making}<button onclick={() => (making = true)}><Icon name="plus" /> {t.setup.project.new}</button>{/if}
+  {#if changesProjects(me) && !making}<button onclick={() => (making = true)}><Icon name="plus" /> {t.setup.project.new}</button>{/if}
 </div>
 
-{#if making}
-  <form class="card" aria-labelledby="new" onsubmit={make}>
-    <h2 id="new">{t.setup.project.new}</h2>
-    <NewName bind:name={typed.name} bind:slug={typed.slug} wrong={saving.wrong} />
-    <Field label={t.setup.fields['description'] ?? ''} hint={t.setup.project.descriptionHint} maxlength={2000} wrong={saving.wrong['description']} bind:value={typed.description} />
-    <Field label={t.setup.fields['repository'] ?? ''} type="url" placeholder="https://" wrong={saving.wrong['repository']} bind:value={typed.repository} />
-    {#if saving.trouble}<p class="problem" role="alert">{saving.trouble}</p>{/if}
-    {#if waits}<p role="status">{t.setup.waitsForKafka}</p>{/if}
-    <div class="actions"><button class="primary" aria-disabled={saving.busy}>{t.setup.project.create}</button> <button type="button" onclick={() => (making = false)}>{t.states.cancel}</button></div>
-  </form>
-{/if}
+{#if making}<NewProject {me} oncancel={() => ((making = false), load())} />{/if}
 
 {#if shown === null}
   {#if trouble}<Trouble cause={trouble} again={load} />{:else}<Loading />{/if}
 {:else if shown.projects.length === 0}
-  <Blank icon="project" title={t.setup.project.noneTitle} text={mayMake(me) ? t.setup.project.noneYet : t.setup.project.noneForYou} />
+  {#if !making}<Blank icon="project" title={t.setup.project.noneTitle} text={changesProjects(me) ? t.setup.project.noneYet : t.setup.project.noneForYou} />{/if}
 {:else}
-  <section class="card" aria-labelledby="all">
+  <section class="card sheet" aria-labelledby="all">
     <h2 id="all" class="visually-hidden">{t.setup.project.all}</h2>
-    <ul class="rows">
-      {#each shown.projects as p (p.projectId)}
-        {@const policies = policiesOf(shown, p)}
-        <li>
-          <a class="name" href="/projects/{p.projectSlug}"><bdi>{visible(p.projectName)}</bdi></a>
-          {#if p.description}<p class="small"><bdi>{visible(p.description)}</bdi></p>{/if}
-          <p class="small soft">{#if policies}<bdi>{policies}</bdi>{:else}{t.setup.project.noPolicies}{/if}</p>
-        </li>
-      {/each}
-    </ul>
+    <table class="list">
+      <thead><tr><th class="first">{columns.project}</th><th>{columns.status}</th><th>{columns.policies}</th><th>{columns.actions}</th></tr></thead>
+      <tbody>
+        {#each shown.projects as p (p.projectId)}
+          {@const ready = isReady(shown, p)}
+          {@const frozen = shown.policies.some((one) => one.projectSlug === p.projectSlug && (one.frozen?.kind === 'project' || one.frozen?.kind === 'organization'))}
+          <tr>
+            <td class="first"><a class="name" href="/projects/{p.projectSlug}"><bdi>{visible(p.projectName)}</bdi></a> <span class="sub"><bdi>{visible(p.description)}</bdi></span></td>
+            <td class="row"><span class="badges"><span class={['tag', ready && !frozen && 'good']}>{frozen ? t.projects.status.frozen : ready ? t.projects.status.active : t.projects.status.incomplete}</span></span></td>
+            <td class="row"><bdi>{policiesOf(shown, p) || t.setup.project.noPolicies}</bdi></td>
+            <td class="row"><span class="row-actions"><a href="/requests?projectSlug={p.projectSlug}">{t.projects.viewRequests}</a></span></td>
+          </tr>
+        {/each}
+      </tbody>
+    </table>
   </section>
 {/if}

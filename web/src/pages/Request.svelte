@@ -5,7 +5,7 @@
   import { version } from '../lib/changes.ts';
   import { api, got, pathOf, sentence, words, type Contents, type Policy, type Request } from '../lib/client.ts';
   import type { Code, Intent } from '../lib/decide.ts';
-  import { atTime, date, left, list, size } from '../lib/format.ts';
+  import { atTime, date, left, size } from '../lib/format.ts';
   import type { Wish } from '../lib/inside.ts';
   import { keep, recall } from '../lib/kept.ts';
   import { connection } from '../lib/live.svelte.ts';
@@ -13,7 +13,7 @@
   import { asksMe, heldBy, missing } from '../lib/standing.ts';
   import { stopPageOf } from '../lib/stops.ts';
   import { commonName } from '../lib/subject.ts';
-  import { visible } from '../lib/text.js';
+  import { visible, visibleLines } from '../lib/text.js';
   import Again from '../parts/Again.svelte';
   import Changes from '../parts/Changes.svelte';
   import CodeField from '../parts/CodeField.svelte';
@@ -107,11 +107,11 @@
     said = words;
     void load();
   }
-  async function command(what: 'Cancel' | 'Resend', then: string) {
+  async function command(what: 'Cancel' | 'Resend', then: string, body: { onlyMine?: boolean } = {}) {
     wrong = '';
     try {
-      const params = { params: { path }, body: {} };
-      await got(what === 'Cancel' ? api.POST('/Api/v1/{organizationId}/SigningRequests/{requestId}/Cancel', params) : api.POST('/Api/v1/{organizationId}/SigningRequests/{requestId}/Resend', params));
+      const params = { params: { path } };
+      await got(what === 'Cancel' ? api.POST('/Api/v1/{organizationId}/SigningRequests/{requestId}/Cancel', { ...params, body: {} }) : api.POST('/Api/v1/{organizationId}/SigningRequests/{requestId}/Resend', { ...params, body }));
       said = then;
     } catch (cause) {
       wrong = words(cause);
@@ -123,7 +123,8 @@
   const held = $derived(request && !request.isFinalStatus ? heldBy(request) : '');
   const over = $derived(request?.keptUntil !== undefined && new Date(request.keptUntil).getTime() < Date.now());
   const time = $derived(left(request?.decideUntil));
-  const others = $derived((policy?.approvers ?? []).filter((a) => a.userId !== request?.submitter?.userId).map((a) => (a.userId === me.userId ? t.request.you : userLabel(a))));
+  const denial = $derived(request?.approvals?.given.find((g) => g.decision === 'deny'));
+  const outcome = $derived(request?.status === 'Completed' ? 'signed' : request?.isFinalStatus ? 'unsigned' : 'open');
 </script>
 
 <svelte:head><title>{t.title(request ? name : t.requests.title)}</title></svelte:head>
@@ -146,39 +147,36 @@
       {#if request.signedFile}<p class="small soft">{t.request.comparing} <Digest value={request.signedFile.sha256} /></p>{/if}
       {#if request.approvals && request.approvals.required > 0}
         <Signs approvals={request.approvals} {me} open={!request.isFinalStatus} />
-        <Quotes approvals={request.approvals} />
+        <Quotes approvals={{ ...request.approvals, given: request.approvals.given.filter((g) => !request.failure || g !== denial) }} />
       {:else if !request.signedFile}
         <p class="small soft">{t.request.neededNoTime}</p>
       {/if}
-      <dl class="facts small">
-        {#if contents?.certificate}
-          <dt>{t.request.signedWith}</dt>
-          <dd><Say text={t.request.signedWithText} certificate={contents.certificate.name} name={signer} /></dd>
-        {/if}
-        {#if request.status === 'WaitingForApproval' && others.length > 0}
-          <dt>{t.request.askedPeople}</dt>
-          <dd><Say text={t.request.askedText} names={list(others)} /></dd>
-        {/if}
-      </dl>
       {#if asked && policy?.assurance === 'passkey'}<PasskeyNotice status={me.account?.passkeys ? 'ready' : 'missing'} />{/if}
       {#if asked && needsFactor}
         <p class="notice wait small"><Say text={t.request.factorNeeded} add={{ href: '/profile#authenticator', text: t.request.factorAdd }} /></p>
       {:else if asked && byCode}
         <CodeField token={place.secret} {off} onread={ask} />
+        <button class="quiet" onclick={() => command('Resend', t.projects.code.resent, { onlyMine: true })}>{t.projects.code.resend}</button>
+        {#if said === t.projects.code.resent}<p class="small" role="status">{said}</p>{/if}
       {:else if asked}
         <div class="decide">
           <button class="deny" aria-disabled={off} onclick={() => ask('Deny')}>{t.request.deny}</button>
           <button class="approve" aria-disabled={off} onclick={() => ask('Approve')}>{t.request.approve}</button>
         </div>
       {/if}
+      {#if asked && (needsFactor || byCode)}
+        <div class="head form-section">
+          <button class="deny" aria-disabled={off} aria-describedby="deny-hint" onclick={() => ask('Deny')}>{t.request.deny}</button>
+          <p class="hint" id="deny-hint">{t.projects.code.denyHint}</p>
+        </div>
+      {/if}
       {#if request.isFinalStatus && request.unsignedArtifactLink && !over}<Again {me} {request} {policies} />{/if}
-      <details class="more">
+      <details class="more" hidden={!(request.unsignedArtifactLink && !over) && !can('resend') && !can('cancel')}>
         <summary><Icon name="chevron" /> {t.request.more}</summary>
         <ul class="small head">
           {#if request.unsignedArtifactLink && !over}<li><a href={pathOf(request.unsignedArtifactLink)} download>{t.request.downloadUnsigned}</a></li>{/if}
           {#if can('resend')}<li><button class="quiet" onclick={() => command('Resend', t.request.reminded)}>{t.request.remind}</button></li>{/if}
           {#if can('cancel')}<li><button class="quiet" onclick={() => canceling?.showModal()}>{t.request.cancel}</button></li>{/if}
-          {#if request.sha256}<li>{t.request.unsignedSha} <Digest value={request.sha256} /></li>{/if}
         </ul>
       </details>
     </section>
@@ -195,8 +193,10 @@
       <li><a href="/requests">{t.requests.title}</a></li>
       <li><a href="/requests?projectSlug={encodeURIComponent(request.projectSlug ?? '')}"><bdi>{visible(request.projectName)}</bdi></a></li>
     </ol>
-    <h1><bdi>{name}</bdi></h1>
-    <p role="status"><State {request} userId={me.userId} more={!asked && !request.isFinalStatus} /></p>
+    <div class="title-row">
+      <h1><bdi>{name}</bdi></h1>
+      <p role="status"><State {request} userId={me.userId} more={!asked && !request.isFinalStatus} /></p>
+    </div>
     <p class="soft">
       {#if request.status === 'Completed'}
         <Say text={t.request.signedText} time={atTime(request.finishedAt)} name={{ strong: signer }} policy={{ strong: request.signingPolicyName ?? '' }} />
@@ -206,7 +206,19 @@
       {/if}
     </p>
   </div>
-  {#if said}<p class="notice good" role="status">{said}</p>{/if}
+  <section class="card" aria-label={t.projects.request.summary}>
+    <dl class="key-facts">
+      <div><dt>{t.projects.request.id}</dt><dd><code class="mono" translate="no">{request.signingRequestId}</code></dd></div>
+      {#if request.sha256}<div><dt>{t.projects.request.sha256}</dt><dd><Digest value={request.sha256} /></dd></div>{/if}
+      {#if certificate}
+        <div>
+          <dt>{outcome === 'unsigned' ? t.projects.request.requestedCertificate : t.request.signedWith}</dt>
+          <dd><Say text={t.request.signedWithText} certificate={certificate.name} name={signer} /></dd>
+        </div>
+      {/if}
+    </dl>
+  </section>
+  {#if said && said !== t.projects.code.resent}<p class="notice good" role="status">{said}</p>{/if}
   {#if wrong}<p class="notice bad" role="alert">{wrong}</p>{/if}
   {#if request.frozen}
     <Stopped {me} frozen={request.frozen} page={stopPageOf(request.frozen, { ...request, ...(policy?.certificate && { certificate: policy.certificate }) })} />
@@ -226,7 +238,12 @@
   {#if request.failure}
     <div class={['notice', request.status === 'Failed' && 'bad']}>
       <h2>{t.request.why}</h2>
-      <p>{visible(request.failure.message)}</p>
+      {#if denial}
+        <p><Say text={t.projects.request.deniedBy} who={{ user: denial }} /></p>
+        {#if denial.comment}<p class="quote"><bdi class="pre">“{visibleLines(denial.comment)}”</bdi></p>{/if}
+      {:else}
+        <p>{visible(request.failure.message)}</p>
+      {/if}
       {#each request.failure.details as detail, i (i)}<p class="small">{visible(detail)}</p>{/each}
       <p class="small soft mono">{visible(request.failure.code)}</p>
     </div>
@@ -242,7 +259,7 @@
       {:else if asked && contents && contents.items.length > 0}
         <First />
       {/if}
-      {#if contents && (contents.items.length > 0 || !request.isFinalStatus)}<Files {contents} done={request.status === 'Completed'} more={someFiles} />{/if}
+      {#if contents && (contents.items.length > 0 || !request.isFinalStatus)}<Files {contents} {outcome} more={someFiles} />{/if}
       <Stated {request} />
     </div>
 

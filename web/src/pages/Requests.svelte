@@ -250,7 +250,7 @@
         {#each found.rows as r (r.signingRequestId)}
           {@const name = visible(r.fileName ?? r.signingRequestId)}
           <tr>
-            <td class="pick">{#if asksMe(r, me.userId)}<input type="checkbox" value={r.signingRequestId} bind:group={picked} disabled={byCode(r)} title={byCode(r) ? t.requests.withCode : undefined} aria-label={t.requests.chooseOne(name)} />{/if}</td>
+            <td class="pick">{#if asksMe(r, me.userId)}<input type="checkbox" value={r.signingRequestId} bind:group={picked} aria-label={t.requests.chooseOne(name)} />{/if}</td>
             <td class="first"><a class="name" href={pathOf(r.webLink)}><bdi>{name}</bdi></a> <span class="sub"><bdi>{visible(r.projectName)}</bdi></span></td>
             <td class="row"><State request={r} userId={me.userId} more /></td>
             {#each visibleColumns as c (c.key)}<td class={c.is}>{#if c.key === 'by'}<UserName user={r.submitter} />{:else}<bdi>{visible(c.text(r))}</bdi>{/if}</td>{/each}
@@ -261,7 +261,7 @@
     {#if pickedRows.length > 0}
       <div class="selection actions" role="status">
         <strong>{t.requests.chosen(pickedRows.length)}</strong>
-        <button class="approve" onclick={() => ask('Approve')}>{t.request.approve}</button>
+        {#if pickedRows.some(byCode)}<span class="small soft">{t.requests.withCode}</span>{:else}<button class="approve" onclick={() => ask('Approve')}>{t.request.approve}</button>{/if}
         <button class="deny" onclick={() => ask('Deny')}>{t.request.deny}</button>
       </div>
     {/if}

@@ -16,7 +16,7 @@
 <section class="card" aria-labelledby="changed">
   <div class="head">
     <h2 id="changed"><Say text={t.request.changes} release={result.release} /></h2>
-    <p class="small soft"><Say text={t.request.changesText} file={now.last.fileName} date={date(now.last.signedAt)} /></p>
+    <p class="small soft"><Say text={t.request.changesText} file={{ href: new URL(now.last.webLink, location.href).pathname, text: now.last.fileName }} date={date(now.last.signedAt)} /></p>
   </div>
   {#if now.inside || result.changes.length > 0}
     <dl class="changes">

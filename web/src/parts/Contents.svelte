@@ -6,6 +6,7 @@
   import { t } from '../texts/index.ts';
   import Inside from './Inside.svelte';
   import Item from './Item.svelte';
+  import ReplacedSignature from './ReplacedSignature.svelte';
 
   let { contents, more }: { contents: Contents; more: (wish: Wish) => Promise<Found> } = $props();
   const file = $derived(contents.items[0]);
@@ -14,6 +15,7 @@
 {#if file}
   <section class="card" aria-labelledby="contents">
     <h2 id="contents">{t.request.what}</h2>
+    <ReplacedSignature item={file} />
     {#if contents.inside}
       <p class="soft small">{t.mailed.items(contents.inside.files, signatures(contents))}</p>
       <div class="files"><Inside {contents} {more} /></div>

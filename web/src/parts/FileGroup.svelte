@@ -5,6 +5,7 @@
   import { words, type Contents, type Item as OneItem } from '../lib/client.ts';
   import { count } from '../lib/format.ts';
   import { named, type Found, type Group, type Inside, type Wish } from '../lib/inside.ts';
+  import { useOutcome } from '../lib/signing-outcome.ts';
   import { brief } from '../lib/text.js';
   import { t } from '../texts/index.ts';
   import FileRow from './FileRow.svelte';
@@ -23,6 +24,11 @@
   let { contents, inside, group, release, done, more }: Props = $props();
   const id = $props.id();
   const icons = { signed: 'sign', verified: 'checked', added: 'plus', repacked: 'package', updated: 'package', kept: 'stop' } as const;
+  const outcome = useOutcome();
+  const title = $derived.by(() => {
+    if (outcome() !== 'unsigned' || group.group === 'verified' || group.group === 'kept') return t.inside.groups[group.group](group.files, done);
+    return group.group === 'signed' ? t.projects.request.selected(group.files) : t.projects.request.notProcessed(group.files);
+  });
 
   // The fetched list replaces the initial one, because it starts with the same files.
   let fetched = $state.raw<OneItem[]>([]);
@@ -57,7 +63,7 @@
 </script>
 
 <section aria-labelledby="{id}-title">
-  <h3 id="{id}-title"><Icon name={icons[group.group]} /> {t.inside.groups[group.group](group.files, done)}</h3>
+  <h3 id="{id}-title"><Icon name={icons[group.group]} /> {title}</h3>
   {#if where.length > 0}
     <p class="small soft">{#each where as { text, name, n }, i (i)}{i > 0 ? ', ' : ''}<Say {text} name={brief(name)} {n} />{/each}</p>
   {/if}

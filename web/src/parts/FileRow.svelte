@@ -5,6 +5,7 @@
   import type { Item as OneItem } from '../lib/client.ts';
   import { size } from '../lib/format.ts';
   import { remarks, type Inside } from '../lib/inside.ts';
+  import { useOutcome } from '../lib/signing-outcome.ts';
   import { brief, visible } from '../lib/text.js';
   import { t } from '../texts/index.ts';
   import Icon from './Icon.svelte';
@@ -13,6 +14,13 @@
 
   /** 'becomes' shows what happens to the file, for a row outside a group that states it. */
   let { item, inside, release, becomes = false }: { item: OneItem; inside: Inside; release: string; becomes?: boolean } = $props();
+  const outcome = useOutcome();
+  const shownRemarks = $derived(
+    remarks(item, inside).flatMap((remark) => {
+      if (remark.text !== t.inside.remarks.signatureReplaced || outcome() === 'open') return [remark];
+      return outcome() === 'signed' ? [{ ...remark, text: t.projects.request.signatureWasReplaced }] : [];
+    }),
+  );
 </script>
 
 <li>
@@ -22,12 +30,12 @@
     <ul class="items"><Item {item} named={brief(item.path) !== visible(item.path)} /></ul>
   </details>
   {#if becomes && item.group}<p>{t.inside.becomes[item.group]}</p>{/if}
-  {#each remarks(item, inside) as remark (remark.text)}
+  {#each shownRemarks as remark (remark.text)}
     <p class="state wait odd"><Icon name="warn" /> <span><Say text={remark.text} name={remark.name} usual={remark.usual} {release} /></span></p>
   {/each}
   {#if item.change === 'new'}
-    <p>{t.inside.isNew} {#if version(item)}<Say text={t.request.versionIs} version={version(item)} />{/if}</p>
+    <p><span class="tag">{t.projects.request.added}</span> {#if version(item)}<Say text={t.request.versionIs} version={version(item)} />{/if}</p>
   {:else if item.before}
-    <p>{#if version(item.before) && version(item) && version(item.before) !== version(item)}<Say text={t.request.beforeNow} before={version(item.before)} version={version(item)} />{:else}{t.inside.isChanged}{/if}</p>
+    <p><span class="tag">{t.projects.request.changed}</span> {#if version(item.before) && version(item) && version(item.before) !== version(item)}<Say text={t.request.beforeNow} before={version(item.before)} version={version(item)} />{/if}</p>
   {/if}
 </li>

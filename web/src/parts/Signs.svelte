@@ -1,4 +1,4 @@
-<!-- Shows one line for each required approval, with the approver's name or the users who may still approve.
+<!-- Lists the decisions on a request, and the approvers who may still decide.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import type { Approvals, Me } from '../lib/client.ts';
@@ -6,40 +6,31 @@
   import { approved, missing } from '../lib/standing.ts';
   import { visible } from '../lib/text.js';
   import { t } from '../texts/index.ts';
-  import Icon from './Icon.svelte';
   import { userLabel } from '../lib/user.ts';
 
   let { approvals, me, open = true }: { approvals: Approvals; me: Me; open?: boolean } = $props();
 
-  interface Line {
-    names: string;
-    under: string;
-  }
   const named = (userId: string, name: string) => (userId === me.userId ? t.request.you : visible(name));
-  const lines = $derived.by((): Line[] => {
-    const left = open ? missing(approvals) : 0;
-    const all = approvals.asked ?? [];
-    const here = all.filter((a) => !a.awayUntil).sort((a, b) => Number(b.userId === me.userId) - Number(a.userId === me.userId));
-    const names = here.map((a) => named(a.userId, userLabel(a)));
-    const away = all.filter((a) => a.awayUntil).map((a) => `${named(a.userId, userLabel(a))}: ${t.request.awayUntil(date(a.awayUntil))}`);
-    return Array.from({ length: left }, (_, i) => {
-      if (names.length <= left) return { names: names[i] ?? '', under: i === left - 1 ? away.join(', ') : '' };
-      const rest = list(names.slice(1), 'disjunction');
-      return i === 0 ? { names: names[0] ?? '', under: left === 1 ? [t.request.or(rest), ...away].join(', ') : '' } : { names: rest, under: i === left - 1 ? away.join(', ') : '' };
-    });
-  });
+  const pending = $derived(open ? missing(approvals) : 0);
+  const asked = $derived([...(approvals.asked ?? [])].sort((a, b) => Number(b.userId === me.userId) - Number(a.userId === me.userId)));
+  const available = $derived(asked.filter((a) => !a.awayUntil).map((a) => named(a.userId, userLabel(a))));
+  const absences = $derived(asked.filter((a) => a.awayUntil).map((a) => `${named(a.userId, userLabel(a))}: ${t.request.awayUntil(date(a.awayUntil))}`));
 </script>
 
-{#if approvals.given.length + lines.length > 0}
-  <ol class="signs" aria-label={t.request.approvalsLabel(approved(approvals), approvals.required)}>
+{#if approvals.given.length + pending > 0}
+  <ol class="approvals" aria-label={t.request.approvalsLabel(approved(approvals), approvals.required)}>
     {#each approvals.given as one (one.approverId)}
       {@const yes = one.decision === 'approve'}
-      <li class={yes ? 'given' : 'denied'}>
-        <b><Icon name={yes ? 'sign' : 'denied'} /> <bdi>{named(one.approverId, userLabel(one))}</bdi></b>{yes ? t.request.approvedAt(atTime(one.at)) : t.request.deniedAt(atTime(one.at))}
+      <li>
+        <span class={['tag', yes ? 'good' : 'bad']}>{yes ? t.projects.request.approved : t.projects.request.denied}</span>
+        <span><bdi>{named(one.approverId, userLabel(one))}</bdi> <span class="soft">{atTime(one.at)}</span></span>
       </li>
     {/each}
-    {#each lines as line, i (i)}
-      <li><b><bdi>{line.names}</bdi></b><bdi>{line.under}</bdi></li>
-    {/each}
+    {#if pending > 0}
+      <li>
+        <span class="tag">{t.projects.request.pending(pending)}</span>
+        <span><bdi>{list(available, pending < available.length ? 'disjunction' : 'conjunction')}</bdi> <bdi class="soft">{absences.join(', ')}</bdi></span>
+      </li>
+    {/if}
   </ol>
 {/if}

@@ -7,6 +7,7 @@ import { activity } from './en-activity.ts';
 import { people } from './en-people.ts';
 import { protection } from './en-protection.ts';
 import { organizations } from './en-organizations.ts';
+import { projects } from './en-projects.ts';
 import { setup } from './en-setup.ts';
 import { stop } from './en-stop.ts';
 import { verify } from './en-verify.ts';
@@ -21,6 +22,7 @@ export const en = {
   people,
   protection,
   organizations,
+  projects,
   setup,
   stop,
   verify,
@@ -381,14 +383,9 @@ export const en = {
     approvalsTitle: 'Approvals',
     approvalsLabel: (given: number, needed: number) => `Approvals: ${given} of ${needed}`,
     you: 'You',
-    or: (names: string) => `or ${names}`,
-    approvedAt: (time: string) => `approved ${time}`,
-    deniedAt: (time: string) => `denied ${time}`,
     awayUntil: (date: string) => `out of office until ${date}`,
     signedWith: 'Certificate',
     signedWithText: '{certificate}, issued to {name}',
-    askedPeople: 'Approvers',
-    askedText: '{names}. One denial ends the request.',
     approve: 'Approve',
     deny: 'Deny',
     more: 'More actions',
@@ -400,7 +397,6 @@ export const en = {
     cancelText: 'The artifact will not be signed. You can submit it again later.',
     cancelKeep: 'Keep request',
     canceledNow: 'The request is being canceled.',
-    unsignedSha: 'SHA-256 of the unsigned artifact',
 
     codeTitle: 'Enter the code from your e-mail',
     codeText: 'Your e-mail contains two codes: one to approve and one to deny.',
@@ -410,8 +406,6 @@ export const en = {
     codeWrong: (left: number) =>
       `No decision was recorded. ${left > 0 ? `Use a code from the latest e-mail. You have ${many(left, '# attempt', '# attempts')} left before new codes are sent.` : 'You will receive an e-mail with new codes.'}`,
     goOn: 'Continue',
-    noCodeTitle: 'E-mail code required',
-    noCode: 'This signing policy requires a code. Open the link in the approval e-mail, then enter the code on this page.',
     factorNeeded: 'This signing policy requires two-factor authentication. {add}, then sign in again.',
     factorAdd: 'Set it up in your profile',
 
@@ -494,8 +488,6 @@ export const en = {
     find: 'Search files',
     findDo: 'Search',
     found: (n: number, shown: number) => (n === 0 ? 'No matching files' : n > shown ? `Showing the first ${shown} of ${many(n, '# file', '# files')}` : many(n, '# file', '# files')),
-    isNew: 'New.',
-    isChanged: 'Changed.',
     same: (n: number) => many(n, '# file is unchanged since {release}.', '# files are unchanged since {release}.'),
     more: (n: number, some: boolean) => (some ? `Show ${n.toLocaleString('en')} more` : many(n, 'Show file', 'Show files')),
     remarks: {

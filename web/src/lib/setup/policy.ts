@@ -26,6 +26,9 @@ export interface PolicyForm {
   revokesOlder: boolean;
 }
 
+/** New policies in the browser let signed-in approvers approve without a code. The API's default is the e-mail code. */
+export const NEW_POLICY_ASSURANCE: Assurance = 'session';
+
 /** Returns the form values of a policy, with defaults for missing fields. */
 export const policyForm = (p: Partial<Policy>): PolicyForm => ({
   name: p.name ?? '',

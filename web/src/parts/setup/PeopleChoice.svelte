@@ -35,12 +35,18 @@
     if (slug !== '' && !chosen.includes(slug)) chosen = [...chosen, slug];
     next = '';
   }
+  /** Submitting the form also adds a user who is selected but not added yet. */
+  function addBeforeSubmit(event: Event) {
+    if (box && event.target instanceof Node && event.target.contains(box)) add();
+  }
   async function remove(slug: string) {
     chosen = chosen.filter((one) => one !== slug);
     await tick();
     box?.focus(); // the focused button was removed
   }
 </script>
+
+<svelte:document onsubmitcapture={addBeforeSubmit} />
 
 <fieldset class="field" aria-describedby={hint || wrong || before ? `${id}-more` : undefined}>
   <legend tabindex="-1" bind:this={box}>{label}</legend>

@@ -4,12 +4,13 @@
   import { untrack } from 'svelte';
   import type { Schemas } from '../../lib/client.ts';
   import { heads, nameOf, type Names } from '../../lib/setup/names.ts';
-  import { spoken, type Assurance, type PolicyForm } from '../../lib/setup/policy.ts';
+  import { NEW_POLICY_ASSURANCE, spoken, type Assurance, type PolicyForm } from '../../lib/setup/policy.ts';
   import { date, list } from '../../lib/format.ts';
   import { visible } from '../../lib/text.js';
   import { t } from '../../texts/index.ts';
   import Icon from '../Icon.svelte';
   import PeopleChoice from './PeopleChoice.svelte';
+  import TrustedBuilds from './TrustedBuilds.svelte';
 
   interface Props {
     policy: PolicyForm;
@@ -34,19 +35,17 @@
   const was = (slugs: string[] | undefined, now: string[]) => (before && slugs && slugs.join() !== now.join() ? list(slugs.map((slug) => nameOf(names, slug))) || t.setup.people.nobody : '');
 
   let showsBuilds = $state(untrack(() => policy.trustedBuilds.length + policy.buildSystems.length > 0));
-  // Spaces and empty lines are kept during typing, but are not part of a rule.
-  let typedRules = $state('');
-  const rulesOf = (text: string) => text.split('\n').map((line) => line.trim()).filter(Boolean);
-  const rulesShown = () => (rulesOf(typedRules).join('\n') === policy.trustedBuilds.join('\n') ? typedRules : policy.trustedBuilds.join('\n'));
-  function typeRules(text: string) {
-    typedRules = text;
-    policy.trustedBuilds = rulesOf(text);
-  }
+  let showsAdvanced = $state(false);
+  // An error must not stay hidden in a collapsed section.
+  $effect(() => {
+    if (wrong['trustedBuilds'] || wrong['buildSystems']) showsBuilds = true;
+    if (['hashes', 'revokesOlder', 'signingTime', 'retentionDays', 'signaturesPerHour'].some((field) => wrong[field])) showsAdvanced = true;
+  });
 
   function take(quorum: number) {
     policy.quorum = quorum;
     // Approval always requires authentication.
-    if (quorum > 0 && policy.assurance === 'none') policy.assurance = 'email-token';
+    if (quorum > 0 && policy.assurance === 'none') policy.assurance = NEW_POLICY_ASSURANCE;
   }
 </script>
 
@@ -72,7 +71,7 @@
   <PeopleChoice label={t.setup.fields['submitters'] ?? ''} {names} wrong={wrong['submitters']} before={was(before?.submitters, policy.submitters)} bind:chosen={policy.submitters} />
   <div class="field">
     <label for="{id}-certificate">{t.setup.fields['certificate']}</label>
-    <select id="{id}-certificate" required aria-describedby="{id}-certificate-hint" bind:value={policy.certificate}>
+    <select id="{id}-certificate" required aria-invalid={wrong['certificate'] ? true : undefined} aria-describedby="{id}-certificate-hint" bind:value={policy.certificate}>
       <option value="">{words.choose}</option>
       {#each certificates as c (c.id)}<option value={c.slug}>{visible(c.name)}</option>{/each}
     </select>
@@ -99,7 +98,7 @@
       {#if before && before.quorum !== policy.quorum}<p class="hint">{t.setup.before}: {words.of(before.quorum, heads(names, before.approvers))}</p>{/if}
     </div>
   </div>
-  {#if policy.quorum > 0}
+  {#if policy.quorum > 0 || wrong['assurance'] || wrong['approvalTime']}
     <fieldset class="field">
       <legend>{words.how}</legend>
       <div class="choices">
@@ -118,18 +117,14 @@
   <details class="more" bind:open={showsBuilds}>
     <summary><Icon name="chevron" /> <span id="{id}-builds">{words.builds}</span></summary>
     <div class="parts">
-      <div class="field">
-        <label for="{id}-rules">{t.setup.fields['trustedBuilds']}</label>
-        <textarea id="{id}-rules" class="mono" rows="3" spellcheck="false" translate="no" placeholder="user=ci issuer=https://gitlab.com repository=acme/hello branch=main" aria-invalid={wrong['trustedBuilds'] ? true : undefined} aria-describedby="{id}-rules-hint" bind:value={rulesShown, typeRules}></textarea>
-        {#if wrong['trustedBuilds']}<p class="problem small" id="{id}-rules-hint">{visible(wrong['trustedBuilds'])}</p>{:else}<p class="hint" id="{id}-rules-hint">{words.trustedBuildsHint}</p>{/if}
-      </div>
+      <TrustedBuilds bind:rules={policy.trustedBuilds} submitters={policy.submitters} {names} wrong={wrong['trustedBuilds']} />
       <PeopleChoice label={t.setup.fields['buildSystems'] ?? ''} hint={words.buildSystemsHint} names={{ ...names, all: names.all.filter((n) => n.kind === 'server') }} wrong={wrong['buildSystems']} before={was(before?.buildSystems, policy.buildSystems)} bind:chosen={policy.buildSystems} />
     </div>
   </details>
 </section>
 
 <section class="card" aria-labelledby="{id}-more">
-  <details class="more">
+  <details class="more" bind:open={showsAdvanced}>
     <summary><Icon name="chevron" /> <span id="{id}-more">{words.more}</span></summary>
     <div class="parts">
       <div class="choices">
@@ -137,6 +132,7 @@
         <label class="choice"><input type="checkbox" bind:checked={policy.revokesOlder} /> <span><b>{t.setup.fields['revokesOlder']}</b> <span class="small soft">{words.revokesOlderHint}</span></span></label>
       </div>
       {#if wrong['hashes']}<p class="problem small">{wrong['hashes']}</p>{/if}
+      {#if wrong['revokesOlder']}<p class="problem small">{wrong['revokesOlder']}</p>{/if}
       {@render time('signingTime', words.signingTimeHint)}
       {@render number('retentionDays', words.retentionDaysHint)}
       {@render number('signaturesPerHour', words.signaturesPerHourHint)}
