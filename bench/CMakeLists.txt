@@ -5,8 +5,8 @@ cs_program(bench-follow SOURCES bench_follow.c DEPS cs_harness cs_tlog cs_codec 
 target_include_directories(bench-follow PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)
 cs_program(bench-parts SOURCES bench_parts.c DEPS cs_kafka cs_mariadb cs_base PACKAGES PkgConfig::P11KIT dl)
 cs_program(bench-load SOURCES bench_load.c DEPS cs_base PACKAGES PkgConfig::CURL PkgConfig::CRYPTO)
-cs_program(bench-fill SOURCES bench_fill.c DEPS cs_mariadb cs_codec cs_proto cs_base PACKAGES Threads::Threads)
-cs_program(bench-lists SOURCES bench_lists.c ${CMAKE_SOURCE_DIR}/gateway/storage/retention.c
+cs_program(bench-fill SOURCES bench_fill.c DEPS cs_mariadb cs_codec cs_crypto cs_proto cs_base PACKAGES Threads::Threads)
+cs_program(bench-lists SOURCES bench_lists.c bench_search.c ${CMAKE_SOURCE_DIR}/gateway/storage/retention.c
   ${CMAKE_SOURCE_DIR}/notifier/mail/deliveries.c ${CMAKE_SOURCE_DIR}/notifier/storage/delivery_queue.c ${CMAKE_SOURCE_DIR}/scheduler/txn/retention.c
   DEPS cs_gateway_core cs_gateway_sql cs_notifier_core cs_mariadb cs_fsblob cs_codec cs_proto cs_base)
 target_include_directories(bench-lists PRIVATE ${CMAKE_SOURCE_DIR}/gateway ${CMAKE_SOURCE_DIR}/notifier ${CMAKE_SOURCE_DIR}/scheduler)

@@ -13,6 +13,7 @@
 #include "base/str.h"
 #include "codec/field.h"
 #include "codec/message.h"
+#include "crypto/sealed.h"
 
 #include "proto/commands.pb-c.h"
 #include "proto/config.pb-c.h"
@@ -56,6 +57,9 @@ struct row {
     char project[CS_UUID_TEXT];
     char policy[CS_UUID_TEXT];
     char submitter[CS_UUID_TEXT];
+    char certificate[CS_UUID_TEXT];
+    char name[TEXT];
+    char description[TEXT]; /* "" for most requests */
     uint8_t sha256[32];
     Cs__Events__State state;
     int64_t submitted_ms;
@@ -94,6 +98,21 @@ static Cs__Events__State state_of(uint64_t dice, bool young)
     return over[i].state;
 }
 
+/* Nearly every name and description is different. The rare policy and the oldest twentieth of the
+ * requests have their own product names. */
+static void generate_texts(const struct fill *f, unsigned policy, uint64_t dice, struct row *r)
+{
+    const int64_t age_days = (f->now_ms - r->submitted_ms) / DAY_MS;
+    const char *product = age_days >= YEAR_MS_DAYS * 19 / 20 ? "Ancient" : "Product";
+    snprintf(r->name, sizeof(r->name), "%s%u-setup-%u.%u.%u.exe",
+             policy == FILL_RARE_POLICY ? "WinEyes" : product, policy / FILL_POLICIES_OF_PROJECT,
+             (unsigned)(YEAR_MS_DAYS - age_days) / 30, policy % 10, (unsigned)(dice % 10000));
+    r->description[0] = '\0';
+    if ((dice >> 16) % 10 == 0)
+        snprintf(r->description, sizeof(r->description), "Nightly build of commit %07x",
+                 (unsigned)(dice >> 36));
+}
+
 /* Generates request 'i'. Ids ascend with 'i', which is the table's order; submission times are
  * in a different order. */
 static void generate_row(const struct fill *f, uint64_t i, struct row *r)
@@ -122,6 +141,8 @@ static void generate_row(const struct fill *f, uint64_t i, struct row *r)
     r->finished_ms = r->state < CS__EVENTS__STATE__STATE_COMPLETED
                          ? 0
                          : r->submitted_ms + 400 + (int64_t)(c >> 20 & 0x3ffff);
+    fill_id('c', policy % 5, r->certificate);
+    generate_texts(f, policy, mix(c), r);
     r->days = policy % 10 == 3 ? 3650 : 0;
 }
 
@@ -176,7 +197,18 @@ static enum cs_rc submission(struct row *r, struct cs_arena *a, ProtobufCBinaryD
     Cs__Common__Principal p = CS__COMMON__PRINCIPAL__INIT;
     Cs__Common__Artifact file = CS__COMMON__ARTIFACT__INIT;
     Cs__Commands__RequestSubmitted m = CS__COMMANDS__REQUEST_SUBMITTED__INIT;
+    Cs__Common__SealedText description = CS__COMMON__SEALED_TEXT__INIT;
+    CS_AUTO_BUF sealed = CS_BUF_INIT(TEXT + CS_SEAL_TAG);
+    uint8_t nonce[CS_SEAL_NONCE];
     char blob[200];
+    if (r->description[0] != '\0') {
+        static const uint8_t key[CS_PERSON_KEY] = {0};
+        CS_TRY(cs_text_seal(key, r->description, nonce, &sealed, err));
+        description.person_id = r->submitter;
+        description.nonce = cs_field_data(cs_bytes(nonce, sizeof(nonce)));
+        description.ciphertext = cs_field_data(cs_bytes(sealed.ptr, sealed.len));
+        m.description = &description;
+    }
     name_blob(r, blob);
     h.event_id = h.aggregate_id = h.boot_id = r->id;
     h.event_type = cs_field_text("cs.commands.RequestSubmitted");
@@ -189,7 +221,7 @@ static enum cs_rc submission(struct row *r, struct cs_arena *a, ProtobufCBinaryD
     p.responsible_user_id = p.token_id = r->submitter;
     file.sha256 = cs_field_data(cs_bytes(r->sha256, sizeof(r->sha256)));
     file.size = 123456;
-    file.file_name = cs_field_text("product-setup.exe");
+    file.file_name = r->name;
     file.blob = blob;
     m.header = &h;
     m.request_id = r->id;
@@ -238,6 +270,7 @@ static enum cs_rc make_record(struct row *r, struct cs_arena *a, struct cs_bytes
     m.organization_id = organization;
     m.project_id = r->project;
     m.policy_id = r->policy;
+    m.certificate_id = r->certificate;
     m.state = r->state;
     m.version = 7;
     m.submitted_at_ms = r->submitted_ms;
@@ -257,6 +290,9 @@ static enum cs_rc make_record(struct row *r, struct cs_arena *a, struct cs_bytes
     if (r->sha256[9] % 4 == 0) { /* a request with an approval */
         invitation.envelope = random_bytes(a, INVITATION, 10);
         m.invitations = invitations;
+        vote.decision = CS__COMMANDS__DECISION__DECISION_APPROVE;
+        vote.at_ms = r->finished_ms;
+        m.quorum = 1;
         m.votes = votes;
         m.n_invitations = m.n_votes = 1;
     }
@@ -369,6 +405,8 @@ static void *write_requests(void *arg)
 static enum cs_rc write_rest(const struct fill *f, struct cs_err *err)
 {
     static const char *const all[] = {
+        "INSERT INTO users_private SELECT CONCAT('00000075-0000-8000-8000-', "
+        "LPAD(LOWER(HEX(seq)), 12, '0')), '', '', REPEAT(x'00', 32) FROM seq_0_to_200",
         "INSERT INTO final_states SELECT request_id, state, request_id, queued_at_ms FROM requests "
         "FORCE INDEX (by_queue) WHERE state>=7 ORDER BY request_id",
         "INSERT INTO submissions SELECT request_id, organization_id, UNHEX(SHA2(request_id, 256)), "

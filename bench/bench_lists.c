@@ -5,6 +5,7 @@
  * alternate with a lookup of 100 rows by primary key, which serves as the baseline
  * ("yardstick"). The last line of standard output is JSON. */
 #include "bench_fill.h"
+#include "bench_search.h"
 #include "mail/deliveries.h"
 #include "storage/list_query.h"
 #include "storage/retention.h"
@@ -285,7 +286,9 @@ static enum cs_rc run(struct bench *b, const char *socket, const char *directory
     CS_TRY(add_search_terms(b, err));
     printf("{\"pages_ms\": {");
     CS_TRY(measure_lists(b, err));
-    printf("}, \"steps_ms\": {");
+    printf("}, ");
+    CS_TRY(bench_search_run(b->db, b->policies, err));
+    printf(", \"steps_ms\": {");
     CS_TRY(measure_steps(b, err));
     qsort(b->typical, b->n_typical, sizeof(double), by_size);
     printf("}, \"worst_median\": %.2f, \"slowest_page\": %.1f, \"yardstick\": %.2f}\n",

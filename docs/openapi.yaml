@@ -1972,6 +1972,23 @@ paths:
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/TryLater"}
 
+  /Api/v1/{organizationId}/Dashboard:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    get:
+      tags: [Requests]
+      operationId: getDashboard
+      summary: "Get figures of the signing policies whose requests the caller may see"
+      parameters:
+        - {name: days, in: query, schema: {type: integer, minimum: 1, maximum: 90, default: 30}, description: "The length of the period, which includes today."}
+      responses:
+        "200": {description: "The dashboard's figures.", content: {application/json: {schema: {$ref: "#/components/schemas/Dashboard"}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
   /Api/v1/{organizationId}/SigningRequests:
     parameters:
       - {$ref: "#/components/parameters/organizationId"}
@@ -1985,6 +2002,7 @@ paths:
         - {name: signingPolicySlug, in: query, schema: {type: string}}
         - {name: certificateSlug, in: query, schema: {type: string}, description: "Returns only requests that were or will be signed with the certificate that has this slug. The slug of a deleted certificate also works."}
         - {name: submitter, in: query, schema: {type: string}, description: "The submitter's slug, or `me`."}
+        - {name: q, in: query, schema: {type: string, minLength: 1, maxLength: 255}, description: "Searches by ID, file name, description or SHA-256. An ID can be shortened to its first 6 characters. Otherwise each of up to 16 words must occur anywhere in the file name or the description, in any case: `eyes` finds wineyes.exe. 64 hexadecimal digits act like `sha256`. A new request can be found by its text after a few seconds."}
         - {name: fileName, in: query, schema: {type: string, minLength: 1}, description: "Matches the beginnings of words in the file name. For example, `hello set` finds HelloSetup.exe."}
         - {name: from, in: query, schema: {type: string}, description: "Returns only requests submitted on or after this date (2026-12-31, UTC) or time."}
         - {name: to, in: query, schema: {type: string}, description: "Returns only requests submitted up to this date or time. A date includes the whole day."}
@@ -4158,6 +4176,10 @@ components:
               approvals: {$ref: "#/components/schemas/Approvals"}
               size: {type: integer, minimum: 0, description: "The artifact's size in bytes."}
               sha256: {$ref: "#/components/schemas/Sha256"}
+              signedSha256: {$ref: "#/components/schemas/Sha256", description: "The SHA-256 of the signed artifact."}
+              certificateSlug: {type: string, description: "The certificate that signed the request."}
+              certificateName: {type: string}
+              description: {type: string, description: "Present in the results of a text search (`q`)."}
               frozen: {$ref: "#/components/schemas/Frozen", description: "Present in the list of blocked requests (`stuck`)."}
               webLink: {$ref: "#/components/schemas/Link"}
               projectId: {$ref: "#/components/schemas/Id"}
@@ -4171,6 +4193,85 @@ components:
               waiting: {$ref: "#/components/schemas/Waiting"}
             additionalProperties: false
         next: {type: string, description: "The cursor of the next page. Absent on the last page."}
+        indexing: {const: true, description: "Present if a text search may have missed requests, because those from before an upgrade are still being indexed."}
+      additionalProperties: false
+
+    Dashboard:
+      type: object
+      required: [pendingApprovals, expiringCertificates]
+      properties:
+        pendingApprovals: {type: integer, minimum: 0, description: "The number of requests that wait for any approver."}
+        expiringCertificates:
+          type: array
+          description: "Certificates that expire within 60 days or have expired recently. Callers who may not view the configuration get only those of their signing policies."
+          items:
+            type: object
+            required: [certificateSlug, certificateName, notAfter, hasSuccessor]
+            properties:
+              certificateSlug: {type: string}
+              certificateName: {type: string}
+              notAfter: {$ref: "#/components/schemas/Time"}
+              hasSuccessor: {type: boolean}
+            additionalProperties: false
+        statistics:
+          type: object
+          description: "Figures of the requests that finished in the period. They lag by a few seconds. Absent if the caller may read the requests of no signing policy, or if the database is not migrated."
+          required: [complete, days, timeToApproval, certificates]
+          properties:
+            complete: {type: boolean, description: "False while requests from before an upgrade are still being counted."}
+            days:
+              type: array
+              description: "One entry for each UTC day, oldest first. The last is today."
+              items:
+                type: object
+                required: [date, completed, failed, denied, canceled]
+                properties:
+                  date: {type: string, pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}$"}
+                  completed: {type: integer, minimum: 0}
+                  failed: {type: integer, minimum: 0}
+                  denied: {type: integer, minimum: 0}
+                  canceled: {type: integer, minimum: 0, description: "Includes expired requests."}
+                additionalProperties: false
+            timeToApproval:
+              type: object
+              description: "The time from submission to the last required approval."
+              required: [requests, buckets]
+              properties:
+                requests: {type: integer, minimum: 0}
+                averageSeconds: {type: integer, minimum: 0}
+                buckets:
+                  type: array
+                  items:
+                    type: object
+                    required: [requests]
+                    properties:
+                      upToSeconds: {type: integer, description: "Absent in the last bucket, which has no limit."}
+                      requests: {type: integer, minimum: 0}
+                    additionalProperties: false
+              additionalProperties: false
+            certificates:
+              type: array
+              items:
+                type: object
+                required: [certificateSlug, certificateName, completed]
+                properties:
+                  certificateSlug: {type: string}
+                  certificateName: {type: string}
+                  completed: {type: integer, minimum: 1, description: "The number of signed requests. A request with several files counts once."}
+                additionalProperties: false
+          additionalProperties: false
+        setup:
+          type: object
+          description: "The completed steps of the set-up checklist. Present if the caller may view the configuration."
+          required: [certificate, users, project, signingPolicy, ci, signature]
+          properties:
+            certificate: {type: boolean}
+            users: {type: boolean, description: "At least two people are enabled."}
+            project: {type: boolean}
+            signingPolicy: {type: boolean, description: "A signing policy is in force."}
+            ci: {type: boolean, description: "A CI user can submit, with an API token or as a trusted build."}
+            signature: {type: boolean}
+          additionalProperties: false
       additionalProperties: false
 
     Comment:

@@ -4,13 +4,15 @@ cs_library(cs_gateway_core
           core/file_verdict.c
           core/github_fixes.c core/hash_parse.c core/log_redact.c core/multipart.c core/policy_dry_run.c core/query.c
           core/queue_eta.c core/range.c core/repository.c core/route.c core/search_terms.c core/web_routes.c
+          core/request_totals.c core/text_fragments.c
   DEPS cs_base cs_codec cs_crypto cs_fields cs_model cs_proto)
 # The SQL for requests and configuration revisions needs only a database connection.
 cs_library(cs_gateway_sql
   SOURCES storage/list_query.c storage/request_queries.c storage/revision_queries.c storage/revision_writes.c
           storage/digest_queries.c
           storage/search_queries.c storage/submission_queries.c
-  DEPS cs_base cs_mariadb cs_proto cs_store)
+          storage/request_index.c storage/text_index.c storage/totals_queries.c
+  DEPS cs_gateway_core cs_base cs_codec cs_crypto cs_mariadb cs_proto cs_store)
 # The description of the API is compiled in: what is served is what this gateway was built with.
 add_custom_command(
   OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/openapi_yaml.h
@@ -47,6 +49,7 @@ cs_library(cs_gateway
           keys/policies.c keys/pools.c keys/protection.c keys/public_key.c
           requests/artifact.c requests/audit_leaves.c requests/by_certificate.c requests/contents.c
           requests/contents_json.c requests/event_buffer.c requests/event_stream.c requests/items_json.c requests/list.c
+          requests/dashboard.c requests/indexer.c requests/setup_steps.c
           requests/lost_submissions.c requests/manifest.c requests/pending.c
           requests/queue_position.c requests/receipt.c requests/requests.c requests/search_index.c requests/status.c
           requests/timeline.c requests/waiters.c

@@ -30,6 +30,7 @@
 #include "instance/signup_links.h"
 #include "keys/pfx_import.h"
 #include "requests/event_buffer.h"
+#include "requests/indexer.h"
 #include "requests/search_index.h"
 #include "storage/purge.h"
 #include "store/cluster.h"
@@ -274,6 +275,7 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
     CS_TRY(cs_periodic_start(pfx_import_sweep_tick, g, &g->keys.pfx_sweep_thread, err));
     CS_TRY(cs_periodic_start(search_index_tick, g, &g->requests.search_index_thread, err));
     CS_TRY(cs_periodic_start(digest_index_tick, g, &g->verify.index_thread, err));
+    CS_TRY(cs_periodic_start(indexer_tick, g, &g->requests.indexer_thread, err));
     CS_TRY(cs_periodic_start(token_usage_flush, g, &g->auth.token_usage_thread, err));
     CS_TRY(cs_periodic_start(certificate_rollover_tick, g, &g->admin.rollover_thread, err));
     return open_http(g, err);
@@ -328,6 +330,7 @@ void gateway_stop(void *state)
     cs_periodic_stop(g->keys.pfx_sweep_thread);
     cs_periodic_stop(g->requests.search_index_thread);
     cs_periodic_stop(g->verify.index_thread);
+    cs_periodic_stop(g->requests.indexer_thread);
     cs_periodic_stop(g->auth.token_usage_thread);
     cs_periodic_stop(g->admin.rollover_thread);
     cs_periodic_stop(g->clock_checker);

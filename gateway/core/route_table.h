@@ -108,6 +108,8 @@ ROUTE("POST", "api/v1/@/signingrequests", ROUTE_SUBMIT,
     "submit", CALLER, begin_submit, handle_submit)
 ROUTE("GET", "api/v1/@/signingrequests", ROUTE_LIST,
     "list", CALLER, NULL, handle_request_list)
+ROUTE("GET", "api/v1/@/dashboard", ROUTE_DASHBOARD,
+    "dashboard", CALLER | DATABASE, NULL, handle_dashboard)
 ROUTE_ALSO("POST", "api/v1/@/signingrequests/submitwithartifact", ROUTE_SUBMIT,
     "submit", CALLER, begin_submit, handle_submit)
 ROUTE("POST", "api/v1/@/signingrequests/submitwithoutartifact", ROUTE_EXPECT,

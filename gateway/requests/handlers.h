@@ -10,6 +10,11 @@ struct call;
 /* Lists the signing requests that the caller may see. */
 void handle_request_list(struct call *c);
 
+/* --- dashboard.c ------------------------------------------------------------------------------ */
+
+/* Returns the dashboard's figures and the state of the set-up checklist. */
+void handle_dashboard(struct call *c);
+
 /* --- status.c --------------------------------------------------------------------------------- */
 
 /* Returns a request in full, or only its status, as the route id says. */

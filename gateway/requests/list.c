@@ -15,7 +15,9 @@
 #include "requests.h"
 #include "status.h"
 #include "storage/list_query.h"
+#include "storage/request_index.h"
 #include "store/schema.h"
+#include "users/user_names.h"
 
 #include <string.h>
 #include <strings.h>
@@ -28,6 +30,7 @@ struct list_request {
     uint8_t sha256[SHA256];
     char words[SEARCH_TERMS_MAX][SEARCH_TERM_SIZE];
     const char *word_list[SEARCH_TERMS_MAX];
+    struct text_query text;
     struct list_query q; /* points into the members above */
 };
 
@@ -99,6 +102,24 @@ static bool read_words(struct call *c, struct list_request *w)
            reject_query(c, "fileName", "must contain a word or the beginning of a word");
 }
 
+/* Parses the search text. A SHA-256 digest sets the filter 'sha256' instead. */
+static bool read_search(struct call *c, struct list_request *w)
+{
+    const char *text = http_query(c->http, "q");
+    if (text == NULL)
+        return true;
+    if (!text_query_parse(text, &w->text))
+        return reject_query(c, "q", "must be 1 to 16 words of UTF-8 text, and at most 255 bytes");
+    const struct cs_bytes term = w->text.terms[0];
+    const char *digits = cs_arena_strndup(c->a, (const char *)term.ptr, term.len);
+    if (w->text.n_terms == 1 && w->q.sha256 == NULL && digits != NULL &&
+        cs_hex_decode(digits, w->sha256, SHA256, NULL) == CS_OK)
+        w->q.sha256 = w->sha256;
+    else
+        w->q.text = &w->text;
+    return true;
+}
+
 static bool read_times(struct call *c, struct list_request *w)
 {
     static const char *const expected =
@@ -135,7 +156,7 @@ static bool read_query(struct call *c, struct list_request *w)
     if (sha256 != NULL && cs_hex_decode(sha256, w->sha256, SHA256, NULL) != CS_OK)
         return reject_query(c, "sha256", "must be 64 hexadecimal digits");
     return read_words(c, w) && read_status(c, http_query(c->http, "status"), w) &&
-           read_submitter(c, w) && read_times(c, w);
+           read_submitter(c, w) && read_times(c, w) && read_search(c, w);
 }
 
 /* --- visibility ------------------------------------------------------------------------------- */
@@ -226,17 +247,53 @@ static enum cs_rc query(struct call *c, struct list_request *w, struct cs_rows *
     return rc;
 }
 
+/* Checks that the database supports text search, and notes in 'j' if older requests are missing. */
+static enum cs_rc check_text_index(struct call *c, json_t *j, struct cs_err *err)
+{
+    bool ready = false;
+    CS_TRY(cs_schema_has(c->db, CS_FEATURE_REQUEST_INDEX, c->a, &ready, err));
+    if (!ready)
+        return cs_err_set(err, CS_INVALID,
+                          "the database schema does not support text search yet; run "
+                          "'countersign-migrate up' and 'countersign-migrate grants'");
+    CS_TRY(request_index_covers(c->db, c->route.organization, 0, c->a, &ready, err));
+    if (!ready)
+        json_object_set_new(j, "indexing", json_true());
+    return CS_OK;
+}
+
+/* Returns a row with the result of signing. A search also gets the description that it may have
+ * matched. */
+static json_t *list_row(struct call *c, const struct list_request *w, const struct found_request *f)
+{
+    json_t *j = status_row(c, f);
+    struct view_entity e;
+    if (w->q.text != NULL)
+        answer_set(j, "description", user_names_decrypt(c, f->request->description));
+    if (f->r->signed_artifact != NULL)
+        json_object_set_new(j, "signedSha256", answer_hex(&f->r->signed_artifact->sha256));
+    if (f->r->state == CS__EVENTS__STATE__STATE_COMPLETED &&
+        view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_CERTIFICATE, f->r->certificate_id,
+                 true, c->a, &e, NULL) == CS_OK) {
+        answer_set(j, "certificateSlug", e.slug);
+        answer_set(j, "certificateName", ((const Cs__Config__Certificate *)e.message)->name);
+    }
+    return j;
+}
+
 /* One extra row is read to learn whether there is another page. */
 static enum cs_rc list_page(struct call *c, struct list_request *w, json_t *j, struct cs_err *err)
 {
     struct cs_rows rows;
     json_t *items = json_object_get(j, "signingRequests");
+    if (w->q.text != NULL)
+        CS_TRY(check_text_index(c, j, err));
     CS_TRY(query(c, w, &rows, err));
     for (size_t i = 0; i < rows.rows && (int64_t)i < w->limit; i++) {
         struct found_request f;
         CS_TRY(request_open(cs_cell(&rows, i, 0), c->a, &f, err));
         if (authenticate_covers_policy(c, f.r->policy_id))
-            json_array_append_new(items, status_row(c, &f));
+            json_array_append_new(items, list_row(c, w, &f));
     }
     if ((int64_t)rows.rows > w->limit) {
         const size_t last = (size_t)w->limit - 1;

@@ -8,6 +8,7 @@
 #include "base/guard.h"
 #include "digest_queries.h"
 #include "store/schema.h"
+#include "text_index.h"
 
 #include "proto/events.pb-c.h"
 
@@ -21,6 +22,12 @@ enum {
     COMMON_TERM = 100000, /* reading this many index entries takes about 0.2 s */
     RECENT = 5000,        /* newest requests scanned before querying per policy */
     MAX_IDS = 500         /* per IN list; MariaDB turns longer ones into a table */
+};
+
+enum {
+    RARE_FRAGMENT = 1000,    /* a fragment with at most this many index entries is rare */
+    COMMON_FRAGMENT = 20000, /* more index entries are not worth reading */
+    MAX_ID_MATCHES = 1000    /* the ids of hash requests share long prefixes */
 };
 
 /* The range of one policy, or of one state of that policy. */
@@ -41,9 +48,10 @@ struct sql_builder {
     struct cs_buf *sql;    /* only literals and placeholders */
     struct cs_buf *values; /* struct cs_value */
     bool begun;
-    const char *found_by; /* the rare term that drives the query, or NULL */
-    bool among_recent;    /* search only the RECENT newest requests */
-    bool by_signed;       /* the index by_signed exists */
+    const char *found_by;               /* the rare term that drives the query, or NULL */
+    bool among_recent;                  /* search only the RECENT newest requests */
+    bool by_signed;                     /* the index by_signed exists */
+    const struct text_periods *periods; /* the periods that drive a text search, or NULL */
 };
 
 static enum cs_rc add_sql(struct sql_builder *w, const char *sql, struct cs_err *err)
@@ -90,9 +98,36 @@ static enum cs_rc is_own(struct sql_builder *w, struct cs_err *err)
     return w->q->own_of_any ? CS_OK : in_ids(w, " AND policy_id", w->q->own, err);
 }
 
-/* Requires every search term except the one that drives the query. */
+/* Requires every term of the text query in a row of search_texts. */
+static enum cs_rc contains_terms(struct sql_builder *w, struct cs_err *err)
+{
+    for (size_t i = 0; i < w->q->text->n_terms; i++) {
+        const struct cs_value term = CS_VB(w->q->text->terms[i]);
+        CS_TRY(add_value(w, " AND (LOCATE(?, file_name)>0", term, err));
+        CS_TRY(add_value(w, " OR LOCATE(?, description)>0)", term, err));
+    }
+    return CS_OK;
+}
+
+/* Applies the text query, unless it drives the query. */
+static enum cs_rc has_text(struct sql_builder *w, struct cs_err *err)
+{
+    if (w->q->text == NULL || w->periods != NULL)
+        return CS_OK;
+    CS_TRY(add_value(w,
+                     " AND ((SELECT TRUE FROM search_texts WHERE at_ms=submitted_at_ms AND "
+                     "request=request_id AND organization=?",
+                     CS_VT(w->q->organization), err));
+    CS_TRY(contains_terms(w, err));
+    if (w->q->text->id_prefix[0] == '\0')
+        return add_sql(w, "))", err);
+    return add_value(w, ") OR request_id LIKE CONCAT(?,'%'))", CS_VT(w->q->text->id_prefix), err);
+}
+
+/* Requires the text query and every search term, except what drives the query. */
 static enum cs_rc has_words(struct sql_builder *w, struct cs_err *err)
 {
+    CS_TRY(has_text(w, err));
     for (size_t i = 0; i < w->q->words.n; i++) {
         if (w->found_by != NULL && w->found_by == w->q->words.of[i])
             continue;
@@ -273,7 +308,7 @@ static const struct access_path *organization_path(const struct sql_builder *w)
         return &all;
     if (w->heads.of != NULL)
         return NULL;
-    return q->words.n > 0 || q->revisions != NULL ? &seen : &recent;
+    return q->words.n > 0 || q->text != NULL || q->revisions != NULL ? &seen : &recent;
 }
 
 static enum cs_rc add_ranges(struct sql_builder *w, struct cs_err *err)
@@ -327,6 +362,62 @@ static enum cs_rc write_by_term(struct sql_builder *w, struct cs_err *err)
         " p JOIN requests r ON r.request_id=p.request_id ORDER BY p.submitted_at_ms DESC, "
         "p.request_id DESC",
         err);
+}
+
+/* --- text search ------------------------------------------------------------------------------ */
+
+static enum cs_rc has_other_filters(struct sql_builder *w, struct cs_err *err)
+{
+    CS_TRY(has_words(w, err));
+    CS_TRY(has_revisions(w, err));
+    CS_TRY(is_listed(w, err));
+    return after_cursor(w, err);
+}
+
+static enum cs_rc add_text_matches(struct sql_builder *w, struct cs_err *err)
+{
+    CS_TRY(add_value(w,
+                     "(SELECT submitted_at_ms, request_id FROM search_texts FORCE INDEX (PRIMARY) "
+                     "STRAIGHT_JOIN requests FORCE INDEX (by_time) ON organization_id=organization "
+                     "AND submitted_at_ms=at_ms AND request_id=request WHERE organization=?",
+                     CS_VT(w->q->organization), err));
+    CS_TRY(add_value(w, " AND at_ms>=?", CS_VI(w->q->since_ms), err));
+    CS_TRY(add_value(w, " AND at_ms<=? AND (FALSE", CS_VI(w->q->before.at_ms), err));
+    for (size_t i = 0; i < w->periods->n; i++) {
+        CS_TRY(add_value(w, " OR (at_ms>=?", CS_VI(w->periods->of[i].from_ms), err));
+        CS_TRY(add_value(w, " AND at_ms<?)", CS_VI(w->periods->of[i].to_ms), err));
+    }
+    CS_TRY(add_sql(w, ")", err));
+    CS_TRY(contains_terms(w, err));
+    CS_TRY(has_other_filters(w, err));
+    return add_value(w, " ORDER BY at_ms DESC, request DESC LIMIT ?)", CS_VI(w->q->limit), err);
+}
+
+/* Only ids that begin with their time can exceed the limit, so it keeps the newest. */
+static enum cs_rc add_id_matches(struct sql_builder *w, struct cs_err *err)
+{
+    if (w->q->text->id_prefix[0] == '\0')
+        return CS_OK;
+    CS_TRY(add_value(w,
+                     " UNION (SELECT submitted_at_ms, request_id FROM requests FORCE INDEX "
+                     "(PRIMARY) WHERE request_id LIKE CONCAT(?,'%')",
+                     CS_VT(w->q->text->id_prefix), err));
+    CS_TRY(add_value(w, " AND organization_id=?", CS_VT(w->q->organization), err));
+    CS_TRY(has_other_filters(w, err));
+    return add_value(w, " ORDER BY request_id DESC LIMIT ?)", CS_VI(MAX_ID_MATCHES), err);
+}
+
+/* Builds a query that reads the texts of w->periods. */
+static enum cs_rc write_by_text(struct sql_builder *w, struct cs_err *err)
+{
+    CS_TRY(add_sql(w, "SELECT r.record, r.submitted_at_ms, r.request_id FROM (", err));
+    CS_TRY(add_text_matches(w, err));
+    CS_TRY(add_id_matches(w, err));
+    CS_TRY(newest(w, w->q->limit, err));
+    return add_sql(w,
+                   " p STRAIGHT_JOIN requests r ON r.request_id=p.request_id ORDER BY "
+                   "p.submitted_at_ms DESC, p.request_id DESC",
+                   err);
 }
 
 /* --- requests signed since a given time ------------------------------------------------------- */
@@ -416,6 +507,7 @@ struct query_context {
     const char *found_by;
     bool among_recent;
     bool by_signed;
+    const struct text_periods *periods;
 };
 
 static enum cs_rc run_query(const struct query_context *k, struct heads heads, writer *write,
@@ -429,7 +521,8 @@ static enum cs_rc run_query(const struct query_context *k, struct heads heads, w
                             .values = &values,
                             .found_by = k->found_by,
                             .among_recent = k->among_recent,
-                            .by_signed = k->by_signed};
+                            .by_signed = k->by_signed,
+                            .periods = k->periods};
     CS_TRY(write(&w, err));
     const char *statement = cs_buf_cstr(&sql);
     const void *v = values.ptr;
@@ -591,6 +684,59 @@ static enum cs_rc read_by_terms(struct query_context *k, struct cs_rows *out, st
     return run_query(k, heads, write_page, out, err);
 }
 
+/* Reads the page from the periods of the query's rarest fragment. Sets *done to false instead if
+ * every fragment has more than 'max_entries' index entries. */
+static enum cs_rc read_periods(const struct query_context *asked, int64_t max_entries,
+                               struct cs_rows *out, bool *done, struct cs_err *err)
+{
+    const struct text_probe probe = {asked->q->organization, asked->q->text, max_entries};
+    struct text_periods periods;
+    struct query_context k = *asked;
+    CS_TRY(text_index_periods(k.db, &probe, k.a, &periods, err));
+    *done = periods.known;
+    k.periods = &periods;
+    return *done ? run_query(&k, (struct heads){0}, write_by_text, out, err) : CS_OK;
+}
+
+/* Reads the page from all texts that were submitted at or after from_ms. */
+static enum cs_rc read_texts_from(const struct query_context *asked, int64_t from_ms,
+                                  struct cs_rows *out, struct cs_err *err)
+{
+    struct text_period period = {from_ms, INT64_MAX};
+    const struct text_periods periods = {.known = true, .of = &period, .n = 1};
+    struct query_context k = *asked;
+    k.periods = &periods;
+    return run_query(&k, (struct heads){0}, write_by_text, out, err);
+}
+
+/* A rare fragment drives the query. A common text usually fills the page from the newest texts.
+ * Failing that, the other filters drive the query if they are selective. */
+static enum cs_rc read_by_text(const struct query_context *k, struct cs_rows *out,
+                               struct cs_err *err)
+{
+    const struct list_query *q = k->q;
+    const bool few_policies = !q->whole && q->policies.n * (size_t)count_states(q) <= MAX_RANGES;
+    struct heads heads = {0};
+    int64_t from_ms = 0;
+    bool done = false;
+    CS_TRY(read_periods(k, RARE_FRAGMENT, out, &done, err));
+    if (done)
+        return CS_OK;
+    CS_TRY(text_index_recent(k->db, q->organization, q->before.at_ms, k->a, &from_ms, err));
+    CS_TRY(read_texts_from(k, from_ms, out, err));
+    /* A request that matches by its id can be older than the texts that were read. */
+    if (from_ms <= q->since_ms ||
+        (out->rows == (size_t)q->limit && cs_cell_int(out, out->rows - 1, 1) >= from_ms))
+        return CS_OK;
+    if (few_policies)
+        CS_TRY(all_heads(k, &heads, err));
+    if (few_policies || q->by != NULL || q->sha256 != NULL ||
+        !is_wanted(q, CS__EVENTS__STATE__STATE_COMPLETED))
+        return run_query(k, heads, write_page, out, err);
+    CS_TRY(read_periods(k, COMMON_FRAGMENT, out, &done, err));
+    return done ? CS_OK : read_texts_from(k, 0, out, err);
+}
+
 static enum cs_rc write_revisions(struct sql_builder *w, struct cs_err *err)
 {
     CS_TRY(add_sql(w, "SELECT policy_id, policy_revision FROM requests FORCE INDEX (by_end) WHERE ",
@@ -648,6 +794,8 @@ enum cs_rc list_query_run(struct cs_db *db, const struct list_query *q, struct c
         return CS_OK;
     if (q->signed_ms != 0)
         return read_signed(&k, out, err);
+    if (q->text != NULL)
+        return read_by_text(&k, out, err);
     if (q->words.n > 0)
         return read_by_terms(&k, out, err);
     if (q->whole || !q->migrated || q->sha256 != NULL || q->by != NULL)

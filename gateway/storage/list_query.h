@@ -4,6 +4,7 @@
 #pragma once
 #include "adapter/mariadb/mariadb.h"
 #include "core/query.h"
+#include "core/text_fragments.h"
 
 /* A borrowed list of strings. */
 struct list_query_ids {
@@ -27,6 +28,7 @@ struct list_query {
     const char *submitter;          /* plus this user's own requests, unless NULL ... */
     bool own_of_any;                /* ... under any policy, even a deleted one, or else */
     struct list_query_ids own;      /* ... under these policies */
+    const struct text_query *text;  /* needs CS_FEATURE_REQUEST_INDEX; NULL: any */
     const char *by;                 /* only this submitter's; NULL: any */
     int64_t since_ms;               /* earliest submission time; 0: any */
     uint32_t states;                /* a mask with bit 1 << cs.events.State; 0: any */

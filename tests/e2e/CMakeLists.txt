@@ -111,6 +111,8 @@ if(NOT CS_SANITIZERS) # a program that was built without them cannot load the mo
   cs_scenarios(e2e ci/keystore.py LONG signs_with_every_mechanism)
 endif()
 cs_scenarios(e2e api/names.py keeps_a_name_whole)
+cs_scenarios(e2e browser/dashboard.py shows_figures_and_finds_requests)
+cs_scenarios(e2e browser/dashboard.py LONG WEB shows_the_dashboard_in_a_browser)
 cs_scenarios(e2e formats/installers.py signs_installers_and_scripts refuses_what_is_damaged signs_programs_in_a_cabinet signs_a_bundle_from_the_inside_out signs_what_is_in_an_installer)
 cs_scenarios(e2e ci/builds.py signs_for_a_trusted_build restricts_builds_by_event_workflow_and_protection keeps_a_build_to_its_policies rejects_untrusted_identity_tokens explains_invalid_trust_rules accepts_origin_from_a_trusted_build_system)
 cs_scenarios(e2e ci/trusted.py trusts_known_issuers_only)

@@ -4,6 +4,7 @@ import { mount } from 'svelte';
 import './tokens.css';
 import './app.css';
 import './certificates.css';
+import './dashboard.css';
 import './people.css';
 import './protection.css';
 import './organizations.css';

@@ -97,7 +97,7 @@ test('the dashboard names a previous version only if the previous release has on
     const api = application({ ...archive(), lastSigned: { ...before, fileName: path, items: [{ ...before.items[0], path }] } });
     const waiting = { signingRequests: [api(REQUEST, new URLSearchParams('waitSeconds=0'))] };
     await visitStub({ api: (route, query) => (query.has('waitsFor') ? waiting : api(route, query)) }, '/', async (page) => {
-      await page.getByText('1 request needs your approval. It expires on 15 January 2031').waitFor();
+      await page.getByText('1 request needs your approval. It expires on 15 Jan 2031').waitFor();
       assert.match(await page.getByText(/^Version/).innerText(), expected);
     });
   }

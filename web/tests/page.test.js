@@ -124,7 +124,7 @@ test('names the previous release, and shows a small size change in bytes', () =>
   const lastSigned = { ...previous, fileName: 'boot.efi', size: 1_239_041, items: [{ ...previous.items[0], path: 'boot.efi' }] };
   return visit({ preview: example({ lastSigned }) }, async (page) => {
     const changes = await page.getByRole('region', { name: 'Changes since boot.efi' }).innerText();
-    assert.match(changes, /Compared with boot\.efi, signed on 5 January 2026\./);
+    assert.match(changes, /Compared with boot\.efi, signed on 5 Jan 2026\./);
     assert.equal(await page.getByRole('link', { name: 'boot.efi' }).getAttribute('href'), '/Web/x/SigningRequests/y');
     assert.match(changes, /Size\s+1\.2 MiB \(1,239,041 bytes\)\s+1\.2 MiB \(1,239,040 bytes\)/);
   });

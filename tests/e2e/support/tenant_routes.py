@@ -44,7 +44,7 @@ KINDS = {"Group": "Groups", "Certificate": "Certificates", "Project": "Projects"
 
 def reads(shared):
     """Returns (operation, call) for every GET below an organization."""
-    searches = ["", "fileName=hello", f"sha256={shared.sha256}", "status=WaitingForApproval", "projectSlug=hello&signingPolicySlug=test-signing", "submitter=ci",
+    searches = ["", "fileName=hello", "q=ello", "q=property", f"sha256={shared.sha256}", "status=WaitingForApproval", "projectSlug=hello&signingPolicySlug=test-signing", "submitter=ci",
                 "certificateSlug=signing&signedFrom=2020-01-01", "stuck=true"]
     return [
         *((f"list{kind}", Call()) for kind in (*KINDS.values(), "Users", "Tokens", "Drafts", "Keys", "SignerPools", "Freezes", "Changes", "OrganizationChanges")),
@@ -54,6 +54,7 @@ def reads(shared):
         *((operation, Call("signed")) for operation in ("getRequest", "getStatus", "getSignedArtifact", "getUnsignedArtifact", "getStatusForGitHub", "getSignedArtifactForGitHub",
                                                         "getBuildSettingsFile", "contents", "timeline", "receipt")),
         ("proof", Call("signed")),
+        ("getDashboard", Call()),
         ("listRequests", Call(query="waitsFor=me", as_approver=True)),
         ("listChanges", Call(query="user=ada&kind=Users")),
         *(("listAuditEvents", Call(query=query)) for query in ("limit=200", "user=ada&log=true")),

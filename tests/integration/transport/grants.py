@@ -15,6 +15,8 @@ NEEDS = {
                 "partition_owners": (R, set()), "activity": (RW, {"occurrences", "last_at_ms", "client", "pending", "publish_at_ms"}), "activity_offsets": (RW, None),
                 "invitations": (R, set()), "consumed_offsets": (R, set()), "purged": (RW | {"DELETE"}, set()), "installation": (RW, set()), "accounts": (RW | {"DELETE"}, {"version", "sealed"}),
                 "request_digests": (RW, set()),
+                "request_totals": (RW | {"DELETE"}, None), "indexed_hours": (RW | {"DELETE"}, None), "search_sources": (RW | {"DELETE"}, set()),
+                "search_texts": (RW, {"description", "source"}), "search_fragments": (RW | {"DELETE"}, set()),
                 "identities": (RW | {"DELETE"}, set()), "uploads": (RW | {"DELETE"}, {"expires_at_ms"}), "request_words": (RW | {"DELETE"}, set()), "settings": (RW | {"DELETE"}, None), "token_uses": (RW, None),
                 "signup_links": (RW | {"DELETE"}, set()),
                 "drafts": (RW | {"DELETE"}, None), "change_origins": (RW | {"DELETE"}, set()), "webhook_secrets": (RW | {"DELETE"}, None), "webhook_deliveries": (RW, set()), "pool_keys": (R, set()), "failed_signins": (W, set())},

@@ -7,6 +7,8 @@ cs_test(test_gateway_protection SOURCES test_protection.c ${CMAKE_SOURCE_DIR}/ga
 target_include_directories(test_gateway_protection PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_disposition SOURCES test_disposition.c DEPS cs_gateway_core cs_harness cs_base)
 target_include_directories(test_gateway_disposition PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
+cs_test(test_gateway_text_fragments SOURCES test_text_fragments.c DEPS cs_gateway_core cs_harness cs_base)
+target_include_directories(test_gateway_text_fragments PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_fingerprint SOURCES test_fingerprint.c DEPS cs_gateway_core cs_harness cs_base)
 target_include_directories(test_gateway_fingerprint PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 cs_test(test_gateway_file_verdict SOURCES test_file_verdict.c DEPS cs_gateway_core cs_harness cs_base)

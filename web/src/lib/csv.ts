@@ -1,5 +1,7 @@
 // Writes CSV files in which spreadsheet programs keep user text as text, even "=1+1" and "3-4".
 // SPDX-License-Identifier: Apache-2.0
+import { visible } from './text.js';
+
 const FORMULA = /^[=+\-@\t\r＝＋－＠]/u;
 /** Matches text that a spreadsheet could read as a number or a date. */
 const NUMBER = /^(?=.*\d)(?:[\d.,:/+\-% $()]|e|am|pm|t|z|jan[a-z]*|feb[a-z]*|mar[a-z]*|apr[a-z]*|may|june?|july?|aug[a-z]*|sep[a-z]*|oct[a-z]*|nov[a-z]*|dec[a-z]*)+$/i;
@@ -11,7 +13,8 @@ export type Cell = string | number | Date;
 function cell(value: Cell): string {
   if (typeof value === 'number') return String(value);
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? '' : value.toISOString();
-  const text = value;
+  // Characters that hide or reorder text are written out, as on the pages. Tabs and line breaks are harmless in a quoted cell.
+  const text = value.replace(/[^\t\r\n]+/g, visible);
   const changed = FORMULA.test(text) || (NUMBER.test(text) && !SMALL.test(text)) || /^(?:true|false)$/i.test(text);
   return `"${changed ? "'" : ''}${text.replaceAll('"', '""')}"`;
 }

@@ -1,22 +1,30 @@
 // Keeps the filters of the request list in the URL, so a shared URL shows the same list.
 // SPDX-License-Identifier: Apache-2.0
-const LISTS = ['waitsFor', 'stuck'];
-const ours = ['status', 'projectSlug', 'signingPolicySlug', 'certificateSlug', 'submitter', 'fileName', 'sha256', ...LISTS];
-const DAY_MS = 86_400_000;
+import { startOfDay, today } from './format.ts';
 
-/** Returns the URL with one filter changed. A search term that is a SHA-256 digest searches by digest. */
+const LISTS = ['waitsFor', 'stuck'];
+const ours = ['status', 'projectSlug', 'signingPolicySlug', 'certificateSlug', 'submitter', 'q', 'fileName', 'sha256', ...LISTS];
+/** The parameters that a filter replaces. */
+const REPLACES: Record<string, string[]> = { q: ['fileName', 'sha256'], days: ['from', 'to'], from: ['days'], to: ['days'] };
+
+/** Returns the URL with one filter changed. */
 export function addressWith(query: URLSearchParams, name: string, value: string): string {
   const next = new URLSearchParams(query);
-  const key = name === 'fileName' && /^[0-9a-f]{64}$/i.test(value) ? 'sha256' : name;
-  for (const other of [...LISTS, ...(name === 'fileName' ? ['fileName', 'sha256'] : [])]) next.delete(other);
-  if (value === '') next.delete(key);
-  else next.set(key, value);
+  for (const other of [...LISTS, ...(REPLACES[name] ?? [])]) next.delete(other);
+  if (value === '') next.delete(name);
+  else next.set(name, value);
   return `/requests${next.size > 0 ? `?${next}` : ''}`;
 }
 
-/** Converts the filters to API parameters. 'days' includes today: 1 is today, 7 is the last seven days. */
-export function apiQuery(query: URLSearchParams, now = Date.now()): Record<string, string> {
-  const asked = Object.fromEntries(ours.map((name) => [name, query.get(name) ?? '']).filter(([, value]) => value !== ''));
+/** The API accepts times from 1970 to 9999. */
+const apiTime = (ms: number) => (Number.isNaN(ms) ? '' : new Date(Math.min(Math.max(0, ms), Date.UTC(9999, 11, 31))).toISOString());
+
+/** Converts the filters to API parameters. 'from' and 'to' are days in the user's time zone, and both are included. 'days' includes
+ * today: 1 is today, 7 is the last seven days. */
+export function apiQuery(query: URLSearchParams): Record<string, string> {
   const days = Number(query.get('days'));
-  return days > 0 ? { ...asked, from: new Date(now - (days - 1) * DAY_MS).toISOString().slice(0, 10) } : asked;
+  const from = apiTime(days > 0 ? startOfDay(today(), 1 - days) : startOfDay(query.get('from') ?? ''));
+  const to = apiTime(startOfDay(query.get('to') ?? '', 1) - 1);
+  const all = [...ours.map((name) => [name, query.get(name)?.trim() ?? '']), ['from', from], ['to', to]];
+  return Object.fromEntries(all.filter(([, value]) => value !== ''));
 }

@@ -16,6 +16,11 @@ export function showTimesIn(timeZone = ''): void {
   }
 }
 
+const DAY_MS = 86_400_000;
+const MAX_DAY = 3_000_000;
+/** Every date on every page has this format. */
+const DATE: Intl.DateTimeFormatOptions = { day: 'numeric', month: 'short', year: 'numeric' };
+
 const written = (at: Date, how: Intl.DateTimeFormatOptions) => new Intl.DateTimeFormat(locale, { ...how, ...(chosen.zone && { timeZone: chosen.zone }) }).format(at);
 const clock = (at: Date) => written(at, { hour: '2-digit', minute: '2-digit' });
 
@@ -23,20 +28,34 @@ const clock = (at: Date) => written(at, { hour: '2-digit', minute: '2-digit' });
 function day(at: Date): number {
   const parts = new Intl.DateTimeFormat('en', { year: 'numeric', month: 'numeric', day: 'numeric', ...(chosen.zone && { timeZone: chosen.zone }) }).formatToParts(at);
   const of = (type: string) => Number(parts.find((p) => p.type === type)?.value);
-  return Date.UTC(of('year'), of('month') - 1, of('day')) / 86_400_000;
+  return Date.UTC(of('year'), of('month') - 1, of('day')) / DAY_MS;
 }
 
-/** Formats a time: "Today, 14:02", "Tue 15 Dec, 17:22", "3 Nov 2025, 09:00". */
-export function when(iso: string | undefined, now = new Date()): string {
+/** Returns today's date in the user's time zone: "2026-12-15". */
+export const today = (): string => new Date(day(new Date()) * DAY_MS).toISOString().slice(0, 10);
+
+/** Returns when a day such as "2026-12-15" begins in the user's time zone, in milliseconds since 1970. 'later' moves the day by that
+ * many days. It returns NaN for an invalid date. */
+export function startOfDay(isoDate: string, later = 0): number {
+  const wanted = Date.parse(`${isoDate}T00:00:00Z`) / DAY_MS + later;
+  if (!(Math.abs(wanted) < MAX_DAY)) return NaN;
+  // A search also handles days on which the clocks change at midnight.
+  let [before, start] = [(wanted - 1) * DAY_MS, (wanted + 1) * DAY_MS];
+  while (start - before > 60_000) {
+    const middle = Math.floor((before + start) / 120_000) * 60_000;
+    if (day(new Date(middle)) < wanted) before = middle;
+    else start = middle;
+  }
+  return start;
+}
+
+/** Formats a time: "15 Dec 2026, 17:22". */
+export function when(iso: string | undefined): string {
   const at = new Date(iso ?? '');
-  if (Number.isNaN(at.getTime())) return '';
-  const near = t.time.days[String(day(at) - day(now))];
-  if (near) return `${near}, ${clock(at)}`;
-  const sameYear = Math.abs(day(at) - day(now)) < 180;
-  return `${written(at, sameYear ? { weekday: 'short', day: 'numeric', month: 'short' } : { day: 'numeric', month: 'short', year: 'numeric' })}, ${clock(at)}`;
+  return Number.isNaN(at.getTime()) ? '' : `${date(iso)}, ${clock(at)}`;
 }
 
-/** Formats a time for use in a sentence: "today at 14:02", "on 15 December at 17:22". */
+/** Formats a time for use in a sentence: "today at 14:02", "on 15 Dec 2026 at 17:22". */
 export function atTime(iso: string | undefined, now = new Date()): string {
   const at = new Date(iso ?? '');
   if (Number.isNaN(at.getTime())) return '';
@@ -47,20 +66,23 @@ export function atTime(iso: string | undefined, now = new Date()): string {
 /** Formats a standalone time with its zone: "15 Jan 2031, 13:34 CET". */
 export function deadline(iso: string | undefined): string {
   const at = new Date(iso ?? '');
-  return Number.isNaN(at.getTime()) ? '' : written(at, { day: 'numeric', month: 'short', year: 'numeric', hour: '2-digit', minute: '2-digit', timeZoneName: 'short' });
+  return Number.isNaN(at.getTime()) ? '' : written(at, { ...DATE, hour: '2-digit', minute: '2-digit', timeZoneName: 'short' });
 }
 
-/** Formats a date: "15 December 2026". */
+/** Formats a date: "15 Dec 2026". */
 export function date(iso: string | undefined): string {
   const at = new Date(iso ?? '');
-  return Number.isNaN(at.getTime()) ? '' : written(at, { day: 'numeric', month: 'long', year: 'numeric' });
+  return Number.isNaN(at.getTime()) ? '' : written(at, DATE);
 }
 
-/** Formats the heading for one day's events: "Today, Thursday 17 December 2026". */
+/** Formats a day such as "2026-12-15" like date(), without moving it to the user's time zone. */
+export const utcDate = (isoDate: string | undefined): string => (isoDate ? new Intl.DateTimeFormat(locale, { ...DATE, timeZone: 'UTC' }).format(new Date(isoDate)) : '');
+
+/** Formats the heading for one day's events: "Today, 17 Dec 2026". */
 export function dayOf(iso: string, now = new Date()): string {
   const at = new Date(iso);
   const near = t.time.days[String(day(at) - day(now))];
-  return `${near ? `${near}, ` : ''}${written(at, { weekday: 'long', day: 'numeric', month: 'long', year: 'numeric' })}`;
+  return `${near ? `${near}, ` : ''}${date(iso)}`;
 }
 /** Formats the time of day: "13:58". */
 export const clockOf = (iso: string): string => clock(new Date(iso));
@@ -109,6 +131,9 @@ export function size(bytes: number | undefined): string {
 
 /** Formats a number for the user's locale. */
 export const count = (n: number): string => new Intl.NumberFormat(locale).format(n);
+
+/** Formats a number briefly: "12K". */
+export const compact = (n: number): string => new Intl.NumberFormat(locale, { notation: 'compact' }).format(n);
 
 const NAMED = 5;
 /** Joins names: "Alice, Bob and Carol". A long list is cut off with "… and 12 others". */

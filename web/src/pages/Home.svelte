@@ -1,17 +1,23 @@
-<!-- Shows the dashboard: requests that need the user's approval, the user's own requests, and blocked requests with their causes.
+<!-- Shows the dashboard: the set-up checklist, everything that needs attention, the user's own requests, and statistics.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
-  import { onMount, tick } from 'svelte';
-  import { api, got, pathOf, type Row } from '../lib/client.ts';
+  import { onDestroy, onMount, tick } from 'svelte';
+  import { api, got, pathOf, type Row, type Schemas } from '../lib/client.ts';
   import { atTime, left, since } from '../lib/format.ts';
   import { keep, recall } from '../lib/kept.ts';
   import { onNews } from '../lib/live.svelte.ts';
-  import { settled } from '../lib/router.svelte.ts';
+  import { seesConfiguration } from '../lib/may.ts';
+  import { go, settled } from '../lib/router.svelte.ts';
+  import { loadDrafts } from '../lib/setup/drafts.ts';
   import { byCause } from '../lib/standing.ts';
   import { visible, visibleLines } from '../lib/text.js';
-  import Blank from '../parts/Blank.svelte';
+  import Checklist from '../parts/dashboard/Checklist.svelte';
+  import Expiring from '../parts/dashboard/Expiring.svelte';
+  import Statistics from '../parts/dashboard/Statistics.svelte';
+  import Summary from '../parts/dashboard/Summary.svelte';
   import Icon from '../parts/Icon.svelte';
   import Loading from '../parts/Loading.svelte';
+  import Drafts from '../parts/people/Drafts.svelte';
   import Say from '../parts/Say.svelte';
   import Signs from '../parts/Signs.svelte';
   import Since from '../parts/Since.svelte';
@@ -25,20 +31,33 @@
     waiting: Row[];
     mine: Row[];
     stuck: Row[];
+    /** null if the call failed. */
+    dashboard: Schemas['Dashboard'] | null;
+    drafts: number | null;
   }
   const MOST = 100;
   const LOOKED_INTO = 10;
+  /** The statistics include a finished request after this time. */
+  const STATISTICS_LAG_MS = 5_000;
+  const days = $derived([7, 90].find((n) => n === Number(place.query.get('days'))) ?? 30);
   let shown = $state.raw<Shown | null>(recall<Shown>('home'));
   let trouble = $state.raw<unknown>(null);
 
   const list = async (query: { waitsFor?: 'me'; submitter?: string; stuck?: 'true'; limit?: number }) =>
     (await got(api.GET('/Api/v1/{organizationId}/SigningRequests', { params: { path: { organizationId: me.organizationId }, query } }))).signingRequests;
 
+  // Approvers can still work while these figures are unavailable.
+  const loadDashboard = () => got(api.GET('/Api/v1/{organizationId}/Dashboard', { params: { path: { organizationId: me.organizationId }, query: { days } } })).catch(() => null);
+  const countDrafts = async () => (seesConfiguration(me) ? loadDrafts(me).then((all) => all.length, () => null) : null);
+
+  let latest = 0;
   async function load() {
+    const call = ++latest;
     const here = place;
     try {
-      const [waiting, mine, stuck] = await Promise.all([list({ waitsFor: 'me' }), list({ submitter: 'me', limit: 5 }), list({ stuck: 'true' })]);
-      shown = { waiting, mine, stuck };
+      const [waiting, mine, stuck, dashboard, drafts] = await Promise.all([list({ waitsFor: 'me' }), list({ submitter: 'me', limit: 5 }), list({ stuck: 'true' }), loadDashboard(), countDrafts()]);
+      if (call !== latest && shown !== null) return;
+      shown = { waiting, mine, stuck, dashboard, drafts };
       keep('home', shown);
       trouble = null;
       await tick();
@@ -48,7 +67,19 @@
     }
   }
   onMount(load);
-  onNews(load);
+  let reload = 0;
+  onNews(() => {
+    void load();
+    clearTimeout(reload);
+    reload = window.setTimeout(load, STATISTICS_LAG_MS);
+  });
+  onDestroy(() => clearTimeout(reload));
+
+  async function choosePeriod(n: number) {
+    go(`/?days=${n}`, true);
+    await tick();
+    await load();
+  }
 
   /** The blocked requests, grouped by cause. */
   const causes = $derived(byCause(shown?.stuck ?? []));
@@ -63,6 +94,9 @@
   <h1 class="visually-hidden">{t.home.title}</h1>
   {#if trouble}<Trouble cause={trouble} again={load} />{:else}<Loading />{/if}
 {:else}
+  {@const dashboard = shown.dashboard}
+  <!-- An organization that is still being set up has no figures worth showing. -->
+  {@const statistics = dashboard?.setup?.signingPolicy === false && !dashboard.setup.signature ? undefined : dashboard?.statistics}
   <div class="lead">
     <h1>{t.home.title}</h1>
     {#if shown.waiting.length > 0}
@@ -71,6 +105,7 @@
       <p class="soft">{t.home.none}</p>
     {/if}
   </div>
+  {#if dashboard?.setup}<Checklist {me} setup={dashboard.setup} />{/if}
   {#if me.account?.password && !me.account.secondFactor}
     <div class="notice wait">
       <h2>{t.home.factorTitle}</h2>
@@ -78,9 +113,11 @@
     </div>
   {/if}
 
+  {#if dashboard && statistics}<Summary pending={dashboard.pendingApprovals} drafts={shown.drafts} {statistics} />{/if}
+
   {#if shown.waiting.length > 0}
     <section class="card" aria-labelledby="waiting">
-      <h2 id="waiting" class="visually-hidden">{t.home.waitingHeading}</h2>
+      <h2 id="waiting">{t.home.waitingHeading}</h2>
       <ul class="rows">
         {#each shown.waiting as r, i (r.signingRequestId)}
           {@const time = left(r.decideUntil)}
@@ -101,7 +138,9 @@
     </section>
   {/if}
 
-  <div class="columns">
+  {#if shown.drafts}<Drafts {me} />{/if}
+
+  <div class="columns dashboard">
     {#if shown.mine.length > 0}
       <section class="card" aria-labelledby="recent">
         <div class="split">
@@ -121,8 +160,11 @@
           {/each}
         </ul>
       </section>
-    {:else if shown.waiting.length === 0 && shown.stuck.length === 0}
-      <Blank icon="upload" title={t.home.recent} text={t.home.noRecent} />
+    {:else}
+      <section class="card" aria-labelledby="recent">
+        <h2 id="recent">{t.home.recent}</h2>
+        <p class="soft">{t.home.noRecent}</p>
+      </section>
     {/if}
 
     {#if causes.length > 0}
@@ -146,5 +188,13 @@
         </ul>
       </section>
     {/if}
+
+    {#if dashboard && (statistics || dashboard.expiringCertificates.length > 0)}<Expiring {me} certificates={dashboard.expiringCertificates} />{/if}
   </div>
+
+  {#if statistics}
+    <Statistics {statistics} {days} choose={choosePeriod} />
+  {:else if dashboard === null}
+    <p class="notice" role="status">{t.dashboard.unavailable}</p>
+  {/if}
 {/if}

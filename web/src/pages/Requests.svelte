@@ -1,7 +1,7 @@
 <!-- Lists signing requests with their status. The filters are kept in the URL.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
-  import { tick } from 'svelte';
+  import { onDestroy, tick } from 'svelte';
   import { api, got, pathOf, words, type Policy, type Project, type Row } from '../lib/client.ts';
   import { MOST, csv, download, whole, type Cell } from '../lib/csv.ts';
   import type { Intent } from '../lib/decide.ts';
@@ -11,7 +11,7 @@
   import { onNews, type News } from '../lib/live.svelte.ts';
   import { go, settled } from '../lib/router.svelte.ts';
   import { approved, asksMe, standing } from '../lib/standing.ts';
-  import { visible } from '../lib/text.js';
+  import { brief, visible } from '../lib/text.js';
   import Blank from '../parts/Blank.svelte';
   import Filter from '../parts/Filter.svelte';
   import Icon from '../parts/Icon.svelte';
@@ -33,16 +33,18 @@
   const certificate = $derived(query.get('certificateSlug') ?? '');
   const special = $derived(query.has('waitsFor') || query.has('stuck'));
   const filtered = $derived([...query.keys()].length > 0);
-  const searched = $derived(query.get('sha256') ?? query.get('fileName') ?? '');
+  const searched = $derived(query.get('q') ?? query.get('sha256') ?? query.get('fileName') ?? '');
 
   const page = (cursor = '') => got(api.GET('/Api/v1/{organizationId}/SigningRequests', { params: { path: organization, query: { ...apiQuery(query), ...(cursor && { cursor }) } } }));
   const choose = (name: string, value: string, replace = false) => go(addressWith(query, name, value), replace);
   let typing = 0;
   function search(event: Event & { currentTarget: HTMLInputElement }) {
-    const text = event.currentTarget.value.trim();
+    const text = event.currentTarget.value;
     clearTimeout(typing);
-    typing = window.setTimeout(() => choose('fileName', text, true), 350);
+    typing = window.setTimeout(() => choose('q', text, true), 350);
   }
+  onDestroy(() => clearTimeout(typing));
+  const reversed = $derived(query.has('from') && query.has('to') && (query.get('from') ?? '') > (query.get('to') ?? ''));
 
   // --- results ---
   interface Found {
@@ -52,6 +54,7 @@
   let found = $state.raw<Found | null>(null);
   let trouble = $state.raw<unknown>(null);
   let busy = $state(false);
+  let indexing = $state(false);
   let projects = $state.raw<Project[]>([]);
   let policies = $state.raw<Policy[]>([]);
   let shown = '';
@@ -64,6 +67,7 @@
     try {
       const first = await page();
       if (shown !== key) return;
+      indexing = first.indexing ?? false;
       // Keep the older rows that the user has already loaded.
       const old = found?.rows ?? [];
       const last = first.signingRequests.at(-1);
@@ -128,9 +132,16 @@
     { key: 'ended', csvHeader: 'Ended', is: 'when', head: t.requests.finished(zone), text: (r) => when(r.finishedAt), value: (r) => new Date(r.finishedAt ?? '') },
     { key: 'sha256', csvHeader: 'SHA-256', is: 'mono', head: t.requests.sha256, text: (r) => r.sha256 ?? '' },
   ];
+  /** The export has these after the URL, so that its earlier columns keep their positions. */
+  const signatureColumns: Column[] = [
+    { key: 'approvers', csvHeader: 'Approvers', head: t.dashboard.search.approvers, text: (r) => (r.approvals?.given ?? []).filter((g) => g.decision === 'approve').map(userLabel).join('; ') },
+    { key: 'certificate', csvHeader: 'Certificate', head: t.requests.certificate, text: (r) => r.certificateName ?? r.certificateSlug ?? '' },
+    { key: 'signedSha256', csvHeader: 'Signed SHA-256', is: 'mono', head: t.dashboard.search.signedSha256, text: (r) => r.signedSha256 ?? '' },
+  ];
+  const allColumns = [...columns, ...signatureColumns];
   const STORED = 'countersign-columns';
   let chosen = $state<string[]>(storedColumns());
-  const visibleColumns = $derived(columns.filter((c) => chosen.includes(c.key)));
+  const visibleColumns = $derived(allColumns.filter((c) => chosen.includes(c.key)));
 
   function storedColumns(): string[] {
     try {
@@ -158,8 +169,8 @@
     note = '';
     try {
       const { rows, more } = await whole((cursor) => page(cursor).then((a) => ({ rows: a.signingRequests, next: a.next })), (read) => (written = read));
-      const heads = ['File', 'State', ...columns.map((c) => c.csvHeader), 'URL'];
-      download(csv([heads, ...rows.map((r) => [r.fileName ?? '', standing(r, '').word, ...columns.map((c) => (c.value ?? c.text)(r)), r.webLink])]), 'signing-requests.csv');
+      const heads = ['File', 'State', ...columns.map((c) => c.csvHeader), 'URL', ...signatureColumns.map((c) => c.csvHeader)];
+      download(csv([heads, ...rows.map((r) => [r.fileName ?? '', standing(r, '').word, ...columns.map((c) => (c.value ?? c.text)(r)), r.webLink, ...signatureColumns.map((c) => c.text(r))])]), 'signing-requests.csv');
       if (more) note = t.requests.csvMost(MOST);
     } catch (cause) {
       note = words(cause);
@@ -196,7 +207,7 @@
     <button class="roomy-only" popovertarget="columns"><Icon name="columns" /> {t.requests.columns}</button>
     <fieldset class="card popped" id="columns" popover>
       <legend class="visually-hidden">{t.requests.columns}</legend>
-      {#each columns as c (c.key)}
+      {#each allColumns as c (c.key)}
         <label class="field inline"><input type="checkbox" value={c.key} bind:group={chosen} onchange={storeColumns} /> {c.head}</label>
       {/each}
     </fieldset>
@@ -210,10 +221,10 @@
   {#each tabs as tab (tab.to)}<a href={tab.to} aria-current={tab.is() ? 'page' : undefined}>{tab.text}</a>{/each}
 </nav>
 
-<form class="filters" role="search" onsubmit={(e) => e.preventDefault()}>
+<form class="filters stacked" role="search" onsubmit={(e) => e.preventDefault()}>
   <div class="field search">
-    <label for="q">{t.requests.search}</label>
-    <input id="q" type="search" autocomplete="off" spellcheck="false" value={searched} oninput={search} />
+    <label for="q">{t.dashboard.search.label}</label>
+    <input id="q" type="search" autocomplete="off" spellcheck="false" maxlength="255" placeholder={t.dashboard.search.placeholder} value={searched} oninput={search} />
   </div>
   <details class="fold" open={innerWidth >= 768}>
     <summary><Icon name="chevron" /> {t.requests.filters}</summary>
@@ -224,9 +235,17 @@
       <Filter name="status" label={t.requests.state} any={t.requests.anyState} options={Object.entries(t.requests.stateNames).map(([value, text]) => ({ value, text }))} {query} {choose} />
       <Filter name="submitter" label={t.requests.by} any={t.requests.anybody} options={[{ value: 'me', text: t.request.you }, ...senders.map((s) => ({ value: s.slug, text: userLabel(s) }))]} {query} {choose} />
       <Filter name="days" label={t.requests.period} any={t.requests.periods[''] ?? ''} options={Object.entries(t.requests.periods).filter(([value]) => value !== '').map(([value, text]) => ({ value, text }))} {query} {choose} />
+      {#each ['from', 'to'] as const as end (end)}
+        <div class="field">
+          <label for="filter-{end}">{t.dashboard.search[end]}</label>
+          <input id="filter-{end}" type="date" max="9999-12-31" value={query.get(end) ?? ''} aria-invalid={reversed} onchange={(e) => choose(end, e.currentTarget.value, true)} />
+        </div>
+      {/each}
     </div>
   </details>
 </form>
+{#if reversed}<p class="problem" role="alert">{t.dashboard.search.reversed}</p>{/if}
+{#if indexing}<p class="notice wait" role="status">{t.dashboard.search.indexing}</p>{/if}
 
 {#if found === null}
   {#if trouble}<Trouble cause={trouble} again={() => load(shown)} />{:else}<Loading />{/if}
@@ -251,7 +270,7 @@
           {@const name = visible(r.fileName ?? r.signingRequestId)}
           <tr>
             <td class="pick">{#if asksMe(r, me.userId)}<input type="checkbox" value={r.signingRequestId} bind:group={picked} aria-label={t.requests.chooseOne(name)} />{/if}</td>
-            <td class="first"><a class="name" href={pathOf(r.webLink)}><bdi>{name}</bdi></a> <span class="sub"><bdi>{visible(r.projectName)}</bdi></span></td>
+            <td class="first"><a class="name" href={pathOf(r.webLink)}><bdi>{name}</bdi></a> <span class="sub"><bdi>{visible(r.projectName)}</bdi> · <span class="mono" translate="no">{r.signingRequestId.slice(0, 8)}</span></span>{#if r.description}<span class="sub"><bdi>{brief(r.description.replace(/\s+/g, ' '))}</bdi></span>{/if}</td>
             <td class="row"><State request={r} userId={me.userId} more /></td>
             {#each visibleColumns as c (c.key)}<td class={c.is}>{#if c.key === 'by'}<UserName user={r.submitter} />{:else}<bdi>{visible(c.text(r))}</bdi>{/if}</td>{/each}
           </tr>

@@ -7,7 +7,9 @@
 
   let { request, userId, more = false }: { request: Parameters<typeof standing>[0]; userId: string; more?: boolean } = $props();
   const is = $derived(standing(request, userId));
+  /** A request that is still open differs from a canceled or expired one. */
+  const tone = $derived(is.tone !== 'none' || request.isFinalStatus ? is.tone : request.status === 'WaitingForApproval' ? 'wait' : 'active');
 </script>
 
-<span class={['state badge', is.tone]}><Icon name={is.icon} turning={is.turning ?? false} /> {visible(is.word)}</span>
+<span class={['state badge', tone]}><Icon name={is.icon} turning={is.turning ?? false} /> {visible(is.word)}</span>
 {#if more && is.more}<span class="sub">{visible(is.more)}</span>{/if}

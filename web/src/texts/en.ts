@@ -4,6 +4,7 @@
 import { certificates } from './en-certificates.ts';
 import { passkeys } from './en-passkeys.ts';
 import { activity } from './en-activity.ts';
+import { dashboard } from './en-dashboard.ts';
 import { people } from './en-people.ts';
 import { protection } from './en-protection.ts';
 import { organizations } from './en-organizations.ts';
@@ -19,6 +20,7 @@ export const en = {
   certificates,
   passkeys,
   activity,
+  dashboard,
   people,
   protection,
   organizations,
@@ -301,7 +303,6 @@ export const en = {
     tabMe: 'Needs my approval',
     tabMine: 'Submitted by me',
     tabStuck: 'Blocked',
-    search: 'File name or SHA-256',
     filters: 'Filters',
     project: 'Project',
     anyProject: 'All projects',
