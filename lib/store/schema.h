@@ -16,12 +16,12 @@ enum cs_schema_feature {
     CS_FEATURE_PURGE_PROGRESS,     /* 005_growth.sql: the table 'purged' */
     CS_FEATURE_INVITATIONS_BY_AGE, /* 005_growth.sql: the index for deleting old invitations */
     CS_FEATURE_SEARCH_FLAG,        /* 007_uploads.sql: the column requests.worded */
-    CS_FEATURE_REQUEST_INDEX,      /* 014_request_index.sql: dashboard totals and text search */
+    CS_FEATURE_REQUEST_INDEX,      /* 017_request_index.sql: dashboard totals and text search */
     CS_FEATURE_POOL_KEYS,          /* 010_keys.sql: the table 'pool_keys' */
     CS_FEATURE_SIGNUP_LINKS,       /* 014_signup_links.sql: the table 'signup_links' */
     CS_FEATURE_SIGNED_INDEX,       /* 013_signed.sql: the index of requests by finish time */
-    CS_FEATURE_DIGEST_INDEX,       /* 014_digests.sql: the index of requests by file digests */
-    CS_FEATURE_ACTIVITY,           /* 014_activity.sql: the table 'activity_offsets' */
+    CS_FEATURE_DIGEST_INDEX,       /* 015_digests.sql: the index of requests by file digests */
+    CS_FEATURE_ACTIVITY,           /* 016_activity.sql: the table 'activity_offsets' */
     CS_FEATURES
 };
 
