@@ -171,8 +171,6 @@ void activity_record(struct call *c, enum cs_action action, const char *subject_
     struct occurrence o = {.row = {.subject_id = subject_id == NULL ? "" : subject_id,
                                    .detail = detail == NULL ? "" : detail},
                            .actor = c->known ? &c->who.id : NULL};
-    if (action == CS_ACTION_ORGANIZATION_CREATED) /* the view may not have it yet */
-        o.row.organization_id = o.row.subject_id;
     record(c, action, &o);
 }
 

@@ -16,9 +16,8 @@ struct Cs__Accounts__Session;
 /* The payload type of a stored event that is not published yet. No topic accepts this type. */
 #define ACTIVITY_PENDING_TYPE "cs.store.PendingActivity"
 
-/* Records an account or key event. 'subject_id' is the id of the user, certificate or organization
- * that it concerns, which also determines the organization. For a key without a certificate, pass
- * any other UUID; the route's organization is then used. The caller is the actor, if authenticated.
+/* Records an account event. 'subject_id' is the id of the user that it concerns, which also
+ * determines the organization. The caller is the actor, if authenticated.
  * 'detail' may be NULL. It is stored in clear forever, so it must be fixed ASCII words of at most
  * 100 bytes, and never text that a user typed. */
 void activity_record(struct call *c, enum cs_action action, const char *subject_id,

@@ -35,8 +35,11 @@ static bool matches(const struct activity_query *q, const Cs__Commands__KeyReque
                                        cs_field_bytes(&certificate->spki_sha256));
 }
 
-static const char *action_of(const Cs__Commands__KeyRequested *request, const char *state)
+static const char *action_of(const Cs__Commands__KeyRequested *request,
+                             const Cs__Results__KeyMade *made, const char *state)
 {
+    if (made != NULL && made->imported)
+        return "key.imported";
     if (strcmp(state, "made") == 0)
         return request->existing ? "csr.created" : "key.created";
     return strcmp(state, "failed") == 0 ? "key.failed" : "key.requested";
@@ -58,7 +61,7 @@ static void add_key(const struct activity_query *q, const struct cs_rows *rows, 
         return;
     entry.event_id = request->header->event_id;
     entry.json = entry_json_new(entry.event_id, entry.position.at_ms, CS_ACTIVITY_KEYS,
-                                action_of(request, cs_cell_text(rows, i, 2)));
+                                action_of(request, made, cs_cell_text(rows, i, 2)));
     entry_json_set_principal(q->c, entry.json, request->principal);
     answer_set(entry.json, "detail", cs_cell_text(rows, i, 3));
     json_t *key = json_pack("{s:s,s:s}", "keyId", entry.key, "label", request->label);

@@ -1,5 +1,6 @@
 /* Handles the routes under Me/Passkeys, which list, register and delete the caller's passkeys.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "activity/record.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/log.h"
@@ -164,6 +165,7 @@ void handle_passkey_register(struct call *c)
         answer_error(c, &err);
         return;
     }
+    activity_record(c, CS_ACTION_PASSKEY_ADDED, c->who.user->id, NULL);
     cs_log_info("account.passkey", CS_KS("user", c->who.user->slug), CS_KS("is", "added"));
     json_t *document = json_pack("{s:o,s:o}", "passkey", describe(m->passkeys[m->n_passkeys - 1]),
                                  "me", me_document(c, m));
@@ -200,6 +202,7 @@ void handle_passkey_delete(struct call *c)
         answer_error(c, &err);
         return;
     }
+    activity_record(c, CS_ACTION_PASSKEY_REMOVED, c->who.user->id, NULL);
     cs_log_info("account.passkey", CS_KS("user", c->who.user->slug), CS_KS("is", "deleted"));
     json_t *me = me_document(c, m);
     passkey_publish(c, m);

@@ -29,8 +29,6 @@ enum cs_action {
     CS_ACTION_PASSKEY_REMOVED,
     CS_ACTION_IDENTITY_LINKED,
     CS_ACTION_INVITATION_REVOKED,
-    CS_ACTION_KEY_IMPORTED,
-    CS_ACTION_ORGANIZATION_CREATED,
     CS_ACTION_DOWNLOAD,
     /* The scheduler's events record the remaining actions. */
     CS_ACTION_INVITATION_SENT,

@@ -16,12 +16,13 @@
   import { visible } from '../lib/text.js';
   import Blank from '../parts/Blank.svelte';
   import Digest from '../parts/Digest.svelte';
-  import History from '../parts/History.svelte';
+  import EntityActivity from '../parts/activity/EntityActivity.svelte';
   import Icon from '../parts/Icon.svelte';
   import Loading from '../parts/Loading.svelte';
   import Say from '../parts/Say.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import Heading from '../parts/certificates/Heading.svelte';
+  import Protection from '../parts/certificates/Protection.svelte';
   import RecentSignatures from '../parts/certificates/RecentSignatures.svelte';
   import Revocation from '../parts/certificates/Revocation.svelte';
   import Status from '../parts/certificates/Status.svelte';
@@ -142,6 +143,8 @@
     {#if details?.subject === details?.issuer}<p class="hint">{text.selfSignedHint}</p>{/if}
   </section>
 
+  <Protection {me} {certificate} onchange={load} />
+
   <div class="certificate-columns">
     <section class="card" aria-labelledby="chain">
       <h2 id="chain">{text.chain}</h2>
@@ -168,5 +171,5 @@
   </div>
 
   <RecentSignatures {me} {slug} />
-  {#key certificate.revision}<History {me} kind="Certificates" id={certificate.id} />{/key}
+  <EntityActivity {me} kind="Certificates" id={certificate.id} revision={certificate.revision} />
 {/if}

@@ -14,7 +14,7 @@
   import { Attempt, type Changed, Edited, ifMatch, isPending } from '../lib/form.svelte.ts';
   import { stopPage, stopPageOf } from '../lib/stops.ts';
   import { visible } from '../lib/text.js';
-  import History from '../parts/History.svelte';
+  import EntityActivity from '../parts/activity/EntityActivity.svelte';
   import Loading from '../parts/Loading.svelte';
   import Say from '../parts/Say.svelte';
   import Stopped from '../parts/Stopped.svelte';
@@ -248,7 +248,7 @@
       </div>
     </form>
     {#if entity}
-      <History {me} kind="SigningPolicies" id={entity.id} />
+      <EntityActivity {me} kind="SigningPolicies" id={entity.id} revision={entity.revision} />
       <div class="actions"><Remove name={visible(entity.name)} text={words.removeText} label={words.remove} {remove} /></div>
     {/if}
   {/if}

@@ -14,7 +14,7 @@
   import { stopPage, stopPageOf } from '../lib/stops.ts';
   import { visible, webLink } from '../lib/text.js';
   import Blank from '../parts/Blank.svelte';
-  import History from '../parts/History.svelte';
+  import EntityActivity from '../parts/activity/EntityActivity.svelte';
   import Icon from '../parts/Icon.svelte';
   import Loading from '../parts/Loading.svelte';
   import Say from '../parts/Say.svelte';
@@ -215,7 +215,7 @@
   </div>
 
   {#if entity}
-    <History {me} kind="Projects" id={entity.id} />
+    <EntityActivity {me} kind="Projects" id={entity.id} revision={entity.revision} />
     {#if changesProjects(me)}<div class="actions"><Remove name={visible(project.projectName)} text={t.setup.project.removeText} label={t.setup.project.remove} {remove} /></div>{/if}
   {/if}
 {/if}

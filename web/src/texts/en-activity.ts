@@ -45,7 +45,6 @@ export const activity = {
     'identity.linked': '{user} linked an identity provider',
     'invitation.sent': '{who} invited {user}',
     'invitation.revoked': '{who} revoked the invitation of {user}',
-    'organization.created': '{who} created the organization',
     'key.requested': '{who} requested a CSR for the key {key}',
     'key.created': '{who} created the key {key} and its CSR',
     'key.failed': '{who} requested a CSR for the key {key}, which failed',

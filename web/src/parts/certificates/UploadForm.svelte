@@ -71,7 +71,9 @@
       goWithMessage(certificatePage(renews.slug), isPending(answer) ? pendingText(answer) : text.upload.renewed(visible(renews.name)));
       return;
     }
-    const body = { name: form.name, slug: form.slug, purpose: form.purpose, chain, key: key.label, pool: key.pool };
+    // A new release certificate requires one approval. A renewed one keeps its predecessor's minimum.
+    const minimumApprovals = renews ? (renews.minimumApprovals ?? 0) : Number(form.purpose === 'release');
+    const body = { name: form.name, slug: form.slug, purpose: form.purpose, chain, key: key.label, pool: key.pool, minimumApprovals };
     const answer = await got(api.POST('/Api/v1/{organizationId}/Certificates', { params: { path }, body }));
     const succession = renews ? ` ${await setSuccessor(renews)}` : '';
     if (isPending(answer)) goWithMessage('/certificates', pendingText(answer) + succession);
