@@ -164,7 +164,7 @@ cs_scenarios(e2e browser/pages.py LONG WEB
 cs_scenarios(e2e api/organizations.py instance_administrator_creates_organizations organization_administrator_cannot_gain_the_instance_role
   lists_memberships_only_for_a_confirmed_address)
 cs_scenarios(e2e api/organizations.py LONG registration_is_optional_confirmed_and_limited)
-cs_scenarios(e2e browser/onboarding.py WEB comes_from_nothing_to_a_signed_file)
+cs_scenarios(e2e browser/onboarding.py LONG WEB comes_from_nothing_to_a_signed_file)
 cs_scenarios(e2e browser/certificates.py WEB imports_a_pfx_file_in_a_browser)
 cs_scenarios(e2e browser/certificates.py LONG WEB creates_and_renews_certificates_in_a_browser)
 cs_scenarios(e2e browser/projects.py suggests_an_artifact_configuration denies_without_a_code_and_resends_own_mail compares_with_the_same_release_for_every_viewer)
@@ -386,6 +386,9 @@ cs_scenarios(e2e-revocations api/freezes.py LONG shared_key_is_frozen_separately
 set_tests_properties(e2e_many_revocations_stop_no_other_signing PROPERTIES TIMEOUT 1200)
 
 # A first-run link works once, so each of these scenarios needs its own empty installation.
+cs_installation(e2e-first-release --empty)
+cs_scenarios(e2e-first-release browser/first_release.py WEB signs_a_first_release_in_a_browser)
+set_tests_properties(e2e_signs_a_first_release_in_a_browser PROPERTIES TIMEOUT 900)
 cs_installation(e2e-empty --empty)
 cs_installation(e2e-empty-web --empty)
 set_tests_properties(e2e-empty_up e2e-empty_down e2e-empty-web_up e2e-empty-web_down PROPERTIES LABELS "e2e;long")
