@@ -70,13 +70,6 @@ const char *policy_refusal_known(const char *code)
     return "decision.malformed";
 }
 
-/* An approver who has no passkey at hand must still be able to stop a request. */
-static bool is_exempt_denial(const Cs__Config__SigningPolicy *p, const struct policy_decision *d)
-{
-    return d->decision == CS__COMMANDS__DECISION__DECISION_DENY &&
-           p->min_assurance == CS__TRUST__ASSURANCE__ASSURANCE_PASSKEY;
-}
-
 const char *policy_refusal(const Cs__Store__RequestRecord *r, const Cs__Config__SigningPolicy *p,
                            const Cs__Common__Principal *submitter, const struct policy_decision *d)
 {
@@ -92,8 +85,7 @@ const char *policy_refusal(const Cs__Store__RequestRecord *r, const Cs__Config__
         return "decision.voted";
     if (d->decision == CS__COMMANDS__DECISION__DECISION_DENY)
         return NULL; /* a denial signs nothing, so any authentication of an approver is enough */
-    if (CS_GUARD("scheduler-assurance") && d->assurance < p->min_assurance &&
-        !is_exempt_denial(p, d))
+    if (CS_GUARD("scheduler-assurance") && d->assurance < p->min_assurance)
         return "decision.assurance";
     return NULL;
 }

@@ -151,7 +151,7 @@ def invites_and_signs_in():
     check("HttpOnly" in b.set_cookie and "SameSite=Lax" in b.set_cookie, b.set_cookie)
     first = b
     b, secret, recovery = with_authenticator(address)
-    check(b.call("GET", "Me")["account"] == {"password": True, "secondFactor": True, "recoveryCodesLeft": 10, "identities": 0}, "the account")
+    check(b.call("GET", "Me")["account"] == {"password": True, "secondFactor": True, "authenticator": True, "passkeys": 0, "recoveryCodesLeft": 10, "identities": 0}, "the account")
 
     other = Browser()
     check(other.sign_in(address, expect=401)["code"] == "session.code_missing", "the password alone")

@@ -25,6 +25,8 @@
 #include "keys/handlers.h"
 #include "keys/key_ownership.h"
 #include "keys/protection.h"
+#include "approval/passkey_factor.h"
+#include "auth/two_factor_rule.h"
 #include "store/webhook_key.h"
 #include "users/distinct_people.h"
 #include "users/renames.h"
@@ -451,6 +453,20 @@ enum cs_rc cs_trust_floor(const struct cs_trust *t, const char *organization_id,
 {
     (void)t, (void)organization_id, (void)pool, (void)spki_sha256, (void)out;
     return cs_err_set(err, CS_DENIED, "no registry");
+}
+
+bool passkey_factor_add(struct call *c, const struct invitation *i, struct passkey_factor *storage,
+                        Cs__Commands__DecisionSubmitted *m)
+{
+    (void)c, (void)i, (void)storage, (void)m;
+    return true;
+}
+
+const char *two_factor_check_change(const struct call *c,
+                                    const Cs__Config__Organization *organization)
+{
+    (void)c, (void)organization;
+    return NULL;
 }
 
 bool protection_check_changes(struct call *c, const struct changes *ch)

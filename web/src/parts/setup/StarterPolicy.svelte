@@ -37,7 +37,7 @@
       <div class="field">
         <label for="{id}-assurance">{t.setup.policy.how}</label>
         <select id="{id}-assurance" aria-describedby="{id}-assurance-hint" aria-invalid={wrong['assurance'] ? true : undefined} bind:value={starter.assurance}>
-          {#each ['session', 'email-token', 'session+email-token'] as one (one)}<option value={one}>{t.setup.policy.assurances[one]?.[0]}</option>{/each}
+          {#each ['session', 'email-token', 'session+email-token', 'passkey'] as one (one)}<option value={one}>{t.setup.policy.assurances[one]?.[0]}</option>{/each}
         </select>
         <p class={wrong['assurance'] ? 'problem small' : 'hint'} id="{id}-assurance-hint">{wrong['assurance'] ?? t.setup.policy.assurances[starter.assurance]?.[1]}</p>
       </div>
