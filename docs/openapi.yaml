@@ -2815,7 +2815,7 @@ paths:
               additionalProperties: false
               properties:
                 sha256: {type: string, pattern: "^[0-9A-Fa-f]{64}$", description: "The SHA-256 of the whole file."}
-                digests: {type: array, maxItems: 4, items: {type: string, pattern: "^([0-9A-Fa-f]{2})+$"}, description: "The Authenticode digests, computed from the file: with SHA-256, and with each other algorithm that its signatures use."}
+                digests: {type: array, maxItems: 4, items: {type: string, pattern: "^([0-9A-Fa-f]{2})+$"}, description: "The Authenticode digests, computed from the file: with SHA-256, SHA-384 and SHA-512, and with SHA-1 if a signature uses that."}
                 signatures: {type: array, maxItems: 32, items: {type: string, pattern: "^[0-9A-Fa-f]{64}$"}, description: "The SHA-256 of each embedded signature's value (`encryptedDigest`). Empty if the file has no signature."}
       responses:
         "200": {description: "The verdict.", content: {application/json: {schema: {$ref: "#/components/schemas/FileVerification"}}}}

@@ -16,7 +16,7 @@ static const struct {
     const char *name;
     int nid;
 } algorithms[CS_IDENTITY_DIGESTS] = {
-    {"sha256", NID_sha256}, {"sha1", NID_sha1}, {"sha384", NID_sha384}, {"sha512", NID_sha512}};
+    {"sha256", NID_sha256}, {"sha384", NID_sha384}, {"sha512", NID_sha512}, {"sha1", NID_sha1}};
 
 /* A malformed file is an answer. Only a fault of this machine is an error. */
 static bool is_fault(enum cs_rc rc)
@@ -128,7 +128,7 @@ enum cs_rc cs_second_identify(const struct cs_file_slice *f, struct cs_spool *ro
                               struct cs_identity *out, struct cs_err *err)
 {
     struct cs_identity id = {.n_digests = 0};
-    bool used[CS_IDENTITY_DIGESTS] = {true};
+    bool used[CS_IDENTITY_DIGESTS] = {true, true, true}; /* a request may have used any of these */
     const struct second_format *format = second_format_of(f);
     const struct cs_file_slice signed_part =
         format == &second_format_pe ? without_pe_suffix(f) : *f;

@@ -15,8 +15,9 @@ struct cs_identity_digest {
 /* The digests of one file. */
 struct cs_identity {
     uint8_t sha256[32]; /* of the whole file */
-    /* The Authenticode digests of the file as it is now: with SHA-256, and with each other
-     * algorithm that its signatures use. There are none if the file has no signable format. */
+    /* The Authenticode digests of the file as it is now: with SHA-256, SHA-384 and SHA-512,
+     * and with SHA-1 if a signature uses that. There are none if the file has no signable format.
+     */
     struct cs_identity_digest digests[CS_IDENTITY_DIGESTS];
     size_t n_digests;
     /* The SHA-256 of each embedded signature's value, as the key daemon records it. An unreadable

@@ -96,7 +96,7 @@ cs_scenarios(e2e run.py
   writes_what_is_configured)
 cs_scenarios(e2e formats/signature_counts.py makes_several_signatures_in_one_request returns_verified_file_unchanged)
 cs_scenarios(e2e api/verifying.py traces_files_to_their_request)
-cs_scenarios(e2e api/verifying.py WEB verifies_files_in_a_browser)
+cs_scenarios(e2e api/verifying.py LONG WEB verifies_files_in_a_browser)
 cs_scenarios(e2e api/verifying.py LONG traces_every_format_inside_an_archive keeps_files_and_proofs_within_their_organization)
 cs_scenarios(e2e api/hashes.py signs_concurrent_hashes detects_duplicates_among_concurrent_hashes)
 cs_scenarios(e2e ci/agents.py signs_from_its_packages)

@@ -32,7 +32,6 @@ from world import (
     http,
     invitation,
     run_scenario,
-    session,
     sql,
     submit,
     unique_pe,
@@ -161,9 +160,11 @@ def check_api(r):
         status, _, body = http("POST", f"{API}/Files/VerifyUpload", content, {"Content-Type": "application/octet-stream"})
         check(status == 200 and json.loads(body)["verdict"] == verdict, f"{status} {body}")
     check(drafts() == before, "an upload was kept")
-    outsider = session("carol")
-    verify(r.after["bin/tool.exe"], "unknown", "noMatch", token=outsider)
-    check(listed(r.after["bin/tool.exe"], outsider) == [] and http("GET", f"{API}/SigningRequests/{r.id}/Proof", token=outsider)[0] == 403, "a user without a role reads the request")
+    organization, program = Organization.quickstart(), r.after["bin/tool.exe"]
+    user = organization.call("POST", "Users", {"slug": f"outsider-{uuid.uuid4().hex[:6]}", "name": "Outsider", "isCi": True, "responsible": "ada"})
+    outsider = organization.call("POST", "Tokens", {"userId": user["userId"], "name": "verify"})["token"]
+    verify(program, "unknown", "noMatch", token=outsider)
+    check(listed(program, outsider) == [] and http("GET", f"{API}/SigningRequests/{r.id}/Proof", token=outsider)[0] == 403, "a user without a role reads the request")
 
 
 def check_audit(r):

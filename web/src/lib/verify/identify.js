@@ -91,7 +91,7 @@ export async function identify(file, progress = () => {}) {
   const hasTable = pe !== null && pe.table > 0 && pe.tableSize > 0;
   const signatures = pe === null || pe.tableSize > MAX_TABLE ? null : signaturesIn(await read(file, pe.table, hasTable ? pe.tableSize : 0));
   const whole = sha256.create();
-  const algorithms = signatures === null ? [] : [sha256, ...signatures.map((s) => s.algorithm ?? sha256)];
+  const algorithms = signatures === null ? [] : [sha256, sha384, sha512, ...signatures.map((s) => s.algorithm ?? sha256)];
   const images = [...new Set(algorithms)].map((algorithm) => algorithm.create());
   // A table that does not end the file counts as content, so appended bytes change the digest.
   const end = hasTable && pe.table + pe.tableSize === file.size ? pe.table : file.size;
