@@ -46,7 +46,7 @@ cs_library(cs_gateway
           storage/instance_queries.c
           keys/certificate_facts.c keys/pfx_import.c
           keys/freeze.c keys/freeze_check.c keys/freeze_target.c keys/key_ownership.c keys/keygen.c keys/pin_resume.c
-          keys/policies.c keys/pools.c keys/protection.c keys/public_key.c
+          keys/policies.c keys/pool_list.c keys/pools.c keys/protection.c keys/public_key.c
           requests/artifact.c requests/audit_leaves.c requests/by_certificate.c requests/contents.c
           requests/contents_json.c requests/event_buffer.c requests/event_stream.c requests/items_json.c requests/list.c
           requests/dashboard.c requests/indexer.c requests/setup_steps.c

@@ -1,21 +1,10 @@
-/* Looks up and lists the signer pools in the option topics.pools; see pools.h.
+/* Looks up the signer pools in the option topics.pools; see pools.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pools.h"
 
-#include "base/clock.h"
-#include "base/hex.h"
-#include "base/mem.h"
-#include "core/authorize.h"
-#include "crypto/pfx_envelope.h"
-#include "handlers.h"
-#include "http/answer.h"
-#include "trust/import_keys.h"
-#include "trust/ownership.h"
-
 #include <string.h>
 
-/* Returns the next name in the list and advances *rest. The result is empty at the end. */
-static struct cs_bytes next_pool(const char **rest)
+struct cs_bytes pool_next(const char **rest)
 {
     const char *name = *rest + strspn(*rest, ", ");
     const size_t n = strcspn(name, ", ");
@@ -26,52 +15,9 @@ static struct cs_bytes next_pool(const char **rest)
 bool pool_exists(const struct gateway *g, const char *name)
 {
     const char *rest = cs_option_text(g->options, "topics.pools");
-    for (struct cs_bytes pool = next_pool(&rest); pool.len > 0; pool = next_pool(&rest)) {
+    for (struct cs_bytes pool = pool_next(&rest); pool.len > 0; pool = pool_next(&rest)) {
         if (cs_bytes_eq(pool, cs_bytes_str(name)))
             return true;
     }
     return false;
-}
-
-/* Appends the pool to 'list' unless it is closed to the caller's organization. */
-static enum cs_rc append_pool(struct call *c, const struct cs_trust *trust, struct cs_bytes pool,
-                              json_t *list, struct cs_err *err)
-{
-    CS_AUTO_BUF keys = CS_BUF_INIT(CS_PFX_ENVELOPE_MAX);
-    const char *name = cs_arena_printf(c->a, "%.*s", (int)pool.len, (const char *)pool.ptr);
-    if (name == NULL)
-        return cs_err_set(err, CS_NOMEM, "out of memory");
-    if (cs_pool_check(cs_trust_registry(trust), name, c->route.organization, NULL) != CS_OK)
-        return CS_OK;
-    CS_TRY(cs_pool_import_keys(cs_trust_registry(trust), name, cs_now_ms(), &keys, err));
-    json_t *encoded = json_array();
-    for (size_t at = 0; at < keys.len; at += CS_X25519_SIZE) {
-        CS_AUTO_STR text = cs_base64_encode(keys.ptr + at, CS_X25519_SIZE);
-        json_array_append_new(encoded, json_string(text));
-    }
-    json_array_append_new(list, json_pack("{s:s,s:o}", "name", name, "importKeys", encoded));
-    return CS_OK;
-}
-
-void handle_pool_list(struct call *c)
-{
-    const struct subject nothing = {0};
-    struct cs_err err = {0};
-    if (!authorize(c->who.user, ACTION_CHANGE_CERTIFICATES, &nothing)) {
-        answer_forbidden(c);
-        return;
-    }
-    cs_reloader_poll_now(c->g->live); /* a key daemon's key may have been rotated just now */
-    CS_AUTO(cs_trust) trust = cs_reloader_trust(c->g->live);
-    const char *rest = cs_option_text(c->g->options, "topics.pools");
-    json_t *list = json_array();
-    for (struct cs_bytes pool = next_pool(&rest); err.rc == CS_OK && pool.len > 0;
-         pool = next_pool(&rest))
-        err.rc = append_pool(c, trust, pool, list, &err);
-    if (err.rc == CS_OK) {
-        answer_json(c, 200, json_pack("{s:o}", "signerPools", list));
-        return;
-    }
-    json_decref(list);
-    answer_error(c, &err);
 }
