@@ -70,7 +70,7 @@ static enum cs_rc begin_row(struct gateway *g, struct cs_db *db, const struct ac
         return CS_OK;
     Cs__Commands__ActivityRecorded *m = open_pending(g, row, a);
     if (m == NULL) {
-        cs_log_error("activity.unsigned", CS_KS("event", row->event_id),
+        cs_log_error("activity.unsigned", CS_KS("entry", row->event_id),
                      CS_KS("msg", "no trusted gateway signed this row, so it is not logged"));
         return activity_rows_published(db, row, err);
     }

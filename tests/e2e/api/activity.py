@@ -50,6 +50,13 @@ def user_entry(user_id):
     return next(u for u in call("GET", "Users")["users"] if u["userId"] == user_id)
 
 
+def user_with_token(*roles):
+    """Returns the slug and an API token of a new user."""
+    slug = f"u{tag()}"
+    user = call("POST", "Users", {"slug": slug, "name": "Uma User", "email": f"{slug}@example.com", "roles": list(roles), "invite": False}, 201)
+    return slug, call("POST", "Tokens", {"userId": user["userId"], "name": "own"}, 201)["token"]
+
+
 def records_account_activity():
     slug, address, user_id = person()
     check(user_entry(user_id)["secondFactor"] is False and "lastSignInAt" not in user_entry(user_id), f"a new user: {user_entry(user_id)}")
@@ -59,7 +66,7 @@ def records_account_activity():
     Browser().sign_in(address, code="000000", expect=401)
     browser.call("POST", "Me/SecondFactor/Remove", {"code": recovery[0]})
     browser.call("PUT", "Me/Password", {"password": PASSWORD, "newPassword": "another three words"})
-    browser.call("PUT", "Me", {"name": "Petra Renamed"})
+    browser.call("PUT", "Me", {"name": f"Petra {tag()}"})
     own = browser.call("GET", f"{ORG}/AuditEvents?entity={user_id}&type=sign-ins")["events"]
     check(len(own) == 3 and all(e["from"] for e in own), f"users see their own sign-ins: {own}")
     browser.call("DELETE", "Sessions")
@@ -80,9 +87,9 @@ def records_account_activity():
     for query in ("type=logins", "from=yesterday", "from=2026-02-01&to=2026-01-01", "cursor=x", "entity=x", "limit=0", "user=unknown-user", "kind=Things"):
         check(call("GET", f"AuditEvents?{query}", code=400)["code"] == "query.value", query)
     for query in ("", f"entity={user_id}"):
-        call("GET", f"AuditEvents?{query}", code=403, token=session("dora"))
+        call("GET", f"AuditEvents?{query}", code=403, token=user_with_token()[1])
     Organization.create().call("GET", f"AuditEvents?entity={user_id}", expect=(403,))
-    other_administrator = call("POST", "Tokens", {"userId": person(["project-administrator"])[2], "name": "own"}, 201)["token"]
+    other_administrator = user_with_token("project-administrator")[1]
     check(set(actions(entity=user_id, token=other_administrator)) == {"configuration.changed"}, "a project administrator sees account activity")
 
     call("PUT", f"Users/{user_id}", {"forgotten": True})
@@ -99,7 +106,8 @@ def download(request, method="GET", file="SignedArtifact"):
 
 def records_request_activity():
     name = f"trail-{tag()}"
-    project_id = project(name, readers=["dora"])["id"]
+    reader, reader_token = user_with_token()
+    project_id = project(name, readers=[reader])["id"]
     policy_id = policy(name, quorum=1, approvers=["alice"], assurance="session")["id"]
     signed, denied, canceled = (send(name) for _ in range(3))
     for request, verb in ((signed, "Approve"), (denied, "Deny")):
@@ -118,14 +126,14 @@ def records_request_activity():
     check([(e["change"]["kind"]) for e in of_policy if "change" in e] == ["Freezes", "Freezes", "SigningPolicies"] and len(of_policy) == 10, f"{of_policy}")
     of_requests = {e["eventId"] for e in of_policy if "request" in e}
     check({e["eventId"] for e in entries(entity=project_id, limit=3) if "request" in e} == of_requests, "the project has its policy's requests")
-    check({e["eventId"] for e in entries(entity=project_id, token=session("dora")) if "request" in e} == of_requests, "the project's reader sees its requests")
-    check(not [e for e in entries(entity=project_id, token=session("dora"), type="downloads") if "from" in e], "a reader sees another user's IP address")
+    check({e["eventId"] for e in entries(entity=project_id, token=reader_token) if "request" in e} == of_requests, "the project's reader sees its requests")
+    check(not [e for e in entries(entity=project_id, token=reader_token, type="downloads") if "from" in e], "a reader sees another user's IP address")
     since = {"from": of_policy[-1]["at"]}
     certificate = next(c["id"] for c in call("GET", "Certificates")["certificates"] if c["slug"] == "test-rsa")
     check({e["eventId"] for e in entries(entity=signed)} <= {e["eventId"] for e in entries(entity=certificate, **since)}, "the certificate has the signed request")
     check(actions(user="alice", type="decisions", **since) == ["request.approved", "request.denied"], "the approver's decisions")
-    call("GET", f"AuditEvents?entity={signed}", code=403, token=session("bob"))
-    administrator = call("POST", "Tokens", {"userId": person(["certificate-administrator"])[2], "name": "own"}, 201)["token"]
+    call("GET", f"AuditEvents?entity={signed}", code=403, token=user_with_token()[1])
+    administrator = user_with_token("certificate-administrator")[1]
     check(not [e for e in entries(token=administrator, **since) if "request" in e], "a certificate administrator sees requests")
 
     check([line["what"] for line in call("GET", f"SigningRequests/{denied}/Timeline")["timeline"]][:2] == ["submitted", "inspected"], "a denied request keeps its inspection")
@@ -258,7 +266,7 @@ def exports_activity_in_a_browser():
     Browser().sign_in(address, "not the password", expect=401)
     Browser().sign_in(address)
     project(slug)
-    policy(slug, submitters=[slug])
+    policy(slug, submitters=[slug, "ci"])
     token = call("POST", "Tokens", {"userId": user_id, "name": "laptop"}, 201)["token"]
     status, _, answer = http("POST", f"{API}/SigningRequests", *multipart([("ProjectSlug", slug), ("SigningPolicySlug", "signing")], [("Artifact", "hello.exe", unique_pe())]), token=token)
     check(status == 201, f"{status} {answer}")
@@ -267,7 +275,7 @@ def exports_activity_in_a_browser():
     download(request)
     call("POST", "Keys", {"label": f"a\u202eb-{tag()}", "type": "ec-p256"}, 202, token=call("POST", "Tokens", {"userId": call("PUT", f"Users/{user_id}", {"roles": ["certificate-administrator"]})["userId"], "name": "keys"}, 201)["token"])
     for i in range(105):  # more than one page of changes
-        call("PUT", f"Users/{user_id}", {"name": f"=1+{i}"})
+        call("PUT", f"Users/{user_id}", {"name": f"=1+{i} {slug}"})
     expected = wait_for_log_positions(entity=user_id)
 
     directory = f"{RUN}/pages/activity"

@@ -78,6 +78,8 @@ class Scenario:
     def state_of_first(self):
         first = self.first
         state = {path: first.call("GET", path) for path in ("Configuration", "Activity?limit=100", "Users", "Drafts", "Freezes", "Keys", f"SigningRequests/{first.ids['awaits upload']}/UploadUnsignedArtifact")}
+        for user in state["Users"]["users"]:
+            user.pop("lastSignInAt", None)  # the scenario signs in to this organization too
         state["requests"] = {r["signingRequestId"]: r["status"] for r in first.call("GET", "SigningRequests?limit=100")["signingRequests"]}
         state["account"] = {name: value for name, value in first.browser.call("GET", "Me").items() if name != "session"}
         return state
