@@ -136,7 +136,8 @@ static void prepare_account(struct password_link *l)
 {
     if (l->link->invitation && !l->link->from_operator)
         l->account->instance_administrator_since = 0;
-    if (l->account->n_identities == 0) /* a linked identity may belong to an earlier holder */
+    /* A linked identity or a passkey may belong to an earlier holder of the account. */
+    if (l->account->n_identities == 0 && l->account->n_passkeys == 0)
         l->account->address_confirmed_since = l->link->mailed_at_revision;
 }
 

@@ -133,7 +133,7 @@ def instance_administrator_creates_organizations():
 def organization_administrator_cannot_gain_the_instance_role():
     slug, address, user = person()
     set_role("grant", slug)
-    token = as_administrator("POST", "Tokens", {"name": "for another user", "userId": user})["token"]
+    token = as_administrator("POST", "Tokens", {"name": "for-another-user", "userId": user})["token"]
     check(http("GET", f"{URL}/Api/v1/Organizations", token=token)[0] == 403, "an API token has the role")
 
     # The role survives a rename, the user's own password reset, and an operator's invitation.
