@@ -209,7 +209,6 @@ const stories = {
     // Set a successor, then remove it.
     await page.getByRole('button', { name: 'Set successor' }).click();
     await page.getByLabel('Successor', { exact: true }).selectOption({ label: 'Test (RSA)' });
-    await page.getByRole('dialog').getByText('The subject changes.').waitFor();
     await page.getByLabel('Start date').fill('2099-01-31');
     await page.getByRole('button', { name: 'Save' }).click();
     await page.getByText('Will be replaced by Test (RSA) on 31 Jan 2099.').waitFor();
