@@ -22,10 +22,17 @@ interface PageOptions {
   log?: boolean;
 }
 
-/** Loads one page of entries, which can be empty even though more follow. */
-export function loadPage(organizationId: string, selection: Selection, { cursor, limit, log }: PageOptions): Promise<Schemas['AuditEvents']> {
-  const query = { ...selection, limit, ...(cursor && { cursor }), ...(log && { log: 'true' as const }) };
-  return got(api.GET('/Api/v1/{organizationId}/AuditEvents', { params: { path: { organizationId }, query } }));
+/** A page can be empty even though more entries follow. This is how many such pages are skipped. */
+const EMPTY_PAGES = 20;
+
+/** Loads the next page that has entries. It is empty at the end of the list, or after EMPTY_PAGES empty pages. */
+export async function loadPage(organizationId: string, selection: Selection, { cursor, limit, log }: PageOptions): Promise<Schemas['AuditEvents']> {
+  for (let skipped = 0, after = cursor; ; skipped++) {
+    const query = { ...selection, limit, ...(after && { cursor: after }), ...(log && { log: 'true' as const }) };
+    const page: Schemas['AuditEvents'] = await got(api.GET('/Api/v1/{organizationId}/AuditEvents', { params: { path: { organizationId }, query } }));
+    if (page.events.length > 0 || !page.next || skipped === EMPTY_PAGES) return page;
+    after = page.next;
+  }
 }
 
 const DAY_MS = 86_400_000;

@@ -182,7 +182,7 @@
       <AllTokens {me} {all} matches={fits} onchange={load} />
     {:else if persons.length + groups.length + servers.length > 0}
       <section class="card sheet" aria-label={t.people.list}>
-        <table class="list">
+        <table class="list directory">
           <thead>
             <tr><th scope="col">{t.people.name}</th><th scope="col">{t.people.state}</th><th scope="col">{t.people.may}</th><th scope="col">{t.activity.users.twoFactor}</th><th scope="col">{t.activity.users.lastSignIn(zone)}</th></tr>
           </thead>

@@ -54,7 +54,7 @@
 
 {#if rows.length > 0}
   <section class="card sheet" aria-label={text.list}>
-    <table class="list">
+    <table class="list directory">
       <thead>
         <tr><th scope="col">{text.name}</th><th scope="col">{text.user}</th><th scope="col">{text.status}</th><th scope="col">{text.expires}</th><th scope="col">{text.used}</th><th scope="col">{text.actions}</th></tr>
       </thead>
