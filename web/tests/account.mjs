@@ -45,7 +45,7 @@ await visits.during(async () => {
   await page.keyboard.press('Enter');
 
   await requestStatus(page, /\.exe$/, 'Needs your approval').waitFor();
-  await page.getByRole('button', { name: 'Approve', exact: true }).click();
+  await page.getByRole('button', { name: 'Approve with comment' }).click();
   await page.getByLabel('Comment (optional)').fill('Seen in a browser');
   await looked('question');
   await page.getByRole('button', { name: /^Approve .*exe$/ }).click();

@@ -63,7 +63,7 @@ const stories = {
     await alice.getByRole('link', { name: `Review ${name(files[0])}` }).click();
     await requestStatus(alice, name(files[0]), 'Needs your approval').waitFor();
     assert.equal(await alice.getByText('Corrects the printing of envelopes.').innerText(), 'Corrects the printing of envelopes.\nAdds Portuguese.');
-    await alice.getByRole('button', { name: 'Approve', exact: true }).click();
+    await alice.getByRole('button', { name: 'Approve with comment' }).click();
     await alice.getByLabel('Comment (optional)').fill('Installed it: fine.');
     await alice.getByRole('button', { name: `Approve ${name(files[0])}` }).click();
 
@@ -119,7 +119,6 @@ const stories = {
     await alice.getByRole('heading', { name: 'Artifact contents' }).waitFor();
     await shown(alice, 'decide');
     await alice.getByRole('button', { name: 'Approve', exact: true }).click();
-    await alice.getByRole('button', { name: `Approve ${name(files[0])}` }).click();
 
     await requestStatus(dora, name(files[0]), 'Signed').waitFor();
     await dora.getByRole('link', { name: /^Download \(/ }).waitFor();
@@ -143,7 +142,7 @@ const stories = {
     await alice.waitForFunction((y) => Math.abs(scrollY - y) < 60, scrolled, { timeout: 5000 }).catch(async () => assert.equal(await alice.evaluate(() => scrollY), scrolled));
     await alice.goForward();
 
-    await alice.getByRole('button', { name: 'Approve', exact: true }).click();
+    await alice.getByRole('button', { name: 'Approve with comment' }).click();
     await alice.getByLabel('Comment (optional)').fill('Typed before the end');
     await alice.goBack();
     await alice.goForward();
@@ -244,7 +243,7 @@ const stories = {
     await requestStatus(alice, first.file, 'Needs your approval').waitFor();
     await until('Skip to your decision');
     await alice.keyboard.press('Enter');
-    await until('Approve');
+    await until('Approve with comment');
     await alice.keyboard.press('Enter');
     await alice.getByRole('heading', { name: `Approve ${first.file}?` }).waitFor();
     assert.equal(await alice.evaluate(() => document.activeElement?.tagName), 'H2', 'the question is read first');

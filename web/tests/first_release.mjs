@@ -158,7 +158,6 @@ async function approve(approver) {
   await approver.getByRole('button', { name: 'Approve', exact: true }).waitFor();
   await inspect(approver, 'request-pending');
   await press(approver, 'Approve');
-  await press(approver, 'Approve viewer.exe');
   await requestStatus(approver, 'viewer.exe', 'Signed').waitFor();
 }
 

@@ -311,7 +311,6 @@ const stories = {
     await waits.reload();
     await waits.getByText('Frozen by ada: A laptop was stolen.').waitFor();
     await button(waits, /^Approve$/).click();
-    await button(waits, `Approve ${given.file}`).click();
     await waits.getByText(`You approved ${given.file}.`).waitFor();
     await alice.goto(new URL('/requests?stuck=true', given.url).href);
     await alice.getByRole('row', { name: new RegExp(given.file) }).getByText('Frozen').waitFor();

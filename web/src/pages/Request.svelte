@@ -161,8 +161,9 @@
       {:else if asked}
         <div class="decide">
           <button class="deny" aria-disabled={off} onclick={() => ask('Deny')}>{t.request.deny}</button>
-          <button class="approve" aria-disabled={off} onclick={() => ask('Approve')}>{t.request.approve}</button>
+          <button class="approve" aria-disabled={off} onclick={() => off || question?.approve(request)}>{t.request.approve}</button>
         </div>
+        <button class="quiet" aria-disabled={off} onclick={() => ask('Approve')}>{t.request.approveWithComment}</button>
       {/if}
       {#if asked && (needsFactor || byCode)}
         <div class="head form-section">

@@ -1,4 +1,4 @@
-<!-- Confirms a decision. The dialog names each file and states what cannot be undone.
+<!-- Sends a decision, and confirms it first unless it is a plain approval. The dialog names each file and states what cannot be undone.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
   import { onDestroy, tick } from 'svelte';
@@ -27,6 +27,7 @@
   let comment = $state('');
   let trouble = $state('');
   let unclear = false;
+  let signedOut = false;
   let busy = $state(false);
   let box = $state<HTMLDialogElement>();
   let heading = $state<HTMLElement>();
@@ -42,22 +43,38 @@
   const put = () => files.length > 0 && keep(draft(), comment);
   onDestroy(put);
 
-  /** Opens the dialog. */
-  export async function ask(what: Intent, which: Decidable[], by: Code | null = null) {
+  function prepare(what: Intent, which: Decidable[], by: Code | null) {
     intent = what;
     put();
     files = which;
     comment = recall<string>(draft()) ?? '';
     code = by;
     trouble = '';
-    unclear = false;
+    unclear = signedOut = false;
+  }
+
+  async function show() {
     await tick();
     box?.showModal();
     (denies ? reason : heading)?.focus();
   }
 
-  async function send(event: SubmitEvent) {
-    event.preventDefault();
+  /** Opens the dialog. */
+  export async function ask(what: Intent, which: Decidable[], by: Code | null = null) {
+    prepare(what, which, by);
+    await show();
+  }
+
+  /** Approves at once. The dialog opens only if the user has an unfinished comment, or to report a failure. */
+  export async function approve(file: Decidable) {
+    if (busy) return;
+    prepare('Approve', [file], null);
+    if (comment.trim() === '') await send();
+    if (files.length > 0 && !signedOut) await show();
+  }
+
+  async function send(event?: SubmitEvent) {
+    event?.preventDefault();
     if (busy) return;
     busy = true;
     trouble = '';
@@ -80,7 +97,8 @@
     } catch (cause) {
       unclear = isUnclear(cause);
       trouble = unclear ? t.question.notArrived : words(cause);
-      if (cause instanceof Refusal && cause.status === 401) box?.close();
+      signedOut = cause instanceof Refusal && cause.status === 401;
+      if (signedOut) box?.close();
     }
     busy = false;
   }

@@ -70,7 +70,7 @@ export const activity = {
     'identity-provider': 'Identity provider',
     'passkey': 'Passkey',
     'second-factor': 'Second factor',
-    'unknown-account': 'No account matches the e-mail address',
+    'unknown-account': 'No account matches',
     'invitation': 'Invitation link',
     'reset-link': 'Password reset link',
     'all-sessions': 'All sessions',

@@ -390,6 +390,7 @@ export const en = {
     approve: 'Approve',
     deny: 'Deny',
     more: 'More actions',
+    approveWithComment: 'Approve with comment',
     downloadUnsigned: 'Download unsigned artifact',
     remind: 'Resend approval e-mails',
     reminded: 'The approval e-mails will be sent again.',
