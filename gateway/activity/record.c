@@ -194,7 +194,8 @@ void activity_record_failed_sign_in(struct call *c, const char *user_id, const c
 {
     struct account_person people[ACCOUNTS_MAX] = {{.user_id = user_id}};
     size_t n = user_id != NULL;
-    if (n == 0 && account_find_by_email(c, address, organization_id, people, &n, NULL) != CS_OK)
+    if (n == 0 && address != NULL &&
+        account_find_by_email(c, address, organization_id, people, &n, NULL) != CS_OK)
         n = 0;
     for (size_t i = 0; i < n; i++) {
         struct occurrence o = {.row = {.subject_id = people[i].user_id, .detail = factor}};
@@ -205,6 +206,14 @@ void activity_record_failed_sign_in(struct call *c, const char *user_id, const c
     struct occurrence unknown = {
         .row = {.organization_id = "", .subject_id = "", .detail = "unknown-account"}};
     record(c, CS_ACTION_SIGN_IN_FAILED, &unknown);
+}
+
+void activity_record_factor_reset(struct call *c, const Cs__Accounts__Account *before)
+{
+    if (before->totp_secret.len > 0)
+        activity_record(c, CS_ACTION_SECOND_FACTOR_REMOVED, before->user_id, "invitation");
+    if (before->n_passkeys > 0)
+        activity_record(c, CS_ACTION_PASSKEY_REMOVED, before->user_id, "invitation");
 }
 
 void activity_record_download(struct call *c, const Cs__Store__RequestRecord *request,

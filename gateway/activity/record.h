@@ -11,6 +11,7 @@
 
 #include "proto/store.pb-c.h"
 
+struct Cs__Accounts__Account;
 struct Cs__Accounts__Session;
 
 /* The payload type of a stored event that is not published yet. No topic accepts this type. */
@@ -25,10 +26,13 @@ void activity_record(struct call *c, enum cs_action action, const char *subject_
 /* Records the sign-in that opened this session. */
 void activity_record_sign_in(struct call *c, const struct Cs__Accounts__Session *session);
 /* Records a failed sign-in for 'user_id', or for each account with this e-mail address if 'user_id'
- * is NULL. The address itself is not stored, because it may be a mistyped password. 'factor' names
- * what was wrong, such as "password". Needs c->db. */
+ * is NULL. If both are NULL, no account matches. The address itself is not stored, because it may
+ * be a mistyped password. 'factor' names what was wrong, such as "password". A search by address
+ * needs c->db. */
 void activity_record_failed_sign_in(struct call *c, const char *user_id, const char *address,
                                     const char *organization_id, const char *factor);
+/* Records that an invitation has removed the second factors which the account had before. */
+void activity_record_factor_reset(struct call *c, const struct Cs__Accounts__Account *before);
 /* Records that the caller downloads a file of the request. 'file' is "signed", "unsigned" or
  * "build-settings". */
 void activity_record_download(struct call *c, const Cs__Store__RequestRecord *request,

@@ -247,12 +247,17 @@ static bool accept_invitation(struct call *c, const struct oidc_provider *p,
     struct password_link l = {0};
     if (!password_link_verify(c, link, &l))
         return false;
+    const Cs__Accounts__Account before = *l.account;
+    if (before.password_hash[0] != '\0') /* it stays valid, and may be an earlier holder's */
+        l.account->address_confirmed_since = 0;
     if (!l.link->invitation) /* mailbox access alone is enough to get a reset link */
         err.rc = unknown_user_error(&err, p);
     if (err.rc == CS_OK && l.link->resets_second_factor)
         account_clear_second_factors(l.account);
     if (err.rc == CS_OK)
         err.rc = link_identity(c, p, who, l.account, &err);
+    if (err.rc == CS_OK && l.link->resets_second_factor)
+        activity_record_factor_reset(c, &before);
     if (err.rc == CS_OK)
         err.rc = session_close_all(c, l.user->id, NULL, &err);
     if (err.rc != CS_OK)
@@ -283,6 +288,8 @@ static const struct Cs__Config__User *find_user(struct call *c, const struct oid
     const struct Cs__Config__User *u = err.rc == CS_OK ? account_user(c, user_id) : NULL;
     if (u == NULL && err.rc == CS_OK)
         err.rc = unknown_user_error(&err, p);
+    if (err.rc == CS_INVALID || err.rc == CS_DENIED)
+        activity_record_failed_sign_in(c, user_id, NULL, NULL, CS_FACTOR_IDENTITY);
     if (err.rc != CS_OK)
         answer_error(c, &err);
     return u;
@@ -347,6 +354,7 @@ void handle_oidc_callback(struct call *c)
     err.rc = cs_openid_redeem(p->openid, &j, code, c->a, &who, &err);
     if (err.rc == CS_DENIED) { /* the message is safe to pass on */
         login_throttle_count_failure(c, s->nonce);
+        activity_record_failed_sign_in(c, NULL, NULL, NULL, CS_FACTOR_IDENTITY);
         answer_problem(c, 403, err.code, NULL, "%s", err.msg);
         return;
     }

@@ -188,6 +188,7 @@ static enum cs_rc set_password(struct call *c, struct password_link *l, const ch
                                struct cs_err *err)
 {
     Cs__Accounts__Account *m = l->account;
+    const Cs__Accounts__Account before = *m;
     CS_TRY(passwords_hash(c, password, &m->password_hash, err));
     m->password_at_ms = cs_now_ms();
     m->password_by_mail = !l->link->invitation;
@@ -197,7 +198,7 @@ static enum cs_rc set_password(struct call *c, struct password_link *l, const ch
     activity_record(c, CS_ACTION_PASSWORD_SET, m->user_id,
                     l->link->invitation ? "invitation" : "reset-link");
     if (l->link->resets_second_factor)
-        activity_record(c, CS_ACTION_SECOND_FACTOR_REMOVED, m->user_id, "invitation");
+        activity_record_factor_reset(c, &before);
     return session_close_all(c, m->user_id, NULL, err);
 }
 

@@ -35,8 +35,12 @@ struct attempt {
 static void refuse(struct call *c, const struct attempt *t, const char *code, const char *detail)
 {
     login_throttle_count_failure(c, t->address);
-    activity_record_failed_sign_in(c, t->person.user_id, t->address, t->organization_id,
-                                   t->account == NULL ? "password" : "second-factor");
+    if (t->password == NULL) /* the user handle of a passkey is unverified input */
+        activity_record_failed_sign_in(c, t->person.user == NULL ? NULL : t->person.user_id, NULL,
+                                       NULL, CS_FACTOR_PASSKEY);
+    else
+        activity_record_failed_sign_in(c, t->person.user_id, t->address, t->organization_id,
+                                       t->account == NULL ? "password" : "second-factor");
     cs_log_info("signin.refused", CS_KS("code", code),
                 CS_KS("user", t->person.user == NULL ? "" : t->person.user->slug));
     http_reply_header(c->http, "WWW-Authenticate", "Bearer");

@@ -59,7 +59,7 @@ static void put_account(struct call *c, const Cs__Config__User *u, json_t *j)
     if (c->g->auth.sealing_keys == NULL || u->is_ci || u->forgotten ||
         account_read(c, u->id, &m, NULL) != CS_OK)
         return;
-    json_object_set_new(j, "secondFactor", json_boolean(m->totp_secret.len > 0));
+    json_object_set_new(j, "secondFactor", json_boolean(account_has_second_factor(m)));
     if (!u->disabled && m->invited_until_s * 1000 > cs_now_ms())
         json_object_set_new(j, "invitedUntil", answer_time(m->invited_until_s * 1000));
     if (activity_rows_available(c->g, c->db, c->a, &recorded, NULL) == CS_OK && recorded &&

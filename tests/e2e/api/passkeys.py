@@ -45,6 +45,7 @@ def signs_in_with_a_passkey():
     passkey.register(alice.browser)
     spare_id = spare.register(alice.browser, "Spare")["passkeyId"]
     expect_code(older.call("POST", "Me/Passkeys/Challenge", {}, code=403), "session.confirm")
+    check(organization.call("GET", f"Users/{alice.id}")["secondFactor"], "a passkey does not count as a second factor")
     bob.browser.call("DELETE", f"Me/Passkeys/{spare_id}", code=403)
     check(http("GET", f"{URL}/Api/v1/Me/Passkeys", token=organization.token)[0] == 403, "an API token lists passkeys")
 
@@ -78,6 +79,10 @@ def signs_in_with_a_passkey():
     organization.call("POST", f"Users/{alice.id}/Invite", {"resetSecondFactor": True})
     Browser().call("POST", "Accounts/Link", {"token": mailed_link(alice.address, "You are invited", newer_than=1), "password": PASSWORD})
     expect_code(passkey.sign_in(Browser(), 401), "passkey.unknown")
+    recorded = [(e["action"], e.get("detail")) for e in organization.call("GET", f"AuditEvents?entity={alice.id}&limit=200")["events"]]
+    for entry in (("passkey.added", None), ("passkey.removed", None), ("passkey.removed", "invitation"), ("sign-in.failed", "passkey")):
+        check(entry in recorded, f"{entry} is not in the activity: {recorded}")
+    check(("second-factor.removed", "invitation") not in recorded, "the reset removed an authenticator app that did not exist")
 
     # Access to the mailbox must not lead to a passkey.
     b = alice.with_password()
