@@ -192,15 +192,23 @@ static const char *slug_of(const struct target *t, const char *id)
     return id;
 }
 
-/* Prints what the policy needs before it can sign again. Returns false if it needs nothing. */
-static bool print_policy(const struct cli_args *args, const struct target *t, const json_t *entity,
-                         const struct cs_floor *floor, bool first)
+/* Returns the entity if it is a signing policy that uses the key, and otherwise NULL. */
+static const Cs__Config__SigningPolicy *policy_with_key(const struct target *t,
+                                                        const json_t *entity)
 {
     const Cs__Config__SigningPolicy *p =
         parse_entity(t, entity, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY,
                      &cs__config__signing_policy__descriptor);
-    if (p == NULL ||
-        !cs_bytes_eq(cs_field_bytes(&p->key_spki_sha256), cs_bytes(t->spki_sha256, CS_SHA256_SIZE)))
+    const struct cs_bytes key = cs_bytes(t->spki_sha256, CS_SHA256_SIZE);
+    return p != NULL && cs_bytes_eq(cs_field_bytes(&p->key_spki_sha256), key) ? p : NULL;
+}
+
+/* Prints what the policy needs before it can sign again. Returns false if it needs nothing. */
+static bool print_policy(const struct cli_args *args, const struct target *t, const json_t *entity,
+                         const struct cs_floor *floor, bool first)
+{
+    const Cs__Config__SigningPolicy *p = policy_with_key(t, entity);
+    if (p == NULL)
         return false;
     const unsigned shortfalls = cs_floor_shortfalls(floor, p);
     if (shortfalls == 0 && json_object_get(entity, "signaturesMissing") == NULL &&
@@ -244,25 +252,55 @@ static void print_policies(const struct cli_args *args, const struct target *t,
                      "  countersign config apply organization.yaml --key ADMINISTRATOR-KEY\n");
 }
 
+/* Returns whether 'id' is a signing policy with the key, or such a policy's project or
+ * organization. */
+static bool covers_key(const struct target *t, const char *id)
+{
+    const json_t *entity = NULL;
+    size_t i = 0;
+    json_array_foreach(json_object_get(t->configuration, "entities"), i, entity)
+    {
+        const Cs__Config__SigningPolicy *p = policy_with_key(t, entity);
+        if (p != NULL && (strcmp(id, p->id) == 0 || strcmp(id, p->project_id) == 0 ||
+                          strcmp(id, p->organization_id) == 0))
+            return true;
+    }
+    return false;
+}
+
+static void print_unfreeze(const struct cli_args *args, const char *kind, const char *name)
+{
+    const char *space = name[0] == '\0' ? "" : " ";
+    cli_printf(args,
+               "A freeze of the %s%s%s that was lifted without signatures takes effect again. "
+               "To lift it, two administrators run:\n"
+               "  countersign unfreeze %s%s%s --key FIRST-KEY --key SECOND-KEY\n",
+               kind, space, name, kind, space, name);
+}
+
 /* The services validate every past thaw against the newest registry. They cannot distinguish an
  * unsigned thaw from the key's time as a Standard key from a forged one with an early date. */
-static void print_past_freeze(const struct cli_args *args, const struct target *t)
+static void print_past_freezes(const struct cli_args *args, const struct target *t)
 {
     char digest[2 * CS_SHA256_SIZE + 1];
     const json_t *freeze = NULL;
     size_t i = 0;
-    bool possible = t->freezes == NULL;
     cs_hex_encode(t->spki_sha256, CS_SHA256_SIZE, digest);
+    if (t->freezes == NULL)
+        cli_printf(
+            args,
+            "A freeze that covered this key and was lifted without signatures takes effect again. "
+            "'countersign freezes' lists it, and two administrators must lift it.\n");
     json_array_foreach(json_object_get(t->freezes, "freezes"), i, freeze)
     {
-        possible = possible || strcmp(cli_member(freeze, "target"), digest) == 0;
+        const char *target = cli_member(freeze, "target");
+        const char *kind = cli_member(freeze, "kind");
+        const char *name = strcmp(kind, "organization") == 0 ? "" : cli_member(freeze, "name");
+        if (strcmp(target, digest) == 0)
+            print_unfreeze(args, "key", t->slug);
+        else if (covers_key(t, target))
+            print_unfreeze(args, kind, name);
     }
-    if (possible)
-        cli_printf(args,
-                   "A freeze of this key that was lifted without signatures takes effect again. "
-                   "To lift it, two administrators run:\n"
-                   "  countersign unfreeze key %s --key FIRST-KEY --key SECOND-KEY\n",
-                   t->slug);
 }
 
 static enum cs_rc protect_target(const struct cli_args *args, struct trust_store *s,
@@ -282,7 +320,7 @@ static enum cs_rc protect_target(const struct cli_args *args, struct trust_store
                cs_assurance_name((unsigned)floor.min_assurance, "?"),
                floor.administrator_signatures, s->directory);
     print_policies(args, t, &floor);
-    print_past_freeze(args, t);
+    print_past_freezes(args, t);
     return CS_OK;
 }
 

@@ -187,6 +187,11 @@ static bool lacks_signature(const struct slot *s)
     return s->embeds && s->signature.sha256.len == 0;
 }
 
+static bool lacks_signed_hash(const struct slot *s)
+{
+    return s->embeds && s->file->signed_sha256.len == 0;
+}
+
 /* The signer names the blob of a batch after the batch's first item. */
 static enum cs_rc read_from_store(const struct loader *l, struct cs_err *err)
 {
@@ -254,7 +259,8 @@ static enum cs_rc add_signatures(struct loader *l, struct cs_err *err)
     bool incomplete = false;
     CS_TRY(read_from_store(l, err));
     for (size_t i = 0; i < l->n_slots; i++)
-        incomplete = incomplete || lacks_signature(&l->slots[i]);
+        incomplete = incomplete || lacks_signature(&l->slots[i]) ||
+                     (i > 0 && lacks_signed_hash(&l->slots[i]));
     if (incomplete)
         CS_TRY(read_from_log(l, err));
     for (size_t i = 0; i < l->n_slots; i++) {

@@ -147,11 +147,21 @@ static bool is_claim(const struct check *c, const struct cs_key_record *r)
            (r->before_ownership || !cs_several_organizations(c->records, r->at_ms));
 }
 
+/* Returns whether the record is a certificate of an organization to which the registry assigns the
+ * key. */
+static bool is_registered_use(const struct check *c, const struct cs_key_record *r)
+{
+    return is_certificate_of_key(c, r) &&
+           cs_key_registered(c->registry, c->access->spki_sha256, r->organization_id) ==
+               CS_KEY_REGISTERED_OWN;
+}
+
 /* An imported key may have been in use before. Its import does not change its owner or its pool. */
 static bool was_claimed_before(const struct check *c, const struct cs_key_record *import)
 {
     for (size_t i = 0; i < c->records->n; i++) {
-        if (c->records->list[i].at_ms < import->at_ms && is_claim(c, &c->records->list[i]))
+        const struct cs_key_record *r = &c->records->list[i];
+        if (r->at_ms < import->at_ms && (is_claim(c, r) || is_registered_use(c, r)))
             return true;
     }
     return false;

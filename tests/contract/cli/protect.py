@@ -37,7 +37,8 @@ ENTITIES = [
     entity(7, "ready", {3: b"hello", 4: b"ready", 9: KEY, 10: 2, 12: 2}, signedRevision=1),
     entity(7, "other-key", {3: b"hello", 4: b"other-key", 9: bytes(32)}, signedRevision=0),
 ]
-gateway = Gateway(lambda h: h.send(200, {"freezes": [{"target": KEY.hex()}]} if h.path.endswith("/Freezes") else {"entities": ENTITIES}))
+FREEZES = [{"target": KEY.hex()}, {"kind": "project", "target": "hello", "name": "hello"}, {"kind": "project", "target": "unrelated", "name": "unrelated"}]
+gateway = Gateway(lambda h: h.send(200, {"freezes": FREEZES} if h.path.endswith("/Freezes") else {"entities": ENTITIES}))
 
 trust("init", "--environment", "test", "--plain-root-key")
 expect(trust("show"), "quorum 0, assurance none, hashes allowed, 0 administrator signatures")
@@ -58,8 +59,8 @@ expect(trust("protect", "release", status=64), "--spki-sha256")
 check(trust("show") == before, "a rejected command changed the registry")
 
 output = trust("protect", "release", url=gateway.url)
-expect(output, "hello/weak", "'quorum' to at least 2", "'assurance' to email-token", "'hashes' to false", "hello/unsigned", "unfreeze key release")
-check("ready" not in output and "other-key" not in output, f"a policy that needs nothing is listed: {output}")
+expect(output, "hello/weak", "'quorum' to at least 2", "'assurance' to email-token", "'hashes' to false", "hello/unsigned", "unfreeze key release", "unfreeze project hello --key")
+check("unrelated" not in output and "ready" not in output and "other-key" not in output, f"a policy that needs nothing is listed: {output}")
 expect(trust("show"), "quorum 2, assurance email-token, hashes refused, 1 administrator signatures")
 gateway.close()
 

@@ -315,6 +315,18 @@ static void import_keeps_the_owner_and_pool_of_a_claimed_key(void **state)
     assert_string_equal(use(f, "beta", "soft"), CS_KEY_NOT_OWNED);
 }
 
+static void import_keeps_the_pool_of_an_assigned_key(void **state)
+{
+    struct fixture *f = *state;
+    f->upgraded = true;
+    add_organization(f, "beta");
+    assign(f, "acme", NULL, "");
+    add_certificate(f, "acme", "hsm");
+    import_key(f, "acme", "soft");
+    assert_string_equal(use(f, "acme", "hsm"), "");
+    assert_string_equal(use(f, "acme", "soft"), CS_KEY_OTHER_POOL);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -329,6 +341,7 @@ int main(void)
         TEST(upgrade_ignores_deleted_and_rekeyed_certificates),
         TEST(key_stays_in_its_pool),
         TEST(import_keeps_the_owner_and_pool_of_a_claimed_key),
+        TEST(import_keeps_the_pool_of_an_assigned_key),
         TEST(upgrade_keeps_a_second_pool_with_an_alert),
         TEST(restricted_pool_admits_only_listed_organizations)};
     return cmocka_run_group_tests(tests, NULL, NULL);
