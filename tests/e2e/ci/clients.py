@@ -13,6 +13,7 @@ import uuid
 from http.client import HTTPConnection
 
 from api.accounts import touch_every_account_route
+from api.console_routes import touch_every_console_route
 from api.entities import touch_every_entity_route
 from api.uploads import touch_every_upload_route
 from world import *
@@ -188,6 +189,7 @@ def describes_every_answer():
     touch_every_account_route()
     touch_every_upload_route()
     touch_every_entity_route()
+    touch_every_console_route(logged)
     operations = {o["operationId"] for item in DESCRIPTION.document["paths"].values() for verb, o in item.items() if verb != "parameters"}
     operations -= {"events", "beginWithProvider", "returnFromProvider", "redeemCode"}  # called at gateways of their own, or without an end
     operations -= {"submitFromGitHub", "getStatusForGitHub", "getSignedArtifactForGitHub"}  # github.py, at a gateway that asks a stand-in
