@@ -140,7 +140,7 @@ async function openPolicy(page, name) {
 async function connectBuild(page, policy) {
   await openPolicy(page, policy);
   await press(page, 'Set up CI user');
-  await press(page, 'Create CI user and API token');
+  await page.getByRole('button', { name: /^Create (CI user and )?API token$/ }).click();
   const token = await page.locator('.secret code').innerText();
   await page.getByLabel('CI system or client').selectOption('shell');
   await press(page, 'Copy snippet');
