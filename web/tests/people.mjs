@@ -47,6 +47,7 @@ const stories = {
     await button(dialog, 'Send invitation').click();
     await ada.getByText(`Invitation sent to ${given.name}. The link expires`).waitFor();
     await heading(ada, given.name).waitFor();
+    await ada.getByRole('link', { name: 'All users and groups' }).click();
     await ada.getByRole('link', { name: given.name, exact: true }).waitFor();
   },
 
@@ -315,7 +316,7 @@ const stories = {
     await alice.goto(new URL('/requests?stuck=true', given.url).href);
     await alice.getByRole('row', { name: new RegExp(given.file) }).getByText('Frozen').waitFor();
     const project = await open('ada', '/projects/hello');
-    await project.getByRole('listitem').filter({ hasText: given.name }).getByText('ada: A laptop was stolen.').waitFor();
+    await project.locator('.notice').filter({ hasText: given.name }).getByText('ada: A laptop was stolen.').waitFor();
     assert.equal(await requestStatus(waits, given.file, 'Signed').count(), 0);
 
     await button(ada, /^Unfreeze$/).click();

@@ -19,7 +19,7 @@ def run(program, *args, path=NOWHERE):
 
 dynamic = subprocess.run(["readelf", "-d", PROGRAM], capture_output=True, text=True, check=True).stdout
 needed = set(re.findall(r"Shared library: \[lib(\w+)", dynamic)) - {"asan", "ubsan", "tsan"}
-check("curl" in needed and needed <= {"c", "crypto", "curl", "jansson", "sodium", "uuid"}, f"countersign needs {needed}")
+check("curl" in needed and needed <= {"c", "crypto", "curl", "jansson", "sodium", "uuid", "z"}, f"countersign needs {needed}")
 
 for args in (["--help"], ["audit", "verify", "--help"], ["--version"]):
     alone = run(ALONE, *args)

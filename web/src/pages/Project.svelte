@@ -134,7 +134,12 @@
   {#each shown.drafts as draft (draft.draftId)}<Waiting {me} {draft} ondiscard={load} />{/each}
 
   {#each policies as p (p.signingPolicyId)}
-    {#if p.frozen && !isWhole(p)}<Stopped {me} frozen={p.frozen} page={stopPageOf(p.frozen, p)} what={p.signingPolicyName} />{/if}
+    {#if p.frozen && !isWhole(p)}
+      <div class="notice wait">
+        <h2><bdi>{visible(p.signingPolicyName)}</bdi></h2>
+        <Stopped {me} frozen={p.frozen} page={stopPageOf(p.frozen, p)} what={p.signingPolicyName} />
+      </div>
+    {/if}
   {/each}
 
   <section class="card sheet" aria-labelledby="policies">
