@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Drives the decision page in Chromium.
+# Runs one test file of the web application: run.sh WEB-DIRECTORY FILE
 # SPDX-License-Identifier: Apache-2.0
 set -euo pipefail
 "$1/../deploy/dev/pages"
 cd "$1"
-exec npm test --silent
+exec node --test "$2"
