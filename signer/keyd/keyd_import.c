@@ -56,7 +56,7 @@ static bool is_pem_text(const char *text)
     size_t n = 0;
     while (text[n] == '\n' || (text[n] >= ' ' && text[n] <= '~'))
         n++;
-    return text[n] == '\0' && n <= MAX_PEM && cs_str_starts(text, "-----BEGIN CERTIFICATE-----");
+    return n <= MAX_PEM && text[n] == '\0' && cs_str_starts(text, "-----BEGIN CERTIFICATE-----");
 }
 
 static enum cs_rc run_parser(int in, int key_file, char **certificates, struct cs_err *err)
