@@ -153,6 +153,23 @@ static enum cs_rc assemble(struct cs_arena *a, struct cs_err *err)
     return child_answer(&answer.base, a, err);
 }
 
+static enum cs_rc run_verb(const char *verb, struct cs_arena *a, struct cs_err *err)
+{
+    static const struct {
+        const char *name;
+        enum cs_rc (*run)(struct cs_arena *a, struct cs_err *err);
+    } verbs[] = {{"inspect", inspect},
+                 {"suggest", suggest},
+                 {"assemble", assemble},
+                 {"pfx", pfx_run},
+                 {"self-test", child_self_test}};
+    for (size_t i = 0; i < sizeof(verbs) / sizeof(verbs[0]); i++) {
+        if (strcmp(verb, verbs[i].name) == 0)
+            return verbs[i].run(a, err);
+    }
+    return CS_INVALID;
+}
+
 int main(int argc, char **argv)
 {
     struct cs_err err = {0};
@@ -160,12 +177,7 @@ int main(int argc, char **argv)
     if (a == NULL || argc != 2)
         return 2;
     const char *verb = child_verb(argv[1]);
-    const enum cs_rc rc = strcmp(verb, "inspect") == 0     ? inspect(a, &err)
-                          : strcmp(verb, "suggest") == 0   ? suggest(a, &err)
-                          : strcmp(verb, "assemble") == 0  ? assemble(a, &err)
-                          : strcmp(verb, "pfx") == 0       ? pfx_run(a, &err)
-                          : strcmp(verb, "self-test") == 0 ? child_self_test(a, &err)
-                                                           : CS_INVALID;
+    const enum cs_rc rc = run_verb(verb, a, &err);
     if (rc != CS_OK)
         fprintf(stderr, "countersign-parser %s: %s\n", verb, err.msg);
     _exit(rc == CS_OK ? 0 : 1); /* libraries that tidy up would take longer than the job */

@@ -11,5 +11,5 @@ endfunction()
 set(http_functions http_header http_method http_path http_reply http_reply_header) # see fake_http.c
 gateway_fuzzer(fuzz_entity_json corpus-entity-json SOURCES fake_http.c WRAP ${http_functions})
 gateway_fuzzer(fuzz_signin corpus-signin SOURCES fake_http.c
-  WRAP ${http_functions} account_find_by_email login_throttle_allow login_throttle_count_failure passwords_verify)
+  WRAP ${http_functions} account_find_by_email activity_record_failed_sign_in login_throttle_allow login_throttle_count_failure passwords_verify)
 gateway_fuzzer(fuzz_github corpus-github WRAP github_get_artifact github_get_repository github_get_run)

@@ -2,6 +2,7 @@
  * any lookup. A valid one is throttled, costs one password hash, counts as one failure and gets
  * 401.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "activity/record.h"
 #include "auth/accounts.h"
 #include "auth/handlers.h"
 #include "auth/login_throttle.h"
@@ -17,13 +18,14 @@
 
 FUZZ_WRAP(account_find_by_email);
 FUZZ_WRAP(login_throttle_allow);
+FUZZ_WRAP(activity_record_failed_sign_in);
 FUZZ_WRAP(login_throttle_count_failure);
 FUZZ_WRAP(passwords_verify);
 
 enum { BODY = 1 << 20, ARENA = 1 << 20, MAX_ADDRESS = 254, MAX_PASSWORD = 4096, MAX_CODE = 64 };
 
 /* The steps of a sign-in, in their required order. */
-static enum { STARTED, THROTTLED, LOOKED_UP, HASHED, COUNTED } step;
+static enum { STARTED, THROTTLED, LOOKED_UP, HASHED, COUNTED, RECORDED } step;
 
 /* Checks that 'value' is the whole member 'name' of the body, and has 1 to 'max' bytes. */
 static void check_member(const struct call *c, const char *name, const char *value, size_t max)
@@ -73,12 +75,23 @@ void __wrap_login_throttle_count_failure(struct call *c, const char *account)
     step = COUNTED;
 }
 
+void __wrap_activity_record_failed_sign_in(struct call *c, const char *user_id, const char *address,
+                                           const char *organization_id, const char *factor)
+{
+    (void)organization_id;
+    assert(step == COUNTED && user_id == NULL && strcmp(factor, "password") == 0);
+    check_member(c, "address", address, MAX_ADDRESS);
+    step = RECORDED;
+}
+
 static void check_accepted(const json_t *body)
 {
     const json_t *code = json_object_get(body, "code");
     const bool organization = json_object_get(body, "organizationId") != NULL;
+    const bool passkey = json_object_get(body, "passkey") != NULL;
     assert(json_string_length(code) <= MAX_CODE);
-    assert(json_object_size(body) == 2U + (code != NULL) + organization); /* no unknown member */
+    /* The body has no unknown member. */
+    assert(json_object_size(body) == 2U + (code != NULL) + organization + passkey);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -93,8 +106,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (c.json != NULL)
         handle_signin(&c);
     const unsigned status = fake_http_take_status();
-    assert((step == STARTED && status == 400) || (step == COUNTED && status == 401));
-    if (step == COUNTED)
+    assert((step == STARTED && status == 400) || (step == RECORDED && status == 401));
+    if (step == RECORDED)
         check_accepted(c.json);
     json_decref(c.json);
     cs_buf_done(&c.body);
