@@ -56,7 +56,9 @@ const stories = {
     await heading(emil, /^Welcome/).waitFor();
     await emil.getByLabel('New password').fill(PASSWORD);
     await emil.keyboard.press('Enter');
-    await emil.getByRole('link', { name: 'Users and groups' }).click();
+    await emil.getByRole('link', { name: 'Dashboard' }).waitFor();
+    assert.equal(await emil.getByRole('link', { name: 'Users and groups' }).count(), 0, 'the menu offers a page that the user cannot open');
+    await emil.goto(new URL('/people', given.url).href);
     await heading(emil, 'You do not have permission to view users and groups').waitFor();
   },
 
