@@ -78,7 +78,7 @@
 
   /** A detail page, such as a request, belongs to its list's menu item but is not the list itself. */
   const belongs: Record<string, string> = { '/requests': 'requestId', '/projects': 'project', '/certificates': 'certificate', '/people': 'user' };
-  const current = (to: string) => (at.path.replace(/^\/organization$/, '/settings') === to ? 'page' : at.parts[belongs[to] ?? ''] ? 'true' : undefined);
+  const current = (to: string) => (at.path.replace(/^\/organization$/, '/settings') === to ? 'page' : at.parts[belongs[to] ?? ''] || at.path.startsWith(`${to}/`) ? 'true' : undefined);
 
   // A new page starts at the top, also for screen readers, and closes the mobile menu.
   let shown = '';

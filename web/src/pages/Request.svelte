@@ -103,6 +103,12 @@
   const signer = $derived(commonName(contents?.certificate?.subject) || (me.organizationName ?? ''));
 
   const ask = (intent: Intent, code: Code | null = null) => !off && request && question?.ask(intent, [request], code);
+  /** On small screens the button floats over the page, where a thumb can hit it by accident. It then asks for a confirmation. */
+  function approve(event: MouseEvent & { currentTarget: HTMLElement }) {
+    const bar = event.currentTarget.parentElement;
+    if (bar && getComputedStyle(bar).position === 'fixed') void ask('Approve');
+    else if (!off && request) void question?.approve(request);
+  }
   function decided(words: string) {
     said = words;
     void load();
@@ -161,7 +167,7 @@
       {:else if asked}
         <div class="decide">
           <button class="deny" aria-disabled={off} onclick={() => ask('Deny')}>{t.request.deny}</button>
-          <button class="approve" aria-disabled={off} onclick={() => off || question?.approve(request)}>{t.request.approve}</button>
+          <button class="approve" aria-disabled={off} onclick={approve}>{t.request.approve}</button>
         </div>
         <button class="quiet" aria-disabled={off} onclick={() => ask('Approve')}>{t.request.approveWithComment}</button>
       {/if}
