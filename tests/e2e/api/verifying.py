@@ -2,6 +2,7 @@
 """Tests tracing a file back to its signing request: `countersign verify`, the search by SHA-256, and the complete proof.
 Run one scenario with `ctest -R e2e_NAME`.
 SPDX-License-Identifier: Apache-2.0"""
+import contextlib
 import hashlib
 import io
 import json
@@ -105,11 +106,21 @@ def job_of(request):
     return next(p.name[:36] for p in Path(RUN).glob("*/signatures/*") if request.encode() in p.read_bytes())
 
 
-def make_legacy(request):
-    """Leaves the request as an earlier release stored it: not indexed, and without the signed hashes of its inner files."""
-    stored_file(f"{job_of(request)}-files").unlink()
-    sql(f"BEGIN; DELETE FROM request_digests WHERE request='{request}'; UPDATE requests SET digest_stage=0 WHERE request_id='{request}'; COMMIT")
-    wait_until("the backlog is indexed", 60, lambda: sql(f"SELECT digest_stage FROM requests WHERE request_id='{request}'") == [["3"]])
+@contextlib.contextmanager
+def as_legacy(request):
+    """Makes the request look as an earlier release stored it: not indexed, and without the signed hashes of its inner files.
+    Afterward, only the audit log has those hashes."""
+    stored = stored_file(f"{job_of(request)}-files")
+    logged = Path(RUN, "log", "bundles", sha256(stored.read_bytes()))
+    wait_until("the audit log has the request", 60, lambda: http("GET", f"{API}/SigningRequests/{request}/Proof")[0] == 200)
+    stored.unlink()
+    hidden = logged.rename(Path(RUN, logged.name))
+    try:
+        sql(f"BEGIN; DELETE FROM request_digests WHERE request='{request}'; UPDATE requests SET digest_stage=0 WHERE request_id='{request}'; COMMIT")
+        wait_until("the backlog is indexed", 60, lambda: sql(f"SELECT digest_stage FROM requests WHERE request_id='{request}'") == [["3"]])
+        yield
+    finally:
+        hidden.rename(logged)
 
 
 class Release:
@@ -193,11 +204,12 @@ def traces_files_to_their_request():
     check_verdicts(r)
     check_api(r)
     check_audit(r)
-    make_legacy(r.id)
-    for name in ("bin/tool.exe", "run.ps1"):
-        verify(r.after[name], "signed", "digestAndSignature", r.id)
-    verify(patched(r.after["bin/tool.exe"]), "modified", "contentChanged", r.id)
-    verify(signed_elsewhere(r.before["bin/tool.exe"]), "signedElsewhere", "otherSignature", r.id)
+    with as_legacy(r.id):
+        for name in ("bin/tool.exe", "run.ps1"):
+            verify(r.after[name], "signed", "digestAndSignature", r.id)
+        verify(patched(r.after["bin/tool.exe"]), "modified", "contentChanged", r.id)
+        verify(signed_elsewhere(r.before["bin/tool.exe"]), "signedElsewhere", "otherSignature", r.id)
+    verify(r.after["bin/tool.exe"], "signed", "sha256", r.id)
     for path in list(Path(RUN).glob(f"*/signatures/{job_of(r.id)}-*")):
         path.unlink()
     verify(r.after["bin/tool.exe"], "signed", "sha256", r.id)
@@ -216,9 +228,9 @@ def traces_every_format_inside_an_archive():
     after["tool.exe"] = next(Path(f"{TMP}/installed").rglob("tool.exe")).read_bytes()
     for content in after.values():
         verify(content, "signed", "sha256", request)
-    make_legacy(request)
-    for content in after.values():
-        verify(content, "signed", "digestAndSignature", request)
+    with as_legacy(request):
+        for content in after.values():
+            verify(content, "signed", "digestAndSignature", request)
 
 
 def keeps_files_and_proofs_within_their_organization():
