@@ -40,3 +40,4 @@ cs_test(test_gateway_rate_limit SOURCES test_rate_limit.c ${CMAKE_SOURCE_DIR}/ga
 foreach(t test_gateway_hash_batch test_gateway_hash_result test_gateway_rate_limit)
   target_include_directories(${t} PRIVATE ${CMAKE_SOURCE_DIR}/gateway)
 endforeach()
+target_link_options(test_gateway_recorded_files PRIVATE -Wl,--wrap=cs_option_text)

@@ -18,6 +18,14 @@
 #define DATA(text) cs_field_data(cs_bytes_str(text))
 #define MANIFEST "01234567890123456789012345678901"
 
+/* No option is set, so the gateway has no audit log to read. */
+const char *__wrap_cs_option_text(const struct cs_options *options, const char *name);
+const char *__wrap_cs_option_text(const struct cs_options *options, const char *name)
+{
+    (void)options, (void)name;
+    return "";
+}
+
 static struct gateway gateway;
 static struct cs_arena *arena;
 static struct cs_err err;
