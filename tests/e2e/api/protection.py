@@ -88,7 +88,8 @@ def enforces_minimum_approvals():
     file = Path(f"{TMP}/organization.yaml")
     organization.cli("config", "export", "--out", str(file))
     file.write_text(file.read_text().replace("minimum-approvals: 1", "minimum-approvals: 2"))
-    check("'hello/files'" in organization.cli("config", "apply", str(file), code=2).stderr, "config apply does not name the policy")
+    refusal = organization.cli("config", "apply", str(file), code=2).stderr  # it names the first policy, and their order depends on random ids
+    check("'hello/files'" in refusal or "'hello/hashes'" in refusal, f"config apply names no policy: {refusal}")
     file.write_text(file.read_text().replace("quorum: 1", "quorum: 2"))
     organization.cli("config", "apply", str(file))
 
