@@ -24,7 +24,8 @@ add_custom_command(OUTPUT ${share}/man/man1/countersign.1.gz
   VERBATIM)
 add_custom_target(cli-share ALL DEPENDS ${share}/man/man1/countersign.1.gz)
 add_dependencies(cli countersign cli-share)
-install(DIRECTORY ${share}/ DESTINATION share COMPONENT cli FILE_PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)
+install(DIRECTORY ${share}/ DESTINATION share COMPONENT cli FILE_PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ
+        REGEX "/share/countersign$" EXCLUDE)
 install(FILES ${CMAKE_SOURCE_DIR}/LICENSE DESTINATION share/doc/countersign RENAME copyright COMPONENT cli)
 
 if(CS_CLI_ONLY)

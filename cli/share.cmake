@@ -1,6 +1,6 @@
 # Has PROGRAM write its man pages and completion scripts below SHARE, as they are installed.
 # SPDX-License-Identifier: Apache-2.0
-file(REMOVE_RECURSE ${SHARE})
+file(REMOVE_RECURSE ${SHARE}/man)
 foreach(script bash:bash-completion/completions/countersign zsh:zsh/site-functions/_countersign
         zsh:zsh/vendor-completions/_countersign # Debian's zsh has site-functions below /usr/local only
         fish:fish/vendor_completions.d/countersign.fish)

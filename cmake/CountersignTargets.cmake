@@ -4,6 +4,8 @@
 #   cs_test(NAME SOURCES test_x.c [DEPS ...] [LABELS unit] [ARGS ...] [TIMEOUT s])
 #   cs_fuzzer(NAME SOURCES fuzz_x.c [DEPS ...] CORPUS dir)   replays the corpus in every normal run
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME server)
+# Programs under bench/, tests/ and deploy/dev/ are not installed. These are installed outside the PATH.
+set(CS_LIBEXEC_PROGRAMS countersign-keyd countersign-parser countersign-digest)
 
 function(cs_common target)
   target_compile_options(${target} PRIVATE ${CS_WARNINGS} ${CS_HARDENING} ${CS_SANITIZERS})
@@ -37,7 +39,16 @@ function(cs_program name)
   if(NOT A_COMPONENT)
     set(A_COMPONENT ${CMAKE_INSTALL_DEFAULT_COMPONENT_NAME})
   endif()
-  install(TARGETS ${name} RUNTIME DESTINATION bin COMPONENT ${A_COMPONENT})
+  cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${CMAKE_SOURCE_DIR} OUTPUT_VARIABLE folder)
+  if(folder MATCHES "^(bench|tests|deploy/dev)(/|$)")
+    return()
+  endif()
+  set(destination bin)
+  if(name IN_LIST CS_LIBEXEC_PROGRAMS)
+    set(destination libexec/countersign)
+  endif()
+  install(TARGETS ${name} RUNTIME DESTINATION ${destination} COMPONENT ${A_COMPONENT})
+  set_property(GLOBAL APPEND PROPERTY CS_INSTALLED_PROGRAMS ${name})
 endfunction()
 
 function(cs_test name)

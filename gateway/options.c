@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "gateway.h"
 
+#include "base/install_paths.h"
+
 static const struct cs_option own[] = {
     {"listen", CS_OPTION_TEXT, "127.0.0.1:8080", 0, 0, 0, "Address and port of the public API."},
     {"public_url", CS_OPTION_TEXT, NULL, 0, 0, 0,
@@ -16,8 +18,8 @@ static const struct cs_option own[] = {
     {"idle_timeout", CS_OPTION_DURATION, "60s", 1000, 86400000, 0,
      "Time after which the gateway closes a client connection that transfers no data. Behind a "
      "load balancer, set it higher than the load balancer's idle timeout."},
-    {"web.directory", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "Directory of the built web application (web/dist)."},
+    {"web.directory", CS_OPTION_PATH, CS_DATA_DIRECTORY "web", 0, 0, 0,
+     "Directory of the built web application. Set it to \"\" to serve only the API."},
     {"limits.artifact_bytes", CS_OPTION_SIZE, "8GiB", 1, 1LL << 45, 0,
      "Maximum size of an artifact."},
     {"retrieval.networks", CS_OPTION_TEXT, "", 0, 0, 0,

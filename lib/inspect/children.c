@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/guard.h"
+#include "base/install_paths.h"
 #include "base/log.h"
 #include "base/str.h"
 #include "codec/message.h"
@@ -18,7 +19,6 @@
 
 enum {
     MAX_ANSWER = 16 << 20,
-    MAX_PATH = 512,
     MAX_SAID = 2048,
     LEAST_MS = 20000,
     UNPACK_MS = 60000,
@@ -131,17 +131,5 @@ enum cs_rc child_ask(const struct child_question *q, struct cs_arena *a,
 
 enum cs_rc child_path(const char *name, char *out, size_t size, struct cs_err *err)
 {
-    char self[MAX_PATH];
-    const ssize_t n = readlink("/proc/self/exe", self, sizeof(self) - 1);
-    char *slash = n <= 0 ? NULL : memrchr(self, '/', (size_t)n);
-    if (slash == NULL)
-        return cs_err_set(err, CS_FATAL, "/proc/self/exe cannot be read");
-    *slash = '\0';
-    CS_TRY(cs_strf(out, size, err, "%s/%s", self, name));
-    if (access(out, X_OK) == 0)
-        return CS_OK;
-    return cs_err_set(err, CS_NOT_FOUND,
-                      "%s is missing: install all of Countersign's programs in "
-                      "one directory",
-                      out);
+    return cs_install_program_path(name, out, size, err);
 }

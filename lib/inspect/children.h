@@ -25,5 +25,5 @@ struct child_question {
 enum cs_rc child_ask(const struct child_question *q, struct cs_arena *a,
                      struct ProtobufCMessage **out, struct cs_err *err) CS_MUST_CHECK;
 
-/* DIR/NAME of a program that lies beside this one. CS_NOT_FOUND when it is not there. */
+/* Writes the path of the helper program 'name' to 'out', or returns CS_NOT_FOUND. */
 enum cs_rc child_path(const char *name, char *out, size_t size, struct cs_err *err) CS_MUST_CHECK;

@@ -3,6 +3,7 @@
 #include "service/options.h"
 
 #include "base/guard.h"
+#include "base/install_paths.h"
 #include "base/mem.h"
 #include "base/nearest.h"
 #include "base/secret_file.h"
@@ -12,6 +13,7 @@
 
 #include <assert.h>
 #include <ctype.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -337,6 +339,16 @@ static void fill_unique(struct cs_options *o, const char *name, struct cs_buf *p
     set(o, name, text, "default", problems);
 }
 
+static void set_default(struct cs_options *o, const struct cs_option *row, struct cs_buf *problems)
+{
+    char path[PATH_MAX];
+    if (!cs_str_starts(row->fallback, CS_DATA_DIRECTORY))
+        set(o, row->name, row->fallback, "default", problems);
+    else if (cs_install_data_path(row->fallback + strlen(CS_DATA_DIRECTORY), path, sizeof(path),
+                                  NULL) == CS_OK)
+        set(o, row->name, path, "default", problems);
+}
+
 static void fill_fallbacks(struct cs_options *o, const struct cs_option *const tables[],
                            struct cs_buf *problems)
 {
@@ -348,7 +360,7 @@ static void fill_fallbacks(struct cs_options *o, const struct cs_option *const t
             if (is_secret(row))
                 o->slots[o->n++].row = file_row_of(row, &s->file);
             if (row->fallback != NULL && (row->flags & CS_OPTION_FORMER) == 0)
-                set(o, row->name, row->fallback, "default", problems);
+                set_default(o, row, problems);
             if ((row->flags & CS_OPTION_UNIQUE) != 0)
                 fill_unique(o, row->name, problems);
         }
@@ -612,8 +624,9 @@ const struct cs_option cs_options_kafka[] = {
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
 
 const struct cs_option cs_options_topics[] = {
-    {"topics.file", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "Path of topics.yaml. A Kafka cluster with weaker topic settings than this file is rejected."},
+    {"topics.file", CS_OPTION_PATH, CS_DATA_DIRECTORY "kafka/topics.yaml", 0, 0, 0,
+     "Path of topics.yaml. If you set this option, a daemon rejects a Kafka cluster with weaker "
+     "topic settings than the file."},
     {"topics.pools", CS_OPTION_TEXT, "default", 0, 0, 0,
      "Signer pools that have topics, separated by commas."},
     {"topics.development", CS_OPTION_BOOLEAN, "false", 0, 0, 0,

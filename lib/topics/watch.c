@@ -128,7 +128,8 @@ enum cs_rc cs_topics_watch_start(struct cs_app *app, struct cs_topics_watch **ou
     *out = w;
     w->app = app;
     w->kafka = cs_connection_kafka(o, "countersign-topics");
-    w->comparing = cs_option_text(o, "topics.file")[0] != '\0';
+    /* The default file must not stop an installation that has never been compared with it. */
+    w->comparing = cs_option_given(o, "topics.file") && cs_option_text(o, "topics.file")[0] != '\0';
     w->retry_ms = FIRST_PAUSE_MS;
     cs_app_check(app, "broker", false, "not checked yet");
     if (w->comparing) {

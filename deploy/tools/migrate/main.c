@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/mariadb/mariadb.h"
 #include "base/clock.h"
+#include "base/install_paths.h"
 #include "base/str.h"
 #include "connections/connections.h"
 #include "service/service.h"
@@ -14,7 +15,7 @@
 enum { DAY_S = 24 * 3600, SAY_MS = 10000 };
 
 static const struct cs_option own[] = {
-    {"migrations", CS_OPTION_PATH, NULL, 0, 0, CS_OPTION_REQUIRED,
+    {"migrations", CS_OPTION_PATH, CS_DATA_DIRECTORY "sql", 0, 0, 0,
      "Directory of the numbered SQL files and grants.sql."},
     {"migrate.wait", CS_OPTION_DURATION, "30s", 0, INT64_C(86400000), 0,
      "How long to wait for MariaDB to become available. With 0s, fail immediately."},

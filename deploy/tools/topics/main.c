@@ -2,6 +2,7 @@
  * acl.yaml), or compares a cluster with them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/file.h"
+#include "base/install_paths.h"
 #include "connections/connections.h"
 #include "service/service.h"
 #include "topics/acl.h"
@@ -15,7 +16,7 @@
 enum { SETTLE_LOOKS = 50 };
 
 static const struct cs_option own[] = {
-    {"acl.file", CS_OPTION_PATH, NULL, 0, 0, 0,
+    {"acl.file", CS_OPTION_PATH, CS_DATA_DIRECTORY "kafka/acl.yaml", 0, 0, 0,
      "Path of acl.yaml, which lists who may read and write each topic. 'acl apply' requires a "
      "Kafka super user."},
     {"add_partitions", CS_OPTION_BOOLEAN, "false", 0, 0, 0,
