@@ -5,10 +5,10 @@
 #include "adapter/http/tls.h"
 #include "base/guard.h"
 #include "base/log.h"
+#include "base/listen_address.h"
 #include "base/mem.h"
 #include "base/str.h"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <microhttpd.h>
 #include <stdio.h>
@@ -145,28 +145,11 @@ static enum MHD_Result respond(void *cls, struct MHD_Connection *c, const char *
     return answer_file(s, c, name, what);
 }
 
-static enum cs_rc parse_listen(const char *text, struct sockaddr_in *out, struct cs_err *err)
-{
-    char host[64];
-    const char *colon = strrchr(text, ':');
-    char *end = NULL;
-    const long port = colon == NULL ? -1 : strtol(colon + 1, &end, 10);
-    if (colon == NULL || (size_t)(colon - text) >= sizeof(host) || *end != '\0' || port < 0 ||
-        port > 65535)
-        return cs_err_set(err, CS_INVALID, "log.listen: expected host:port, not '%s'", text);
-    memcpy(host, text, (size_t)(colon - text));
-    host[colon - text] = '\0';
-    *out = (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons((uint16_t)port)};
-    if (inet_pton(AF_INET, host, &out->sin_addr) != 1)
-        return cs_err_set(err, CS_INVALID, "log.listen: '%s' is not an IPv4 address", host);
-    return CS_OK;
-}
-
 enum cs_rc serve_start(const struct serve_options *o, struct serve **out, struct cs_err *err)
 {
-    struct sockaddr_in addr;
-    CS_TRY(parse_listen(o->listen, &addr, err));
-    if (addr.sin_port == 0)
+    struct cs_listen_address addr;
+    CS_TRY(cs_listen_address_parse("log.listen", o->listen, &addr, err));
+    if (addr.port == 0)
         return CS_OK;
     struct serve *s = cs_calloc(1, sizeof(*s));
     if (s == NULL)
@@ -181,8 +164,8 @@ enum cs_rc serve_start(const struct serve_options *o, struct serve **out, struct
         CS_TRY(http_tls_open(&o->tls, &s->tls, err));
     http_tls_items(s->tls, items);
     s->mhd = MHD_start_daemon(
-        MHD_USE_EPOLL_INTERNAL_THREAD | (s->tls != NULL ? MHD_USE_TLS : 0U), 0, NULL, NULL, respond,
-        s, MHD_OPTION_SOCK_ADDR, &addr, MHD_OPTION_THREAD_POOL_SIZE, (unsigned)THREADS,
+        MHD_USE_EPOLL_INTERNAL_THREAD | (s->tls != NULL ? MHD_USE_TLS : 0U) | (addr.is_v6 ? MHD_USE_DUAL_STACK : 0U), 0, NULL, NULL, respond,
+        s, MHD_OPTION_SOCK_ADDR, &addr.socket.any, MHD_OPTION_THREAD_POOL_SIZE, (unsigned)THREADS,
         MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S, MHD_OPTION_CONNECTION_LIMIT,
         (unsigned)CONNECTIONS, MHD_OPTION_PER_IP_CONNECTION_LIMIT, (unsigned)PER_ADDRESS,
         MHD_OPTION_NOTIFY_CONNECTION, http_tls_connection, s->tls, MHD_OPTION_ARRAY, items,

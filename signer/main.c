@@ -18,5 +18,6 @@ int main(int argc, char **argv)
                                                       .metrics = metrics,
                                                       .start = worker_start,
                                                       .drain = worker_drain,
-                                                      .stop = worker_stop});
+                                                      .stop = worker_stop,
+                                                      .needs_sandbox = true});
 }

@@ -6,6 +6,7 @@
 #include "base/guard.h"
 #include "base/hex.h"
 #include "base/mem.h"
+#include "base/private_file.h"
 #include "codec/field.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
@@ -73,7 +74,7 @@ static enum cs_rc read_keys(struct sealing_keys *v, const char *path, struct cs_
     CS_AUTO_BUF file = CS_BUF_INIT(MAX_FILE);
     struct stat st;
     CS_TRY(cs_file_read(path, &file, err));
-    if (stat(path, &st) == 0 && (st.st_mode & 077) != 0)
+    if (stat(path, &st) == 0 && !cs_private_file_allowed(&st))
         return cs_err_code(err, CS_DENIED, "accounts.key",
                            "%s: other users can read this key file (mode %03o); run chmod 600",
                            path, (unsigned)st.st_mode & 0777U);

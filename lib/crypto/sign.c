@@ -5,6 +5,7 @@
 #include "base/file.h"
 #include "base/hex.h"
 #include "base/mem.h"
+#include "base/private_file.h"
 #include "base/str.h"
 #include "crypto/hash.h"
 #include "crypto/key_agreement.h"
@@ -13,7 +14,6 @@
 #include <sodium.h>
 #include <stdatomic.h>
 #include <string.h>
-#include <sys/stat.h>
 
 static const char plain_head[] = "countersign-private-key:v1:";
 static const char sealed_head[] = "countersign-private-key-encrypted:v1:";
@@ -210,18 +210,6 @@ enum cs_rc cs_signing_key_save(const struct cs_signing_key *k, const char *path,
     return rc;
 }
 
-static enum cs_rc check_private(const char *path, struct cs_err *err)
-{
-    struct stat st;
-    if (stat(path, &st) != 0)
-        return cs_err_set(err, CS_NOT_FOUND, "%s: the key file does not exist", path);
-    if ((st.st_mode & 077) != 0)
-        return cs_err_set(err, CS_DENIED,
-                          "%s: other users can access this private key (mode %03o); run chmod 600",
-                          path, (unsigned)st.st_mode & 0777U);
-    return CS_OK;
-}
-
 static enum cs_rc open_sealed(const struct cs_buf *raw, const char *passphrase, uint8_t seed[32],
                               struct cs_err *err)
 {
@@ -263,7 +251,7 @@ enum cs_rc cs_signing_key_load(const char *path, const char *passphrase,
     uint8_t seed[32];
     if (sodium_init() < 0)
         return cs_err_set(err, CS_FATAL, "cannot initialize libsodium");
-    CS_TRY(check_private(path, err));
+    CS_TRY(cs_private_file_check(path, err));
     CS_TRY(cs_file_read(path, &text, err));
     const char *s = cs_buf_cstr(&text);
     const enum cs_rc rc = s == NULL ? cs_err_set(err, CS_LIMIT, "too long to be a key file")
@@ -282,7 +270,7 @@ enum cs_rc cs_signing_key_load(const char *path, const char *passphrase,
 enum cs_rc cs_signing_key_sealed(const char *path, bool *out, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(4096);
-    CS_TRY(check_private(path, err));
+    CS_TRY(cs_private_file_check(path, err));
     CS_TRY(cs_file_read(path, &text, err));
     const char *s = cs_buf_cstr(&text);
     *out = s != NULL && cs_str_starts(s, sealed_head);

@@ -5,11 +5,11 @@
 #include "adapter/otlp/otlp.h"
 #include "base/buf.h"
 #include "base/clock.h"
+#include "base/listen_address.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "service/service.h"
 
-#include <arpa/inet.h>
 #include <dirent.h>
 #include <microhttpd.h>
 #include <pthread.h>
@@ -165,26 +165,11 @@ static enum MHD_Result respond(void *cls, struct MHD_Connection *c, const char *
     return rc;
 }
 
-static enum cs_rc parse_listen(const char *text, struct sockaddr_in *out, struct cs_err *err)
-{
-    char host[64];
-    const char *colon = strrchr(text, ':');
-    if (colon == NULL || (size_t)(colon - text) >= sizeof(host))
-        return cs_err_set(err, CS_INVALID, "health.listen: expected host:port, not '%s'", text);
-    memcpy(host, text, (size_t)(colon - text));
-    host[colon - text] = '\0';
-    *out = (struct sockaddr_in){.sin_family = AF_INET,
-                                .sin_port = htons((uint16_t)strtol(colon + 1, NULL, 10))};
-    if (inet_pton(AF_INET, host, &out->sin_addr) != 1)
-        return cs_err_set(err, CS_INVALID, "health.listen: '%s' is not an IPv4 address", host);
-    return CS_OK;
-}
-
 enum cs_rc cs_health_start(const char *listen, struct cs_metric *const *metrics,
                            struct cs_health **out, struct cs_err *err)
 {
-    struct sockaddr_in addr;
-    CS_TRY(parse_listen(listen, &addr, err));
+    struct cs_listen_address addr;
+    CS_TRY(cs_listen_address_parse("health.listen", listen, &addr, err));
     struct cs_health *h = cs_calloc(1, sizeof(*h));
     if (h == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
@@ -193,13 +178,13 @@ enum cs_rc cs_health_start(const char *listen, struct cs_metric *const *metrics,
     h->metrics = metrics;
     h->started_s = cs_now_ms() / 1000;
     *out = h;
-    if (addr.sin_port == 0)
+    if (addr.port == 0)
         return CS_OK;
     /* select(), its default, names no descriptor above 1,023: a daemon may have more of them open.
      */
     h->mhd =
-        MHD_start_daemon(MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_POLL, 0, NULL, NULL, respond, h,
-                         MHD_OPTION_SOCK_ADDR, &addr, MHD_OPTION_CONNECTION_TIMEOUT, 10U,
+        MHD_start_daemon(MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_POLL | (addr.is_v6 ? MHD_USE_DUAL_STACK : 0U), 0, NULL, NULL, respond, h,
+                         MHD_OPTION_SOCK_ADDR, &addr.socket.any, MHD_OPTION_CONNECTION_TIMEOUT, 10U,
                          MHD_OPTION_CONNECTION_LIMIT, 32U, MHD_OPTION_END);
     if (h->mhd == NULL)
         return cs_err_code(

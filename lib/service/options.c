@@ -8,6 +8,7 @@
 #include "base/nearest.h"
 #include "base/secret_file.h"
 #include "base/str.h"
+#include "service/common_file.h"
 #include "service/file.h"
 #include "yaml/reader.h"
 
@@ -19,7 +20,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { MAX_OPTIONS = 192, MAX_WORDS = 64 };
+enum { MAX_OPTIONS = 256, MAX_WORDS = 64, MAX_UNKNOWN_BYTES = 16384 };
 
 /* The option NAME_file, which every secret option NAME has. */
 struct file_row {
@@ -35,6 +36,7 @@ struct slot {
     size_t file_line; /* where the file sets it; 0: it does not */
     bool given;       /* not the default */
     bool from_secret_file;
+    bool from_common;
     struct file_row file; /* of a secret option; the next slot holds its value */
 };
 
@@ -43,6 +45,8 @@ struct cs_options {
     size_t n;
     const char *words[MAX_WORDS];
     size_t n_words;
+    char common_file[PATH_MAX];
+    struct cs_buf unknown_common;
 };
 
 void cs_options_free(struct cs_options *o)
@@ -51,6 +55,7 @@ void cs_options_free(struct cs_options *o)
         return;
     for (size_t i = 0; i < o->n; i++)
         cs_secret_free(o->slots[i].text);
+    cs_buf_done(&o->unknown_common);
     cs_free(o);
 }
 
@@ -214,6 +219,7 @@ static void set(struct cs_options *o, const char *name, const char *value, const
                                                             : "false");
     s->number = number;
     s->given = strcmp(where, "default") != 0;
+    s->from_common = false;
 }
 
 struct from_file {
@@ -249,6 +255,59 @@ static void tell_from_file(void *ctx, const char *where, const char *name, const
     problem(to->problems, where, name, what);
 }
 
+static bool is_in(const struct cs_option *const tables[], const char *name)
+{
+    for (size_t t = 0; tables[t] != NULL; t++) {
+        for (const struct cs_option *row = tables[t]; row->name != NULL; row++) {
+            if (strcmp(row->name, name) == 0)
+                return true;
+        }
+    }
+    return false;
+}
+
+static bool is_shared_option(const char *name)
+{
+    static const struct cs_option *const shared[] = {
+        cs_options_common, cs_options_kafka, cs_options_topics, cs_options_mariadb,
+        cs_options_redis,  cs_options_trust, cs_options_blob,   NULL};
+    return is_in(shared, name);
+}
+
+static void set_from_common_file(void *ctx, const struct file_option *f)
+{
+    const struct from_file *to = ctx;
+    const char *nearest = NULL;
+    if (find(to->o, f->name) != NULL) {
+        take_from_file(ctx, f);
+    } else if (!is_shared_option(f->name) && !cs_option_exists_anywhere(f->name, &nearest)) {
+        char what[200] = "no program has this option";
+        if (nearest != NULL)
+            snprintf(what, sizeof(what), "no program has this option; did you mean '%s'?", nearest);
+        problem(&to->o->unknown_common, f->where, f->name, what);
+    }
+}
+
+/* Returns false if a file cannot be read, so that its options are unknown. */
+static bool read_files(struct cs_options *o, const char *path, struct cs_buf *problems)
+{
+    struct from_file to = {.o = o, .problems = problems};
+    struct cs_err err = {0};
+    if (cs_common_file_find(path, o->common_file, &err) != CS_OK) {
+        problem(problems, "file", "common.yaml", err.msg);
+        return false;
+    }
+    const bool read = o->common_file[0] == '\0' ||
+                      file_read(o->common_file, set_from_common_file, tell_from_file, &to);
+    for (size_t i = 0; i < o->n; i++) {
+        o->slots[i].from_common = o->slots[i].given;
+        o->slots[i].file_line = 0; /* the program's own file may set the option again */
+    }
+    if (path == NULL || strcmp(path, o->common_file) == 0)
+        return read;
+    return file_read(path, take_from_file, tell_from_file, &to) && read;
+}
+
 static void env_name(const char *daemon, const char *option, char *out, size_t size)
 {
     const enum cs_rc rc =
@@ -256,6 +315,16 @@ static void env_name(const char *daemon, const char *option, char *out, size_t s
     assert(rc == CS_OK); /* both names are ours */
     for (char *s = out; *s != '\0'; s++)
         *s = *s == '.' || *s == '-' ? '_' : (char)toupper((unsigned char)*s);
+}
+
+/* For a Service named countersign-mariadb, Kubernetes sets COUNTERSIGN_MARIADB_PORT=tcp://IP:PORT
+ * in every container of the namespace. */
+static bool is_kubernetes_service_link(const char *name, const char *value)
+{
+    const char *suffix = strrchr(name, '_');
+    return suffix != NULL && strcmp(suffix, "_PORT") == 0 &&
+           (cs_str_starts(value, "tcp://") || cs_str_starts(value, "udp://") ||
+            cs_str_starts(value, "sctp://"));
 }
 
 static void read_environment(struct cs_options *o, const char *daemon, struct cs_buf *problems)
@@ -266,7 +335,7 @@ static void read_environment(struct cs_options *o, const char *daemon, struct cs
             char name[200];
             env_name(prefixes[k], o->slots[i].row->name, name, sizeof(name));
             const char *v = getenv(name); /* NOLINT(concurrency-mt-unsafe): before threads */
-            if (v != NULL)
+            if (v != NULL && !is_kubernetes_service_link(name, v))
                 set(o, o->slots[i].row->name, v, name, problems);
         }
     }
@@ -374,7 +443,11 @@ static void read_secret_file(struct cs_options *o, struct slot *s, struct cs_buf
     const char *path = cs_option_text(o, s->file.name);
     if (*path == '\0')
         return;
-    if (s->given && s->text != NULL && *s->text != '\0') {
+    const bool has_value = s->given && s->text != NULL && *s->text != '\0';
+    const bool path_from_common = find(o, s->file.name)->from_common;
+    if (has_value && path_from_common && !s->from_common)
+        return; /* either form overrides the other form in common.yaml */
+    if (has_value && path_from_common == s->from_common) {
         snprintf(err.msg, sizeof(err.msg), "%s is set too; remove one of them", s->row->name);
         problem(problems, "option", s->file.name, err.msg);
     } else if (cs_secret_file_read(path, secret, &err) != CS_OK) {
@@ -393,9 +466,8 @@ enum cs_rc cs_options_load(const char *daemon, const struct cs_option *const tab
     if (o == NULL)
         return CS_NOMEM;
     fill_fallbacks(o, tables, problems);
-    const char *path = config_path(argc, argv);
-    const bool read = path == NULL || file_read(path, take_from_file, tell_from_file,
-                                                &(struct from_file){.o = o, .problems = problems});
+    o->unknown_common = CS_BUF_INIT(MAX_UNKNOWN_BYTES);
+    const bool read = read_files(o, config_path(argc, argv), problems);
     read_environment(o, daemon, problems);
     read_flags(o, argc, argv, problems);
     for (size_t i = 0; i < o->n; i++) {
@@ -408,6 +480,8 @@ enum cs_rc cs_options_load(const char *daemon, const struct cs_option *const tab
     }
     if (problems->len > 0)
         return CS_INVALID;
+    if (cs_buf_add(&o->unknown_common, "", 1, NULL) != CS_OK && o->unknown_common.len > 0)
+        o->unknown_common.ptr[o->unknown_common.len - 1] = '\0';
     *out = CS_STEAL(o);
     return CS_OK;
 }
@@ -430,6 +504,21 @@ bool cs_option_given(const struct cs_options *o, const char *name)
 {
     const struct slot *s = find(o, name);
     return s != NULL && s->given;
+}
+
+const char *cs_options_common_file(const struct cs_options *o)
+{
+    return o->common_file;
+}
+
+const char *cs_options_unknown_common(const struct cs_options *o)
+{
+    return o->unknown_common.len == 0 ? "" : (const char *)o->unknown_common.ptr;
+}
+
+const struct cs_option *cs_options_row(const struct cs_options *o, size_t index)
+{
+    return index < o->n ? o->slots[index].row : NULL;
 }
 
 size_t cs_options_words(const struct cs_options *o, const char *const **words)
@@ -514,7 +603,7 @@ enum cs_rc cs_options_help(const char *daemon, const struct cs_option *const tab
         out, err,
         "usage: countersign-%s [--config FILE] [--OPTION=VALUE]...\n       countersign-%s --help | "
         "--version | --print-config\n\nYou can also set each option in the YAML file, or in the "
-        "environment as\nCOUNTERSIGN_NAME, with underscores for dots.\n\n",
+        "environment as\nCOUNTERSIGN_NAME, with underscores for dots. Options that several programs share\ncan be in common.yaml, in the directory of FILE.\n\n",
         daemon, daemon));
     return print_rows(tables, help_row, out, err);
 }
@@ -561,9 +650,14 @@ enum cs_rc cs_options_markdown(const char *daemon, const struct cs_option *const
 
 const struct cs_option cs_options_common[] = {
     {"health.listen", CS_OPTION_TEXT, "127.0.0.1:0", 0, 0, 0,
-     "Address and port for /livez, /readyz and /metrics. Port 0 disables them."},
+     "Address and port for /livez, /readyz and /metrics, such as 127.0.0.1:9100 or [::]:9100. Port "
+     "0 disables them."},
     {"log.level", CS_OPTION_TEXT, "info", 0, 0, 0,
      "Minimum log level: debug, info, warn or error."},
+    {"log.format", CS_OPTION_TEXT, "text", 0, 0, 0,
+     "Format of the service log: text, json, or journal (text with priorities for systemd)."},
+    {"doctor.timeout", CS_OPTION_DURATION, "20s", 100, 600000, 0,
+     "Maximum time for each check of the doctor command."},
     {"trace.url", CS_OPTION_TEXT, "", 0, 0, 0,
      "URL of the OTLP/HTTP collector for traces, such as http://collector:4318/v1/traces. If not "
      "set, tracing is off."},
@@ -702,17 +796,6 @@ const struct cs_option cs_options_blob[] = {
     {"blob.directory", CS_OPTION_PATH, NULL, 0, 0, CS_OPTION_REQUIRED,
      "Directory of the artifact store, shared by the gateway, scheduler, signers and auditor."},
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
-
-static bool is_in(const struct cs_option *const tables[], const char *name)
-{
-    for (size_t t = 0; tables[t] != NULL; t++) {
-        for (const struct cs_option *row = tables[t]; row->name != NULL; row++) {
-            if (strcmp(row->name, name) == 0)
-                return true;
-        }
-    }
-    return false;
-}
 
 void cs_options_foreign(const struct cs_option *const ours[],
                         const struct cs_option *const theirs[], struct cs_option *out, size_t max)

@@ -1,5 +1,5 @@
 /* Options: one table row each; file, environment and flags are read by it, --help and the reference
- * page are printed from it. A later source wins: file < environment < flag.
+ * page are printed from it. A later source wins: common.yaml < file < environment < flag.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"
@@ -50,6 +50,13 @@ const char *cs_option_text(const struct cs_options *o, const char *name);
 int64_t cs_option_number(const struct cs_options *o, const char *name);
 /* Whether file, environment or flags set it. False also for an option that is in no table. */
 bool cs_option_given(const struct cs_options *o, const char *name);
+/* Returns the path of the common file that was read (service/common_file.h), or "". */
+const char *cs_options_common_file(const struct cs_options *o);
+/* Returns one line for each name in the common file that no program has, or "". These are not
+ * errors, because the file may already hold the options of a newer release. */
+const char *cs_options_unknown_common(const struct cs_options *o);
+/* Returns the option at position 'index' of the tables, or NULL after the last one. */
+const struct cs_option *cs_options_row(const struct cs_options *o, size_t index);
 /* Words that were not options, in order. */
 size_t cs_options_words(const struct cs_options *o, const char *const **words);
 

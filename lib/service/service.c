@@ -6,10 +6,12 @@
 #include "adapter/otlp/otlp.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/log_format.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "base/version.h"
 #include "health.h"
+#include "service/privileges.h"
 
 #include <poll.h>
 #include <pthread.h>
@@ -217,6 +219,40 @@ static bool configure_proxy(const struct cs_app *app)
     return false;
 }
 
+/* Prints the problem and returns false if log.format is invalid. */
+static bool configure_log(const struct cs_app *app)
+{
+    const char *format = cs_option_text(app->options, "log.format");
+    cs_log_init(app->service->name, level_of(cs_option_text(app->options, "log.level")));
+    /* A command in a terminal reads the same files as the daemons, but has no journal. */
+    if (cs_log_format_set(strcmp(format, "journal") == 0 && isatty(STDERR_FILENO) ? "text" : format))
+        return true;
+    fprintf(stderr,
+            "countersign-%s cannot start:\nlog.format: '%.40s' is not text, json or journal\n",
+            app->service->name, format);
+    return false;
+}
+
+static void log_unknown_options(const struct cs_options *o)
+{
+    for (const char *line = cs_options_unknown_common(o); *line != '\0';) {
+        char text[800];
+        const size_t length = strcspn(line, "\n");
+        snprintf(text, sizeof(text), "%.*s", (int)length, line);
+        cs_log_warn("config.unknown_option", CS_KS("msg", text));
+        line += length + (line[length] != '\0');
+    }
+}
+
+static bool has_usable_privileges(const struct cs_service *service)
+{
+    struct cs_err err = {0};
+    if (!service->needs_sandbox || cs_privileges_check(&err) == CS_OK)
+        return true;
+    cs_log_error("service.start_failed", CS_KERR(&err), CS_KS("code", err.code));
+    return false;
+}
+
 static int run(struct cs_app *app, int signal_fd)
 {
     struct cs_err err = {0};
@@ -256,7 +292,11 @@ int cs_service_main(int argc, char **argv, const struct cs_service *service)
                 problems.len == 0 ? "" : (const char *)problems.ptr);
         return 2;
     }
-    cs_log_init(service->name, level_of(cs_option_text(app.options, "log.level")));
+    if (!configure_log(&app)) {
+        cs_options_free(app.options);
+        return 2;
+    }
+    log_unknown_options(app.options);
     for (int i = 1; i < argc; i++) {
         if (strcmp(argv[i], "--print-config") == 0) {
             const int printed = print_config(app.options);
@@ -275,6 +315,10 @@ int cs_service_main(int argc, char **argv, const struct cs_service *service)
                                : service->command(app.options, words, n);
         cs_options_free(app.options);
         return status;
+    }
+    if (!has_usable_privileges(service)) {
+        cs_options_free(app.options);
+        return 2;
     }
     prctl(PR_SET_DUMPABLE, 0);
     const int signal_fd = block_signals();

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/metric.h"
+#include "service/doctor.h"
 #include "service/options.h"
 
 /* The running daemon, handed to its callbacks. */
@@ -22,6 +23,11 @@ struct cs_service {
     /* Words after the options ("bootstrap"): a command that runs instead of the daemon. May be
      * NULL. Without 'start' the program is no daemon, and this is all of it. */
     int (*command)(const struct cs_options *o, const char *const *words, size_t n);
+    /* The checks of the command 'doctor', ended by NULL. NULL: the program has no such command. */
+    const struct cs_doctor_check *const *doctor;
+    /* Whether the daemon cannot work without sandboxed children. It then refuses to start as a
+     * root user that cannot drop its privileges (service/privileges.h). */
+    bool needs_sandbox;
 };
 
 /* The whole of main(). Exit status: 0 after a drain, 1 failure or second signal, 2 bad options. */

@@ -1,6 +1,8 @@
 cs_test(test_base SOURCES test_base.c DEPS cs_base cs_harness)
 cs_test(test_atomic_output SOURCES test_atomic_output.c DEPS cs_base cs_harness PACKAGES Threads::Threads)
 cs_test(test_install_paths SOURCES test_install_paths.c DEPS cs_base cs_harness)
+cs_test(test_log_format SOURCES test_log_format.c DEPS cs_base cs_harness PACKAGES PkgConfig::JANSSON)
+cs_test(test_private_file SOURCES test_private_file.c DEPS cs_base cs_harness)
 cs_test(test_metric SOURCES test_metric.c DEPS cs_base cs_harness)
 cs_test(test_trace SOURCES test_trace.c DEPS cs_base cs_harness)
 cs_test(test_hash_map SOURCES test_hash_map.c DEPS cs_base cs_harness)
