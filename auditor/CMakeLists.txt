@@ -8,12 +8,12 @@ cs_library(auditor_log
   DEPS cs_base cs_codec cs_tlog cs_crypto cs_trust cs_proof)
 cs_library(auditor_reconcile SOURCES alarm.c usage/hsm_counter.c usage/reconcile.c DEPS auditor_log cs_service PACKAGES Threads::Threads)
 cs_library(auditor_serve SOURCES serve.c DEPS auditor_log cs_http PACKAGES PkgConfig::MICROHTTPD)
-cs_library(auditor_blobs SOURCES log/blobs.c DEPS auditor_log cs_fsblob)
+cs_library(auditor_blobs SOURCES log/blobs.c DEPS auditor_log cs_blobs)
 cs_library(auditor_witness SOURCES witness.c
   DEPS auditor_log cs_witness cs_logsource cs_service PACKAGES Threads::Threads)
 cs_library(cs_auditor
   SOURCES options.c wiring.c consume.c restore/audit_topic.c restore/rebuild_command.c spans.c
   DEPS auditor_log auditor_serve auditor_blobs auditor_witness auditor_reconcile cs_base cs_codec cs_trust cs_tlog
-       cs_service cs_connections cs_topics cs_kafka cs_fsblob cs_crypto
+       cs_service cs_connections cs_topics cs_kafka cs_blob_store cs_crypto
   PACKAGES Threads::Threads)
 cs_program(countersign-auditor SOURCES main.c DEPS cs_auditor)

@@ -1,10 +1,10 @@
 /* The running auditor: its parts and its one thread.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "adapter/fsblob/fsblob.h"
 #include "adapter/kafka/kafka.h"
 #include "log/republish.h"
 #include "log/store.h"
+#include "port/blobs.h"
 #include "serve.h"
 #include "service/service.h"
 #include "topics/watch.h"

@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/str.h"
+#include "connections/blob_store.h"
 #include "connections/connections.h"
 #include "metrics.h"
 
@@ -24,7 +25,7 @@ static enum cs_rc open_trust(struct auditor *a, const struct cs_options *o, stru
                                              .pool = ""};
     CS_TRY(cs_reloader_open(&live, &a->live, err));
     a->key = cs_reloader_key(a->live);
-    return cs_blobs_open(cs_option_text(o, "blob.directory"), &a->blobs, err);
+    return cs_connection_blobs(o, CS_BLOBS_READ, &a->blobs, err);
 }
 
 /* It would take the word of keys that were taken out since. */

@@ -4,6 +4,7 @@
 /* Usage: bench-lists SOCKET DIRECTORY, on a database that bench-fill has filled. Page queries
  * alternate with a lookup of 100 rows by primary key, which serves as the baseline
  * ("yardstick"). The last line of standard output is JSON. */
+#include "adapter/fsblob/fsblob.h"
 #include "bench_fill.h"
 #include "bench_search.h"
 #include "mail/deliveries.h"

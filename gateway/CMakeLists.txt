@@ -47,7 +47,7 @@ cs_library(cs_gateway
           keys/certificate_facts.c keys/pfx_import.c
           keys/freeze.c keys/freeze_check.c keys/freeze_target.c keys/key_ownership.c keys/keygen.c keys/pin_resume.c
           keys/policies.c keys/pool_list.c keys/pools.c keys/protection.c keys/public_key.c
-          requests/artifact.c requests/audit_leaves.c requests/by_certificate.c requests/contents.c
+          requests/artifact.c requests/blob_reply.c requests/audit_leaves.c requests/by_certificate.c requests/contents.c
           requests/contents_json.c requests/event_buffer.c requests/event_stream.c requests/items_json.c requests/list.c
           requests/dashboard.c requests/indexer.c requests/setup_steps.c
           requests/lost_submissions.c requests/manifest.c requests/pending.c
@@ -65,7 +65,7 @@ cs_library(cs_gateway
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_yaml.h
   DEPS cs_gateway_core cs_gateway_sql cs_store cs_audit
        cs_threads cs_base cs_codec cs_summary cs_trust cs_evidence cs_crypto cs_model cs_address
-       cs_publish cs_service cs_connections cs_registry cs_topics cs_cluster cs_kafka cs_mariadb cs_redis cs_fsblob
+       cs_publish cs_service cs_connections cs_registry cs_topics cs_cluster cs_kafka cs_mariadb cs_redis cs_blob_store
        cs_http cs_config cs_certificate cs_build cs_organization cs_password cs_logsource cs_retrieve cs_openid
        cs_proof cs_yaml cs_children cs_webauthn cs_webhook_key cs_webhook_url
   PACKAGES PkgConfig::JANSSON PkgConfig::CRYPTO Threads::Threads)

@@ -2,7 +2,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "activity/state.h"
-#include "adapter/fsblob/fsblob.h"
 #include "adapter/http/http.h"
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
@@ -18,6 +17,7 @@
 #include "http/state.h"
 #include "instance/state.h"
 #include "keys/state.h"
+#include "port/blobs.h"
 #include "publish/publish.h"
 #include "requests/state.h"
 #include "requests/waiters.h"

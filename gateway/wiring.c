@@ -2,7 +2,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "activity/follow.h"
 #include "activity/publish.h"
-#include "adapter/fsblob/store_check.h"
 #include "admin/artifact_dry_run.h"
 #include "admin/certificate_rollover.h"
 #include "admin/config_restore.h"
@@ -22,6 +21,7 @@
 #include "base/periodic.h"
 #include "base/str.h"
 #include "clock_check.h"
+#include "connections/blob_store.h"
 #include "connections/connections.h"
 #include "gateway.h"
 #include "github/github.h"
@@ -115,7 +115,7 @@ enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_
                                              .role = CS_ROLE_GATEWAY,
                                              .pool = ""};
     CS_TRY(cs_reloader_open(&live, &g->live, err));
-    CS_TRY(cs_blobs_open(cs_option_text(o, "blob.directory"), &g->blobs, err));
+    CS_TRY(cs_connection_blobs(o, CS_BLOBS_FILES, &g->blobs, err));
     mark_store(g);
     CS_TRY(open_cache(g, err));
     if (cs_option_text(o, "accounts.key")[0] != '\0')

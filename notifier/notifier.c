@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "codec/message.h"
+#include "connections/blob_store.h"
 #include "connections/connections.h"
 #include "crypto/hash.h"
 #include "delivery_reports.h"
@@ -268,7 +269,7 @@ enum cs_rc notifier_start(struct cs_app *app, void **state, struct cs_err *err)
                                              .role = CS_ROLE_NOTIFIER,
                                              .pool = ""};
     CS_TRY(cs_reloader_open(&live, &n->live, err));
-    CS_TRY(cs_blobs_open(cs_option_text(n->options, "blob.directory"), &n->blobs, err));
+    CS_TRY(cs_connection_blobs(n->options, CS_BLOBS_READ, &n->blobs, err));
     CS_TRY(open_webhooks(n, err));
     CS_TRY(open_bus(n, err));
     return start_threads(n, err);

@@ -1,7 +1,6 @@
 /* Defines the state and the functions that the notifier's threads share.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "adapter/fsblob/fsblob.h"
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
 #include "adapter/smtp/smtp.h"
@@ -9,6 +8,7 @@
 #include "base/periodic.h"
 #include "core/mail.h"
 #include "core/secrets.h"
+#include "port/blobs.h"
 #include "publish/publish.h"
 #include "service/service.h"
 #include "topics/watch.h"

@@ -1,11 +1,11 @@
 /* Defines the state that the scheduler's modules share and that outlives a batch.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "adapter/fsblob/fsblob.h"
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
 #include "handlers/handlers_state.h"
 #include "lease/lease_state.h"
+#include "port/blobs.h"
 #include "service/service.h"
 #include "topics/watch.h"
 #include "trust/opener.h"

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/uuid.h"
 #include "codec/envelope.h"
+#include "connections/blob_store.h"
 #include "connections/connections.h"
 #include "core/readiness_cause.h"
 #include "gauges.h"
@@ -165,7 +166,7 @@ static enum cs_rc open_trust(struct sched *s, struct cs_err *err)
                                              .pool = ""};
     CS_TRY(cs_reloader_open(&live, &s->live, err));
     renew_trust(s);
-    CS_TRY(cs_blobs_open(cs_option_text(o, "blob.directory"), &s->blobs, err));
+    CS_TRY(cs_connection_blobs(o, CS_BLOBS_WRITE, &s->blobs, err));
     s->opener = cs_opener_follow(s->live);
     s->arena = cs_arena_new(ARENA);
     return s->opener != NULL && s->arena != NULL ? CS_OK

@@ -11,7 +11,7 @@ cs_library(cs_signer
           worker/result_replay.c worker/results.c worker/self_test.c worker/sign.c worker/sign_batch.c
           worker/sign_level.c worker/signed_files.c worker/worker.c worker/worker_context.c
   DEPS cs_keyd_client cs_children cs_base cs_codec cs_trust cs_evidence cs_publish cs_service cs_connections cs_topics cs_threads
-       cs_kafka cs_fsblob cs_tsa cs_sandbox cs_signature cs_model cs_crypto
+       cs_kafka cs_blob_store cs_tsa cs_sandbox cs_signature cs_model cs_crypto
   PACKAGES Threads::Threads PkgConfig::CRYPTO)
 cs_program(countersign-signer SOURCES main.c DEPS cs_signer)
 cs_program(countersign-parser

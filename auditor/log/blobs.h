@@ -1,7 +1,7 @@
 /* Copies of the evidence into the log's own folder: the log must prove everything by itself.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "adapter/fsblob/fsblob.h"
+#include "port/blobs.h"
 #include "store.h"
 
 /* Copies the blob "kind/HEX" to bundles/HEX unless it is there; its bytes must have that SHA-256.

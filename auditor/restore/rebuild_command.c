@@ -9,6 +9,7 @@
 #include "base/str.h"
 #include "codec/field.h"
 #include "codec/message.h"
+#include "connections/blob_store.h"
 #include "connections/connections.h"
 #include "log/blobs.h"
 #include "rebuild.h"
@@ -242,7 +243,7 @@ static enum cs_rc rebuild_log(struct rebuild_context *t, struct cs_err *err)
     struct audit_topic topic = {.kafka = &t->kafka, .producer = t->producer};
     struct leaves_bus bus = audit_topic_bus(&topic);
     CS_AUTO(cs_trust) trust = cs_reloader_trust(t->live);
-    CS_TRY(cs_blobs_open(cs_option_text(t->options, "blob.directory"), &t->blobs, err));
+    CS_TRY(cs_connection_blobs(t->options, CS_BLOBS_READ, &t->blobs, err));
     CS_TRY(store_open_anew(t->directory, t->origin, t->key, &t->store, &claims, err));
     CS_TRY(choose_source(t, &claims, &bus, err));
     store_state(t->store)->registry = claims.registry;

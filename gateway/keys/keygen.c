@@ -2,7 +2,6 @@
  * scheduler records it, and keyd generates the key. keyd's signed result is passed to the client
  * unchanged.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "adapter/fsblob/pfx_uploads.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/mem.h"

@@ -2,7 +2,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pfx_import.h"
 
-#include "adapter/fsblob/pfx_uploads.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "crypto/pfx_envelope.h"

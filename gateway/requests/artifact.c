@@ -1,6 +1,7 @@
 /* Downloads: signed and unsigned artifacts, ranges, HEAD.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "activity/record.h"
+#include "blob_reply.h"
 #include "core/range.h"
 #include "handlers.h"
 #include "http/answer.h"
@@ -9,7 +10,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 static void record_download(struct call *c, const Cs__Store__RequestRecord *r)
 {
@@ -20,9 +20,21 @@ static void record_download(struct call *c, const Cs__Store__RequestRecord *r)
         activity_record_download(c, r, file);
 }
 
-static void send_range(struct call *c, const Cs__Store__RequestRecord *record,
-                       const Cs__Common__Artifact *artifact, int fd, uint64_t size)
+static void answer_unreadable(struct call *c, enum cs_rc rc, const struct cs_err *err)
 {
+    if (rc == CS_NOT_FOUND)
+        answer_problem(
+            c, 410, "artifact.purged", NULL,
+            "the artifact was deleted after its retention period; submit the file again");
+    else
+        answer_later(c, err->msg);
+}
+
+static void send_range(struct call *c, const Cs__Store__RequestRecord *record,
+                       const Cs__Common__Artifact *artifact, uint64_t size)
+{
+    struct cs_err err = {0};
+    struct cs_blob_stream *stream = NULL;
     uint64_t first = 0;
     uint64_t length = size;
     char etag[80];
@@ -37,11 +49,16 @@ static void send_range(struct call *c, const Cs__Store__RequestRecord *record,
     http_reply_header(c->http, "Accept-Ranges", "bytes");
     if (r == RANGE_UNSATISFIABLE) {
         const char *all = cs_arena_printf(c->a, "bytes */%llu", (unsigned long long)size);
-        close(fd);
         http_reply_header(c->http, "Content-Range", all == NULL ? "" : all);
         answer_problem(c, 416, "range", NULL,
                        "the requested range is outside the artifact, which has %llu bytes",
                        (unsigned long long)size);
+        return;
+    }
+    const enum cs_rc rc =
+        cs_blob_stream_open(c->g->blobs, artifact->blob, first, length, &stream, &err);
+    if (rc != CS_OK) {
+        answer_unreadable(c, rc, &err);
         return;
     }
     record_download(c, record);
@@ -54,25 +71,19 @@ static void send_range(struct call *c, const Cs__Store__RequestRecord *record,
                             (unsigned long long)(first + length - 1), (unsigned long long)size);
         http_reply_header(c->http, "Content-Range", part == NULL ? "" : part);
     }
-    http_reply_file(c->http, r == RANGE_PART ? 206 : 200, "application/octet-stream", fd, first,
-                    length);
+    blob_reply(c->http, r == RANGE_PART ? 206 : 200, stream, first, length);
 }
 
 static void send_artifact(struct call *c, const Cs__Store__RequestRecord *record,
                           const Cs__Common__Artifact *artifact)
 {
     struct cs_err err = {0};
-    int fd = -1;
-    uint64_t size = 0;
-    const enum cs_rc rc = cs_blob_open(c->g->blobs, artifact->blob, &fd, &size, &err);
-    if (rc == CS_NOT_FOUND)
-        answer_problem(
-            c, 410, "artifact.purged", NULL,
-            "the artifact was deleted after its retention period; submit the file again");
-    else if (rc != CS_OK)
-        answer_later(c, err.msg);
+    struct cs_blob_info info;
+    const enum cs_rc rc = cs_blob_stat(c->g->blobs, artifact->blob, &info, &err);
+    if (rc == CS_OK)
+        send_range(c, record, artifact, info.size);
     else
-        send_range(c, record, artifact, fd, size);
+        answer_unreadable(c, rc, &err);
 }
 
 static const Cs__Common__Artifact *artifact_of(enum route_id route, const struct found_request *f)

@@ -2,11 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "manifest.h"
 
-#include "base/file_slice.h"
 #include "base/hex.h"
 #include "crypto/hash.h"
-
-#include <unistd.h>
 
 /* A manifest of 20,000 files with version data takes 20 MiB. The first HEAD bytes contain the
  * artifact's own entry, so status polling reads no more than that. */
@@ -21,25 +18,12 @@ static const char *name_of(struct call *c, const ProtobufCBinaryData *sha256)
     return cs_arena_printf(c->a, "manifests/%s", hex);
 }
 
-static enum cs_rc read_head(struct cs_blobs *blobs, const char *name, struct cs_buf *out)
-{
-    struct cs_file_slice all = {.fd = -1};
-    CS_TRY(cs_blob_open(blobs, name, &all.fd, &all.size, NULL));
-    const size_t n = all.size < out->max ? (size_t)all.size : out->max;
-    enum cs_rc rc = cs_buf_reserve(out, n, NULL);
-    if (rc == CS_OK)
-        rc = cs_file_slice_read(&all, out->ptr, n, 0, NULL);
-    close(all.fd);
-    out->len = rc == CS_OK ? n : 0;
-    return rc;
-}
-
 const Cs__Evidence__ManifestItem *manifest_file(struct call *c, const ProtobufCBinaryData *sha256)
 {
     CS_AUTO_BUF head = CS_BUF_INIT(HEAD);
     const Cs__Evidence__ManifestItem *it = NULL;
     const char *name = name_of(c, sha256);
-    if (name == NULL || read_head(c->g->blobs, name, &head) != CS_OK ||
+    if (name == NULL || cs_blob_get_start(c->g->blobs, name, &head, NULL) != CS_OK ||
         cs_summary_first(cs_buf_view(&head), c->a, &it, NULL) != CS_OK)
         return NULL;
     return it;

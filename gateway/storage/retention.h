@@ -2,9 +2,9 @@
  * table 'submissions'.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "adapter/fsblob/fsblob.h"
 #include "adapter/mariadb/mariadb.h"
 #include "base/uuid.h"
+#include "port/blobs.h"
 
 #include "proto/store.pb-c.h"
 

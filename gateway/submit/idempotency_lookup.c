@@ -10,18 +10,12 @@
 #include "requests/requests.h"
 
 #include <string.h>
-#include <unistd.h>
 
 static bool signed_file_is_there(struct call *c, const Cs__Store__RequestRecord *r)
 {
-    int fd = -1;
-    uint64_t size = 0;
     if (r->signed_artifact == NULL)
         return r->signature.len > 0;
-    const enum cs_rc rc = cs_blob_open(c->g->blobs, r->signed_artifact->blob, &fd, &size, NULL);
-    if (rc == CS_OK)
-        close(fd);
-    return rc != CS_NOT_FOUND;
+    return cs_blob_stat(c->g->blobs, r->signed_artifact->blob, NULL, NULL) != CS_NOT_FOUND;
 }
 
 /* Returns 0 if the revision cannot be read, so that it compares as changed. */

@@ -14,6 +14,7 @@
 #include "keys/freeze.h"
 #include "metrics.h"
 #include "quota.h"
+#include "requests/blob_reply.h"
 #include "requests/requests.h"
 #include "storage/request_queries.h"
 #include "submit_url.h"
@@ -473,19 +474,21 @@ static void answer_created(struct call *c, const struct submitted *done)
 static void answer_fast_file(struct call *c, struct submitted *done)
 {
     struct cs_err err = {0};
-    int fd = -1;
-    uint64_t size = 0;
+    struct cs_blob_info info;
+    struct cs_blob_stream *stream = NULL;
     const Cs__Events__RequestStateChanged *e = submission_result(c, done);
     if (e == NULL)
         return;
     if (e->signed_artifact == NULL ||
-        cs_blob_open(c->g->blobs, e->signed_artifact->blob, &fd, &size, &err) != CS_OK) {
+        cs_blob_stat(c->g->blobs, e->signed_artifact->blob, &info, &err) != CS_OK ||
+        cs_blob_stream_open(c->g->blobs, e->signed_artifact->blob, 0, info.size, &stream, &err) !=
+            CS_OK) {
         answer_later(c, "the signed file is not available yet");
         return;
     }
     http_reply_header(c->http, "Location", request_link(c, done->request_id, ""));
     answer_file_name(c, e->signed_artifact->file_name);
-    http_reply_file(c->http, 200, "application/octet-stream", fd, 0, size);
+    blob_reply(c->http, 200, stream, 0, info.size);
 }
 
 /* A small JSON object is a hash to be signed when it is called payload.json; clients of fast

@@ -23,7 +23,7 @@ enum { PIECE = 1 << 20 };
 
 struct upload_state {
     Cs__Commands__RequestSubmitted *m;
-    struct cs_blob_draft draft;
+    struct cs_blob_upload file;
     uint64_t size; /* bytes received so far */
     uint64_t total;
     uint64_t limit;
@@ -33,7 +33,7 @@ struct upload_state {
 static void upload_cleanup(struct call *c)
 {
     struct upload_state *u = c->upload;
-    cs_blob_leave(&u->draft);
+    cs_blob_upload_close(c->g->blobs, &u->file);
 }
 
 static void upload_write(struct call *c, struct cs_bytes piece)
@@ -55,7 +55,7 @@ static void upload_write(struct call *c, struct cs_bytes piece)
                 : "its declared size; correct the Content-Range header");
         return;
     }
-    u->err.rc = cs_blob_add(&u->draft, piece, u->size, &u->err);
+    u->err.rc = cs_blob_add(&u->file.draft, piece, u->size, &u->err);
 }
 
 /* Reports the received bytes in a header such as "Range: bytes=0-99". */
@@ -88,8 +88,7 @@ static bool seek_to_part(struct call *c, struct upload_state *u)
     }
     u->total = header == NULL ? CONTENT_RANGE_UNKNOWN : p.total;
     u->size = p.first;
-    if (ftruncate(u->draft.fd, (off_t)p.first) == 0 &&
-        lseek(u->draft.fd, (off_t)p.first, SEEK_SET) >= 0)
+    if (cs_blob_upload_seek(c->g->blobs, &u->file, p.first, NULL) == CS_OK)
         return true;
     answer_later(c, "cannot write to the artifact store");
     return false;
@@ -126,7 +125,7 @@ void begin_upload(struct call *c)
         answer_later(c, "out of memory");
         return;
     }
-    u->draft.fd = -1;
+    u->file.draft.fd = -1;
     u->limit = quota_max_file_size(c);
     c->upload = u;
     c->sink = &sink;
@@ -139,7 +138,7 @@ void begin_upload(struct call *c)
     if (err.rc == CS_NOT_FOUND)
         return; /* a repeated upload is read and discarded */
     if (err.rc == CS_OK)
-        err.rc = cs_blob_continue(c->g->blobs, c->route.request, &u->draft, &u->size, &err);
+        err.rc = cs_blob_upload_open(c->g->blobs, c->route.request, &u->file, &u->size, &err);
     if (err.rc == CS_DENIED && cs_str_starts(err.code, "upload."))
         answer_problem(c, 410, err.code, NULL, "%s", err.msg);
     else if (err.rc != CS_OK)
@@ -156,10 +155,10 @@ static enum cs_rc check_digest(const struct upload_state *u, struct cs_err *err)
     size_t got = PIECE;
     if (s == NULL || piece == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
-    if (lseek(u->draft.fd, 0, SEEK_SET) != 0)
+    if (lseek(u->file.draft.fd, 0, SEEK_SET) != 0)
         return cs_file_failed("blob.store", "the upload", err);
     while (got == PIECE) {
-        CS_TRY(cs_fd_read_full(u->draft.fd, piece, PIECE, &got, err));
+        CS_TRY(cs_fd_read_full(u->file.draft.fd, piece, PIECE, &got, err));
         cs_sha256_stream_add(s, piece, got);
     }
     cs_sha256_stream_final(s, sha256);
@@ -184,7 +183,7 @@ static enum cs_rc commit_and_publish(struct call *c, struct upload_state *u, str
     u->m->header = &h;
     u->m->artifact->size = u->size;
     CS_TRY(cs_folder_mark(c->g->blobs, folder, err));
-    CS_TRY(cs_blob_commit(c->g->blobs, &u->draft, u->m->artifact->blob, NULL, err));
+    CS_TRY(cs_blob_upload_commit(c->g->blobs, &u->file, u->m->artifact->blob, err));
     CS_TRY(request_command(c->g, c->route.request, &u->m->base, err));
     cs_folder_unmark(c->g->blobs, folder);
     idempotency_writer_mark_sent(c->g->submit.idempotency_writer, c->route.request);
@@ -213,13 +212,18 @@ void handle_upload(struct call *c)
         return;
     }
     if (err.rc == CS_OK && u->total != CONTENT_RANGE_UNKNOWN && u->size < u->total) {
-        answer_received(c, u, 202, false);
+        if (cs_blob_upload_save(c->g->blobs, &u->file, &err) == CS_OK)
+            answer_received(c, u, 202, false);
+        else
+            answer_error(c, &err);
         return;
     }
     if (err.rc == CS_OK)
+        err.rc = cs_blob_upload_join(c->g->blobs, &u->file, &err);
+    if (err.rc == CS_OK)
         err.rc = check_digest(u, &err);
     if (err.rc == CS_INVALID)
-        cs_blob_abort(&u->draft);
+        cs_blob_upload_discard(c->g->blobs, &u->file);
     if (err.rc == CS_OK)
         err.rc = commit_and_publish(c, u, &err);
     if (err.rc != CS_OK)

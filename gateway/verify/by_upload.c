@@ -21,15 +21,6 @@ struct verify_upload {
     struct cs_err err; /* the first error; the rest of the body is discarded */
 };
 
-static enum cs_rc open_unnamed(struct call *c, int *out, struct cs_err *err)
-{
-    struct cs_blob_draft draft = {.fd = -1};
-    CS_TRY(cs_blob_begin(c->g->blobs, &draft, err));
-    *out = draft.fd;
-    return unlink(draft.path) == 0 ? CS_OK
-                                   : cs_err_set(err, CS_RETRY, "cannot create a temporary file");
-}
-
 static void upload_body(struct call *c, struct cs_bytes piece)
 {
     struct verify_upload *u = c->upload;
@@ -59,7 +50,7 @@ void begin_verify_upload(struct call *c)
     *u = (struct verify_upload){.fd = -1, .limit = quota_max_file_size(c)};
     c->upload = u;
     c->sink = &sink;
-    u->err.rc = open_unnamed(c, &u->fd, &u->err);
+    u->err.rc = cs_blob_temporary_file(c->g->blobs, &u->fd, &u->err);
 }
 
 static enum cs_rc to_list(struct call *c, const ProtobufCBinaryData *from, size_t n,
@@ -84,7 +75,7 @@ static enum cs_rc identify(struct call *c, int fd, struct file_digests *out, str
         return cs_err_set(err, CS_RETRY,
                           "this gateway cannot read uploads, because countersign-digest is not "
                           "installed beside it; use 'countersign verify'");
-    CS_TRY(open_unnamed(c, &room, err));
+    CS_TRY(cs_blob_temporary_file(c->g->blobs, &room, err));
     const struct child_question q = {.path = program,
                                      .verb = "identify",
                                      .in = fd,

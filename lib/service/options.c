@@ -793,8 +793,35 @@ const struct cs_option cs_options_trust[] = {
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
 
 const struct cs_option cs_options_blob[] = {
-    {"blob.directory", CS_OPTION_PATH, NULL, 0, 0, CS_OPTION_REQUIRED,
-     "Directory of the artifact store, shared by the gateway, scheduler, signers and auditor."},
+    {"blob.directory", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "Directory of the artifact store, shared by all daemons. Required unless blob.s3.url is set."},
+    {"blob.s3.url", CS_OPTION_TEXT, NULL, 0, 0, 0,
+     "Endpoint of an S3 server, such as https://s3.eu-central-1.amazonaws.com. If set, the "
+     "artifact store is a bucket there, and blob.directory is ignored."},
+    {"blob.s3.bucket", CS_OPTION_TEXT, NULL, 0, 0, 0, "Name of the S3 bucket, which must exist."},
+    {"blob.s3.prefix", CS_OPTION_TEXT, NULL, 0, 0, 0,
+     "Folder in the bucket that holds the artifact store. If not set, the whole bucket is used."},
+    {"blob.s3.region", CS_OPTION_TEXT, "us-east-1", 0, 0, 0, "Region of the bucket."},
+    {"blob.s3.path_style", CS_OPTION_BOOLEAN, "false", 0, 0, 0,
+     "Put the bucket's name in the URL's path instead of its host name. Implied if the host is an "
+     "IP address."},
+    {"blob.s3.ca_file", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "CA certificates that verify the S3 server. If not set, the system's CAs are used."},
+    {"blob.s3.allow_plain", CS_OPTION_BOOLEAN, "false", 0, 0, 0,
+     "Allow unencrypted HTTP to an S3 server on another machine (insecure)."},
+    {"blob.s3.credentials_file", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "File with the access key, in the format of AWS's shared credentials. It is read again when "
+     "it changes."},
+    {"blob.s3.role_arn", CS_OPTION_TEXT, NULL, 0, 0, 0,
+     "Role to assume with a workload identity. If not set, AWS_ROLE_ARN is used."},
+    {"blob.s3.web_identity_token_file", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "File with the workload identity's token. If not set, AWS_WEB_IDENTITY_TOKEN_FILE is used."},
+    {"blob.s3.sts_url", CS_OPTION_TEXT, NULL, 0, 0, 0,
+     "Service that exchanges the token for credentials. If not set, the region's STS is used for "
+     "AWS, and blob.s3.url for other servers."},
+    {"blob.spool", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "Local directory for files on their way to and from S3. Gateways and signers require it if "
+     "blob.s3.url is set."},
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
 
 void cs_options_foreign(const struct cs_option *const ours[],

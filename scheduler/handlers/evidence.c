@@ -2,7 +2,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "evidence.h"
 
-#include "base/file.h"
 #include "base/hex.h"
 #include "codec/message.h"
 #include "codec/uses.h"
@@ -58,13 +57,12 @@ static enum cs_rc store_bundle(struct batch *b, const uint8_t sha256[CS_SHA256_S
 {
     char hex[2 * CS_SHA256_SIZE + 1];
     struct cs_err why = {0};
-    CS_AUTO_FD existing = -1;
-    uint64_t size = 0;
+    struct cs_blob_info existing;
     cs_hex_encode(sha256, CS_SHA256_SIZE, hex);
     const char *name = cs_arena_printf(b->a, "evidence/%s", hex);
     if (name == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
-    if (cs_blob_open(b->s->blobs, name, &existing, &size, NULL) == CS_OK && size == bytes.len)
+    if (cs_blob_stat(b->s->blobs, name, &existing, NULL) == CS_OK && existing.size == bytes.len)
         return CS_OK;
     const enum cs_rc rc = cs_blob_put(b->s->blobs, name, bytes, NULL, &why);
     if (rc == CS_OK)

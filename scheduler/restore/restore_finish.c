@@ -125,12 +125,8 @@ static const struct outbox_row *find_job(const struct restore_finish *st, const 
 
 static enum cs_rc is_gone(struct batch *b, const char *name, bool *gone, struct cs_err *err)
 {
-    int fd = -1;
-    uint64_t size = 0;
     const enum cs_rc rc = name == NULL ? cs_err_set(err, CS_NOMEM, "out of memory")
-                                       : cs_blob_open(b->s->blobs, name, &fd, &size, err);
-    if (rc == CS_OK)
-        close(fd);
+                                       : cs_blob_stat(b->s->blobs, name, NULL, err);
     if (rc == CS_NOT_FOUND && cs_blobs_empty(b->s->blobs) && CS_GUARD("scheduler-restore-mounted"))
         return cs_err_code(
             err, CS_RETRY, "blob.empty",

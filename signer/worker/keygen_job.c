@@ -1,6 +1,5 @@
 /* Passes a key job to keyd, which generates or imports the key and signs the resulting events.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "adapter/fsblob/pfx_uploads.h"
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "crypto/pfx_envelope.h"
@@ -30,7 +29,7 @@ static enum cs_rc load_upload(struct hand *h, const char *key_id, struct cs_buf 
         return rc;
     return cs_err_code(err, CS_RETRY, "pfx.missing",
                        "the signer cannot find the uploaded PFX file; check that its "
-                       "blob.directory is the gateway's artifact store");
+                       "artifact store is the one that the gateway uses");
 }
 
 enum cs_rc key_run(struct hand *h, const struct cs_event *e, struct cs_err *err)

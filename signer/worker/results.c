@@ -2,7 +2,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "results.h"
 
-#include "adapter/fsblob/pfx_uploads.h"
 #include "base/clock.h"
 #include "base/failpoint.h"
 #include "base/str.h"

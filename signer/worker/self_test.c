@@ -2,7 +2,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "self_test.h"
 
-#include "adapter/fsblob/store_check.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/guard.h"
@@ -185,7 +184,7 @@ static bool is_empty_store(const struct self_test *t, struct cs_err *err)
         return false;
     cs_err_code(err, CS_RETRY, "blob.not_mounted",
                 "the artifact store %s holds no requests on the signer. Mount or restore it",
-                cs_option_text(t->w->options, "blob.directory"));
+                cs_blobs_location(t->w->blobs));
     return true;
 }
 

@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/str.h"
+#include "connections/blob_store.h"
 #include "connections/connections.h"
 #include "inspect/children.h"
 #include "inspect/roots.h"
@@ -284,7 +285,7 @@ static enum cs_rc open_trust(struct worker *w, struct cs_err *err)
     CS_TRY(cs_reloader_open(&live, &w->live, err));
     CS_TRY(roots_open(cs_option_text(o, "signer.trusted_roots"), cs_option_text(o, "tsa.ca_file"),
                       &w->roots, err));
-    return cs_blobs_attach(cs_option_text(o, "blob.directory"), &w->blobs, err);
+    return cs_connection_blobs(o, CS_BLOBS_SIGNATURES, &w->blobs, err);
 }
 
 static enum cs_rc open_bus(struct worker *w, struct cs_err *err)
@@ -345,7 +346,7 @@ static enum cs_rc open_keyd(struct worker *w, struct cs_err *err)
     CS_TRY(check_backend(o, &pin_file, err));
     CS_TRY(child_path("countersign-keyd", path, sizeof(path), err));
     CS_TRY(cs_strf(resume, sizeof(resume), err, "%s.resume", pin_file));
-    CS_TRY(cs_strf(room, sizeof(room), err, "%s/drafts", cs_option_text(o, "blob.directory")));
+    CS_TRY(cs_strf(room, sizeof(room), err, "%s", cs_blobs_draft_directory(w->blobs)));
     argv[n++] = path;
     add_flag(argv, &n, "--trust.root", cs_option_text(o, "trust.root"));
     add_flag(argv, &n, "--trust.registry", cs_option_text(o, "trust.registry"));

@@ -1,11 +1,11 @@
 /* Defines the state that the signer worker's modules share.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "adapter/fsblob/fsblob.h"
 #include "adapter/kafka/kafka.h"
 #include "adapter/tsa/tsa.h"
 #include "base/trace.h"
 #include "keyd_client.h"
+#include "port/blobs.h"
 #include "publish/publish.h"
 #include "queue.h"
 #include "sandbox/fork_server.h"

@@ -26,7 +26,7 @@ MAY_USE = {
     "base": "",
     "codec": "crypto",
     "config": "codec crypto model yaml",
-    "connections": "adapter/kafka adapter/mariadb adapter/redis service",
+    "connections": "adapter/fsblob adapter/kafka adapter/mariadb adapter/redis adapter/s3 adapter/s3blob port service trust",
     "crypto": "",
     "detached": "crypto",
     "digest": "",
@@ -59,13 +59,14 @@ MAY_USE = {
     "adapter/pkcs11": "crypto port",
     "adapter/redis": "port",
     "adapter/retrieve": "adapter/curl adapter/webhook",
+    "adapter/s3blob": "adapter/s3 crypto port",
     "adapter/smtp": "adapter/curl model port",
     "adapter/softkeys": "crypto port",
     "adapter/tsa": "adapter/curl crypto port",
     "adapter/webhook": "adapter/curl",
     "adapter/witness": "adapter/curl crypto port tlog",
     "auditor": (
-        "adapter/fsblob adapter/http adapter/kafka adapter/logsource adapter/witness codec connections crypto evidence "
+        "adapter/http adapter/kafka adapter/logsource adapter/witness codec connections crypto evidence "
         "model port proof publish service tlog topics trust"
     ),
     "cli": (
@@ -78,23 +79,23 @@ MAY_USE = {
         "topics trust"
     ),
     "gateway": (
-        "adapter/fsblob adapter/http adapter/kafka adapter/logsource adapter/mariadb adapter/openid adapter/redis "
+        "adapter/http adapter/kafka adapter/logsource adapter/mariadb adapter/openid adapter/redis "
         "adapter/retrieve audit codec config connections crypto evidence inspect model port proof publish service store "
         "summary tlog topics trust webauthn yaml"
     ),
     "gateway/core": "codec config crypto model",
     "notifier": (
-        "adapter/fsblob adapter/kafka adapter/mariadb adapter/smtp adapter/webhook codec connections crypto evidence "
+        "adapter/kafka adapter/mariadb adapter/smtp adapter/webhook codec connections crypto evidence "
         "model port proof publish service store summary tlog topics trust"
     ),
     "notifier/core": "codec crypto model summary",
     "scheduler": (
-        "adapter/fsblob adapter/kafka adapter/mariadb codec config connections crypto evidence model port publish "
+        "adapter/kafka adapter/mariadb codec config connections crypto evidence model port publish "
         "service store topics trust"
     ),
     "scheduler/core": "model",
     "signer": (
-        "adapter/fsblob adapter/kafka adapter/pkcs11 adapter/softkeys adapter/tsa codec config connections crypto "
+        "adapter/kafka adapter/pkcs11 adapter/softkeys adapter/tsa codec config connections crypto "
         "detached digest evidence format inspect model plan port publish sandbox service signature topics trust"
     ),
 }

@@ -1,1 +1,1 @@
-cs_library(cs_fsblob SOURCES fsblob.c pfx_uploads.c store_check.c unclaimed.c DEPS cs_base)
+cs_library(cs_fsblob SOURCES fsblob.c modes.c read.c store_check.c unclaimed.c DEPS cs_blobs cs_base)

@@ -1,12 +1,10 @@
-/* Checks the artifact store; see store_check.h.
+/* Checks that a directory is the installation's artifact store, and that it works.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "adapter/fsblob/store_check.h"
+#include "internal.h"
 
 #include "base/file.h"
 #include "base/guard.h"
 #include "base/str.h"
-#include "base/uuid.h"
-#include "internal.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -14,37 +12,25 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#define MARKER ".installation-"
 enum { TEST_BYTES = 4096 };
 
 static enum cs_rc marker_path(const struct cs_blobs *b, const char *installation,
                               char out[BLOB_PATH], struct cs_err *err)
 {
-    return cs_strf(out, BLOB_PATH, err, "%s/" MARKER "%s", b->directory, installation);
+    return cs_strf(out, BLOB_PATH, err, "%s/" CS_BLOB_MARKER "%s", b->location, installation);
 }
 
-enum cs_rc cs_blobs_mark(const struct cs_blobs *b, const char *installation, struct cs_err *err)
+enum cs_rc cs_fsblob_mark(struct cs_blobs *b, const char *installation, struct cs_err *err)
 {
     char path[BLOB_PATH];
     CS_TRY(marker_path(b, installation, path, err));
-    return cs_mkdir_p(path, 0750, err);
+    return cs_fsblob_make_folder(b, path, err);
 }
 
-static bool is_marker(const char *name)
-{
-    return cs_str_starts(name, MARKER);
-}
-
-/* Uploads are stored under their organization's ID. */
-static bool is_request_directory(const char *name)
-{
-    return cs_uuid_valid(name) || strcmp(name, "evidence") == 0 || strcmp(name, "unclaimed") == 0;
-}
-
-static bool has_entry(const struct cs_blobs *b, bool (*matches)(const char *name))
+bool cs_fsblob_has_entry(struct cs_blobs *b, bool (*matches)(const char *name))
 {
     const struct dirent *e = NULL;
-    DIR *d = opendir(b->directory);
+    DIR *d = opendir(b->location);
     if (d == NULL)
         return false;
     do
@@ -54,22 +40,16 @@ static bool has_entry(const struct cs_blobs *b, bool (*matches)(const char *name
     return e != NULL;
 }
 
-bool cs_blobs_have_requests(const struct cs_blobs *b)
-{
-    return has_entry(b, is_request_directory);
-}
-
 static enum cs_rc failed(const struct cs_blobs *b, const char *action, struct cs_err *err)
 {
     const bool full = errno == ENOSPC || errno == EDQUOT;
     return cs_err_code(err, CS_RETRY, full ? CS_DISK_FULL : "blob.store",
-                       "the signer cannot %s the artifact store %s: %s. Check the volume's mount, "
+                       "cannot %s the artifact store %s: %s. Check the volume's mount, "
                        "permissions and free space",
-                       action, b->directory, strerror(errno));
+                       action, b->location, strerror(errno));
 }
 
-static enum cs_rc check_identity(const struct cs_blobs *b, const char *installation,
-                                 struct cs_err *err)
+static enum cs_rc check_identity(struct cs_blobs *b, const char *installation, struct cs_err *err)
 {
     char path[BLOB_PATH];
     CS_TRY(marker_path(b, installation, path, err));
@@ -77,18 +57,18 @@ static enum cs_rc check_identity(const struct cs_blobs *b, const char *installat
         return CS_OK;
     if (errno != ENOENT)
         return failed(b, "read", err);
-    if (has_entry(b, is_marker))
+    if (cs_fsblob_has_entry(b, cs_blob_is_marker))
         return cs_err_code(err, CS_RETRY, "blob.other_installation",
                            "the artifact store %s belongs to another installation. Correct "
-                           "blob.directory, or create the directory " MARKER
+                           "blob.directory, or create the directory " CS_BLOB_MARKER
                            "%s in it if both installations share it",
-                           b->directory, installation);
+                           b->location, installation);
     if (cs_blobs_have_requests(b))
         return CS_OK;
     return cs_err_code(err, CS_RETRY, "blob.not_mounted",
-                       "the artifact store %s is missing or empty on the signer. Mount the volume "
+                       "the artifact store %s is missing or empty. Mount the volume "
                        "that the gateways use, or correct blob.directory",
-                       b->directory);
+                       b->location);
 }
 
 /* Blobs are committed with link(2), which some network file systems lack. Both names are removed
@@ -97,8 +77,8 @@ static enum cs_rc open_test_file(struct cs_blobs *b, int *out, struct cs_err *er
 {
     struct cs_blob_draft draft = {.fd = -1};
     char path[BLOB_PATH + 8];
-    CS_TRY(cs_strf(path, sizeof(path), err, "%s/drafts", b->directory));
-    if (cs_mkdir_p(path, 0750, NULL) != CS_OK || cs_blob_begin(b, &draft, NULL) != CS_OK)
+    if (cs_fsblob_make_folder(b, b->draft_directory, NULL) != CS_OK ||
+        cs_blob_begin(b, &draft, NULL) != CS_OK)
         return failed(b, "create a file in", err);
     *out = draft.fd;
     enum cs_rc rc = cs_strf(path, sizeof(path), err, "%s-link", draft.path);
@@ -131,7 +111,7 @@ static enum cs_rc check_access(struct cs_blobs *b, struct cs_err *err)
     return same ? CS_OK : failed(b, "read back what it wrote to", err);
 }
 
-enum cs_rc cs_blobs_check(struct cs_blobs *b, const char *installation, struct cs_err *err)
+enum cs_rc cs_fsblob_check(struct cs_blobs *b, const char *installation, struct cs_err *err)
 {
     if (CS_GUARD("blob-store-identity"))
         CS_TRY(check_identity(b, installation, err));

@@ -1,7 +1,6 @@
 /* Marks blob folders that may never get an owner, and later deletes the abandoned ones; see
- * fsblob.h. The mark of folder A/B is the empty file unclaimed/A_B. It needs no flush, and it is
- * created before the folder's blobs.
- * SPDX-License-Identifier: Apache-2.0 */
+ * port/blobs.h. The mark of folder A/B is the empty file unclaimed/A_B. It needs no flush, and it
+ * is created before the folder's blobs. SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
 #include "base/clock.h"
@@ -18,31 +17,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { FOLDER_NAME = 128 };
-
-static enum cs_rc mark_path(const struct cs_blobs *b, const char *folder, char out[BLOB_PATH],
-                            struct cs_err *err)
-{
-    char name[FOLDER_NAME + 16];
-    const char *slash = strchr(folder, '/');
-    if (slash == NULL || strchr(slash + 1, '/') != NULL || strchr(folder, '_') != NULL)
-        return cs_err_code(err, CS_INVALID, "blob.name",
-                           "'%.100s' is not a valid folder name in the artifact store", folder);
-    CS_TRY(cs_strf(name, sizeof(name), err, "unclaimed/%.*s_%s", (int)(slash - folder), folder,
-                   slash + 1));
-    return cs_blob_path(b, name, out, err);
-}
-
-enum cs_rc cs_folder_mark(struct cs_blobs *b, const char *folder, struct cs_err *err)
+enum cs_rc cs_fsblob_folder_mark(struct cs_blobs *b, const char *mark, struct cs_err *err)
 {
     char path[BLOB_PATH];
     char parent[BLOB_PATH];
-    CS_TRY(mark_path(b, folder, path, err));
-    int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0640);
+    CS_TRY(cs_blob_path(b, mark, path, err));
+    int fd = cs_fsblob_create_file(path, 0);
     if (fd < 0 && errno == ENOENT) {
         CS_TRY(cs_blob_path(b, "unclaimed", parent, err));
-        CS_TRY(cs_mkdir_p(parent, 0750, err));
-        fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0640);
+        CS_TRY(cs_fsblob_make_folder(b, parent, err));
+        fd = cs_fsblob_create_file(path, 0);
     }
     if (fd < 0 || futimens(fd, NULL) != 0) {
         const enum cs_rc rc = cs_file_failed("blob.store", path, err);
@@ -51,13 +35,6 @@ enum cs_rc cs_folder_mark(struct cs_blobs *b, const char *folder, struct cs_err 
     }
     cs_close_fd(&fd);
     return CS_OK;
-}
-
-void cs_folder_unmark(struct cs_blobs *b, const char *folder)
-{
-    char path[BLOB_PATH];
-    if (mark_path(b, folder, path, NULL) == CS_OK)
-        unlink(path);
 }
 
 static bool is_older(const struct stat *st, int64_t age_ms)
@@ -108,21 +85,18 @@ static int remove_folder(const struct cs_blobs *b, const char *name, int64_t age
 struct sweep {
     struct cs_blobs *b;
     int64_t age_ms;
-    cs_folder_judge *judge;
+    cs_folder_classifier *classify;
     void *ctx;
 };
 
 static int sweep_mark(const struct sweep *s, int marks, const char *mark)
 {
-    char folder[FOLDER_NAME];
+    char folder[CS_BLOB_FOLDER_SIZE];
     struct stat st;
-    char *middle = NULL;
-    if (mark[0] == '.' || cs_strf(folder, sizeof(folder), NULL, "%s", mark) != CS_OK ||
-        (middle = strchr(folder, '_')) == NULL || fstatat(marks, mark, &st, 0) != 0 ||
+    if (!cs_folder_of_mark(mark, folder) || fstatat(marks, mark, &st, 0) != 0 ||
         !is_older(&st, s->age_ms))
         return 0;
-    *middle = '/';
-    const enum cs_folder_fate fate = s->judge(s->ctx, folder);
+    const enum cs_folder_fate fate = s->classify(s->ctx, folder);
     if (fate == CS_FOLDER_LATER)
         return 0;
     const int removed = fate == CS_FOLDER_OWNED ? 0 : remove_folder(s->b, folder, s->age_ms);
@@ -131,9 +105,10 @@ static int sweep_mark(const struct sweep *s, int marks, const char *mark)
     return removed;
 }
 
-int cs_folders_sweep(struct cs_blobs *b, int64_t age_ms, cs_folder_judge *judge, void *ctx)
+int cs_fsblob_folders_sweep(struct cs_blobs *b, int64_t age_ms, cs_folder_classifier *classify,
+                            void *ctx)
 {
-    const struct sweep s = {.b = b, .age_ms = age_ms, .judge = judge, .ctx = ctx};
+    const struct sweep s = {.b = b, .age_ms = age_ms, .classify = classify, .ctx = ctx};
     char path[BLOB_PATH];
     int removed = 0;
     if (cs_blob_path(b, "unclaimed", path, NULL) != CS_OK)

@@ -83,6 +83,16 @@ void http_reply(struct http_call *c, unsigned status, const char *content_type,
  * 'gone'. */
 typedef size_t http_stream(void *ctx, char *out, size_t room);
 void http_reply_stream(struct http_call *c, const char *content_type, http_stream *more, void *ctx);
+/* The source of a body of known length. 'read' waits for up to 'max' bytes and returns their
+ * number, or 0 after an error, which closes the connection. 'close' is called exactly once. */
+struct http_reader {
+    void *ctx;
+    size_t (*read)(void *ctx, char *out, size_t max);
+    void (*close)(void *ctx);
+};
+/* Replies with 'length' bytes from 'reader'. */
+void http_reply_reader(struct http_call *c, unsigned status, const char *content_type,
+                       struct http_reader reader, uint64_t length);
 /* Length bytes of a file from offset; the descriptor is taken. */
 void http_reply_file(struct http_call *c, unsigned status, const char *content_type, int fd,
                      uint64_t offset, uint64_t length);

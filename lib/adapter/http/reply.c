@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
 
+#include "base/mem.h"
+
 #include <unistd.h>
 
 void http_reply_header(struct http_call *c, const char *name, const char *value)
@@ -53,6 +55,38 @@ void http_reply_file(struct http_call *c, unsigned status, const char *content_t
     struct MHD_Response *r = MHD_create_response_from_fd_at_offset64(length, fd, offset);
     if (r == NULL)
         close(fd);
+    give(c, status, content_type, length, r);
+}
+
+static ssize_t read_from_reader(void *ctx, uint64_t at, char *out, size_t max)
+{
+    const struct http_reader *reader = ctx;
+    const size_t n = reader->read(reader->ctx, out, max);
+    (void)at;
+    return n > 0 ? (ssize_t)n : MHD_CONTENT_READER_END_WITH_ERROR;
+}
+
+static void close_reader(void *ctx)
+{
+    struct http_reader *reader = ctx;
+    reader->close(reader->ctx);
+    cs_free(reader);
+}
+
+void http_reply_reader(struct http_call *c, unsigned status, const char *content_type,
+                       struct http_reader reader, uint64_t length)
+{
+    enum { BLOCK = 256 * 1024 };
+    struct MHD_Response *r = NULL;
+    struct http_reader *copy = cs_calloc(1, sizeof(*copy)); /* may outlive the call's arena */
+    if (copy != NULL) {
+        *copy = reader;
+        r = MHD_create_response_from_callback(length, BLOCK, read_from_reader, copy, close_reader);
+    }
+    if (r == NULL) {
+        reader.close(reader.ctx);
+        cs_free(copy);
+    }
     give(c, status, content_type, length, r);
 }
 

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
+#include "adapter/fsblob/fsblob.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/str.h"

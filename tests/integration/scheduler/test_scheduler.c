@@ -3,6 +3,7 @@
  *
  * Usage: scheduler_on_mariadb SOCKET SQL-DIRECTORY DIRECTORY KAFKA
  * SPDX-License-Identifier: Apache-2.0 */
+#include "adapter/fsblob/fsblob.h"
 #include "harness/harness.h"
 #include "unit/audit/story.h"
 

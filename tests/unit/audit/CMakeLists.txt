@@ -5,7 +5,7 @@ target_include_directories(audit_story PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURC
 target_link_libraries(audit_story PUBLIC auditor_log cs_trust cs_codec cs_crypto cs_harness
                       PRIVATE cs_signature cs_evidence PkgConfig::CMOCKA PkgConfig::CRYPTO)
 cs_test(test_audit_verify SOURCES test_verify.c DEPS audit_story cli_audit PACKAGES PkgConfig::JANSSON)
-cs_test(test_auditor_store SOURCES test_store.c DEPS audit_story auditor_blobs)
+cs_test(test_auditor_store SOURCES test_store.c DEPS audit_story auditor_blobs cs_fsblob)
 cs_test(test_auditor_long_log SOURCES test_long_log.c DEPS audit_story auditor_serve)
 target_include_directories(test_auditor_long_log PRIVATE ${CMAKE_SOURCE_DIR}/auditor)
 cs_test(test_auditor_time_order SOURCES test_time_order.c DEPS auditor_log)

@@ -1,5 +1,6 @@
 /* The log on disk: sizes across tile borders, and a crash between any two steps of a commit.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "adapter/fsblob/fsblob.h"
 #include "log/blobs.h"
 #include "log/store.h"
 #include "story.h"

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
-#include "adapter/fsblob/store_check.h"
+#include "adapter/fsblob/fsblob.h"
 #include "base/file.h"
 #include "base/str.h"
 

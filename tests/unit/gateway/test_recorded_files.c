@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "harness/harness.h"
 
+#include "adapter/fsblob/fsblob.h"
 #include "base/hex.h"
 #include "codec/message.h"
 #include "verify/recorded_files.h"
