@@ -23,6 +23,7 @@ static void release_request(struct cs_curl_client *c)
     curl_slist_free_all(CS_STEAL(c->headers));
     curl_mime_free(CS_STEAL(c->form));
     c->response = NULL;
+    c->source = NULL;
     c->sink = NULL;
     c->on_progress = NULL;
     c->ctx = NULL;
@@ -54,6 +55,27 @@ static size_t receive_body(char *data, size_t size, size_t n, void *ctx)
     if (c->response != NULL && cs_buf_add(c->response, piece.ptr, piece.len, NULL) != CS_OK)
         return 0;
     return piece.len;
+}
+
+static size_t read_source(char *out, size_t size, size_t n, void *ctx)
+{
+    struct cs_curl_client *c = ctx;
+    const uint64_t left = c->source_size - c->source_offset;
+    const size_t len = left < size * n ? (size_t)left : size * n;
+    if (len > 0 && !c->source(c->ctx, c->source_offset, out, len))
+        return CURL_READFUNC_ABORT;
+    c->source_offset += len;
+    return len;
+}
+
+/* libcurl sends the body again if it finds that the server has closed a reused connection. */
+static int seek_source(void *ctx, curl_off_t offset, int origin)
+{
+    struct cs_curl_client *c = ctx;
+    if (origin != SEEK_SET || offset < 0 || (uint64_t)offset > c->source_size)
+        return CURL_SEEKFUNC_FAIL;
+    c->source_offset = (uint64_t)offset;
+    return CURL_SEEKFUNC_OK;
 }
 
 static size_t receive_header(char *line, size_t size, size_t n, void *ctx)
@@ -157,11 +179,29 @@ static CURLcode set_form(struct cs_curl_client *c, const struct cs_curl_request 
     return code == CURLE_OK ? curl_easy_setopt(c->handle.curl, CURLOPT_MIMEPOST, c->form) : code;
 }
 
+static CURLcode set_source(struct cs_curl_client *c, const struct cs_curl_request *r)
+{
+    CURL *curl = c->handle.curl;
+    c->source = r->source;
+    c->source_size = r->source_size;
+    c->source_offset = 0;
+    curl_easy_setopt(curl, CURLOPT_UPLOAD, 1L);
+    curl_easy_setopt(curl, CURLOPT_INFILESIZE_LARGE, (curl_off_t)r->source_size);
+    curl_easy_setopt(curl, CURLOPT_UPLOAD_BUFFERSIZE, 256L * 1024);
+    curl_easy_setopt(curl, CURLOPT_READFUNCTION, read_source);
+    curl_easy_setopt(curl, CURLOPT_READDATA, c);
+    curl_easy_setopt(curl, CURLOPT_SEEKFUNCTION, seek_source);
+    curl_easy_setopt(curl, CURLOPT_SEEKDATA, c);
+    return curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, r->method);
+}
+
 static CURLcode set_body(struct cs_curl_client *c, const struct cs_curl_request *r)
 {
     CURL *curl = c->handle.curl;
     if (r->parts != NULL)
         return set_form(c, r);
+    if (r->source != NULL)
+        return set_source(c, r);
     if (r->method == NULL || strcmp(r->method, "GET") == 0)
         return CURLE_OK;
     if (strcmp(r->method, "HEAD") == 0)

@@ -37,6 +37,9 @@ struct cs_curl_progress {
 /* Receives the next piece of the response body, whatever the status is. It may read the status and
  * the headers from 'client'. Returns false to abort the transfer. */
 typedef bool cs_curl_sink(void *ctx, const struct cs_curl_client *client, struct cs_bytes piece);
+/* Copies exactly 'n' bytes of the request body, beginning at 'offset', to 'out'. The same bytes may
+ * be requested again. Returns false to abort the transfer. */
+typedef bool cs_curl_source(void *ctx, uint64_t offset, void *out, size_t n);
 /* Is called as data moves, and at least once a second. Returns false to abort the transfer. */
 typedef bool cs_curl_on_progress(void *ctx, const struct cs_curl_progress *progress);
 
@@ -49,6 +52,8 @@ struct cs_curl_request {
     struct cs_bytes body;             /* sent with any method other than GET and HEAD */
     const struct cs_curl_part *parts; /* if set, the request is a POST of these parts instead */
     size_t n_parts;
+    cs_curl_source *source; /* if set, it supplies a body of 'source_size' bytes instead */
+    uint64_t source_size;
 
     const struct cs_curl_header *headers; /* the client wipes its copy after the request */
     size_t n_headers;
@@ -66,7 +71,7 @@ struct cs_curl_request {
     struct cs_buf *response;
     cs_curl_sink *sink;
     cs_curl_on_progress *on_progress;
-    void *ctx; /* passed to 'sink' and 'on_progress' */
+    void *ctx; /* passed to 'source', 'sink' and 'on_progress' */
 };
 
 /* Returns a new client, or NULL if out of memory. */

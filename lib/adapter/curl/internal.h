@@ -11,6 +11,9 @@ struct cs_curl_client {
     struct curl_slist *headers;
     curl_mime *form;
     struct cs_buf *response;
+    cs_curl_source *source;
+    uint64_t source_size;
+    uint64_t source_offset;
     cs_curl_sink *sink;
     cs_curl_on_progress *on_progress;
     void *ctx;
