@@ -15,6 +15,7 @@
 
 #include "proto/config.pb-c.h"
 
+#include <stdio.h>
 #include <string.h>
 
 enum { EVERY_MS = 5000, SHARE = 100, SERIES = 256, NAME = 48, CERTIFICATES = 100 };
@@ -92,11 +93,25 @@ static enum cs_rc count_by(struct sched *s, enum scheduler_metric metric, enum p
     return CS_OK;
 }
 
+/* Adds a backlog series for each pool of topics.pools, so that an autoscaler can distinguish an
+ * idle pool from a scheduler that it cannot see. */
+static void add_idle_pools(const struct sched *s)
+{
+    for (const char *p = cs_option_text(s->options, "topics.pools"); *p != '\0';) {
+        char pool[NAME];
+        const size_t n = strcspn(p, ",");
+        snprintf(pool, sizeof(pool), "%.*s", (int)n, p);
+        find_or_add_series(SCHEDULER_UNBEGUN, pool, "inspections");
+        p += n + (p[n] == ',' ? 1 : 0);
+    }
+}
+
 static enum cs_rc count_queues(struct sched *s, struct cs_err *err)
 {
     CS_TRY(count_by(s, SCHEDULER_WAITING, POOL_GAUGE_QUEUED, err));
     if (!s->handlers.deferred.tables.present)
         return CS_OK;
+    add_idle_pools(s);
     CS_TRY(count_by(s, SCHEDULER_UNBEGUN, POOL_GAUGE_NOT_STARTED, err));
     return count_by(s, SCHEDULER_MISSING, POOL_GAUGE_DEFERRED, err);
 }

@@ -385,6 +385,13 @@ set_tests_properties(e2e-revocations_up e2e-revocations_down PROPERTIES LABELS "
 cs_scenarios(e2e-revocations api/freezes.py LONG shared_key_is_frozen_separately many_revocations_stop_no_other_signing)
 set_tests_properties(e2e_many_revocations_stop_no_other_signing PROPERTIES TIMEOUT 1200)
 
+# The metric and the query that scale signer pools on Kubernetes.
+cs_scenarios(e2e-outages ../kubernetes/backlog.py reports_the_backlog_of_an_idle_pool)
+cs_installation(e2e-autoscaling --no-job)
+set_tests_properties(e2e-autoscaling_up e2e-autoscaling_down PROPERTIES LABELS "e2e;long")
+cs_scenarios(e2e-autoscaling ../kubernetes/backlog.py LONG keda_query_measures_the_backlog)
+set_tests_properties(e2e_keda_query_measures_the_backlog PROPERTIES TIMEOUT 1200)
+
 # A first-run link works once, so each of these scenarios needs its own empty installation.
 cs_installation(e2e-first-release --empty)
 cs_scenarios(e2e-first-release browser/first_release.py WEB signs_a_first_release_in_a_browser)
