@@ -1,13 +1,14 @@
 # The scheduler is two libraries and main.c, so that tests can link it. The core uses neither Kafka nor MariaDB.
 cs_library(cs_scheduler_core
   SOURCES core/backoff.c core/machine.c core/meter.c core/pick_partition.c core/policy.c core/readiness_cause.c
-          lease/deny_list.c lease/lease_contents.c
+          core/token_bucket.c lease/deny_list.c lease/lease_contents.c
           txn/result_buffer.c
   DEPS cs_base cs_codec cs_trust cs_evidence cs_crypto cs_model cs_proto)
 cs_library(cs_scheduler
   SOURCES clock_check.c gauges.c metrics.c options.c owners.c sched_context.c scheduler.c
           handlers/approval.c handlers/certificate.c handlers/commands.c handlers/deadline.c handlers/decisions.c
           handlers/deferred_jobs.c handlers/deferred_retry.c handlers/dispatch.c handlers/evidence.c
+          handlers/hourly_limits.c storage/limit_queries.c
           handlers/key_ownership.c handlers/keygen_jobs.c handlers/notices.c handlers/results.c
           handlers/revision_order.c handlers/revoked_certificate.c handlers/revoked_policy.c handlers/revoked_scan.c
           handlers/timers.c handlers/transition.c

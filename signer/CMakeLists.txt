@@ -1,7 +1,10 @@
 # The worker, and the processes it starts: each links only what its job needs.
+cs_library(cs_keyd_access
+  SOURCES keyd_launch.c keyd_socket.c keyd_state.c
+  DEPS cs_base cs_children cs_codec cs_sandbox cs_service)
 cs_library(cs_keyd_client
   SOURCES worker/keyd_client.c
-  DEPS cs_base cs_codec cs_crypto cs_model cs_publish cs_sandbox
+  DEPS cs_keyd_access cs_base cs_codec cs_crypto cs_model cs_publish cs_sandbox
   PACKAGES Threads::Threads)
 target_include_directories(cs_keyd_client PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 cs_library(cs_signer
@@ -26,8 +29,9 @@ cs_program(countersign-keyd
   SOURCES digest_request.c module_environment.c pfx_key.c keyd/keyd_import.c
           keyd/keyd.c keyd/keyd_digest.c keyd/keyd_events.c keyd/keyd_keygen.c keyd/keyd_label.c keyd/keyd_lease.c
           keyd/keyd_limit.c keyd/keyd_main.c keyd/keyd_pin.c keyd/keyd_snapshot.c keyd/keyd_use.c
-  DEPS cs_children cs_base cs_codec cs_trust cs_evidence cs_signature cs_pkcs11 cs_softkeys cs_sandbox cs_crypto
-  PACKAGES PkgConfig::CRYPTO)
+          keyd/keyd_listener.c keyd/keyd_service.c options.c
+  DEPS cs_keyd_access cs_service cs_threads cs_children cs_base cs_codec cs_trust cs_evidence cs_signature cs_pkcs11 cs_softkeys cs_sandbox cs_crypto
+  PACKAGES PkgConfig::CRYPTO Threads::Threads)
 cs_program(countersign-keys
-  SOURCES keytool/keys_main.c keytool/keys_import.c module_environment.c options.c
+  SOURCES keytool/keys_main.c keytool/keys_import.c keyd_state.c module_environment.c options.c
   DEPS cs_base cs_service cs_pkcs11 cs_softkeys cs_detached cs_crypto)

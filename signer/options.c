@@ -1,4 +1,5 @@
-/* What can be set on a signer; docs/reference/configuration.md is printed from this.
+/* The options of the signer and of the key daemon service. docs/reference/configuration.md is
+ * printed from them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "options.h"
 
@@ -21,33 +22,16 @@ static const struct cs_option own[] = {
      "is reloaded when it changes. Default: the system's roots."},
     {"retry.delay", CS_OPTION_DURATION, "1s", 100, 30000, 0,
      "Delay before the first retry of a job. The delay doubles with each retry, up to 30 s."},
-    {"keyd.key", CS_OPTION_PATH, NULL, 0, 0, CS_OPTION_REQUIRED,
-     "Private key file of the key daemon (role keyd), read by countersign-keyd only."},
+    {"keyd.socket", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "Socket of the key daemon service. The signer then needs no PIN, and ignores keyd.key, "
+     "keyd.state_directory, pkcs11.* and softkeys.*. If not set, the signer starts the key daemon "
+     "under its own user."},
     {"keyd.processes", CS_OPTION_INTEGER, "1", 1, 16, 0,
      "Number of key daemons, each with its own HSM session. With more than one, HSM operations run "
      "in parallel, also for the files of one archive, and a large file does not block other jobs."},
     {"keyd.timeout", CS_OPTION_DURATION, "60s", 1000, 600000, 0,
      "Time limit for one signing operation in the key daemon and the HSM, excluding the time to "
      "read the artifact. After a timeout, the signer restarts the key daemon and retries the job."},
-    {"pkcs11.module", CS_OPTION_PATH, NULL, 0, 0, 0, "Path of the HSM's PKCS #11 module."},
-    {"pkcs11.token", CS_OPTION_TEXT, NULL, 0, 0, 0, "Label of the HSM token."},
-    {"softkeys.directory", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "Directory of encrypted key files (LABEL.pem), for evaluation without an HSM."},
-    {"softkeys.passphrase_file", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "File that contains the passphrase of the key files."},
-    {"pkcs11.pin_file", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "File that contains the HSM token's PIN. After an incorrect PIN, the signer does not try "
-     "again until you run 'countersign keys resume' (or 'countersign-keys resume' on the signer's "
-     "machine)."},
-    {"pkcs11.init_args", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_MASKED,
-     "Parameter string for modules that expect one in C_Initialize (pReserved), such as "
-     "configdir='sql:/etc/countersign/nss' for NSS."},
-    {"pkcs11.environment", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_MASKED,
-     "Environment variables for the module, as NAME=VALUE separated by spaces, such as "
-     "SOFTHSM2_CONF=/etc/softhsm2.conf. Put secrets into pkcs11.environment_file."},
-    {"pkcs11.environment_file", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "File with environment variables for the module, one NAME=VALUE per line. Values may contain "
-     "blanks and override those of pkcs11.environment. Only the key daemon reads the file."},
     {"tsa.urls", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_REQUIRED,
      "URLs of timestamp authorities (RFC 3161), in order of preference, separated by spaces."},
     {"tsa.ca_file", CS_OPTION_PATH, NULL, 0, 0, CS_OPTION_REQUIRED,
@@ -81,6 +65,62 @@ static const struct cs_option own[] = {
      "signer uses the next authority in tsa.urls, or waits."},
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
 
-const struct cs_option *const signer_options[] = {
-    own, cs_options_common, cs_options_kafka, cs_options_topics, cs_options_trust, cs_options_blob,
-    NULL};
+/* The process that starts key daemons reads these: the service, or a signer without keyd.socket. */
+static const struct cs_option key_store[] = {
+    {"keyd.key", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "Private key file of the key daemon (role keyd). Required, except by a signer that has "
+     "keyd.socket."},
+    {"keyd.state_directory", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "Writable directory in which the key daemon counts signatures for hourly limits and records a "
+     "rejected PIN. Default: the directory of the PIN file."},
+    {"pkcs11.module", CS_OPTION_PATH, NULL, 0, 0, 0, "Path of the HSM's PKCS #11 module."},
+    {"pkcs11.token", CS_OPTION_TEXT, NULL, 0, 0, 0, "Label of the HSM token."},
+    {"softkeys.directory", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "Directory of encrypted key files (LABEL.pem), for evaluation without an HSM."},
+    {"softkeys.passphrase_file", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "File that contains the passphrase of the key files."},
+    {"pkcs11.pin_file", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "File that contains the HSM token's PIN. After an incorrect PIN, the signer does not try "
+     "again until you run 'countersign keys resume' (or 'countersign-keys resume' on the signer's "
+     "machine)."},
+    {"pkcs11.init_args", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_MASKED,
+     "Parameter string for modules that expect one in C_Initialize (pReserved), such as "
+     "configdir='sql:/etc/countersign/nss' for NSS."},
+    {"pkcs11.environment", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_MASKED,
+     "Environment variables for the module, as NAME=VALUE separated by spaces, such as "
+     "SOFTHSM2_CONF=/etc/softhsm2.conf. Put secrets into pkcs11.environment_file."},
+    {"pkcs11.environment_file", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "File with environment variables for the module, one NAME=VALUE per line. Values may contain "
+     "blanks and override those of pkcs11.environment. Only the key daemon reads the file."},
+    {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
+
+static const struct cs_option service[] = {
+    {"pool", CS_OPTION_TEXT, "default", 0, 0, 0, "Signer pool that this key daemon signs for."},
+    {"keyd.socket", CS_OPTION_PATH, NULL, 0, 0, CS_OPTION_REQUIRED,
+     "Unix socket on which the key daemon listens. Only the key daemon's user should be able to "
+     "write to its directory."},
+    {"keyd.worker_user", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_REQUIRED,
+     "Name or uid of the signer's user. The key daemon accepts requests from no other user."},
+    {"keyd.spool", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "Directory for the key daemon's temporary copies of artifacts. Default: "
+     "keyd.state_directory."},
+    {"trust.root", CS_OPTION_PATH, NULL, 0, 0, CS_OPTION_REQUIRED,
+     "The trust root file (root.pub)."},
+    {"trust.registry", CS_OPTION_PATH, NULL, 0, 0, CS_OPTION_REQUIRED,
+     "The trust registry file (registry.bin)."},
+    {"service.instance", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_UNIQUE,
+     "Name of this instance; it need not be unique. If not set, the host name and process ID are "
+     "used."},
+    {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
+
+const struct cs_option *const signer_options[] = {own,
+                                                  key_store,
+                                                  cs_options_common,
+                                                  cs_options_kafka,
+                                                  cs_options_topics,
+                                                  cs_options_trust,
+                                                  cs_options_blob,
+                                                  NULL};
+
+const struct cs_option *const keyd_service_options[] = {service, key_store, cs_options_common,
+                                                        NULL};

@@ -109,7 +109,7 @@ static const struct cli_flag floor_flags[] = {
     {"administrator-signatures", CLI_VALUE, NULL, "1",
      "Number of administrators who must sign each revision of a signing policy."},
     {"uses-per-hour", CLI_VALUE, NULL, "0",
-     "Maximum number of signing operations per hour, enforced by the key daemon. 0 means no "
+     "Maximum number of signing operations per hour in the pool. 0 means no "
      "limit."},
     {"key", CLI_LIST, NULL, NULL,
      "An administrator key: a file, or pkcs11:token=LABEL;object=LABEL. Lowering a minimum that "

@@ -53,6 +53,7 @@ GRANT SELECT, INSERT, UPDATE ON partition_owners TO countersign_scheduler;
 GRANT SELECT, INSERT ON quarantine TO countersign_scheduler;
 GRANT SELECT, INSERT, UPDATE, DELETE ON waits TO countersign_scheduler;
 GRANT SELECT, INSERT, UPDATE, DELETE ON waiting TO countersign_scheduler;
+GRANT SELECT, INSERT, UPDATE ON hourly_limits TO countersign_scheduler;
 GRANT SELECT, INSERT, DELETE ON installation TO countersign_scheduler;
 
 GRANT SELECT ON config_revisions TO countersign_notifier;

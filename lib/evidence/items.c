@@ -7,6 +7,7 @@
 #include "crypto/hash.h"
 #include "model/directive.h"
 #include "model/file_format.h"
+#include "signature_count.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -335,4 +336,16 @@ enum cs_rc chain_fill_items(const struct chain *c, struct chain_items *out, stru
         CS_TRY(fill_appended(c, m->items[i], out, err));
     }
     return share_signatures(c, out->at, out->n, err);
+}
+
+enum cs_rc cs_manifest_count_signatures(const Manifest *m, struct cs_arena *a, uint32_t *out,
+                                        struct cs_err *err)
+{
+    const struct chain c = {.manifest = m, .arena = a};
+    struct chain_items items;
+    CS_TRY(chain_fill_items(&c, &items, err));
+    *out = 0;
+    for (size_t i = 0; i < items.n; i++)
+        *out += items.at[i].same_as == i;
+    return CS_OK;
 }

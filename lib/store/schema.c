@@ -22,6 +22,7 @@ static const char *const probes[CS_FEATURES] = {
     [CS_FEATURE_INVITATIONS_BY_AGE] = INDEX("invitations", "by_age"),
     [CS_FEATURE_SEARCH_FLAG] = COLUMN("requests", "worded"),
     [CS_FEATURE_REQUEST_INDEX] = TABLE("search_fragments"),
+    [CS_FEATURE_HOURLY_LIMITS] = TABLE("hourly_limits"),
     [CS_FEATURE_POOL_KEYS] = TABLE("pool_keys"),
     [CS_FEATURE_SIGNUP_LINKS] = TABLE("signup_links"),
     [CS_FEATURE_SIGNED_INDEX] = INDEX("requests", "by_signed"),

@@ -11,6 +11,7 @@
 /* The parts of the schema that programs can run without. */
 enum cs_schema_feature {
     CS_FEATURE_DEFERRED_JOBS,      /* 002_waits.sql: the table 'waiting' */
+    CS_FEATURE_HOURLY_LIMITS,      /* 019_hourly_limits.sql: the table 'hourly_limits' */
     CS_FEATURE_INSTALLATION,       /* 004_installation.sql: the table 'installation' */
     CS_FEATURE_LIST_INDEXES,       /* 005_growth.sql: the indexes for lists of requests */
     CS_FEATURE_PURGE_PROGRESS,     /* 005_growth.sql: the table 'purged' */

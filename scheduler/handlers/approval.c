@@ -52,6 +52,7 @@ static enum cs_rc adopt_policy(struct batch *b, struct request *q,
     r->certificate_id = (*policy)->certificate_id;
     r->quorum = (*policy)->quorum;
     r->pool = (*policy)->pool;
+    r->signatures_per_hour = (*policy)->signatures_per_hour;
     q->dirty = true;
     return CS_OK;
 }

@@ -13,6 +13,7 @@
 #include "deferred_jobs.h"
 #include "evidence.h"
 #include "evidence/evidence.h"
+#include "hourly_limits.h"
 #include "model/file_format.h"
 #include "restore/published.h"
 #include "storage/queue_queries.h"
@@ -91,9 +92,20 @@ static bool is_waited_for(const struct request *q)
     return q->r->is_hash && q->submitted->fast;
 }
 
+/* The request changes its state as if a signer had returned the job at once. Readers of cs.events
+ * therefore see the same sequence for the scheduler's limit as for keyd's. */
+static enum cs_rc hold_for_limit(struct batch *b, struct request *q, const Cs__Common__Failure *why,
+                                 struct cs_err *err)
+{
+    CS_TRY(deferred_jobs_add(b, q, why, err));
+    CS_TRY(batch_transition(b, q, EV_DISPATCH, err));
+    return batch_transition(b, q, EV_RETURN, err);
+}
+
 enum cs_rc dispatch_one(struct batch *b, struct request *q, struct cs_err *err)
 {
     bool stands = false;
+    Cs__Common__Failure *over_limit = NULL;
     struct inline_evidence evidence;
     char *cause = cs_arena_alloc(b->a, CS_UUID_TEXT);
     if (cause == NULL || q->r->state != CS__EVENTS__STATE__STATE_QUEUED)
@@ -106,6 +118,10 @@ enum cs_rc dispatch_one(struct batch *b, struct request *q, struct cs_err *err)
     CS_FAILPOINT("scheduler.evidence.before_stored");
     CS_TRY(evidence_store(b, q, &evidence, err));
     CS_FAILPOINT("scheduler.evidence.stored");
+    /* The charge follows the write, because a batch commits even if the store is unavailable. */
+    CS_TRY(hourly_limits_charge(b, q, &over_limit, err));
+    if (over_limit != NULL)
+        return hold_for_limit(b, q, over_limit, err);
     CS_TRY(batch_transition(b, q, EV_DISPATCH, err));
     q->r->answering = is_waited_for(q) && q->r->returns == 0;
     return send_job(b, q, &evidence, err);
@@ -170,9 +186,11 @@ static enum cs_rc take_place(struct batch *b, Cs__Store__RequestRecord *r, struc
 enum cs_rc dispatch_at_once(struct batch *b, struct request *q, struct cs_err *err)
 {
     Cs__Store__RequestRecord *r = q->r;
+    bool limited = false; /* such a request goes through dispatch_one, which counts it */
+    CS_TRY(hourly_limits_apply(b, q, &limited, err));
     if (b->restoring)
         r->job_place = restore_job_partition(b, r->request_id);
-    else if (is_waited_for(q) && evidence_is_ready(b, q))
+    else if (!limited && is_waited_for(q) && evidence_is_ready(b, q))
         CS_TRY(take_place(b, r, err));
     q->begun = r->job_place > 0;
     if (!q->begun)

@@ -44,6 +44,7 @@ struct handlers_state {
     struct dispatch_state dispatch;
     struct deferred_state deferred;
     struct keygen_state keygen;
+    struct cs_schema_cache hourly_limits_table; /* whether the database has it */
     int64_t next_revoked_scan_ms; /* when revoked_scan.c runs next, on the monotonic clock */
 
     /* These members cache the checks that succeeded. */

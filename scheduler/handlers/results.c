@@ -47,6 +47,8 @@ static enum cs_rc inspected(struct batch *b, const struct cs_event *e, struct cs
     CS_TRY(deferred_jobs_release_group(b, q, err));
     q->r->manifest_sha256 = m->manifest_sha256;
     q->r->manifest_rules = m->rules;
+    /* An older signer reports only the number of files to be signed. */
+    q->r->signatures = m->signatures != 0 ? m->signatures : m->to_be_signed;
     q->r->inspection_envelope = cs_field_data(cs_bytes(envelope, e->envelope.len));
     return approval_begin(b, q, err);
 }

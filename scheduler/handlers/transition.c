@@ -5,6 +5,7 @@
 #include "base/log.h"
 #include "codec/message.h"
 #include "deferred_jobs.h"
+#include "hourly_limits.h"
 #include "model/ids.h"
 #include "storage/request_queries.h"
 
@@ -82,6 +83,7 @@ enum cs_rc batch_transition(struct batch *b, struct request *q, enum machine_eve
         return cs_err_code(err, CS_INVALID, "state.not_allowed",
                            "request %s is in state %s, which does not allow this transition",
                            r->request_id, machine_name(before));
+    CS_TRY(hourly_limits_settle(b, q, event, err));
     r->state = next;
     r->version++;
     r->answering = false;

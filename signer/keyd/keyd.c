@@ -90,6 +90,16 @@ void keyd_done(struct keyd *k)
     cs_reloader_close(k->live);
 }
 
+bool keyd_has_pending(const struct keyd *k)
+{
+    bool pending = false;
+    for (size_t i = 0; i < KEYD_PENDING; i++)
+        pending = pending || k->pending[i].n > 0;
+    for (size_t i = 0; i < KEYD_MAKINGS; i++)
+        pending = pending || k->makings[i].key_id[0] != '\0';
+    return pending;
+}
+
 static struct keyd_pending *find_pending(struct keyd *k, const char *job_id, const char *item_id)
 {
     for (size_t i = 0; i < KEYD_PENDING; i++) {
@@ -455,6 +465,8 @@ bool keyd_refresh_keys(const struct keyd *k)
 /* Runs before each request that searches for a key. */
 static enum cs_rc prepare_token(struct keyd *k, struct cs_err *err)
 {
+    if (k->draining)
+        return cs_err_code(err, CS_RETRY, "keyd.unavailable", "the key daemon is shutting down");
     CS_TRY(keyd_pin_check(k, err));
     if (k->refresh_due && may_refresh(k)) {
         k->refresh_due = false;

@@ -112,11 +112,14 @@ struct keyd {
     int pin_lock;          /* the locked PIN file during a login, otherwise -1 */
     int64_t resumed_at_ms; /* the time of the resume file when keyd last read it */
     bool refresh_due;      /* an operator has resumed, and the module has not been refreshed yet */
+    bool draining;         /* the service is stopping, so keyd begins no further operation */
 };
 
 enum cs_rc keyd_init(struct keyd *k, const struct keyd_options *o, const struct cs_keys *keys,
                      struct cs_err *err) CS_MUST_CHECK;
 void keyd_done(struct keyd *k);
+/* Returns whether an operation has its write-ahead record and is not finished yet. */
+bool keyd_has_pending(const struct keyd *k);
 
 /* Answers one request; the descriptors (-1: none) are the artifact as submitted and as it is now.
  * Never fails: what went wrong is in the answer, whose bytes live in the arena. */

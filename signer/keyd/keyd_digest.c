@@ -13,6 +13,7 @@
 #include "proto/evidence.pb-c.h"
 
 #include <string.h>
+#include <sys/stat.h>
 
 enum { DIGEST_TIMEOUT_MS = 300000, ARENA = 192 << 20, MAX_SUFFIX = 4096 };
 
@@ -268,6 +269,13 @@ static enum cs_rc look(struct looking *l, struct keyd_digest *out, struct cs_err
     return l->level < cs_authorized_levels(l->authorized) ? digest_items(l, out, err) : CS_OK;
 }
 
+/* The worker chooses the descriptors. Copying a device such as /dev/zero would fill keyd's disk. */
+static bool is_regular_file(int fd)
+{
+    struct stat st;
+    return fstat(fd, &st) == 0 && S_ISREG(st.st_mode);
+}
+
 enum cs_rc keyd_check_artifact(struct keyd *k, const struct cs_authorized *authorized,
                                unsigned level, const struct keyd_files *files,
                                const struct keyd_digest **out, struct cs_err *err)
@@ -288,6 +296,8 @@ enum cs_rc keyd_check_artifact(struct keyd *k, const struct cs_authorized *autho
     keyd_seen_forget(seen);
     if (files->fds[0] < 0)
         return cs_err_code(err, CS_INVALID, "keyd.artifact", "the request includes no artifact");
+    if (!is_regular_file(files->fds[0]) || (files->fds[1] >= 0 && !is_regular_file(files->fds[1])))
+        return cs_err_code(err, CS_INVALID, "keyd.artifact", "the artifact is not a regular file");
     CS_AUTO(cs_arena) mine = cs_arena_new(ARENA);
     CS_AUTO(cs_arena) kept = cs_arena_new(ARENA);
     l.n = cs_authorized_items(authorized, &l.all);

@@ -1,5 +1,6 @@
-/* countersign-keyd: holds the PIN and the token, speaks with one worker over the socket pair at
- * descriptor 0, ends with it. Started by countersign-signer; never by hand.
+/* countersign-keyd: holds the PIN and the HSM session, and serves one worker's connection at
+ * descriptor 0. The worker or the key daemon service starts it with the flags below. Without them,
+ * the program is that service (keyd_service.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/pkcs11/pkcs11.h"
 #include "adapter/softkeys/softkeys.h"
@@ -9,15 +10,20 @@
 #include "base/str.h"
 #include "codec/message.h"
 #include "keyd.h"
+#include "keyd_listener.h"
+#include "keyd_service.h"
 #include "module_environment.h"
 #include "sandbox/sandbox.h"
 
+#include <errno.h>
 #include <getopt.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -46,6 +52,8 @@ enum flag {
     F_ENVIRONMENT,
     F_ENVIRONMENT_FILE,
     F_ROOM,
+    F_LIMITS,
+    F_PARENT,
     F_COUNT
 };
 
@@ -64,6 +72,8 @@ static const struct option flags[] = {
     {"environment", required_argument, NULL, F_ENVIRONMENT},
     {"environment_file", required_argument, NULL, F_ENVIRONMENT_FILE},
     {"room", required_argument, NULL, F_ROOM},
+    {"limits_file", required_argument, NULL, F_LIMITS},
+    {"parent", required_argument, NULL, F_PARENT},
     {NULL, 0, NULL, 0}};
 
 /* "NAME=VALUE NAME=VALUE": what the token's module reads (SOFTHSM2_CONF). */
@@ -123,6 +133,36 @@ static bool outlive_worker(void)
            (sigaction(SIGHUP, &action, NULL) == 0 && prctl(PR_SET_PDEATHSIG, SIGHUP) == 0);
 }
 
+static int drain_signal = -1; /* a signalfd, if the service started this process */
+
+/* systemd sends SIGTERM to all processes of a unit. This process and its children ignore it, so
+ * that no signing operation is cut short, and the service asks for the end instead. */
+static bool follow_service(void)
+{
+    sigset_t set;
+    signal(SIGTERM, SIG_IGN);
+    signal(SIGINT, SIG_IGN);
+    sigemptyset(&set);
+    sigaddset(&set, KEYD_DRAIN_SIGNAL);
+    if (sigprocmask(SIG_BLOCK, &set, NULL) != 0)
+        return false;
+    drain_signal = signalfd(-1, &set, SFD_CLOEXEC);
+    return drain_signal >= 0;
+}
+
+/* Returns false when the service is stopping and no operation is pending. */
+static bool wait_for_request(struct keyd *k)
+{
+    struct pollfd fds[] = {{.fd = STDIN_FILENO, .events = POLLIN},
+                           {.fd = drain_signal, .events = POLLIN}};
+    if (drain_signal >= 0 && !k->draining) {
+        while (poll(fds, 2, -1) < 0 && errno == EINTR)
+            continue;
+        k->draining = fds[1].revents != 0;
+    }
+    return !k->draining || keyd_has_pending(k);
+}
+
 static enum cs_rc serve_one(struct keyd *k, struct cs_arena *q_arena, struct cs_arena *a_arena,
                             struct cs_err *err)
 {
@@ -155,7 +195,7 @@ static enum cs_rc serve(struct keyd *k, const struct keyd_options *o, const stru
     const bool ready = rc == CS_OK;
     if (ready)
         cs_log_info("keyd.ready", CS_KS("pool", o->pool), CS_KS("boot", k->boot_id));
-    while (rc == CS_OK) {
+    while (rc == CS_OK && wait_for_request(k)) {
         rc = serve_one(k, q, a, err);
         cs_arena_reset(q);
         cs_arena_reset(a);
@@ -198,7 +238,7 @@ static enum cs_rc open_and_serve(const struct keyd_options *o, const char *const
     return serve(&k, o, cs_pkcs11_port(token), err);
 }
 
-int main(int argc, char **argv)
+static int serve_connection(int argc, char **argv)
 {
     const char *v[F_COUNT] = {NULL};
     char limits[1024];
@@ -211,8 +251,8 @@ int main(int argc, char **argv)
     }
     for (int i = 0; i <= F_PIN; i++) {
         if (v[i] == NULL || c >= 0) {
-            fprintf(stderr,
-                    "countersign-keyd cannot be run directly; countersign-signer starts it\n");
+            fprintf(stderr, "countersign-keyd: --resume_file is for internal use; start the "
+                            "service with --config FILE\n");
             return 2;
         }
     }
@@ -223,7 +263,7 @@ int main(int argc, char **argv)
     }
     signal(SIGPIPE, SIG_IGN); /* a module may write to a connection that its HSM has closed */
     if (prctl(PR_SET_DUMPABLE, 0) != 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
-        !outlive_worker())
+        !outlive_worker() || (v[F_PARENT] != NULL && !follow_service()))
         return 1;
     if (cs_strf(limits, sizeof(limits), &err, "%s.uses", v[F_PIN]) != CS_OK)
         return 2;
@@ -236,10 +276,20 @@ int main(int argc, char **argv)
                                    .environment_file = v[F_ENVIRONMENT_FILE],
                                    .resume_file = v[F_RESUME],
                                    .digest_path = v[F_DIGEST],
-                                   .limits_file = limits,
+                                   .limits_file = v[F_LIMITS] != NULL ? v[F_LIMITS] : limits,
                                    .room = v[F_ROOM] != NULL ? v[F_ROOM] : "/var/tmp"};
     if (open_and_serve(&o, v, &err) == CS_OK)
         return 0;
     cs_log_error("keyd.failed", CS_KERR(&err));
     return 1;
+}
+
+/* Workers of all versions pass --resume_file, and the service has no such option. */
+int main(int argc, char **argv)
+{
+    for (int i = 1; i < argc; i++) {
+        if (strcmp(argv[i], "--resume_file") == 0)
+            return serve_connection(argc, argv);
+    }
+    return keyd_service_main(argc, argv);
 }

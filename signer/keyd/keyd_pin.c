@@ -1,5 +1,5 @@
 /* Keeps keyd from retrying a PIN that the HSM token rejected, because tokens lock after a few
- * attempts. A marker file next to the PIN file records the rejection, so it also holds for later
+ * attempts. A marker file in the state directory records the rejection, so it also holds for later
  * keyd processes until an operator runs `countersign-keys resume`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"

@@ -11,6 +11,7 @@
 #include "crypto/chain.h"
 #include "crypto/request.h"
 #include "detached/detached.h"
+#include "keyd_state.h"
 #include "keys_import.h"
 #include "module_environment.h"
 #include "options.h"
@@ -48,6 +49,8 @@ static const struct cs_option own[] = {
      "Directory of encrypted key files, for evaluation without an HSM."},
     {"softkeys.passphrase_file", CS_OPTION_PATH, NULL, 0, 0, 0,
      "File that contains the passphrase of the key files."},
+    {"keyd.state_directory", CS_OPTION_PATH, NULL, 0, 0, 0,
+     "resume: the key daemon's state directory. Default: the directory of the PIN file."},
     {"label", CS_OPTION_TEXT, NULL, 0, 0, 0, "Label of the key in the HSM token."},
     {"type", CS_OPTION_TEXT, "rsa-3072", 0, 0, 0,
      "Algorithm of the key to generate: rsa-3072, rsa-4096, ec-p256 or ec-p384."},
@@ -67,9 +70,10 @@ static const struct cs_option own[] = {
      "csr, openpgp, import: output file for the CSR (PEM), the public key (armored) or the "
      "certificates (PEM). Default: LABEL.csr, LABEL.asc or LABEL.pem."},
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
-/* The signer's file names the token, too: what else stands in it is not for us. */
+/* The tool reads the signer's or the key daemon's file, and skips their other options. */
 static struct cs_option others[MOST_OTHERS];
-static const struct cs_option *const tables[] = {own, cs_options_common, others, NULL};
+static struct cs_option keyd_others[MOST_OTHERS];
+static const struct cs_option *const tables[] = {own, cs_options_common, others, keyd_others, NULL};
 
 struct signer {
     const struct cs_keys *keys;
@@ -279,11 +283,13 @@ static enum cs_rc openpgp(const struct cs_options *o, const struct backend *b, s
 /* keyd looks at this file's time before it dares to use the secret again. */
 static enum cs_rc resume(const struct cs_options *o, struct cs_err *err)
 {
-    char path[600];
-    const char *pin = cs_option_text(o, "pkcs11.pin_file");
-    if (pin[0] == '\0')
-        CS_TRY(need(o, "softkeys.passphrase_file", &pin, err));
-    CS_TRY(cs_strf(path, sizeof(path), err, "%s.resume", pin));
+    char path[KEYD_PATH];
+    if (keyd_pin_file(o)[0] == '\0')
+        return cs_err_set(err, CS_INVALID,
+                          "missing required option --pkcs11.pin_file or "
+                          "--softkeys.passphrase_file; if the key daemon runs as a service, pass "
+                          "its file with --config");
+    CS_TRY(keyd_state_path(o, ".resume", path, err));
     CS_TRY(cs_file_write_atomic(path, "resume\n", 7, 0644, err));
     printf("%s: the signer will try the PIN again with its next job\n", path);
     return CS_OK;
@@ -372,6 +378,7 @@ static enum cs_rc no_daemon(struct cs_app *app, void **state, struct cs_err *err
 int main(int argc, char **argv)
 {
     cs_options_foreign(tables, signer_options, others, MOST_OTHERS);
+    cs_options_foreign(tables, keyd_service_options, keyd_others, MOST_OTHERS);
     return cs_service_main(
         argc, argv,
         &(const struct cs_service){

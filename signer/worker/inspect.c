@@ -9,6 +9,7 @@
 #include "codec/message.h"
 #include "content_digests.h"
 #include "crypto/hash.h"
+#include "evidence/signature_count.h"
 #include "inspect/children.h"
 #include "inspect/roots.h"
 #include "lease_feed.h"
@@ -82,6 +83,7 @@ static enum cs_rc publish(struct hand *h, const struct result_of *of,
     r.rules = m->rules;
     for (size_t i = 0; i < m->n_items; i++)
         r.to_be_signed += m->items[i]->signing != NULL;
+    CS_TRY(cs_manifest_count_signatures(m, h->arena, &r.signatures, err));
     /* The clock may have been set during the inspection, and this event's time is evidence. */
     CS_TRY(lease_feed_check_clock(h->w, err));
     return result_publish(h->w, of, &r.base, 0, err);

@@ -11,16 +11,18 @@
 #include "codec/field.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
+#include "keyd_launch.h"
+#include "keyd_socket.h"
 #include "model/ids.h"
 #include "sandbox/sandbox.h"
 
 #include "proto/signer_internal.pb-c.h"
 
+#include <poll.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -127,28 +129,30 @@ static void end_keyd(struct link *l)
     cs_child_kill(&l->child);
 }
 
-/* Creates a memory file that contains 'text', which may be NULL. The caller closes *fd. */
-static enum cs_rc memory_file(const char *text, int *fd, struct cs_err *err)
+/* The service sends nothing between two requests, so any event means that it has closed the
+ * connection. Noticing that here saves the first job after a restart from a retry. */
+static enum cs_rc connect_keyd(const struct keyd_client *c, struct link *l, struct cs_err *err)
 {
-    *fd = memfd_create("setting", MFD_CLOEXEC);
-    if (*fd < 0)
-        return cs_file_failed("keyd.gone", "the key daemon cannot be started: memfd_create", err);
-    return text == NULL ? CS_OK : cs_fd_write_all(*fd, text, strlen(text), err);
+    struct pollfd closed = {.fd = l->sock, .events = POLLIN};
+    if (l->sock >= 0 && poll(&closed, 1, 0) > 0)
+        end_keyd(l);
+    return l->sock >= 0 ? CS_OK : keyd_socket_connect(c->o.socket, c->o.pool, &l->sock, err);
 }
 
 static enum cs_rc begin_keyd(const struct keyd_client *c, struct link *l, struct cs_err *err)
 {
+    const struct keyd_command command = {.path = c->o.path,
+                                         .argv = c->o.argv,
+                                         .environment = c->o.environment,
+                                         .init_args = c->o.init_args};
     int pair[2];
+    if (c->o.socket != NULL)
+        return connect_keyd(c, l, err);
     if (l->sock >= 0)
         return CS_OK;
-    CS_AUTO_FD environment = -1;
-    CS_AUTO_FD init_args = -1;
-    CS_TRY(memory_file(c->o.environment, &environment, err));
-    CS_TRY(memory_file(c->o.init_args, &init_args, err));
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) != 0)
         return cs_err_set(err, CS_RETRY, "cannot create a socket pair for the key daemon");
-    const int fds[] = {pair[1], STDERR_FILENO, STDERR_FILENO, environment, init_args};
-    const enum cs_rc rc = cs_child_spawn(c->o.path, c->o.argv, fds, 5, &l->child, err);
+    const enum cs_rc rc = keyd_launch_spawn(&command, pair[1], &l->child, err);
     close(pair[1]);
     if (rc != CS_OK)
         close(pair[0]);
@@ -174,7 +178,8 @@ enum cs_rc keyd_client_open(const struct keyd_client_options *o, struct keyd_cli
         pthread_mutex_init(&c->links[i].turn, NULL);
         pthread_mutex_init(&c->links[i].lock, NULL);
     }
-    for (size_t i = 0; rc == CS_OK && i < c->n_links; i++)
+    /* The service may start later than the worker, so each connection waits for its first use. */
+    for (size_t i = 0; rc == CS_OK && o->socket == NULL && i < c->n_links; i++)
         rc = begin_keyd(c, &c->links[i], err);
     if (rc != CS_OK) {
         keyd_client_close(c);

@@ -1,5 +1,6 @@
-/* The worker's side of keyd: starts one or several, starts one again when it ends, and publishes
- * its events in the order in which it numbered them. While one use waits for Kafka or for its
+/* The worker's side of keyd: starts one or several, or connects to the key daemon service, and
+ * does so again when one ends. It publishes
+ * keyd's events in the order in which it numbered them. While one use waits for Kafka or for its
  * signature to be durable, keyd does others. Thread-safe.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -19,10 +20,12 @@ typedef bool keyd_canceled(void *ctx, const char *job_id);
 
 /* Borrowed. */
 struct keyd_client_options {
-    const char *path;        /* countersign-keyd */
+    const char *socket; /* of the key daemon service; NULL: start keyd with the next four members */
+    const char *path;   /* countersign-keyd */
     const char *const *argv; /* its flags, ended by NULL */
     const char *init_args;   /* pkcs11.init_args, passed at descriptor 4; may be NULL */
     const char *environment; /* pkcs11.environment, passed at descriptor 3; may be NULL */
+    const char *pool;        /* that the service must serve */
     struct cs_publisher *publisher;
     const struct cs_bus_producer *bus;
     keyd_lease_source *lease;

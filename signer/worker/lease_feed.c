@@ -34,8 +34,11 @@ enum {
     HISTORY_RECORDS = 6000
 };
 
+enum { RESUME_RETRY_MS = 1000 };
+
 struct lease_feed {
     struct worker *w;
+    int64_t resume_at_ms; /* monotonic: when the thread delivers a resume again; 0: none is due */
     struct cs_opener *opener;
     struct cs_arena *arena;
     struct cs_kafka_consumer *consumer;
@@ -91,21 +94,34 @@ static void store_lease(struct lease_feed *f, const struct cs_record *r, const C
         queue_wake(f->w->queue, "keys.no_lease");
 }
 
-static void resume_keys(struct lease_feed *f, const Cs__Leases__KeysResume *m)
+/* The record of a rejected PIN outlasts a restart of the key daemon service. So a resume that
+ * arrives while the service is unavailable is delivered later. */
+static void deliver_resume(struct lease_feed *f)
 {
     static const char *const resolved_codes[] = {"keys.pin_incorrect", "keys.pin_locked",
                                                  "keys.pin_expired", "keys.operator",
                                                  "keys.module"};
     struct cs_err err = {0};
+    const bool repeated = f->resume_at_ms != 0;
+    const enum cs_rc rc = keyd_client_resume(f->w->keyd, &err);
+    const bool unavailable = rc != CS_OK && strcmp(err.code, "keyd.unavailable") == 0;
+    f->resume_at_ms = unavailable ? cs_monotonic_ms() + RESUME_RETRY_MS : 0;
+    if (unavailable && repeated)
+        return;
+    if (rc != CS_OK)
+        cs_log_warn("keys.resume", CS_KERR(&err));
+    else
+        cs_log_info("keys.resumed", CS_KS("pool", f->w->pool));
+    for (size_t i = 0; i < sizeof(resolved_codes) / sizeof(resolved_codes[0]); i++)
+        queue_wake(f->w->queue, resolved_codes[i]);
+}
+
+static void resume_keys(struct lease_feed *f, const Cs__Leases__KeysResume *m)
+{
     if (strcmp(m->pool, f->w->pool) != 0 ||
         (!f->caught_up && m->header->occurred_at_ms < f->started_ms))
         return; /* for another pool, or from before this start, which read the current PIN */
-    if (keyd_client_resume(f->w->keyd, &err) != CS_OK)
-        cs_log_warn("keys.resume", CS_KERR(&err));
-    else
-        cs_log_info("keys.resumed", CS_KS("pool", m->pool));
-    for (size_t i = 0; i < sizeof(resolved_codes) / sizeof(resolved_codes[0]); i++)
-        queue_wake(f->w->queue, resolved_codes[i]);
+    deliver_resume(f);
 }
 
 /* A lease from before this start is useless, so its signature is not even verified. */
@@ -175,6 +191,8 @@ static void poll_loop(struct lease_feed *f)
             cs_log_warn("lease.poll", CS_KERR(&err));
         for (size_t i = 0; i < n; i++)
             handle_record(f, &records[i]);
+        if (f->resume_at_ms != 0 && cs_monotonic_ms() >= f->resume_at_ms)
+            deliver_resume(f);
     }
 }
 

@@ -18,6 +18,7 @@ enum {
     SPKI = 32,
     WHY = 512, /* the maximum length of an error message */
     RECHECK_MS = 30000,
+    CONNECT_MS = 1000, /* until the key daemon service has answered once */
     WANTED_MS = 300000 /* a problem that no job has hit for this long is dropped */
 };
 
@@ -187,17 +188,19 @@ static void recheck_key(struct missing *m, const struct key_problem *problem)
     pthread_mutex_unlock(&m->lock);
 }
 
-static void check_module(struct missing *m)
+/* Returns false if the key daemon service was unavailable, so that nothing was checked. */
+static bool check_module(struct missing *m)
 {
     struct cs_err err = {0};
     if (keyd_client_start_module(m->w->keyd, &err) != CS_OK) {
         readiness_report_module(m, &err);
-        return;
+        return strcmp(err.code, "keyd.unavailable") != 0;
     }
     pthread_mutex_lock(&m->lock);
     m->module[0] = '\0';
     report_key_checks(m);
     pthread_mutex_unlock(&m->lock);
+    return true;
 }
 
 static void recheck_tsa(struct missing *m, int64_t since_ms)
@@ -235,9 +238,8 @@ static int64_t recheck_tick(void *arg)
     if (m->ticked)
         recheck_all(m);
     else
-        check_module(m);
-    m->ticked = true;
-    return RECHECK_MS;
+        m->ticked = check_module(m);
+    return m->ticked ? RECHECK_MS : CONNECT_MS;
 }
 
 enum cs_rc readiness_start(struct worker *w, struct missing **out, struct cs_err *err)

@@ -1,4 +1,4 @@
-/* Tests the artifact store and the sandbox; see self_test.h.
+/* Tests the artifact store, the sandbox and the key daemon; see self_test.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "self_test.h"
 
@@ -12,6 +12,8 @@
 #include "codec/field.h"
 #include "crypto/hash.h"
 #include "inspect/children.h"
+#include "keyd_socket.h"
+#include "keyd_state.h"
 #include "trust/installation.h"
 
 #include "proto/signer_internal.pb-c.h"
@@ -20,7 +22,7 @@
 #include <sys/mman.h>
 
 enum { RETRY_MS = 1000, CHILD_TIMEOUT_MS = 20000, ARENA = 1 << 20 };
-enum part { STORE, SANDBOX, PARTS };
+enum part { STORE, SANDBOX, KEYD, PARTS };
 
 struct result {
     bool passed;
@@ -89,12 +91,27 @@ static enum cs_rc test_sandbox(const struct self_test *t, struct cs_err *err)
     return CS_OK;
 }
 
+static bool uses_keyd_service(const struct self_test *t)
+{
+    return cs_option_text(t->w->options, "keyd.socket")[0] != '\0';
+}
+
+static enum cs_rc test_keyd(const struct self_test *t, struct cs_err *err)
+{
+    CS_AUTO_FD connection = -1;
+    if (!uses_keyd_service(t))
+        return keyd_state_check(t->w->options, err);
+    return keyd_socket_connect(cs_option_text(t->w->options, "keyd.socket"), t->w->pool,
+                               &connection, err);
+}
+
 static const struct {
     const char *check; /* its name in /readyz */
     int64_t every_ms;  /* while it passes */
     enum cs_rc (*test)(const struct self_test *t, struct cs_err *err);
-} parts[PARTS] = {
-    [STORE] = {"artifacts", 10000, test_store}, [SANDBOX] = {"sandbox", 300000, test_sandbox}};
+} parts[PARTS] = {[STORE] = {"artifacts", 10000, test_store},
+                  [SANDBOX] = {"sandbox", 300000, test_sandbox},
+                  [KEYD] = {"keyd", 2000, test_keyd}};
 
 /* Runs one test, publishes the result and returns it. Only changes are logged. */
 static struct result run_test(struct self_test *t, enum part part)
@@ -119,6 +136,8 @@ static struct result run_test(struct self_test *t, enum part part)
     const struct result copy = *r;
     pthread_cond_broadcast(&t->changed);
     pthread_mutex_unlock(&t->lock);
+    if (part == KEYD && passed && was_failing)
+        queue_wake(t->w->queue, "keyd.unavailable");
     return copy;
 }
 
@@ -134,7 +153,9 @@ static void *test_thread(void *arg)
     struct self_test *t = arg;
     pthread_mutex_lock(&t->lock);
     while (!t->stop) {
-        const enum part next = due_ms(t, STORE) <= due_ms(t, SANDBOX) ? STORE : SANDBOX;
+        enum part next = STORE;
+        for (enum part part = SANDBOX; part < PARTS; part++)
+            next = due_ms(t, part) < due_ms(t, next) ? part : next;
         if (cs_monotonic_ms() < due_ms(t, next)) {
             cs_cond_wait(&t->changed, &t->lock, due_ms(t, next));
             continue;
@@ -147,9 +168,11 @@ static void *test_thread(void *arg)
     return NULL;
 }
 
+/* A worker's own key daemon can sign without its state directory, except under hourly limits. */
 static bool all_passed(const struct self_test *t)
 {
-    return t->results[STORE].passed && t->results[SANDBOX].passed;
+    return t->results[STORE].passed && t->results[SANDBOX].passed &&
+           (t->results[KEYD].passed || !uses_keyd_service(t));
 }
 
 bool self_test_wait(struct self_test *t, int64_t timeout_ms)

@@ -11,6 +11,8 @@
 #include "connections/connections.h"
 #include "inspect/children.h"
 #include "inspect/roots.h"
+#include "keyd_launch.h"
+#include "keyd_socket.h"
 #include "lease_feed.h"
 #include "metrics.h"
 #include "readiness.h"
@@ -24,7 +26,7 @@
 #include <unistd.h>
 
 #define HASHES_LANE "fast" /* where the scheduler sends hash requests */
-enum { POLL_RECORDS = 256, POLL_MS = 100, REVOKE_MS = 10000, KEYD_FLAGS = 40 };
+enum { POLL_RECORDS = 256, POLL_MS = 100, REVOKE_MS = 10000 };
 enum { RECENT_JOBS = 4096 };
 /* What was done since the last commit comes again after a crash; each costs Kafka as much as
  * hundreds of records. */
@@ -301,79 +303,51 @@ static enum cs_rc open_bus(struct worker *w, struct cs_err *err)
     return cs_publisher_open(&p, &w->publisher, err);
 }
 
-/* "--name value", unless there is none. */
-static void add_flag(const char **argv, size_t *n, const char *name, const char *value)
-{
-    if (value[0] == '\0')
-        return;
-    argv[(*n)++] = name;
-    argv[(*n)++] = value;
-}
-
-static enum cs_rc check_backend(const struct cs_options *o, const char **pin_file,
-                                struct cs_err *err)
-{
-    const bool soft = cs_option_text(o, "softkeys.directory")[0] != '\0';
-    const bool token = cs_option_text(o, "pkcs11.module")[0] != '\0';
-    *pin_file = cs_option_text(o, soft ? "softkeys.passphrase_file" : "pkcs11.pin_file");
-    if (soft == token || (token && cs_option_text(o, "pkcs11.token")[0] == '\0') ||
-        (*pin_file)[0] == '\0')
-        return cs_err_set(err, CS_INVALID,
-                          "set either pkcs11.module, pkcs11.token and pkcs11.pin_file, or "
-                          "softkeys.directory and softkeys.passphrase_file");
-    const char *variables = cs_option_text(o, "pkcs11.environment_file");
-    if (token && variables[0] != '\0' && access(variables, R_OK) != 0)
-        return cs_err_set(err, CS_INVALID, "pkcs11.environment_file %s cannot be read: %s",
-                          variables, strerror(errno));
-    return CS_OK;
-}
-
 static bool is_canceled(void *worker, const char *job_id)
 {
     return jobs_was_canceled(worker, job_id);
 }
 
-/* Every local user can read these flags, so none of them may hold a secret. */
+static enum cs_rc use_keyd_service(const struct worker *w, struct keyd_client_options *k,
+                                   struct cs_err *err)
+{
+    struct sockaddr_un address;
+    k->socket = cs_option_text(w->options, "keyd.socket");
+    if (keyd_pin_file(w->options)[0] != '\0' || cs_option_text(w->options, "keyd.key")[0] != '\0')
+        cs_log_warn("keyd.options_ignored",
+                    CS_KS("msg", "keyd.socket is set, so the signer ignores keyd.key, pkcs11.* and "
+                                 "softkeys.*; move them to the key daemon's configuration"));
+    return keyd_socket_address(k->socket, &address, err);
+}
+
+static enum cs_rc use_own_keyd(const struct worker *w, struct keyd_client_options *k,
+                               struct cs_err *err)
+{
+    static struct keyd_launch launch;
+    static char room[KEYD_PATH];
+    const struct cs_options *o = w->options;
+    CS_TRY(cs_strf(room, sizeof(room), err, "%s", cs_blobs_draft_directory(w->blobs)));
+    CS_TRY(keyd_launch_prepare(o, room, &launch, err));
+    k->path = launch.command.path;
+    k->argv = launch.command.argv;
+    k->environment = launch.command.environment;
+    k->init_args = launch.command.init_args;
+    return CS_OK;
+}
+
 static enum cs_rc open_keyd(struct worker *w, struct cs_err *err)
 {
-    static char path[512];
-    static char resume[600];
-    static char room[600];
-    static const char *argv[KEYD_FLAGS];
     const struct cs_options *o = w->options;
-    const char *pin_file = NULL;
-    size_t n = 0;
-    CS_TRY(check_backend(o, &pin_file, err));
-    CS_TRY(child_path("countersign-keyd", path, sizeof(path), err));
-    CS_TRY(cs_strf(resume, sizeof(resume), err, "%s.resume", pin_file));
-    CS_TRY(cs_strf(room, sizeof(room), err, "%s", cs_blobs_draft_directory(w->blobs)));
-    argv[n++] = path;
-    add_flag(argv, &n, "--trust.root", cs_option_text(o, "trust.root"));
-    add_flag(argv, &n, "--trust.registry", cs_option_text(o, "trust.registry"));
-    add_flag(argv, &n, "--keyd.key", cs_option_text(o, "keyd.key"));
-    add_flag(argv, &n, "--pool", w->pool);
-    add_flag(argv, &n, "--service.instance", cs_option_text(o, "service.instance"));
-    add_flag(argv, &n, "--resume_file", resume);
-    add_flag(argv, &n, "--digest", w->digest_path);
-    add_flag(argv, &n, "--room", room);
-    add_flag(argv, &n, "--pin_file", pin_file);
-    add_flag(argv, &n, "--softkeys.directory", cs_option_text(o, "softkeys.directory"));
-    add_flag(argv, &n, "--pkcs11.module", cs_option_text(o, "pkcs11.module"));
-    add_flag(argv, &n, "--pkcs11.token", cs_option_text(o, "pkcs11.token"));
-    add_flag(argv, &n, "--environment_file", cs_option_text(o, "pkcs11.environment_file"));
-    argv[n] = NULL;
-    const struct keyd_client_options k = {.path = path,
-                                          .argv = argv,
-                                          .environment = cs_option_text(o, "pkcs11.environment"),
-                                          .init_args = cs_option_text(o, "pkcs11.init_args"),
-                                          .publisher = w->publisher,
-                                          .bus = cs_kafka_producer_port(w->producer),
-                                          .lease = lease_feed_newest,
-                                          .canceled = is_canceled,
-                                          .lease_ctx = w,
-                                          .timeout_ms = cs_option_number(o, "keyd.timeout"),
-                                          .processes =
-                                              (size_t)cs_option_number(o, "keyd.processes")};
+    struct keyd_client_options k = {.pool = w->pool,
+                                    .publisher = w->publisher,
+                                    .bus = cs_kafka_producer_port(w->producer),
+                                    .lease = lease_feed_newest,
+                                    .canceled = is_canceled,
+                                    .lease_ctx = w,
+                                    .timeout_ms = cs_option_number(o, "keyd.timeout"),
+                                    .processes = (size_t)cs_option_number(o, "keyd.processes")};
+    CS_TRY(cs_option_text(o, "keyd.socket")[0] != '\0' ? use_keyd_service(w, &k, err)
+                                                       : use_own_keyd(w, &k, err));
     return keyd_client_open(&k, &w->keyd, err);
 }
 

@@ -283,6 +283,13 @@ cs_scenarios(e2e-outages ops/slow_hsm.py LONG
   cancel_stops_hashes_on_a_slow_hsm
   revoked_token_stops_hashes_on_a_slow_hsm
   revoked_policy_stops_hashes_on_a_slow_hsm)
+cs_scenarios(e2e-outages ops/key_daemon.py
+  key_daemon_serves_only_the_worker
+  signs_through_the_key_daemon_service
+  hourly_limit_counts_for_the_whole_pool)
+cs_scenarios(e2e-outages ops/key_daemon.py LONG
+  key_daemon_service_resumes_after_a_wrong_pin
+  key_daemon_service_reports_and_survives_faults)
 cs_scenarios(e2e-outages ops/signer_setup.py waits_for_an_unmounted_store hides_the_module_environment)
 cs_scenarios(e2e-outages ops/signer_setup.py LONG
   waits_for_a_module_that_cannot_start

@@ -70,8 +70,10 @@ struct world {
     struct sched b;
     char policy[CS_UUID_TEXT];
     char request[CS_UUID_TEXT];
-    uint32_t timeout_s; /* of submissions: CancellationTimeoutInSeconds */
-    bool fast;          /* the submitter waits for the signature */
+    uint32_t timeout_s;           /* of submissions: CancellationTimeoutInSeconds */
+    bool fast;                    /* the submitter waits for the signature */
+    uint32_t signatures_per_hour; /* of the next policy */
+    uint32_t signatures;          /* that inspections report */
     const char *file_name;
     const char *parameter; /* may be NULL */
     int64_t revoked_ms;    /* of the certificate */
@@ -214,6 +216,9 @@ static void set_policy(struct world *w, unsigned quorum, unsigned signing_ttl_s)
     p.hash_signing_allowed = quorum == 0;
     p.approval_ttl_s = 3600;
     p.signing_ttl_s = signing_ttl_s;
+    p.signatures_per_hour = w->signatures_per_hour;
+    p.key_spki_sha256 =
+        cs_field_data(cs_bytes(w->s->spki_sha256, w->s->uses_per_hour > 0 ? 32 : 0));
     p.pool = cs_field_text("default");
     cs_uuid_random(w->policy);
     set_revision(w, CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, w->policy, pack(w, &p.base));
@@ -342,6 +347,7 @@ static void inspected(struct world *w, const char *job_id)
     m.request_id = w->request;
     m.job_id = cs_field_text(job_id);
     m.manifest_sha256 = cs_field_data(cs_bytes(digest, sizeof(digest)));
+    m.signatures = w->signatures;
     story_emit(w->s, STORY_SIGNER, "cs.results", &m.base, &h, w->request);
 }
 
@@ -1533,6 +1539,108 @@ static void a_limit_lets_one_through_at_a_time(void **state)
     }
 }
 
+static void assert_held_by_limit(struct world *w, const char *text)
+{
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_QUEUED);
+    assert_string_equal(record(w)->waiting_code, "keys.rate_limited");
+    assert_non_null(strstr(record(w)->waiting_message, text));
+    assert_int_equal(
+        count(w, "SELECT COUNT(*) FROM outbox WHERE record_key=? AND topic LIKE 'cs.jobs.%'"), 0);
+}
+
+static void submit_archive(struct world *w, uint32_t signatures)
+{
+    w->signatures = signatures;
+    cs_uuid_random(w->request);
+    submit(w, false);
+    apply_last(w, &w->a);
+    inspected(w, record(w)->job_id);
+    apply_last(w, &w->a);
+}
+
+static void schedulers_share_an_hourly_limit(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    w->signatures_per_hour = 2;
+    w->fast = true;
+    set_policy(w, 0, 3600);
+    for (int i = 0; i < 2; i++) {
+        submit_another(w);
+        assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
+    }
+    claim_all_partitions(&w->b);
+    cs_uuid_random(w->request);
+    submit(w, true);
+    apply_last(w, &w->b);
+    assert_held_by_limit(w, "the signing policy has reached its limit of 2 signatures per hour");
+    claim_all_partitions(&w->a);
+    run_due_retries(w);
+    assert_held_by_limit(w, "the next signature is allowed in");
+    assert_ok(cs_db_exec(w->b.db, "UPDATE hourly_limits SET filled_at_ms=filled_at_ms-1800000",
+                         NULL, 0, NULL, &err),
+              &err);
+    run_due_retries(w);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
+}
+
+static void policies_share_the_hourly_limit_of_their_key(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    CS_AUTO(cs_trust) limited = NULL;
+    w->s->uses_per_hour = 1;
+    story_new_registry(w->s);
+    assert_ok(cs_trust_parse(cs_bytes_str(w->s->root_text), w->s->registry, &limited, &err), &err);
+    w->a.txn.trust = limited;
+    set_policy(w, 0, 3600);
+    submit_another(w);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
+    set_policy(w, 0, 3600);
+    submit_another(w);
+    assert_held_by_limit(w, "the signing key has reached its limit of 1 signatures per hour");
+    canceled(w);
+    apply_last(w, &w->a);
+}
+
+static void returned_job_counts_only_if_its_key_was_used(void **state)
+{
+    struct world *w = *state;
+    w->signatures_per_hour = 5;
+    set_policy(w, 0, 3600);
+    submit_archive(w, 4);
+    given_back(w, "keys.pin_incorrect", 1);
+    apply_last(w, &w->a);
+    canceled(w);
+    apply_last(w, &w->a);
+    submit_archive(w, 4);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
+    key_announced(w);
+    apply_last(w, &w->a);
+    given_back(w, "tsa.unreachable", 1);
+    apply_last(w, &w->a);
+    run_due_retries(w);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING); /* it is not charged twice */
+    submit_archive(w, 2);
+    assert_held_by_limit(w, "its limit of 5 signatures");
+    canceled(w);
+    apply_last(w, &w->a);
+    submit_archive(w, 1);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
+}
+
+static void canceled_archive_above_the_limit_leaves_no_debt(void **state)
+{
+    struct world *w = *state;
+    w->signatures_per_hour = 100;
+    set_policy(w, 0, 3600);
+    submit_archive(w, 5000);
+    assert_int_equal(count(w, "SELECT COUNT(*) FROM hourly_limits WHERE allowance<0 AND ?<>''"), 1);
+    canceled(w);
+    apply_last(w, &w->a);
+    assert_int_equal(count(w, "SELECT COUNT(*) FROM hourly_limits WHERE allowance<0 AND ?<>''"), 0);
+}
+
 static void job_can_be_canceled_until_its_key_is_used(void **state)
 {
     struct world *w = *state;
@@ -1881,6 +1989,33 @@ static void send_inputs(struct world *w)
     assert_ok(w->a.bus->flush(w->a.bus->self, 30000, &err), &err);
 }
 
+/* The restored counter would allow the request, but the published events show that it waits. */
+static void restore_repeats_the_wait_for_an_hourly_limit(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    w->signatures_per_hour = 1;
+    set_policy(w, 0, 3600);
+    submit_another(w);
+    w->s->n = 0; /* only the second request reaches Kafka */
+    cs_uuid_random(w->request);
+    join_kafka(w);
+    copy_tables(w, "", "kept_");
+    submit(w, true);
+    apply_last(w, &w->a);
+    const uint64_t version = record(w)->version;
+    send_outbox(w);
+    send_inputs(w);
+    copy_tables(w, "kept_", "");
+    assert_ok(cs_db_exec_once(w->b.db, "DELETE FROM hourly_limits", &err), &err);
+    assert_ok(cs_db_exec_once(w->b.db, "DELETE FROM waiting", &err), &err);
+    catch_up(w);
+    assert_held_by_limit(w, "its limit of 1 signatures");
+    assert_int_equal(record(w)->version, version);
+    assert_int_equal(events(w), 0);
+    assert_int_equal(count(w, "SELECT COUNT(*) FROM waiting WHERE request_id=?"), 1);
+}
+
 /* The database has lost everything except its configuration. */
 static void rebuilds_requests_from_kafka(void **state)
 {
@@ -2080,6 +2215,10 @@ int main(int argc, char **argv)
         TEST(ignores_deferral_of_earlier_attempt),
         TEST(correction_triggers_immediate_retry),
         TEST(a_limit_lets_one_through_at_a_time),
+        TEST(schedulers_share_an_hourly_limit),
+        TEST(policies_share_the_hourly_limit_of_their_key),
+        TEST(returned_job_counts_only_if_its_key_was_used),
+        TEST(canceled_archive_above_the_limit_leaves_no_debt),
         TEST(job_can_be_canceled_until_its_key_is_used),
         TEST(failing_timer_fails_only_its_request),
         TEST(restored_database_reuses_no_epoch),
@@ -2089,6 +2228,7 @@ int main(int argc, char **argv)
         TEST(unmounted_store_fails_no_request),
         TEST(another_kafka_is_refused),
         TEST(rebuilds_requests_from_kafka),
+        TEST(restore_repeats_the_wait_for_an_hourly_limit),
         TEST(adopts_failure_from_earlier_restore),
         TEST(current_database_is_not_treated_as_restored),
         TEST(skips_events_older_than_the_inbox),

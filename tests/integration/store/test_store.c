@@ -404,6 +404,7 @@ static void detects_each_feature_on_its_own(void **state)
         [CS_FEATURE_REQUEST_INDEX] = {"TABLE", "search_fragments"},
         [CS_FEATURE_SIGNUP_LINKS] = {"TABLE", "signup_links"},
         [CS_FEATURE_ACTIVITY] = {"TABLE", "activity_offsets"},
+        [CS_FEATURE_HOURLY_LIMITS] = {"TABLE", "hourly_limits"},
         [CS_FEATURE_POOL_KEYS] = {"TABLE", "pool_keys"},
         [CS_FEATURE_SIGNED_INDEX] = {"INDEX", "by_signed", "requests"}};
     (void)state;

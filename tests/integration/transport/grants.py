@@ -22,6 +22,7 @@ NEEDS = {
                 "drafts": (RW | {"DELETE"}, None), "change_origins": (RW | {"DELETE"}, set()), "webhook_secrets": (RW | {"DELETE"}, None), "webhook_deliveries": (RW, set()), "pool_keys": (R, set()), "failed_signins": (W, set())},
     "scheduler": {"config_revisions": (R, set()), "requests": (RW, None), "final_states": (W, set()), "invitations": (RW | {"DELETE"}, {"state", "wrong_tries"}), "inbox": (RW | {"DELETE"}, set()),
                   "outbox": (RW | {"DELETE"}, set()), "consumed_offsets": (RW, None), "partition_owners": (RW, None), "quarantine": (RW, set()),
+                  "hourly_limits": (RW, None),
                   "waits": (RW | {"DELETE"}, None), "waiting": (RW | {"DELETE"}, None), "installation": (RW | {"DELETE"}, set()), "pool_keys": (RW, None)},
     "notifier": {"signup_links": (R, set()), "config_revisions": (R, set()), "requests": (R, set()), "users_private": (R, set()), "settings": (R, set()), "drafts": (R, set()), "accounts": (R, set()), "deliveries": (RW | {"DELETE"}, {"state", "attempts", "due_at_ms", "claimed_until_ms", "last_error"}),
                  "consumed_offsets": (RW, None), "installation": (RW, set()), "pool_keys": (R, set()), "webhook_secrets": (R, set()), "webhook_deliveries": (RW | {"DELETE"}, None), "notices": (RW | {"DELETE"}, None), "failed_signins": (R | {"DELETE"}, set())},

@@ -4,6 +4,8 @@ cs_test(test_scheduler_deny_list SOURCES test_deny_list.c DEPS cs_scheduler_core
 target_include_directories(test_scheduler_deny_list PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
 cs_test(test_scheduler_pick_partition SOURCES test_pick_partition.c DEPS cs_scheduler_core cs_harness cs_base)
 target_include_directories(test_scheduler_pick_partition PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
+cs_test(test_scheduler_token_bucket SOURCES test_token_bucket.c DEPS cs_scheduler_core cs_harness cs_base)
+target_include_directories(test_scheduler_token_bucket PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
 cs_test(test_scheduler_result_buffer SOURCES test_result_buffer.c DEPS cs_scheduler_core cs_harness cs_base)
 target_include_directories(test_scheduler_result_buffer PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
 cs_test(test_scheduler_leases SOURCES test_leases.c ${CMAKE_SOURCE_DIR}/signer/keyd/keyd_lease.c DEPS cs_scheduler_core audit_story)
