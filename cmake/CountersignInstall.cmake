@@ -32,8 +32,7 @@ install(CODE [[
     file(WRITE "$ENV{DESTDIR}${prefix}/lib/systemd/system/${name}" "${text}")
   endforeach()
 ]])
-install(FILES ${deploy}/systemd/sysusers.conf DESTINATION lib/sysusers.d RENAME countersign.conf)
-install(FILES ${deploy}/systemd/tmpfiles.conf DESTINATION lib/tmpfiles.d RENAME countersign.conf)
+install(DIRECTORY ${deploy}/systemd/sysusers.d ${deploy}/systemd/tmpfiles.d DESTINATION lib ${modes})
 install(PROGRAMS ${deploy}/systemd/scheduled-backup DESTINATION libexec/countersign)
 
 # cli/CMakeLists.txt writes the manual pages of countersign. The other programs' pages come from their --help.

@@ -17,7 +17,6 @@ class Page(NamedTuple):
     unit: str = ""  # the systemd unit that runs the program
     role: str = ""  # the name of its configuration file
     has_help: bool = True
-    section: int = 8
 
 
 PAGES = {
@@ -65,7 +64,7 @@ PAGES = {
     "admin": Page(
         "run the administrators' commands of countersign",
         "countersign starts this program for the commands that need the servers' libraries. "
-        "It accepts the same commands and options as countersign.", has_help=False, section=1),
+        "It accepts the same commands and options as countersign.", has_help=False),
 }
 
 
@@ -85,7 +84,7 @@ def format_help(text: str) -> list[str]:
 
 
 def format_page(program: pathlib.Path, page: Page, version: str) -> str:
-    lines = [f'.TH {program.name.upper()} {page.section} "" "Countersign {version}" "Countersign Manual"', ".ad l", ".nh",
+    lines = [f'.TH {program.name.upper()} 8 "" "Countersign {version}" "Countersign Manual"', ".ad l", ".nh",
              ".SH NAME", f"{program.name} \\- {page.summary}", ".SH DESCRIPTION", escape(page.description)]
     if page.unit:
         lines += [".PP", escape(f"The unit {page.unit} runs this daemon with /etc/countersign/common.yaml and /etc/countersign/{page.role}.yaml.")]
@@ -100,7 +99,7 @@ def main() -> None:
     for name, page in PAGES.items():
         program = pathlib.Path(programs, f"countersign-{name}")
         if program.exists():
-            path = pathlib.Path(output, f"man{page.section}", f"{program.name}.{page.section}.gz")
+            path = pathlib.Path(output, "man8", f"{program.name}.8.gz")
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(gzip.compress(format_page(program, page, version).encode(), mtime=0))
 

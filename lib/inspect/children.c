@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "codec/message.h"
+#include "sandbox/pinned_programs.h"
 #include "sandbox/sandbox.h"
 
 #include <fcntl.h>
@@ -131,5 +132,8 @@ enum cs_rc child_ask(const struct child_question *q, struct cs_arena *a,
 
 enum cs_rc child_path(const char *name, char *out, size_t size, struct cs_err *err)
 {
-    return cs_install_program_path(name, out, size, err);
+    CS_TRY(cs_install_program_path(name, out, size, err));
+    if (strstr(out, "/libexec/countersign/") != NULL) /* installed, so a package may replace it */
+        cs_program_pin(out);
+    return CS_OK;
 }

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "internal.h"
+#include "sandbox/pinned_programs.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -20,7 +21,7 @@ enum { MAX_FDS = 8, FIRST_SPARE = 32 };
 
 void sandbox_be_child(const int *fds, size_t n, pid_t parent)
 {
-    int spare[MAX_FDS];
+    int spare[MAX_FDS + 1];
     for (size_t i = 0; i < n; i++)
         spare[i] = fcntl(fds[i], F_DUPFD, FIRST_SPARE);
     for (size_t i = 0; i < n; i++) {
@@ -35,19 +36,26 @@ void sandbox_be_child(const int *fds, size_t n, pid_t parent)
 }
 
 /* Between fork and exec: only async-signal-safe calls. */
-static void become(const char *path, const char *const argv[], const int *fds, size_t n,
-                   pid_t parent)
+static void become(const char *path, int program, const char *const argv[], const int *fds,
+                   size_t n, pid_t parent)
 {
+    int kept[MAX_FDS + 1];
     sigset_t none;
     union {
         const char *const *in;
         char *const *out; /* execve's prototype predates const */
     } args = {.in = argv};
-    sandbox_be_child(fds, n, parent);
+    for (size_t i = 0; i < n; i++)
+        kept[i] = fds[i];
+    kept[n] = program;
+    sandbox_be_child(kept, program < 0 ? n : n + 1, parent);
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
     signal(SIGPIPE, SIG_DFL);
-    execve(path, args.out, cs_guard_environment());
+    if (program < 0)
+        execve(path, args.out, cs_guard_environment());
+    else if (fcntl((int)n, F_SETFD, FD_CLOEXEC) == 0)
+        fexecve((int)n, args.out, cs_guard_environment());
     _exit(127);
 }
 
@@ -57,11 +65,12 @@ enum cs_rc cs_child_spawn(const char *path, const char *const argv[], const int 
     const pid_t parent = getpid();
     if (n > MAX_FDS)
         return cs_err_set(err, CS_FATAL, "too many file descriptors for a child process (%zu)", n);
+    const int program = cs_program_replaced(path);
     const pid_t pid = fork();
     if (pid < 0)
         return cs_err_set(err, CS_RETRY, "fork: %s", strerror(errno));
     if (pid == 0)
-        become(path, argv, fds, n, parent);
+        become(path, program, argv, fds, n, parent);
     out->pid = pid;
     return CS_OK;
 }

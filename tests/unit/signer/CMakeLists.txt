@@ -7,6 +7,7 @@ foreach(t test_queue test_roots)
 endforeach()
 
 cs_test(test_fork_server SOURCES test_fork_server.c DEPS cs_children cs_sandbox cs_codec cs_harness cs_base)
+cs_test(test_pinned_programs SOURCES test_pinned_programs.c DEPS cs_sandbox cs_harness cs_base)
 cs_test(test_parser_suggest SOURCES test_parser_suggest.c DEPS cs_children cs_sandbox cs_codec cs_harness cs_base)
 add_dependencies(test_parser_suggest countersign-parser)
 
