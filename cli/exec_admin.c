@@ -33,10 +33,12 @@ void exec_admin(const char *what, char **argv, struct cs_err *err)
     if (beside || (errno != ENOENT && errno != EACCES))
         cli_usage_error(err, "cannot start %.300s: %s", beside ? path : ADMIN, strerror(errno));
     else
-        cli_usage_error(err,
-                        "'%s' needs " ADMIN
-                        ", which is not in the directory of countersign or on the PATH; install it "
-                        "from source: cmake --preset release && cmake --build build/release "
-                        "--target admin && cmake --install build/release --component admin",
-                        what);
+        cli_usage_error(
+            err,
+            "'%s' needs " ADMIN
+            ", which is not in the directory of countersign or on the PATH; install the "
+            "package " ADMIN ", or build it "
+            "from source: cmake --preset release && cmake --build build/release "
+            "--target admin && cmake --install build/release --component admin",
+            what);
 }
