@@ -37,7 +37,7 @@ endif()
 set(parts cli clients/pkcs11 clients/powershell)
 if(NOT CS_CLI_ONLY)
   list(APPEND parts gateway scheduler signer notifier auditor deploy/tools/backup deploy/tools/topics deploy/tools/migrate
-       deploy/tools/recover deploy/dev/tsa)
+       deploy/tools/recover deploy/tools/store deploy/dev/tsa)
   if(CS_WITH_TESTS)
     list(APPEND parts tests bench)
   endif()

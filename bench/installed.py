@@ -78,7 +78,7 @@ def read(run: str) -> Installation:
     return Installation(run, env_of(f"{run}/env"), env_of(f"{run}/stack/stack.env"))
 
 
-def installation(software_keys: bool = False) -> Installation:
+def installation(software_keys: bool = False, warm_s: int = WARM_S) -> Installation:
     """Provides an installation. A private one keeps running for the next benchmark that needs the same kind of keys."""
     run = os.environ.get("COUNTERSIGN_RUN")
     if run is not None and (GIVEN is not None or Path(run, "keys").is_dir() == software_keys):
@@ -89,5 +89,5 @@ def installation(software_keys: bool = False) -> Installation:
     quickstart("up", "--no-job", *(["--software-keys"] if software_keys else []))
     new = read(os.environ["COUNTERSIGN_RUN"])
     for in_flight in (1, 64):
-        load_of(new, "p256", in_flight, WARM_S)
+        load_of(new, "p256", in_flight, warm_s)
     return new

@@ -78,16 +78,17 @@ class Minio:
     """A server with the bucket "artifacts". A `with` block starts and stops it. A restart keeps the port and the objects.
 
     DIRECTORY/credentials holds the root user's key. With `openid`, DIRECTORY/token holds a web identity token that the
-    server accepts, and DIRECTORY/foreign-token one for another audience.
+    server accepts, and DIRECTORY/foreign-token one for another audience. With `tls`, `ca_file` verifies the server.
     """
 
     bucket = "artifacts"
 
-    def __init__(self, directory, *, openid=False, port=None):
+    def __init__(self, directory, *, openid=False, tls=False, port=None):
         self.directory = Path(directory)
         (self.directory / "data" / self.bucket).mkdir(parents=True, exist_ok=True)
         self.port = port or free_port()
-        self.url = f"http://127.0.0.1:{self.port}"
+        self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.port}"
+        self.ca_file = self.create_certificate() if tls else None
         self.key_id, self.secret = "countersign-test", secrets.token_hex(20)
         self.credentials_file = write_credentials(self.directory / "credentials", self.key_id, self.secret)
         self.process = None
@@ -108,11 +109,18 @@ class Minio:
             self.environment["MINIO_IDENTITY_OPENID_CONFIG_URL"] = f"{provider.url}/configuration"
             self.environment["MINIO_IDENTITY_OPENID_CLIENT_ID"] = "countersign"
 
+    def create_certificate(self):
+        folder = self.directory / "certs"
+        folder.mkdir(exist_ok=True)
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=minio", "-addext", "subjectAltName=IP:127.0.0.1",
+                        "-keyout", folder / "private.key", "-out", folder / "public.crt"], check=True, capture_output=True)
+        return folder / "public.crt"
+
     def start(self):
         program = subprocess.check_output([ROOT / "tests/tools/minio"], text=True).strip()
         log = self.directory / "minio.log"
         with log.open("ab") as output:
-            command = [program, "server", "--address", f"127.0.0.1:{self.port}", self.directory / "data"]
+            command = [program, "server", "--address", f"127.0.0.1:{self.port}", "--certs-dir", self.directory / "certs", self.directory / "data"]
             # The server must not outlive a test that is killed.
             self.process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *command], env=self.environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         deadline = time.monotonic() + START_TIMEOUT_S
@@ -146,6 +154,8 @@ class Minio:
     def request(self, method, path, body=None, *, signed=True, service="s3"):
         """Sends a request with curl, independently of the product's client, and returns the response. A query must be sorted."""
         command = ["curl", "--silent", "--fail-with-body", "--noproxy", "*", "--max-time", "120", "--request", method, self.url + path]
+        if self.ca_file:
+            command += ["--cacert", self.ca_file]
         if signed:
             command += ["--aws-sigv4", f"aws:amz:us-east-1:{service}", "--user", f"{self.key_id}:{self.secret}"]
             command += ["--header", "x-amz-content-sha256: UNSIGNED-PAYLOAD"] if service == "s3" else []
@@ -181,6 +191,8 @@ class Minio:
     def options(self, prefix=""):
         """Returns the options that select this server as the artifact store."""
         options = {"blob.s3.url": self.url, "blob.s3.bucket": self.bucket, "blob.s3.credentials_file": str(self.credentials_file)}
+        if self.ca_file:
+            options["blob.s3.ca_file"] = str(self.ca_file)
         return options | ({"blob.s3.prefix": prefix} if prefix else {})
 
 

@@ -76,7 +76,7 @@ MAY_USE = {
     ),
     "clients": "api_client",
     "deploy": (
-        "adapter/http adapter/kafka adapter/logsource adapter/mariadb codec connections crypto port service store tlog "
+        "adapter/fsblob adapter/http adapter/kafka adapter/logsource adapter/mariadb codec connections crypto port service store tlog "
         "topics trust"
     ),
     "gateway": (

@@ -2,24 +2,27 @@
 """countersign-backup: creates a consistent backup of a running installation, checks it, and restores it.
 SPDX-License-Identifier: Apache-2.0
 
-  countersign-backup take DIRECTORY [--previous BACKUP]
+  countersign-backup take DIRECTORY [--previous BACKUP] [--encrypt-to CERTIFICATE]
   countersign-backup check DIRECTORY
   countersign-backup restore DIRECTORY [database|blobs|log|trust|all]...
 
 DIRECTORY must be new or empty. The backup is written to DIRECTORY.unfinished and renamed when it is complete. It contains:
   database.sql    the dump of MariaDB
-  blobs/          the artifact store, without unfinished uploads
+  blobs/          the artifact store (a directory or an S3 bucket), without unfinished uploads
   log/            the auditor's log directory, in a state that passes verification
   trust/          the directory of trust.registry: trust root, registry, keys of the services
   configuration/  the daemons' configuration files, for reference: restore does not change this machine's files
   LEFT-OUT.txt    the HSM credentials that the backup does not contain
+  SECRETS.txt     the files with private keys or passwords that it does contain
+  secrets.tar.cms those files, if --encrypt-to was used; they are then in neither trust/ nor configuration/
   about.json, SHA256SUMS (`sha256sum -c` reads it)
 
 A backup contains the services' private keys and the passwords in the daemons' files, because a restore needs them. It does not
 contain HSM credentials: PIN files, the passphrase of software keys, and the signers' PKCS #11 environment.
 
-All locations are read from gateway.yaml and auditor.yaml in --configuration. An option file of the MariaDB client
-selects the server and the user; it may have [client] with socket or host, user, password, ssl-ca.
+All locations are read from gateway.yaml, auditor.yaml and common.yaml in --configuration. An option file of the MariaDB client
+selects the server and the user; it may have [client] with socket or host, user, password, ssl-ca. Without that file, the
+MariaDB options of operator.yaml are used.
 
 Exit status: 0 success, 1 the backup is damaged or incomplete, 2 refused or failed, 64 usage error."""
 
@@ -29,6 +32,7 @@ import datetime
 import errno
 import fcntl
 import hashlib
+import io
 import json
 import os
 import re
@@ -36,6 +40,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import tarfile
 import tempfile
 from collections.abc import Callable, Iterator
 from typing import IO, NoReturn
@@ -47,6 +52,9 @@ HEADS = ("checkpoint", "checkpoint.cosigned", "uses", "state")  # the log's head
 LOCK_S = 10  # how long to wait for a running purge
 CHUNK = 1 << 20
 LEFT_OUT = "LEFT-OUT.txt"
+SECRETS = "SECRETS.txt"
+SECRETS_ARCHIVE = "secrets.tar.cms"
+RECIPIENT = "backup-recipient.pem"  # in the configuration directory; the default of --encrypt-to
 
 
 class Refused(Exception):
@@ -66,9 +74,9 @@ def program(name: str) -> str:
     return beside if os.access(beside, os.X_OK) else name
 
 
-def run(*command: str) -> bytes:
+def run(*command: str, stdin: bytes | None = None, env: dict[str, str] | None = None) -> bytes:
     try:
-        p = subprocess.run(command, check=False, capture_output=True)
+        p = subprocess.run(command, check=False, capture_output=True, input=stdin, env=env)
     except FileNotFoundError:
         raise Refused(f"cannot find the program '{command[0]}'; install it or add it to PATH") from None
     if p.returncode != 0:
@@ -80,6 +88,67 @@ def unquoted(text: bytes) -> str:
     return os.fsdecode(re.sub(rb"\\x([0-9A-F]{2})|\\(.)", lambda m: bytes([int(m[1], 16)]) if m[1] else m[2], text))
 
 
+def print_config(name: str, *arguments: str, env: dict[str, str] | None = None) -> dict[str, str]:
+    """Returns the effective options of a program, including those from common.yaml. Passwords are masked."""
+    printed = run(program(f"countersign-{name}"), *arguments, "--print-config", env=env)
+    return {os.fsdecode(option): unquoted(value) for option, value in re.findall(rb'^(\S+): "(.*)"$', printed, re.M)}
+
+
+def operator_connection(path: str, gateway: dict[str, str]) -> dict[str, str]:
+    """Returns the options that reach the gateway's MariaDB server with the account in the operator's file."""
+    # A program skips the options of other programs only in the common file.
+    operator = print_config("migrate", env=os.environ | {"COUNTERSIGN_COMMON_CONFIG": path})
+    account = {name: operator.get(name, "") for name in ("mariadb.user", "mariadb.password_file", "mariadb.certificate", "mariadb.key")}
+    return operator if operator.get("mariadb.socket") or operator.get("mariadb.host") else gateway | account
+
+
+def memory_file(text: str) -> str:
+    """Returns the path of a file that exists only while this process runs, so that no copy of a password remains."""
+    fd = os.memfd_create("backup.cnf")
+    os.fchmod(fd, 0o600)  # the MariaDB client ignores a file that others may write
+    os.write(fd, text.encode())
+    return f"/proc/{os.getpid()}/fd/{fd}"
+
+
+def client_options(options: dict[str, str]) -> str:
+    """Returns a MariaDB client option file for the given mariadb.* options."""
+    host = options.get("mariadb.host")
+    lines = {"host": host, "port": options["mariadb.port"], "protocol": "tcp"} if host else {"socket": options.get("mariadb.socket")}
+    lines["user"] = options["mariadb.user"]
+    if password_file := options.get("mariadb.password_file"):
+        with open(password_file, encoding="utf-8-sig") as f:
+            lines["password"] = f.readline().rstrip("\r\n")
+    if options.get("mariadb.tls") == "true":
+        names = {"ssl-ca": "ca_file", "ssl-crl": "crl_file", "ssl-cert": "certificate", "ssl-key": "key"}
+        lines |= {"ssl-verify-server-cert": "1"} | {name: options.get(f"mariadb.{option}") for name, option in names.items()}
+    escaped = {name: value.replace("\\", "\\\\").replace('"', '\\"') for name, value in lines.items() if value}
+    return "".join(["[client]\n", *(f'{name}="{value}"\n' for name, value in escaped.items())])
+
+
+class Bucket:
+    """An artifact store in S3. countersign-store accesses it with the gateway's options."""
+
+    def __init__(self, gateway: dict[str, str]):
+        self.flags = [f"--{name}={value}" for name, value in gateway.items() if value and name.startswith(("blob.s3.", "proxy.", "trust.root"))]
+
+    def store(self, *arguments: str) -> bytes:
+        return run(program("countersign-store"), *self.flags, *arguments, env=os.environ | {"COUNTERSIGN_COMMON_CONFIG": ""})
+
+    def sizes(self) -> dict[str, int]:
+        """Returns the size of each blob by name, without unfinished uploads."""
+        listed = re.findall(r"^(\d+) ([a-z0-9_-]+(?:/[a-z0-9_-]+)*)$", self.store("list").decode(errors="replace"), re.M)
+        return {name: int(size) for size, name in listed if not name.startswith("drafts/")}
+
+    def copy(self, direction: str, directory: str, names: list[str]) -> None:
+        """Copies and verifies the named blobs. 'direction' is to-s3 or to-directory."""
+        if not names:
+            return
+        with tempfile.TemporaryDirectory(dir=os.environ.get("TMPDIR", "/var/tmp")) as spool:
+            with open(f"{spool}/names", "w", encoding="utf-8") as f:
+                f.writelines(f"{name}\n" for name in names)
+            self.store("move", direction, f"--blob.directory={directory}", f"--blob.spool={spool}", f"--names={spool}/names")
+
+
 class Installation:
     """Holds the locations of an installation's data, as its daemons see them."""
 
@@ -88,7 +157,10 @@ class Installation:
         self.client = client or os.path.join(configuration, "backup.cnf")
         gateway, auditor = self.settings("gateway"), self.settings("auditor")
         self.database = gateway["mariadb.database"]
-        self.places = {"blobs": gateway["blob.directory"], "log": auditor["log.directory"], "trust": os.path.dirname(os.path.abspath(gateway["trust.registry"]))}
+        self.bucket = Bucket(gateway) if gateway.get("blob.s3.url") else None
+        self.places = {"blobs": gateway.get("blob.directory", ""), "log": auditor["log.directory"], "trust": os.path.dirname(os.path.abspath(gateway["trust.registry"]))}
+        if client is None and not os.path.isfile(self.client) and os.path.isfile(operator := os.path.join(configuration, "operator.yaml")):
+            self.client = memory_file(client_options(operator_connection(operator, gateway)))
         if not os.path.isfile(self.client):
             raise Refused(f"cannot find the MariaDB client option file {self.client}; create it ([client] with socket or host, user, password), or pass --mariadb")
 
@@ -96,8 +168,7 @@ class Installation:
         path = os.path.join(self.configuration, f"{daemon}.yaml")
         if not os.path.isfile(path):
             raise Refused(f"cannot find {path}; set --configuration to the directory of the daemons' configuration files")
-        printed = run(program(f"countersign-{daemon}"), "--config", path, "--print-config")
-        return {os.fsdecode(name): unquoted(value) for name, value in re.findall(rb'^(\S+): "(.*)"$', printed, re.M)}
+        return print_config(daemon, "--config", path)
 
     def mariadb(self, *arguments: str, tool: str = "mariadb") -> list[str]:
         return [tool, f"--defaults-file={self.client}", *arguments]
@@ -255,6 +326,7 @@ SECRET_FILE_OPTION = re.compile(r"""(pin_file|passphrase_file|environment_file)[
 ENVIRONMENT_OPTION = re.compile(r"""(?:pkcs11[._]environment["']?(?:[ \t]*[:=]|(?= +["']?\w+=))|(?<![\w.])environment["']?[ \t]*:)""", re.IGNORECASE)
 QUOTED = re.compile(r""""(?:[^"\\]|\\.)*"|'(?:[^']|'')*'""", re.DOTALL)
 PIN_NAME = re.compile(r"(^|[._-])pin($|[._-])", re.IGNORECASE)
+KEYD_SECRET = re.compile(r"^secrets/keyd-[^/]+/(?!service\.key$)")  # apart from its own key, the key daemon holds only HSM credentials
 MIN_SEARCHED_PIN = 6  # a shorter PIN cannot be distinguished from a port number
 
 
@@ -331,6 +403,8 @@ class Credentials:
                 self.add_named_by_variables(scalar(text[start:end]))
             if PIN_NAME.search(os.path.basename(path)) and len(text.strip().splitlines()) == 1:
                 self.add(path, "pin_file")
+            elif KEYD_SECRET.search(os.path.relpath(path, configuration)):
+                self.files.setdefault(os.path.realpath(path), "a secret of the key daemon")
 
     def add_named(self, option_file: str, value: str, option: str) -> None:
         """Adds the file that an option names. The signer may run in another directory, or see this one under another path."""
@@ -385,17 +459,59 @@ def describe_left_out(left_out: list[str]) -> str:
     ])
 
 
+# --- service keys and passwords -----------------------------------------------------------------------------------------------
+
+SECRET_NAME = re.compile(r"(^|/)secrets/|[./](key|secret|password|passphrase|credentials)$")
+SECRET_TEXT = re.compile(r"""PRIVATE KEY-----|(?:password|secret|secret_access_key)["']?[ \t]*[:=][ \t]*["']?[^\s"']""", re.IGNORECASE)
+
+
+def describe_secrets(names: list[str], encrypted: bool) -> str:
+    listed = "".join(f"  {name}\n" for name in names)
+    if not names:
+        return "No private keys or passwords were found in the configuration and trust directories.\n"
+    if encrypted:
+        return (f"These files with private keys or passwords are encrypted in {SECRETS_ARCHIVE}:\n{listed}"
+                f"'restore' does not put them back. To extract them, run: openssl cms -decrypt -binary -inform DER -in {SECRETS_ARCHIVE} -inkey KEY | tar -xp -C DIRECTORY\n")
+    return f"The backup contains these files with private keys or passwords, not encrypted:\n{listed}Store the backup encrypted, or use --encrypt-to.\n"
+
+
+class SecretsArchive:
+    """Collects files in memory, and encrypts them for the owner of a certificate."""
+
+    def __init__(self, recipient: str):
+        self.recipient = recipient
+        self.members: list[tuple[tarfile.TarInfo, bytes]] = []
+        self.encrypt()  # a wrong certificate must fail before the long part of the backup
+
+    def add(self, name: str, path: str, text: str | None) -> None:
+        """Adds the file at 'path', with 'text' as its contents unless that is None."""
+        with open(path, "rb") as f, tarfile.open(fileobj=io.BytesIO(), mode="w") as describer:
+            member = describer.gettarinfo(arcname=name, fileobj=f)
+            data = f.read() if text is None else text.encode("utf-8", "surrogateescape")
+        member.size = len(data)
+        self.members.append((member, data))
+
+    def encrypt(self) -> bytes:
+        plain = io.BytesIO()
+        with tarfile.open(fileobj=plain, mode="w") as archive:
+            for member, data in self.members:
+                archive.addfile(member, io.BytesIO(data))
+        return run("openssl", "cms", "-encrypt", "-binary", "-aes-256-gcm", "-outform", "DER", "-recip", self.recipient, stdin=plain.getvalue())
+
+
 # --- take -------------------------------------------------------------------------------------------------------------------
 
 
 class Taking:
     """A backup in progress. Each file is copied once, and its digest is recorded."""
 
-    def __init__(self, installation: Installation, to: str, previous: str | None):
+    def __init__(self, installation: Installation, to: str, previous: str | None, recipient: str | None = None):
         self.i, self.to, self.previous = installation, to, previous
         self.sums: dict[str, str] = {}
         self.before = read_sums(previous) if previous else {}
         self.left_out: list[str] = []
+        self.secrets: list[str] = []
+        self.archive = SecretsArchive(recipient) if recipient else None
 
     def add(self, part: str, source: str, relative: str, again: bool = False) -> bool:
         """Adds a file to the backup. Returns False if the file no longer exists."""
@@ -437,7 +553,34 @@ class Taking:
         if p.returncode != 0 or not is_dumped(path):
             raise Refused(f"mariadb-dump failed: {said}")
 
+    def download(self, bucket: Bucket) -> None:
+        """Adds the bucket's new blobs. Those that the previous backup has are linked instead."""
+        folder = os.path.join(self.to, "blobs")
+        os.makedirs(folder, exist_ok=True)
+        wanted = [relative for relative, size in bucket.sizes().items() if f"blobs/{relative}" not in self.sums and not self.link_download(f"blobs/{relative}", size)]
+        bucket.copy("to-directory", folder, wanted)
+        for relative in wanted:
+            with contextlib.suppress(FileNotFoundError):  # the blob was deleted after the listing
+                self.sums[f"blobs/{relative}"] = digest_of(os.path.join(folder, relative))
+
+    def link_download(self, name: str, size: int) -> bool:
+        if self.previous is None or name not in self.before:
+            return False
+        old = os.path.join(self.previous, name)
+        try:
+            if os.path.getsize(old) != size:
+                return False
+            make_folders(self.previous, self.to, name)
+            os.link(old, os.path.join(self.to, name))
+        except OSError:  # a download reports the problem if it has one too
+            return False
+        self.sums[name] = self.before[name]
+        return True
+
     def blobs(self) -> None:
+        if self.i.bucket:
+            self.download(self.i.bucket)
+            return
         for relative in files(self.i.places["blobs"], without=("drafts",)):
             self.add("blobs", self.i.places["blobs"], relative)
 
@@ -471,22 +614,37 @@ class Taking:
             self.left_out.append(f"{name}: left out ({why})")
             return
         text, removed = credentials.redact(read_text(path))
+        if removed:
+            self.left_out.append(f"{name}: copied without {' and '.join(removed)}")
+        if SECRET_NAME.search(name) or SECRET_TEXT.search(text):
+            self.secrets.append(name)
+            if self.archive:
+                self.archive.add(name, path, text if removed else None)
+                return
         if not removed:
             self.add(part, source, relative)
             return
         make_folders(source, os.path.join(self.to, part), relative)
         self.write(name, text)
         like(os.stat(path), os.path.join(self.to, name))
-        self.left_out.append(f"{name}: copied without {' and '.join(removed)}")
 
     def write(self, name: str, text: str) -> None:
         with open(os.path.join(self.to, name), "wb") as f:
             f.write(text.encode("utf-8", "surrogateescape"))
         self.sums[name] = digest_of(os.path.join(self.to, name))
 
+    def write_secrets(self) -> None:
+        self.write(SECRETS, describe_secrets(self.secrets, self.archive is not None))
+        if self.archive:
+            with open(os.path.join(self.to, SECRETS_ARCHIVE), "wb") as f:
+                f.write(self.archive.encrypt())
+            self.sums[SECRETS_ARCHIVE] = digest_of(os.path.join(self.to, SECRETS_ARCHIVE))
+
     def finish(self) -> None:
         self.write(LEFT_OUT, describe_left_out(self.left_out))
+        self.write_secrets()
         about = {"format": str(FORMAT), "version": version(), "taken": datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds"), "database": self.i.database}
+        about["store"] = "s3" if self.i.bucket else "directory"
         with open(os.path.join(self.to, "about.json"), "w", encoding="utf-8") as f:
             json.dump(about, f, indent=2)
         self.sums["about.json"] = digest_of(os.path.join(self.to, "about.json"))
@@ -548,13 +706,15 @@ def no_purge(i: Installation) -> Iterator[None]:
             raise Refused("the connection to MariaDB was lost during the backup, so a purge may have deleted files that the backup needs; try again")
 
 
-def take(i: Installation, target: str, previous: str | None) -> None:
+def take(i: Installation, target: str, previous: str | None, recipient: str | None) -> None:
     if os.path.lexists(target) and (not os.path.isdir(target) or os.listdir(target)):
         raise Refused(f"{target} is not empty; choose a new or empty directory for the backup")
     if os.path.ismount(target):
         raise Refused(f"{target} is a mount point; choose a directory inside it")
+    if recipient is None and os.path.lexists(default := os.path.join(i.configuration, RECIPIENT)):
+        recipient = default
     with appears(target, ".unfinished") as work:
-        t = Taking(i, work, previous)
+        t = Taking(i, work, previous, recipient)
         with no_purge(i):
             # The database and the log both refer to blobs, so the blobs are copied after each of them.
             for step in (t.database, t.blobs, t.log, t.blobs):
@@ -562,7 +722,7 @@ def take(i: Installation, target: str, previous: str | None) -> None:
         t.rest()
         t.finish()
     print(describe_left_out(t.left_out), end="")
-    print("The backup contains the services' private keys and passwords. Store it encrypted.")
+    print(describe_secrets(t.secrets, t.archive is not None), end="")
     print(f"{target}: backup complete, {len(t.sums)} files")
 
 
@@ -604,7 +764,8 @@ class Restoring:
     def __init__(self, installation: Installation, backup: str):
         self.i, self.backup, self.sums = installation, backup, read_sums(backup)
         self.aside = datetime.datetime.now(datetime.UTC).strftime("before_%Y%m%dT%H%M%S")
-        read_about(backup)
+        self.in_bucket: dict[str, int] = {}
+        self.from_s3 = read_about(backup).get("store") == "s3"
 
     def names(self, part: str) -> list[str]:
         return [name.removeprefix(f"{part}/") for name in self.sums if name.startswith(f"{part}/")]
@@ -656,15 +817,38 @@ class Restoring:
         return [row[0] for row in self.i.sql(f"SELECT table_name FROM information_schema.tables WHERE table_schema='{database}'")]
 
     def may_blobs(self) -> None:
-        if not os.path.isdir(self.i.places["blobs"]):
+        if self.i.bucket:
+            self.in_bucket = self.i.bucket.sizes()
+        elif not os.path.isdir(self.i.places["blobs"]):
             raise Refused(f"the artifact store {self.i.places['blobs']} does not exist; mount it, or create it with the same owner and permissions as before")
+
+    def upload(self, bucket: Bucket) -> None:
+        """countersign-store reports an existing blob of another size, because it never replaces one."""
+        folder = os.path.join(self.backup, "blobs")
+        missing = [relative for relative in self.names("blobs") if self.in_bucket.get(relative) != os.path.getsize(os.path.join(folder, relative))]
+        for relative in missing:
+            if digest_of(os.path.join(folder, relative)) != self.sums[f"blobs/{relative}"]:
+                raise Damaged(f"{folder}/{relative} is damaged; run 'countersign-backup check' to list all damaged files")
+        bucket.copy("to-s3", folder, missing)
+
+    def adopt(self, relative: str) -> None:
+        """Gives a restored blob and its folders the owner of the store's directory, because objects in S3 have no owner."""
+        store = os.stat(self.i.places["blobs"])
+        while relative and os.geteuid() == 0:
+            os.chown(os.path.join(self.i.places["blobs"], relative), store.st_uid, store.st_gid)
+            relative = os.path.dirname(relative)
 
     def blobs(self) -> None:
         """Restores missing blobs. Blobs are immutable, so existing ones are kept."""
+        if self.i.bucket:
+            self.upload(self.i.bucket)
+            return
         for relative in self.names("blobs"):
             path = os.path.join(self.i.places["blobs"], relative)
             if not os.path.exists(path) or os.path.getsize(path) != os.path.getsize(os.path.join(self.backup, "blobs", relative)):
                 self.copy("blobs", self.i.places["blobs"], relative)
+                if self.from_s3:
+                    self.adopt(relative)
 
     def may_log(self) -> None:
         with contextlib.suppress(FileNotFoundError), open(os.path.join(self.i.places["log"], "lock"), "rb") as f:
@@ -706,6 +890,8 @@ def restore(i: Installation, backup: str, parts: list[str]) -> None:
     for part in wanted:
         getattr(r, part)()
         print(f"{part}: restored", flush=True)
+    if SECRETS_ARCHIVE in r.sums:
+        print(read_text(os.path.join(backup, SECRETS)), end="")
     if LEFT_OUT in r.sums:
         print(read_text(os.path.join(backup, LEFT_OUT)), end="")
     else:
@@ -732,6 +918,8 @@ def arguments() -> argparse.Namespace:
     verbs = parser.add_subparsers(dest="verb", metavar="take | check | restore", required=True)
     taking = verbs.add_parser("take", parents=[common], help="create a backup while the daemons keep running")
     taking.add_argument("--previous", metavar="BACKUP", help="an earlier backup on the same file system; its artifacts and audit log files are hard-linked instead of copied")
+    taking.add_argument("--encrypt-to", metavar="CERTIFICATE",
+                        help=f"encrypt the files with private keys and passwords for this X.509 certificate (default: {RECIPIENT} in the configuration directory, if it exists)")
     verbs.add_parser("check", parents=[common], help="verify that a backup is complete and intact")
     restoring = verbs.add_parser("restore", parents=[common], help="restore a backup or selected parts of it")
     restoring.add_argument("parts", metavar="PART", nargs="*", choices=[*PARTS, "all", []], help="database, blobs, log, trust or all (default: all)")
@@ -753,7 +941,7 @@ def main() -> int:
         if a.verb == "check":
             check(directory)
         elif a.verb == "take":
-            take(Installation(a.configuration, a.mariadb), directory, a.previous)
+            take(Installation(a.configuration, a.mariadb), directory, a.previous, a.encrypt_to)
         else:
             restore(Installation(a.configuration, a.mariadb), directory, a.parts)
     except Damaged as e:

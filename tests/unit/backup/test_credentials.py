@@ -2,6 +2,8 @@
 SPDX-License-Identifier: Apache-2.0"""
 
 import pathlib
+import re
+import subprocess
 import sys
 import tempfile
 import types
@@ -89,6 +91,52 @@ class LeavesOutCredentials(unittest.TestCase):
         copies, report = self.take(files)
         self.assertEqual({name: copies[f"configuration/{name}"] for name in files}, files)
         self.assertEqual(report, "")
+
+
+class ProtectsServiceSecrets(unittest.TestCase):
+    def setUp(self):
+        self.top = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.secrets = {"secrets/gateway/mariadb.password": "hidden-1", "secrets/keyd-default/service.key": "hidden-2", "old.yaml": "smtp.password: hidden-3\n"}
+        others = {"secrets/keyd-default/pin": SECRET, "secrets/keyd-default/vendor": f"login {SECRET}", "trust/root.pub": "root", "gateway.yaml": "mariadb.password_file: /x\n"}
+        for name, text in (self.secrets | others).items():
+            (self.top / "etc" / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.top / "etc" / name).write_text(text)
+
+    def take(self, recipient=None):
+        """Returns the contents of the backup's files."""
+        out = self.top / "out"
+        out.mkdir()
+        installation = types.SimpleNamespace(configuration=str(self.top / "etc"), places={"trust": str(self.top / "etc/trust")})
+        taking = backup.Taking(installation, str(out), None, recipient)
+        taking.rest()
+        taking.write_secrets()
+        self.assertEqual(set(backup.files(str(out))), set(taking.sums))
+        return {name: (out / name).read_bytes() for name in taking.sums}
+
+    def run_from_runbook(self, part):
+        runbook = (pathlib.Path(__file__).parents[3] / "docs/runbooks/backup-and-restore.md").read_text()
+        command = re.search(rf"<!-- {part} -->\n```sh\n(.*?)```", runbook, re.S)[1]
+        subprocess.run(["bash", "-euo", "pipefail", "-c", f"BACKUP=out SECRETS=plain\n{command}"], cwd=self.top, check=True, capture_output=True)
+
+    def test_names_each_secret_that_is_not_encrypted(self):
+        copies = self.take()
+        self.assertIn(b"not encrypted", copies["SECRETS.txt"])
+        self.assertEqual(set(re.findall(r"^  configuration/(.*)$", copies["SECRETS.txt"].decode(), re.M)), set(self.secrets))
+        self.assertEqual([name for name, data in copies.items() if SECRET.encode() in data], [])
+
+    def test_encrypts_secrets_and_still_leaves_out_the_pin(self):
+        self.run_from_runbook("recipient")
+        copies = self.take(str(self.top / "backup-recipient.pem"))
+        self.assertEqual([name for name, data in copies.items() if b"hidden-" in data], [])
+        self.assertIn("configuration/gateway.yaml", copies)
+        (self.top / "plain").mkdir()
+        self.run_from_runbook("decrypt")
+        plain = self.top / "plain/configuration"
+        self.assertEqual({name: (plain / name).read_text() for name in backup.files(str(plain))}, self.secrets)
+
+    def test_refuses_an_invalid_certificate_before_it_copies_anything(self):
+        with self.assertRaises(backup.Refused):
+            backup.Taking(None, str(self.top), None, str(self.top / "etc/trust/root.pub"))
 
 
 if __name__ == "__main__":
