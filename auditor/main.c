@@ -5,8 +5,10 @@
 #include "metrics.h"
 #include "options.h"
 #include "restore/rebuild_command.h"
+#include "trust/reload.h"
 
-static struct cs_metric *const metrics[] = {auditor_metrics, cs_kafka_metrics, NULL};
+static struct cs_metric *const metrics[] = {auditor_metrics, cs_kafka_metrics, cs_trust_metrics,
+                                            NULL};
 
 int main(int argc, char **argv)
 {

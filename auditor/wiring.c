@@ -10,6 +10,7 @@
 #include "connections/blob_store.h"
 #include "connections/connections.h"
 #include "metrics.h"
+#include "topics/registry_feed.h"
 
 #include <errno.h>
 #include <string.h>
@@ -23,7 +24,7 @@ static enum cs_rc open_trust(struct auditor *a, const struct cs_options *o, stru
                                              .key_path = cs_option_text(o, "service.key"),
                                              .role = CS_ROLE_AUDITOR,
                                              .pool = ""};
-    CS_TRY(cs_reloader_open(&live, &a->live, err));
+    CS_TRY(cs_registry_feed_open(o, &live, &a->live, err));
     a->key = cs_reloader_key(a->live);
     return cs_connection_blobs(o, CS_BLOBS_READ, &a->blobs, err);
 }
@@ -31,10 +32,15 @@ static enum cs_rc open_trust(struct auditor *a, const struct cs_options *o, stru
 /* It would take the word of keys that were taken out since. */
 static enum cs_rc check_registry(const struct auditor *a, struct cs_err *err)
 {
+    const uint64_t logged = store_state(a->store)->registry;
+    struct cs_err why = {0};
+    CS_AUTO(cs_trust) before = cs_reloader_trust(a->live);
+    if (cs_trust_version(before) < logged && cs_reloader_sync(a->live, &why) != CS_OK)
+        cs_log_warn("trust.sync", CS_KS("code", why.code), CS_KERR(&why));
     CS_AUTO(cs_trust) trust = cs_reloader_trust(a->live);
     if (!CS_GUARD("auditor-registry-no-way-back"))
         return CS_OK;
-    return cs_trust_not_older(trust, store_state(a->store)->registry, err);
+    return cs_trust_not_older(trust, logged, err);
 }
 
 enum cs_rc auditor_origin(const struct cs_options *o, const char *environment,
@@ -58,9 +64,11 @@ static enum cs_rc open_log(struct auditor *a, const struct cs_options *o, struct
                                         .directory = directory,
                                         .interval_ms =
                                             (int)cs_option_number(o, "auditor.witness_interval")};
+    CS_AUTO(cs_trust) trust = cs_reloader_trust(a->live);
     const struct index_options x = {.directory = directory,
                                     .root = cs_option_text(o, "trust.root"),
-                                    .registry = cs_option_text(o, "trust.registry")};
+                                    .registry = cs_option_text(o, "trust.registry"),
+                                    .newer = trust};
     CS_TRY(index_open(&x, a->store, &a->index, err));
     CS_TRY(witnesses_start(&w, &a->witnesses, err));
     const struct serve_options v = {.listen = cs_option_text(o, "log.listen"),

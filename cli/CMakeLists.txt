@@ -54,11 +54,11 @@ cs_library(cli_resign
   DEPS cli_report cs_base cs_crypto
   PACKAGES PkgConfig::JANSSON)
 cs_program(countersign-admin
-  SOURCES main.c ${tables} admin/trust.c admin/trust_assign.c admin/trust_keys.c admin/trust_admins.c admin/trust_protect.c admin/policy.c admin/policy_check.c ops/kafka.c admin/config.c admin/config_pending.c admin/config_changes.c admin/config_export.c artifact/artifact_config.c artifact/roots.c
+  SOURCES main.c ${tables} admin/trust.c admin/trust_assign.c admin/trust_keys.c admin/trust_admins.c admin/trust_protect.c admin/trust_publish.c ops/kafka_config.c admin/policy.c admin/policy_check.c ops/kafka.c admin/config.c admin/config_pending.c admin/config_changes.c admin/config_export.c artifact/artifact_config.c artifact/roots.c
           admin/certificate_import.c
           admin/certificates.c ops/events.c reports/audit.c admin/freeze.c resign/resign.c resign/resign_retry.c resign/resign_select.c resign/resign_run.c ops/top.c artifact/compare.c artifact/convert_script.c artifact/script_text.c
   DEPS cli_client cs_digest cli_audit cli_contents cli_keys cli_report cli_resign cli_scrape cs_base cs_codec cs_trust
-       cs_crypto cs_evidence cs_model cs_address cs_organization cs_build cs_codec_json cs_kafka cs_curl cs_plan cs_format
+       cs_crypto cs_evidence cs_model cs_address cs_organization cs_build cs_codec_json cs_kafka cs_connections cs_service cs_curl cs_plan cs_format
   PACKAGES PkgConfig::CRYPTO PkgConfig::JANSSON
   COMPONENT admin)
 target_compile_definitions(countersign-admin PRIVATE CLI_ADMIN)

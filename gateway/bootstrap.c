@@ -12,6 +12,7 @@
 #include "model/address.h"
 #include "model/ids.h"
 #include "storage/purge.h"
+#include "store/registry.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -35,6 +36,7 @@ static enum cs_rc write_all(struct call *c, struct new_organization *organizatio
         return cs_err_set(err, CS_NOMEM, "out of memory");
     CS_TRY(cs_file_write_atomic(token_file, line, strlen(line), 0600, err));
     CS_TRY(dbpool_take(c->g->db, &c->db, err));
+    CS_TRY(cs_registry_catch_up(c->db, c->g->live, err));
     CS_TRY(config_writer_registry(c->g->admin.writer, c->db, err));
     enum cs_rc rc = new_organization_lock_and_store(c, organization, NULL, err);
     if (rc == CS_CONFLICT)

@@ -4,10 +4,16 @@
 #include "gateway.h"
 
 #include "metrics.h"
+#include "trust/reload.h"
 #include <string.h>
 
-static struct cs_metric *const metrics[] = {gateway_metrics, cs_publish_metrics, cs_kafka_metrics,
-                                            cs_db_metrics,   cs_redis_metrics,   NULL};
+static struct cs_metric *const metrics[] = {gateway_metrics,
+                                            cs_publish_metrics,
+                                            cs_kafka_metrics,
+                                            cs_trust_metrics,
+                                            cs_db_metrics,
+                                            cs_redis_metrics,
+                                            NULL};
 
 int main(int argc, char **argv)
 {

@@ -39,6 +39,7 @@
 #include "submit/hash_batch.h"
 #include "submit/idempotency_writer.h"
 #include "submit/url_download.h"
+#include "topics/registry_feed.h"
 #include "trust/installation.h"
 #include "users/personal_text.h"
 #include "verify/digest_index.h"
@@ -114,7 +115,7 @@ enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_
                                              .key_path = cs_option_text(o, "service.key"),
                                              .role = CS_ROLE_GATEWAY,
                                              .pool = ""};
-    CS_TRY(cs_reloader_open(&live, &g->live, err));
+    CS_TRY(cs_registry_feed_open(o, &live, &g->live, err));
     CS_TRY(cs_connection_blobs(o, CS_BLOBS_FILES, &g->blobs, err));
     mark_store(g);
     CS_TRY(open_cache(g, err));
@@ -202,10 +203,9 @@ enum cs_rc wiring_publish_registry(struct gateway *g, struct cs_err *err)
 static enum cs_rc check_registry(struct gateway *g, struct cs_err *err)
 {
     struct cs_db *db = NULL;
-    CS_AUTO(cs_trust) trust = cs_reloader_trust(g->live);
     enum cs_rc rc = dbpool_take(g->db, &db, err);
     if (CS_GUARD("gateway-registry-no-way-back") && rc == CS_OK)
-        rc = cs_registry_not_older(db, trust, err);
+        rc = cs_registry_catch_up(db, g->live, err);
     dbpool_give(g->db, db);
     return rc;
 }

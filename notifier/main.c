@@ -5,9 +5,10 @@
 #include "metrics.h"
 #include "notifier.h"
 #include "publish/publish.h"
+#include "trust/reload.h"
 
 static struct cs_metric *const metrics[] = {notifier_metrics, cs_publish_metrics, cs_kafka_metrics,
-                                            cs_db_metrics, NULL};
+                                            cs_trust_metrics, cs_db_metrics,      NULL};
 
 int main(int argc, char **argv)
 {

@@ -20,6 +20,7 @@
 #include "metrics.h"
 #include "notifier_context.h"
 #include "restore/applied_offsets.h"
+#include "topics/registry_feed.h"
 #include "webhook/sender.h"
 #include "webhook/subscribers.h"
 
@@ -268,7 +269,7 @@ enum cs_rc notifier_start(struct cs_app *app, void **state, struct cs_err *err)
                                              .key_path = cs_option_text(n->options, "service.key"),
                                              .role = CS_ROLE_NOTIFIER,
                                              .pool = ""};
-    CS_TRY(cs_reloader_open(&live, &n->live, err));
+    CS_TRY(cs_registry_feed_open(n->options, &live, &n->live, err));
     CS_TRY(cs_connection_blobs(n->options, CS_BLOBS_READ, &n->blobs, err));
     CS_TRY(open_webhooks(n, err));
     CS_TRY(open_bus(n, err));

@@ -58,12 +58,13 @@ bool notifier_registry(struct notifier *n)
     CS_AUTO(cs_db) db = NULL;
     while (!atomic_load(&n->stop)) {
         struct cs_err err = {0};
-        CS_AUTO(cs_trust) trust = cs_reloader_trust(n->live);
         enum cs_rc rc = db == NULL ? notifier_open_db(n, &db, &err) : CS_OK;
         if (CS_GUARD("notifier-registry-no-way-back") && rc == CS_OK)
-            rc = cs_registry_not_older(db, trust, &err);
+            rc = cs_registry_catch_up(db, n->live, &err);
         if (rc == CS_OK)
             rc = cs_cluster_same(db, &k, &err);
+        if (rc == CS_OK)
+            rc = cs_reloader_sync(n->live, &err);
         cs_app_check(n->app, "registry", rc == CS_OK, rc == CS_OK ? "" : err.msg);
         if (rc == CS_OK)
             return true;

@@ -4,9 +4,10 @@
 #include "adapter/mariadb/mariadb.h"
 #include "metrics.h"
 #include "scheduler.h"
+#include "trust/reload.h"
 
-static struct cs_metric *const metrics[] = {scheduler_metrics, cs_kafka_metrics, cs_db_metrics,
-                                            NULL};
+static struct cs_metric *const metrics[] = {scheduler_metrics, cs_kafka_metrics, cs_trust_metrics,
+                                            cs_db_metrics, NULL};
 
 int main(int argc, char **argv)
 {

@@ -46,6 +46,7 @@ struct sched {
     struct cs_blobs *blobs;
     struct cs_topics_watch *topics;
     struct cs_kafka_producer *producer;
+    struct cs_periodic *partitions_thread; /* runs job_partitions_tick() */
     struct cs_kafka_consumer *consumer;
     const struct cs_bus_producer *bus; /* the port of 'producer' */
     const struct cs_bus_consumer *in;  /* the port of 'consumer' */

@@ -6,17 +6,20 @@
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/periodic.h"
 #include "base/uuid.h"
 #include "codec/envelope.h"
 #include "connections/blob_store.h"
 #include "connections/connections.h"
 #include "core/readiness_cause.h"
 #include "gauges.h"
+#include "job_partitions.h"
 #include "lease/lease.h"
 #include "metrics.h"
 #include "owners.h"
 #include "store/cluster.h"
 #include "store/registry.h"
+#include "topics/registry_feed.h"
 #include "txn/apply.h"
 #include "txn/relay.h"
 
@@ -164,7 +167,7 @@ static enum cs_rc open_trust(struct sched *s, struct cs_err *err)
                                              .key_path = cs_option_text(o, "service.key"),
                                              .role = CS_ROLE_SCHEDULER,
                                              .pool = ""};
-    CS_TRY(cs_reloader_open(&live, &s->live, err));
+    CS_TRY(cs_registry_feed_open(o, &live, &s->live, err));
     renew_trust(s);
     CS_TRY(cs_connection_blobs(o, CS_BLOBS_WRITE, &s->blobs, err));
     s->opener = cs_opener_follow(s->live);
@@ -183,6 +186,8 @@ static enum cs_rc open_bus(struct sched *s, struct cs_err *err)
     s->kafka.group = NULL;
     if (s->producer == NULL)
         CS_TRY(cs_kafka_producer_open(&k, &s->producer, err));
+    if (s->partitions_thread == NULL)
+        CS_TRY(cs_periodic_start(job_partitions_tick, s->producer, &s->partitions_thread, err));
     s->bus = cs_kafka_producer_port(s->producer);
     CS_TRY(cs_kafka_consumer_join(&k, sched_inputs, SCHED_INPUTS, &rb, &s->consumer, err));
     s->in = cs_kafka_consumer_port(s->consumer);
@@ -194,7 +199,7 @@ static enum cs_rc check_registry(const struct sched *s, struct cs_err *err)
 {
     if (!CS_GUARD("scheduler-registry-no-way-back"))
         return CS_OK;
-    return cs_registry_not_older(s->db, s->txn.trust, err);
+    return cs_registry_catch_up(s->db, s->live, err);
 }
 
 /* What is open already stays. */
@@ -208,6 +213,7 @@ static enum cs_rc open_parts(struct sched *s, struct cs_err *err)
     if (s->consumer == NULL) {
         const struct cs_kafka_options k = cs_connection_kafka(s->options, "countersign-scheduler");
         CS_TRY(cs_cluster_same(s->db, &k, err));
+        CS_TRY(cs_reloader_sync(s->live, err));
         CS_TRY(open_bus(s, err));
     }
     return leases_start(s, &s->lease.thread, err);
@@ -367,6 +373,7 @@ void scheduler_stop(void *state)
     relay_stop(s);
     leases_stop(s->lease.thread);
     s->lease.thread = NULL; /* closing the consumer tells of revoked partitions once more */
+    cs_periodic_stop(s->partitions_thread);
     cs_kafka_consumer_close(s->consumer);
     cs_kafka_producer_close(s->producer);
     cs_db_close(s->db);

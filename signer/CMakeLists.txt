@@ -3,8 +3,8 @@ cs_library(cs_keyd_access
   SOURCES keyd_launch.c keyd_socket.c keyd_state.c
   DEPS cs_base cs_children cs_codec cs_sandbox cs_service)
 cs_library(cs_keyd_client
-  SOURCES worker/keyd_client.c
-  DEPS cs_keyd_access cs_base cs_codec cs_crypto cs_model cs_publish cs_sandbox
+  SOURCES worker/keyd_client.c worker/keyd_registries.c
+  DEPS cs_keyd_access cs_base cs_codec cs_crypto cs_model cs_publish cs_sandbox cs_trust
   PACKAGES Threads::Threads)
 target_include_directories(cs_keyd_client PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 cs_library(cs_signer
@@ -28,7 +28,7 @@ cs_program(countersign-digest
 cs_program(countersign-keyd
   SOURCES digest_request.c module_environment.c pfx_key.c keyd/keyd_import.c
           keyd/keyd.c keyd/keyd_digest.c keyd/keyd_events.c keyd/keyd_keygen.c keyd/keyd_label.c keyd/keyd_lease.c
-          keyd/keyd_limit.c keyd/keyd_main.c keyd/keyd_pin.c keyd/keyd_snapshot.c keyd/keyd_use.c
+          keyd/keyd_limit.c keyd/keyd_main.c keyd/keyd_pin.c keyd/keyd_registry.c keyd/keyd_snapshot.c keyd/keyd_use.c
           keyd/keyd_listener.c keyd/keyd_service.c options.c
   DEPS cs_keyd_access cs_service cs_threads cs_children cs_base cs_codec cs_trust cs_evidence cs_signature cs_pkcs11 cs_softkeys cs_sandbox cs_crypto
   PACKAGES PkgConfig::CRYPTO Threads::Threads)

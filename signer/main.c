@@ -4,11 +4,13 @@
 #include "metrics.h"
 #include "options.h"
 #include "publish/publish.h"
+#include "trust/reload.h"
 #include "worker/keyd_client.h"
 #include "worker/worker.h"
 
-static struct cs_metric *const metrics[] = {signer_metrics, keyd_client_metrics, cs_publish_metrics,
-                                            cs_kafka_metrics, NULL};
+static struct cs_metric *const metrics[] = {signer_metrics,     keyd_client_metrics,
+                                            cs_publish_metrics, cs_kafka_metrics,
+                                            cs_trust_metrics,   NULL};
 
 int main(int argc, char **argv)
 {

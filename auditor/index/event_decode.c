@@ -8,8 +8,8 @@
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/message.h"
+#include "trust/registry_record.h"
 
-#include "proto/config.pb-c.h"
 #include "proto/results.pb-c.h"
 
 #include <string.h>
@@ -70,6 +70,12 @@ enum cs_rc event_decoder_open(const char *root_path, const char *registry_path,
     return rc;
 }
 
+enum cs_rc event_decoder_use(struct event_decoder *e, const struct cs_trust *trust,
+                             struct cs_err *err)
+{
+    return use_registry(e, cs_trust_registry_envelope(trust), false, err);
+}
+
 void event_decoder_close(struct event_decoder *e)
 {
     if (e == NULL)
@@ -86,16 +92,15 @@ uint64_t event_decoder_registry(const struct event_decoder *e)
     return e->published;
 }
 
-static void learn_registry(struct event_decoder *e, struct cs_bytes payload)
+/* Only a gateway's record sets the lowest version with which an auditor may start. A bare registry
+ * may be one that the daemons reject. */
+static void learn_registry(struct event_decoder *e, struct cs_bytes value)
 {
-    ProtobufCMessage *m = NULL;
+    struct cs_bytes envelope;
     struct cs_err err = {0};
-    if (cs_message_unpack(&cs__config__registry_published__descriptor, payload, e->arena, &m,
-                          NULL) != CS_OK)
-        return;
-    const Cs__Config__RegistryPublished *p = (const Cs__Config__RegistryPublished *)m;
-    if (use_registry(e, cs_bytes(p->registry_envelope.data, p->registry_envelope.len), true,
-                     &err) != CS_OK)
+    const enum cs_registry_record kind = cs_registry_record_read(value, e->arena, &envelope);
+    if (kind != CS_REGISTRY_RECORD_NONE &&
+        use_registry(e, envelope, kind == CS_REGISTRY_RECORD_GATEWAY, &err) != CS_OK)
         cs_log_warn("registry.refused", CS_KERR(&err));
 }
 
@@ -117,8 +122,8 @@ bool event_decoder_decode(struct event_decoder *e, const struct cs_record *r, st
         if (strcmp(raw.type, "cs.results.SignatureMade") != 0)
             return false;
     }
-    if (config && strcmp(raw.type, "cs.config.RegistryPublished") == 0)
-        learn_registry(e, raw.bytes);
+    if (config)
+        learn_registry(e, r->value);
     const bool wanted = (states && strcmp(raw.type, "cs.events.RequestStateChanged") == 0) ||
                         (results && (strcmp(raw.type, "cs.results.SigningStarted") == 0 ||
                                      strcmp(raw.type, "cs.results.SignatureMade") == 0 ||

@@ -12,6 +12,9 @@ struct event_decoder;
  * from the records. Can fail with CS_DENIED, CS_INVALID or CS_NOT_FOUND. */
 enum cs_rc event_decoder_open(const char *root_path, const char *registry_path,
                               struct event_decoder **out, struct cs_err *err) CS_MUST_CHECK;
+/* Makes the decoder use 'trust' if that is newer than its registry. */
+enum cs_rc event_decoder_use(struct event_decoder *e, const struct cs_trust *trust,
+                             struct cs_err *err) CS_MUST_CHECK;
 /* Frees the decoder. Accepts NULL. */
 void event_decoder_close(struct event_decoder *e);
 /* Returns the highest version among the root-signed registries seen in records, or 0 if there

@@ -119,6 +119,8 @@ static enum cs_rc open_indexes(struct index *x, const struct index_options *o, s
 {
     CS_TRY(cs_strf(x->uses_path, sizeof(x->uses_path), err, "%s/uses", o->directory));
     CS_TRY(event_decoder_open(o->root, o->registry, &x->events, err));
+    if (o->newer != NULL)
+        CS_TRY(event_decoder_use(x->events, o->newer, err));
     CS_TRY(final_states_open(o->directory, store_size(store), &x->finals, err));
     /* An empty index of final states means that the log was rebuilt (which deletes that file) or
      * replaced. The old key index would then hide records, so it is reset too. */

@@ -13,9 +13,10 @@ struct index;
 
 /* The paths that index_open() needs. */
 struct index_options {
-    const char *directory; /* the log directory */
-    const char *root;      /* path of root.pub */
-    const char *registry;  /* path of the trust registry */
+    const char *directory;        /* the log directory */
+    const char *root;             /* path of root.pub */
+    const char *registry;         /* path of the trust registry */
+    const struct cs_trust *newer; /* used if it is newer than that file; may be NULL */
 };
 
 /* Opens the index files and updates them from the part of the log that they do not cover yet. */

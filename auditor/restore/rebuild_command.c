@@ -15,6 +15,7 @@
 #include "rebuild.h"
 #include "tlog/lost_evidence.h"
 #include "tlog/note.h"
+#include "topics/registry_feed.h"
 
 #include "proto/audit.pb-c.h"
 
@@ -56,10 +57,11 @@ static enum cs_rc open_context(struct rebuild_context *t, const struct cs_option
     t->options = o;
     t->directory = cs_option_text(o, "log.directory");
     t->kafka = cs_connection_kafka(o, "countersign-auditor");
-    CS_TRY(cs_reloader_open(&live, &t->live, err));
+    CS_TRY(cs_registry_feed_open(o, &live, &t->live, err));
     t->key = cs_reloader_key(t->live);
     CS_TRY(auditor_origin(o, cs_reloader_environment(t->live), t->origin, err));
     CS_TRY(cs_kafka_cluster_id(&t->kafka, t->cluster, err));
+    cs_ignore(cs_reloader_sync(t->live, NULL), "a new Kafka cluster has no cs.config yet");
     return cs_kafka_producer_open(&t->kafka, &t->producer, err);
 }
 

@@ -133,7 +133,7 @@ static enum cs_rc assign(const struct cli_args *args, struct trust_store *s, str
     CS_TRY(trust_store_save(s, err));
     cli_printf(args,
                "registry version %llu: key %s is assigned to %zu organization%s%s%s\n"
-               "Copy registry.bin to every machine.\n",
+               "Run 'countersign trust publish' to send it to the daemons.\n",
                (unsigned long long)s->registry.version, key.subject, owners.n,
                owners.n == 1 ? "" : "s", pool[0] == '\0' ? "" : " in pool ", pool);
     return CS_OK;
@@ -166,7 +166,7 @@ static enum cs_rc restrict_pool(const struct cli_args *args, struct trust_store 
     else
         cli_printf(args, "registry version %llu: pool %s is restricted to %zu organization%s\n",
                    (unsigned long long)s->registry.version, pool, users.n, users.n == 1 ? "" : "s");
-    cli_printf(args, "Copy registry.bin to every machine.\n");
+    cli_printf(args, "Run 'countersign trust publish' to send it to the daemons.\n");
     return CS_OK;
 }
 

@@ -149,8 +149,8 @@ void trust_print_revoked(const struct cli_args *args, const struct trust_store *
     char text[CS_TIME_TEXT];
     cs_time_format(at_ms, text);
     cli_printf(args,
-               "registry version %llu: %s is revoked as of %s\nCopy registry.bin to every machine "
-               "now. Machines with the previous version still trust the key.\n",
+               "registry version %llu: %s is revoked as of %s\nRun 'countersign trust publish' "
+               "now. Daemons with the previous version still trust the key.\n",
                (unsigned long long)s->registry.version, what == NULL ? "the key" : what, text);
 }
 
@@ -284,7 +284,7 @@ static enum cs_rc rotate(const struct cli_args *args, struct trust_store *s, str
     cs_time_format(cs_now_ms() + overlap_ms, until);
     cli_printf(
         args,
-        "The previous key stays valid until %s. Copy registry.bin to every machine first,\nthen "
+        "The previous key stays valid until %s. Run 'countersign trust publish' first,\nthen "
         "copy the key file to the service's machine. The service loads both within a second.\n",
         until);
     return CS_OK;

@@ -315,7 +315,8 @@ static enum cs_rc protect_target(const struct cli_args *args, struct trust_store
     cli_printf(args,
                "registry version %llu: the key of certificate '%s' is Protected: quorum %u, "
                "assurance %s, hashes refused, %u administrator signatures\n"
-               "The protection takes effect when the services have the new %s/registry.bin.\n",
+               "The protection takes effect when the services have the new %s/registry.bin. "
+               "Run 'countersign trust publish' to send it to them.\n",
                (unsigned long long)s->registry.version, t->slug, floor.min_quorum,
                cs_assurance_name((unsigned)floor.min_assurance, "?"),
                floor.administrator_signatures, s->directory);

@@ -12,16 +12,18 @@
 #include "output.h"
 #include "tables/admin.h"
 #include "trust/opener.h"
+#include "trust/registry_record.h"
 
 #include "proto/audit.pb-c.h"
 #include "proto/common.pb-c.h"
 #include "proto/envelope.pb-c.h"
+#include "proto/trust.pb-c.h"
 
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
-enum { MAX_POSITIONS = 256, RECORDS = 200, POLL_MS = 500, ARENA = 8 << 20, IDLE_POLLS = 4 };
+enum { MAX_POSITIONS = 4096, RECORDS = 200, POLL_MS = 500, ARENA = 8 << 20, IDLE_POLLS = 4 };
 
 /* What both commands read with. */
 struct tail {
@@ -137,12 +139,38 @@ static bool is_of(const struct cs_record *r, const char *request, struct cs_aren
            cs_uses_name(r->value, request, a);
 }
 
+/* A record from `trust publish`. Only the root key's signature makes it valid. */
+static void print_registry(const struct tail *t, const struct cs_record *r, bool as_json)
+{
+    CS_AUTO(cs_trust) registry = NULL;
+    struct cs_err why = {0};
+    if (cs_trust_parse_other(t->trust, r->value, &registry, &why) != CS_OK) {
+        print_refused(r, &why, as_json);
+    } else if (as_json) {
+        json_t *line =
+            json_pack("{s:s,s:i,s:I,s:s,s:s,s:o}", "topic", r->topic, "partition", r->partition,
+                      "offset", (json_int_t)r->offset, "type", CS_REGISTRY_TYPE, "key", "root",
+                      "event", cs_message_json(&cs_trust_registry(registry)->base));
+        json_dumpf(line, stdout, JSON_COMPACT);
+        json_decref(line);
+        putchar('\n');
+    } else {
+        print_place(r);
+        printf(CS_REGISTRY_TYPE " by the root key, version %llu\n",
+               (unsigned long long)cs_trust_version(registry));
+    }
+}
+
 /* What it carries comes first, with the same place. */
 static void print_record(struct tail *t, const struct cs_record *r, bool json)
 {
     struct cs_event e;
     struct cs_event carried;
     struct cs_err why = {0};
+    if (cs_registry_record_is_bare(r->topic, r->value, t->a)) {
+        print_registry(t, r, json);
+        return;
+    }
     if (cs_open(t->opener, r->value, r->topic, r->partition, t->a, &e, &why) != CS_OK ||
         cs_open_carried(t->opener, &e, t->a, &carried, &why) != CS_OK) {
         print_refused(r, &why, json);

@@ -40,6 +40,7 @@ int trust_run_floor(const struct cli_args *args);
 int trust_run_protect(const struct cli_args *args);
 int trust_run_assign(const struct cli_args *args);
 int trust_run_restrict(const struct cli_args *args);
+int trust_run_publish(const struct cli_args *args);
 int trust_run_show(const struct cli_args *args);
 int certificates_run_csr(const struct cli_args *args);
 int certificates_run_import(const struct cli_args *args);

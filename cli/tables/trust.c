@@ -155,6 +155,17 @@ static const struct cli_flag restrict_flags[] = {
     {"organization-id", CLI_LIST, NULL, NULL, "ID of an organization, instead of its slug."},
     {"open", CLI_SWITCH, NULL, NULL, "Remove the restriction."},
     CLI_FLAGS_END};
+static const struct cli_flag publish_flags[] = {
+    TRUST_DIRECTORY_FLAG,
+    {"config", CLI_VALUE, NULL, NULL,
+     "Read the kafka.* options from this configuration file, such as "
+     "/etc/countersign/operator.yaml. The --kafka options are then ignored."},
+    {"wait", CLI_VALUE, NULL, "15",
+     "Seconds to wait until a gateway has recorded the registry. After that, the command prints a "
+     "warning and still succeeds."},
+    {"json", CLI_SWITCH, NULL, NULL, "Print the result as JSON."},
+    CLI_KAFKA_OPTIONS,
+    CLI_FLAGS_END};
 static const struct cli_flag show_flags[] = {TRUST_DIRECTORY_FLAG, TRUST_JSON_FLAG, CLI_FLAGS_END};
 
 const struct cli_command cli_trust[] = {
@@ -247,6 +258,15 @@ const struct cli_command cli_trust[] = {
      .words = "",
      .flags = restrict_flags,
      .run = CLI_ADMIN_RUN(trust_run_restrict)},
+    {.name = "trust publish",
+     .summary = "Send the trust registry to all daemons",
+     .description = "Sends registry.bin through Kafka. Each daemon verifies the root key's "
+                    "signature and loads the registry without a restart. The command needs only "
+                    "root.pub and registry.bin, and is safe to repeat.",
+     .examples = "countersign trust publish --directory trust --kafka localhost:9092\n",
+     .words = "",
+     .flags = publish_flags,
+     .run = CLI_ADMIN_RUN(trust_run_publish)},
     {.name = "trust show",
      .summary = "Show the trust registry",
      .description = "Lists the service keys, the administrator keys and the minimum key policies.",

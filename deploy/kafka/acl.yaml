@@ -2,6 +2,7 @@
 # A principal is the common name of a client certificate. deploy/dev/stack shows the required broker settings (ssl.client.auth=required,
 # ssl.principal.mapping.rules, StandardAuthorizer). POOL expands to each signer pool. Every principal also gets Describe and
 # DescribeConfigs on the cs. topics, because every daemon compares their settings with topics.yaml.
+# If the brokers use a certificate's whole subject as the principal, as Strimzi does, set acl.principal_format to User:CN=NAME.
 # Applying this file requires a Kafka super user. None of the roles below can change ACLs.
 roles:
   - name: gateway
@@ -27,10 +28,11 @@ roles:
     principal: User:auditor
     write: [cs.audit, cs.quarantine]
     read: [cs.commands, cs.config, cs.inspections.POOL, cs.jobs.POOL.fast, cs.jobs.POOL.normal, cs.jobs.POOL.bulk, cs.results, cs.events, cs.notices, cs.audit, cs.quarantine]
-  # For `countersign-topics apply`, `events tail` and `quarantine list|show`.
+  # For `countersign-topics apply`, `trust publish`, `events tail` and `quarantine list|show`.
   - name: operator
     principal: User:operator
-    read: [cs.events, cs.quarantine]
+    write: [cs.config] # daemons accept only a trust registry that the root key signed
+    read: [cs.config, cs.events, cs.quarantine]
     manage: true
   # For `countersign audit replay` and your security team's own consumers.
   - name: auditor-reader

@@ -11,6 +11,7 @@
 #include "relay.h"
 #include "requests/event_buffer.h"
 #include "submit/hash_result.h"
+#include "trust/registry_record.h"
 
 #include "proto/events.pb-c.h"
 
@@ -73,6 +74,8 @@ static enum cs_rc open_consumer(struct feed *f, struct cs_err *err)
     int events = 0;
     int64_t low = 0;
     CS_TRY(bus->partitions(bus->self, "cs.events", &events, err));
+    CS_TRY(cs_reloader_sync(f->g->live, err));
+    f->judged = cs_reloader_generation(f->g->live);
     size_t n = 1;
     for (int i = 0; i < events && i < MAX_PARTITIONS; i++) {
         CS_TRY(place_events(f, i, &p[n++], err));
@@ -175,6 +178,7 @@ static void take(struct feed *f, const struct cs_record *r)
     struct cs_event e;
     const bool config = strcmp(r->topic, "cs.config") == 0;
     const bool passed = cs_is_padding(r->key, r->value) ||
+                        cs_registry_record_is_bare(r->topic, r->value, f->arena) ||
                         (!config && strcmp(cs_envelope_peek(r->value, f->arena).type,
                                            "cs.events.RequestAuthorized") == 0);
     const enum cs_rc rc =
@@ -260,10 +264,7 @@ static void follow(struct feed *f)
 void *feed_run(void *arg)
 {
     struct gateway *g = arg;
-    struct feed f = {.g = g,
-                     .judged = cs_reloader_generation(g->live),
-                     .opener = cs_opener_follow(g->live),
-                     .arena = cs_arena_new(ARENA)};
+    struct feed f = {.g = g, .opener = cs_opener_follow(g->live), .arena = cs_arena_new(ARENA)};
     struct cs_err err = {0};
     if (f.opener == NULL || f.arena == NULL) {
         cs_err_set(&err, CS_NOMEM, "out of memory");

@@ -10,6 +10,7 @@
 #include "codec/message.h"
 #include "config/entity.h"
 #include "port/bus.h"
+#include "trust/registry_record.h"
 
 #include "proto/audit.pb-c.h"
 #include "proto/common.pb-c.h"
@@ -243,6 +244,8 @@ static enum cs_rc open_one(struct opening *o, const struct audit_cached_leaf *l,
         c->n++;
         return CS_OK;
     }
+    if (cs_registry_record_is_bare(l->entry->topic, cs_field_bytes(&l->entry->value), c->kept.a))
+        return CS_OK; /* a gateway's record of the same registry shows the change */
     if (cs_open(audit_trust_newest(c->trust)->opener, cs_field_bytes(&l->entry->value),
                 l->entry->topic, l->entry->partition, c->kept.a, &e, &why) != CS_OK) {
         r->doubt = cs_arena_strdup(c->kept.a, why.msg);

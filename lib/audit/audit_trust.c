@@ -3,10 +3,7 @@
 #include "audit_trust.h"
 
 #include "base/file.h"
-#include "codec/envelope.h"
-#include "codec/message.h"
-
-#include "proto/config.pb-c.h"
+#include "trust/registry_record.h"
 
 #include <string.h>
 
@@ -70,15 +67,10 @@ enum cs_rc audit_trust_add(struct audit_trust *t, struct cs_bytes registry_envel
 enum cs_rc audit_trust_learn(struct audit_trust *t, struct cs_bytes envelope, struct cs_arena *a,
                              struct cs_err *err)
 {
-    struct cs_raw_envelope raw;
-    ProtobufCMessage *m = NULL;
-    if (cs_envelope_parse(envelope, 0, a, &raw, NULL) != CS_OK ||
-        strcmp(raw.type, "cs.config.RegistryPublished") != 0 ||
-        cs_message_unpack(&cs__config__registry_published__descriptor, raw.payload, a, &m, NULL) !=
-            CS_OK)
-        return CS_OK;
-    const Cs__Config__RegistryPublished *p = (const Cs__Config__RegistryPublished *)m;
-    return audit_trust_add(t, cs_bytes(p->registry_envelope.data, p->registry_envelope.len), err);
+    struct cs_bytes registry;
+    return cs_registry_record_read(envelope, a, &registry) == CS_REGISTRY_RECORD_NONE
+               ? CS_OK
+               : audit_trust_add(t, registry, err);
 }
 
 const struct audit_version *audit_trust_newest(const struct audit_trust *t)

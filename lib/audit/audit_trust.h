@@ -28,7 +28,7 @@ void audit_trust_done(struct audit_trust *t);
 /* Takes the registry of an envelope that the root key signed; others are counted and left. */
 enum cs_rc audit_trust_add(struct audit_trust *t, struct cs_bytes registry_envelope,
                            struct cs_err *err) CS_MUST_CHECK;
-/* If the record is a cs.config.RegistryPublished, takes its registry. */
+/* Adds the registry that a record of cs.config carries, if any (trust/registry_record.h). */
 enum cs_rc audit_trust_learn(struct audit_trust *t, struct cs_bytes envelope, struct cs_arena *a,
                              struct cs_err *err) CS_MUST_CHECK;
 

@@ -14,6 +14,7 @@
 #include "base/guard.h"
 #include "base/mem.h"
 #include "codec/message.h"
+#include "trust/registry_record.h"
 
 #include "proto/audit.pb-c.h"
 
@@ -93,6 +94,9 @@ static enum cs_rc judge_leaf(void *self, const struct audit_leaf *l, struct cs_e
     }
     if (o == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
+    if (cs_registry_record_is_bare(entry->topic, cs_bytes(entry->value.data, entry->value.len),
+                                   l->arena))
+        return CS_OK; /* the first reading verified the root key's signature */
     if (o->why != NULL)
         return audit_refused_add(&j->refused, l, o->why, err);
     if (o->carried.type != NULL) {

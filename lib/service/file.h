@@ -1,4 +1,4 @@
-/* Reads a daemon's options from a YAML file. Only lib/service uses this header.
+/* Reads a daemon's options from a YAML file. Most callers need service/options.h instead.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "base/buf.h"

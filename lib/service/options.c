@@ -603,7 +603,8 @@ enum cs_rc cs_options_help(const char *daemon, const struct cs_option *const tab
         out, err,
         "usage: countersign-%s [--config FILE] [--OPTION=VALUE]...\n       countersign-%s --help | "
         "--version | --print-config\n\nYou can also set each option in the YAML file, or in the "
-        "environment as\nCOUNTERSIGN_NAME, with underscores for dots. Options that several programs share\ncan be in common.yaml, in the directory of FILE.\n\n",
+        "environment as\nCOUNTERSIGN_NAME, with underscores for dots. Options that several "
+        "programs share\ncan be in common.yaml, in the directory of FILE.\n\n",
         daemon, daemon));
     return print_rows(tables, help_row, out, err);
 }
@@ -723,6 +724,9 @@ const struct cs_option cs_options_topics[] = {
      "topic settings than the file."},
     {"topics.pools", CS_OPTION_TEXT, "default", 0, 0, 0,
      "Signer pools that have topics, separated by commas."},
+    {"topics.job_partitions", CS_OPTION_INTEGER, "0", 0, 128, 0,
+     "Partitions of each job topic, which is the most signers that a pool can use. 0 means the "
+     "number in topics.file. 'countersign-topics apply' adds them while the daemons run."},
     {"topics.development", CS_OPTION_BOOLEAN, "false", 0, 0, 0,
      "Development only: use a single broker, with replication and min_insync set to 1."},
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};

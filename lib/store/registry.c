@@ -3,6 +3,7 @@
 #include "store/registry.h"
 
 #include "base/arena.h"
+#include "base/log.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "store/revisions.h"
@@ -61,4 +62,18 @@ enum cs_rc cs_registry_not_older(struct cs_db *db, const struct cs_trust *trust,
     CS_AUTO(cs_arena) a = cs_arena_new(BODY_ARENA);
     return a == NULL ? cs_err_set(err, CS_NOMEM, "out of memory")
                      : check_against_published(db, trust, a, err);
+}
+
+enum cs_rc cs_registry_catch_up(struct cs_db *db, struct cs_reloader *live, struct cs_err *err)
+{
+    struct cs_err why = {0};
+    CS_AUTO(cs_trust) before = cs_reloader_trust(live);
+    const enum cs_rc rc = cs_registry_not_older(db, before, err);
+    if (rc != CS_DENIED)
+        return rc;
+    if (cs_reloader_sync(live, &why) != CS_OK)
+        cs_log_warn("trust.sync", CS_KS("code", why.code), CS_KERR(&why));
+    CS_AUTO(cs_trust) after = cs_reloader_trust(live);
+    cs_err_clear(err);
+    return cs_registry_not_older(db, after, err);
 }

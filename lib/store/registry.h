@@ -5,6 +5,7 @@
 #pragma once
 #include "adapter/mariadb/mariadb.h"
 #include "base/uuid.h"
+#include "trust/reload.h"
 #include "trust/trust.h"
 
 /* Writes the entity id under which the registry's versions are stored. */
@@ -19,3 +20,7 @@ enum cs_rc cs_registry_published(struct cs_db *db, const char *environment, uint
  * while the database is unavailable. */
 enum cs_rc cs_registry_not_older(struct cs_db *db, const struct cs_trust *trust,
                                  struct cs_err *err) CS_MUST_CHECK;
+/* Checks the current registry of 'live' as cs_registry_not_older() does. Before it returns
+ * CS_DENIED, it tries to get a newer registry with cs_reloader_sync(). */
+enum cs_rc cs_registry_catch_up(struct cs_db *db, struct cs_reloader *live,
+                                struct cs_err *err) CS_MUST_CHECK;

@@ -141,6 +141,27 @@ enum cs_rc cs_acls_parse(struct cs_bytes text, const char *pools, struct cs_aren
     return CS_OK;
 }
 
+enum cs_rc cs_acls_format_principals(struct cs_acls *acls, const char *format, struct cs_arena *a,
+                                     struct cs_err *err)
+{
+    static const char user[] = "User:";
+    static const char placeholder[] = "NAME";
+    const char *at = strstr(format, placeholder);
+    if (!cs_str_starts(format, user) || at == NULL)
+        return cs_err_set(err, CS_INVALID,
+                          "invalid principal format '%.100s': it must start with User: and contain "
+                          "NAME, as in User:CN=NAME",
+                          format);
+    for (size_t i = 0; i < acls->n; i++) {
+        struct cs_kafka_acl *rule = &acls->rules[i];
+        rule->principal = cs_arena_printf(a, "%.*s%s%s", (int)(at - format), format,
+                                          rule->principal + strlen(user), at + strlen(placeholder));
+        if (rule->principal == NULL)
+            return cs_err_set(err, CS_NOMEM, "out of memory");
+    }
+    return CS_OK;
+}
+
 /* --- comparing with a cluster ----------------------------------------------------------------- */
 
 struct found {

@@ -17,6 +17,12 @@ struct cs_acls {
 enum cs_rc cs_acls_parse(struct cs_bytes text, const char *pools, struct cs_arena *a,
                          struct cs_acls *out, struct cs_err *err) CS_MUST_CHECK;
 
+/* Rewrites each principal User:NAME of 'acls' according to 'format', in which NAME stands for that
+ * name: "User:CN=NAME" turns User:gateway into User:CN=gateway. Returns CS_INVALID if the format
+ * does not start with "User:" or lacks NAME. */
+enum cs_rc cs_acls_format_principals(struct cs_acls *acls, const char *format, struct cs_arena *a,
+                                     struct cs_err *err) CS_MUST_CHECK;
+
 /* Receives one differing rule. If 'extra' is true, the cluster has the rule and the file does
  * not. Otherwise the cluster lacks it. */
 typedef void cs_acls_differ(void *ctx, const struct cs_kafka_acl *a, bool extra);

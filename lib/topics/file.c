@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "topics/file.h"
 
+#include "base/str.h"
 #include "topics/nodes.h"
 
 #include <stdio.h>
@@ -72,6 +73,7 @@ static enum cs_rc add_named(void *ctx, const char *name, struct cs_err *err)
 {
     const struct expanding *e = ctx;
     e->t->name = name;
+    e->t->may_grow = name != NULL && cs_topic_holds_jobs(name);
     return add(e->r, e->t, err);
 }
 
@@ -117,4 +119,17 @@ enum cs_rc cs_topics_parse(struct cs_bytes text, const char *pools, bool develop
     CS_TRY(read_document(&r, root, err));
     *out = list;
     return CS_OK;
+}
+
+bool cs_topic_holds_jobs(const char *name)
+{
+    return cs_str_starts(name, "cs.jobs.") || cs_str_starts(name, "cs.inspections.");
+}
+
+void cs_topics_set_job_partitions(struct cs_topics *list, int partitions)
+{
+    for (size_t i = 0; i < list->n; i++) {
+        if (cs_topic_holds_jobs(list->topics[i].name))
+            list->topics[i].partitions = partitions;
+    }
 }

@@ -16,3 +16,9 @@ struct cs_topics {
 enum cs_rc cs_topics_parse(struct cs_bytes text, const char *pools, bool development,
                            struct cs_arena *a, struct cs_topics *out,
                            struct cs_err *err) CS_MUST_CHECK;
+
+/* Returns whether 'name' is a job topic: cs.inspections.POOL or cs.jobs.POOL.LANE. No daemon
+ * derives the partition of a job from its key, so these topics may gain partitions at any time. */
+bool cs_topic_holds_jobs(const char *name);
+/* Sets the partition count of all job topics in 'list'. */
+void cs_topics_set_job_partitions(struct cs_topics *list, int partitions);

@@ -4,6 +4,7 @@
 
 #include "base/str.h"
 
+#include <string.h>
 #include <time.h>
 
 enum { RETRIES = 10 };
@@ -22,13 +23,37 @@ static enum cs_rc wait_until_visible(const struct cs_kafka_options *o,
     return rc;
 }
 
+struct partition_count {
+    const char *topic;
+    int partitions;
+};
+
+static void note_partitions(void *count, const char *topic, int partitions)
+{
+    struct partition_count *c = count;
+    if (strcmp(topic, c->topic) == 0)
+        c->partitions = partitions;
+}
+
+static enum cs_rc describe_partitions(const struct cs_kafka_topic *t, int before, char *changes,
+                                      size_t size, struct cs_err *err)
+{
+    const size_t used = strlen(changes);
+    if (before == 0 || before >= t->partitions)
+        return CS_OK;
+    return cs_strf(changes + used, size - used, err, "%spartitions raised from %d to %d",
+                   used > 0 ? ", " : "", before, t->partitions);
+}
+
 enum cs_rc cs_topics_make(const struct cs_kafka_options *o, const struct cs_kafka_topic *t,
                           char *changes, size_t size, struct cs_err *err)
 {
     bool created = false;
     struct cs_err partitions = {0};
-    const enum cs_rc rc = cs_kafka_topic_apply(o, t, &created, &partitions);
+    struct partition_count before = {.topic = t->name};
     changes[0] = '\0';
+    CS_TRY(cs_kafka_topics(o, t->name, note_partitions, &before, err));
+    const enum cs_rc rc = cs_kafka_topic_apply(o, t, &created, &partitions);
     if (rc != CS_OK && rc != CS_CONFLICT) {
         *err = partitions;
         return rc;
@@ -38,8 +63,10 @@ enum cs_rc cs_topics_make(const struct cs_kafka_options *o, const struct cs_kafk
         return wait_until_visible(o, t, err);
     }
     CS_TRY(cs_kafka_topic_settle(o, t, changes, size, err));
-    if (rc == CS_OK)
-        return wait_until_visible(o, t, err);
-    *err = partitions;
-    return rc;
+    if (rc != CS_OK) {
+        *err = partitions;
+        return rc;
+    }
+    CS_TRY(describe_partitions(t, before.partitions, changes, size, err));
+    return wait_until_visible(o, t, err);
 }

@@ -39,6 +39,9 @@ enum cs_rc cs_topics_read(const struct cs_options *o, struct cs_arena *a, struct
     if (cs_topics_parse(cs_buf_view(&text), cs_option_text(o, "topics.pools"),
                         cs_option_number(o, "topics.development") != 0, a, out, err) != CS_OK)
         return cs_err_wrap(err, "%s", cs_option_text(o, "topics.file"));
+    const int64_t job_partitions = cs_option_number(o, "topics.job_partitions");
+    if (job_partitions > 0)
+        cs_topics_set_job_partitions(out, (int)job_partitions);
     return CS_OK;
 }
 
@@ -135,6 +138,9 @@ enum cs_rc cs_topics_watch_start(struct cs_app *app, struct cs_topics_watch **ou
     if (w->comparing) {
         cs_app_check(app, "topics", false, "not compared with topics.file yet");
         CS_TRY(cs_topics_read(o, w->a, &w->topics, err));
+        /* Fewer job partitions only limit the number of signers. A daemon must also start between
+         * a change of that setting and `countersign-topics apply`. */
+        cs_topics_set_job_partitions(&w->topics, 1);
     }
     CS_TRY(cs_kafka_pulse_open(&w->kafka, &w->pulse, err));
     return cs_periodic_start(poll_broker, w, &w->thread, err);

@@ -5,8 +5,8 @@
 #include "service/service.h"
 #include "topics/file.h"
 
-/* Reads the topic list according to the options topics.file, topics.pools and
- * topics.development. The list is allocated in 'a'. Returns CS_INVALID with the line of an
+/* Reads the topic list according to the options topics.file, topics.pools, topics.development and
+ * topics.job_partitions. The list is allocated in 'a'. Returns CS_INVALID with the line of an
  * error. */
 enum cs_rc cs_topics_read(const struct cs_options *o, struct cs_arena *a, struct cs_topics *out,
                           struct cs_err *err) CS_MUST_CHECK;
@@ -15,7 +15,8 @@ struct cs_topics_watch;
 /* Starts a thread that maintains these readiness checks, which are the same in every daemon:
  *   "topics": The topics are compared with topics.file as soon as Kafka responds. Weaker
  *     settings stop the daemon (cs_app_fail) with the topic and the setting in the message.
- *     Without topics.file, this check does not exist.
+ *     The partitions of job topics are not compared. Without topics.file, this check does not
+ *     exist.
  *   "broker": A broker responds. A dead or hanging broker is detected within 10 seconds. A
  *     response from a different cluster stops the daemon.
  *   "writes": The brokers accept this daemon's records.

@@ -83,14 +83,17 @@ void cs_opener_freep(struct cs_opener **o)
     *o = NULL;
 }
 
-/* A key that came with a newer registry may be met before the file was looked at again. */
+/* An event may arrive before the registry that lists its key. */
 static enum cs_rc find_key(struct cs_opener *o, const char *key_id, int64_t at_ms,
                            struct cs_trust_key *key, struct cs_err *err)
 {
     struct cs_err why = {0};
     enum cs_rc rc = cs_trust_service_key(o->trust, key_id, at_ms, key, &why);
     if (CS_GUARD("trust-look-again") && rc != CS_OK && o->live != NULL) {
-        cs_reloader_poll_now(o->live);
+        if (strcmp(why.code, "trust.unknown_key") == 0)
+            CS_TRY(cs_reloader_sync(o->live, err));
+        else
+            cs_reloader_poll_now(o->live);
         follow(o);
         rc = cs_trust_service_key(o->trust, key_id, at_ms, key, &why);
     }

@@ -29,7 +29,7 @@ struct cs_opener *cs_opener_new(const struct cs_trust *trust);
 /* The same with signatures remembered in 'seen', which several openers may share. Borrowed. */
 struct cs_opener *cs_opener_share(const struct cs_trust *trust, struct cs_signature_cache *seen);
 /* The same for a service: each cs_open looks into the registry that is in force then, and before it
- * refuses an unknown key it looks whether the file has changed. 'live' is borrowed. */
+ * rejects an unknown key it calls cs_reloader_sync(). 'live' is borrowed. */
 struct cs_opener *cs_opener_follow(struct cs_reloader *live);
 void cs_opener_free(struct cs_opener *o);
 void cs_opener_freep(struct cs_opener **o);
@@ -40,7 +40,8 @@ void cs_opener_freep(struct cs_opener **o);
  *             "envelope.other_topic", "trust.*"
  * CS_INVALID: "envelope.malformed", "envelope.unknown_type", "message.malformed"
  * CS_LIMIT:   "envelope.too_large"
- * CS_UNSUPPORTED: "envelope.too_new": hold and alarm, never skip. */
+ * CS_UNSUPPORTED: "envelope.too_new": hold and alarm, never skip.
+ * CS_RETRY:   "trust.unavailable": the key is unknown, and a newer registry may list it. */
 enum cs_rc cs_open(struct cs_opener *o, struct cs_bytes envelope, const char *topic, int partition,
                    struct cs_arena *a, struct cs_event *out, struct cs_err *err) CS_MUST_CHECK;
 

@@ -11,6 +11,7 @@
 #include "codec/envelope.h"
 #include "codec/message.h"
 #include "trust/ownership.h"
+#include "trust/registry_record.h"
 
 #include "proto/trust.pb-c.h"
 
@@ -125,7 +126,7 @@ static enum cs_rc open_registry(struct cs_trust *t, const struct root *root, str
     struct cs_raw_envelope raw;
     ProtobufCMessage *m = NULL;
     CS_TRY(cs_envelope_parse(t->envelope, 0, t->arena, &raw, err));
-    if (strcmp(raw.type, "cs.trust.Registry") != 0)
+    if (strcmp(raw.type, CS_REGISTRY_TYPE) != 0)
         return cs_err_code(err, CS_INVALID, "trust.malformed",
                            "expected a trust registry, but found '%s'", raw.type);
     if (CS_GUARD("registry-signature") && !cs_envelope_check(&raw, root->public_key))

@@ -14,7 +14,14 @@
 #include <string.h>
 #include <sys/stat.h>
 
-enum { POLL_MS = 1000 };
+enum { POLL_MS = 1000, HISTORY = CS_RELOADER_HISTORY };
+
+struct cs_metric cs_trust_metrics[] = {{"cs_trust_registry_version",
+                                        CS_GAUGE,
+                                        {NULL},
+                                        "Version of the trust registry that this daemon uses.",
+                                        NULL},
+                                       {NULL, CS_GAUGE, {NULL}, NULL, NULL}};
 
 /* Identifies a version of a file. Files are replaced by rename, so at least one member changes. */
 struct file_stamp {
@@ -28,6 +35,8 @@ struct cs_reloader {
     struct cs_buf root_text;
     char *registry_path;
     char *key_path;
+    char *saved_path; /* NULL: nothing is saved */
+    struct cs_registry_source source;
     char *environment;
     enum cs_role role;
     char *pool;
@@ -35,6 +44,8 @@ struct cs_reloader {
     atomic_llong next_look_ms; /* monotonic */
     pthread_mutex_t lock;      /* guards everything below */
     struct cs_trust *trust;
+    struct cs_trust *history[HISTORY]; /* a ring that ends with 'trust' */
+    size_t n_accepted;
     struct file_stamp registry_stamp; /* the file last accepted or permanently rejected */
     struct cs_signing_key *key;
     struct file_stamp key_stamp;
@@ -59,20 +70,20 @@ static bool same_stamp(const struct file_stamp *a, const struct file_stamp *b)
            a->modified.tv_sec == b->modified.tv_sec && a->modified.tv_nsec == b->modified.tv_nsec;
 }
 
-static enum cs_rc load_registry(const struct cs_reloader *l, struct cs_trust **out,
-                                struct cs_err *err)
+static enum cs_rc load_registry(const struct cs_reloader *l, const char *path,
+                                struct cs_trust **out, struct cs_err *err)
 {
     CS_AUTO_BUF bytes = CS_BUF_INIT(CS_ENVELOPE_MAX);
-    CS_TRY(cs_file_read(l->registry_path, &bytes, err));
+    CS_TRY(cs_file_read(path, &bytes, err));
     if (cs_trust_parse(cs_buf_view(&l->root_text), cs_buf_view(&bytes), out, err) != CS_OK)
-        return cs_err_wrap(err, "%s", l->registry_path);
+        return cs_err_wrap(err, "%s", path);
     return CS_OK;
 }
 
 /* Rejects a rollback. An attacker who stole an old key would want to restore a registry that
  * still lists it. */
 static enum cs_rc check_newer(const struct cs_reloader *l, const struct cs_trust *fresh,
-                              struct cs_err *err)
+                              const char *origin, struct cs_err *err)
 {
     const uint64_t now = cs_trust_version(l->trust);
     const uint64_t then = cs_trust_version(fresh);
@@ -80,13 +91,38 @@ static enum cs_rc check_newer(const struct cs_reloader *l, const struct cs_trust
         return cs_err_code(err, CS_DENIED, "trust.older",
                            "%s went back from version %llu to %llu and is ignored; copy the newest "
                            "registry.bin to this machine",
-                           l->registry_path, (unsigned long long)now, (unsigned long long)then);
+                           origin, (unsigned long long)now, (unsigned long long)then);
     if (then == now &&
         !cs_bytes_eq(cs_trust_registry_envelope(fresh), cs_trust_registry_envelope(l->trust)))
         return cs_err_code(err, CS_DENIED, "trust.older",
                            "%s differs from the loaded trust registry but has the same version "
                            "%llu, so it is ignored; sign a higher version with the root key",
-                           l->registry_path, (unsigned long long)now);
+                           origin, (unsigned long long)now);
+    return CS_OK;
+}
+
+static void use_registry(struct cs_reloader *l, struct cs_trust *fresh)
+{
+    struct cs_trust **slot = &l->history[l->n_accepted++ % HISTORY];
+    cs_trust_free(*slot);
+    *slot = cs_trust_ref(fresh);
+    cs_trust_free(l->trust);
+    l->trust = cs_trust_ref(fresh);
+    l->told_invalid = false;
+    atomic_fetch_add(&l->generation, 1);
+    cs_metric_set(&cs_trust_metrics[0], CS_NO_LABEL, (int64_t)cs_trust_version(fresh));
+}
+
+/* Replaces the current registry if 'fresh' is a valid successor. */
+static enum cs_rc accept_registry(struct cs_reloader *l, struct cs_trust *fresh, const char *origin,
+                                  struct cs_err *err)
+{
+    CS_TRY(check_newer(l, fresh, origin, err));
+    if (cs_trust_version(fresh) == cs_trust_version(l->trust))
+        return CS_OK;
+    CS_TRY(cs_trust_follows(l->trust, fresh, err));
+    use_registry(l, fresh);
+    cs_log_info("trust.changed", CS_KI("version", cs_trust_version(fresh)), CS_KS("from", origin));
     return CS_OK;
 }
 
@@ -97,24 +133,26 @@ static void reload_registry(struct cs_reloader *l)
     struct file_stamp now;
     if (!stamp_of(l->registry_path, &now) || same_stamp(&now, &l->registry_stamp))
         return;
-    enum cs_rc rc = load_registry(l, &fresh, &err);
+    enum cs_rc rc = load_registry(l, l->registry_path, &fresh, &err);
     if (rc == CS_OK)
-        rc = check_newer(l, fresh, &err);
-    if (rc == CS_OK)
-        rc = cs_trust_follows(l->trust, fresh, &err);
+        rc = accept_registry(l, fresh, l->registry_path, &err);
     if (rc != CS_RETRY && rc != CS_NOMEM)
         l->registry_stamp = now;
-    if (rc != CS_OK) {
+    if (rc != CS_OK)
         cs_log_error("trust.refused", CS_KS("code", err.code), CS_KERR(&err));
+}
+
+/* Several processes may share the file, and another one may have saved a newer version. */
+static void save_registry(const struct cs_reloader *l)
+{
+    CS_AUTO(cs_trust) saved = NULL;
+    struct cs_err err = {0};
+    const struct cs_bytes envelope = cs_trust_registry_envelope(l->trust);
+    if (l->saved_path == NULL || (load_registry(l, l->saved_path, &saved, &err) == CS_OK &&
+                                  cs_trust_version(saved) >= cs_trust_version(l->trust)))
         return;
-    }
-    if (cs_trust_version(fresh) == cs_trust_version(l->trust))
-        return; /* the file was rewritten with the same content */
-    cs_trust_free(l->trust);
-    l->trust = CS_STEAL(fresh);
-    l->told_invalid = false;
-    atomic_fetch_add(&l->generation, 1);
-    cs_log_info("trust.changed", CS_KI("version", cs_trust_version(l->trust)));
+    if (cs_file_write_atomic(l->saved_path, envelope.ptr, envelope.len, 0644, &err) != CS_OK)
+        cs_log_warn("trust.not_saved", CS_KERR(&err));
 }
 
 /* Checks that the current registry lists the key as valid for this service's role and pool. */
@@ -171,6 +209,74 @@ static void log_if_key_invalid(struct cs_reloader *l)
                                "it a new key with 'countersign trust rotate'"));
 }
 
+bool cs_reloader_key_is_listed(struct cs_reloader *l)
+{
+    struct cs_err err = {0};
+    return cs_reloader_check_key(l, &err) == CS_OK || strcmp(err.code, "trust.unknown_key") != 0;
+}
+
+enum cs_rc cs_reloader_check_key(struct cs_reloader *l, struct cs_err *err)
+{
+    pthread_mutex_lock(&l->lock);
+    const enum cs_rc rc = check_service_key(l, l->key, err);
+    pthread_mutex_unlock(&l->lock);
+    return rc;
+}
+
+void cs_reloader_offer(struct cs_reloader *l, struct cs_bytes envelope, const char *origin)
+{
+    CS_AUTO(cs_trust) fresh = NULL;
+    struct cs_err err = {0};
+    enum cs_rc rc = cs_trust_parse(cs_buf_view(&l->root_text), envelope, &fresh, &err);
+    pthread_mutex_lock(&l->lock);
+    const uint64_t before = cs_trust_version(l->trust);
+    if (rc == CS_OK && cs_trust_version(fresh) >= before)
+        rc = accept_registry(l, fresh, origin, &err);
+    if (cs_trust_version(l->trust) > before)
+        save_registry(l);
+    pthread_mutex_unlock(&l->lock);
+    if (rc != CS_OK)
+        cs_log_error("trust.refused", CS_KS("code", err.code), CS_KS("from", origin),
+                     CS_KERR(&err));
+}
+
+struct cs_trust *cs_reloader_successor(struct cs_reloader *l, uint64_t version)
+{
+    struct cs_trust *found = NULL;
+    pthread_mutex_lock(&l->lock);
+    for (size_t i = l->n_accepted > HISTORY ? l->n_accepted - HISTORY : 0;
+         found == NULL && i < l->n_accepted; i++) {
+        if (cs_trust_version(l->history[i % HISTORY]) > version)
+            found = cs_trust_ref(l->history[i % HISTORY]);
+    }
+    pthread_mutex_unlock(&l->lock);
+    return found;
+}
+
+void cs_reloader_set_source(struct cs_reloader *l, const struct cs_registry_source *source)
+{
+    l->source = *source;
+}
+
+enum cs_rc cs_reloader_sync(struct cs_reloader *l, struct cs_err *err)
+{
+    const enum cs_rc rc = l->source.sync == NULL ? CS_OK : l->source.sync(l->source.self, err);
+    cs_reloader_poll_now(l); /* afterward, because a new key file may wait for that registry */
+    return rc;
+}
+
+enum cs_rc cs_reloader_retry_if_newer(struct cs_reloader *l, const struct cs_trust *used,
+                                      struct cs_err *err)
+{
+    CS_TRY(cs_reloader_sync(l, err));
+    CS_AUTO(cs_trust) newer = cs_reloader_successor(l, cs_trust_version(used));
+    if (newer == NULL)
+        return CS_OK;
+    return cs_err_code(err, CS_RETRY, "trust.superseded",
+                       "trust registry version %llu has just arrived; the check will be repeated",
+                       (unsigned long long)cs_trust_version(newer));
+}
+
 void cs_reloader_poll_now(struct cs_reloader *l)
 {
     pthread_mutex_lock(&l->lock);
@@ -216,14 +322,36 @@ const char *cs_reloader_environment(const struct cs_reloader *l)
     return l->environment;
 }
 
-static enum cs_rc load_first(struct cs_reloader *l, const char *root_path, struct cs_err *err)
+/* The saved registry passed cs_trust_follows() when it was accepted, perhaps by way of versions
+ * that are gone now. So it is not compared with the configured file again. */
+static void load_saved(struct cs_reloader *l)
 {
-    CS_TRY(cs_file_read(root_path, &l->root_text, err));
+    CS_AUTO(cs_trust) saved = NULL;
+    struct cs_err err = {0};
+    if (l->saved_path == NULL || !CS_GUARD("trust-saved-registry"))
+        return;
+    const enum cs_rc rc = load_registry(l, l->saved_path, &saved, &err);
+    if (rc == CS_OK && cs_trust_version(saved) > cs_trust_version(l->trust))
+        use_registry(l, saved);
+    else if (rc != CS_OK && rc != CS_NOT_FOUND)
+        cs_log_error("trust.refused", CS_KS("code", err.code), CS_KERR(&err));
+}
+
+static enum cs_rc load_first(struct cs_reloader *l, const struct cs_reloader_options *o,
+                             struct cs_err *err)
+{
+    CS_AUTO(cs_trust) first = NULL;
+    CS_TRY(cs_file_read(o->root_path, &l->root_text, err));
     stamp_of(l->registry_path, &l->registry_stamp);
-    CS_TRY(load_registry(l, &l->trust, err));
+    CS_TRY(load_registry(l, l->registry_path, &first, err));
+    use_registry(l, first);
+    load_saved(l);
     stamp_of(l->key_path, &l->key_stamp);
     CS_TRY(cs_signing_key_load(l->key_path, NULL, &l->key, err));
-    CS_TRY(check_service_key(l, l->key, err));
+    if (!o->allow_unlisted_key || cs_reloader_key_is_listed(l))
+        CS_TRY(check_service_key(l, l->key, err));
+    else
+        l->told_invalid = true; /* the caller reports it if no registry lists the key */
     l->environment = cs_strdup(cs_trust_environment(l->trust));
     return l->environment != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "out of memory");
 }
@@ -235,15 +363,17 @@ enum cs_rc cs_reloader_open(const struct cs_reloader_options *o, struct cs_reloa
     if (l == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
     pthread_mutex_init(&l->lock, NULL);
-    atomic_init(&l->generation, 1);
+    atomic_init(&l->generation, 0);
     l->root_text = CS_BUF_INIT(4096);
     l->registry_path = cs_strdup(o->registry_path);
     l->key_path = cs_strdup(o->key_path);
     l->pool = cs_strdup(o->pool);
     l->role = o->role;
-    if (l->registry_path == NULL || l->key_path == NULL || l->pool == NULL)
+    l->saved_path = o->saved_path == NULL ? NULL : cs_strdup(o->saved_path);
+    if (l->registry_path == NULL || l->key_path == NULL || l->pool == NULL ||
+        (o->saved_path != NULL && l->saved_path == NULL))
         return cs_err_set(err, CS_NOMEM, "out of memory");
-    CS_TRY(load_first(l, o->root_path, err));
+    CS_TRY(load_first(l, o, err));
     *out = CS_STEAL(l);
     return CS_OK;
 }
@@ -252,12 +382,17 @@ void cs_reloader_close(struct cs_reloader *l)
 {
     if (l == NULL)
         return;
+    if (l->source.close != NULL)
+        l->source.close(l->source.self);
+    for (size_t i = 0; i < HISTORY; i++)
+        cs_trust_free(l->history[i]);
     cs_trust_free(l->trust);
     cs_signing_key_free(l->key);
     cs_buf_done(&l->root_text);
     pthread_mutex_destroy(&l->lock);
     cs_free(l->registry_path);
     cs_free(l->key_path);
+    cs_free(l->saved_path);
     cs_free(l->environment);
     cs_free(l->pool);
     cs_free(l);

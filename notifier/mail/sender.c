@@ -81,7 +81,9 @@ static enum cs_rc read_floor(const struct sender *s, const struct story *story,
     e->floor_signatures = cs_evidence_wanted(&floor);
     e->signatures =
         cs_evidence_administrators(trust, "SigningPolicy", story->policy_revision, 0, NULL);
-    return CS_OK;
+    return e->signatures >= e->floor_signatures
+               ? CS_OK
+               : cs_reloader_retry_if_newer(s->r.n->live, trust, err);
 }
 
 /* The invitation as this service signed it; the database only keeps it. */

@@ -16,7 +16,10 @@ static enum cs_rc check_now(struct batch *b, const struct cs_key_access *access,
         cs_reloader_poll_now(s->live);
     CS_AUTO(cs_trust) trust =
         s->live != NULL ? cs_reloader_trust(s->live) : cs_trust_ref(s->txn.trust);
-    return cs_key_owners_check(s->db, trust, access, status, err);
+    const enum cs_rc rc = cs_key_owners_check(s->db, trust, access, status, err);
+    if (rc != CS_OK && s->live != NULL && cs_key_is_refusal(err->code))
+        CS_TRY(cs_reloader_retry_if_newer(s->live, trust, err));
+    return rc;
 }
 
 /* A restore decides nothing again: it repeats the refusal if one was published. */

@@ -12,6 +12,7 @@
 #include "lease_contents.h"
 #include "lease_issue.h"
 #include "lease_scopes.h"
+#include "trust/registry_record.h"
 
 #include <errno.h>
 #include <stdatomic.h>
@@ -67,11 +68,12 @@ static void apply_record(struct leases *l, const struct cs_record *r)
 {
     struct cs_err err = {0};
     struct cs_event e;
-    const bool padding = cs_is_padding(r->key, r->value);
+    const bool skipped = cs_is_padding(r->key, r->value) ||
+                         cs_registry_record_is_bare(r->topic, r->value, l->issuer.arena);
     enum cs_rc rc =
-        padding ? CS_OK
+        skipped ? CS_OK
                 : cs_open(l->opener, r->value, r->topic, r->partition, l->issuer.arena, &e, &err);
-    if (rc == CS_OK && !padding && strcmp(e.type->name, "cs.config.ConfigChanged") == 0) {
+    if (rc == CS_OK && !skipped && strcmp(e.type->name, "cs.config.ConfigChanged") == 0) {
         pthread_mutex_lock(&l->standing_lock);
         rc = deny_list_apply(l->issuer.standing, l->trust,
                              (const Cs__Config__ConfigChanged *)e.message, &err);

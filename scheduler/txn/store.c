@@ -412,6 +412,16 @@ static bool refused(enum cs_rc rc)
     return rc == CS_DENIED || rc == CS_INVALID;
 }
 
+/* The policy may need an administrator whom only a registry in transit lists. */
+static enum cs_rc check_signatures(const struct batch *b, const Cs__Config__ConfigChanged *change,
+                                   const Cs__Config__SigningPolicy *p, struct cs_err *err)
+{
+    const enum cs_rc rc = cs_evidence_binds(b->s->txn.trust, change, p, b->now_ms, err);
+    if (rc != CS_OK && b->s->live != NULL)
+        CS_TRY(cs_reloader_retry_if_newer(b->s->live, b->s->txn.trust, err));
+    return rc;
+}
+
 /* A row is worth what the envelope in it is worth: CS_DENIED or CS_INVALID when it does not open,
  * is of something else, or is a policy without its administrators. */
 static enum cs_rc usable(struct batch *b, struct cs_bytes envelope, const char *entity_id,
@@ -426,7 +436,7 @@ static enum cs_rc usable(struct batch *b, struct cs_bytes envelope, const char *
         !CS_GUARD("scheduler-policy-binding"))
         return CS_OK;
     const Cs__Config__SigningPolicy *p = (const Cs__Config__SigningPolicy *)out->entity;
-    CS_TRY(cs_evidence_binds(b->s->txn.trust, out->change, p, b->now_ms, err));
+    CS_TRY(check_signatures(b, out->change, p, err));
     return revision_order_check(b, p, err);
 }
 

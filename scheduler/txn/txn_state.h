@@ -6,7 +6,7 @@
 #include "store/schema.h"
 #include "trust/trust.h"
 
-enum { SCHED_PARTITIONS = 64, TXN_SEQUENCES = 512 };
+enum { SCHED_PARTITIONS = 64, TXN_SEQUENCES = 4096 /* the auditor's limit on partitions */ };
 
 /* The event counter (boot_sequence) of this process for one partition of a topic. */
 struct sequence {

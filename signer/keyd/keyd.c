@@ -53,12 +53,7 @@ enum cs_rc keyd_init(struct keyd *k, const struct keyd_options *o, const struct 
     cs_uuid_random(k->boot_id);
     keyd_pin_begin(k);
     CS_TRY(cs_strf(k->producer_id, sizeof(k->producer_id), err, "keyd/%s", o->pool));
-    const struct cs_reloader_options live = {.root_path = o->trust_root,
-                                             .registry_path = o->trust_registry,
-                                             .key_path = o->key_file,
-                                             .role = CS_ROLE_KEYD,
-                                             .pool = o->pool};
-    CS_TRY(cs_reloader_open(&live, &k->live, err));
+    CS_TRY(keyd_registry_open(k, err));
     renew_trust(k);
     k->opener = cs_opener_follow(k->live);
     begin_limits(k);
@@ -479,6 +474,7 @@ static enum cs_rc dispatch(struct keyd *k, const Cs__Signer__KeydRequest *q, con
                            struct cs_arena *a, Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
     struct keyd_pending *p = NULL;
+    CS_TRY(keyd_registry_receive(k, q, err));
     switch (q->kind) {
     case CS__SIGNER__KEYD_REQUEST__KIND__SIGN:
         CS_TRY(prepare_token(k, err));

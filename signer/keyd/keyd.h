@@ -115,6 +115,14 @@ struct keyd {
     bool draining;         /* the service is stopping, so keyd begins no further operation */
 };
 
+/* Opens k->live. keyd saves each registry from its worker beside the limits file, and starts with
+ * that copy if it is newer than the configured file (keyd_registry.c). */
+enum cs_rc keyd_registry_open(struct keyd *k, struct cs_err *err) CS_MUST_CHECK;
+/* Verifies and loads the registries that came with a request. Returns CS_DENIED
+ * ("trust.unknown_key") as long as no registry lists keyd's own key. */
+enum cs_rc keyd_registry_receive(struct keyd *k, const Cs__Signer__KeydRequest *q,
+                                 struct cs_err *err) CS_MUST_CHECK;
+
 enum cs_rc keyd_init(struct keyd *k, const struct keyd_options *o, const struct cs_keys *keys,
                      struct cs_err *err) CS_MUST_CHECK;
 void keyd_done(struct keyd *k);

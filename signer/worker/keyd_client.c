@@ -12,6 +12,7 @@
 #include "codec/message.h"
 #include "crypto/hash.h"
 #include "keyd_launch.h"
+#include "keyd_registries.h"
 #include "keyd_socket.h"
 #include "model/ids.h"
 #include "sandbox/sandbox.h"
@@ -71,6 +72,7 @@ struct link {
     int sock;
     uint64_t boot;      /* counts this keyd's starts: what belongs to an ended one is over */
     bool proven;        /* this keyd has had its token: the PIN is right */
+    uint64_t registry;  /* the newest registry version that this keyd was sent */
     uint64_t announced; /* announcements that were sent, of all boots */
     /* Guarded by the client's lock: */
     uint64_t settled; /* the first so many of them arrived, or their boot is over */
@@ -126,6 +128,7 @@ static void end_keyd(struct link *l)
     l->sock = -1;
     l->boot++;
     l->proven = false;
+    l->registry = 0;
     cs_child_kill(&l->child);
 }
 
@@ -330,8 +333,12 @@ static enum cs_rc ask(const struct use *u, const Cs__Signer__KeydRequest *q, con
     CS_AUTO_BUF bytes = CS_BUF_INIT(MAX_ANSWER);
     struct ProtobufCMessage *m = NULL;
     struct cs_bytes question;
-    CS_TRY(cs_message_pack(&q->base, u->a, &question, err));
+    Cs__Signer__KeydRequest request = *q;
+    uint64_t registry = u->l->registry;
+    CS_TRY(keyd_registries_attach(u->c->o.live, &registry, &request, u->a, err));
+    CS_TRY(cs_message_pack(&request.base, u->a, &question, err));
     CS_TRY(converse(u, question, fds, &bytes, err));
+    u->l->registry = registry;
     const void *copy = cs_arena_memdup(u->a, bytes.ptr, bytes.len);
     CS_TRY(cs_message_unpack(&cs__signer__keyd_answer__descriptor, cs_bytes(copy, bytes.len), u->a,
                              &m, err));

@@ -31,8 +31,9 @@ struct keyd_client_options {
     keyd_lease_source *lease;
     keyd_canceled *canceled; /* NULL: nothing is */
     void *lease_ctx;
-    int64_t timeout_ms; /* of one answer; reading an artifact comes on top, by its size */
-    size_t processes;   /* keyds, at most 16; 0: one */
+    struct cs_reloader *live; /* its registries are passed on to keyd; may be NULL */
+    int64_t timeout_ms;       /* of one answer; reading an artifact comes on top, by its size */
+    size_t processes;         /* keyds, at most 16; 0: one */
 };
 
 enum cs_rc keyd_client_open(const struct keyd_client_options *o, struct keyd_client **out,

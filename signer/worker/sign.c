@@ -145,7 +145,11 @@ static enum cs_rc load(struct signing *s, struct cs_err *err)
                                            .pool = s->h->w->pool,
                                            .request_id = job->request_id,
                                            .now_ms = told_ms != 0 ? told_ms : cs_now_ms()};
-    CS_TRY(cs_evidence_verify(s->h->opener, trust, &q, &s->authorized, err));
+    const enum cs_rc rc = cs_evidence_verify(s->h->opener, trust, &q, &s->authorized, err);
+    if (rc != CS_OK) {
+        CS_TRY(cs_reloader_retry_if_newer(s->h->w->live, trust, err));
+        return rc;
+    }
     CS_TRY(check_job(s, err));
     if (cs_authorized_hash(s->authorized) != NULL)
         return CS_OK;

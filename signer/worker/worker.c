@@ -19,6 +19,7 @@
 #include "recent_ids.h"
 #include "result_replay.h"
 #include "self_test.h"
+#include "topics/registry_feed.h"
 #include "worker_context.h"
 
 #include <errno.h>
@@ -98,6 +99,20 @@ static enum cs_rc join_group(struct worker *w, struct cs_err *err)
     return cs_kafka_consumer_join(&k, w->topic_list, w->n_topics, &rb, &w->consumer, err);
 }
 
+/* The registry file may be older than the published registry. Returns false if the signer stops
+ * first. */
+static bool wait_for_registry(struct worker *w)
+{
+    struct cs_err err = {0};
+    while (!atomic_load(&w->stop)) {
+        if (cs_reloader_sync(w->live, &err) == CS_OK)
+            return true;
+        cs_app_check(w->app, "kafka", false, err.msg);
+        usleep(POLL_MS * 1000);
+    }
+    return false;
+}
+
 /* A signer outside the consumer group has no partitions, so the pool's other signers get all jobs.
  * Returns false if the signer stops first. */
 static bool join_after_self_test(struct worker *w)
@@ -119,7 +134,7 @@ static void *consume(void *arg)
     struct worker *w = arg;
     struct cs_record records[POLL_RECORDS];
     int64_t committed_ms = 0;
-    if (!join_after_self_test(w))
+    if (!wait_for_registry(w) || !join_after_self_test(w))
         return NULL;
     const struct cs_bus_consumer *c = cs_kafka_consumer_port(w->consumer);
     while (!atomic_load(&w->stop)) {
@@ -284,7 +299,7 @@ static enum cs_rc open_trust(struct worker *w, struct cs_err *err)
                                              .key_path = cs_option_text(o, "service.key"),
                                              .role = CS_ROLE_SIGNER,
                                              .pool = w->pool};
-    CS_TRY(cs_reloader_open(&live, &w->live, err));
+    CS_TRY(cs_registry_feed_open(o, &live, &w->live, err));
     CS_TRY(roots_open(cs_option_text(o, "signer.trusted_roots"), cs_option_text(o, "tsa.ca_file"),
                       &w->roots, err));
     return cs_connection_blobs(o, CS_BLOBS_SIGNATURES, &w->blobs, err);
@@ -344,6 +359,7 @@ static enum cs_rc open_keyd(struct worker *w, struct cs_err *err)
                                     .lease = lease_feed_newest,
                                     .canceled = is_canceled,
                                     .lease_ctx = w,
+                                    .live = w->live,
                                     .timeout_ms = cs_option_number(o, "keyd.timeout"),
                                     .processes = (size_t)cs_option_number(o, "keyd.processes")};
     CS_TRY(cs_option_text(o, "keyd.socket")[0] != '\0' ? use_keyd_service(w, &k, err)

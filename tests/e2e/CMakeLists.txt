@@ -353,6 +353,9 @@ cs_scenarios(e2e-outages notices/mails.py
   mails_about_requests_held_by_a_freeze
   status_names_what_does_not_run)
 cs_scenarios(e2e-outages notices/mails.py LONG mails_advice_after_a_revocation sends_no_mail_for_old_freezes sends_no_mail_for_a_forged_thaw mails_once_while_kafka_is_away mails_in_time_while_hashes_are_signed)
+cs_scenarios(e2e-outages ops/scaling.py adds_signers_and_partitions_under_load)
+cs_scenarios(e2e-outages ops/trust_publish.py publishes_a_registry_to_every_daemon)
+cs_scenarios(e2e-outages ops/trust_publish.py LONG starts_every_daemon_with_an_old_registry_file)
 cs_scenarios(e2e-outages ops/operating.py LONG works_as_the_manual_says)
 cs_scenarios(e2e-outages api/configuring.py LONG changes_and_revokes_while_kafka_is_away refreezes_after_an_administrator_is_removed)
 cs_scenarios(e2e-outages run.py LONG

@@ -1104,25 +1104,28 @@ def rotates_every_key_under_load():
 
 
 def ends_with_an_older_registry(name):
-    """A daemon that starts while the older file lies there ends by itself, and says what to do."""
+    """A daemon that starts with the older file and cannot get the newer one from Kafka exits, and explains what to do."""
     config, log = f"{TMP}/older-{name}.yaml", f"{TMP}/older-{name}.log"
     with open(config, "w") as f:
         f.write(re.sub(r"^((?:health\.)?listen: .*):\d+$", r"\1:0", open(f"{RUN}/config/{name}.yaml").read(), flags=re.M))
+    no_kafka = socket.socket()
+    no_kafka.bind(("127.0.0.1", 0))  # not listening, so connections are refused
     with open(log, "w") as f:
-        p = subprocess.Popen([f"{ENV['COUNTERSIGN_BIN']}/countersign-{name}", "--config", config, "--health.listen=127.0.0.1:0"], stderr=f, stdout=f)
+        p = subprocess.Popen([f"{ENV['COUNTERSIGN_BIN']}/countersign-{name}", "--config", config, "--health.listen=127.0.0.1:0", f"--kafka.bootstrap=127.0.0.1:{no_kafka.getsockname()[1]}"], stderr=f, stdout=f)
     try:
-        p.wait(30)
+        p.wait(60)
     except subprocess.TimeoutExpired:
         fail(f"{name} runs with an older registry than the one that was published")
     finally:
         p.kill()
         p.wait()
+        no_kafka.close()
     said = open(log, encoding="utf-8", errors="backslashreplace").read()
     check(p.returncode == 1 and "copy the newest registry.bin" in said, f"{name}: exit {p.returncode}\n{said[-600:]}")
 
 
 def refuses_a_registry_that_went_back():
-    """Running daemons keep the newer one; those that start with the older one do not start."""
+    """Running daemons keep the newer one; none starts with the older one. ops/trust_publish.py tests the start with Kafka."""
     path = f"{RUN}/trust/registry.bin"
     old = open(path, "rb").read()
     log = f"{RUN}/logs/gateway.log"

@@ -44,7 +44,7 @@ MAY_USE = {
     "store": "adapter/kafka adapter/mariadb codec config crypto model trust",
     "summary": "codec model",
     "tlog": "codec crypto port",
-    "topics": "adapter/kafka connections service yaml",
+    "topics": "adapter/kafka connections service trust yaml",
     "trust": "codec crypto",
     "webauthn": "crypto",
     "yaml": "",
@@ -71,8 +71,8 @@ MAY_USE = {
         "model port proof publish service tlog topics trust"
     ),
     "cli": (
-        "adapter/curl adapter/kafka adapter/logsource adapter/pkcs11 api_client audit codec config crypto digest "
-        "evidence format model plan port proof signature tlog trust webauthn"
+        "adapter/curl adapter/kafka adapter/logsource adapter/pkcs11 api_client audit codec config connections crypto digest "
+        "evidence format model plan port proof service signature tlog trust webauthn"
     ),
     "clients": "api_client",
     "deploy": (

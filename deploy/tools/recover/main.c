@@ -105,6 +105,17 @@ static void mark_existing(void *ctx, const char *topic, int partitions)
     }
 }
 
+/* A job topic may have grown beyond topics.yaml. If it came back smaller and grew again, its new
+ * partitions would reuse offsets that the audit log already has. */
+static void keep_job_partitions(const struct partitions *logged, struct cs_kafka_topic *t)
+{
+    for (size_t i = 0; i < logged->n; i++) {
+        const struct recovery_partition *p = logged->all[i];
+        if (p->orders && strcmp(p->topic, t->name) == 0 && p->partition >= t->partitions)
+            t->partitions = p->partition + 1;
+    }
+}
+
 static enum cs_rc make_topics(struct recovery *r, struct cs_err *err)
 {
     char said[500];
@@ -114,6 +125,7 @@ static enum cs_rc make_topics(struct recovery *r, struct cs_err *err)
         return cs_err_set(err, CS_NOMEM, "out of memory");
     CS_TRY(cs_topics_read(r->options, a, &list, err));
     for (size_t i = 0; i < list.n; i++) {
+        keep_job_partitions(&r->places, &list.topics[i]);
         const enum cs_rc rc = cs_topics_make(&r->kafka, &list.topics[i], said, sizeof(said), err);
         if (said[0] != '\0')
             fprintf(stderr, "countersign-recover: %s: %s\n", list.topics[i].name, said);

@@ -19,9 +19,12 @@ static const struct cs_option own[] = {
     {"acl.file", CS_OPTION_PATH, CS_DATA_DIRECTORY "kafka/acl.yaml", 0, 0, 0,
      "Path of acl.yaml, which lists who may read and write each topic. 'acl apply' requires a "
      "Kafka super user."},
+    {"acl.principal_format", CS_OPTION_TEXT, "User:NAME", 0, 0, 0,
+     "How the brokers name a client. NAME stands for its name in acl.yaml, such as gateway. "
+     "Strimzi needs User:CN=NAME."},
     {"add_partitions", CS_OPTION_BOOLEAN, "false", 0, 0, 0,
-     "Let 'apply' add partitions to topics that have had records. First let the daemons consume "
-     "all records, then stop them all."},
+     "Let 'apply' add partitions to other topics than the job topics. First let the daemons "
+     "consume all records, then stop them all."},
     {"pools", CS_OPTION_TEXT, "topics.pools", 0, 0, CS_OPTION_FORMER,
      "Former name of topics.pools."},
     {"development", CS_OPTION_BOOLEAN, "topics.development", 0, 0, CS_OPTION_FORMER,
@@ -68,7 +71,7 @@ static enum cs_rc all(const struct cs_options *options, bool apply, struct cs_er
     if (grow)
         CS_TRY(cs_kafka_drained(&o, "cs.", err));
     for (size_t i = 0; i < list.n; i++) {
-        list.topics[i].may_grow = grow;
+        list.topics[i].may_grow |= grow;
         const enum cs_rc rc =
             apply ? make(&o, &list.topics[i], err) : check_topic(&o, &list.topics[i], err);
         const bool weaker = rc == CS_NOT_FOUND || strcmp(err->code, "kafka.weak_topic") == 0 ||
@@ -147,6 +150,9 @@ static enum cs_rc acl(const struct cs_options *options, bool apply, struct cs_er
     if (cs_acls_parse(cs_buf_view(&text), cs_option_text(options, "topics.pools"), a, &want, err) !=
         CS_OK)
         return cs_err_wrap(err, "%s", file);
+    if (cs_acls_format_principals(&want, cs_option_text(options, "acl.principal_format"), a, err) !=
+        CS_OK)
+        return cs_err_wrap(err, "acl.principal_format");
     if (apply)
         CS_TRY(cs_acls_apply(&o, &want, a, &added, &removed, err));
     if (apply)

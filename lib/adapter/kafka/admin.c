@@ -127,11 +127,14 @@ static enum cs_rc check_unused(rd_kafka_t *rk, const struct cs_kafka_topic *t, i
         if (e != RD_KAFKA_RESP_ERR_NO_ERROR)
             return cs_err_set(err, kafka_rc(e), "%s/%d: %s", t->name, i, rd_kafka_err2str(e));
         if (next > 0 && CS_GUARD("topics-partitions"))
-            return cs_err_code(err, CS_CONFLICT, "kafka.partitions",
-                               "%s has %d partitions and already contains records; changing to %d "
-                               "would split related records across partitions; keep %d, or see "
-                               "\"More partitions\" in docs/how-to/operate/operators.md",
-                               t->name, have, t->partitions, have);
+            return cs_err_code(
+                err, CS_CONFLICT, "kafka.partitions",
+                "%s has %d partitions and already contains records; changing to %d "
+                "would split related records across partitions, and the daemons rely "
+                "on their order; only job topics can grow while the daemons run; "
+                "keep %d, or see \"More partitions\" in "
+                "docs/how-to/operate/operators.md",
+                t->name, have, t->partitions, have);
     }
     return CS_OK;
 }

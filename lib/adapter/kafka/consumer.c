@@ -537,6 +537,13 @@ static enum cs_rc consumer_settings(rd_kafka_conf_t *conf, const struct cs_kafka
     /* range: partitions with one number stay together; cooperative-sticky costs seconds here. */
     CS_TRY(kafka_set(conf, "partition.assignment.strategy", "range", err));
     CS_TRY(kafka_set(conf, "group.id", o->group != NULL ? o->group : "none", err));
+    if (o->group != NULL && CS_GUARD("kafka-group-new-partitions")) {
+        /* A member that sees new partitions starts a rebalance. The maximum age keeps its default,
+         * which librdkafka would otherwise derive from the interval. */
+        CS_TRY(
+            kafka_set_int(conf, "topic.metadata.refresh.interval.ms", CS_KAFKA_PARTITIONS_MS, err));
+        CS_TRY(kafka_set(conf, "metadata.max.age.ms", "900000", err));
+    }
     if (o->session_timeout_ms > 0) {
         CS_TRY(kafka_set_int(conf, "session.timeout.ms", o->session_timeout_ms, err));
         CS_TRY(kafka_set_int(conf, "heartbeat.interval.ms", o->session_timeout_ms / 4, err));

@@ -67,6 +67,16 @@ const struct cs_bus_producer *cs_kafka_producer_port(struct cs_kafka_producer *p
 enum cs_rc cs_kafka_producer_ping(struct cs_kafka_producer *p, int timeout_ms,
                                   struct cs_err *err) CS_MUST_CHECK;
 
+/* How often group consumers check for new partitions, and how often a producer should. */
+enum { CS_KAFKA_PARTITIONS_MS = 3000 };
+/* Asks the brokers for the partitions of the topics that this producer uses. The port's
+ * partitions() then returns the higher count for each topic for which 'may_grow' returns true.
+ * Other topics keep their first count, so that a key stays in its partition. Returns CS_RETRY if
+ * no broker responds. Any thread may call it. */
+enum cs_rc cs_kafka_producer_refresh(struct cs_kafka_producer *p,
+                                     bool (*may_grow)(const char *topic),
+                                     struct cs_err *err) CS_MUST_CHECK;
+
 /* What lastingly goes wrong between this process and Kafka, of all its clients. */
 enum cs_kafka_alarm {
     CS_KAFKA_FATAL,   /* a client is broken for good: the process has to end */

@@ -15,6 +15,7 @@
 enum {
     CACHED_TOPICS = 64,
     METADATA_TIMEOUT_MS = 5000,
+    REFRESH_TIMEOUT_MS = 1000, /* short, because the request delays a change of client */
     RENEW_FLUSH_MS = 2000,
     MESSAGE_TIMEOUT_MS = 8000,
     RIGHTS_MS = 2000,
@@ -505,6 +506,43 @@ enum cs_rc cs_kafka_producer_ping(struct cs_kafka_producer *p, int timeout_ms, s
     let_go(p);
     if (md != NULL)
         rd_kafka_metadata_destroy(md);
+    return rc;
+}
+
+/* A count never shrinks, because a broker may not know the new partitions yet. */
+static void raise_count(struct cs_kafka_producer *p, const char *topic, int partitions)
+{
+    int before = partitions;
+    pthread_mutex_lock(&p->lock);
+    for (size_t i = 0; i < p->n_topics; i++) {
+        struct known_topic *t = &p->topics[i];
+        if (strcmp(t->name, topic) == 0 && t->partitions < partitions) {
+            before = t->partitions;
+            t->partitions = partitions;
+        }
+    }
+    pthread_mutex_unlock(&p->lock);
+    if (before < partitions)
+        cs_log_info("kafka.partitions_added", CS_KS("topic", topic), CS_KI("before", before),
+                    CS_KI("partitions", partitions));
+}
+
+enum cs_rc cs_kafka_producer_refresh(struct cs_kafka_producer *p,
+                                     bool (*may_grow)(const char *topic), struct cs_err *err)
+{
+    const rd_kafka_metadata_t *md = NULL;
+    hold(p);
+    const rd_kafka_resp_err_t e = rd_kafka_metadata(p->rk, 0, NULL, &md, REFRESH_TIMEOUT_MS);
+    const enum cs_rc rc = e == RD_KAFKA_RESP_ERR_NO_ERROR ? CS_OK : kafka_unanswered(p->rk, e, err);
+    let_go(p);
+    if (md == NULL)
+        return rc;
+    for (int i = 0; i < md->topic_cnt; i++) {
+        const rd_kafka_metadata_topic_t *t = &md->topics[i];
+        if (t->err == RD_KAFKA_RESP_ERR_NO_ERROR && may_grow(t->topic))
+            raise_count(p, t->topic, t->partition_cnt);
+    }
+    rd_kafka_metadata_destroy(md);
     return rc;
 }
 

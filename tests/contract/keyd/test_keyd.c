@@ -287,6 +287,39 @@ static void waits_while_trust_registry_is_outdated(void **state)
     assert_ok(use_key(w, &err), &err);
 }
 
+static void restart_keyd(struct world *w)
+{
+    keyd_client_freep(&w->keyd);
+    world_start_keyd(w);
+}
+
+/* keyd's own file keeps the first version throughout. */
+static void keeps_the_registry_from_its_worker_after_a_restart(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    prepare_request(w);
+    world_start_keyd(w);
+    const struct cs_reloader_options files = {.root_path = w->paths[1],
+                                              .registry_path = w->paths[2],
+                                              .key_path = w->paths[3],
+                                              .role = CS_ROLE_KEYD,
+                                              .pool = "default"};
+    const struct cs_bytes first = w->s->registry;
+    assert_ok(cs_reloader_open(&files, &w->live, &err), &err);
+    story_new_registry(w->s);
+    cs_reloader_offer(w->live, w->s->registry, "test");
+    w->s->registry = first;
+    w->leases[0].registry_version = w->leases[1].registry_version = w->s->registry_version;
+    assert_not_signed(w, CS_RETRY, "trust.older");
+    restart_keyd(w);
+    assert_ok(use_key(w, &err), &err);
+    keyd_client_freep(&w->keyd);
+    cs_reloader_freep(&w->live); /* the worker now withholds the newer version */
+    restart_keyd(w);
+    assert_ok(use_key(w, &err), &err);
+}
+
 /* Only a scheduler may sign a lease. */
 static void rejects_lease_from_other_roles(void **state)
 {
@@ -919,6 +952,7 @@ int main(void)
         TEST(refuses_a_manifest_that_is_missing),
         TEST(signs_nothing_without_a_fresh_lease),
         TEST(waits_while_trust_registry_is_outdated),
+        TEST(keeps_the_registry_from_its_worker_after_a_restart),
         TEST(rejects_lease_from_other_roles),
         TEST(rejects_older_lease),
         TEST(signs_nothing_that_is_frozen),

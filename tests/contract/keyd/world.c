@@ -200,6 +200,7 @@ void world_start_keyd(struct world *w)
                                               w->lease_source != NULL ? w->lease_source : lease,
                                           .canceled = canceled,
                                           .lease_ctx = w,
+                                          .live = w->live,
                                           .timeout_ms = 60000};
     assert_ok(keyd_client_open(&o, &w->keyd, &err), &err);
 }
@@ -235,6 +236,7 @@ int world_close(void **state)
 {
     struct world *w = *state;
     keyd_client_close(w->keyd);
+    cs_reloader_close(w->live);
     cs_publisher_close(w->publisher);
     bus_fake_done(&w->bus);
     cs_softkeys_close(w->soft);

@@ -36,6 +36,7 @@ struct world {
     const char *module;
     const char *environment_file;
     const char *init_args;
+    struct cs_reloader *live;        /* the worker's trust registries; may be NULL */
     keyd_lease_source *lease_source; /* replaces the fixture's own; may be NULL */
 };
 

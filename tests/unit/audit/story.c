@@ -326,6 +326,11 @@ void story_rotate(struct story *s, enum story_role role, bool revoke)
     story_publish_registry(s);
 }
 
+void story_publish_bare_registry(struct story *s, struct cs_bytes envelope)
+{
+    append(s, "cs.config", 0, "registry", envelope);
+}
+
 void story_publish_false_registry(struct story *s)
 {
     const struct cs_bytes good = s->registry;

@@ -145,6 +145,8 @@ void story_assign_key(struct story *s, const char *first, const char *second);
 void story_rotate(struct story *s, enum story_role role, bool revoke);
 /* The same with a registry that is followed by another one before a gateway publishes it. */
 void story_rotate_unpublished(struct story *s, enum story_role role, bool revoke);
+/* Appends a registry to cs.config as `countersign trust publish` does. */
+void story_publish_bare_registry(struct story *s, struct cs_bytes envelope);
 /* Publishes a registry that somebody else signed. */
 void story_publish_false_registry(struct story *s);
 /* From submission to COMPLETED, 20 records or so. */

@@ -404,6 +404,21 @@ static void a_false_registry_is_noticed(void **state)
     told(s, AUDIT_UNAUTHORIZED, "audit.registry_refused");
 }
 
+static void accepts_a_bare_registry_only_from_the_root_key(void **state)
+{
+    CS_AUTO(story) s = good_story();
+    CS_AUTO(story) other = good_story();
+    const struct story_request r = {.id = "b1000000-0000-8000-8000-000000000001", .approvals = 1};
+    (void)state;
+    story_wait(s, 1000);
+    story_rotate_unpublished(s, STORY_SCHEDULER, false);
+    story_publish_bare_registry(s, s->registry);
+    story_sign(s, &r);
+    told(s, AUDIT_PASS, NULL);
+    story_publish_bare_registry(s, other->registry);
+    told(s, AUDIT_UNAUTHORIZED, "audit.registry_refused");
+}
+
 static void stories_that_fail(void **state)
 {
     static const struct {
@@ -1168,6 +1183,7 @@ int main(void)
         cmocka_unit_test(an_edited_event_is_not_believed),
         cmocka_unit_test(an_inserted_record_is_not_believed),
         cmocka_unit_test(a_false_registry_is_noticed),
+        cmocka_unit_test(accepts_a_bare_registry_only_from_the_root_key),
         cmocka_unit_test(stories_that_fail),
         cmocka_unit_test(the_uses_of_an_archive_pass),
         cmocka_unit_test(uses_of_two_requests_in_one_event_pass),

@@ -45,6 +45,21 @@ static void expands_rules_per_pool(void **state)
     assert_false(has(&l, "User:scheduler", "READ", "cs.jobs.a.fast"));
 }
 
+static void formats_principals(void **state)
+{
+    (void)state;
+    struct cs_err err = {0};
+    struct cs_acls l;
+    CS_AUTO(cs_arena) a = cs_arena_new(8 << 20);
+    const char *text = "roles: [{name: signer, principal: User:signer-POOL, write: [cs.results]}]";
+    assert_ok(cs_acls_parse(cs_bytes_str(text), "a", a, &l, &err), &err);
+    assert_rc(CS_INVALID, cs_acls_format_principals(&l, "User:CN=", a, &err));
+    assert_rc(CS_INVALID, cs_acls_format_principals(&l, "CN=NAME", a, &err));
+    assert_ok(cs_acls_format_principals(&l, "User:CN=NAME,O=Acme", a, &err), &err);
+    assert_true(has(&l, "User:CN=signer-a,O=Acme", "WRITE", "cs.results"));
+    assert_false(has(&l, "User:signer-a", "DESCRIBE", "cs."));
+}
+
 static void reports_errors_with_line_numbers(void **state)
 {
     (void)state;
@@ -68,6 +83,7 @@ static void reports_errors_with_line_numbers(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(expands_rules_per_pool),
+                                       cmocka_unit_test(formats_principals),
                                        cmocka_unit_test(reports_errors_with_line_numbers)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 cs_library(trust_registry SOURCES registry.c DEPS cs_base cs_crypto cs_codec cs_trust cs_proto cs_harness)
 target_include_directories(trust_registry PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)
 cs_test(test_floors SOURCES test_floors.c DEPS trust_registry cs_trust cs_codec cs_harness)
+cs_test(test_offered SOURCES test_offered.c DEPS trust_registry cs_trust cs_harness)
 cs_test(test_reload SOURCES test_reload.c DEPS trust_registry cs_trust cs_harness)
 cs_test(test_opener SOURCES test_opener.c DEPS trust_registry cs_trust cs_codec cs_harness)
 cs_test(test_administrators SOURCES test_administrators.c DEPS trust_registry cs_evidence cs_trust cs_codec cs_harness)
