@@ -44,7 +44,7 @@ PAGES = {
     "keyd": Page(
         "use the signing keys in the HSM",
         "The key daemon holds the HSM's PIN. It verifies the evidence of each signing job before it uses a key.",
-        "countersign-keyd@POOL.service", "keyd-POOL", has_help=False),
+        "countersign-keyd@POOL.service", "keyd-POOL"),
     "parser": Page(
         "parse and write artifacts in a sandbox",
         "The signer, the key daemon and the gateway start this program. Do not run it yourself.", has_help=False),

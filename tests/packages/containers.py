@@ -116,4 +116,5 @@ def main():
     check(holders == ["keyd"], f"these containers have the PIN: {holders}")
 
 
-main()
+if __name__ == "__main__":
+    main()

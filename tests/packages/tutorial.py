@@ -259,4 +259,5 @@ def main():
         machine.power_off()
 
 
-main()
+if __name__ == "__main__":
+    main()
