@@ -13,6 +13,7 @@
 #include "connections/connections.h"
 #include "core/readiness_cause.h"
 #include "gauges.h"
+#include "handlers/evidence_writer.h"
 #include "job_partitions.h"
 #include "lease/lease.h"
 #include "metrics.h"
@@ -170,6 +171,8 @@ static enum cs_rc open_trust(struct sched *s, struct cs_err *err)
     CS_TRY(cs_registry_feed_open(o, &live, &s->live, err));
     renew_trust(s);
     CS_TRY(cs_connection_blobs(o, CS_BLOBS_WRITE, &s->blobs, err));
+    if (cs_blobs_remote(s->blobs))
+        CS_TRY(evidence_writer_start(s->blobs, EVIDENCE_WAIT_MS, &s->evidence_writer, err));
     s->opener = cs_opener_follow(s->live);
     s->arena = cs_arena_new(ARENA);
     return s->opener != NULL && s->arena != NULL ? CS_OK
@@ -381,6 +384,7 @@ void scheduler_stop(void *state)
     cs_trust_free(s->txn.trust);
     cs_signing_key_free(s->txn.key);
     cs_reloader_close(s->live);
+    evidence_writer_stop(s->evidence_writer);
     cs_blobs_close(s->blobs);
     cs_arena_free(s->arena);
     cs_arena_free(s->txn.results.a);

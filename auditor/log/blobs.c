@@ -57,6 +57,11 @@ enum cs_rc blobs_copy(struct cs_blobs *from, struct store *to, const char *name,
     return store_put_later(to, target, cs_buf_view(&bytes), err);
 }
 
+bool blobs_store_unavailable(const struct cs_err *err)
+{
+    return err->rc == CS_RETRY && cs_str_starts(err->code, "blob.");
+}
+
 bool blobs_retry(struct cs_blobs *from, struct store *to, int64_t now_ms)
 {
     struct state *s = store_state(to);
@@ -64,7 +69,8 @@ bool blobs_retry(struct cs_blobs *from, struct store *to, int64_t now_ms)
     for (size_t i = s->n_wanted; i-- > 0;) {
         struct cs_err err = {0};
         const enum cs_rc rc = blobs_copy(from, to, s->wanted[i].name, &err);
-        const bool given_up = rc != CS_OK && now_ms - s->wanted[i].since_ms > GIVE_UP_MS;
+        const bool given_up = rc != CS_OK && !blobs_store_unavailable(&err) &&
+                              now_ms - s->wanted[i].since_ms > GIVE_UP_MS;
         if (given_up)
             cs_log_error("blob.given_up", CS_KS("blob", s->wanted[i].name), CS_KERR(&err));
         if (rc == CS_OK || given_up) {

@@ -11,3 +11,6 @@ enum cs_rc blobs_copy(struct cs_blobs *from, struct store *to, const char *name,
 /* Tries every wanted blob of the state again; true when the state changed. What stays missing for a
  * day is given up, loudly: verifying will name the event that needs it. */
 bool blobs_retry(struct cs_blobs *from, struct store *to, int64_t now_ms);
+/* Returns whether an error of blobs_copy means that a remote store is unavailable or is not the
+ * installation's. The blob may then still exist, so blobs_retry does not give it up. */
+bool blobs_store_unavailable(const struct cs_err *err);

@@ -78,10 +78,13 @@ static void close_context(struct rebuild_context *t)
 static enum cs_rc copy_blob(void *self, const char *name, struct cs_err *err)
 {
     struct rebuild_context *t = self;
-    if (blobs_copy(t->blobs, t->store, name, NULL) == CS_OK) {
+    struct cs_err why = {0};
+    if (blobs_copy(t->blobs, t->store, name, &why) == CS_OK) {
         t->copied++;
         return CS_OK;
     }
+    if (blobs_store_unavailable(&why))
+        return cs_err_code(err, CS_RETRY, why.code, "%s", why.msg);
     if ((t->n_missing & (t->n_missing + 1)) == 0) { /* the array is full at 0, 1, 3, 7, ... */
         char(*grown)[STATE_BLOB] = cs_realloc(t->missing, 2 * t->n_missing + 1, sizeof(*grown));
         if (grown == NULL)

@@ -2,6 +2,7 @@
  * blob.s3.url is set, and otherwise blob.directory.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "adapter/s3/s3.h"
 #include "port/blobs.h"
 #include "service/options.h"
 
@@ -18,3 +19,6 @@ enum cs_blob_access {
  * server that overwrites objects in spite of If-None-Match ("blob.unconditional"). */
 enum cs_rc cs_connection_blobs(const struct cs_options *o, enum cs_blob_access access,
                                struct cs_blobs **out, struct cs_err *err) CS_MUST_CHECK;
+
+/* Returns the settings from the options blob.s3.*. Its strings point into the options. */
+struct cs_s3_settings cs_connection_s3(const struct cs_options *o);

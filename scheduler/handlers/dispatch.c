@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "dispatch.h"
 
+#include "base/clock.h"
 #include "base/failpoint.h"
 #include "base/guard.h"
 #include "base/uuid.h"
@@ -13,6 +14,7 @@
 #include "deferred_jobs.h"
 #include "evidence.h"
 #include "evidence/evidence.h"
+#include "evidence_writer.h"
 #include "hourly_limits.h"
 #include "model/file_format.h"
 #include "restore/published.h"
@@ -297,9 +299,14 @@ static bool is_stored(struct batch *b, enum cs_rc rc, const struct cs_err *err)
 
 static enum cs_rc send_chosen(struct batch *b, const struct choice *c, struct cs_err *err)
 {
+    const int64_t until_ms = cs_monotonic_ms() + EVIDENCE_BATCH_MS;
     for (size_t i = 0; i < c->n; i++) {
         if (!c->waiting[i].chosen)
             continue;
+        if (b->s->evidence_writer != NULL && cs_monotonic_ms() > until_ms) {
+            b->s->handlers.dispatch.backlog = true; /* each request waits for a remote write */
+            return CS_OK;
+        }
         const enum cs_rc rc = batch_step(b, c->waiting[i].request_id, dispatch_one, err);
         if (!is_stored(b, rc, err))
             return CS_OK;

@@ -5,6 +5,7 @@
 #include "base/hex.h"
 #include "codec/message.h"
 #include "codec/uses.h"
+#include "evidence_writer.h"
 #include "store/revisions.h"
 #include "txn/store.h"
 
@@ -52,19 +53,27 @@ enum cs_rc evidence_bundle(struct batch *b, const struct request *q,
     return CS_OK;
 }
 
+static enum cs_rc store_blob(const struct sched *s, const char *name, struct cs_bytes bytes,
+                             struct cs_err *err)
+{
+    struct cs_blob_info existing;
+    if (s->evidence_writer != NULL)
+        return evidence_writer_store(s->evidence_writer, name, bytes, err);
+    if (cs_blob_stat(s->blobs, name, &existing, NULL) == CS_OK && existing.size == bytes.len)
+        return CS_OK;
+    return cs_blob_put(s->blobs, name, bytes, NULL, err);
+}
+
 static enum cs_rc store_bundle(struct batch *b, const uint8_t sha256[CS_SHA256_SIZE],
                                struct cs_bytes bytes, struct cs_err *err)
 {
     char hex[2 * CS_SHA256_SIZE + 1];
     struct cs_err why = {0};
-    struct cs_blob_info existing;
     cs_hex_encode(sha256, CS_SHA256_SIZE, hex);
     const char *name = cs_arena_printf(b->a, "evidence/%s", hex);
     if (name == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
-    if (cs_blob_stat(b->s->blobs, name, &existing, NULL) == CS_OK && existing.size == bytes.len)
-        return CS_OK;
-    const enum cs_rc rc = cs_blob_put(b->s->blobs, name, bytes, NULL, &why);
+    const enum cs_rc rc = store_blob(b->s, name, bytes, &why);
     if (rc == CS_OK)
         return CS_OK;
     return cs_err_code(

@@ -134,6 +134,24 @@ static enum cs_rc level_name(const struct signing *s, unsigned level, char out[B
     return cs_strf(out, BLOB_NAME, err, "levels/%s-%u", s->job->job_id, level);
 }
 
+/* Commits the level and opens it. The draft is reused if it became the blob, which saves a remote
+ * store the download. */
+static enum cs_rc commit_level(struct signing *s, const char *name, int *fd, struct cs_err *err)
+{
+    uint64_t size = 0;
+    bool existed = false;
+    CS_AUTO_FD draft = cs_blobs_remote(s->h->w->blobs) ? for_reading(s->draft.fd) : -1;
+    CS_FAILPOINT("signer.level.before_commit");
+    CS_TRY(cs_blob_commit(s->h->w->blobs, &s->draft, name, &existed, err));
+    s->drafted = false;
+    CS_FAILPOINT("signer.level.committed");
+    if (existed || draft < 0)
+        return cs_blob_open(s->h->w->blobs, name, fd, &size, err);
+    *fd = draft;
+    draft = -1;
+    return CS_OK;
+}
+
 /* What the next level is signed over must be the same in every try. */
 static enum cs_rc open_level(struct signing *s, unsigned level, struct cs_err *err)
 {
@@ -144,11 +162,7 @@ static enum cs_rc open_level(struct signing *s, unsigned level, struct cs_err *e
     enum cs_rc rc = cs_blob_open(s->h->w->blobs, name, &fd, &size, err);
     if (rc == CS_NOT_FOUND) {
         CS_TRY(draft_level(s, level, err));
-        s->drafted = false;
-        CS_FAILPOINT("signer.level.before_commit");
-        CS_TRY(cs_blob_commit(s->h->w->blobs, &s->draft, name, NULL, err));
-        CS_FAILPOINT("signer.level.committed");
-        rc = cs_blob_open(s->h->w->blobs, name, &fd, &size, err);
+        rc = commit_level(s, name, &fd, err);
     }
     CS_TRY(rc);
     cs_close_fd(&s->current);
@@ -262,9 +276,9 @@ static enum cs_rc publish_blob(struct signing *s, Cs__Common__Artifact *out, str
         cs_arena_printf(s->h->arena, "%s/%s/%s", s->job->organization_id, s->job->request_id, hex);
     if (out->sha256.data == NULL || out->blob == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
-    s->drafted = false;
     CS_FAILPOINT("signer.artifact.before_commit");
     CS_TRY(cs_blob_commit(s->h->w->blobs, &s->draft, out->blob, NULL, err));
+    s->drafted = false;
     CS_FAILPOINT("signer.artifact.committed");
     return CS_OK;
 }

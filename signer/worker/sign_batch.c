@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/failpoint.h"
 #include "base/guard.h"
+#include "base/log.h"
 #include "base/str.h"
 #include "base/trace.h"
 #include "codec/field.h"
@@ -18,12 +19,14 @@
 #include "proto/signer_internal.pb-c.h"
 
 #include <string.h>
+#include <unistd.h>
 
 enum {
     BLOB_NAME = 160,
     MAX_SIGNATURE_BLOB = 512 * 1024,
     MAX_TIMESTAMP_BLOB = 16 << 20,
-    CLOCK_SKEW_MS = 2000
+    CLOCK_SKEW_MS = 2000,
+    STORE_RETRY_US = 200000
 };
 
 static enum cs_rc signature_name(const struct signing *s, const struct sign_batch *t,
@@ -104,6 +107,21 @@ struct store_context {
     struct cs_blob_draft room;
 };
 
+/* During an outage of a remote store the job stays in progress. If it went back to the scheduler,
+ * another signer would not find the signatures and would use the key again. */
+static enum cs_rc put_signatures(struct store_context *k, struct cs_bytes blob, struct cs_err *err)
+{
+    const struct worker *w = k->s->h->w;
+    for (bool first = true;; first = false) {
+        const enum cs_rc rc = cs_blob_put_reserved(w->blobs, &k->room, k->name, blob, err);
+        if (rc != CS_RETRY || !cs_blobs_remote(w->blobs) || atomic_load(&w->stopping))
+            return rc;
+        if (first)
+            cs_log_warn("signature.not_stored_yet", CS_KS("job", k->s->job->job_id), CS_KERR(err));
+        usleep(STORE_RETRY_US);
+    }
+}
+
 /* Stores the signatures before they are used, so that a redelivery or a TSA outage does not
  * cause a second signing operation. The signature of a hash request needs no blob, because
  * SigningCompleted holds it. */
@@ -116,7 +134,7 @@ static enum cs_rc store_signatures(void *ctx, const struct keyd_made *made, stru
     pthread_mutex_unlock(&k->s->lock);
     if (rc != CS_OK || is_hash(k->s) || !CS_GUARD("signer-signature-kept"))
         return rc;
-    return cs_blob_put_reserved(k->s->h->w->blobs, &k->room, k->name, blob, err);
+    return put_signatures(k, blob, err);
 }
 
 static bool use_matches(const struct cs_use *use, const struct signing *s, size_t item,

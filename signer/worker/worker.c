@@ -433,6 +433,7 @@ void worker_stop(void *state)
     struct worker *w = state;
     if (w == NULL)
         return;
+    atomic_store(&w->stopping, true);
     cs_topics_watch_stop(w->topics_watch);
     if (w->queue != NULL)
         queue_stop(w->queue);

@@ -57,6 +57,7 @@ struct worker {
     pthread_t threads[WORKER_THREADS];
     size_t n_threads;
     atomic_bool stop;
+    atomic_bool stopping; /* the drain is over or was skipped: jobs no longer wait for the store */
 };
 
 /* What one job thread has for itself. */

@@ -54,6 +54,11 @@ function(cs_scenarios name file)
   endforeach()
 endfunction()
 
+# An installation whose artifact store is an S3 server.
+cs_installation(e2e-s3 --no-job --s3)
+cs_scenarios(e2e-s3 ops/s3_store.py signs_after_an_approval_on_s3)
+cs_scenarios(e2e-s3 ops/s3_store.py LONG waits_for_s3 uses_a_key_once_across_an_s3_outage resumes_uploads_on_s3 purges_artifacts_on_s3)
+
 # What people and programs do.
 cs_installations(e2e 3 --no-job)
 cs_scenarios(e2e run.py

@@ -2,6 +2,8 @@ cs_test(test_scheduler_core SOURCES test_core.c DEPS cs_scheduler_core cs_harnes
 target_include_directories(test_scheduler_core PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
 cs_test(test_scheduler_deny_list SOURCES test_deny_list.c DEPS cs_scheduler_core audit_story)
 target_include_directories(test_scheduler_deny_list PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
+cs_test(test_scheduler_evidence_writer SOURCES test_evidence_writer.c ${CMAKE_SOURCE_DIR}/scheduler/handlers/evidence_writer.c DEPS cs_blobs cs_threads cs_harness)
+target_include_directories(test_scheduler_evidence_writer PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
 cs_test(test_scheduler_pick_partition SOURCES test_pick_partition.c DEPS cs_scheduler_core cs_harness cs_base)
 target_include_directories(test_scheduler_pick_partition PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
 cs_test(test_scheduler_token_bucket SOURCES test_token_bucket.c DEPS cs_scheduler_core cs_harness cs_base)
