@@ -11,7 +11,7 @@ cs_library(cli_client
           client/identity.c client/verify.c
   DEPS cli_build cli_report cs_api_client cs_base cs_crypto cs_curl cs_digest
   PACKAGES PkgConfig::JANSSON)
-set(tables audit certificates compare config configuration convert_script events freeze policy resign top trust)
+set(tables audit certificates compare config configuration convert_script events freeze policy resign setup top trust)
 list(TRANSFORM tables REPLACE ".+" "tables/\\0.c")
 cs_program(countersign SOURCES main.c ${tables} DEPS cli_client PACKAGES PkgConfig::JANSSON COMPONENT cli)
 
@@ -62,5 +62,6 @@ cs_program(countersign-admin
   PACKAGES PkgConfig::CRYPTO PkgConfig::JANSSON
   COMPONENT admin)
 target_compile_definitions(countersign-admin PRIVATE CLI_ADMIN)
+include(setup/sources.cmake)
 add_custom_target(admin)
 add_dependencies(admin countersign-admin)

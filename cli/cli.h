@@ -29,6 +29,7 @@ struct cli_command {
 };
 
 /* Ended by a NULL name. */
+extern const struct cli_command cli_setup[];
 extern const struct cli_command cli_trust[];
 extern const struct cli_command cli_config[];
 extern const struct cli_command cli_configuration[];

@@ -8,11 +8,27 @@
 #include <stdio.h>
 #include <string.h>
 
-static const struct cli_command *const tables[] = {
-    cli_requests,      cli_verify,       cli_resign,   cli_compare,    cli_convert_script,
-    cli_configuration, cli_login,        cli_profiles, cli_people,     cli_config,
-    cli_policy,        cli_certificates, cli_trust,    cli_freeze,     cli_audit,
-    cli_top,           cli_events,       cli_keys,     cli_completion, NULL};
+static const struct cli_command *const tables[] = {cli_requests,
+                                                   cli_verify,
+                                                   cli_resign,
+                                                   cli_compare,
+                                                   cli_convert_script,
+                                                   cli_configuration,
+                                                   cli_login,
+                                                   cli_profiles,
+                                                   cli_people,
+                                                   cli_config,
+                                                   cli_policy,
+                                                   cli_certificates,
+                                                   cli_setup,
+                                                   cli_trust,
+                                                   cli_freeze,
+                                                   cli_audit,
+                                                   cli_top,
+                                                   cli_events,
+                                                   cli_keys,
+                                                   cli_completion,
+                                                   NULL};
 
 const struct command_topic command_topics[] = {
     {"Sign files", "submit", NULL},
@@ -45,7 +61,8 @@ const struct command_topic command_topics[] = {
     {NULL, "freezes", NULL},
     {NULL, "thaw", NULL},
     {NULL, "resign", NULL},
-    {"Operate an installation", "trust", "Manage the trust registry and minimum key policies"},
+    {"Operate an installation", "setup", NULL},
+    {NULL, "trust", "Manage the trust registry and minimum key policies"},
     {NULL, "keys", "Resume signing after an HSM PIN error"},
     {NULL, "top", NULL},
     {NULL, "events", "Follow events in Kafka"},

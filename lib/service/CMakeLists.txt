@@ -1,4 +1,4 @@
-cs_library(cs_service SOURCES common_file.c file.c health.c options.c privileges.c service.c
+cs_library(cs_service SOURCES common_file.c file.c health.c operator_file.c options.c privileges.c service.c
   DEPS cs_base cs_curl cs_otlp cs_yaml
   PACKAGES PkgConfig::MICROHTTPD PkgConfig::SYSTEMD Threads::Threads)
 

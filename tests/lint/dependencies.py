@@ -72,7 +72,7 @@ MAY_USE = {
     ),
     "cli": (
         "adapter/curl adapter/kafka adapter/logsource adapter/pkcs11 api_client audit codec config connections crypto digest "
-        "evidence format model plan port proof service signature tlog trust webauthn"
+        "evidence format model plan port proof service signature tlog trust webauthn yaml"
     ),
     "clients": "api_client",
     "deploy": (

@@ -4,6 +4,8 @@
 #include "base/file.h"
 #include "base/install_paths.h"
 #include "connections/connections.h"
+#include "print.h"
+#include "service/operator_file.h"
 #include "service/service.h"
 #include "topics/acl.h"
 #include "topics/make.h"
@@ -31,8 +33,9 @@ static const struct cs_option own[] = {
      "Former name of topics.development."},
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
 
-static const struct cs_option *const tables[] = {own, cs_options_topics, cs_options_kafka,
-                                                 cs_options_common, NULL};
+static struct cs_option foreign[CS_OPERATOR_OPTIONS];
+static const struct cs_option *const tables[] = {
+    own, cs_options_topics, cs_options_kafka, cs_options_common, foreign, NULL};
 
 static enum cs_rc make(const struct cs_kafka_options *o, const struct cs_kafka_topic *t,
                        struct cs_err *err)
@@ -172,12 +175,14 @@ static int command(const struct cs_options *options, const char *const *words, s
     const bool rules = n == 2 && strcmp(words[0], "acl") == 0;
     const char *verb = rules ? words[1] : words[0];
     const bool apply = strcmp(verb, "apply") == 0;
-    if (n != (rules ? 2 : 1) || (!apply && strcmp(verb, "check") != 0)) {
+    const bool print = strcmp(verb, "print") == 0;
+    if (n != (rules ? 2 : 1) || (!apply && !print && strcmp(verb, "check") != 0)) {
         fprintf(stderr, "countersign-topics: expected the command 'apply', 'check', 'acl apply' or "
-                        "'acl check'\n");
+                        "'acl check', or else 'print' or 'acl print'\n");
         return 2;
     }
-    if ((rules ? acl : all)(options, apply, &err) == CS_OK)
+    if ((print ? print_commands(options, rules, &err)
+               : (rules ? acl : all)(options, apply, &err)) == CS_OK)
         return 0;
     fprintf(stderr, "countersign-topics: %s\n", err.msg);
     return 1;
@@ -193,6 +198,7 @@ static enum cs_rc no_daemon(struct cs_app *app, void **state, struct cs_err *err
 
 int main(int argc, char **argv)
 {
+    cs_operator_file_foreign(tables, foreign);
     return cs_service_main(
         argc, argv,
         &(const struct cs_service){

@@ -118,7 +118,3 @@ typedef enum cs_rc kafka_take_configs(void *ctx, const rd_kafka_ConfigEntry_t **
                                       struct cs_err *err);
 enum cs_rc kafka_topic_configs(rd_kafka_t *rk, const char *topic, kafka_take_configs *take,
                                void *ctx, struct cs_err *err);
-
-/* Returns the longest segment.ms for a topic, or 0 if its records never expire. Kafka deletes only
- * whole segments, and by default it writes to one segment for seven days. */
-int64_t kafka_segment_ms(const struct cs_kafka_topic *t);

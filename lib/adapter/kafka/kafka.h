@@ -185,6 +185,9 @@ struct cs_kafka_topic {
  * it. */
 enum cs_rc cs_kafka_topic_apply(const struct cs_kafka_options *o, const struct cs_kafka_topic *t,
                                 bool *created, struct cs_err *err) CS_MUST_CHECK;
+/* Returns the longest segment.ms for a topic, or 0 if its records never expire. Kafka deletes only
+ * whole segments, and by default it writes to one segment for seven days. */
+int64_t kafka_segment_ms(const struct cs_kafka_topic *t);
 /* Brings retention, segment.ms, cleanup policy and min.insync.replicas of a topic that exists to
  * what 't' says; its other settings stay. 'changes' tells in words what was changed, "" when
  * nothing was. */

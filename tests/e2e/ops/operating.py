@@ -13,7 +13,17 @@ from world import API, ENV, ROOT, STACK, TMP, apply, check, cli, decide, downloa
 
 # What no test of this installation can have, and who tries it.
 ELSEWHERE = {
-    "countersign-topics --acl.file=deploy/kafka/acl.yaml --kafka.bootstrap=... acl apply": "its brokers have no authorizer: tests/attack/transport.py",
+    "countersign setup --single-host site.yaml": "it creates an installation: tests/contract/setup/installs.py",
+    "countersign setup init site.yaml --directory countersign-setup": "the same",
+    "countersign setup servers --config countersign-setup/bundles/operator/operator.yaml": "the same",
+    "countersign setup install bundles/gateway bundles/scheduler bundles/notifier bundles/auditor bundles/operator": "the same",
+    "countersign setup install bundles/signer-default bundles/keyd-default": "the same",
+    "countersign setup organization site.yaml": "the same",
+    "countersign setup servers --print --only mariadb > countersign.sql": "the same",
+    "countersign setup servers --print --only kafka > countersign-kafka.sh": "the same",
+    "countersign-migrate --config /etc/countersign/operator.yaml status": "the same",
+    "export COUNTERSIGN_TRUST_DIRECTORY=/var/lib/countersign-setup/trust": "this installation's environment sets it",
+    "countersign-topics --kafka.bootstrap=... acl apply": "its brokers have no authorizer: tests/attack/transport.py",
     "countersign-topics acl check": "the same",
     "countersign unfreeze": "an alias of thaw: tests/contract/cli/usage.py",
     "countersign-topics --add_partitions=true ... apply": "it changes the installation for good: topics.py",
@@ -27,10 +37,10 @@ def begins(m):
     root = {"--mariadb.host=...": f"--mariadb.socket={STACK['STACK_MARIADB_SOCKET']} --mariadb.user=root"}
     check("six service keys" in m.run("countersign trust init"), "trust init")
     kafka = f"--kafka.bootstrap={ENV['COUNTERSIGN_KAFKA']}"
-    m.run("countersign-topics --topics.file", put={"--kafka.bootstrap=...": kafka})
+    m.run("countersign-topics --kafka.bootstrap=... apply", put={"--kafka.bootstrap=...": kafka})
     m.run("countersign-topics check", more=f" --topics.file=deploy/kafka/topics.yaml {kafka}")
-    m.run("countersign-migrate --migrations=deploy/sql --mariadb.host=... up", put=root)
-    m.run("countersign-migrate --migrations=deploy/sql --mariadb.host=... grants", put=root)
+    for command in ("create", "up", "grants"):
+        m.run(f"countersign-migrate --mariadb.host=... {command}", put=root)
     m.run("countersign-gateway --config gateway.yaml --organization", put={"acme": slug})
     check(text_of(f"{m.place}/admin.token").startswith("cst_"), "the first administrator's token")
     for name in ("MicrosoftRootCertificateAuthority2010.cer", "our-own-root.pem"):
@@ -85,13 +95,14 @@ def gets_a_new_key(m):
     """A key in the token, its certificate, its floor; a policy that two administrators sign; and a file that is signed with it."""
     label, certificates = "release-" + uuid.uuid4().hex[:6], ENV["COUNTERSIGN_CERTIFICATES"]
     new = {"release-2": label}
-    m.run("countersign-keys --config signer.yaml --label=release-2 generate", put=new)
-    m.run("countersign-keys --config signer.yaml --label=release-2 csr", put=new)
+    for command in ("generate", "csr"):
+        m.run(f"countersign-keys --config /etc/countersign/keyd-default.yaml --label=release-2 {command}", put=new | {"/etc/countersign/keyd-default": "signer"})
     subprocess.run(["openssl", "x509", "-req", "-in", f"{m.place}/{label}.csr", "-CA", f"{certificates}/ca.pem", "-CAkey", f"{certificates}/ca.key", "-CAcreateserial", "-CAserial", f"{TMP}/serial",
                     "-days", "30", "-extfile", f"{certificates}/ext", "-out", f"{m.place}/leaf.pem"], check=True, capture_output=True)
     with open(f"{m.place}/{label}.pem", "w", encoding="utf-8") as f:
         f.write(text_of(f"{m.place}/leaf.pem") + text_of(f"{certificates}/ca.pem"))
-    check("1 administrator signatures" in m.run("countersign trust floor --certificate", put=new), "the floor")
+    trust = {"/var/lib/countersign-setup/trust": ENV["COUNTERSIGN_TRUST_DIRECTORY"], "root.key": f"{ENV['COUNTERSIGN_TRUST_DIRECTORY']}/root.key"}
+    check("1 administrator signatures" in m.run("countersign trust floor --certificate", put=new | trust), "the floor")
     text = text_of(f"{ROOT}/deploy/quickstart/organization.yaml")
     text = text.replace("  projects:\n", f"    - {{slug: {label}, name: New, pool: default, key: {label}, chain: {label}.pem, purpose: release}}\n\n  projects:\n", 1)
     text += f"        - {{slug: {label}, name: New, certificate: {label}, quorum: 1, approvers: [alice], submitters: [ci]}}\n"
