@@ -11,14 +11,18 @@ from common import HERE, check, run, start, wait_until
 from network import HOST, NODE, PODS, TAP
 
 PAUSE_IMAGE = "localhost/pause:test"
+# With fixed addresses, QEMU translates a program's code once and not at each start.
+FASTER_EMULATION = "norandmaps mitigations=off init_on_alloc=0 audit=0 lsm=landlock nowatchdog"
 KUBELET = {"apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration", "cgroupDriver": "cgroupfs", "clusterDNS": [HOST], "clusterDomain": "cluster.local",
            "authentication": {"anonymous": {"enabled": True}, "webhook": {"enabled": False}}, "authorization": {"mode": "AlwaysAllow"},
-           "makeIPTablesUtilChains": False, "runtimeRequestTimeout": "15m"}
+           "makeIPTablesUtilChains": False, "runtimeRequestTimeout": "15m", "localStorageCapacityIsolation": False, "enableControllerAttachDetach": False}
 POD_NETWORK = {"cniVersion": "0.4.0", "name": "pods", "plugins": [{"type": "ptp", "ipam": {"type": "host-local", "subnet": PODS, "routes": [{"dst": "0.0.0.0/0"}]}}]}
 CONTAINERD = f"""version = 2
 [plugins."io.containerd.grpc.v1.cri"]
 sandbox_image = "{PAUSE_IMAGE}"
 cni.bin_dir = "/usr/lib/cni"
+[timeouts]
+"io.containerd.timeout.task.state" = "60s"
 """
 
 
@@ -84,8 +88,8 @@ class Node:
     def boot(self, cleanup):
         disk = self.directory / "disk"
         run("mkfs.ext4", "-q", "-d", self.root, disk, "6G")
-        arguments = f"root=/dev/nvme0n1 rootwait rw init=/init console=ttyS0 quiet panic=-1 mitigations=off apparmor=0 NODE_ADDRESS={NODE} HOST_ADDRESS={HOST}"
-        qemu = start(cleanup, self.directory / "console.log", "qemu-system-x86_64", "-accel", "tcg", "-cpu", "Westmere,+rdrand", "-smp", "2", "-m", "3G",
+        arguments = f"root=/dev/nvme0n1 rootwait rw init=/init console=ttyS0 quiet panic=-1 {FASTER_EMULATION} NODE_ADDRESS={NODE} HOST_ADDRESS={HOST}"
+        qemu = start(cleanup, self.directory / "console.log", "qemu-system-x86_64", "-accel", "tcg", "-cpu", "Westmere,+rdrand", "-m", "4G",
                      "-nodefaults", "-display", "none", "-serial", "stdio", "-no-reboot", "-kernel", next(self.root.glob("boot/vmlinuz-*")), "-append", arguments,
                      "-drive", f"file={disk},format=raw,if=none,id=disk,cache=unsafe", "-device", "nvme,drive=disk,serial=node",
                      "-netdev", f"tap,id=network,ifname={TAP},script=no,downscript=no", "-device", "virtio-net-pci,netdev=network,romfile=")

@@ -67,7 +67,7 @@ def add_hsm(node, site):
 
 def adapt_to_test_servers(tutorial, ca_file):
     """Makes the edits that a reader would make for these servers and for one small node."""
-    ca = {"file": str(ca_file)}
+    ca, small = {"file": str(ca_file)}, {"resources": {"requests": {"cpu": "50m"}}}
     tutorial.edit("site-kubernetes.yaml", {
         "timestamps": {"urls": [f"https://tsa.example.com:{servers.PORTS['tsa']}"]},
         "mail": {"ca_file": str(ca_file)},
@@ -76,8 +76,8 @@ def adapt_to_test_servers(tutorial, ca_file):
                     "gateway": {"redis.timeout": "5s"}, "signer": {"tsa.tls_ca_file": ca, "tsa.intervals": "", "tsa.timeout": "60s"},
                     "keyd": {"pkcs11.environment": "SOFTHSM2_CONF=/usr/lib/hsm/softhsm2.conf"}}})
     tutorial.edit("production.yaml", {
-        "gateway": {"replicas": 1}, "scheduler": {"replicas": 1},
-        "signerDefaults": {"extraVolumes": [{"name": "hsm", "persistentVolumeClaim": {"claimName": "hsm"}}],
+        "podDefaults": small, "gateway": {"replicas": 1}, "scheduler": {"replicas": 1},
+        "signerDefaults": {**small, "extraVolumes": [{"name": "hsm", "persistentVolumeClaim": {"claimName": "hsm"}}],
                            "keydContainer": {"extraVolumeMounts": [{"name": "hsm", "mountPath": "/usr/lib/hsm"}]}}})
 
 
