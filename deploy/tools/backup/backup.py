@@ -113,14 +113,15 @@ def memory_file(text: str) -> str:
 def client_options(options: dict[str, str]) -> str:
     """Returns a MariaDB client option file for the given mariadb.* options."""
     host = options.get("mariadb.host")
-    lines = {"host": host, "port": options["mariadb.port"], "protocol": "tcp"} if host else {"socket": options.get("mariadb.socket")}
+    lines: dict[str, str | None] = {"host": host, "port": options["mariadb.port"], "protocol": "tcp"} if host else {"socket": options.get("mariadb.socket")}
     lines["user"] = options["mariadb.user"]
     if password_file := options.get("mariadb.password_file"):
         with open(password_file, encoding="utf-8-sig") as f:
             lines["password"] = f.readline().rstrip("\r\n")
     if options.get("mariadb.tls") == "true":
         names = {"ssl-ca": "ca_file", "ssl-crl": "crl_file", "ssl-cert": "certificate", "ssl-key": "key"}
-        lines |= {"ssl-verify-server-cert": "1"} | {name: options.get(f"mariadb.{option}") for name, option in names.items()}
+        lines["ssl-verify-server-cert"] = "1"
+        lines |= {name: options.get(f"mariadb.{option}") for name, option in names.items()}
     escaped = {name: value.replace("\\", "\\\\").replace('"', '\\"') for name, value in lines.items() if value}
     return "".join(["[client]\n", *(f'{name}="{value}"\n' for name, value in escaped.items())])
 

@@ -10,6 +10,7 @@
 
 /* After this much progress, a download gets a new set of tries. */
 enum { PROGRESS_BYTES = 1024 * 1024 };
+enum { RANGE_SIZE = 64 };
 
 enum cs_rc cs_s3_head(struct cs_s3 *s3, const char *key, struct cs_s3_info *out, struct cs_err *err)
 {
@@ -82,6 +83,18 @@ static enum cs_rc receive(void *ctx, const struct cs_curl_client *client, struct
     return p->download->sink(p->download->ctx, wanted, err);
 }
 
+/* Returns the Range header for the remaining bytes, or NULL if they are the whole object. */
+static const char *format_range(const struct progress *p, char out[RANGE_SIZE])
+{
+    if (p->end != UINT64_MAX)
+        snprintf(out, RANGE_SIZE, "bytes=%" PRIu64 "-%" PRIu64, p->next, p->end - 1);
+    else if (p->next > 0)
+        snprintf(out, RANGE_SIZE, "bytes=%" PRIu64 "-", p->next);
+    else
+        return NULL;
+    return out;
+}
+
 enum cs_rc cs_s3_get(struct cs_s3 *s3, const char *key, const struct cs_s3_download *download,
                      struct cs_err *err)
 {
@@ -93,16 +106,11 @@ enum cs_rc cs_s3_get(struct cs_s3 *s3, const char *key, const struct cs_s3_downl
     struct cs_s3_tries tries = {0};
     for (;;) {
         const uint64_t first = p.next;
-        char range[64];
-        if (p.end == UINT64_MAX)
-            snprintf(range, sizeof(range), "bytes=%" PRIu64 "-", first);
-        else
-            snprintf(range, sizeof(range), "bytes=%" PRIu64 "-%" PRIu64, first, p.end - 1);
+        char range[RANGE_SIZE];
         const struct cs_s3_request request = {.method = "GET",
                                               .key = key,
                                               .permission = "s3:GetObject",
-                                              .range =
-                                                  first == 0 && p.end == UINT64_MAX ? NULL : range,
+                                              .range = format_range(&p, range),
                                               .receive = receive,
                                               .ctx = &p};
         bool temporary = false;

@@ -56,6 +56,28 @@ static void advise_on_denial(const struct cs_s3 *s3, const struct cs_s3_request 
                      : "");
 }
 
+static void advise_on_rejection(const struct cs_s3 *s3, const struct cs_s3_refusal *r, char *out,
+                                size_t size)
+{
+    if (r->error.region[0] != '\0' && strcmp(r->error.region, s3->region) != 0)
+        snprintf(out, size, "set blob.s3.region and blob.s3.url for the region %s",
+                 r->error.region);
+    else if (r->status / 100 == 3)
+        snprintf(out, size, "set blob.s3.url to the bucket's own endpoint");
+}
+
+static const char *advise_on_outage(const struct cs_s3_refusal *r)
+{
+    return r->status == 404 && r->error.code[0] == '\0' ? "check blob.s3.url and blob.s3.path_style"
+                                                        : "";
+}
+
+/* Returns 'separator', or "" if there is no text to separate. */
+static const char *before(const char *text, const char *separator)
+{
+    return text[0] == '\0' ? "" : separator;
+}
+
 enum cs_rc cs_s3_explain_refusal(const struct cs_s3 *s3, const struct cs_s3_request *request,
                                  const struct cs_s3_refusal *refusal, struct cs_err *err)
 {
@@ -80,23 +102,18 @@ enum cs_rc cs_s3_explain_refusal(const struct cs_s3 *s3, const struct cs_s3_requ
     } else if (cs_s3_refusal_is_temporary(refusal) || status == 404) {
         rc = CS_RETRY;
         code = "s3.unavailable";
-        if (status == 404 && e->code[0] == '\0')
-            cs_str_cut(advice, sizeof(advice), "check blob.s3.url and blob.s3.path_style");
+        cs_str_cut(advice, sizeof(advice), advise_on_outage(refusal));
     } else if (status == 401 || status == 403 || cs_s3_refusal_is_about_key(refusal)) {
         rc = CS_DENIED;
         code = "s3.denied";
         advise_on_denial(s3, request, refusal, advice, sizeof(advice));
     } else if (status == 416) {
         code = "s3.range";
-    } else if (e->region[0] != '\0' && strcmp(e->region, s3->region) != 0) {
-        snprintf(advice, sizeof(advice), "set blob.s3.region and blob.s3.url for the region %s",
-                 e->region);
-    } else if (status / 100 == 3) {
-        cs_str_cut(advice, sizeof(advice), "set blob.s3.url to the bucket's own endpoint");
+    } else {
+        advise_on_rejection(s3, refusal, advice, sizeof(advice));
     }
     return cs_err_code(err, rc, code, "%s %.80s%.110s: HTTP %ld%s%.40s%s%.100s%s%s",
                        request->method, s3->location, request->key == NULL ? "" : request->key,
-                       status, e->code[0] == '\0' ? "" : " ", e->code,
-                       e->message[0] == '\0' ? "" : ": ", e->message,
-                       advice[0] == '\0' ? "" : "; what to do: ", advice);
+                       status, before(e->code, " "), e->code, before(e->message, ": "), e->message,
+                       before(advice, "; what to do: "), advice);
 }
