@@ -16,4 +16,4 @@ cs_library(cs_auditor
   DEPS auditor_log auditor_serve auditor_blobs auditor_witness auditor_reconcile cs_base cs_codec cs_trust cs_tlog
        cs_service cs_connections cs_topics cs_kafka cs_blob_store cs_crypto
   PACKAGES Threads::Threads)
-cs_program(countersign-auditor SOURCES main.c DEPS cs_auditor)
+cs_program(countersign-auditor SOURCES main.c doctor.c DEPS cs_auditor cs_doctor cs_doctor_kafka cs_doctor_store)

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/kafka/kafka.h"
 #include "auditor.h"
+#include "doctor.h"
 #include "metrics.h"
 #include "options.h"
 #include "restore/rebuild_command.h"
@@ -18,6 +19,7 @@ int main(int argc, char **argv)
                                                       .metrics = metrics,
                                                       .start = auditor_start,
                                                       .drain = auditor_drain,
+                                                      .doctor = auditor_doctor,
                                                       .stop = auditor_stop,
                                                       .command = auditor_command});
 }

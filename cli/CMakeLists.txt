@@ -5,6 +5,7 @@ cs_library(cli_build SOURCES ci/idempotency_key.c ci/origin.c ci/teamcity.c DEPS
 cs_library(cli_client
   SOURCES commands.c completion.c exec_admin.c help.c man_pages.c progress.c prompt.c
           ci/oidc_token.c
+          doctor/doctor.c doctor/process.c doctor/sample.c tables/doctor.c
           client/base_url.c client/browser_login.c client/download.c client/http.c client/login.c client/pin_resume.c
           client/preflight.c client/profile.c client/receipt.c client/request_report.c client/requests.c client/session.c
           client/state_file.c client/submission.c client/users.c client/waiting.c

@@ -43,6 +43,7 @@ extern const struct cli_command cli_certificates[];
 extern const struct cli_command cli_audit[];
 extern const struct cli_command cli_freeze[];
 extern const struct cli_command cli_top[];
+extern const struct cli_command cli_doctor[];
 extern const struct cli_command cli_login[];
 extern const struct cli_command cli_profiles[];
 extern const struct cli_command cli_completion[];

@@ -8,27 +8,11 @@
 #include <stdio.h>
 #include <string.h>
 
-static const struct cli_command *const tables[] = {cli_requests,
-                                                   cli_verify,
-                                                   cli_resign,
-                                                   cli_compare,
-                                                   cli_convert_script,
-                                                   cli_configuration,
-                                                   cli_login,
-                                                   cli_profiles,
-                                                   cli_people,
-                                                   cli_config,
-                                                   cli_policy,
-                                                   cli_certificates,
-                                                   cli_setup,
-                                                   cli_trust,
-                                                   cli_freeze,
-                                                   cli_audit,
-                                                   cli_top,
-                                                   cli_events,
-                                                   cli_keys,
-                                                   cli_completion,
-                                                   NULL};
+static const struct cli_command *const tables[] = {
+    cli_requests, cli_verify,   cli_resign,     cli_compare, cli_convert_script, cli_configuration,
+    cli_login,    cli_profiles, cli_people,     cli_config,  cli_policy,         cli_certificates,
+    cli_setup,    cli_trust,    cli_freeze,     cli_audit,   cli_doctor,         cli_top,
+    cli_events,   cli_keys,     cli_completion, NULL};
 
 const struct command_topic command_topics[] = {
     {"Sign files", "submit", NULL},
@@ -64,6 +48,7 @@ const struct command_topic command_topics[] = {
     {"Operate an installation", "setup", NULL},
     {NULL, "trust", "Manage the trust registry and minimum key policies"},
     {NULL, "keys", "Resume signing after an HSM PIN error"},
+    {NULL, "doctor", NULL},
     {NULL, "top", NULL},
     {NULL, "events", "Follow events in Kafka"},
     {NULL, "quarantine", "Inspect and retry rejected Kafka records"},

@@ -22,7 +22,7 @@ add_custom_command(
   VERBATIM)
 add_custom_target(cs_openapi DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/openapi_yaml.h)
 cs_library(cs_gateway
-  SOURCES bootstrap.c clock_check.c invite_command.c metrics.c options.c permissions_doc.c wiring.c
+  SOURCES bootstrap.c clock_check.c doctor.c invite_command.c metrics.c options.c pages_check.c permissions_doc.c wiring.c
           activity/entry_json.c activity/follow.c activity/list.c activity/log_positions.c activity/page.c
           activity/publish.c activity/record.c activity/rows.c activity/source_actions.c activity/source_changes.c
           activity/source_keys.c activity/source_submissions.c
@@ -63,7 +63,7 @@ cs_library(cs_gateway
           verify/by_digests.c verify/by_upload.c verify/digest_index.c verify/lookup.c verify/proof.c
           verify/recorded_files.c
           ${CMAKE_CURRENT_BINARY_DIR}/openapi_yaml.h
-  DEPS cs_gateway_core cs_gateway_sql cs_store cs_audit
+  DEPS cs_gateway_core cs_gateway_sql cs_store cs_audit cs_doctor cs_doctor_database cs_doctor_kafka cs_doctor_store
        cs_threads cs_base cs_codec cs_summary cs_trust cs_evidence cs_crypto cs_model cs_address
        cs_publish cs_service cs_connections cs_registry cs_topics cs_cluster cs_kafka cs_mariadb cs_redis cs_blob_store
        cs_http cs_config cs_certificate cs_build cs_organization cs_password cs_logsource cs_retrieve cs_openid

@@ -53,6 +53,8 @@ struct gateway {
     struct cs_redis *redis;
     const struct cs_cache *cache; /* NULL without Redis */
     struct cs_topics_watch *topics;
+    struct cs_schema_watch *schema;
+    struct cs_periodic *pages_checker;
     struct cs_kafka_producer *producer;
     struct cs_publisher *publisher;
     atomic_bool same_kafka; /* wiring_same_kafka has succeeded */

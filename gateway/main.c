@@ -1,6 +1,7 @@
 /* countersign-gateway: the HTTP API; authenticates, takes uploads, carries decisions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "admin/change_permissions.h"
+#include "doctor.h"
 #include "gateway.h"
 
 #include "metrics.h"
@@ -27,6 +28,7 @@ int main(int argc, char **argv)
                                                       .metrics = metrics,
                                                       .start = gateway_start,
                                                       .drain = gateway_drain,
+                                                      .doctor = gateway_doctor,
                                                       .stop = gateway_stop,
                                                       .command = gateway_command});
 }

@@ -23,12 +23,14 @@
 #include "clock_check.h"
 #include "connections/blob_store.h"
 #include "connections/connections.h"
+#include "doctor/schema_watch.h"
 #include "gateway.h"
 #include "github/github.h"
 #include "http/access_log.h"
 #include "http/rate_limit.h"
 #include "instance/signup_links.h"
 #include "keys/pfx_import.h"
+#include "pages_check.h"
 #include "requests/event_buffer.h"
 #include "requests/indexer.h"
 #include "requests/search_index.h"
@@ -243,6 +245,7 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
     g->public_url = cs_option_text(cs_app_options(app), "public_url");
     cs_app_check(app, "kafka", false, "not connected yet");
     CS_TRY(cs_topics_watch_start(app, &g->topics, err));
+    CS_TRY(cs_schema_watch_start(app, &g->schema, err));
     cs_app_check(app, "configuration", false, "not loaded yet");
     if (g->public_url[0] == '\0')
         return cs_err_set(
@@ -261,6 +264,8 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
     if (checked == CS_DENIED || (checked != CS_OK && strcmp(err->code, "db.unsupported") == 0))
         return checked;
     CS_TRY(cs_periodic_start(clock_check_tick, g, &g->clock_checker, err));
+    pages_check_tick(g); /* before the first response, so that /readyz is never wrongly 200 */
+    CS_TRY(cs_periodic_start(pages_check_tick, g, &g->pages_checker, err));
     CS_TRY(relay_start(g, &g->admin.relay, err));
     CS_TRY(revocations_start(g, &g->auth.revocations, err));
     CS_TRY(cs_periodic_start(activity_publish_tick, g, &g->activity.publish_thread, err));
@@ -319,6 +324,7 @@ void gateway_stop(void *state)
     if (g == NULL)
         return;
     cs_topics_watch_stop(g->topics);
+    cs_schema_watch_stop(g->schema);
     atomic_store(&g->stop, true);
     http_server_stop(g->http.server);
     if (g->admin.feed_started)
@@ -334,6 +340,7 @@ void gateway_stop(void *state)
     cs_periodic_stop(g->auth.token_usage_thread);
     cs_periodic_stop(g->admin.rollover_thread);
     cs_periodic_stop(g->clock_checker);
+    cs_periodic_stop(g->pages_checker);
     artifact_dry_run_close(g->admin.dry_runs);
     url_downloads_close(g->submit.url_downloads);
     person_keys_free(g->users.person_keys);

@@ -15,6 +15,6 @@ cs_library(cs_notifier
           webhook/queue.c webhook/sender.c webhook/subscribers.c
   DEPS cs_notifier_core cs_threads cs_base cs_codec cs_crypto cs_trust cs_evidence cs_publish cs_service cs_connections
        cs_registry cs_topics cs_cluster cs_kafka cs_mariadb cs_blob_store cs_smtp cs_webhook cs_webhook_key cs_webhook_url
-       cs_proof cs_store cs_tlog
+       cs_proof cs_store cs_tlog cs_doctor_database
   PACKAGES Threads::Threads)
-cs_program(countersign-notifier SOURCES main.c DEPS cs_notifier)
+cs_program(countersign-notifier SOURCES main.c doctor.c DEPS cs_notifier cs_doctor cs_doctor_kafka cs_doctor_store)

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
+#include "doctor.h"
 #include "metrics.h"
 #include "notifier.h"
 #include "publish/publish.h"
@@ -18,5 +19,6 @@ int main(int argc, char **argv)
                                                       .metrics = metrics,
                                                       .start = notifier_start,
                                                       .drain = notifier_drain,
+                                                      .doctor = notifier_doctor,
                                                       .stop = notifier_stop});
 }

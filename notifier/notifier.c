@@ -15,6 +15,7 @@
 #include "connections/connections.h"
 #include "crypto/hash.h"
 #include "delivery_reports.h"
+#include "doctor/schema_watch.h"
 #include "events.h"
 #include "mail/sender.h"
 #include "metrics.h"
@@ -261,6 +262,7 @@ enum cs_rc notifier_start(struct cs_app *app, void **state, struct cs_err *err)
     cs_app_check(app, "registry", false,
                  "the trust registry has not been compared with the published version yet");
     CS_TRY(cs_topics_watch_start(app, &n->topics, err));
+    CS_TRY(cs_schema_watch_start(app, &n->schema, err));
     CS_TRY(find_host(n, err));
     CS_TRY(read_secret(n, err));
     const struct cs_reloader_options live = {.root_path = cs_option_text(n->options, "trust.root"),
@@ -295,6 +297,7 @@ void notifier_stop(void *state)
     if (n == NULL)
         return;
     cs_topics_watch_stop(n->topics);
+    cs_schema_watch_stop(n->schema);
     notifier_drain(n);
     alert_poller_free(n->poller);
     sender_free(n->sender);

@@ -37,6 +37,7 @@ struct progress {
 struct notifier {
     struct cs_app *app;
     struct cs_topics_watch *topics;
+    struct cs_schema_watch *schema;
     const struct cs_options *options;
     const char *public_url;
     struct cs_reloader *live;

@@ -19,5 +19,6 @@ cs_library(cs_scheduler
           txn/apply.c txn/batch.c txn/relay.c txn/retention.c txn/store.c
   DEPS cs_scheduler_core cs_base cs_codec cs_trust cs_evidence cs_crypto cs_model cs_service cs_connections cs_topics
        cs_cluster cs_kafka cs_mariadb cs_blob_store cs_threads cs_certificate cs_succession cs_registry cs_store
+       cs_doctor_database
   PACKAGES Threads::Threads)
-cs_program(countersign-scheduler SOURCES main.c DEPS cs_scheduler)
+cs_program(countersign-scheduler SOURCES main.c doctor.c DEPS cs_scheduler cs_doctor cs_doctor_kafka cs_doctor_store)

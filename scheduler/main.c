@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/kafka/kafka.h"
 #include "adapter/mariadb/mariadb.h"
+#include "doctor.h"
 #include "metrics.h"
 #include "scheduler.h"
 #include "trust/reload.h"
@@ -17,5 +18,6 @@ int main(int argc, char **argv)
                                                       .metrics = metrics,
                                                       .start = scheduler_start,
                                                       .drain = scheduler_drain,
+                                                      .doctor = scheduler_doctor,
                                                       .stop = scheduler_stop});
 }

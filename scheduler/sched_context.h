@@ -46,6 +46,7 @@ struct sched {
     struct cs_blobs *blobs;
     struct evidence_writer *evidence_writer; /* NULL unless the store is remote */
     struct cs_topics_watch *topics;
+    struct cs_schema_watch *schema;
     struct cs_kafka_producer *producer;
     struct cs_periodic *partitions_thread; /* runs job_partitions_tick() */
     struct cs_kafka_consumer *consumer;

@@ -12,6 +12,7 @@
 #include "connections/blob_store.h"
 #include "connections/connections.h"
 #include "core/readiness_cause.h"
+#include "doctor/schema_watch.h"
 #include "gauges.h"
 #include "handlers/evidence_writer.h"
 #include "job_partitions.h"
@@ -341,6 +342,7 @@ enum cs_rc scheduler_start(struct cs_app *app, void **state, struct cs_err *err)
     cs_uuid_random(s->boot_id);
     cs_app_check(app, "kafka", false, "not connected yet");
     CS_TRY(cs_topics_watch_start(app, &s->topics, err));
+    CS_TRY(cs_schema_watch_start(app, &s->schema, err));
     CS_TRY(open_trust(s, err));
     const enum cs_rc rc = open_parts(s, err);
     if (rc != CS_OK && rc != CS_RETRY)
@@ -370,6 +372,7 @@ void scheduler_stop(void *state)
     if (s == NULL)
         return;
     cs_topics_watch_stop(s->topics);
+    cs_schema_watch_stop(s->schema);
     atomic_store(&s->stop, true);
     if (s->running)
         pthread_join(s->thread, NULL);

@@ -1,6 +1,7 @@
 /* countersign-signer: inspects artifacts, has keyd sign, timestamps, assembles, verifies.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/kafka/kafka.h"
+#include "doctor.h"
 #include "metrics.h"
 #include "options.h"
 #include "publish/publish.h"
@@ -21,5 +22,6 @@ int main(int argc, char **argv)
                                                       .start = worker_start,
                                                       .drain = worker_drain,
                                                       .stop = worker_stop,
+                                                      .doctor = signer_doctor,
                                                       .needs_sandbox = true});
 }

@@ -11,7 +11,7 @@ groups:
           summary: "{{ $labels.daemon }} {{ $labels.instance }} is down"
           description: "Check the daemon's service log and restart it. No work is lost: other instances take over, or the daemon resumes it. If this is the only scheduler or signer, signing requests wait until it is back."
       - alert: CountersignNotReady
-        expr: cs_ready{check!~"keys|timestamps"} == 0
+        expr: cs_ready{check!~"keys|timestamps|migrations"} == 0
         for: 2m
         labels: {severity: page}
         annotations:

@@ -39,6 +39,7 @@ GRANT SELECT ON partition_owners TO countersign_gateway;
 GRANT SELECT, INSERT, UPDATE (occurrences, last_at_ms, client, pending, publish_at_ms) ON activity TO countersign_gateway;
 GRANT SELECT, INSERT, UPDATE ON activity_offsets TO countersign_gateway;
 GRANT SELECT, INSERT ON installation TO countersign_gateway;
+GRANT SELECT ON schema_version TO countersign_gateway;
 
 GRANT SELECT ON config_revisions TO countersign_scheduler;
 GRANT SELECT, INSERT, UPDATE ON requests TO countersign_scheduler;
@@ -55,6 +56,7 @@ GRANT SELECT, INSERT, UPDATE, DELETE ON waits TO countersign_scheduler;
 GRANT SELECT, INSERT, UPDATE, DELETE ON waiting TO countersign_scheduler;
 GRANT SELECT, INSERT, UPDATE ON hourly_limits TO countersign_scheduler;
 GRANT SELECT, INSERT, DELETE ON installation TO countersign_scheduler;
+GRANT SELECT ON schema_version TO countersign_scheduler;
 
 GRANT SELECT ON config_revisions TO countersign_notifier;
 GRANT SELECT ON requests TO countersign_notifier;
@@ -70,6 +72,7 @@ GRANT SELECT, INSERT, UPDATE (state, attempts, due_at_ms, claimed_until_ms, last
 -- Its own rows, 'notifier:...', and how far the schedulers are.
 GRANT SELECT, INSERT, UPDATE ON consumed_offsets TO countersign_notifier;
 GRANT SELECT, INSERT ON installation TO countersign_notifier;
+GRANT SELECT ON schema_version TO countersign_notifier;
 GRANT SELECT ON webhook_secrets TO countersign_notifier;
 GRANT SELECT, INSERT, UPDATE, DELETE ON webhook_deliveries TO countersign_notifier;
 GRANT SELECT, INSERT, UPDATE, DELETE ON notices TO countersign_notifier;

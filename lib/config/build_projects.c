@@ -156,6 +156,39 @@ static const struct built_certificate *current_certificate(const struct built *w
     return c; /* the successors form a cycle */
 }
 
+/* Counts as the scheduler does: a submitter, its owner and disabled users cannot approve. */
+static size_t count_eligible_approvers(const struct built *w, const Cs__Config__SigningPolicy *m,
+                                       const Cs__Config__User *submitter)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < m->n_approvers; i++) {
+        const struct built_user *u = build_find_user_by_id(w, m->approvers[i]->user_id);
+        n += u != NULL && !u->m.disabled && strcmp(u->m.id, submitter->id) != 0 &&
+             strcmp(u->m.id, submitter->responsible_user_id) != 0;
+    }
+    return n;
+}
+
+/* This is only a warning, so that it never blocks disabling an approver. */
+static void warn_of_missing_approvers(struct cs_build *b, const struct built *w,
+                                      const Cs__Config__SigningPolicy *m, const char *what)
+{
+    for (size_t i = 0; i < m->n_submitter_ids; i++) {
+        const struct built_user *u = build_find_user_by_id(w, m->submitter_ids[i]);
+        if (u == NULL || u->m.disabled)
+            continue;
+        const size_t eligible = count_eligible_approvers(w, m, &u->m);
+        if (eligible < m->quorum) {
+            build_warn(b, what,
+                       "requests from '%s' will fail, because too few approvers are eligible "
+                       "(required: %u, eligible: %zu); the submitter, its owner and disabled users "
+                       "cannot approve, so add an approver",
+                       u->slug, m->quorum, eligible);
+            return;
+        }
+    }
+}
+
 enum cs_rc build_policy(struct cs_build *b, const struct built *w, const char *project_id,
                         const struct cs_org_policy *p, struct cs_err *err)
 {
@@ -207,6 +240,7 @@ enum cs_rc build_policy(struct cs_build *b, const struct built *w, const char *p
     m.pool = c->m.pool;
     m.timestamp_policy = timestamp_policy_of(b, id);
     m.retention_days = (uint32_t)p->retention_days;
+    warn_of_missing_approvers(b, w, &m, what);
     const struct build_entity_ref e = {
         .kind = CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY, .id = id, .what = what};
     return build_emit_revision(b, &e, &m.base, err);

@@ -1,6 +1,6 @@
-cs_library(cs_service SOURCES common_file.c file.c health.c operator_file.c options.c privileges.c service.c
+cs_library(cs_service SOURCES common_file.c doctor.c file.c health.c operator_file.c options.c privileges.c service.c
   DEPS cs_base cs_curl cs_otlp cs_yaml
-  PACKAGES PkgConfig::MICROHTTPD PkgConfig::SYSTEMD Threads::Threads)
+  PACKAGES PkgConfig::JANSSON PkgConfig::MICROHTTPD PkgConfig::SYSTEMD Threads::Threads)
 
 # To report a misspelled option in common.yaml, a program needs the option names of all programs.
 # The configuration reference lists them, and lint_references keeps it current.

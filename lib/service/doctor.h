@@ -18,6 +18,9 @@ struct cs_doctor_check {
     void (*run)(struct cs_doctor *d, const struct cs_options *o);
 };
 
+/* Returns the name of the daemon that is checked, such as "gateway". */
+const char *cs_doctor_daemon(const struct cs_doctor *d);
+
 enum cs_doctor_status { CS_DOCTOR_OK, CS_DOCTOR_WARNING, CS_DOCTOR_FAILED, CS_DOCTOR_SKIPPED };
 
 /* Reports the result 'name'. 'remedy' tells the operator what to do; it is ignored for

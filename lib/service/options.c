@@ -657,7 +657,7 @@ const struct cs_option cs_options_common[] = {
      "Minimum log level: debug, info, warn or error."},
     {"log.format", CS_OPTION_TEXT, "text", 0, 0, 0,
      "Format of the service log: text, json, or journal (text with priorities for systemd)."},
-    {"doctor.timeout", CS_OPTION_DURATION, "20s", 100, 600000, 0,
+    {"doctor.timeout", CS_OPTION_DURATION, "30s", 100, 600000, 0,
      "Maximum time for each check of the doctor command."},
     {"trace.url", CS_OPTION_TEXT, "", 0, 0, 0,
      "URL of the OTLP/HTTP collector for traces, such as http://collector:4318/v1/traces. If not "

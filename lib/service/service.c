@@ -80,6 +80,17 @@ static enum cs_rc print_metrics(const struct cs_service *s, struct cs_buf *out)
     return cs_metrics_markdown(s->name, s->metrics == NULL ? none : s->metrics, out, NULL);
 }
 
+static enum cs_rc print_help(const struct cs_service *s, struct cs_buf *out)
+{
+    CS_TRY(cs_options_help(s->name, s->tables, out, NULL));
+    if (s->doctor == NULL)
+        return CS_OK;
+    return cs_buf_addf(out, NULL,
+                       "\nTo check the daemon's dependencies, also while it runs:\n"
+                       "       countersign-%s --config FILE doctor [--json]\n",
+                       s->name);
+}
+
 /* Answers the questions that need no daemon; -1: none was asked. */
 static int answer(const struct cs_service *s, int argc, char **argv)
 {
@@ -87,7 +98,7 @@ static int answer(const struct cs_service *s, int argc, char **argv)
     enum cs_rc rc = CS_NOT_FOUND;
     for (int i = 1; i < argc && rc == CS_NOT_FOUND; i++) {
         if (strcmp(argv[i], "--help") == 0)
-            rc = cs_options_help(s->name, s->tables, &out, NULL);
+            rc = print_help(s, &out);
         else if (strcmp(argv[i], "--print-options-markdown") == 0)
             rc = cs_options_markdown(s->name, s->tables, &out, NULL);
         else if (strcmp(argv[i], "--print-metrics-markdown") == 0)
@@ -225,7 +236,8 @@ static bool configure_log(const struct cs_app *app)
     const char *format = cs_option_text(app->options, "log.format");
     cs_log_init(app->service->name, level_of(cs_option_text(app->options, "log.level")));
     /* A command in a terminal reads the same files as the daemons, but has no journal. */
-    if (cs_log_format_set(strcmp(format, "journal") == 0 && isatty(STDERR_FILENO) ? "text" : format))
+    if (cs_log_format_set(strcmp(format, "journal") == 0 && isatty(STDERR_FILENO) ? "text"
+                                                                                  : format))
         return true;
     fprintf(stderr,
             "countersign-%s cannot start:\nlog.format: '%.40s' is not text, json or journal\n",
@@ -278,6 +290,48 @@ static int run(struct cs_app *app, int signal_fd)
     return 0;
 }
 
+/* Returns whether the first word is "doctor". In that case it removes --json from the arguments,
+ * because that flag has no value, and records it in *json. */
+static bool parse_doctor_command(int *argc, char **argv, bool *json)
+{
+    int word = 1;
+    while (word < *argc && cs_str_starts(argv[word], "--"))
+        word += strchr(argv[word], '=') != NULL || strcmp(argv[word], "--json") == 0 ? 1 : 2;
+    if (word >= *argc || strcmp(argv[word], "doctor") != 0)
+        return false;
+    int kept = 1;
+    for (int i = 1; i < *argc; i++) {
+        if (strcmp(argv[i], "--json") == 0)
+            *json = true;
+        else
+            argv[kept++] = argv[i];
+    }
+    *argc = kept;
+    return true;
+}
+
+static int run_doctor(const struct cs_service *service, int argc, char **argv, bool json)
+{
+    CS_AUTO_BUF problems = CS_BUF_INIT(65536);
+    CS_AUTO(cs_options) options = NULL;
+    const char *const *words = NULL;
+    if (cs_options_load(service->name, service->tables, argc, argv, &options, &problems) != CS_OK) {
+        const char *text = cs_buf_cstr(&problems);
+        return cs_doctor_report_problems(service->name, text == NULL ? "out of memory" : text,
+                                         json);
+    }
+    if (cs_options_words(options, &words) > 1) {
+        fprintf(stderr, "countersign-%s: unexpected argument '%s' after 'doctor'\n", service->name,
+                words[1]);
+        return 2;
+    }
+    const struct cs_app app = {.service = service, .options = options};
+    if (!configure_log(&app) || !configure_proxy(&app))
+        return 1;
+    prctl(PR_SET_DUMPABLE, 0);
+    return cs_doctor_run(service->name, service->doctor, options, json);
+}
+
 int cs_service_main(int argc, char **argv, const struct cs_service *service)
 {
     CS_AUTO_BUF problems = CS_BUF_INIT(65536);
@@ -286,6 +340,9 @@ int cs_service_main(int argc, char **argv, const struct cs_service *service)
     const int answered = answer(service, argc, argv);
     if (answered >= 0)
         return answered;
+    bool json = false;
+    if (service->doctor != NULL && parse_doctor_command(&argc, argv, &json))
+        return run_doctor(service, argc, argv, json);
     if (cs_options_load(service->name, service->tables, argc, argv, &app.options, &problems) !=
         CS_OK) {
         fprintf(stderr, "countersign-%s cannot start:\n%.*s", service->name, (int)problems.len,

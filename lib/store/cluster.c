@@ -10,7 +10,7 @@
 
 enum { ARENA = 64 << 10 };
 
-enum cs_rc cs_cluster_check(struct cs_db *db, const char *id, struct cs_err *err)
+static enum cs_rc compare_id(struct cs_db *db, const char *id, bool record, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     struct cs_rows rows;
@@ -21,8 +21,9 @@ enum cs_rc cs_cluster_check(struct cs_db *db, const char *id, struct cs_err *err
     CS_TRY(cs_schema_has(db, CS_FEATURE_INSTALLATION, a, &migrated, err));
     if (!migrated)
         return CS_OK;
-    CS_TRY(cs_db_exec(db, "INSERT IGNORE INTO installation(name, value) VALUES('kafka',?)", v, 1,
-                      NULL, err));
+    if (record)
+        CS_TRY(cs_db_exec(db, "INSERT IGNORE INTO installation(name, value) VALUES('kafka',?)", v,
+                          1, NULL, err));
     CS_TRY(cs_db_query(db, "SELECT value FROM installation WHERE name='kafka'", NULL, 0, a, &rows,
                        err));
     if (rows.rows != 1 || strcmp(cs_cell_text(&rows, 0, 0), id) == 0 || !CS_GUARD("kafka-replaced"))
@@ -31,6 +32,16 @@ enum cs_rc cs_cluster_check(struct cs_db *db, const char *id, struct cs_err *err
                        "Kafka's cluster ID (%s) differs from the one in the database (%s); stop "
                        "every daemon and run countersign-recover",
                        id, cs_cell_text(&rows, 0, 0));
+}
+
+enum cs_rc cs_cluster_check(struct cs_db *db, const char *id, struct cs_err *err)
+{
+    return compare_id(db, id, true, err);
+}
+
+enum cs_rc cs_cluster_compare(struct cs_db *db, const char *id, struct cs_err *err)
+{
+    return compare_id(db, id, false, err);
 }
 
 enum cs_rc cs_cluster_set(struct cs_db *db, const char *id, struct cs_err *err)

@@ -10,6 +10,8 @@
  * has a different one. A database that has not been migrated passes the check. Returns CS_RETRY
  * as cs_db_query() does. */
 enum cs_rc cs_cluster_check(struct cs_db *db, const char *id, struct cs_err *err) CS_MUST_CHECK;
+/* Like cs_cluster_check(), but stores nothing. */
+enum cs_rc cs_cluster_compare(struct cs_db *db, const char *id, struct cs_err *err) CS_MUST_CHECK;
 /* Like cs_cluster_check(), with the id of the cluster that 'kafka' connects to. Also returns
  * "kafka.replaced" if the cluster is empty although the database has offsets. Returns CS_RETRY
  * while Kafka is unavailable. */

@@ -578,13 +578,12 @@ static void read_from(struct sender *s, struct cs_arena *a)
     s->from.address = cs_arena_strndup(a, open + 1, (size_t)(close - open - 1));
 }
 
-static enum cs_rc open_relay(struct sender *s, struct cs_err *err)
+enum cs_rc sender_open_smtp(const struct cs_options *o, const char *host, struct cs_smtp **out,
+                            struct cs_err *err)
 {
-    const struct notifier *n = s->r.n;
-    const struct cs_options *o = n->options;
     const struct cs_smtp_options smtp = {
         .url = cs_option_text(o, "smtp.url"),
-        .name = n->host,
+        .name = host,
         .user = cs_option_text(o, "smtp.user"),
         .password = cs_option_text(o, "smtp.password"),
         .tls = cs_connection_tls(o, "smtp.", true),
@@ -597,8 +596,13 @@ static enum cs_rc open_relay(struct sender *s, struct cs_err *err)
                   .service_account_file = cs_option_text(o, "smtp.oauth_service_account_file"),
                   .scope = cs_option_text(o, "smtp.oauth_scope"),
                   .ca_file = cs_option_text(o, "smtp.oauth_ca_file")}};
+    return cs_smtp_open(&smtp, out, err);
+}
+
+static enum cs_rc open_relay(struct sender *s, struct cs_err *err)
+{
     read_from(s, s->lasting);
-    return cs_smtp_open(&smtp, &s->smtp, err);
+    return sender_open_smtp(s->r.n->options, s->r.n->host, &s->smtp, err);
 }
 
 /* Some at each look: they are fewer than what comes in meanwhile only where mails are never sent.

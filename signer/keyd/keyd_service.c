@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/periodic.h"
 #include "base/str.h"
+#include "doctor_keyd.h"
 #include "keyd_listener.h"
 #include "keyd_socket.h"
 #include "options.h"
@@ -181,5 +182,7 @@ int keyd_service_main(int argc, char **argv)
                                                       .start = start_service,
                                                       .drain = drain_service,
                                                       .stop = stop_service,
+                                                      .doctor = keyd_doctor,
+                                                      .needs_sandbox = true,
                                                       .command = run_command});
 }

@@ -168,19 +168,19 @@ static void hand_done(struct hand *h)
     cs_arena_free(h->arena);
 }
 
-static enum cs_rc open_tsa(struct worker *w, struct cs_err *err)
+enum cs_rc worker_open_tsa(const struct cs_options *options, struct cs_tsa **out,
+                           struct cs_err *err)
 {
-    const struct cs_tsa_options o = {.urls = cs_option_text(w->options, "tsa.urls"),
-                                     .ca_file = cs_option_text(w->options, "tsa.ca_file"),
-                                     .policy = cs_option_text(w->options, "tsa.policy"),
-                                     .timeout_ms = (int)cs_option_number(w->options, "tsa.timeout"),
-                                     .parallel = (int)cs_option_number(w->options, "tsa.parallel"),
-                                     .per_second =
-                                         (int)cs_option_number(w->options, "tsa.per_second"),
-                                     .intervals = cs_option_text(w->options, "tsa.intervals"),
-                                     .tls = cs_connection_tls(w->options, "tsa.tls_", true),
-                                     .plain = cs_connection_plain(w->options, "tsa.allow_plain")};
-    return cs_tsa_open(&o, &w->tsa, err);
+    const struct cs_tsa_options o = {.urls = cs_option_text(options, "tsa.urls"),
+                                     .ca_file = cs_option_text(options, "tsa.ca_file"),
+                                     .policy = cs_option_text(options, "tsa.policy"),
+                                     .timeout_ms = (int)cs_option_number(options, "tsa.timeout"),
+                                     .parallel = (int)cs_option_number(options, "tsa.parallel"),
+                                     .per_second = (int)cs_option_number(options, "tsa.per_second"),
+                                     .intervals = cs_option_text(options, "tsa.intervals"),
+                                     .tls = cs_connection_tls(options, "tsa.tls_", true),
+                                     .plain = cs_connection_plain(options, "tsa.allow_plain")};
+    return cs_tsa_open(&o, out, err);
 }
 
 static enum cs_rc hand_init(struct hand *h, struct worker *w, struct cs_err *err)
@@ -396,7 +396,7 @@ enum cs_rc worker_start(struct cs_app *app, void **state, struct cs_err *err)
     cs_app_check(app, "kafka", false, "not connected yet");
     CS_TRY(cs_topics_watch_start(app, &w->topics_watch, err));
     cs_tsa_global();
-    CS_TRY(open_tsa(w, err));
+    CS_TRY(worker_open_tsa(w->options, &w->tsa, err));
     CS_TRY(choose_topics(w, err));
     CS_TRY(open_trust(w, err));
     CS_TRY(self_test_start(w, &w->self_test, err));

@@ -10,3 +10,8 @@ enum cs_rc worker_start(struct cs_app *app, void **state, struct cs_err *err) CS
 void worker_drain(void *state);
 /* Stops the threads and frees the state, which may be NULL. */
 void worker_stop(void *state);
+
+struct cs_tsa;
+/* Creates the timestamp client of the tsa options. Returns the errors of cs_tsa_open(). */
+enum cs_rc worker_open_tsa(const struct cs_options *options, struct cs_tsa **out,
+                           struct cs_err *err) CS_MUST_CHECK;

@@ -295,6 +295,9 @@ cs_scenarios(e2e-outages ops/key_daemon.py
 cs_scenarios(e2e-outages ops/key_daemon.py LONG
   key_daemon_service_resumes_after_a_wrong_pin
   key_daemon_service_reports_and_survives_faults)
+cs_scenarios(e2e-outages ops/doctor.py doctor_passes_a_healthy_installation doctor_names_each_fault doctor_tries_a_wrong_pin_once
+  warns_about_a_policy_without_eligible_approvers)
+cs_scenarios(e2e-outages ops/doctor.py LONG doctor_reports_servers_that_are_down readiness_follows_pages_and_schema)
 cs_scenarios(e2e-outages ops/signer_setup.py waits_for_an_unmounted_store hides_the_module_environment)
 cs_scenarios(e2e-outages ops/signer_setup.py LONG
   waits_for_a_module_that_cannot_start
@@ -438,6 +441,7 @@ set_tests_properties(e2e_runbook_recovers_from_a_compromised_signer PROPERTIES D
 cs_installation(e2e-tls --tls)
 set_tests_properties(e2e-tls_up e2e-tls_down PROPERTIES LABELS "e2e;long")
 cs_scenarios(e2e-tls ops/tls.py LONG signs_over_tls renews_under_load)
+cs_scenarios(e2e-tls ops/doctor.py LONG doctor_finds_missing_acls)
 
 # What is left of all that is a log, and it verifies.
 foreach(installation ${e2e_copies} ${e2e-outages_copies})

@@ -30,6 +30,7 @@ MAY_USE = {
     "crypto": "",
     "detached": "crypto",
     "digest": "",
+    "doctor": "adapter/curl adapter/kafka adapter/mariadb codec connections port service store topics trust",
     "evidence": "codec crypto model trust webauthn",
     "format": "authenticode model",
     "inspect": "codec crypto sandbox",
@@ -100,6 +101,8 @@ MAY_USE = {
         "detached digest evidence format inspect model plan port publish sandbox service signature topics trust"
     ),
 }
+for daemon in ("auditor", "gateway", "notifier", "scheduler", "signer"):
+    MAY_USE[daemon] += " doctor"
 # The recovery tool reads the auditor's configuration file.
 EXCEPTIONS = {("deploy", "auditor/options.h")}
 GENERATED = ("proto/", "openapi_yaml.h", "artifact_xsd.h")
@@ -110,7 +113,7 @@ THIRD_PARTY = {
     "gnutls/": ("lib/adapter/http", "lib/crypto/password.c"),
     "hiredis": ("lib/adapter/redis",),
     "idn2.h": ("lib/model",),
-    "jansson.h": ("gateway", "cli", "clients/pkcs11", "lib/adapter/openid", "lib/adapter/otlp", "lib/adapter/smtp", "lib/api_client", "lib/codec", "lib/proof", "lib/audit", "lib/webauthn"),
+    "jansson.h": ("gateway", "cli", "clients/pkcs11", "lib/adapter/openid", "lib/adapter/otlp", "lib/adapter/smtp", "lib/api_client", "lib/service", "lib/codec", "lib/proof", "lib/audit", "lib/webauthn"),
     "jose/": ("lib/adapter/openid",),
     "liboath/": ("lib/crypto/password.c",),
     "librdkafka/": ("lib/adapter/kafka",),

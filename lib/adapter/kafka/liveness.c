@@ -2,6 +2,7 @@
  * loop that hangs or waits shows nothing about the state of the broker.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "internal.h"
+#include "permissions.h"
 
 #include "base/clock.h"
 #include "base/guard.h"
@@ -149,6 +150,30 @@ static struct delivery probe(rd_kafka_t *rk, const char *topic, int timeout_ms)
             rd_kafka_poll(rk, 50);
     }
     return a;
+}
+
+enum cs_rc cs_kafka_may_write(const struct cs_kafka_options *o, const char *topic, int timeout_ms,
+                              struct cs_err *err)
+{
+    char why[256];
+    rd_kafka_conf_t *conf = NULL;
+    CS_CLEANUP(kafka_trouble_done) struct kafka_trouble t = {0};
+    kafka_trouble_init(&t);
+    CS_TRY(probe_conf(o, &t, &conf, err));
+    rd_kafka_t *rk = kafka_set(conf, "allow.auto.create.topics", "false", NULL) == CS_OK
+                         ? kafka_new(RD_KAFKA_PRODUCER, conf, why, sizeof(why))
+                         : NULL;
+    if (rk == NULL) {
+        rd_kafka_conf_destroy(conf);
+        return cs_err_set(err, CS_FATAL, "cannot create a Kafka producer");
+    }
+    const struct delivery a = probe(rk, topic, timeout_ms);
+    rd_kafka_destroy(rk);
+    if (a.reported &&
+        (a.e == RD_KAFKA_RESP_ERR_INVALID_REQUIRED_ACKS || a.e == RD_KAFKA_RESP_ERR_NO_ERROR))
+        return CS_OK;
+    const rd_kafka_resp_err_t e = a.reported ? a.e : RD_KAFKA_RESP_ERR__TIMED_OUT;
+    return cs_err_set(err, kafka_rc(e), "%s: %s", topic, rd_kafka_err2str(e));
 }
 
 /* A daemon that is not ready may get no work. It would then produce no record that shows that it

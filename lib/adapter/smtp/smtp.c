@@ -313,7 +313,19 @@ static enum cs_rc settings(struct cs_smtp *s, struct cs_err *err)
     return CS_OK;
 }
 
-/* Makes one attempt. 'token' is the access token, or NULL without OAuth. */
+static enum cs_rc perform(struct cs_smtp *s, struct cs_err *err)
+{
+    const CURLcode code = curl_easy_perform(s->handle.curl);
+    const enum cs_rc rc = code == CURLE_OK ? CS_OK : classify_failure(s, code, err);
+    if (no_common_mechanism(s, code))
+        s->any_mechanism = true;
+    explicit_bzero(s->reply.secret, sizeof(s->reply.secret));
+    curl_easy_reset(s->handle.curl); /* nothing of this mail is referred to any more */
+    return rc;
+}
+
+/* Makes one attempt. 'token' is the access token, or NULL without OAuth. If 'm' is NULL, it only
+ * connects and logs in. */
 static enum cs_rc attempt(struct cs_smtp *s, const struct cs_mail *m, const char *token,
                           struct cs_err *err)
 {
@@ -326,6 +338,11 @@ static enum cs_rc attempt(struct cs_smtp *s, const struct cs_mail *m, const char
     s->reply = (struct smtp_reply){.code = 0};
     CS_TRY(settings(s, err));
     set_login(s, token);
+    if (m == NULL) {
+        curl_easy_setopt(s->handle.curl, CURLOPT_CUSTOMREQUEST, "NOOP");
+        curl_easy_setopt(s->handle.curl, CURLOPT_NOBODY, 1L);
+        return perform(s, err);
+    }
     CS_TRY(headers(m, &lines, err));
     CS_TRY(body(s->handle.curl, m, &mime, err));
     CS_TRY(cs_mail_address(m->from.address, from_address, err));
@@ -336,13 +353,7 @@ static enum cs_rc attempt(struct cs_smtp *s, const struct cs_mail *m, const char
     curl_easy_setopt(s->handle.curl, CURLOPT_MAIL_RCPT, to);
     curl_easy_setopt(s->handle.curl, CURLOPT_HTTPHEADER, lines);
     curl_easy_setopt(s->handle.curl, CURLOPT_MIMEPOST, mime);
-    const CURLcode code = curl_easy_perform(s->handle.curl);
-    const enum cs_rc rc = code == CURLE_OK ? CS_OK : classify_failure(s, code, err);
-    if (no_common_mechanism(s, code))
-        s->any_mechanism = true;
-    explicit_bzero(s->reply.secret, sizeof(s->reply.secret));
-    curl_easy_reset(s->handle.curl); /* nothing of this mail is referred to any more */
-    return rc;
+    return perform(s, err);
 }
 
 /* Relays close idle connections. Such a failure at MAIL FROM is safe to repeat at once. */
@@ -375,6 +386,11 @@ static enum cs_rc send_with_token(struct cs_smtp *s, const struct cs_mail *m, st
             smtp_oauth_discard(s->oauth);
     }
     return rc;
+}
+
+enum cs_rc cs_smtp_probe(struct cs_smtp *s, struct cs_err *err)
+{
+    return s->oauth != NULL ? send_with_token(s, NULL, err) : send_with_password(s, NULL, err);
 }
 
 static enum cs_rc smtp_send(void *self, const struct cs_mail *mail, struct cs_err *err)

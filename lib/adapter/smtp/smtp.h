@@ -40,5 +40,7 @@ enum cs_rc cs_smtp_open(const struct cs_smtp_options *o, struct cs_smtp **out,
                         struct cs_err *err) CS_MUST_CHECK;
 void cs_smtp_close(struct cs_smtp *s);
 void cs_smtp_freep(struct cs_smtp **s);
+/* Connects to the relay and logs in, but sends no mail. Returns the errors of port/mail.h. */
+enum cs_rc cs_smtp_probe(struct cs_smtp *s, struct cs_err *err) CS_MUST_CHECK;
 /* Borrowed; valid until close. */
 const struct cs_mail_port *cs_smtp_port(struct cs_smtp *s);

@@ -27,6 +27,8 @@ NEEDS = {
     "notifier": {"signup_links": (R, set()), "config_revisions": (R, set()), "requests": (R, set()), "users_private": (R, set()), "settings": (R, set()), "drafts": (R, set()), "accounts": (R, set()), "deliveries": (RW | {"DELETE"}, {"state", "attempts", "due_at_ms", "claimed_until_ms", "last_error"}),
                  "consumed_offsets": (RW, None), "installation": (RW, set()), "pool_keys": (R, set()), "webhook_secrets": (R, set()), "webhook_deliveries": (RW | {"DELETE"}, None), "notices": (RW | {"DELETE"}, None), "failed_signins": (R | {"DELETE"}, set())},
 }
+for needs in NEEDS.values():
+    needs["schema_version"] = (R, set())
 
 
 def main():

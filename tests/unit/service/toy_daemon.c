@@ -1,8 +1,10 @@
 /* Implements a minimal daemon for testing lib/service. It keeps draining as long as the file named
  * by busy_file exists.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "doctor/checks.h"
 #include "service/service.h"
 
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -15,6 +17,7 @@ static const struct cs_option own[] = {
     {"busy_file", CS_OPTION_PATH, NULL, 0, 0, 0, "While this file is there, the drain goes on."},
     {"password", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_SECRET, "A secret."},
     {"needed", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_REQUIRED, "Nothing works without it."},
+    {"toy.certificate", CS_OPTION_PATH, NULL, 0, 0, 0, "A certificate."},
     {"nested.name", CS_OPTION_TEXT, "none", 0, 0, 0, "A name with a dot."},
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
 enum { ANSWER, CALLS };
@@ -51,6 +54,20 @@ static void stop(void *state)
     (void)state;
 }
 
+static void check_thing(struct cs_doctor *d, const struct cs_options *o)
+{
+    const char *needed = cs_option_text(o, "needed");
+    cs_doctor_report(d, "thing", strcmp(needed, "broken") == 0 ? CS_DOCTOR_FAILED : CS_DOCTOR_OK,
+                     "Repair it.", "it is %s", needed);
+    if (strcmp(needed, "crashing") == 0)
+        raise(SIGKILL);
+    while (strcmp(needed, "hanging") == 0)
+        pause();
+}
+
+static const struct cs_doctor_check thing = {"thing", "Restart it.", check_thing};
+static const struct cs_doctor_check *const doctor[] = {&thing, &cs_check_files, NULL};
+
 int main(int argc, char **argv)
 {
     return cs_service_main(argc, argv,
@@ -59,5 +76,7 @@ int main(int argc, char **argv)
                                                       .metrics = metric_tables,
                                                       .start = start,
                                                       .drain = drain,
+                                                      .doctor = doctor,
+                                                      .needs_sandbox = true,
                                                       .stop = stop});
 }

@@ -14,6 +14,8 @@
 #include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 struct service {
     struct registry *t;
@@ -340,6 +342,42 @@ static void reloads_while_threads_read(void **state)
     end(s);
 }
 
+/* Kubernetes mounts each file as a link into ..data, and replaces that link to update them all. */
+static void mount_secret(struct service *s, const char *version, const struct cs_signing_key *key)
+{
+    struct cs_err err = {0};
+    char path[400];
+    char link[400];
+    snprintf(path, sizeof(path), "%s/%s", s->t->dir, version);
+    assert_ok(cs_mkdir_p(path, 0700, &err), &err);
+    snprintf(path, sizeof(path), "%s/%s/key", s->t->dir, version);
+    assert_ok(cs_signing_key_save(key, path, NULL, &err), &err);
+    assert_int_equal(chmod(path, geteuid() == 0 ? 0440 : 0400), 0);
+    snprintf(path, sizeof(path), "%s/..data_tmp", s->t->dir);
+    snprintf(link, sizeof(link), "%s/..data", s->t->dir);
+    assert_int_equal(symlink(version, path), 0);
+    assert_int_equal(rename(path, link), 0);
+}
+
+static void loads_key_from_swapped_secret_mount(void **state)
+{
+    (void)state;
+    struct cs_err err = {0};
+    struct service *s = prepare();
+    CS_AUTO(cs_signing_key) fresh = cs_signing_key_generate();
+    registry_service(s->t, fresh, "gateway", "");
+    registry_write(s->t);
+    mount_secret(s, "..1", s->key);
+    assert_int_equal(unlink(s->key_path), 0);
+    assert_int_equal(symlink("..data/key", s->key_path), 0);
+    assert_ok(open_live(s, &err), &err);
+    assert_key(s, s->key);
+    mount_secret(s, "..2", fresh);
+    cs_reloader_poll_now(s->live);
+    assert_key(s, fresh);
+    end(s);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -349,6 +387,7 @@ int main(void)
         cmocka_unit_test(waits_for_the_registry_that_knows_the_key),
         cmocka_unit_test(rejects_key_of_another_role),
         cmocka_unit_test(rejects_rollback),
+        cmocka_unit_test(loads_key_from_swapped_secret_mount),
         cmocka_unit_test(ignores_replaced_root),
         cmocka_unit_test(reloads_before_rejecting_unknown_key),
         cmocka_unit_test(revocation_overrides_signature_cache),
