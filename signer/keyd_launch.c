@@ -3,6 +3,7 @@
 #include "keyd_launch.h"
 
 #include "base/file.h"
+#include "base/log_format.h"
 #include "inspect/children.h"
 
 #include <assert.h>
@@ -60,6 +61,7 @@ enum cs_rc keyd_launch_prepare(const struct cs_options *o, const char *spool,
     keyd_launch_add_flag(out, "--resume_file", out->resume_file);
     keyd_launch_add_flag(out, "--limits_file", out->limits_file);
     keyd_launch_add_flag(out, "--digest", out->digest_path);
+    keyd_launch_add_flag(out, "--log.format", cs_log_format_name());
     keyd_launch_add_flag(out, "--room", spool);
     keyd_launch_add_flag(out, "--pin_file", keyd_pin_file(o));
     keyd_launch_add_flag(out, "--environment_file", cs_option_text(o, "pkcs11.environment_file"));

@@ -5,7 +5,7 @@
 #include "keyd_state.h"
 #include "sandbox/sandbox.h"
 
-enum { KEYD_FLAGS = 40 };
+enum { KEYD_FLAGS = 48 };
 
 /* What a key daemon process is started with. All members are borrowed. */
 struct keyd_command {

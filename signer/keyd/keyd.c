@@ -53,7 +53,7 @@ enum cs_rc keyd_init(struct keyd *k, const struct keyd_options *o, const struct 
     cs_uuid_random(k->boot_id);
     keyd_pin_begin(k);
     CS_TRY(cs_strf(k->producer_id, sizeof(k->producer_id), err, "keyd/%s", o->pool));
-    CS_TRY(keyd_registry_open(k, err));
+    CS_TRY(keyd_registry_open(&k->o, &k->live, err));
     renew_trust(k);
     k->opener = cs_opener_follow(k->live);
     begin_limits(k);

@@ -115,9 +115,10 @@ struct keyd {
     bool draining;         /* the service is stopping, so keyd begins no further operation */
 };
 
-/* Opens k->live. keyd saves each registry from its worker beside the limits file, and starts with
- * that copy if it is newer than the configured file (keyd_registry.c). */
-enum cs_rc keyd_registry_open(struct keyd *k, struct cs_err *err) CS_MUST_CHECK;
+/* Opens the trust files. keyd saves each registry from its worker beside the limits file, and
+ * starts with that copy if it is newer than the configured file (keyd_registry.c). */
+enum cs_rc keyd_registry_open(const struct keyd_options *o, struct cs_reloader **out,
+                              struct cs_err *err) CS_MUST_CHECK;
 /* Verifies and loads the registries that came with a request. Returns CS_DENIED
  * ("trust.unknown_key") as long as no registry lists keyd's own key. */
 enum cs_rc keyd_registry_receive(struct keyd *k, const Cs__Signer__KeydRequest *q,

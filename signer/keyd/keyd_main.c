@@ -7,6 +7,7 @@
 #include "base/file.h"
 #include "base/guard.h"
 #include "base/log.h"
+#include "base/log_format.h"
 #include "base/str.h"
 #include "codec/message.h"
 #include "keyd.h"
@@ -54,6 +55,7 @@ enum flag {
     F_ROOM,
     F_LIMITS,
     F_PARENT,
+    F_LOG_FORMAT,
     F_COUNT
 };
 
@@ -74,6 +76,7 @@ static const struct option flags[] = {
     {"room", required_argument, NULL, F_ROOM},
     {"limits_file", required_argument, NULL, F_LIMITS},
     {"parent", required_argument, NULL, F_PARENT},
+    {"log.format", required_argument, NULL, F_LOG_FORMAT},
     {NULL, 0, NULL, 0}};
 
 /* "NAME=VALUE NAME=VALUE": what the token's module reads (SOFTHSM2_CONF). */
@@ -257,6 +260,8 @@ static int serve_connection(int argc, char **argv)
         }
     }
     cs_log_init("keyd", CS_LOG_INFO);
+    if (v[F_LOG_FORMAT] != NULL)
+        cs_log_format_set(v[F_LOG_FORMAT]);
     if (inherit_settings(&err) != CS_OK) {
         cs_log_error("keyd.failed", CS_KERR(&err));
         return 1;

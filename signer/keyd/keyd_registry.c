@@ -8,9 +8,9 @@
 
 #include <limits.h>
 
-enum cs_rc keyd_registry_open(struct keyd *k, struct cs_err *err)
+enum cs_rc keyd_registry_open(const struct keyd_options *o, struct cs_reloader **out,
+                              struct cs_err *err)
 {
-    const struct keyd_options *o = &k->o;
     char saved[PATH_MAX];
     struct cs_reloader_options live = {.root_path = o->trust_root,
                                        .registry_path = o->trust_registry,
@@ -24,7 +24,7 @@ enum cs_rc keyd_registry_open(struct keyd *k, struct cs_err *err)
                        (int)(cs_path_name(o->limits_file) - o->limits_file), o->limits_file));
         live.saved_path = saved;
     }
-    return cs_reloader_open(&live, &k->live, err);
+    return cs_reloader_open(&live, out, err);
 }
 
 enum cs_rc keyd_registry_receive(struct keyd *k, const Cs__Signer__KeydRequest *q,

@@ -7,6 +7,7 @@
 #include "base/periodic.h"
 #include "base/str.h"
 #include "doctor_keyd.h"
+#include "keyd.h"
 #include "keyd_listener.h"
 #include "keyd_socket.h"
 #include "options.h"
@@ -58,19 +59,19 @@ static enum cs_rc resolve_user(const char *name, uid_t *out, struct cs_err *err)
 static enum cs_rc check_trust(struct service *s, struct cs_err *err)
 {
     const struct cs_options *o = s->options;
-    const struct cs_reloader_options files = {.root_path = cs_option_text(o, "trust.root"),
-                                              .registry_path = cs_option_text(o, "trust.registry"),
-                                              .key_path = cs_option_text(o, "keyd.key"),
-                                              .role = CS_ROLE_KEYD,
-                                              .pool = cs_option_text(o, "pool")};
+    const struct keyd_options files = {.trust_root = cs_option_text(o, "trust.root"),
+                                       .trust_registry = cs_option_text(o, "trust.registry"),
+                                       .key_file = cs_option_text(o, "keyd.key"),
+                                       .pool = cs_option_text(o, "pool"),
+                                       .limits_file = s->launch.limits_file};
     CS_AUTO(cs_reloader) reloader = NULL;
-    CS_TRY(cs_reloader_open(&files, &reloader, err));
+    CS_TRY(keyd_registry_open(&files, &reloader, err));
     CS_AUTO(cs_trust) trust = cs_reloader_trust(reloader);
     if (cs_trust_version(trust) < s->registry_version)
         return cs_err_code(err, CS_DENIED, "trust.older",
                            "%.200s went back from version %llu to %llu; copy the newest "
                            "registry.bin to this machine",
-                           files.registry_path, (unsigned long long)s->registry_version,
+                           files.trust_registry, (unsigned long long)s->registry_version,
                            (unsigned long long)cs_trust_version(trust));
     if (cs_trust_version(trust) > s->registry_version)
         cs_log_info("keyd.registry", CS_KI("version", cs_trust_version(trust)));

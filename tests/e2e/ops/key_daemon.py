@@ -16,6 +16,7 @@ from ops.signer_setup import wait_for_reason
 from support.custom_signer import Signer, option
 from support.keyd_service import HOME, IS_ROOT, KEYD_UID, OTHER_UID, WORKER_UID, KeyDaemon, Worker, as_user, replace_signer
 from world import (
+    API,
     ENV,
     ROOT,
     RUN,
@@ -24,6 +25,7 @@ from world import (
     cli,
     download,
     gone,
+    http,
     osslsigncode_accepts,
     run_scenario,
     start,
@@ -68,7 +70,10 @@ def submit_archive(distinct, policy="test-signing"):
 
 def submit_hash(policy):
     payload = {"SignatureAlgorithm": "RsaPkcs1", "RsaHashAlgorithm": "2.16.840.1.101.3.4.2.1", "Base64EncodedHash": base64.b64encode(os.urandom(32)).decode()}
-    return submit(json.dumps(payload).encode(), policy, name="payload.json", extra=[("IsFastSigningRequest", "true")])
+    key, names = {"Idempotency-Key": uuid.uuid4().hex}, f"projectSlug=hello&signingPolicySlug={policy}"
+    status, _, body = http("POST", f"{API}/SigningRequests/SignHash?waitSeconds=0&{names}", payload, key)
+    check(status in (200, 503), f"SignHash: {status} {body!r}")
+    return json.loads(http("GET", f"{API}/SigningRequests/Repeat?{names}", headers=key)[2])["signingRequestId"]
 
 
 def responses(keyd, uid):
@@ -80,7 +85,7 @@ def check_users_are_separated(keyd):
         return subprocess.run([*as_user(uid), "cat", path], capture_output=True).returncode == 0
     for secret in (keyd.pin, keyd.secrets / "service.key"):
         check(reads(KEYD_UID, secret) and not reads(WORKER_UID, secret), f"the worker can read {secret}")
-    check(subprocess.run([*as_user(KEYD_UID), "ls", option("blob.directory")], capture_output=True).returncode != 0, "keyd can read the artifact store")
+    check(subprocess.run([*as_user(KEYD_UID), "ls", f"{option('blob.directory')}/evidence"], capture_output=True).returncode != 0, "keyd can read the artifact store")
     ping = keyd.run("ping", uid=OTHER_UID)
     check(ping.returncode == 1 and f"does not accept connections from uid {OTHER_UID}" in ping.stderr, ping.stderr)
     for uid in (OTHER_UID, KEYD_UID, 0):

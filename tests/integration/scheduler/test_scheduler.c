@@ -2009,7 +2009,7 @@ static void restore_repeats_the_wait_for_an_hourly_limit(void **state)
     copy_tables(w, "kept_", "");
     assert_ok(cs_db_exec_once(w->b.db, "DELETE FROM hourly_limits", &err), &err);
     assert_ok(cs_db_exec_once(w->b.db, "DELETE FROM waiting", &err), &err);
-    catch_up(w);
+    assert_ok(restore_run(&w->a, cs_partition_of(w->request, PARTITIONS), &err), &err);
     assert_held_by_limit(w, "its limit of 1 signatures");
     assert_int_equal(record(w)->version, version);
     assert_int_equal(events(w), 0);
