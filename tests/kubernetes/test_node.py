@@ -70,9 +70,10 @@ def adapt_to_test_servers(tutorial, ca_file):
     ca, small = {"file": str(ca_file)}, {"resources": {"requests": {"cpu": "50m"}}}
     tutorial.edit("site-kubernetes.yaml", {
         "timestamps": {"urls": [f"https://tsa.example.com:{servers.PORTS['tsa']}"]},
+        "kafka": {"single_broker": True},
         "mail": {"ca_file": str(ca_file)},
         "artifacts": {"s3": {"url": f"https://s3.example.com:{servers.S3_PORT}", "path_style": True, "ca_file": str(ca_file)}},
-        "options": {"common": {"topics.development": True, "kafka.session_timeout": "60s", "kafka.message_timeout": "60s"},
+        "options": {"common": {"kafka.session_timeout": "60s", "kafka.message_timeout": "60s"},
                     "gateway": {"redis.timeout": "5s"}, "signer": {"tsa.tls_ca_file": ca, "tsa.intervals": "", "tsa.timeout": "60s"},
                     "keyd": {"pkcs11.environment": "SOFTHSM2_CONF=/usr/lib/hsm/softhsm2.conf"}}})
     tutorial.edit("production.yaml", {

@@ -12,7 +12,7 @@ trust:
   configMap: ""
 # The URL at which users and builds reach the gateway. Required.
 publicUrl: ""
-# Options of docs/reference/configuration.md, such as `kafka.bootstrap: kafka:9093`.
+# Options of docs/reference/configuration.md, such as `kafka.bootstrap: kafka:9093`. null removes an option.
 # The chart itself sets the listen addresses, the directories, the key daemon's socket and drain_timeout.
 config:
   common: {}

@@ -3,12 +3,17 @@
 {{/*
 Returns a configuration file. Accepts a dict with these keys:
   path      where the user's options are in the values, for error messages
-  options   the user's options
+  options   the user's options; those that are null are left out
   defaults  options that the user may override
   fixed     options that the pod's volumes, ports and probes depend on
 */}}
 {{- define "countersign.optionFile" -}}
-{{- $options := .options | default dict -}}
+{{- $options := dict -}}
+{{- range $name, $value := .options -}}
+{{- if not (kindIs "invalid" $value) -}}
+{{- $_ := set $options $name $value -}}
+{{- end -}}
+{{- end -}}
 {{- range $name, $value := .fixed -}}
 {{- if and (hasKey $options $name) (ne (toString (get $options $name)) (toString $value)) -}}
 {{- fail (printf "%s sets %s to %v, but the chart sets it to %v; remove it from the values" $.path $name (get $options $name) $value) -}}
@@ -63,7 +68,7 @@ Returns a configuration file. Accepts a dict with these keys:
 {{- $_ := set $fixed "blob.s3.web_identity_token_file" "/run/countersign-identity/token" -}}
 {{- end -}}
 {{- if eq .daemon "gateway" -}}
-{{- $scheme := ternary "https" "http" (hasKey $values.config.auditor "log.tls_certificate") -}}
+{{- $scheme := ternary "http" "https" (empty (get $values.config.auditor "log.tls_certificate")) -}}
 {{- $_ := set $defaults "log.url" (printf "%s://%s-auditor:8090" $scheme (include "countersign.fullname" .top)) -}}
 {{- $_ := set $fixed "listen" (printf "%s:8080" $values.listenAddress) -}}
 {{- $_ := set $fixed "public_url" $values.publicUrl -}}

@@ -3,7 +3,7 @@
 {{- $host := include "countersign.publicHost" $ }}
 {{- /* The gateway enforces limits.artifact_bytes itself, and streams uploads and downloads. */}}
 {{- $nginx := dict "proxy-body-size" "0" "proxy-request-buffering" "off" "proxy-buffering" "off" "proxy-read-timeout" "3600" "proxy-send-timeout" "3600" }}
-{{- $_ := set $nginx "backend-protocol" (ternary "HTTPS" "HTTP" (hasKey $.Values.config.gateway "tls.certificate")) }}
+{{- $_ := set $nginx "backend-protocol" (ternary "HTTP" "HTTPS" (empty (get $.Values.config.gateway "tls.certificate"))) }}
 {{- $annotations := dict }}
 {{- range $name, $value := $nginx }}
 {{- $_ := set $annotations (printf "nginx.ingress.kubernetes.io/%s" $name) $value }}

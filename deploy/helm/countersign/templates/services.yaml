@@ -18,7 +18,7 @@ spec:
     - name: api
       port: {{ .settings.service.port }}
       targetPort: api
-      appProtocol: {{ ternary "https" "http" (hasKey $.Values.config.gateway "tls.certificate") }}
+      appProtocol: {{ ternary "http" "https" (empty (get $.Values.config.gateway "tls.certificate")) }}
   {{- else }}
   clusterIP: None
   ports:

@@ -27,7 +27,8 @@ spec:
       {{- include "countersign.containerSecurity" 10001 | nindent 6 }}
       resources: {{ toJson $.Values.podDefaults.resources }}
   {{- else }}
-      command: [countersign-{{ .daemon }}, --config, /etc/countersign/{{ .role }}.yaml, doctor]
+      {{- /* No daemon runs in this pod, and port 0 makes the doctor skip its readiness check. */}}
+      command: [countersign-{{ .daemon }}, --config, /etc/countersign/{{ .role }}.yaml, "--health.listen=127.0.0.1:0", doctor]
       {{- include "countersign.container" . | nindent 6 }}
   volumes:
     {{- include "countersign.volumes" . | nindent 4 }}
