@@ -7,7 +7,7 @@ import re
 import shutil
 import unittest
 
-from support import DAEMONS, ROOT, SetupTest, options, snapshot
+from support import BIN, DAEMONS, ROOT, SetupTest, options, snapshot
 
 SITE = """\
 public_url: https://sign.example.com:8443
@@ -45,6 +45,22 @@ class Bundles(SetupTest):
 
     def registry(self):
         return json.loads(self.countersign("trust", "show", "--directory", "state/trust", "--json").stdout)
+
+    def check_programs_accept_their_files(self):
+        self.install()
+        for program, role in [(role.split("-")[0], role) for role in DAEMONS] + [("migrate", "operator"), ("topics", "operator")]:
+            self.run_program(BIN / f"countersign-{program}", "--config", self.etc / f"{role}.yaml", "--print-config")
+
+    def test_generates_a_sasl_password_for_each_role(self):
+        self.init(SITE.replace("kafka:\n", "kafka:\n  authentication: SCRAM-SHA-512\n  user: cs-ROLE\n  ca_file: system\n"
+                                           "  administrator: {user: admin, password_file: root.password}\n"))
+        roles = [role for role in [*DAEMONS, "operator"] if role != "keyd-default"]
+        self.assertEqual(len({self.secrets(role)["kafka.password"] for role in roles}), len(roles))
+        self.assertEqual(self.secrets("auditor")["kafka.password"], (self.state / "passwords/kafka-auditor").read_bytes())
+        self.assertEqual(self.role_options("signer-default")["kafka.user"], "cs-signer-default")
+        commands = self.countersign("setup", "servers", "--config", "state/bundles/operator/operator.yaml", "--print", "--only", "kafka").stdout
+        self.assertIn("--allow-principal 'User:cs-signer-default'", commands)
+        self.check_programs_accept_their_files()
 
     def test_gives_each_role_only_its_own_secrets(self):
         self.assertIn("offline", self.init(SITE).stdout)
@@ -220,6 +236,7 @@ options:
         values = (self.state / "kubernetes/values.yaml").read_text()
         self.assertIn('acl.principal_format: "User:CN=NAME"', values)
         self.assertNotRegex(values, "secret in|listen|keyd.socket")
+        self.check_programs_accept_their_files()
         self.init(example.replace("job_partitions: 12", "job_partitions: 20"))
         self.assertIn("partitions: 20", (self.state / "kubernetes/values.yaml").read_text())
 

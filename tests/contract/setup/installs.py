@@ -92,7 +92,8 @@ class Installs(SetupTest):
         site = self.plain_site()
         site["public_url"] = f"https://localhost:{self.port('https')}"
         site["audit_log"] = {"url": f"https://localhost:{self.port('log')}"}
-        site["kafka"] |= {"brokers": f"localhost:{self.port('kafka')}", "tls": True, "job_partitions": 2}
+        # The broker reaches its controller at 127.0.0.1, so its certificate needs both names.
+        site["kafka"] |= {"brokers": [f"{host}:{self.port('kafka')}" for host in ("localhost", "127.0.0.1")], "tls": True, "job_partitions": 2}
         site["mariadb"] = {"host": "localhost", "port": self.port("mariadb"), "database": "fresh", "client_certificates": True,
                            "administrator": {"user": "dba", "password_file": "dba.password"}}
         site["redis"] |= {"host": "localhost", "client_certificates": True}
