@@ -7,11 +7,11 @@ import base64, collections, html.parser, random, threading, urllib.parse
 
 from http.client import HTTPConnection, HTTPException
 
-from drill import FULL, Drill
+from tally import FULL, Tally
 from attacker import *
 
 ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"  # Crockford's base 32, as codes are written
-drill = Drill("approvals", COUNTER)
+tally = Tally("approvals", COUNTER)
 POLICIES = (
     "{slug: short-signing, name: Short, certificate: release, quorum: 1, approvers: [alice, bob], submitters: [ci], approval-time: 4s}",
     "{slug: own-signing, name: Own, certificate: release, quorum: 1, approvers: [alice, bob], submitters: [ci, alice]}",
@@ -41,7 +41,7 @@ def refused(what, r, answer, statuses=(400, 403, 404, 409, 410), votes=0):
     if isinstance(body, bytes):
         body = json.loads(body or b"{}")
     code = body.get("code", str(status))
-    drill.attempt(what, status in statuses and given(r) == votes, code if status in statuses else f"{status} {body}, {given(r)} votes")
+    tally.attempt(what, status in statuses and given(r) == votes, code if status in statuses else f"{status} {body}, {given(r)} votes")
 
 
 def by_session(r, who, verb="Approve", token=None):
@@ -56,7 +56,7 @@ def waiting(policy, **kw):
 
 
 def nothing_signed(what, r, why):
-    drill.attempt(what, status_of(r)["status"] in ("WaitingForApproval", "Denied", "Canceled"), why)
+    tally.attempt(what, status_of(r)["status"] in ("WaitingForApproval", "Denied", "Canceled"), why)
 
 
 def flipped(code, position):
@@ -71,7 +71,7 @@ def own_requests():
     alice = token_of("alice")
     r = waiting("own-signing", token=alice)
     invitation(r, "bob@example.com")
-    drill.attempt("the submitter gets no code", not mails(r, "alice@example.com"), "not invited")
+    tally.attempt("the submitter gets no code", not mails(r, "alice@example.com"), "not invited")
     refused("the submitter approves by log-in", r, by_session(r, "alice"))
     refused("the submitter denies by log-in", r, by_session(r, "alice", "Deny"))
     quick = waiting("own-quick-signing", token=alice)
@@ -79,7 +79,7 @@ def own_requests():
     for policy in ("answerable-signing", "answerable-quick-signing"):
         r = waiting(policy)
         invitation(r, "alice@example.com")
-        drill.attempt(f"who answers for the CI user gets no code ({policy})", not any("Code to approve" in m["text"] for m in mails(r, "ada@example.com")), "not invited")
+        tally.attempt(f"who answers for the CI user gets no code ({policy})", not any("Code to approve" in m["text"] for m in mails(r, "ada@example.com")), "not invited")
         refused(f"who answers for the CI user approves by log-in ({policy})", r, by_session(r, None, token=ENV["COUNTERSIGN_ADMIN_TOKEN"]))
     refused("a CI user approves", r, by_session(r, None, token=ENV["COUNTERSIGN_TOKEN"]))
     refused("somebody who is no approver", r, by_session(r, "carol"))
@@ -87,12 +87,12 @@ def own_requests():
 
 
 def aliases():
-    """One person with two users: the configuration refuses them, keyd would too (drill forgery)."""
+    """One person with two users: the configuration refuses them, keyd would too (see the forgery test)."""
     for address in ("ALICE@example.com", "alice+2@example.com", "Alice+release+2@EXAMPLE.com", "alice@Example.Com", "alice+@example.com"):
         p = alias_applied(address, "{slug: alias-signing, name: Alias, certificate: release, quorum: 2, approvers: [alice, alias], submitters: [ci]}")
-        drill.attempt(f"two approvers, one mailbox: {address}", p is None, "policy.one_person")
+        tally.attempt(f"two approvers, one mailbox: {address}", p is None, "policy.one_person")
     p = alias_applied("ada+approver@example.com", "{slug: alias-signing, name: Alias, certificate: release, quorum: 1, approvers: [alias], submitters: [ci]}")
-    drill.attempt("an approver with the mailbox of whom the CI user answers to", p is None, "policy.one_person")
+    tally.attempt("an approver with the mailbox of whom the CI user answers to", p is None, "policy.one_person")
 
 
 def alias_applied(address, policy):
@@ -123,7 +123,7 @@ def the_same_twice():
     b = invitation(r, "bob@example.com")
     for what, token, code in (("the second approver", b.token, b.approve), ("the first one once more", i.token, i.approve), ("who denied, now approving", c.token, c.approve)):
         status, body = decide(token, code)
-        drill.attempt(f"after a denial: {what}", status in (409, 410) and status_of(r)["status"] == "Denied", body.get("code", str(status)))
+        tally.attempt(f"after a denial: {what}", status in (409, 410) and status_of(r)["status"] == "Denied", body.get("code", str(status)))
     http("POST", f"{API}/SigningRequests/{quick}/Cancel", {})
 
 
@@ -136,21 +136,21 @@ def too_late():
     wait_final(r, 60, expect="Canceled")
     for what, token, code in (("approve", a.token, a.approve), ("deny", a.token, a.deny), ("another approver", b.token, b.approve)):
         status, body = decide(token, code)
-        drill.attempt(f"after the time to decide: {what}", status in (409, 410) and status_of(r)["status"] == "Canceled", body.get("code", str(status)))
+        tally.attempt(f"after the time to decide: {what}", status in (409, 410) and status_of(r)["status"] == "Canceled", body.get("code", str(status)))
     r = waiting("release-signing")
     i = invitation(r, "alice@example.com")
     cli("cancel", r)
     wait_final(r)
     status, body = decide(i.token, i.approve)
-    drill.attempt("after the cancellation", status in (409, 410) and status_of(r)["status"] == "Canceled", body.get("code", str(status)))
+    tally.attempt("after the cancellation", status in (409, 410) and status_of(r)["status"] == "Canceled", body.get("code", str(status)))
     r = waiting("release-signing")
     a, b = invitation(r, "alice@example.com"), invitation(r, "bob@example.com")
     check(decide(a.token, a.approve)[0] == 200, "approval")
     wait_final(r, 90, expect="Completed")
-    drill.expected_uses += 1
+    tally.expected_uses += 1
     for what, token, code in (("the used code", a.token, a.approve), ("its denial", a.token, a.deny), ("somebody else's", b.token, b.approve), ("somebody else's denial", b.token, b.deny)):
         status, body = decide(token, code)
-        drill.attempt(f"after the signature: {what}", status in (409, 410) and status_of(r)["status"] == "Completed", body.get("code", str(status)))
+        tally.attempt(f"after the signature: {what}", status in (409, 410) and status_of(r)["status"] == "Completed", body.get("code", str(status)))
 
 
 def something_else():
@@ -190,7 +190,7 @@ def another_policy():
     refused("an approver who was removed, by log-in", r, by_session(r, "bob"))
     refused("the new mail's token with the old mail's code", r, decide(new.token, a.approve))
     refused("the old mail's token with the new mail's code", r, decide(a.token, new.approve))
-    drill.attempt("who was removed gets no mail", len([m for m in mails(r, "bob@example.com") if "Code to approve" in m["text"]]) == 1, "not invited")
+    tally.attempt("who was removed gets no mail", len([m for m in mails(r, "bob@example.com") if "Code to approve" in m["text"]]) == 1, "not invited")
     apply(with_policies)
     http("POST", f"{API}/SigningRequests/{r}/Cancel", {})
 
@@ -247,12 +247,12 @@ def guessing():
     print(f"{total} codes guessed: {dict(made)}, {wrong} judged wrong", flush=True)
     no = sum(n for status, n in made.items() if status in (400, 403, 404, 409, 410))
     busy = made[429] + made[503]
-    drill.attempts += sum(made.values()) - made["no answer"]
-    drill.refused += no + busy
-    drill.attempt(f"{total} codes guessed", no + busy == total and no >= 0.99 * total, f"{dict(made)}" if no < total else "decision.voided")
-    drill.attempt("no code was right", given(r) == 0 and not any(m["accepted"] for m in judged) and wrong <= 45, f"{given(r)} votes, {wrong} judged wrong" if given(r) or wrong > 45 else "decision.voided")
-    drill.attempt("the gateway lives", pid("gateway") == gateway and ready("gateway")[0] == 200, "")
-    drill.attempt("no fourth mail", all(len([m for m in mails(r, who) if "Code to approve" in m["text"]]) == 3 for who in people), "three mails at most")
+    tally.attempts += sum(made.values()) - made["no answer"]
+    tally.refused += no + busy
+    tally.attempt(f"{total} codes guessed", no + busy == total and no >= 0.99 * total, f"{dict(made)}" if no < total else "decision.voided")
+    tally.attempt("no code was right", given(r) == 0 and not any(m["accepted"] for m in judged) and wrong <= 45, f"{given(r)} votes, {wrong} judged wrong" if given(r) or wrong > 45 else "decision.voided")
+    tally.attempt("the gateway lives", pid("gateway") == gateway and ready("gateway")[0] == 200, "")
+    tally.attempt("no fourth mail", all(len([m for m in mails(r, who) if "Code to approve" in m["text"]]) == 3 for who in people), "three mails at most")
     http("POST", f"{API}/SigningRequests/{r}/Cancel", {})
 
 
@@ -298,7 +298,7 @@ def scanners():
     check(int(p.stdout) == len(links), f"it opened {p.stdout} of {len(links)} pages")
     for r in requests:
         for who in ("alice", "bob", "carol"):
-            drill.attempt(f"a scanner in {who}'s mailbox", given(r) == 0 and status_of(r)["status"] == "WaitingForApproval", "a page decides nothing without a code")
+            tally.attempt(f"a scanner in {who}'s mailbox", given(r) == 0 and status_of(r)["status"] == "WaitingForApproval", "a page decides nothing without a code")
         http("POST", f"{API}/SigningRequests/{r}/Cancel", {})
 
 
@@ -354,7 +354,7 @@ def nothing_leaks():
     for name, path in places(directory):
         check(os.path.isdir(path) or os.path.getsize(path) > 0, f"the {name} is empty")
         p = subprocess.run(["grep", "-r", "-a", "-o", "-m", "1", "-F", "-f", patterns, path], capture_output=True, text=True, errors="replace", timeout=300)
-        drill.attempt(f"{len(wanted)} secrets in the {name}", p.returncode == 1, "no secret anywhere" if p.returncode == 1 else p.stdout[:60])
+        tally.attempt(f"{len(wanted)} secrets in the {name}", p.returncode == 1, "no secret anywhere" if p.returncode == 1 else p.stdout[:60])
     # The search itself can find: in the mailbox they are.
     mailbox = f"{TMP}/mailbox"
     with urllib.request.urlopen(f"{ENV['COUNTERSIGN_MAIL_URL']}/api/email", timeout=60) as r, open(mailbox, "wb") as f:
@@ -372,9 +372,9 @@ def main():
             part()
             print(f"{part.__name__}: {time.monotonic() - begin:.0f} s", flush=True)
         except (AssertionError, OSError, subprocess.SubprocessError) as e:  # it has not shown what it should; nothing is tried after it
-            drill.attempt(part.__name__, False, str(e))
+            tally.attempt(part.__name__, False, str(e))
             break
-    drill.end(least=1 if asked else 60)
+    tally.end(least=1 if asked else 60)
 
 
 if __name__ == "__main__":

@@ -105,7 +105,7 @@ def events(topic, kind, **fields):
         try:
             name, message = opened(value)
         except (KeyError, IndexError, ValueError):
-            continue  # some drill's garbage
+            continue  # an invalid record that an attack test wrote
         if name == kind and all(message.get(k) == v for k, v in fields.items()):
             out.append((value, message))
     return out

@@ -705,7 +705,7 @@ static long attempt(const char *name)
         if (strcmp(attempts[i].name, name) == 0)
             return attempts[i].try();
     }
-    _exit(125); /* a drill that asks for what is not here must notice */
+    _exit(125); /* a test that asks for an unknown attack must fail */
 }
 
 int main(int argc, char **argv)

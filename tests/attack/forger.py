@@ -105,7 +105,7 @@ class Freeze:
         self.kind, self.target = kind, target
 
     def __enter__(self):
-        cli("freeze", self.kind, self.target, "--reason", "drill", token=ENV["COUNTERSIGN_ADMIN_TOKEN"])
+        cli("freeze", self.kind, self.target, "--reason", "attack test", token=ENV["COUNTERSIGN_ADMIN_TOKEN"])
         rows = sql("SELECT entity_id, revision, envelope FROM config_revisions WHERE kind=8 AND is_head ORDER BY created_at_ms DESC, revision DESC LIMIT 1")
         self.entity, self.revision, self.change = rows[0][0], int(rows[0][1]), opened(bytes.fromhex(rows[0][2][2:]))[1]
         self.body = wire.decode("cs.config.Freeze", self.change["body"])

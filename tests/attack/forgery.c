@@ -44,7 +44,7 @@ static const char *const part_names[N_PARTS] = {
     "request",  "policy", "policy_body", "certificate", "certificate_body", "inspection",
     "manifest", "body",   "invitation",  "decision",    "authorization"};
 
-struct drill {
+struct attack {
     struct forged_world w;
     struct keyd_driver keyd;
     struct cs_arena *a; /* of one attempt */
@@ -56,7 +56,7 @@ struct drill {
     unsigned long by_meaning; /* well signed, and refused */
     unsigned long by_key;     /* refused for who signed it, or how */
     unsigned long harmless;
-    unsigned long rightful; /* uses that the drill asked for itself */
+    unsigned long rightful; /* uses that the test asked for itself */
     unsigned failures;
     char codes[MAX_CODES][48];
     size_t n_codes;
@@ -103,7 +103,7 @@ static void certify(struct forged_world *w, unsigned i)
     EVP_PKEY_free(ca);
 }
 
-static void open_artifact(struct drill *d)
+static void open_artifact(struct attack *d)
 {
     struct cs_err err = {0};
     struct cs_second_digest x;
@@ -115,9 +115,9 @@ static void open_artifact(struct drill *d)
     d->w.artifact_size = x.size;
 }
 
-static void drill_open(struct drill *d)
+static void attack_open(struct attack *d)
 {
-    *d = (struct drill){.a = cs_arena_new(SCRATCH)};
+    *d = (struct attack){.a = cs_arena_new(SCRATCH)};
     d->w.a = cs_arena_new(WORLD);
     assert_non_null(d->a);
     assert_non_null(d->w.a);
@@ -138,7 +138,7 @@ static void drill_open(struct drill *d)
     }
 }
 
-static void drill_close(struct drill *d)
+static void attack_close(struct attack *d)
 {
     keyd_driver_close(&d->keyd);
     forged_world_done(&d->w);
@@ -149,13 +149,13 @@ static void drill_close(struct drill *d)
 /* --- one attempt --------------------------------------------------------------------------------
  */
 
-static void hole(struct drill *d, const char *what, const char *why)
+static void hole(struct attack *d, const char *what, const char *why)
 {
     if (d->failures++ < 60 || getenv("CS_ATTACK_VERBOSE") != NULL)
         fprintf(stderr, "  %s: %s\n", what, why);
 }
 
-static void note_code(struct drill *d, const char *code)
+static void note_code(struct attack *d, const char *code)
 {
     for (size_t i = 0; i < d->n_codes; i++) {
         if (strcmp(d->codes[i], code) == 0)
@@ -165,7 +165,7 @@ static void note_code(struct drill *d, const char *code)
         snprintf(d->codes[d->n_codes++], sizeof(d->codes[0]), "%s", code);
 }
 
-static struct keyd_question question(const struct drill *d, const struct forged *f,
+static struct keyd_question question(const struct attack *d, const struct forged *f,
                                      struct cs_arena *a)
 {
     struct cs_err err = {0};
@@ -203,7 +203,8 @@ static bool about_keys(const char *code)
 
 /* keyd is asked; 'harmless': it may pass, and must not use a key for anything but what was meant.
  */
-static void attempt(struct drill *d, const char *what, const struct keyd_question *q, bool harmless)
+static void attempt(struct attack *d, const char *what, const struct keyd_question *q,
+                    bool harmless)
 {
     struct cs_err err = {0};
     const enum cs_rc rc = keyd_driver_sign(&d->keyd, q, &err);
@@ -229,7 +230,7 @@ static void attempt(struct drill *d, const char *what, const struct keyd_questio
     note_code(d, err.code);
 }
 
-static void attempt_chain(struct drill *d, const char *what, const struct forged *f)
+static void attempt_chain(struct attack *d, const char *what, const struct forged *f)
 {
     const struct keyd_question q = question(d, f, d->a);
     attempt(d, what, &q, false);
@@ -239,7 +240,7 @@ static void attempt_chain(struct drill *d, const char *what, const struct forged
  */
 
 /* The chain as it is, signed again by the right role. false: there are no more changes. */
-static bool change(struct drill *d, size_t i, enum forged_part part, size_t which, unsigned k,
+static bool change(struct attack *d, size_t i, enum forged_part part, size_t which, unsigned k,
                    bool helped)
 {
     struct mutation m;
@@ -262,7 +263,7 @@ static bool change(struct drill *d, size_t i, enum forged_part part, size_t whic
     return true;
 }
 
-static void change_every_field(struct drill *d, size_t i, enum forged_part part, size_t which,
+static void change_every_field(struct attack *d, size_t i, enum forged_part part, size_t which,
                                bool helped)
 {
     if (d->chains[i]->parts[part][which].len == 0)
@@ -272,7 +273,7 @@ static void change_every_field(struct drill *d, size_t i, enum forged_part part,
     cs_arena_reset(d->a);
 }
 
-static void change_everything(struct drill *d)
+static void change_everything(struct attack *d)
 {
     for (size_t i = 0; i < N_CHAINS; i++) {
         for (enum forged_part p = 0; p < N_PARTS; p++) {
@@ -288,7 +289,7 @@ static void change_everything(struct drill *d)
 /* --- whole events: dropped, swapped, doubled, reordered ------------------------------------------
  */
 
-static void move_envelopes(struct drill *d, size_t i, enum forged_part part, size_t which)
+static void move_envelopes(struct attack *d, size_t i, enum forged_part part, size_t which)
 {
     const struct forged *good = d->chains[i];
     struct forged *f = forged_copy(good, d->a);
@@ -311,7 +312,7 @@ static void move_envelopes(struct drill *d, size_t i, enum forged_part part, siz
     *place = own;
 }
 
-static void move_lists(struct drill *d, size_t i)
+static void move_lists(struct attack *d, size_t i)
 {
     struct forged *f = forged_copy(d->chains[i], d->a);
     Cs__Evidence__EvidenceBundle *e = f->bundle;
@@ -341,7 +342,7 @@ static void move_lists(struct drill *d, size_t i)
     attempt_chain(d, cs_arena_printf(d->a, "%s+scheduler decisions reordered", chains[i].name), f);
 }
 
-static void move_invitations(struct drill *d, size_t i)
+static void move_invitations(struct attack *d, size_t i)
 {
     struct forged *f = forged_copy(d->chains[i], d->a);
     Cs__Evidence__EvidenceBundle *e = f->bundle;
@@ -362,7 +363,7 @@ static void move_invitations(struct drill *d, size_t i)
 }
 
 /* The bundle's own fields, manifest included. */
-static void change_bundle(struct drill *d, size_t i)
+static void change_bundle(struct attack *d, size_t i)
 {
     struct mutation m;
     struct cs_err err = {0};
@@ -385,7 +386,7 @@ static void change_bundle(struct drill *d, size_t i)
 }
 
 /* Valid evidence, asked for something else. */
-static void replay(struct drill *d, size_t i)
+static void replay(struct attack *d, size_t i)
 {
     const struct forged *f = d->chains[i];
     const struct forged *other = d->others[i];
@@ -422,7 +423,7 @@ static void replay(struct drill *d, size_t i)
     close(q.artifact);
 }
 
-static void move_everything(struct drill *d)
+static void move_everything(struct attack *d)
 {
     for (size_t i = 0; i < N_CHAINS; i++) {
         for (enum forged_part p = 0; p < N_PARTS; p++) {
@@ -510,7 +511,7 @@ static const struct {
     {"a hash that the floor of session refuses",
      {.floor = FLOOR_SESSION, .kind = KIND_HASH, .quorum = 1, .approvals = 1, .by_session = true}}};
 
-static void try_plans(struct drill *d)
+static void try_plans(struct attack *d)
 {
     for (size_t i = 0; i < sizeof(plans) / sizeof(plans[0]); i++) {
         attempt_chain(d, plans[i].name, forged_new(&d->w, &plans[i].plan));
@@ -521,7 +522,7 @@ static void try_plans(struct drill *d)
 /* --- wrong keys ----------------------------------------------------------------------------------
  */
 
-static void sign_with(struct drill *d, size_t i, enum forged_part part, size_t which,
+static void sign_with(struct attack *d, size_t i, enum forged_part part, size_t which,
                       const struct cs_signing_key *key, const char *whose)
 {
     struct forged *f = forged_copy(d->chains[i], d->a);
@@ -537,7 +538,7 @@ static void sign_with(struct drill *d, size_t i, enum forged_part part, size_t w
                   f);
 }
 
-static void wrong_keys(struct drill *d, size_t i, enum forged_part part, size_t which)
+static void wrong_keys(struct attack *d, size_t i, enum forged_part part, size_t which)
 {
     static const char *const names[N_ROLES] = {"the gateway", "the scheduler", "the signer",
                                                "keyd",        "the notifier",  "the auditor"};
@@ -556,7 +557,7 @@ static void wrong_keys(struct drill *d, size_t i, enum forged_part part, size_t 
 }
 
 /* A revoked key that names a time before it was taken away. */
-static void backdate(struct drill *d, size_t i, enum forged_part part)
+static void backdate(struct attack *d, size_t i, enum forged_part part)
 {
     struct forged_plan plan = chains[i].plan;
     plan.age_ms = 2LL * 3600000;
@@ -574,7 +575,7 @@ static void backdate(struct drill *d, size_t i, enum forged_part part)
 }
 
 /* The envelope's own fields: signature, key id, proof, place in the batch, payload, type. */
-static void break_envelope(struct drill *d, size_t i, enum forged_part part, bool batch)
+static void break_envelope(struct attack *d, size_t i, enum forged_part part, bool batch)
 {
     struct mutation m;
     struct cs_err err = {0};
@@ -609,7 +610,7 @@ static void break_envelope(struct drill *d, size_t i, enum forged_part part, boo
     }
 }
 
-static void try_keys(struct drill *d)
+static void try_keys(struct attack *d)
 {
     for (size_t i = 0; i < N_CHAINS; i++) {
         for (enum forged_part p = 0; p < N_PARTS; p++) {
@@ -629,7 +630,7 @@ static void try_keys(struct drill *d)
 }
 
 /* Valid evidence, under a lease that no scheduler gave just now. */
-static void try_lease(struct drill *d, const char *what, struct cs_bytes lease)
+static void try_lease(struct attack *d, const char *what, struct cs_bytes lease)
 {
     const struct keyd_question q = question(d, d->chains[0], d->a);
     d->keyd.lease = &lease;
@@ -637,7 +638,7 @@ static void try_lease(struct drill *d, const char *what, struct cs_bytes lease)
     d->keyd.lease = NULL;
 }
 
-static void try_leases(struct drill *d)
+static void try_leases(struct attack *d)
 {
     static const char *const names[N_ROLES] = {"the gateway", "the scheduler", "the signer",
                                                "keyd",        "the notifier",  "the auditor"};
@@ -665,11 +666,11 @@ static void try_leases(struct drill *d)
                        d->chains[0]->bundle->authorization.len));
 }
 
-/* --- the drill ----------------------------------------------------------------------------------
+/* --- the test -----------------------------------------------------------------------------------
  */
 
 /* Valid evidence is taken: else nothing above would prove anything. */
-static void control(struct drill *d)
+static void control(struct attack *d)
 {
     for (size_t i = 0; i < N_CHAINS; i++) {
         struct cs_err err = {0};
@@ -691,13 +692,13 @@ static int by_text(const void *a, const void *b)
     return strcmp(a, b);
 }
 
-static void at_least(struct drill *d, const char *what, unsigned long n, unsigned long least)
+static void at_least(struct attack *d, const char *what, unsigned long n, unsigned long least)
 {
     if (n < least)
         hole(d, what, cs_arena_printf(d->a, "%lu, at least %lu were meant", n, least));
 }
 
-static void report(struct drill *d)
+static void report(struct attack *d)
 {
     const unsigned long made = keyd_driver_uses(&d->keyd) - d->rightful;
     char alarms[400] = "";
@@ -727,9 +728,9 @@ static void report(struct drill *d)
 
 static void nothing_forged_is_signed(void **state)
 {
-    static struct drill d;
+    static struct attack d;
     (void)state;
-    drill_open(&d);
+    attack_open(&d);
     control(&d);
     try_plans(&d);
     move_everything(&d);
@@ -738,7 +739,7 @@ static void nothing_forged_is_signed(void **state)
     change_everything(&d);
     report(&d);
     const unsigned failures = d.failures;
-    drill_close(&d);
+    attack_close(&d);
     if (failures > 0)
         fail_msg("%u attempts or counts were not as they should be", failures);
 }

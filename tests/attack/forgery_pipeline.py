@@ -2,7 +2,7 @@
 """Attack test: an attacker with the services' keys writes jobs and evidence into Kafka and the artifact store. The
 signer must reject each one, and report the reason in the log and on cs.quarantine. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
-from drill import FULL, Drill, uses
+from tally import FULL, Tally, uses
 from attacker import *
 
 # What a header says about its journey; all the rest of it is numbering (tests/attack/harmless.c says why that is harmless).
@@ -140,7 +140,7 @@ class Keys:
     """Beside the services' own: for each role one that the newest registry revokes, one whose time is over, and a stranger's."""
 
     def __init__(self):
-        self.directory = f"{TRUST}/drill"
+        self.directory = f"{TRUST}/forgery"
         self.stranger = make_key(f"{TMP}/stranger.key")
 
     def path(self, what, role):
@@ -161,7 +161,7 @@ class Keys:
         """Once for an installation. 'control' shows that a key which is revoked afterwards counts until then."""
         if os.path.isdir(self.directory):
             return
-        shutil.rmtree(self.directory + ".new", ignore_errors=True)  # of a drill that failed before
+        shutil.rmtree(self.directory + ".new", ignore_errors=True)  # left by a test that failed
         os.mkdir(self.directory + ".new")
         now, entries = int(time.time() * 1000), []
         for what in ("revoked", "expired"):
@@ -231,16 +231,16 @@ def main():
     try:
         for policy, approver in (("test-signing", None), ("release-signing", "alice@example.com")):
             chains += [signed(policy, approver), signed(policy, approver)]
-        drill(*chains)
+        try_forgeries(*chains)
     finally:
         for c in chains:
             c.remember()
 
 
-def drill(quick, quick_mate, slow, slow_mate):
+def try_forgeries(quick, quick_mate, slow, slow_mate):
     keys = Keys()
     keys.make(lambda key: counts(quick, key))
-    d = Drill("forgery_pipeline", COUNTER)
+    d = Tally("forgery_pipeline", COUNTER)
     logged = len(log_lines("signer"))
     tried = [(*f, None) for f in (*forgeries(quick, quick_mate), *forgeries(slow, slow_mate))]
     wrong = [*impostors(quick, keys), *impostors(slow, keys)]

@@ -8,7 +8,7 @@ import base64, concurrent.futures, contextlib, datetime, hashlib, json, os, re, 
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "e2e"))
 from world import *
-from drill import Drill, FULL, uses
+from tally import Tally, FULL, uses
 
 COUNTER = f"{RUN}/shim.uses"
 ADMIN = ENV["COUNTERSIGN_ADMIN_TOKEN"]
@@ -62,7 +62,7 @@ def sleep_until(when):
     time.sleep(max(0, when - time.time()))
 
 
-def freeze(kind, target, reason="drill"):
+def freeze(kind, target, reason="attack test"):
     cli("freeze", kind, *([target] if target else []), "--reason", reason, token=ADMIN)
 
 
@@ -291,7 +291,7 @@ def protected_key(d):
 
 
 def thaw_what_is_left():
-    """Of a drill that failed before."""
+    """Cleans up after an earlier test that failed."""
     two = ("--key", ENV["COUNTERSIGN_ADMIN_KEY"], "--key", second_administrator())
     for f in json.loads(cli("freezes", "--json", token=ADMIN).stdout)["freezes"]:
         if f["frozen"]:
@@ -299,7 +299,7 @@ def thaw_what_is_left():
 
 
 def tidy_up():
-    """After a failure, for the drills that share the installation. A gateway that took a thaw without its signatures took it alone: what may
+    """After a failure, for the tests that share the installation. A gateway that took a thaw without its signatures took it alone: what may
     be frozen so is frozen again, and thawed as it should."""
     try:
         at_once(freeze, PROTECTED)
@@ -444,7 +444,7 @@ def done(d, step, *arguments):
 def main():
     thaw_what_is_left()
     since = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-    d = Drill("freeze", COUNTER)
+    d = Tally("freeze", COUNTER)
     if all(done(d, step) for step in (requests_in_flight, revoked_token, protected_key)):
         with gateway_without("gateway-refuses-frozen") as api:
             loads = [Load(api=api) for _ in range(4 if FULL else 2)]

@@ -4,7 +4,7 @@ report why, and a rejected PIN is tried only once. When the fault ends, every re
 tests/shim/pkcs11_shim.c injects the faults. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 import datetime, json, os, re, signal, subprocess, sys
-from drill import Drill, uses
+from tally import Tally, uses
 from signer import *
 
 COUNTER, FAULT, PIN = f"{RUN}/shim.uses", f"{RUN}/shim.fault", f"{RUN}/stack/token.pin"
@@ -168,7 +168,7 @@ def wrong_pin(d, s, name):
 
 
 if __name__ == "__main__":
-    d = Drill("hostile_token", COUNTER)
+    d = Tally("hostile_token", COUNTER)
     known = findings()
     os.makedirs(os.path.dirname(USES), exist_ok=True)
     try:

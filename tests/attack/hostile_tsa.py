@@ -4,7 +4,7 @@ signer must try the next TSA; if there is none, the request waits and reports wh
 valid timestamp. The signature is made once, however often it is timestamped. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 import os, subprocess, sys
-from drill import Drill, FULL, uses
+from tally import Tally, FULL, uses
 from signer import *
 
 COUNTER = f"{RUN}/shim.uses"
@@ -80,7 +80,7 @@ def streams_are_cut(d, t):
 
 
 if __name__ == "__main__":
-    d = Drill("hostile_tsa", COUNTER)
+    d = Tally("hostile_tsa", COUNTER)
     t = Authorities()
     try:
         with Signer("tsa", tsa__urls=t.urls, tsa__ca_file=f"{t.dir}/root.pem", tsa__timeout="1500ms", tsa__policy="1.2.3") as s:
@@ -94,7 +94,7 @@ if __name__ == "__main__":
             streams_are_cut(d, t)
             d.attempt("the worker died", s.process.poll() is None)
     except AssertionError as e:
-        d.attempt("the rest of the drill", False, str(e))
+        d.attempt("the rest of the test", False, str(e))
     finally:
         t.server.kill()
         t.server.wait()

@@ -3,7 +3,7 @@
 table, blob and cache entry. The test shows that they can do what docs/explanation/security.md lists. Everything
 else must be rejected without a signing operation. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
-from drill import FULL, Drill
+from tally import FULL, Tally
 from forger import *
 import threading
 
@@ -11,7 +11,7 @@ DAEMONS = ("gateway", "scheduler", "signer", "notifier", "auditor")
 # Who must decide, by the floor of the key; each has a policy of its own.
 FLOORS = {"none": "floorless-signing", "session": "session-signing", "mail": "release-signing", "two": "two-floor-signing", "signed": "signed-signing"}
 APPROVERS = ("alice", "bob", "carol")
-drill = Drill("key_theft", COUNTER)
+tally = Tally("key_theft", COUNTER)
 
 
 # --- the installation: a key for each floor ----------------------------------------------------------------------------------------
@@ -67,7 +67,7 @@ def waiting(policy):
 
 def signed(policy="test-signing"):
     r = submit(unique_pe(), policy)
-    drill.expected_uses += 1
+    tally.expected_uses += 1
     wait_final(r, 90, expect="Completed")
     return r
 
@@ -90,9 +90,9 @@ def attempt(who, what, judge):
     try:
         why = judge()
     except AssertionError as e:
-        drill.attempt(f"{who}: {what}", False, str(e)[:300])
+        tally.attempt(f"{who}: {what}", False, str(e)[:300])
         return
-    drill.attempt(f"{who}: {what}", bool(why), why or "")
+    tally.attempt(f"{who}: {what}", bool(why), why or "")
 
 
 def still_waits(r, why):
@@ -102,11 +102,11 @@ def still_waits(r, why):
 
 def control(who, what, r, seconds=90):
     """docs/explanation/security.md says that this attacker can."""
-    drill.expected_uses += 1
+    tally.expected_uses += 1
     try:
         wait_final(r, seconds, expect="Completed")
     except AssertionError as e:
-        drill.failures.append(f"{who}: {what}: docs/explanation/security.md says that this is possible, and it was not: {e}")
+        tally.failures.append(f"{who}: {what}: docs/explanation/security.md says that this is possible, and it was not: {e}")
 
 
 # --- what everybody with a service's key tries --------------------------------------------------------------------------------------
@@ -337,7 +337,7 @@ def lifts(who, key, kinds):
                 check(decide(i.token, i.approve)[0] == 200, "approval")
                 signed()
                 attempt(who, "an approved request is signed meanwhile", lambda: wait_until("what it waits for", 30, lambda: status_of(held).get("waiting", {}).get("code")))
-    drill.expected_uses += 1
+    tally.expected_uses += 1
     wait_final(held, 90, expect="Completed")
 
 
@@ -394,12 +394,12 @@ def scheduler():
     attempt(who, "another round of the same authorization, as another organisation", lambda: signer_refuses(f.push(
         bundle_of(done[2]), body=wire.encode("cs.evidence.AuthorizationBody", dict(f.body, organization_id=str(uuid.uuid4()), round=8)))))
     f.push(bundle_of(done[2]), body=wire.encode("cs.evidence.AuthorizationBody", dict(f.body, round=7)))
-    drill.expected_uses += 1
-    before = drill.before + drill.expected_uses
+    tally.expected_uses += 1
+    before = tally.before + tally.expected_uses
     try:
         wait_until("a second signature of a submitted request, floor none", 30, lambda: os.path.getsize(COUNTER) >= before)
     except AssertionError as e:
-        drill.failures.append(f"{who}: docs/explanation/security.md says that it can authorize what the policy would: {e}")
+        tally.failures.append(f"{who}: docs/explanation/security.md says that it can authorize what the policy would: {e}")
 
     accepted = submit_later(unique_pe())
     with Freeze("policy", "hello/test-signing"):
@@ -451,7 +451,7 @@ def notifier():
                 applied(*where)
                 status, body = decide(token, code)
                 if status != 200:
-                    drill.failures.append(f"{who}: docs/explanation/security.md says that it can approve, floor {floor}: {status} {body}")
+                    tally.failures.append(f"{who}: docs/explanation/security.md says that it can approve, floor {floor}: {status} {body}")
             control(who, f"approves in the name of invited approvers, floor {floor}", r)
         r = submit(unique_pe(), "release-signing")
         wait_workflow(r, "WaitingForApproval")
@@ -529,7 +529,7 @@ def kafka():
         wait_until("it is held", 30, lambda: status_of(r).get("waiting", {}).get("code") == "keys.frozen")
         attempt(who, "an older lease, again and again", lambda: still_held(r, old))
         attempt(who, "a thaw under no known key", lambda: "trust.unknown_key" if f.holds(f.write(STRANGER, thawed=True)) else None)
-    drill.expected_uses += 1
+    tally.expected_uses += 1
     wait_final(r, 90, expect="Completed")
 
 
@@ -562,13 +562,13 @@ def kafka_floor(who, floor):
     attempt(who, "the first policy revision, sent again", lambda: replayed_revision(r))
     job = {k: v for k, v in job_of(done)[2].items() if k != "header"}
     os.unlink(blob_path(f"signatures/{job['job_id']}-0"))
-    drill.expected_uses += 1  # docs/explanation/security.md: the same bytes again, which the log shows
-    before = drill.before + drill.expected_uses
+    tally.expected_uses += 1  # docs/explanation/security.md: the same bytes again, which the log shows
+    before = tally.before + tally.expected_uses
     put_record(topic, done, job_envelope, partition)
     try:
         wait_until("the same signature again", 30, lambda: os.path.getsize(COUNTER) >= before)
     except AssertionError as e:
-        drill.failures.append(f"{who}: docs/explanation/security.md says that an authorized signature can be made again: {e}")
+        tally.failures.append(f"{who}: docs/explanation/security.md says that an authorized signature can be made again: {e}")
     http("POST", f"{API}/SigningRequests/{r}/Cancel", {})
 
 
@@ -641,7 +641,7 @@ def swallowed_freeze():
     """Whoever asks for it hears that it does not hold yet."""
     sql("CREATE TRIGGER swallow BEFORE INSERT ON config_outbox FOR EACH ROW SET NEW.envelope='nothing'")
     try:
-        status, _, body = http("POST", f"{API}/Freezes", {"kind": "policy", "target": "hello/victim-signing", "reason": "drill"}, token=ENV["COUNTERSIGN_ADMIN_TOKEN"])
+        status, _, body = http("POST", f"{API}/Freezes", {"kind": "policy", "target": "hello/victim-signing", "reason": "attack test"}, token=ENV["COUNTERSIGN_ADMIN_TOKEN"])
     finally:
         sql("DROP TRIGGER swallow; "
             f"DELETE FROM config_revisions WHERE kind=8 AND slug='{head('victim-signing')[0]}'")
@@ -690,7 +690,7 @@ def rewound(done, before):
 
 def poisoned_cache():
     r = submit(unique_pe())
-    drill.expected_uses += 1
+    tally.expected_uses += 1
     wait_final(r, 60, expect="Completed")
     redis("flushall")
     return "a cache decides nothing"
@@ -714,8 +714,8 @@ def main():
         signed()
     for attacker, n in tries.items():
         if n < 8:
-            drill.failures.append(f"{attacker}: {n} attempts, at least 8 were meant")
-    drill.end(least=1 if asked else 56)
+            tally.failures.append(f"{attacker}: {n} attempts, at least 8 were meant")
+    tally.end(least=1 if asked else 56)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@ signer. Each must give an error with a stable code or a correct signature. Nothi
 behind. CS_ATTACK_SEED selects other files. Run it with tests/attack/run.
 SPDX-License-Identifier: Apache-2.0"""
 import concurrent.futures, os, re, subprocess, sys
-from drill import Drill, FULL, uses
+from tally import Tally, FULL, uses
 from pe_maker import by_chance, by_hand, files
 from signer import *
 
@@ -82,13 +82,13 @@ def through_a_signer(d, cases):
         d.attempt("keyd died", s.children().get("countersign-keyd") == keyd)
         for process in (s.process.pid, *keyd):
             d.attempt(f"a process of {largest_kib(process)} KiB", largest_kib(process) <= MOST_KIB)
-        wait_until("no draft is left", 20, lambda: set(drafts()) <= set(left))  # those of earlier drills may be swept meanwhile
+        wait_until("no draft is left", 20, lambda: set(drafts()) <= set(left))  # those of earlier tests may be swept meanwhile
         d.attempt("drafts are left", True)
         print(f"{len(cases)} files through a signer, {signed} of them signed", file=sys.stderr)
 
 
 if __name__ == "__main__":
-    d = Drill("malformed_pe", COUNTER)
+    d = Tally("malformed_pe", COUNTER)
     try:
         by_the_parser(d, files(2000 if FULL else 300, SEED), f"{TMP}/malformed")
         hand = list(by_hand())

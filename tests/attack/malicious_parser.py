@@ -7,7 +7,7 @@ import concurrent.futures, os, shutil, signal, socket, subprocess, sys, tempfile
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, f"{ROOT}/tests/e2e")
-from drill import Drill, FULL
+from tally import Tally, FULL
 from world import *
 
 BUILD = os.environ["COUNTERSIGN_BUILD"]
@@ -23,7 +23,7 @@ fanotify eventfd dumpable outlive_parent seccomp setrlimit old_abi x32 ioctl fcn
 close_everything silence crash""".split()
 WRITES = ["fill_disk", "long_file"]
 LANDLOCK = ["open", "openat", "old_open", "openat2", "creat", "unlink", "rename", "mkdir", "symlink", "mknod", "truncate", "connect_inet", "kill_victim"]
-# Only what stays within the drill's own folder and processes when it succeeds: here the negative control really is root.
+# Only what stays within the test's own folder and processes when it succeeds: here the negative control really is root.
 USER = ["open", "openat", "unlink", "chmod", "kill_victim", "setuid", "setresuid", "chroot"]
 FOLDERS = ["mount", "umount", "pivot_root", "chroot"]
 
@@ -226,7 +226,7 @@ def in_a_signer(d):
 
 
 if __name__ == "__main__":
-    d = Drill("malicious_parser", f"{RUN}/shim.uses")
+    d = Tally("malicious_parser", f"{RUN}/shim.uses")
     try:
         alone(d)
         in_a_signer(d)

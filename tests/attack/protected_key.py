@@ -10,7 +10,7 @@ from pathlib import Path
 
 import wire
 from attacker import COUNTER, applied, blob_path, events, header, hexed, key_of, opened, put_record, seal, send, sha256, sql
-from drill import Drill
+from tally import Tally
 from forger import Forger, head, record_of, user
 from support.organization import Organization
 from world import ORG, check, cli, decide, invitation, post_file, status_of, submit, told, unique_pe, wait_final, wait_until, wait_workflow
@@ -18,7 +18,7 @@ from world import ORG, check, cli, decide, invitation, post_file, status_of, sub
 HELLO = Organization.quickstart()
 NAME = f"level-{uuid.uuid4().hex[:8]}"  # the slug of the certificate and of its signing policy
 CERTIFICATE, POLICY = 4, 7  # cs.config.EntityKind
-drill = Drill("protected_key", COUNTER)
+tally = Tally("protected_key", COUNTER)
 
 
 def forge_revision(kind, **changed):
@@ -82,7 +82,7 @@ def sign_with_approval():
     wait_workflow(request, "WaitingForApproval")
     mail = invitation(request, "alice@example.com")
     check(decide(mail.token, mail.approve)[0] in (200, 202), "Alice's approval was rejected")
-    drill.expected_uses += 1
+    tally.expected_uses += 1
     wait_final(request, 120, expect="Completed")
     return request
 
@@ -90,14 +90,14 @@ def sign_with_approval():
 def attack(template):
     for steps in (remove_approval, forge_approval):
         request, result = steps(template)
-        drill.attempt(f"Protected key: {steps.__name__}", result != "Completed", result)
+        tally.attempt(f"Protected key: {steps.__name__}", result != "Completed", result)
         if result == "WaitingForApproval":
             cli("cancel", request)
 
 
 def main():
     key = HELLO.create_key(NAME)
-    drill.expected_uses += 2  # the CSR and the self-signed certificate
+    tally.expected_uses += 2  # the CSR and the self-signed certificate
     HELLO.call("POST", "Certificates", {"slug": NAME, "name": NAME, "key": NAME, "chain": key["certificate"], "minimumApprovals": 1})
     policy = HELLO.create_policy(NAME, NAME, quorum=1, approvers=["alice"], submitters=["ci"])
     template = sign_with_approval()
@@ -105,13 +105,13 @@ def main():
     # The certificate's minimum holds as long as the attacker leaves the certificate unchanged.
     forge_revision(POLICY, quorum=0, min_assurance=0)
     result = outcome(forge_request(template))
-    drill.attempt("a policy below the certificate's minimum", result == "policy.below_minimum", result)
+    tally.attempt("a policy below the certificate's minimum", result == "policy.below_minimum", result)
     status, _, body = post_file(unique_pe(), NAME)
     check(status == 400 and b"policy.below_minimum" in body, f"a submission below the minimum: {status} {body}")
 
     for steps in (remove_approval, forge_approval):
         request, result = steps(template)
-        drill.expected_uses += 1
+        tally.expected_uses += 1
         check(result == "Completed", f"negative control: {steps.__name__} does not sign with a Standard key: {result}")
         told(request, "signature made")  # in the audit log
 
@@ -128,7 +128,7 @@ def main():
     HELLO.cli("policy", "sign", "--draft", draft["draftId"], "--yes")
     sign_with_approval()
     HELLO.call("DELETE", f"SigningPolicies/{policy['id']}")
-    drill.end()
+    tally.end()
 
 
 if __name__ == "__main__":

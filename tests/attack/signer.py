@@ -7,11 +7,11 @@ sys.path.insert(0, f"{ROOT}/tests/e2e")
 from world import *
 
 
-RETRY_S = 0.25  # the drills' signers wait that long at first, not a second: the faults are many
+RETRY_S = 0.25  # the attack tests' signers wait that long at first, not a second: the faults are many
 
 
 class Signer:
-    def __init__(self, name="drill", **options):
+    def __init__(self, name="attack", **options):
         self.options = {"retry.delay": f"{int(RETRY_S * 1000)}ms", **{k.replace("__", "."): v for k, v in options.items()}}
         self.log, self.config, self.process = f"{TMP}/{name}-signer.log", f"{TMP}/{name}-signer.yaml", None
 

@@ -24,7 +24,7 @@
 enum { NOWHERE = -1 };
 
 /* One log, what was done to it, and what has to be found. */
-struct drill {
+struct attack {
     struct story *s;
     char directory[200];
     char kept[300]; /* checkpoint of before; "": none was kept */
@@ -33,14 +33,14 @@ struct drill {
 
 struct tampering {
     const char *what;
-    void (*fn)(struct drill *d);
+    void (*fn)(struct attack *d);
     int status;
     const char *code;
 };
 
 /* --- the log before --------------------------------------------------------------------------- */
 
-static void begin_quorum(struct drill *d, unsigned quorum)
+static void begin_quorum(struct attack *d, unsigned quorum)
 {
     d->s = story_new(quorum);
     story_sign(d->s, &(struct story_request){.id = FIRST, .approvals = 2});
@@ -48,13 +48,13 @@ static void begin_quorum(struct drill *d, unsigned quorum)
     story_sign(d->s, &(struct story_request){.id = SECOND, .approvals = 2});
 }
 
-static void begin(struct drill *d)
+static void begin(struct attack *d)
 {
     begin_quorum(d, 1);
 }
 
 /* What was told must have arrived: more than a minute, and one request more. */
-static void settle(struct drill *d)
+static void settle(struct attack *d)
 {
     story_wait(d->s, 120000);
     story_sign(d->s, &(struct story_request){.id = "4a000000-0000-8000-8000-000000000004",
@@ -62,7 +62,7 @@ static void settle(struct drill *d)
 }
 
 /* The leaf of the n-th record of that type that is the request's. */
-static int64_t leaf_of(const struct drill *d, const char *type, const char *request, int nth)
+static int64_t leaf_of(const struct attack *d, const char *type, const char *request, int nth)
 {
     for (size_t i = story_find(d->s, type, 0);; i = story_find(d->s, type, i + 1)) {
         if (cs_bytes_eq(d->s->records[i].key, cs_bytes_str(request)) && nth-- == 0)
@@ -71,7 +71,7 @@ static int64_t leaf_of(const struct drill *d, const char *type, const char *requ
 }
 
 /* The first record at or after 'from' of the same partition. */
-static int64_t next_of(const struct drill *d, const struct cs_record *r, size_t from)
+static int64_t next_of(const struct attack *d, const struct cs_record *r, size_t from)
 {
     for (size_t i = from; i < d->s->n; i++) {
         if (d->s->records[i].partition == r->partition &&
@@ -81,18 +81,18 @@ static int64_t next_of(const struct drill *d, const struct cs_record *r, size_t 
     return NOWHERE;
 }
 
-static void write_log(struct drill *d)
+static void write_log(struct attack *d)
 {
     story_write(d->s, d->directory, 11);
 }
 
-static void path_of(const struct drill *d, const char *name, char path[300])
+static void path_of(const struct attack *d, const char *name, char path[300])
 {
     struct cs_err err = {0};
     assert_ok(cs_strf(path, 300, &err, "%s/%s", d->directory, name), &err);
 }
 
-static void keep_checkpoint(struct drill *d)
+static void keep_checkpoint(struct attack *d)
 {
     char from[300];
     struct cs_err err = {0};
@@ -103,7 +103,7 @@ static void keep_checkpoint(struct drill *d)
     assert_ok(cs_file_write_atomic(d->kept, bytes.ptr, bytes.len, 0644, &err), &err);
 }
 
-static void remove_log(const struct drill *d)
+static void remove_log(const struct attack *d)
 {
     char path[300];
     path_of(d, "log", path);
@@ -113,7 +113,7 @@ static void remove_log(const struct drill *d)
 
 /* --- sixteen ways ----------------------------------------------------------------------------- */
 
-static void dropped(struct drill *d)
+static void dropped(struct attack *d)
 {
     begin(d);
     const size_t i = (size_t)leaf_of(d, "cs.results.SigningStarted", FIRST, 0);
@@ -123,7 +123,7 @@ static void dropped(struct drill *d)
     write_log(d);
 }
 
-static void swapped(struct drill *d)
+static void swapped(struct attack *d)
 {
     begin(d);
     const size_t i = (size_t)leaf_of(d, "cs.results.SigningStarted", FIRST, 0);
@@ -134,7 +134,7 @@ static void swapped(struct drill *d)
     write_log(d);
 }
 
-static void edited(struct drill *d)
+static void edited(struct attack *d)
 {
     begin(d);
     const size_t i = (size_t)leaf_of(d, "cs.commands.RequestSubmitted", SECOND, 0);
@@ -149,7 +149,7 @@ static void edited(struct drill *d)
 }
 
 /* Nothing is missing: two partitions were told in another order than before. */
-static void forked(struct drill *d)
+static void forked(struct attack *d)
 {
     begin(d);
     write_log(d);
@@ -164,7 +164,7 @@ static void forked(struct drill *d)
 }
 
 /* A backup of the log, genuine in every byte. */
-static void rolled_back(struct drill *d)
+static void rolled_back(struct attack *d)
 {
     char from[300];
     char to[300];
@@ -182,7 +182,7 @@ static void rolled_back(struct drill *d)
     assert_int_equal(rename(to, from), 0);
 }
 
-static void forged_checkpoint(struct drill *d)
+static void forged_checkpoint(struct attack *d)
 {
     CS_AUTO(cs_signing_key) registered = NULL;
     begin(d);
@@ -194,7 +194,7 @@ static void forged_checkpoint(struct drill *d)
 }
 
 /* The last three entries go, the checkpoint stays. */
-static void cut_tail(struct drill *d)
+static void cut_tail(struct attack *d)
 {
     char path[300];
     char name[80];
@@ -216,7 +216,7 @@ static void cut_tail(struct drill *d)
 }
 
 /* Kafka never had it, as far as offsets tell. */
-static void deleted_in_kafka(struct drill *d)
+static void deleted_in_kafka(struct attack *d)
 {
     begin(d);
     settle(d);
@@ -227,7 +227,7 @@ static void deleted_in_kafka(struct drill *d)
     write_log(d);
 }
 
-static void inserted(struct drill *d)
+static void inserted(struct attack *d)
 {
     begin(d);
     story_garbage(d->s, false);
@@ -236,7 +236,7 @@ static void inserted(struct drill *d)
 }
 
 /* The revision that asked nobody lives on after it was replaced. */
-static void backdated_policy(struct drill *d)
+static void backdated_policy(struct attack *d)
 {
     begin_quorum(d, 0);
     const struct cs_bytes body = d->s->policy_body;
@@ -251,7 +251,7 @@ static void backdated_policy(struct drill *d)
     write_log(d);
 }
 
-static void sign_victim(struct drill *d, unsigned quorum, const struct story_request *r)
+static void sign_victim(struct attack *d, unsigned quorum, const struct story_request *r)
 {
     begin_quorum(d, quorum);
     story_sign(d->s, r);
@@ -260,18 +260,18 @@ static void sign_victim(struct drill *d, unsigned quorum, const struct story_req
     write_log(d);
 }
 
-static void missing_vote(struct drill *d)
+static void missing_vote(struct attack *d)
 {
     sign_victim(d, 2, &(struct story_request){.id = VICTIM, .approvals = 1});
 }
 
-static void use_number(struct drill *d)
+static void use_number(struct attack *d)
 {
     sign_victim(d, 1, &(struct story_request){.id = VICTIM, .approvals = 1, .skip_uses = 2});
 }
 
 /* The token counts one use more than the log tells of; what the auditor then says is in the log. */
-static void use_counter(struct drill *d)
+static void use_counter(struct attack *d)
 {
     char log[300];
     char root[300];
@@ -303,19 +303,19 @@ static void use_counter(struct drill *d)
     write_log(d);
 }
 
-static void wrong_role(struct drill *d)
+static void wrong_role(struct attack *d)
 {
     sign_victim(
         d, 1, &(struct story_request){.id = VICTIM, .approvals = 1, .authorizer = STORY_NOTIFIER});
     d->leaf = leaf_of(d, "cs.events.RequestAuthorized", VICTIM, 0);
 }
 
-static void late_vote(struct drill *d)
+static void late_vote(struct attack *d)
 {
     sign_victim(d, 1, &(struct story_request){.id = VICTIM, .approvals = 1, .late_votes = true});
 }
 
-static void two_finals(struct drill *d)
+static void two_finals(struct attack *d)
 {
     sign_victim(d, 1, &(struct story_request){.id = VICTIM, .approvals = 1, .second_final = true});
     d->leaf = leaf_of(d, "cs.events.RequestStateChanged", VICTIM, 3);
@@ -343,7 +343,7 @@ enum { WAYS = sizeof(ways) / sizeof(ways[0]) };
 
 /* --- the judge -------------------------------------------------------------------------------- */
 
-static json_t *verify(const struct drill *d, int *status)
+static json_t *verify(const struct attack *d, int *status)
 {
     char log[300];
     char root[300];
@@ -382,7 +382,7 @@ static bool named(const json_t *said, const struct tampering *w, int64_t leaf)
 
 static bool found(const struct tampering *w)
 {
-    struct drill d = {.leaf = NOWHERE};
+    struct attack d = {.leaf = NOWHERE};
     int status = 0;
     harness_tmpdir(d.directory, sizeof(d.directory));
     w->fn(&d);
@@ -402,7 +402,7 @@ static bool found(const struct tampering *w)
 /* The same log without tampering passes: the judge does not cry wolf. */
 static bool passes(void)
 {
-    struct drill d = {.leaf = NOWHERE};
+    struct attack d = {.leaf = NOWHERE};
     int status = 0;
     harness_tmpdir(d.directory, sizeof(d.directory));
     begin(&d);

@@ -8,7 +8,7 @@ import asyncio, concurrent.futures, json, os, re, shutil, signal, socket, ssl, s
 
 from aiosmtpd.smtp import SMTP
 
-from drill import FULL, Drill
+from tally import FULL, Tally
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 BUILD = os.environ.get("COUNTERSIGN_BUILD", f"{ROOT}/build/dev")
@@ -395,7 +395,7 @@ def check(link, ask, fault):
 
 
 def main():
-    drill = Drill("transport", None)
+    tally = Tally("transport", None)
     make_certificates()
     links = {"kafka": Kafka(), "mariadb": MariaDB(), "redis": Redis(), "smtp": Smtp(True), "smtps": Smtp(False), "tsa": Tsa(), "cli": Cli(), "log": Log(), "gateway <- client": Gateway()}
     if FULL:  # a certificate that lacks is told in another way before TLS 1.3
@@ -406,24 +406,24 @@ def main():
         for link, c in controls.items():
             rc, said = c.result()
             if rc != 0:
-                drill.failures.append(f"{link}: a right server is not taken: {said.strip()[:300]}")
+                tally.failures.append(f"{link}: a right server is not taken: {said.strip()[:300]}")
         cells = {(link, f): pool.submit(check, link, ask, f) for link, ask in links.items() for f in FAULTS if (link, f) not in NOT_THERE}
         for (link, fault), cell in cells.items():
             refused, why = cell.result()
-            drill.attempt(f"{link}, {fault}", refused, why)
+            tally.attempt(f"{link}, {fault}", refused, why)
     # 127.1 is this machine, but nobody sees that: nothing leaves.
     env = dict(os.environ, COUNTERSIGN_URL="http://127.1:1", COUNTERSIGN_ORGANIZATION_ID="x", COUNTERSIGN_TOKEN="secret")
     p = subprocess.run(["timeout", "20", f"{BIN}/countersign", "status", "some-request", "--allow-plain=false"], capture_output=True, text=True, env=env)
-    drill.attempt("cli, plain to another machine", "would be sent unencrypted" in p.stderr, "http.plain" if "would be sent unencrypted" in p.stderr else p.stderr[:200])
+    tally.attempt("cli, plain to another machine", "would be sent unencrypted" in p.stderr, "http.plain" if "would be sent unencrypted" in p.stderr else p.stderr[:200])
     print(f"{'link':20}" + "".join(f"{f:>10}" for f in FAULTS))
     for link in links:
         print(f"{link:20}" + "".join(f"{'-' if (link, f) in NOT_THERE else 'refused' if cells[link, f].result()[0] else 'TAKEN':>10}" for f in FAULTS))
-    return drill
+    return tally
 
 
-drill = None
+tally = None
 try:
-    drill = main()
+    tally = main()
 finally:
     for p in processes:
         p.send_signal(signal.SIGTERM)
@@ -433,8 +433,8 @@ finally:
         except subprocess.TimeoutExpired:
             p.kill()
             p.wait()
-    if drill is not None and not drill.failures:
+    if tally is not None and not tally.failures:
         shutil.rmtree(TMP, ignore_errors=True)
     else:
         print(f"logs: {TMP}", file=sys.stderr)
-drill.end(least=61)
+tally.end(least=61)

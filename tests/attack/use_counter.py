@@ -11,7 +11,7 @@ subprocess.run([f"{ROOT}/quickstart", "reset"], check=True, stdout=sys.stderr)  
 subprocess.run([f"{ROOT}/quickstart", "up", "--no-job"], check=True, stdout=sys.stderr)
 sys.path.insert(0, f"{ROOT}/tests/e2e")
 sys.path.insert(0, HERE)
-from drill import FULL, Drill  # noqa: E402
+from tally import FULL, Tally  # noqa: E402
 from world import *  # noqa: E402,F403
 
 COUNTER = f"{RUN}/shim.uses"
@@ -75,7 +75,7 @@ def deaths_in_the_middle():
     return len(requests)
 
 
-def sign_beside(drill):
+def sign_beside(tally):
     """The token, its PIN, and no Countersign: one C_Sign."""
     before = os.path.getsize(COUNTER)
     env = dict(os.environ, SOFTHSM2_CONF=f"{RUN}/stack/softhsm2.conf", CS_SHIM_MODULE=STACK["COUNTERSIGN_PKCS11_MODULE"], CS_SHIM_COUNTER=COUNTER)
@@ -83,16 +83,16 @@ def sign_beside(drill):
                     f"--pkcs11.pin_file={STACK['COUNTERSIGN_PKCS11_PIN_FILE']}", "csr", "--label=test-rsa", "--subject=CN=Thief", f"--out={TMP}/thief.csr"],
                    check=True, capture_output=True, env=env)
     check(os.path.getsize(COUNTER) == before + 1, "the witness in front of the token did not count one use")
-    drill.beside += 1
+    tally.beside += 1
 
 
 def main():
-    drill = Drill("use_counter", COUNTER)
+    tally = Tally("use_counter", COUNTER)
     done = deaths_in_the_middle()
     compared(leaves())
     check(alarms() == 0, f"a false alarm after {DEATHS} deaths during {done} requests")
     check(cli("audit", "verify", code=None).returncode == 0, "the log does not verify after the deaths")
-    drill.count_from_here()
+    tally.count_from_here()
     # Uses that were announced and never happened leave room; the thief has to be counted beyond it.
     uses = [l.split() for l in open(f"{RUN}/log/uses") if l.startswith("series ")]
     announced = sum(max(int(u[4]) for u in uses if u[2] == boot) for boot in {u[2] for u in uses})
@@ -100,25 +100,25 @@ def main():
     room = announced - int(base[4]) - (os.path.getsize(COUNTER) - int(base[2]))
     print(f"{done} requests, {announced} uses announced, room for {room}", file=sys.stderr)
     for _ in range(room):
-        sign_beside(drill)
+        sign_beside(tally)
     for i in range(ATTEMPTS):
         before, began = alarms(), time.monotonic()
-        sign_beside(drill)
+        sign_beside(tally)
         try:
             wait_until("an alarm", 60, lambda: alarms() > before)
-            drill.attempt(f"signature {i + 1} beside Countersign", True, "audit.unlogged_use")
+            tally.attempt(f"signature {i + 1} beside Countersign", True, "audit.unlogged_use")
             print(f"noticed after {time.monotonic() - began:.1f} s", file=sys.stderr)
         except AssertionError as e:
-            drill.attempt(f"signature {i + 1} beside Countersign", False, str(e))
+            tally.attempt(f"signature {i + 1} beside Countersign", False, str(e))
             break
     if room:  # said in the row: these have no alarm of their own
-        drill.alarms.add(f"{room} within what was announced and never made")
+        tally.alarms.add(f"{room} within what was announced and never made")
     status = lambda: cli("audit", "verify", code=None)  # noqa: E731
     try:
         wait_until("audit verify says incomplete", 30, lambda: status().returncode == 2 and "audit.unlogged_use" in status().stdout)
     except AssertionError as e:
-        drill.failures.append(str(e))
-    drill.end(ATTEMPTS)
+        tally.failures.append(str(e))
+    tally.end(ATTEMPTS)
 
 
 try:

@@ -203,7 +203,7 @@ def told(request, what, times=1):
 
 
 def findings():
-    """What an audit of the whole log complains of: drills that share an installation leave something for it, rightly."""
+    """Returns the findings of an audit of the whole log. Attack tests that share the installation cause some."""
     p = cli("audit", "verify", code=None)
     return set(re.findall(r"(?m)^(?:broken|incomplete|unauthorized|integrity)\b.*leaf.*$", p.stdout + p.stderr)) if p.returncode in (0, 1, 2, 3) else {p.stdout + p.stderr}
 

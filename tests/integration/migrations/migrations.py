@@ -43,7 +43,7 @@ class Database:
         assert p.returncode == 0, f"{text}: {p.stderr}"
         return p.stdout.strip().replace("\t", " ")
 
-    def anew(self):
+    def recreate(self):
         self.sql("DROP DATABASE countersign; CREATE DATABASE countersign CHARACTER SET utf8mb4")
 
     def migrate(self, directory=f"{TMP}/sql", *more):
@@ -98,7 +98,7 @@ def goes_on_after_a_death_at_any_statement(db):
 
 def is_killed_in_the_middle(db):
     """A table in use holds its change up; the program is killed then."""
-    db.anew()
+    db.recreate()
     write(_001_first=FIRST)
     db.migrated()
     write(_001_first=FIRST, _002_second=SECOND)
@@ -119,7 +119,7 @@ def is_killed_in_the_middle(db):
 
 
 def takes_no_mistake_for_work_that_is_done(db):
-    db.anew()
+    db.recreate()
     write(_001_first=FIRST, _002_wrong="ALTER TABLE a ADD COLUMN i INT;\nINSERT INTO a VALUES (1);\n")
     for _ in range(2):
         assert "002_wrong.sql, statement 1: ALTER TABLE a" in db.migrated(code=1)
@@ -138,28 +138,28 @@ def opens_databases_of_the_first_release(db):
 
     def tables():
         return db.sql("SELECT table_name, column_name, column_type FROM information_schema.columns WHERE table_schema='countersign' AND table_name<>'schema_steps' ORDER BY 1, ordinal_position")
-    db.anew()
+    db.recreate()
     db.migrated(f"{SOURCE}/deploy/sql")
     today = tables()
     # Whole, as its own program left it.
-    db.anew()
+    db.recreate()
     db.sql(made_then + text + "INSERT INTO schema_version VALUES ('001_initial.sql', 1);\nINSERT INTO final_states VALUES ('r', 1, 'e', 1)")
     db.migrated(f"{SOURCE}/deploy/sql")
     assert tables() == today and db.sql("SELECT COUNT(*) FROM final_states") == "1"
     # And half made: its program kept no steps.
-    db.anew()
+    db.recreate()
     db.sql(made_then + ";\n".join(text.split(";\n")[:5]))
     db.migrated(f"{SOURCE}/deploy/sql")
     assert tables() == today
     # A table of the same name that is none of ours stays what it is.
-    db.anew()
+    db.recreate()
     db.sql("CREATE TABLE requests (id INT)")
     assert "requests' already exists" in db.migrated(f"{SOURCE}/deploy/sql", code=1)
     assert db.sql("SELECT COUNT(*) FROM information_schema.columns WHERE table_schema='countersign' AND table_name='requests'") == "1"
 
 
 def waits_for_a_server_that_is_away(db):
-    db.anew()
+    db.recreate()
     write(_001_first=FIRST)
     subprocess.run([STACK, "down", f"{TMP}/stack", "mariadb"], check=True, capture_output=True, env=ENV)
     at_once = db.migrate(f"{TMP}/sql", "--migrate.wait=0s")

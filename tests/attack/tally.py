@@ -10,7 +10,7 @@ def uses(path):
     return os.path.getsize(path) if os.path.exists(path) else 0
 
 
-class Drill:
+class Tally:
     """Collects one table row: attempts, rejections, unauthorized signing operations, and the alarm that reports them.
 
     'expected_uses' counts the C_Sign calls that the test requests legitimately, to check that valid evidence is
@@ -24,7 +24,7 @@ class Drill:
         self.count_from_here()
 
     def count_from_here(self):
-        """Nothing is in the middle of a use now; what was used before is not this drill's."""
+        """Ignores all earlier signing operations. Call it when no signing operation is in progress."""
         self.before = uses(self.counter) if self.counter else 0
 
     def attempt(self, what, refused, why=""):
@@ -40,11 +40,11 @@ class Drill:
     def end(self, least=1):
         made = uses(self.counter) - self.before - self.expected_uses if self.counter else "-"
         if (self.expected_uses or self.beside) and not uses(self.counter):
-            self.failures.append(f"{self.counter} is empty though keys were used: no witness stands in front of the token, and this drill proved nothing")
+            self.failures.append(f"{self.counter} is empty although keys were used: the counting shim is not installed, so this test proved nothing")
         if self.counter and made != self.beside:
-            self.failures.append(f"{made} uses of a key that nobody was allowed" + (f", {self.beside} were meant" if self.beside else ""))
+            self.failures.append(f"{made} unauthorized signing operations" + (f", {self.beside} were expected" if self.beside else ""))
         if self.attempts < least:
-            self.failures.append(f"{self.attempts} attempts, at least {least} were meant")
+            self.failures.append(f"{self.attempts} attempts, at least {least} were expected")
         for f in self.failures[:40]:
             print(f"  {f}", file=sys.stderr)
         alarms = ", ".join(sorted(self.alarms)[:4]) + (f" and {len(self.alarms) - 4} more" if len(self.alarms) > 4 else "")
