@@ -52,7 +52,7 @@ cs_library(cs_gateway
           requests/dashboard.c requests/indexer.c requests/setup_steps.c
           requests/lost_submissions.c requests/manifest.c requests/pending.c
           requests/queue_position.c requests/receipt.c requests/requests.c requests/search_index.c requests/status.c
-          requests/timeline.c requests/waiters.c
+          requests/timeline.c requests/visibility.c requests/waiters.c
           storage/dbpool.c storage/orphan_sweep.c storage/purge.c storage/retention.c
           submit/certificate_check.c submit/deferred_upload.c submit/hash.c submit/hash_batch.c
           submit/hash_batch_submit.c submit/hash_result.c submit/idempotency.c submit/idempotency_lookup.c

@@ -7,6 +7,7 @@
 #include "handlers.h"
 #include "http/answer.h"
 #include "log_positions.h"
+#include "requests/visibility.h"
 #include "sources.h"
 
 #include <string.h>
@@ -136,17 +137,6 @@ static bool covers_policy(const struct activity_query *q, const struct view_enti
            strcmp(policy->id, q->entity->id) == 0 || strcmp(policy->parent, q->entity->id) == 0;
 }
 
-static bool reads_requests_of(struct call *c, const struct view_entity *policy)
-{
-    struct view_entity project;
-    struct subject s = {.policy = (const Cs__Config__SigningPolicy *)policy->message};
-    if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT, policy->parent, true, c->a,
-                 &project, NULL) == CS_OK)
-        s.project = (const Cs__Config__Project *)project.message;
-    authenticate_for_policy(c, policy->id);
-    return authenticate_covers_policy(c, policy->id) && authorize(c->who.user, ACTION_READ, &s);
-}
-
 static enum cs_rc classify_policies(struct call *c, struct activity_query *q, struct cs_err *err)
 {
     struct view_entity *all = NULL;
@@ -160,7 +150,7 @@ static enum cs_rc classify_policies(struct call *c, struct activity_query *q, st
     for (size_t i = 0; i < n; i++) {
         if (!covers_policy(q, &all[i]))
             continue;
-        if (reads_requests_of(c, &all[i]))
+        if (may_read_requests_of(c, &all[i]))
             readable[q->readable.n++] = all[i].id;
         else
             others[q->others.n++] = all[i].id;

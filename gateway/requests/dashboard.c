@@ -11,6 +11,7 @@
 #include "storage/request_index.h"
 #include "storage/totals_queries.h"
 #include "store/schema.h"
+#include "visibility.h"
 
 #include <string.h>
 
@@ -23,17 +24,6 @@ struct dashboard {
     bool reads_configuration;
     json_t *json;
 };
-
-static bool may_read_requests(struct call *c, const struct view_entity *policy)
-{
-    struct view_entity project;
-    struct subject s = {.policy = (const Cs__Config__SigningPolicy *)policy->message};
-    if (view_get(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT, policy->parent, true, c->a,
-                 &project, NULL) == CS_OK)
-        s.project = (const Cs__Config__Project *)project.message;
-    authenticate_for_policy(c, policy->id);
-    return authenticate_covers_policy(c, policy->id) && authorize(c->who.user, ACTION_READ, &s);
-}
 
 static enum cs_rc find_readable(struct call *c, struct dashboard *d, struct cs_err *err)
 {
@@ -52,7 +42,7 @@ static enum cs_rc find_readable(struct call *c, struct dashboard *d, struct cs_e
     if (policies == NULL || certificates == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
     for (size_t i = 0; i < n; i++) {
-        if (!may_read_requests(c, &all[i]))
+        if (!may_read_requests_of(c, &all[i]))
             continue;
         policies[d->filter.policies.n++] = all[i].id;
         if (!all[i].deleted)
