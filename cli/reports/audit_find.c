@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_find.h"
 
-#include "audit/audit_chain.h"
 #include "audit/audit_table.h"
+#include "audit/checks/audit_chain.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "codec/envelope.h"

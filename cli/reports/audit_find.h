@@ -1,7 +1,7 @@
 /* Finds the signing requests of a file in the audit log.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit/audit_open.h"
+#include "audit/reading/audit_open.h"
 #include "digest/identify.h"
 
 /* How an event refers to a file, from the weakest to the strongest. */

@@ -2,9 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_show.h"
 
-#include "audit/audit_sequence.h"
 #include "audit/audit_summary.h"
 #include "audit/audit_tell.h"
+#include "audit/checks/audit_sequence.h"
 #include "audit_activity.h"
 #include "audit_changes.h"
 #include "audit_find.h"

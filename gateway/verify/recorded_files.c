@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "recorded_files.h"
 
-#include "audit/audit_chain.h"
-#include "audit/audit_index_read.h"
+#include "audit/checks/audit_chain.h"
+#include "audit/reading/audit_index_read.h"
 #include "audit_source.h"
 #include "base/hash_map.h"
 #include "base/hex.h"

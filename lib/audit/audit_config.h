@@ -5,8 +5,8 @@
  * audit_config_add_leaf and then call audit_config_open.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_index_read.h"
-#include "audit_leaf_cache.h"
+#include "audit/reading/audit_index_read.h"
+#include "audit/reading/audit_leaf_cache.h"
 
 #include "proto/config.pb-c.h"
 

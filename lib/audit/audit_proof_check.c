@@ -3,12 +3,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_prove.h"
 
-#include "audit_chain.h"
-#include "audit_open.h"
+#include "audit/checks/audit_chain.h"
+#include "audit/checks/audit_uses.h"
+#include "audit/checks/audit_witness.h"
+#include "audit/reading/audit_open.h"
 #include "audit_summary.h"
 #include "audit_tell.h"
-#include "audit_uses.h"
-#include "audit_witness.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/hex.h"

@@ -3,9 +3,9 @@
 #include "audit_prove.h"
 
 #include "adapter/logsource/tiles.h"
-#include "audit_chain.h"
-#include "audit_index_read.h"
-#include "audit_open.h"
+#include "audit/checks/audit_chain.h"
+#include "audit/reading/audit_index_read.h"
+#include "audit/reading/audit_open.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/mem.h"

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_replay.h"
 
-#include "audit_open.h"
+#include "audit/reading/audit_open.h"
 #include "audit_table.h"
 #include "base/clock.h"
 #include "base/guard.h"

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit_summary.h"
 
-#include "audit_chain.h"
+#include "audit/checks/audit_chain.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/mem.h"

@@ -6,10 +6,10 @@
  * unless the input's length is odd.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "audit/audit_disk_sort.h"
-#include "audit/audit_order.h"
-#include "audit/audit_refused.h"
 #include "audit/audit_resume.h"
 #include "audit/audit_verify.h"
+#include "audit/checks/audit_order.h"
+#include "audit/checks/audit_refused.h"
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/str.h"

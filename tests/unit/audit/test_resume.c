@@ -2,8 +2,8 @@
  * cut at random points. Also tests that the saved state detects a log that was rolled back or
  * rewritten. Set AUDIT_SEEDS=N to try more logs.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "audit/audit_log.h"
 #include "audit/audit_verify.h"
+#include "audit/reading/audit_log.h"
 #include "story.h"
 
 #include "base/file.h"

@@ -1,7 +1,7 @@
 /* Tests `audit show` and `audit list`. Their output must be the same with and without the log's
  * index, and must include every signature and every configuration change.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "audit/audit_index_read.h"
+#include "audit/reading/audit_index_read.h"
 #include "index/index.h"
 #include "log/store.h"
 #include "reports/audit_show.h"

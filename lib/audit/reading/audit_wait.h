@@ -1,7 +1,7 @@
 /* Waits until a request's end is in the log: the log follows Kafka by a second or so.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_verify.h"
+#include "audit/audit_verify.h"
 #include "tlog/edge.h"
 
 /* Returns when the request's final state is under the checkpoint, or the time is up; whichever it

@@ -1,14 +1,14 @@
 /* Was every use of a key allowed? Its evidence, verified as keyd verified it, and each event of
  * that evidence found in the log. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "audit/audit_disk_sort.h"
+#include "audit/audit_report.h"
+#include "audit/audit_trust.h"
+#include "audit/reading/audit_prefetch.h"
 #include "audit_declared_loss.h"
-#include "audit_disk_sort.h"
 #include "audit_frozen.h"
 #include "audit_ownership.h"
 #include "audit_policies.h"
-#include "audit_prefetch.h"
-#include "audit_report.h"
-#include "audit_trust.h"
 
 struct audit_chain {
     struct audit_report *report;

@@ -1,9 +1,9 @@
 /* Key uses within bounds (made <= used <= announced), results that rest on a use, one final state
  * for each request. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "audit/audit_disk_sort.h"
+#include "audit/audit_report.h"
 #include "audit_declared_loss.h"
-#include "audit_disk_sort.h"
-#include "audit_report.h"
 #include "trust/opener.h"
 
 struct audit_uses {

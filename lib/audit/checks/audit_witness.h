@@ -3,8 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/logsource/logsource.h"
-#include "audit_report.h"
-#include "audit_verify.h"
+#include "audit/audit_report.h"
+#include "audit/audit_verify.h"
 #include "tlog/checkpoint.h"
 
 /* The tree head that witnesses cosigned. If 'other' is set, it differs from the current

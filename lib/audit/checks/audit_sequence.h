@@ -2,7 +2,7 @@
  * request, and events carry the id of the event that caused them.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_table.h"
+#include "audit/audit_table.h"
 #include "trust/opener.h"
 
 /* The events of one request seen so far. */

@@ -1,10 +1,10 @@
 /* A log made ready for reading: its source, the registries in it, a checkpoint whose signature was
  * checked. Shared by the audit commands. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "audit/audit_trust.h"
+#include "audit/audit_verify.h"
+#include "audit/checks/audit_witness.h"
 #include "audit_log.h"
-#include "audit_trust.h"
-#include "audit_verify.h"
-#include "audit_witness.h"
 
 struct audit_opened {
     struct cs_log_source *source;

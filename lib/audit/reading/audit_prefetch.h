@@ -5,7 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 #include "adapter/logsource/logsource.h"
-#include "audit_report.h"
+#include "audit/audit_report.h"
 #include "base/arena.h"
 #include "codec/merkle.h"
 #include "tlog/tile.h"

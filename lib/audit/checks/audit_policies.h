@@ -2,10 +2,10 @@
  * the time. The check runs at the end, when all revisions in the log are known.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_report.h"
-#include "audit_resume_file.h"
-#include "audit_table.h"
-#include "audit_trust.h"
+#include "audit/audit_report.h"
+#include "audit/audit_resume_file.h"
+#include "audit/audit_table.h"
+#include "audit/audit_trust.h"
 
 /* The revisions and authorizations collected so far. */
 struct audit_policies {

@@ -5,11 +5,11 @@
  * because the thaw that allowed it may reach the log up to a minute after it.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "audit/audit_report.h"
+#include "audit/audit_resume_file.h"
+#include "audit/audit_table.h"
+#include "audit/audit_trust.h"
 #include "audit_declared_loss.h"
-#include "audit_report.h"
-#include "audit_resume_file.h"
-#include "audit_table.h"
-#include "audit_trust.h"
 #include "base/uuid.h"
 #include "codec/types.h"
 

@@ -4,9 +4,9 @@
  * finding. Anything that is missing without a declaration is a finding.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_log.h"
-#include "audit_resume_file.h"
-#include "audit_table.h"
+#include "audit/audit_resume_file.h"
+#include "audit/audit_table.h"
+#include "audit/reading/audit_log.h"
 #include "trust/trust.h"
 
 struct audit_backdate;

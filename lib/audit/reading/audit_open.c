@@ -3,8 +3,8 @@
 #include "audit_open.h"
 
 #include "adapter/logsource/tiles.h"
-#include "audit_refused.h"
-#include "audit_resume.h"
+#include "audit/audit_resume.h"
+#include "audit/checks/audit_refused.h"
 #include "base/file.h"
 #include "base/guard.h"
 #include "base/hex.h"

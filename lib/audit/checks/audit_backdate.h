@@ -5,9 +5,9 @@
  * order of the topic.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_report.h"
-#include "audit_resume_file.h"
-#include "audit_trust.h"
+#include "audit/audit_report.h"
+#include "audit/audit_resume_file.h"
+#include "audit/audit_trust.h"
 
 /* The state of the check. The caller sets 'report' and 'trust', which are borrowed. */
 struct audit_backdate {

@@ -2,9 +2,9 @@
  * runs after the last leaf, because topics reach the log in any order.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
-#include "audit_report.h"
-#include "audit_resume_file.h"
-#include "audit_trust.h"
+#include "audit/audit_report.h"
+#include "audit/audit_resume_file.h"
+#include "audit/audit_trust.h"
 #include "trust/ownership.h"
 
 /* The ownership records and signing operations collected so far. */

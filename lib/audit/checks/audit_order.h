@@ -1,10 +1,10 @@
 /* Is anything missing? Offsets of every partition, numbers of every boot, each event once.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "audit/audit_report.h"
+#include "audit/audit_resume_file.h"
+#include "audit/audit_table.h"
 #include "audit_declared_loss.h"
-#include "audit_report.h"
-#include "audit_resume_file.h"
-#include "audit_table.h"
 #include "trust/opener.h"
 
 struct audit_order {

@@ -1,10 +1,10 @@
 /* Records that no reader may believe: expected when somebody quarantined them, else a finding.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
+#include "audit/audit_resume_file.h"
+#include "audit/audit_table.h"
+#include "audit/reading/audit_log.h"
 #include "audit_declared_loss.h"
-#include "audit_log.h"
-#include "audit_resume_file.h"
-#include "audit_table.h"
 
 struct audit_refused {
     struct audit_report *report;
