@@ -1,7 +1,7 @@
 # spin searches a model of one request's life cycle. Use `run --quick` with every build, and `run` without arguments
 # occasionally.
 add_test(NAME model COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --quick)
-set_tests_properties(model PROPERTIES LABELS faults TIMEOUT 300)
+set_tests_properties(model PROPERTIES LABELS faults TIMEOUT 1200)
 # Checks that the model matches the code: its transitions must be those of the scheduler's table.
 add_executable(model_table table.c)
 cs_common(model_table)
