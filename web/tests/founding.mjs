@@ -115,8 +115,8 @@ const chapters = {
   async reads_what_happened() {
     const told = async (path, by = 'Fay Founder') => {
       const page = await open(path);
-      await page.locator('summary', { hasText: 'History' }).first().click();
-      const steps = page.locator('.steps li').filter({ hasText: by });
+      if (path.includes('/configurations/')) await page.locator('summary', { hasText: 'History' }).first().click();
+      const steps = page.locator('.steps li, .activity-entry').filter({ hasText: by });
       await steps.first().waitFor();
       assert.match(await steps.first().innerText(), /20\d\d|:\d\d/);
     };
