@@ -115,9 +115,9 @@ def compares_with_the_last_release():
     lines = wait_until("every line's place in the log", 60, lambda: (lambda t: t if all("logIndex" in line for line in t) else None)(alice.call("GET", f"{ORG}/SigningRequests/{first}/Timeline?log=true")["timeline"]))
     check([line["what"] for line in lines] == ["submitted", "inspected", "asked", "asked", "approved", "authorized", "signed"], f"{lines}")
     places = [line["logIndex"] for line in lines]
-    main = [line["logIndex"] for line in lines if line["what"] != "asked"]
-    check(len(set(places)) == len(places) and main == sorted(main), f"{places}")
-    check(all(f" {place} " in cli("audit", "show", first).stdout.replace(",", "") + " " for place in (places[0], places[-1])), "the audit tells the same places")
+    check(len(set(places)) == len(places), f"{places}")  # events of different topics reach the log in any order
+    shown = cli("audit", "show", first).stdout.replace(",", "").split()
+    check(all(str(place) in shown for place in places), f"`audit show` lacks one of the log entries {places}: {shown}")
 
 
 def shows_what_is_stuck():
