@@ -2,6 +2,7 @@
 SPDX-License-Identifier: Apache-2.0"""
 import configparser
 import os
+import re
 import shutil
 
 from common import BIN, ROOT, port_is_open, run, start, wait_until
@@ -26,7 +27,8 @@ def start_stack(cleanup, stack, site):
     run(script, "up", stack, "--tls", "kafka", "mariadb", "redis", "mail", "tsa", env=environment)
     shutil.copy(stack / "tsa/ca.pem", site / "timestamp-roots.pem")
     # The setup Job must create the database and the accounts itself.
-    run("mariadb", "--no-defaults", "-uroot", f"--socket={stack}/db.sock", input=f"""
+    socket = re.search(r"STACK_MARIADB_SOCKET=(\S+)", (stack / "stack.env").read_text())[1]
+    run("mariadb", "--no-defaults", "-uroot", f"--socket={socket}", input=f"""
         DROP DATABASE countersign; DROP USER gateway@'%', scheduler@'%', notifier@'%';
         CREATE USER root@'%' IDENTIFIED BY '{(site / "mariadb-root.password").read_text().strip()}'; GRANT ALL ON *.* TO root@'%' WITH GRANT OPTION;""")
     run("redis-cli", "--tls", "--cacert", stack / "tls/ca.pem", "--cert", stack / "tls/gateway.pem", "--key", stack / "tls/gateway.key",

@@ -86,7 +86,11 @@ def create_organization(link, ca_file, certificate_file):
     """Makes the calls behind the tutorial's steps in the browser. Returns the variables for the command line."""
     browser, password = Browser(ca_file), "a long password for this test"
     browser.call("Signup", {"token": link.split("#")[1], "organizationName": "Acme", "organizationSlug": "acme", "name": "Ada", "slug": "ada", "email": "ada@example.com", "password": password})
-    organization = browser.call("Sessions", {"address": "ada@example.com", "password": password})["organizationId"]
+
+    def sign_in():
+        with contextlib.suppress(AssertionError):  # The new account takes effect when the gateway has read it from Kafka.
+            return browser.call("Sessions", {"address": "ada@example.com", "password": password})
+    organization = wait_until("the administrator can sign in", 300, sign_in)["organizationId"]
     key_id = browser.call(f"{organization}/Keys", {"label": "test", "type": "ec-p256", "selfSigned": True})["keyId"]
     key = wait_until("the signer has generated the key", 600, lambda: (key := browser.call(f"{organization}/Keys/{key_id}"))["state"] != "asked" and key)
     check(key["state"] == "made", f"the key was not generated: {key}")

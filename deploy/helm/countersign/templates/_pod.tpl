@@ -10,7 +10,7 @@
 {{- define "countersign.podSettings" -}}
 serviceAccountName: {{ include "countersign.serviceAccountName" . }}
 automountServiceAccountToken: false
-{{- /* A Service named countersign-mariadb would set COUNTERSIGN_MARIADB_PORT, which is an option. */}}
+{{- /* A Service named countersign-mariadb would set COUNTERSIGN_MARIADB_PORT, which is also the name of an option. */}}
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
