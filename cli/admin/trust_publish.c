@@ -23,12 +23,12 @@ struct publication {
     struct cs_kafka_options kafka;
     struct cs_kafka_producer *producer;
     struct cs_arena *arena;
-    const struct cs_trust *local;   /* the registry to publish */
-    struct cs_kafka_stretch unread; /* the part of cs.config that has not been read yet */
-    struct cs_trust *newest;        /* the newest registry on cs.config that daemons accept */
-    struct cs_trust *recorded;      /* the newest one that a gateway has recorded */
-    size_t foreign;                 /* registries that this root key did not sign */
-    atomic_int delivery;            /* an enum cs_rc, once Kafka has responded */
+    const struct cs_trust *local; /* the registry to publish */
+    int64_t read_until;           /* cs.config has been read below this offset */
+    struct cs_trust *newest;      /* the newest registry on cs.config that daemons accept */
+    struct cs_trust *recorded;    /* the newest one that a gateway has recorded */
+    size_t foreign;               /* registries that this root key did not sign */
+    atomic_int delivery;          /* an enum cs_rc, once Kafka has responded */
     char delivery_error[200];
 };
 
@@ -77,11 +77,13 @@ static enum cs_rc read_new_records(struct publication *p, struct cs_err *err)
 {
     static const atomic_bool never;
     const struct cs_kafka_taker reader = {.take = read_record, .ctx = p, .stop = &never};
-    int64_t first = 0;
-    CS_TRY(cs_kafka_producer_range(p->producer, topic, 0, &first, &p->unread.end, err));
-    if (p->unread.next < first)
-        p->unread.next = first;
-    return cs_kafka_read(&p->kafka, &p->unread, 1, &reader, err);
+    struct cs_kafka_stretch range = {.topic = topic};
+    CS_TRY(cs_kafka_producer_range(p->producer, topic, 0, &range.next, &range.end, err));
+    if (range.next < p->read_until)
+        range.next = p->read_until;
+    CS_TRY(cs_kafka_read(&p->kafka, &range, 1, &reader, err));
+    p->read_until = range.end;
+    return CS_OK;
 }
 
 /* --- publishing ------------------------------------------------------------------------------- */
@@ -204,7 +206,6 @@ static enum cs_rc load_kafka_options(const struct cli_args *args, struct publica
 
 static enum cs_rc read_published(struct publication *p, struct cs_err *err)
 {
-    p->unread = (struct cs_kafka_stretch){.topic = topic};
     CS_TRY(cs_kafka_producer_open(&p->kafka, &p->producer, err));
     CS_TRY(cs_kafka_producer_ping(p->producer, PING_MS, err));
     const enum cs_rc rc = read_new_records(p, err);

@@ -119,8 +119,8 @@ struct keyd {
  * starts with that copy if it is newer than the configured file (keyd_registry.c). */
 enum cs_rc keyd_registry_open(const struct keyd_options *o, struct cs_reloader **out,
                               struct cs_err *err) CS_MUST_CHECK;
-/* Verifies and loads the registries that came with a request. Returns CS_DENIED
- * ("trust.unknown_key") as long as no registry lists keyd's own key. */
+/* Verifies and loads the registries that came with a request. Returns CS_RETRY
+ * ("keyd.unlisted_key") as long as no registry lists keyd's own key. */
 enum cs_rc keyd_registry_receive(struct keyd *k, const Cs__Signer__KeydRequest *q,
                                  struct cs_err *err) CS_MUST_CHECK;
 

@@ -34,8 +34,12 @@ enum cs_rc keyd_registry_receive(struct keyd *k, const Cs__Signer__KeydRequest *
         cs_reloader_poll_now(k->live); /* a registry that keyd's own file has needs no copy */
     for (size_t i = 0; i < q->n_registries; i++)
         cs_reloader_offer(k->live, cs_field_bytes(&q->registries[i]), "worker");
+    if (!cs_reloader_key_is_listed(k->live))
+        cs_reloader_poll_now(k->live);
     if (cs_reloader_key_is_listed(k->live))
         return CS_OK;
-    cs_reloader_poll_now(k->live);
-    return cs_reloader_check_key(k->live, err);
+    return cs_err_code(err, CS_RETRY, "keyd.unlisted_key",
+                       "the trust registry does not list the key daemon's key %.200s; run "
+                       "'countersign trust publish', or install the correct key file",
+                       k->o.key_file);
 }

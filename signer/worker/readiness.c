@@ -98,10 +98,10 @@ static void clear_problem(struct missing *m, const struct key_problem *key)
 
 void readiness_report_module(struct missing *m, const struct cs_err *why)
 {
-    if (strcmp(why->code, "keys.module") != 0)
+    if (strcmp(why->code, "keys.module") != 0 && strcmp(why->code, "keyd.unlisted_key") != 0)
         return;
     pthread_mutex_lock(&m->lock);
-    cs_ignore(cs_strf(m->module, sizeof(m->module), NULL, "keys.module: %.490s", why->msg),
+    cs_ignore(cs_strf(m->module, sizeof(m->module), NULL, "%.20s: %.480s", why->code, why->msg),
               "the buffer is large enough");
     report_key_checks(m);
     pthread_mutex_unlock(&m->lock);
@@ -188,13 +188,15 @@ static void recheck_key(struct missing *m, const struct key_problem *problem)
     pthread_mutex_unlock(&m->lock);
 }
 
-/* Returns false if the key daemon service was unavailable, so that nothing was checked. */
+/* Returns false if the key daemon service was unavailable or still waits for a trust registry, so
+ * that nothing was checked. */
 static bool check_module(struct missing *m)
 {
     struct cs_err err = {0};
     if (keyd_client_start_module(m->w->keyd, &err) != CS_OK) {
         readiness_report_module(m, &err);
-        return strcmp(err.code, "keyd.unavailable") != 0;
+        return strcmp(err.code, "keyd.unavailable") != 0 &&
+               strcmp(err.code, "keyd.unlisted_key") != 0;
     }
     pthread_mutex_lock(&m->lock);
     m->module[0] = '\0';
