@@ -119,5 +119,20 @@ def starts_every_daemon_with_an_old_registry_file():
         cli("audit", "show", request)
 
 
+def publishes_only_with_the_operators_kafka_certificate():
+    """The client "repair" may not read cs.config, like the operator of an earlier release. "auditor-reader" may not write it."""
+
+    def publish_as(client, code=None):
+        return publish("--kafka-certificate", f"{RUN}/stack/tls/{client}.pem", "--kafka-key", f"{RUN}/stack/tls/{client}.key", code=code)
+
+    with copied_trust_directory():
+        cli("trust", "add", "--directory", TRUST, "--role", "gateway", "--key", f"{TMP}/gateway.key")
+        for client, advice in (("repair", "acl apply"), ("auditor-reader", "acl check")):
+            result = publish_as(client)
+            check(result.returncode != 0 and advice in result.stderr, f"{client}: exit {result.returncode}: {result.stderr}")
+        check("Published" in publish_as("operator", code=0).stdout, "the operator could not publish")
+        wait_for_version(version_in(TRUST))
+
+
 if __name__ == "__main__":
     run_scenario(globals())
