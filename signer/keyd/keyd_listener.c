@@ -29,7 +29,7 @@
 #include <unistd.h>
 
 enum {
-    CONNECTIONS = 128,
+    CONNECTIONS = 256,   /* health checks need a free slot too */
     LAST_CALL_MS = 2000, /* killing SoftHSM2 during a login would destroy its token */
     POLL_MS = 500,
     REFUSAL_LOG_MS = 10000,
