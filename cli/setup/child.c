@@ -11,7 +11,6 @@
 #include <fcntl.h>
 #include <grp.h>
 #include <limits.h>
-#include <pwd.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -53,12 +52,12 @@ static const char **build_environment(struct setup *s, const struct settings *op
 
 static bool become(const char *user)
 {
-    errno = ENOENT;
-    const struct passwd *account = getpwnam(user); /* NOLINT(concurrency-mt-unsafe): one thread */
-    if (account == NULL)
+    uid_t uid = 0;
+    gid_t gid = 0;
+    if (!setup_find_user(user, &uid, &gid)) {
+        errno = ENOENT;
         return false;
-    const uid_t uid = account->pw_uid;
-    const gid_t gid = account->pw_gid;
+    }
     return initgroups(user, gid) == 0 && setgid(gid) == 0 && setuid(uid) == 0 && chdir("/") == 0;
 }
 

@@ -11,13 +11,15 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { MAX_FILE = 4 << 20, SECRET_BYTES = 32 };
+enum { MAX_FILE = 4 << 20, SECRET_BYTES = 32, ACCOUNT_BYTES = 16384 };
 
 const char *setup_text(struct setup *s, const char *fmt, ...)
 {
@@ -52,6 +54,29 @@ bool setup_exists(const char *path)
 {
     struct stat st;
     return lstat(path, &st) == 0 || errno != ENOENT;
+}
+
+bool setup_find_user(const char *name, uid_t *uid, gid_t *gid)
+{
+    char strings[ACCOUNT_BYTES];
+    struct passwd entry;
+    struct passwd *found = NULL;
+    if (getpwnam_r(name, &entry, strings, sizeof(strings), &found) != 0 || found == NULL)
+        return false;
+    *uid = entry.pw_uid;
+    *gid = entry.pw_gid;
+    return true;
+}
+
+bool setup_find_group(const char *name, gid_t *gid)
+{
+    char strings[ACCOUNT_BYTES];
+    struct group entry;
+    struct group *found = NULL;
+    if (getgrnam_r(name, &entry, strings, sizeof(strings), &found) != 0 || found == NULL)
+        return false;
+    *gid = entry.gr_gid;
+    return true;
 }
 
 static enum cs_rc failed(const char *action, const char *path, struct cs_err *err)

@@ -49,6 +49,11 @@ const char *setup_parent(struct setup *s, const char *path);
  * caller never replaces a key because of a permission error. */
 bool setup_exists(const char *path);
 
+/* Finds a user's ID and primary group. Returns false if the user does not exist. */
+bool setup_find_user(const char *name, uid_t *uid, gid_t *gid);
+/* Finds a group's ID. Returns false if the group does not exist. */
+bool setup_find_group(const char *name, gid_t *gid);
+
 /* Reads a file of up to 4 MiB into the arena. The bytes are followed by a NUL. */
 enum cs_rc setup_read(struct setup *s, const char *path, struct cs_bytes *out,
                       struct cs_err *err) CS_MUST_CHECK;

@@ -7,8 +7,6 @@
 #include "settings.h"
 #include "units.h"
 
-#include <grp.h>
-#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -50,13 +48,10 @@ static enum cs_rc find_owner(struct job *job, struct cs_err *err)
     if (!job->set_owner || job->role.kind == ROLE_OPERATOR)
         return CS_OK;
     const char *user = role_program(job->setup, &job->role);
-    const struct passwd *account = getpwnam(user); /* NOLINT(concurrency-mt-unsafe): one thread */
-    if (account == NULL)
+    if (!setup_find_user(user, &job->uid, &job->gid))
         return cs_err_set(
             err, CS_NOT_FOUND, "the user %s does not exist; install the package %s first", user,
             role_kind_has_pool(job->role.kind) ? "countersign-signer" : "countersign-server");
-    job->uid = account->pw_uid;
-    job->gid = account->pw_gid;
     return CS_OK;
 }
 
@@ -249,13 +244,9 @@ static enum cs_rc create_store(const struct job *job, const char *path, struct c
     struct setup *s = job->setup;
     struct setup_names files;
     struct setup_access access = {.mode = 02770, .set_owner = job->set_owner};
-    if (job->set_owner) {
-        const struct group *shared = getgrnam("countersign"); /* NOLINT(concurrency-mt-unsafe) */
-        if (shared == NULL)
-            return cs_err_set(err, CS_NOT_FOUND,
-                              "the group countersign does not exist; reinstall the packages");
-        access.gid = shared->gr_gid;
-    }
+    if (job->set_owner && !setup_find_group("countersign", &access.gid))
+        return cs_err_set(err, CS_NOT_FOUND,
+                          "the group countersign does not exist; reinstall the packages");
     CS_TRY(setup_mkdir(s, path, access, err));
     /* The dot resolves a symbolic link to another disk. */
     if (setup_list(s, path, &files, NULL) == CS_OK && files.n == 0)
@@ -289,16 +280,20 @@ static enum cs_rc create_folders(const struct job *job, const struct settings *o
 }
 
 /* Returns a unit setting that makes 'path' writable, or "" if the packaged unit already does. */
-static const char *writable(struct setup *s, const char *path)
+static const char *writable(const struct job *job, const char *path)
 {
+    struct setup *s = job->setup;
+    const char *state = setup_text(s, "%s" SETUP_STATE_DIRECTORY, s->root);
+    const char *folder = setup_text(s, "%s/", path);
     const char *quoted = "";
-    if (*path != '/' || cs_str_starts(path, setup_text(s, "%s" SETUP_STATE_DIRECTORY "/", s->root)))
+    if (*path != '/' || cs_str_starts(folder, setup_text(s, "%s/artifacts/", state)) ||
+        cs_str_starts(folder, setup_text(s, "%s/%s/", state, job->role.name)))
         return "";
     for (const char *c = path; *c != '\0'; c++) {
         const char *escape = *c == '"' || *c == '\\' ? "\\" : "";
         quoted = setup_text(s, "%s%s%c", quoted, *c == '%' ? "%" : escape, *c);
     }
-    return setup_text(s, "RequiresMountsFor=\"%s\"\n[Service]\nReadWritePaths=\"%s\"\n[Unit]\n",
+    return setup_text(s, "[Unit]\nRequiresMountsFor=\"%s\"\n[Service]\nReadWritePaths=\"%s\"\n",
                       quoted, quoted);
 }
 
@@ -316,11 +311,11 @@ static enum cs_rc write_drop_in(struct setup *s, const char *unit, const char *l
     if (*lines == '\0')
         return setup_delete(s, path, err);
     CS_TRY(setup_mkdir(s, setup_parent(s, path), SETUP_MODE(0755), err));
-    const char *text = setup_text(s, SETTINGS_HEADER "\n[Unit]\n%s", lines);
+    const char *text = setup_text(s, SETTINGS_HEADER "\n%s", lines);
     return setup_write(s, path, cs_bytes_str(text), SETUP_MODE(0644), err);
 }
 
-/* The packaged units have no capabilities, and can write only below /var/lib/countersign. */
+/* The packaged units have no capabilities, and can write only to their default folders. */
 static enum cs_rc write_drop_ins(const struct job *job, const struct settings *options,
                                  struct cs_err *err)
 {
@@ -329,9 +324,9 @@ static enum cs_rc write_drop_ins(const struct job *job, const struct settings *o
     if (kind == ROLE_OPERATOR)
         return CS_OK;
     const char *lines =
-        kind == ROLE_KEYD ? "" : writable(s, settings_get(options, "blob.directory"));
+        kind == ROLE_KEYD ? "" : writable(job, settings_get(options, "blob.directory"));
     for (size_t i = 0; i < OWN_FOLDERS; i++)
-        lines = setup_text(s, "%s%s", lines, writable(s, settings_get(options, own_folders[i])));
+        lines = setup_text(s, "%s%s", lines, writable(job, settings_get(options, own_folders[i])));
     if (kind == ROLE_GATEWAY)
         CS_TRY(write_drop_in(s, "countersign-purge.service", lines, err));
     if ((kind == ROLE_GATEWAY && is_privileged(settings_get(options, "listen"))) ||

@@ -64,10 +64,13 @@ static bool is_missing_database(const struct cs_err *err)
 /* Away, and not refusing us: worth waiting for. */
 static bool is_away(enum cs_rc rc, const struct cs_err *err)
 {
-    return rc == CS_RETRY && strcmp(err->code, "db.tls") != 0 && !is_missing_database(err);
+    return rc == CS_RETRY && strcmp(err->code, "db.tls") != 0;
 }
 
-static enum cs_rc connect_db(const struct cs_options *o, bool select_database, struct cs_db **db,
+/* What a connection needs. Another program may still be creating the database. */
+enum target { SERVER, DATABASE_IF_PRESENT, DATABASE };
+
+static enum cs_rc connect_db(const struct cs_options *o, enum target target, struct cs_db **db,
                              struct cs_err *err)
 {
     struct cs_db_options d = cs_connection_mariadb(o);
@@ -75,13 +78,14 @@ static enum cs_rc connect_db(const struct cs_options *o, bool select_database, s
     const int64_t began = cs_monotonic_ms();
     const int64_t wait_ms = cs_option_number(o, "migrate.wait");
     int64_t said = began - SAY_MS;
-    if (!select_database)
+    if (target == SERVER)
         d.database = NULL;
     d.answer_s = DAY_S; /* a large table takes its time */
     for (;;) {
         const enum cs_rc rc = cs_db_open(&d, db, err);
         const int64_t now = cs_monotonic_ms();
-        if (!is_away(rc, err) || now - began >= wait_ms)
+        if (!is_away(rc, err) || now - began >= wait_ms ||
+            (target == DATABASE_IF_PRESENT && is_missing_database(err)))
             return rc;
         if (now - said >= SAY_MS) {
             fprintf(stderr, "countersign-migrate: waiting for MariaDB, up to %lld s more: %s\n",
@@ -118,7 +122,7 @@ static enum cs_rc status(const struct cs_options *o, struct cs_err *err)
 {
     CS_AUTO(cs_db) db = NULL;
     size_t pending = 0;
-    const enum cs_rc rc = connect_db(o, true, &db, err);
+    const enum cs_rc rc = connect_db(o, DATABASE_IF_PRESENT, &db, err);
     if (rc != CS_OK && !is_missing_database(err))
         return rc;
     CS_TRY(schema_files_status(db, cs_option_text(o, "migrations"), &pending, err));
@@ -142,7 +146,7 @@ static enum cs_rc run(const struct cs_options *o, const char *name, struct cs_er
                                   cs_option_text(o, "migrate.accounts"), err);
     for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
         if (strcmp(name, changes[i].name) == 0) {
-            CS_TRY(connect_db(o, changes[i].run != create, &db, err));
+            CS_TRY(connect_db(o, changes[i].run == create ? SERVER : DATABASE, &db, err));
             return changes[i].run(o, db, err);
         }
     }

@@ -25,7 +25,7 @@ CASES = [("sub", "submit"), ("tru", "trust"), ("trust adm", "administrator"), ("
          ("unfr", "unfreeze"), ("help audit ver", "verify"), ("--vers", "--version"), ("submit --proj", "--project"), ("requests --wai", "--waiting"), ("audit verify --witness-q", "--witness-quorum"),
          ("submit --url https://a:1 --param a=b --wa", "--wait"), ("submit set", "setup file.exe"), ("submit --wait set", "setup file.exe"),
          ("download x -o set", "setup file.exe"), ("submit --tls-ca-file=sta", "--tls-ca-file=state.json"), ("whoami --profile pro", "production"),
-         ("whoami --profile=sta", "--profile=staging"), ("profiles remove sta", "staging"), ("completion z", "zsh"), ("status set", "set"), ("set", "set")]
+         ("whoami --profile=sta", "--profile=staging"), ("profiles remove sta", "staging"), ("completion z", "zsh"), ("status set", "set"), ("state", "state"), ("set", "setup")]
 
 
 def read_until(terminal, pattern):

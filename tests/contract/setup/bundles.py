@@ -246,10 +246,11 @@ options:
         self.assertEqual(sorted(documented), sorted(name.replace("*", "POOL") for name in fields))
 
     def test_install_keeps_keys_and_a_newer_registry(self):
-        self.init(SITE + f"artifacts: {{directory: {self.tmp}/store}}\n")
+        self.init(SITE + "artifacts: {directory: /var/lib/countersign/store}\n")
         self.install()
-        self.assertEqual((self.tmp / "store").stat().st_mode & 0o7777, 0o2770)
-        self.assertIn(f'ReadWritePaths="{self.tmp}/store"', (self.root / "etc/systemd/system/countersign-signer@default.service.d/50-setup.conf").read_text())
+        store = self.root / "var/lib/countersign/store"
+        self.assertEqual(store.stat().st_mode & 0o7777, 0o2770)
+        self.assertIn(f'ReadWritePaths="{store}"', (self.root / "etc/systemd/system/countersign-signer@default.service.d/50-setup.conf").read_text())
         self.assertEqual({path.stat().st_mode & 0o777 for path in self.etc.glob("secrets/*/*")}, {0o400})
         shutil.copytree(self.state / "bundles/auditor", self.tmp / "old-bundle")
         self.countersign("trust", "rotate", "gateway", "--directory", "state/trust")

@@ -204,7 +204,7 @@ class Installs(SetupTest):
         self.assertEqual(*schemas)
         self.run_program(*migrate, "--mariadb.database=fresh", "status")
         self.run_program(*migrate, "--mariadb.database=absent", "status", status=3)
-        self.assertIn("countersign-migrate create", self.run_program(*migrate, "--mariadb.database=absent", "up", status=1).stderr)
+        self.assertIn("countersign-migrate create", self.run_program(*migrate, "--mariadb.database=absent", "--migrate.wait=0s", "up", status=1).stderr)
         password = (self.state / "bundles/notifier/secrets/notifier/mariadb.password").read_text()
         login = ("mariadb", "--no-defaults", "-ucountersign-notifier", "-h127.0.0.1", f"-P{self.port('mariadb')}", "--ssl", "fresh", "-e")
         self.run_program(*login, "SELECT 1 FROM requests", MYSQL_PWD=password)
