@@ -85,7 +85,7 @@ static enum cs_rc start_role(const struct cli_args *args, const char *directory,
     if (geteuid() == 0 && !cli_switch(args, "current-user"))
         getpwnam_r(name, &entry, buffer, sizeof(buffer), &user);
     const char *const argv[] = {program, "--config", config, "doctor", "--json", NULL};
-    return doctor_process_start(argv, user, &r->process, &r->error);
+    return doctor_process_start(argv, environ, user, &r->process, &r->error);
 }
 
 static void add_result(struct report *report, const char *role, const json_t *check)

@@ -13,10 +13,11 @@ struct doctor_process {
 };
 
 /* Starts argv[0], which is a path. If 'user' is not NULL, the program runs as that user with the
- * user's groups, without a terminal and without this process's environment, as a service does.
+ * user's groups, without a terminal and without 'environment', as a service does.
  * Returns CS_RETRY if no process can be created. */
-enum cs_rc doctor_process_start(const char *const argv[], const struct passwd *user,
-                                struct doctor_process *out, struct cs_err *err) CS_MUST_CHECK;
+enum cs_rc doctor_process_start(const char *const argv[], char *const environment[],
+                                const struct passwd *user, struct doctor_process *out,
+                                struct cs_err *err) CS_MUST_CHECK;
 
 /* Waits for the program, and returns its output, which the caller releases. Returns NULL if the
  * output is not a JSON object; *err then holds what the program wrote to standard error. */

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "doctor/sample.h"
 
+#include "base/arena.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/str.h"
@@ -15,7 +16,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { SAMPLE_BYTES = 1024, MAX_TIMEOUT_S = 86400, MAX_ARGUMENTS = 24 };
+enum { SAMPLE_BYTES = 1024, MAX_TIMEOUT_S = 86400, MAX_ARGUMENTS = 24, ARENA = 1 << 20 };
 
 /* Writes a 64-bit Windows console program whose only code returns 0. */
 static enum cs_rc write_executable(const char *path, struct cs_err *err)
@@ -71,16 +72,27 @@ enum cs_rc doctor_sample_check_options(const struct cli_args *args, struct cs_er
     return cli_seconds(args, "timeout", MAX_TIMEOUT_S, &timeout_s, err);
 }
 
-/* The environment keeps the API token off the command line of the child process. */
-static void export_connection_options(const struct cli_args *args)
+/* Returns this process's environment with the connection options in front, or NULL if out of
+ * memory. This keeps the API token off the command line of the child process. */
+static char **connection_environment(const struct cli_args *args, struct cs_arena *a)
 {
     static const struct cli_flag options[] = {CLI_GATEWAY_OPTIONS};
-    for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
-        const char *value =
-            options[i].environment == NULL ? NULL : cli_value(args, options[i].name);
-        if (value != NULL)
-            setenv(options[i].environment, value, 1); /* NOLINT(concurrency-mt-unsafe) */
+    const size_t n_options = sizeof(options) / sizeof(options[0]);
+    size_t inherited = 0;
+    size_t n = 0;
+    while (environ[inherited] != NULL)
+        inherited++;
+    char **all = cs_arena_alloc(a, (n_options + inherited + 1) * sizeof(*all));
+    if (all == NULL)
+        return NULL;
+    for (size_t i = 0; i < n_options; i++) {
+        const char *name = options[i].environment;
+        const char *value = name == NULL ? NULL : cli_value(args, options[i].name);
+        if (value != NULL && (all[n++] = cs_arena_printf(a, "%s=%s", name, value)) == NULL)
+            return NULL;
     }
+    memcpy(all + n, environ, (inherited + 1) * sizeof(*all));
+    return all;
 }
 
 static enum cs_rc check_result(const json_t *result, const char *output, struct cs_err *err)
@@ -127,8 +139,11 @@ static enum cs_rc submit(const struct cli_args *args, const char *input, const c
                                              timeout,
                                              configuration == NULL ? NULL : "--configuration",
                                              configuration};
-    export_connection_options(args);
-    CS_TRY(doctor_process_start(argv, NULL, &process, err));
+    CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
+    char **environment = a == NULL ? NULL : connection_environment(args, a);
+    if (environment == NULL)
+        return cs_err_set(err, CS_NOMEM, "out of memory");
+    CS_TRY(doctor_process_start(argv, environment, NULL, &process, err));
     *out = doctor_process_finish(&process, err);
     return *out == NULL ? CS_RETRY : check_result(*out, output, err);
 }

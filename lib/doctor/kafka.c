@@ -53,7 +53,9 @@ static void compare_topics(struct cs_doctor *d, const struct cs_options *o,
         return;
     }
     if (a == NULL || cs_topics_read(o, a, &topics, &err) != CS_OK) {
-        cs_doctor_fail(d, "topics", &err, "Correct topics.file.");
+        cs_doctor_report(d, "topics",
+                         cs_option_given(o, "topics.file") ? CS_DOCTOR_FAILED : CS_DOCTOR_SKIPPED,
+                         "Correct topics.file, or install share/countersign.", "%s", err.msg);
         return;
     }
     for (size_t i = 0; i < topics.n; i++) {

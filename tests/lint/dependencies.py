@@ -105,7 +105,7 @@ for daemon in ("auditor", "gateway", "notifier", "scheduler", "signer"):
     MAY_USE[daemon] += " doctor"
 # The recovery tool reads the auditor's configuration file.
 EXCEPTIONS = {("deploy", "auditor/options.h")}
-GENERATED = ("proto/", "openapi_yaml.h", "artifact_xsd.h")
+GENERATED = ("proto/", "openapi_yaml.h", "artifact_xsd.h", "option_names.h")
 
 # The files that may include a third party's header.
 THIRD_PARTY = {
@@ -150,6 +150,7 @@ SQL_PLACES = {
     ),
     "information_schema": (
         "lib/store/schema.c",
+        "lib/store/migrations.c",
         "lib/adapter/mariadb/migrate.c",  # compares table definitions to resume an interrupted migration
     ),
 }

@@ -31,7 +31,8 @@ class Installs(SetupTest):
         self.relay = self.enterContext(socket.socket())
         self.relay.bind(("127.0.0.1", 0))
         (self.tmp / "pages").mkdir()
-        (self.tmp / "pages/index.html").write_text("<!doctype html><title>Test</title>")
+        for page in ("app.html", "decide.html"):
+            (self.tmp / "pages" / page).write_text("<!doctype html><title>Test</title>")
 
     def stop_daemons(self):
         for path in self.root.glob("*.pid"):

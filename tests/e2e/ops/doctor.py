@@ -11,7 +11,8 @@ import socket
 import subprocess
 from pathlib import Path
 
-from support.custom_signer import option, shim_flags
+from support.custom_signer import option
+from support.keyd_service import IS_ROOT, KeyDaemon
 from support.manual import text_of
 from world import ENV, ROOT, RUN, STACK, TMP, check, cli, http, ready, run_scenario, sql, stack, wait_until
 
@@ -91,7 +92,7 @@ def doctor_names_each_fault():
     with closed_port() as port:
         check_failures(doctor("gateway", f"--web.directory={empty}", "--redis.host=127.0.0.1", f"--redis.port={port}", f"--blob.directory={TMP}/missing",
                               f"--service.key={RUN}/trust/services/scheduler.key", "--mariadb.user=scheduler"),
-                       pages="app.html", redis="", store="No such file", registry="role", grants="INSERT on config_revisions")
+                       pages="app.html", redis="", store="No such file", registry="as the key of scheduler", grants="INSERT on config_revisions")
         check_failures(doctor("notifier", f"--smtp.url=smtp://127.0.0.1:{port}", f"--service.key={key}", f"--blob.directory={empty}", "--mariadb.database=missing"),
                        mail="", registry="other users can access", store="missing or empty", mariadb="missing")
         check_failures(doctor("signer", f"--tsa.urls=http://127.0.0.1:{port}/", "--pkcs11.token=other", "--topics.pools=default,absent"),
@@ -111,18 +112,34 @@ def warns_about_a_policy_without_eligible_approvers():
 
 
 def doctor_tries_a_wrong_pin_once():
-    pin, logins = Path(f"{TMP}/pin"), Path(f"{TMP}/calls.logins")
-    pin.write_text("wrong-pin")
-    flags = [*shim_flags(f"CS_SHIM_COUNTER={TMP}/calls"), f"--pkcs11.pin_file={pin}"]
-    results = doctor("signer", *flags, f"--keyd.state_directory={TMP}/missing")
+    """The key daemon service has its own user and its own copy of the HSM token."""
+    keyd = KeyDaemon()
+    shim = shutil.copy(f"{os.environ['COUNTERSIGN_BUILD']}/tests-bin/pkcs11_shim.so", TMP)
+    logins = keyd.state / "calls.logins"
+    flags = ["--doctor.timeout=100s", f"--pkcs11.module={shim}",
+             f"--pkcs11.environment=SOFTHSM2_CONF={keyd.tokens}/softhsm2.conf CS_SHIM_MODULE={option('pkcs11.module')} CS_SHIM_COUNTER={keyd.state}/calls"]
+
+    def keyd_doctor(*more, status=1, **user):
+        return {c["name"]: c for c in parse(keyd.run(*flags, *more, "doctor", "--json", **user), status)}
+
+    pin = keyd.pin.read_bytes()
+    keyd.pin.write_text("wrong-pin")
+    results = keyd_doctor(f"--keyd.state_directory={TMP}/missing")
     check(results["token"]["status"] == "skipped" and not logins.exists(), f"the PIN was tried although a rejection cannot be recorded: {results}")
+    if IS_ROOT:
+        check(keyd_doctor(status=0, uid=0)["token"]["status"] == "skipped" and not list(keyd.state.iterdir()), "root wrote into keyd's state directory")
     for _ in range(2):
-        check_failures(doctor("signer", *flags), token="PIN")
+        check_failures(keyd_doctor(), token="PIN")
         check(logins.stat().st_size == 1, f"{logins.stat().st_size} logins")
-    shutil.copyfile(option("pkcs11.pin_file"), pin)
-    resumed = run("countersign-keys", "--config", f"{RUN}/config/signer.yaml", *flags, "resume")
+    keyd.pin.write_bytes(pin)
+    resumed = keyd.run("resume", program="keys")
     check(resumed.returncode == 0, resumed.stderr)
-    check(doctor("signer", *flags, status=0)["token"]["status"] == "ok", "the corrected PIN was not tried")
+    keyd.start()
+    try:
+        results = keyd_doctor(status=0)
+    finally:
+        keyd.stop()
+    check({results[name]["status"] for name in ("token", "socket", "keyd_key", "keyd_state")} == {"ok"}, f"{results}")
 
 
 def doctor_reports_servers_that_are_down():
@@ -132,47 +149,59 @@ def doctor_reports_servers_that_are_down():
         results = doctor("scheduler", f"--kafka.bootstrap=127.0.0.1:{port}", "--mariadb.socket=", "--mariadb.host=127.0.0.1", f"--mariadb.port={port}")
     check_failures(results, kafka=str(port), mariadb="")
     check({results[name]["status"] for name in ("topics", "acls", "schema", "grants")} == {"skipped"} and results["store"]["status"] == "ok", f"{results}")
-    stack("stop", "mariadb")
+    stack("down", "mariadb")
     try:
         check_failures(doctor("notifier"), mariadb="")
     finally:
-        stack("start", "mariadb")
+        stack("up", "mariadb")
+        for daemon in DAEMONS:
+            wait_until(f"the {daemon} is ready", 120, lambda daemon=daemon: ready(daemon)[0] == 200)
 
 
-def readiness_follows_pages_and_schema():
-    pages = Path(f"{TMP}/pages")
+@contextlib.contextmanager
+def second_gateway(*flags):
+    """Yields a function that waits until the gateway's /readyz has a status and contains a text."""
     with closed_port() as health, closed_port() as listen:
-        pass
+        addresses = [f"--health.listen=127.0.0.1:{health}", f"--listen=127.0.0.1:{listen}"]
 
     def wait_readyz(status, text):
         def matches():
+            check(gateway.poll() is None, f"the gateway exited: {text_of(f'{TMP}/gateway.log')[-2000:]}")
             with contextlib.suppress(OSError):
                 got, _, body = http("GET", f"http://127.0.0.1:{health}/readyz", token=None)
                 return got == status and text in body.decode()
             return False
         wait_until(f"/readyz returns {status} with '{text}'", 120, matches)
 
-    flags = [f"--health.listen=127.0.0.1:{health}", f"--listen=127.0.0.1:{listen}", f"--web.directory={pages}"]
-    sql("UPDATE schema_version SET name='hidden' WHERE name='013_signed.sql'; RENAME TABLE requests TO hidden_requests")
     with open(f"{TMP}/gateway.log", "w") as log:
-        gateway = subprocess.Popen([f"{BIN}/countersign-gateway", "--config", f"{RUN}/config/gateway.yaml", *flags], env=DAEMON_ENV, stdout=log, stderr=log)
+        gateway = subprocess.Popen([f"{BIN}/countersign-gateway", "--config", f"{RUN}/config/gateway.yaml", *addresses, *flags], env=DAEMON_ENV, stdout=log, stderr=log)
     try:
-        try:
+        yield wait_readyz
+    finally:
+        gateway.terminate()
+        gateway.wait(120)
+
+
+def readiness_follows_pages_and_schema():
+    pages = Path(f"{TMP}/pages")
+    sql("UPDATE schema_version SET name='hidden' WHERE name='013_signed.sql'")
+    restore = "UPDATE schema_version SET name='013_signed.sql' WHERE name='hidden'"
+    try:
+        with second_gateway(f"--web.directory={pages}") as wait_readyz:
             wait_readyz(503, "NOT pages")
             pages.symlink_to(f"{ROOT}/web/dist")
-            wait_readyz(503, "ok pages")
-            wait_readyz(503, "NOT schema")
-        finally:
-            sql("RENAME TABLE hidden_requests TO requests")
-        wait_readyz(200, "NOT migrations: the database lacks 1 of")
-        check_failures(doctor("gateway", *flags), schema="013_signed.sql")
-    finally:
-        sql("UPDATE schema_version SET name='013_signed.sql' WHERE name='hidden'")
-        try:
+            wait_readyz(200, "NOT migrations: the database lacks 1 of")
+            check_failures(doctor("gateway"), schema="013_signed.sql")
+            sql(restore)
             wait_readyz(200, "ok migrations")
-        finally:
-            gateway.terminate()
-            gateway.wait(120)
+    finally:
+        sql(restore)
+    sql("CREATE OR REPLACE DATABASE no_schema; GRANT SELECT ON no_schema.* TO countersign_gateway")
+    try:
+        with second_gateway("--mariadb.database=no_schema") as wait_readyz:
+            wait_readyz(503, "NOT schema")
+    finally:
+        sql("REVOKE SELECT ON no_schema.* FROM countersign_gateway; DROP DATABASE no_schema")
 
 
 def doctor_finds_missing_acls():
