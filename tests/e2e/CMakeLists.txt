@@ -291,9 +291,9 @@ cs_scenarios(e2e-outages ops/slow_hsm.py LONG
   revoked_policy_stops_hashes_on_a_slow_hsm)
 cs_scenarios(e2e-outages ops/key_daemon.py
   key_daemon_serves_only_the_worker
-  signs_through_the_key_daemon_service
-  hourly_limit_counts_for_the_whole_pool)
+  signs_through_the_key_daemon_service)
 cs_scenarios(e2e-outages ops/key_daemon.py LONG
+  hourly_limit_counts_for_the_whole_pool
   key_daemon_service_resumes_after_a_wrong_pin
   key_daemon_service_reports_and_survives_faults)
 cs_scenarios(e2e-outages ops/doctor.py doctor_passes_a_healthy_installation doctor_names_each_fault doctor_tries_a_wrong_pin_once
