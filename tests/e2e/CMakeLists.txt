@@ -441,6 +441,7 @@ set_tests_properties(e2e_runbook_recovers_from_a_compromised_signer PROPERTIES D
 cs_installation(e2e-tls --tls)
 set_tests_properties(e2e-tls_up e2e-tls_down PROPERTIES LABELS "e2e;long")
 cs_scenarios(e2e-tls ops/tls.py LONG signs_over_tls renews_under_load)
+cs_scenarios(e2e-tls ops/trust_publish.py LONG publishes_only_with_the_operators_kafka_certificate)
 cs_scenarios(e2e-tls ops/doctor.py LONG doctor_finds_missing_acls)
 
 # What is left of all that is a log, and it verifies.

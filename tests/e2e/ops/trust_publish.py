@@ -8,10 +8,10 @@ import json
 import os
 import re
 import shutil
+import subprocess
 from pathlib import Path
 
-from world import ENV, RUN, TMP, check, cli, events, extra_gateway, http, multipart, run_scenario, start, stop, submit, unique_pe, wait_final, wait_until
-from world import ORG as ORGANIZATION
+from world import ENV, ORG, ROOT, RUN, TMP, check, cli, events, extra_gateway, http, multipart, run_scenario, start, stop, submit, unique_pe, wait_final, wait_until
 
 DAEMONS = ("gateway", "scheduler", "signer", "notifier", "auditor")
 TRUST = f"{TMP}/trust"
@@ -50,7 +50,7 @@ def wait_for_version(version):
 
 def submit_to(gateway):
     body, headers = multipart([("ProjectSlug", "hello"), ("SigningPolicySlug", "test-signing")], [("Artifact", "hello.exe", unique_pe())])
-    status, _, response = http("POST", f"http://127.0.0.1:{gateway.port}/Api/v1/{ORGANIZATION}/SigningRequests", body, headers)
+    status, _, response = http("POST", f"http://127.0.0.1:{gateway.port}/Api/v1/{ORG}/SigningRequests", body, headers)
     check(status == 201, f"submit: {status} {response!r}")
     return json.loads(response)["signingRequestId"]
 
@@ -125,6 +125,7 @@ def publishes_only_with_the_operators_kafka_certificate():
     def publish_as(client, code=None):
         return publish("--kafka-certificate", f"{RUN}/stack/tls/{client}.pem", "--kafka-key", f"{RUN}/stack/tls/{client}.key", code=code)
 
+    subprocess.run([f"{ROOT}/deploy/dev/certificates", f"{RUN}/stack/tls", "client", "repair"], check=True, capture_output=True)
     with copied_trust_directory():
         cli("trust", "add", "--directory", TRUST, "--role", "gateway", "--key", f"{TMP}/gateway.key")
         for client, advice in (("repair", "acl apply"), ("auditor-reader", "acl check")):
