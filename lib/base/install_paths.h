@@ -1,12 +1,12 @@
 /* Finds Countersign's data files and helper programs relative to the running executable, so that an
  * installation works under any prefix and in the build tree.
+ * SPDX-License-Identifier: Apache-2.0
  *
  *   PREFIX/bin/                   the programs that users and units start
  *   PREFIX/libexec/countersign/   countersign-keyd, countersign-parser and countersign-digest
  *   PREFIX/share/countersign/     web/, sql/, kafka/, prometheus/, grafana/ and examples/
  *
- * In the build tree, all programs are in bin/. The functions are thread-safe.
- * SPDX-License-Identifier: Apache-2.0 */
+ * In the build tree, all programs are in bin/. The functions are thread-safe. */
 #pragma once
 #include "base/err.h"
 

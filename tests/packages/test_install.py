@@ -25,7 +25,8 @@ needs_systemd = unittest.skipUnless(shutil.which("systemd-analyze"), "systemd-an
 
 
 def setUpModule():
-    run(ROOT / "deploy/dev/pages")
+    if not (ROOT / "web/dist/app.html").exists():
+        run(ROOT / "deploy/dev/pages")
     run("cmake", "--install", BUILD, "--prefix", PREFIX)
 
 
