@@ -10,9 +10,9 @@ from pathlib import Path
 
 import wire
 from attacker import COUNTER, applied, blob_path, events, header, hexed, key_of, opened, put_record, seal, send, sha256, sql
-from tally import Tally
 from forger import Forger, head, record_of, user
 from support.organization import Organization
+from tally import Tally
 from world import ORG, check, cli, decide, invitation, post_file, status_of, submit, told, unique_pe, wait_final, wait_until, wait_workflow
 
 HELLO = Organization.quickstart()
