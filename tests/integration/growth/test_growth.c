@@ -57,6 +57,7 @@ static int open_all(void **state)
     const struct cs_db_options o = {.socket = socket_path,
                                     .user = "countersign",
                                     .database = "countersign",
+                                    .answer_s = 120, /* the tests insert many rows at once */
                                     .allow_weak = true};
     struct cs_err err = {0};
     int applied = 0;
