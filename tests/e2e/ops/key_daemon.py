@@ -111,7 +111,7 @@ def signs_through_the_key_daemon_service():
     with replace_signer() as daemons:
         keyd = KeyDaemon()
         worker = Worker(keyd)
-        daemons += [keyd, worker]
+        daemons.extend([keyd, worker])
         request = submit(unique_pe())
         worker.wait_readyz(503, "Check that countersign-keyd is running")
         keyd.wait_ping(1)
@@ -140,7 +140,7 @@ def key_daemon_service_resumes_after_a_wrong_pin():
     with replace_signer() as daemons:
         keyd = KeyDaemon()
         worker = Worker(keyd)
-        daemons += [keyd, worker]
+        daemons.extend([keyd, worker])
         right = keyd.pin.read_bytes()
         for tool in ("countersign-keys", "countersign"):
             keyd.pin.write_text("incorrect")
@@ -167,7 +167,7 @@ def key_daemon_service_reports_and_survives_faults():
         daemons.append(keyd)
         keyd.start()
         workers = [Worker(keyd, "--keyd.timeout=5s") for _ in range(2)]
-        daemons += workers
+        daemons.extend(workers)
         wait_until("both workers are connected", 90, lambda: len(keyd.children()) == 4)
 
         hanging = keyd.children()
