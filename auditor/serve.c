@@ -4,8 +4,8 @@
 
 #include "adapter/http/tls.h"
 #include "base/guard.h"
-#include "base/log.h"
 #include "base/listen_address.h"
+#include "base/log.h"
 #include "base/mem.h"
 #include "base/str.h"
 
@@ -164,12 +164,13 @@ enum cs_rc serve_start(const struct serve_options *o, struct serve **out, struct
         CS_TRY(http_tls_open(&o->tls, &s->tls, err));
     http_tls_items(s->tls, items);
     s->mhd = MHD_start_daemon(
-        MHD_USE_EPOLL_INTERNAL_THREAD | (s->tls != NULL ? MHD_USE_TLS : 0U) | (addr.is_v6 ? MHD_USE_DUAL_STACK : 0U), 0, NULL, NULL, respond,
-        s, MHD_OPTION_SOCK_ADDR, &addr.socket.any, MHD_OPTION_THREAD_POOL_SIZE, (unsigned)THREADS,
-        MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S, MHD_OPTION_CONNECTION_LIMIT,
-        (unsigned)CONNECTIONS, MHD_OPTION_PER_IP_CONNECTION_LIMIT, (unsigned)PER_ADDRESS,
-        MHD_OPTION_NOTIFY_CONNECTION, http_tls_connection, s->tls, MHD_OPTION_ARRAY, items,
-        MHD_OPTION_END);
+        MHD_USE_EPOLL_INTERNAL_THREAD | (s->tls != NULL ? MHD_USE_TLS : 0U) |
+            (addr.is_v6 ? MHD_USE_DUAL_STACK : 0U),
+        0, NULL, NULL, respond, s, MHD_OPTION_SOCK_ADDR, &addr.socket.any,
+        MHD_OPTION_THREAD_POOL_SIZE, (unsigned)THREADS, MHD_OPTION_CONNECTION_TIMEOUT,
+        (unsigned)IDLE_S, MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS,
+        MHD_OPTION_PER_IP_CONNECTION_LIMIT, (unsigned)PER_ADDRESS, MHD_OPTION_NOTIFY_CONNECTION,
+        http_tls_connection, s->tls, MHD_OPTION_ARRAY, items, MHD_OPTION_END);
     if (s->mhd == NULL)
         return cs_err_set(
             err, CS_RETRY,

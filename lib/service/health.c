@@ -182,10 +182,10 @@ enum cs_rc cs_health_start(const char *listen, struct cs_metric *const *metrics,
         return CS_OK;
     /* select(), its default, names no descriptor above 1,023: a daemon may have more of them open.
      */
-    h->mhd =
-        MHD_start_daemon(MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_POLL | (addr.is_v6 ? MHD_USE_DUAL_STACK : 0U), 0, NULL, NULL, respond, h,
-                         MHD_OPTION_SOCK_ADDR, &addr.socket.any, MHD_OPTION_CONNECTION_TIMEOUT, 10U,
-                         MHD_OPTION_CONNECTION_LIMIT, 32U, MHD_OPTION_END);
+    h->mhd = MHD_start_daemon(
+        MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_POLL | (addr.is_v6 ? MHD_USE_DUAL_STACK : 0U), 0,
+        NULL, NULL, respond, h, MHD_OPTION_SOCK_ADDR, &addr.socket.any,
+        MHD_OPTION_CONNECTION_TIMEOUT, 10U, MHD_OPTION_CONNECTION_LIMIT, 32U, MHD_OPTION_END);
     if (h->mhd == NULL)
         return cs_err_code(
             err, CS_RETRY, "health.listen",

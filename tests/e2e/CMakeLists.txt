@@ -296,9 +296,12 @@ cs_scenarios(e2e-outages ops/key_daemon.py LONG
   hourly_limit_counts_for_the_whole_pool
   key_daemon_service_resumes_after_a_wrong_pin
   key_daemon_service_reports_and_survives_faults)
-cs_scenarios(e2e-outages ops/doctor.py doctor_passes_a_healthy_installation doctor_names_each_fault doctor_tries_a_wrong_pin_once
-  warns_about_a_policy_without_eligible_approvers)
-cs_scenarios(e2e-outages ops/doctor.py LONG doctor_reports_servers_that_are_down readiness_follows_pages_and_schema)
+cs_scenarios(e2e-outages ops/doctor.py doctor_passes_a_healthy_installation warns_about_a_policy_without_eligible_approvers)
+cs_scenarios(e2e-outages ops/doctor.py LONG
+  doctor_names_each_fault
+  doctor_tries_a_wrong_pin_once
+  doctor_reports_servers_that_are_down
+  readiness_follows_pages_and_schema)
 cs_scenarios(e2e-outages ops/signer_setup.py waits_for_an_unmounted_store hides_the_module_environment)
 cs_scenarios(e2e-outages ops/signer_setup.py LONG
   waits_for_a_module_that_cannot_start
