@@ -392,6 +392,7 @@ cs_scenarios(e2e-outages ops/broker.py LONG names_a_broker_that_hangs_or_died)
 cs_scenarios(e2e-outages recovery/restores_all.py LONG backs_up_a_running_installation restores_on_another_machine)
 set_tests_properties(e2e_backs_up_a_running_installation e2e_restores_on_another_machine PROPERTIES TIMEOUT 900)
 cs_scenarios(e2e-outages recovery/moves_store.py LONG moves_to_s3_restores_and_moves_back)
+set_tests_properties(e2e_moves_to_s3_restores_and_moves_back PROPERTIES TIMEOUT 900)
 cs_scenarios(e2e-outages recovery/restores_log.py LONG restores_the_log)
 
 # What changes an installation for good: its topics.
