@@ -45,12 +45,11 @@ enum cs_rc cs_install_data_path(const char *name, char *out, size_t size, struct
 
 enum cs_rc cs_install_program_path(const char *name, char *out, size_t size, struct cs_err *err)
 {
-    static const char *const folders[] = {LIBEXEC, "/bin"};
     struct location self = {0};
     CS_TRY(locate_executable(&self, err));
-    CS_TRY(cs_strf(out, size, err, "%s/%s", self.directory, name));
-    if (access(out, X_OK) == 0)
-        return CS_OK;
+    /* libexec comes first, because earlier releases installed the helper programs in bin, and
+     * `cmake --install` does not delete those copies. */
+    const char *const folders[] = {LIBEXEC, self.directory + self.prefix_length, "/bin"};
     for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
         CS_TRY(cs_strf(out, size, err, "%.*s%s/%s", self.prefix_length, self.directory, folders[i],
                        name));

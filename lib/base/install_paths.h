@@ -21,7 +21,7 @@ enum cs_rc cs_install_data_path(const char *name, char *out, size_t size,
                                 struct cs_err *err) CS_MUST_CHECK;
 
 /* Writes the absolute path of the program 'name', such as "countersign-parser", to 'out'. It
- * searches the directory of the running executable, PREFIX/libexec/countersign and PREFIX/bin, in
+ * searches PREFIX/libexec/countersign, the directory of the running executable and PREFIX/bin, in
  * that order. Returns CS_NOT_FOUND if none of them has the program. */
 enum cs_rc cs_install_program_path(const char *name, char *out, size_t size,
                                    struct cs_err *err) CS_MUST_CHECK;

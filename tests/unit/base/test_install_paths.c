@@ -96,12 +96,20 @@ static void finds_programs_in_both_directories(void **state)
     expect_path("libexec/countersign/helper program daemon", "bin/daemon");
 }
 
-static void prefers_its_own_directory(void **state)
+static void ignores_the_copy_of_an_earlier_release_in_bin(void **state)
 {
     (void)state;
     install_copy("bin", "both");
     install_copy("libexec/countersign", "both");
-    expect_path("bin/daemon program both", "bin/both");
+    expect_path("bin/daemon program both", "libexec/countersign/both");
+}
+
+static void finds_a_program_in_its_own_directory(void **state)
+{
+    (void)state;
+    install_copy("other", "daemon");
+    install_copy("other", "neighbor");
+    expect_path("other/daemon program neighbor", "other/neighbor");
 }
 
 static void works_after_the_executable_is_deleted(void **state)
@@ -124,7 +132,8 @@ int main(int argc, char **argv)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(finds_data_from_bin_and_libexec),
         cmocka_unit_test(finds_programs_in_both_directories),
-        cmocka_unit_test(prefers_its_own_directory),
+        cmocka_unit_test(ignores_the_copy_of_an_earlier_release_in_bin),
+        cmocka_unit_test(finds_a_program_in_its_own_directory),
         cmocka_unit_test(works_after_the_executable_is_deleted),
         cmocka_unit_test(names_a_missing_program),
     };
