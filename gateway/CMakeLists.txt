@@ -53,7 +53,7 @@ cs_library(cs_gateway
           requests/lost_submissions.c requests/manifest.c requests/pending.c
           requests/queue_position.c requests/receipt.c requests/requests.c requests/search_index.c requests/status.c
           requests/timeline.c requests/visibility.c requests/waiters.c
-          storage/dbpool.c storage/orphan_sweep.c storage/purge.c storage/retention.c
+          storage/dbpool.c storage/store_marker.c storage/orphan_sweep.c storage/purge.c storage/retention.c
           submit/certificate_check.c submit/deferred_upload.c submit/hash.c submit/hash_batch.c
           submit/hash_batch_submit.c submit/hash_result.c submit/idempotency.c submit/idempotency_lookup.c
           submit/idempotency_writer.c submit/origin_verify.c submit/quota.c submit/resubmit.c submit/submission.c

@@ -35,6 +35,7 @@
 #include "requests/indexer.h"
 #include "requests/search_index.h"
 #include "storage/purge.h"
+#include "storage/store_marker.h"
 #include "store/cluster.h"
 #include "store/registry.h"
 #include "store/webhook_key.h"
@@ -42,7 +43,6 @@
 #include "submit/idempotency_writer.h"
 #include "submit/url_download.h"
 #include "topics/registry_feed.h"
-#include "trust/installation.h"
 #include "users/personal_text.h"
 #include "verify/digest_index.h"
 
@@ -95,17 +95,6 @@ static enum cs_rc open_cache(struct gateway *g, struct cs_err *err)
                : cs_err_set(err, CS_NOMEM, "out of memory");
 }
 
-/* The marker lets signers tell the artifact store from an empty mount point. Signers also accept
- * an unmarked store that holds requests, so a failure does not stop the gateway. */
-static void mark_store(const struct gateway *g)
-{
-    struct cs_err err = {0};
-    char id[CS_INSTALLATION_ID_TEXT];
-    if (cs_installation_id(cs_option_text(g->options, "trust.root"), id, &err) != CS_OK ||
-        cs_blobs_mark(g->blobs, id, &err) != CS_OK)
-        cs_log_warn("blob.mark_failed", CS_KERR(&err));
-}
-
 enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_err *err)
 {
     const struct cs_db_options db = cs_connection_mariadb(o);
@@ -119,7 +108,8 @@ enum cs_rc wiring_open(struct gateway *g, const struct cs_options *o, struct cs_
                                              .pool = ""};
     CS_TRY(cs_registry_feed_open(o, &live, &g->live, err));
     CS_TRY(cs_connection_blobs(o, CS_BLOBS_FILES, &g->blobs, err));
-    mark_store(g);
+    if (!cs_blobs_remote(g->blobs))
+        store_marker_write(g);
     CS_TRY(open_cache(g, err));
     if (cs_option_text(o, "accounts.key")[0] != '\0')
         CS_TRY(sealing_keys_open(cs_option_text(o, "accounts.key"), &g->auth.sealing_keys, err));
@@ -263,6 +253,8 @@ enum cs_rc gateway_start(struct cs_app *app, void **state, struct cs_err *err)
     const enum cs_rc checked = check_registry(g, err);
     if (checked == CS_DENIED || (checked != CS_OK && strcmp(err->code, "db.unsupported") == 0))
         return checked;
+    if (cs_blobs_remote(g->blobs))
+        CS_TRY(cs_periodic_start(store_marker_tick, g, &g->storage.marker_thread, err));
     CS_TRY(cs_periodic_start(clock_check_tick, g, &g->clock_checker, err));
     pages_check_tick(g); /* before the first response, so that /readyz is never wrongly 200 */
     CS_TRY(cs_periodic_start(pages_check_tick, g, &g->pages_checker, err));
@@ -339,6 +331,7 @@ void gateway_stop(void *state)
     cs_periodic_stop(g->requests.indexer_thread);
     cs_periodic_stop(g->auth.token_usage_thread);
     cs_periodic_stop(g->admin.rollover_thread);
+    cs_periodic_stop(g->storage.marker_thread);
     cs_periodic_stop(g->clock_checker);
     cs_periodic_stop(g->pages_checker);
     artifact_dry_run_close(g->admin.dry_runs);

@@ -180,8 +180,8 @@ static void relocate(struct setup *s, struct settings *options)
 }
 
 /* Also adds the file's options to *all. */
-static enum cs_rc copy_config(const struct job *job, const char *name, struct settings *all,
-                              struct cs_err *err)
+static enum cs_rc copy_config(const struct job *job, const char *name, struct setup_access access,
+                              struct settings *all, struct cs_err *err)
 {
     struct setup *s = job->setup;
     struct settings options = {0};
@@ -193,7 +193,7 @@ static enum cs_rc copy_config(const struct job *job, const char *name, struct se
     for (size_t i = 0; i < options.n; i++)
         settings_set(all, options.items[i].name, options.items[i].value);
     CS_TRY(settings_file(s, &options, &content, err));
-    return write_public(job, name, content, err);
+    return setup_write(s, target(job, name), content, access, err);
 }
 
 static enum cs_rc registry_version(const char *directory, uint64_t *out, struct cs_err *err)
@@ -238,6 +238,12 @@ static enum cs_rc copy_secrets(const struct job *job, struct cs_err *err)
 
 /* --- directories and drop-ins ----------------------------------------------------------------- */
 
+/* A new ext4 volume has the directory lost+found. */
+static bool is_empty_volume(const struct setup_names *files)
+{
+    return files->n == 0 || (files->n == 1 && strcmp(files->items[0], "lost+found") == 0);
+}
+
 /* A store that already holds files keeps its permissions. */
 static enum cs_rc create_store(const struct job *job, const char *path, struct cs_err *err)
 {
@@ -249,13 +255,13 @@ static enum cs_rc create_store(const struct job *job, const char *path, struct c
                           "the group countersign does not exist; reinstall the packages");
     CS_TRY(setup_mkdir(s, path, access, err));
     /* The dot resolves a symbolic link to another disk. */
-    if (setup_list(s, path, &files, NULL) == CS_OK && files.n == 0)
+    if (setup_list(s, path, &files, NULL) == CS_OK && is_empty_volume(&files))
         return setup_set_access(s, setup_text(s, "%s/.", path), access, err);
     return CS_OK;
 }
 
 static const char *const own_folders[] = {"blob.spool", "log.directory", "softkeys.directory",
-                                          "keyd.state_directory"};
+                                          "keyd.state_directory", "keyd.spool"};
 enum { OWN_FOLDERS = sizeof(own_folders) / sizeof(own_folders[0]) };
 
 static enum cs_rc create_folders(const struct job *job, const struct settings *options,
@@ -356,7 +362,7 @@ static enum cs_rc install_shared(const struct job *job, struct settings *common,
     CS_TRY(copy_public(job, "trust/root.pub", err));
     const size_t before = s->changes;
     CS_TRY(copy_public(job, "tls/ca.pem", err));
-    CS_TRY(copy_config(job, "common.yaml", common, err));
+    CS_TRY(copy_config(job, "common.yaml", SETUP_MODE(0644), common, err));
     return s->changes == before ? CS_OK : mark_all_outdated(job, err);
 }
 
@@ -366,9 +372,13 @@ static enum cs_rc install_role(const struct job *job, const struct settings *com
     struct setup *s = job->setup;
     struct settings options = *common;
     const size_t before = s->changes;
+    /* pkcs11.init_args and pkcs11.environment can hold HSM credentials. */
+    const struct setup_access access =
+        job->role.kind == ROLE_KEYD ? (struct setup_access){0640, job->set_owner, 0, job->gid}
+                                    : SETUP_MODE(0644);
     enum cs_rc rc = copy_secrets(job, err);
     if (rc == CS_OK)
-        rc = copy_config(job, setup_text(s, "%s.yaml", job->role.name), &options, err);
+        rc = copy_config(job, setup_text(s, "%s.yaml", job->role.name), access, &options, err);
     if (rc == CS_OK)
         rc = create_folders(job, &options, err);
     if (rc == CS_OK)

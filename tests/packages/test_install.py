@@ -101,14 +101,16 @@ class ScheduledBackup(unittest.TestCase):
     """Runs the timer's script in a prefix whose countersign-backup only creates a directory and records its arguments."""
 
     OLD = ("scheduled-20200101T000000Z", "scheduled-20200102T000000Z", "scheduled-20200103T000000Z")
+    DAMAGED = "scheduled-20200104T000000Z"  # a backup that is based on this one fails its check
 
-    def back_up(self, keep, failing_command="none"):
+    def back_up(self, keep, failing_command="none", old=OLD):
         prefix = Path(tempfile.mkdtemp(dir=TEMPORARY.name))
         self.backups = prefix / "backups"
-        for directory in ("bin", "libexec/countersign", "backups/manual", *(f"backups/{name}" for name in self.OLD)):
+        for directory in ("bin", "libexec/countersign", "backups/manual", *(f"backups/{name}" for name in old)):
             (prefix / directory).mkdir(parents=True)
         program = prefix / "bin/countersign-backup"
-        program.write_text(f'#!/bin/sh\n[ "$1" != {failing_command} ] || exit 1\n[ "$1" = check ] || {{ mkdir "$2"; echo "$4" > "$2/previous"; }}\n')
+        program.write_text(f'#!/bin/sh\n[ "$1" != {failing_command} ] || exit 1\n[ "$1" = check ] || {{ mkdir "$2"; echo "$4" > "$2/previous"; }}\n'
+                           f'[ "$1" != check ] || ! grep -q {self.DAMAGED} "$2/previous"\n')
         program.chmod(0o755)
         script = shutil.copy(PREFIX / "libexec/countersign/scheduled-backup", prefix / "libexec/countersign")
         return subprocess.run([script, self.backups, keep], capture_output=True).returncode
@@ -118,6 +120,16 @@ class ScheduledBackup(unittest.TestCase):
         *others, new = sorted(names(self.backups))
         self.assertEqual(others, ["manual", self.OLD[-1]])
         self.assertEqual((self.backups / new / "previous").read_text(), f"{self.backups / self.OLD[-1]}\n")
+
+    def test_creates_a_full_backup_if_the_previous_one_is_damaged(self):
+        self.assertEqual(self.back_up("1", old=(self.DAMAGED,)), 0)
+        _, new, damaged = sorted(names(self.backups))
+        self.assertEqual(((self.backups / new / "previous").read_text(), damaged), ("\n", f"{new}.damaged"))
+
+    def test_keeps_only_the_newest_damaged_backup(self):
+        self.assertEqual(self.back_up("1", "check", old=(self.OLD[0], f"{self.OLD[1]}.damaged")), 1)
+        *others, damaged = sorted(names(self.backups))
+        self.assertEqual((others, names(self.backups / damaged)), (["manual", self.OLD[0]], {"previous"}))
 
     def test_deletes_nothing_after_a_failure_or_a_bad_count(self):
         for keep, failing_command, status in (("1", "take", 1), ("1", "check", 1), ("0", "none", 64), ("x", "none", 64)):

@@ -31,10 +31,13 @@ import contextlib
 import datetime
 import errno
 import fcntl
+import functools
+import grp
 import hashlib
 import io
 import json
 import os
+import pwd
 import re
 import shutil
 import signal
@@ -43,7 +46,7 @@ import sys
 import tarfile
 import tempfile
 from collections.abc import Callable, Iterator
-from typing import IO, NoReturn
+from typing import IO, Any, NoReturn
 
 FORMAT = 1
 PARTS = ("trust", "blobs", "log", "database")  # in restore order
@@ -55,6 +58,9 @@ LEFT_OUT = "LEFT-OUT.txt"
 SECRETS = "SECRETS.txt"
 SECRETS_ARCHIVE = "secrets.tar.cms"
 RECIPIENT = "backup-recipient.pem"  # in the configuration directory; the default of --encrypt-to
+
+Owner = tuple[int, int]  # a user ID and a group ID
+OwnerOf = Callable[[str], Owner | None]  # returns the owner for a relative path, or None for the owner of the original
 
 
 class Refused(Exception):
@@ -147,7 +153,7 @@ class Bucket:
         with tempfile.TemporaryDirectory(dir=os.environ.get("TMPDIR", "/var/tmp")) as spool:
             with open(f"{spool}/names", "w", encoding="utf-8") as f:
                 f.writelines(f"{name}\n" for name in names)
-            self.store("move", direction, f"--blob.directory={directory}", f"--blob.spool={spool}", f"--names={spool}/names")
+            self.store("move", direction, f"--blob.directory={directory}", f"--blob.spool={spool}", f"--names={spool}/names", "--check_mode=false")
 
 
 class Installation:
@@ -197,24 +203,24 @@ def files(top: str, without: tuple[str, ...] = ()) -> Iterator[str]:
                 yield os.path.relpath(os.path.join(folder, name), top)
 
 
-def like(source: os.stat_result, path: str | int) -> None:
-    """Copies the mode and time, and also the owner when run as root."""
+def like(source: os.stat_result, path: str | int, owner: Owner | None = None) -> None:
+    """Copies the mode and time. When run as root, it also sets 'owner', or else copies the owner."""
     if os.geteuid() == 0:
-        os.chown(path, source.st_uid, source.st_gid)
+        os.chown(path, *(owner or (source.st_uid, source.st_gid)))
     os.chmod(path, source.st_mode & 0o7777)
     os.utime(path, ns=(source.st_atime_ns, source.st_mtime_ns))
 
 
-def make_folders(source: str, to: str, relative: str) -> None:
+def make_folders(source: str, to: str, relative: str, owner_of: OwnerOf = lambda _: None) -> None:
     """Creates a file's parent directories with the attributes of their originals."""
     above = os.path.dirname(relative)
     path = os.path.join(to, above)
     if not os.path.isdir(path):
         if above:
-            make_folders(source, to, above)
+            make_folders(source, to, above, owner_of)
         os.mkdir(path)
         with contextlib.suppress(FileNotFoundError):
-            like(os.stat(os.path.join(source, above)), path)
+            like(os.stat(os.path.join(source, above)), path, owner_of(above))
 
 
 def pour(read: Callable[[int], bytes], to: IO[bytes]) -> str:
@@ -226,14 +232,14 @@ def pour(read: Callable[[int], bytes], to: IO[bytes]) -> str:
     return digest.hexdigest()
 
 
-def copy(source: str, to: str, relative: str) -> str:
+def copy(source: str, to: str, relative: str, owner_of: OwnerOf = lambda _: None) -> str:
     """Copies one file atomically and returns its SHA-256."""
     path = os.path.join(to, relative)
     with open(os.path.join(source, relative), "rb") as f:
-        make_folders(source, to, relative)
+        make_folders(source, to, relative, owner_of)
         with open(f"{path}.copying", "wb") as out:
             digest = pour(f.read, out)
-            like(os.fstat(f.fileno()), out.fileno())
+            like(os.fstat(f.fileno()), out.fileno(), owner_of(relative))
     os.replace(f"{path}.copying", path)
     return digest
 
@@ -276,6 +282,44 @@ def remove(path: str) -> None:
         os.remove(path)
 
 
+# --- owners ---------------------------------------------------------------------------------------------------------------
+# Each host allocates its own IDs to the daemons' users, and a copy of a backup may have other owners than the original. So
+# about.json lists the owners by name and path. A path that is not listed has the owner of its directory.
+
+
+@functools.cache
+def owner_name(uid: int, gid: int) -> str:
+    """Returns USER:GROUP. An ID without a name stays a number."""
+    user, group = str(uid), str(gid)
+    with contextlib.suppress(KeyError):
+        user = pwd.getpwuid(uid).pw_name
+    with contextlib.suppress(KeyError):
+        group = grp.getgrgid(gid).gr_name
+    return f"{user}:{group}"
+
+
+def list_owners(backup: str, folder: str = "", inherited: str = "") -> dict[str, str]:
+    """Returns the owners below a folder of the backup, without those that equal their directory's."""
+    owners: dict[str, str] = {}
+    for entry in list(os.scandir(os.path.join(backup, folder))):
+        name, status = os.path.join(folder, entry.name), entry.stat()
+        owner = owner_name(status.st_uid, status.st_gid)
+        if owner != inherited:
+            owners[name] = owner
+        if entry.is_dir():
+            owners |= list_owners(backup, name, owner)
+    return owners
+
+
+def find_owner(name: str) -> Owner:
+    """Returns this host's IDs for USER:GROUP."""
+    user, _, group = name.partition(":")
+    try:
+        return int(user) if user.isdecimal() else pwd.getpwnam(user).pw_uid, int(group) if group.isdecimal() else grp.getgrnam(group).gr_gid
+    except KeyError:
+        raise Refused(f"files in the backup belong to {name}, but this host lacks that user or group; install the Countersign packages, or create it") from None
+
+
 # --- what a backup has -----------------------------------------------------------------------------------------------------
 
 
@@ -302,10 +346,10 @@ def read_sums(backup: str) -> dict[str, str]:
     return sums
 
 
-def read_about(backup: str) -> dict[str, str]:
+def read_about(backup: str) -> dict[str, Any]:
     """Rejects a backup that a newer version created."""
     with open(os.path.join(backup, "about.json"), encoding="utf-8") as f:
-        about: dict[str, str] = json.load(f)
+        about: dict[str, Any] = json.load(f)
     if int(about["format"]) > FORMAT or numbers(about["version"]) > numbers(version()):
         raise Refused(f"{backup} was created by version {about['version']}, but version {version()} is installed; use the backup's version or a later one")
     return about
@@ -644,8 +688,9 @@ class Taking:
     def finish(self) -> None:
         self.write(LEFT_OUT, describe_left_out(self.left_out))
         self.write_secrets()
-        about = {"format": str(FORMAT), "version": version(), "taken": datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds"), "database": self.i.database}
+        about: dict[str, Any] = {"format": str(FORMAT), "version": version(), "taken": datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds"), "database": self.i.database}
         about["store"] = "s3" if self.i.bucket else "directory"
+        about["owners"] = list_owners(self.to)
         with open(os.path.join(self.to, "about.json"), "w", encoding="utf-8") as f:
             json.dump(about, f, indent=2)
         self.sums["about.json"] = digest_of(os.path.join(self.to, "about.json"))
@@ -766,13 +811,28 @@ class Restoring:
         self.i, self.backup, self.sums = installation, backup, read_sums(backup)
         self.aside = datetime.datetime.now(datetime.UTC).strftime("before_%Y%m%dT%H%M%S")
         self.in_bucket: dict[str, int] = {}
-        self.from_s3 = read_about(backup).get("store") == "s3"
+        about = read_about(backup)
+        self.from_s3 = about.get("store") == "s3"
+        self.owner_names: dict[str, str] = about.get("owners", {})  # earlier versions recorded none
+        self.owners: dict[str, Owner] = {}
+
+    def find_owners(self, part: str) -> None:
+        """Finds this host's IDs for the owners of a part. Only root can set owners."""
+        if os.geteuid() == 0:
+            find = functools.cache(find_owner)
+            self.owners |= {path: find(name) for path, name in self.owner_names.items() if path.partition("/")[0] == part}
+
+    def owner_of(self, part: str, relative: str) -> Owner | None:
+        path = os.path.join(part, relative)
+        while path and path not in self.owners:
+            path = os.path.dirname(path)
+        return self.owners.get(path)
 
     def names(self, part: str) -> list[str]:
         return [name.removeprefix(f"{part}/") for name in self.sums if name.startswith(f"{part}/")]
 
     def copy(self, part: str, to: str, relative: str) -> None:
-        if copy(os.path.join(self.backup, part), to, relative) != self.sums[os.path.join(part, relative)]:
+        if copy(os.path.join(self.backup, part), to, relative, functools.partial(self.owner_of, part)) != self.sums[os.path.join(part, relative)]:
             remove(os.path.join(to, relative))
             raise Damaged(f"{self.backup}/{part}/{relative} is damaged; run 'countersign-backup check' to list all damaged files")
 
@@ -822,6 +882,8 @@ class Restoring:
             self.in_bucket = self.i.bucket.sizes()
         elif not os.path.isdir(self.i.places["blobs"]):
             raise Refused(f"the artifact store {self.i.places['blobs']} does not exist; mount it, or create it with the same owner and permissions as before")
+        else:
+            self.find_owners("blobs")
 
     def upload(self, bucket: Bucket) -> None:
         """countersign-store reports an existing blob of another size, because it never replaces one."""
@@ -852,6 +914,7 @@ class Restoring:
                     self.adopt(relative)
 
     def may_log(self) -> None:
+        self.find_owners("log")
         with contextlib.suppress(FileNotFoundError), open(os.path.join(self.i.places["log"], "lock"), "rb") as f:
             try:
                 fcntl.flock(f, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -863,13 +926,13 @@ class Restoring:
         with appears(place, ".restoring") as work:
             for relative in self.names("log"):
                 self.copy("log", work, relative)
-            like(os.stat(os.path.join(self.backup, "log")), work)
+            like(os.stat(os.path.join(self.backup, "log")), work, self.owner_of("log", ""))
             if names_in(place):
                 os.rename(place, f"{place}.{self.aside}")
                 print(f"the previous audit log directory was moved to {place}.{self.aside}")
 
     def may_trust(self) -> None:
-        """This part has no preconditions."""
+        self.find_owners("trust")
 
     def trust(self) -> None:
         """Restores only missing files, because this machine's keys and registries may be newer than the backup's."""

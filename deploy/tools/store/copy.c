@@ -91,10 +91,10 @@ enum cs_rc copy_blob(const struct copy_route *route, const char *name, struct co
     enum cs_rc rc = cs_blob_stat(target.store, name, NULL, err);
     if (rc == CS_INVALID && strcmp(err->code, "blob.name") == 0)
         return CS_OK;
-    /* A dry run writes no marker, and a bucket without one does not report blobs as missing. */
+    /* The marker is written after the move, and a bucket without one reports no blob as missing. */
     const bool unmarked = rc == CS_RETRY && (strcmp(err->code, "blob.not_mounted") == 0 ||
                                              strcmp(err->code, "blob.other_installation") == 0);
-    if (rc != CS_OK && rc != CS_NOT_FOUND && !(unmarked && route->dry_run))
+    if (rc != CS_OK && rc != CS_NOT_FOUND && !unmarked)
         return rc;
     out->was_in_target = rc == CS_OK;
     out->outcome = out->was_in_target ? COPY_PRESENT : COPY_COPIED;

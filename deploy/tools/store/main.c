@@ -11,15 +11,20 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define COMMANDS                                                                                   \
     "Commands:\n"                                                                                  \
     "  move to-s3         Copy the files in blob.directory to the bucket, and verify them\n"       \
     "  move to-directory  Copy the files in the bucket to blob.directory, and verify them\n"       \
+    "  mark               Mark the bucket as this installation's store, even if it lacks files\n"  \
     "  list               Print the size and name of each file in the store that daemons would "   \
     "use\n"
 
 static const struct cs_option own[] = {
+    {"check_mode", CS_OPTION_BOOLEAN, "true", 0, 0, 0,
+     "move to-directory: as root, refuse a directory whose group would not get access to the "
+     "files. Set it to false for a copy that no daemon reads."},
     {"dry_run", CS_OPTION_BOOLEAN, "false", 0, 0, 0,
      "move: count the files that the target lacks, compare the others, and write nothing. "
      "--dry-run sets it."},
@@ -47,6 +52,21 @@ static enum cs_rc open_directory(const struct cs_options *o, bool writable, stru
                           "blob.directory (\"%s\") is not a directory; mount or create it",
                           directory);
     return writable ? cs_blobs_open(directory, out, err) : cs_blobs_attach(directory, out, err);
+}
+
+/* Without the set-group-ID bit, only root and root's group can read the files that root creates. */
+static enum cs_rc check_directory_mode(const struct cs_options *o, struct cs_err *err)
+{
+    const char *directory = cs_option_text(o, "blob.directory");
+    const mode_t needed = S_ISGID | S_IRWXG;
+    struct stat st;
+    if (geteuid() != 0 || cs_option_number(o, "check_mode") == 0 || stat(directory, &st) != 0 ||
+        (st.st_mode & needed) == needed)
+        return CS_OK;
+    return cs_err_set(err, CS_INVALID,
+                      "the daemons could not read the files in %s; give it their common group "
+                      "(chgrp countersign) and mode 2770",
+                      directory);
 }
 
 static enum cs_rc open_bucket(const struct cs_options *o, bool writable, struct cs_blobs **out,
@@ -85,18 +105,32 @@ static enum cs_rc move(const struct cs_options *o, bool to_s3, struct cs_err *er
     CS_TRY(cs_installation_id(cs_option_text(o, "trust.root"), installation, err));
     CS_TRY((to_s3 ? open_directory : open_bucket)(o, false, &source, err));
     CS_TRY(require_blobs(source, err));
+    if (!to_s3)
+        CS_TRY(check_directory_mode(o, err));
     CS_TRY((to_s3 ? open_bucket : open_directory)(o, !dry_run, &target, err));
     printf("Source: %s\nTarget: %s\n", cs_blobs_location(source), cs_blobs_location(target));
     fflush(stdout);
-    /* Only a store with the marker reports a file as missing. */
-    if (!dry_run)
-        CS_TRY(cs_blobs_mark(target, installation, err));
     const struct move_plan plan = {
         .route = {.source = source, .target = target, .dry_run = dry_run},
         .journal_file = cs_option_text(o, "journal"),
         .names_file = cs_option_text(o, "names"),
         .threads = (int)cs_option_number(o, "threads")};
-    return move_run(&plan, err);
+    CS_TRY(move_run(&plan, err));
+    /* A bucket with the marker reports a file that it lacks as lost, so the marker comes last. */
+    return dry_run ? CS_OK : cs_blobs_mark(target, installation, err);
+}
+
+static enum cs_rc mark(const struct cs_options *o, struct cs_err *err)
+{
+    char installation[CS_INSTALLATION_ID_TEXT];
+    CS_AUTO(cs_blobs) bucket = NULL;
+    if (cs_option_number(o, "dry_run") != 0)
+        return cs_err_set(err, CS_INVALID, "mark has no dry run; leave out --dry-run");
+    CS_TRY(cs_installation_id(cs_option_text(o, "trust.root"), installation, err));
+    CS_TRY(open_bucket(o, true, &bucket, err));
+    CS_TRY(cs_blobs_mark(bucket, installation, err));
+    printf("Marked %s as this installation's artifact store\n", cs_blobs_location(bucket));
+    return CS_OK;
 }
 
 static enum cs_rc print_blob(void *ctx, const char *name, const struct cs_blob_info *info,
@@ -127,6 +161,8 @@ static int command(const struct cs_options *o, const char *const *words, size_t 
     const char *direction = n == 2 && strcmp(words[0], "move") == 0 ? words[1] : "";
     if (strcmp(direction, "to-s3") == 0 || strcmp(direction, "to-directory") == 0) {
         rc = move(o, strcmp(direction, "to-s3") == 0, &err);
+    } else if (n == 1 && strcmp(words[0], "mark") == 0) {
+        rc = mark(o, &err);
     } else if (n == 1 && strcmp(words[0], "list") == 0) {
         rc = list(o, &err);
     } else {

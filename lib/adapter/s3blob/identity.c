@@ -55,8 +55,9 @@ enum cs_rc s3blob_check_marker(struct s3blob *s, const char *marker, struct cs_e
     CS_TRY(find_entry(s, CS_BLOB_MARKER, cs_blob_is_marker, &any, err));
     if (!any)
         return cs_err_code(err, CS_RETRY, "blob.not_mounted",
-                           "the artifact store %s has no marker. Start a gateway, which writes it, "
-                           "or correct blob.s3.bucket and blob.s3.prefix",
+                           "the artifact store %s has no marker. Correct blob.s3.bucket and "
+                           "blob.s3.prefix, or complete the move. In a new installation, start a "
+                           "gateway",
                            s->port.location);
     if (marker[0] == '\0')
         return CS_OK;

@@ -264,6 +264,28 @@ options:
         self.countersign("setup", "install", "old-bundle", "--root", self.root)
         self.assertEqual((self.etc / "trust/registry.bin").read_bytes(), (self.state / "trust/registry.bin").read_bytes())
 
+    def test_install_hides_the_key_daemons_options_from_other_users(self):
+        self.init(SITE)
+        self.install()
+        modes = {path.stem: path.stat().st_mode & 0o777 for path in self.etc.glob("*.yaml")}
+        self.assertEqual((modes.pop("keyd-default"), set(modes.values())), (0o640, {0o644}))
+
+    def test_install_prepares_a_new_volume_but_not_a_used_store(self):
+        self.init(SITE)
+        store = self.root / "var/lib/countersign/artifacts"
+        for folder, mode in (("lost+found", 0o2770), ("evidence", 0o755)):
+            (store / folder).mkdir(parents=True)
+            store.chmod(0o755)
+            self.install()
+            self.assertEqual(store.stat().st_mode & 0o7777, mode)
+
+    def test_install_makes_the_key_daemons_spool_writable(self):
+        spool = self.tmp / "spool"
+        self.init(SITE + f"options: {{keyd: {{keyd.spool: {spool}}}}}\n")
+        self.install()
+        self.assertEqual(spool.stat().st_mode & 0o777, 0o700)
+        self.assertIn(f'ReadWritePaths="{spool}"', (self.root / "etc/systemd/system/countersign-keyd@default.service.d/50-setup.conf").read_text())
+
     def test_install_refuses_another_installation(self):
         self.init(SITE)
         self.install()

@@ -24,7 +24,7 @@ import backup  # noqa: E402
 from minio_server import Minio  # noqa: E402
 
 MANUAL = (ROOT / "docs/how-to/operate/artifact-store.md").read_text()
-DRY_RUN, TO_S3, TO_DIRECTORY = re.findall(r"^countersign-store .*", MANUAL, re.M)
+MARK, DRY_RUN, TO_S3, TO_DIRECTORY = re.findall(r"^countersign-store .*", MANUAL, re.M)
 os.environ["PATH"] = f"{os.environ['COUNTERSIGN_BUILD']}/bin:{os.environ['PATH']}"
 
 
@@ -99,6 +99,10 @@ class StoreTest(unittest.TestCase):
         self.expect(TO_DIRECTORY, "mount or create it", status=1)
         self.store.mkdir()
         self.expect(TO_S3, "holds no files", status=1)
+        if os.geteuid() == 0:
+            self.expect(TO_DIRECTORY, "mode 2770", status=1)
+            self.assertEqual(list(self.store.iterdir()), [])
+        self.store.chmod(0o2770)
         self.expect(TO_DIRECTORY, "5 files (0.6 MiB) copied and verified")
         self.assertEqual(contents_of(self.store), self.blobs)
 
@@ -123,6 +127,12 @@ class StoreTest(unittest.TestCase):
         self.expect(TO_S3, "results/job: the file in s3://", status=1)
         del self.blobs[self.artifact]
         self.assertEqual(self.in_bucket(), self.blobs | {"results/job": b"different"})
+        self.assertEqual(self.minio.keys(f"{self.prefix}/.installation-"), [])
+
+    def test_marks_an_empty_bucket_on_request(self):
+        self.expect(f"{MARK} --dry-run", "no dry run", status=1)
+        self.expect(MARK, "Marked s3://")
+        self.assertEqual(len(self.minio.keys(f"{self.prefix}/.installation-")), 1)
 
     def test_continues_after_it_was_killed(self):
         for i in range(60):

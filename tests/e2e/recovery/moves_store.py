@@ -11,7 +11,7 @@ from pathlib import Path
 
 from recovery.restores_all import Busy
 from support.populate import DAEMONS
-from world import ENV, ROOT, RUN, STACK, TMP, check, cli, download, run_scenario, sql, stop, submit, unique_pe, wait_final
+from world import ENV, ROOT, RUN, STACK, TMP, check, cli, download, run_scenario, sql, stop, submit, unique_pe, wait_final, wait_until
 
 sys.path.insert(0, f"{ROOT}/tests/harness")
 from minio_server import Minio
@@ -25,7 +25,7 @@ def run_tool(name, *arguments):
 
 def move(direction, options):
     flags = [f"--{name}={value}" for name, value in options.items()]
-    return run_tool("store", "move", direction, *flags, f"--trust.root={RUN}/trust/root.pub", f"--blob.directory={RUN}/blobs", f"--blob.spool={TMP}", f"--journal={TMP}/{direction}")
+    return run_tool("store", "move", direction, *flags, f"--trust.root={RUN}/trust/root.pub", f"--blob.directory={RUN}/blobs", f"--blob.spool={TMP}", f"--journal={TMP}/{direction}", "--check_mode=false")
 
 
 def stop_all():
@@ -33,9 +33,9 @@ def stop_all():
         stop(daemon)
 
 
-def start_all(options):
+def start_all(options, daemons=DAEMONS):
     variables = {f"COUNTERSIGN_{name.upper().replace('.', '_')}": value for name, value in options.items()}
-    for daemon in DAEMONS:
+    for daemon in daemons:
         subprocess.run([f"{ROOT}/quickstart", "start", daemon], check=True, capture_output=True, timeout=150, env=os.environ | variables | {"COUNTERSIGN_BLOB_SPOOL": f"{TMP}/spool-{daemon}"})
 
 
@@ -43,6 +43,14 @@ def sign():
     request = submit(unique_pe())
     wait_final(request, expect="Completed")
     return request
+
+
+def check_wrong_prefix_gets_no_marker(server):
+    start_all(server.options("mistyped"), ["gateway"])
+    log = Path(f"{RUN}/logs/gateway.log")
+    wait_until("the gateway skips the marker", 90, lambda: "blob.mark_skipped" in log.read_text())
+    stop("gateway")
+    check(not server.keys("mistyped/.installation-"), "the gateway marked a wrong prefix")
 
 
 def configuration_for_backup(options):
@@ -65,6 +73,7 @@ def moves_to_s3_restores_and_moves_back():
                 move("to-s3", options)
                 sign()
             stop_all()
+            check_wrong_prefix_gets_no_marker(server)
             move("to-s3", options)
             start_all(options)
             for request in [*busy.requests, sign()]:
