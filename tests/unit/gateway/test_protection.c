@@ -70,8 +70,11 @@ static int set_up(void **state)
     registry_write(r);
     snprintf(key_path, sizeof(key_path), "%s/gateway.key", r->dir);
     assert_ok(cs_signing_key_save(key, key_path, NULL, &err), &err);
-    const struct cs_reloader_options options = {r->root_path, r->path, key_path, CS_ROLE_GATEWAY,
-                                                ""};
+    const struct cs_reloader_options options = {.root_path = r->root_path,
+                                                .registry_path = r->path,
+                                                .key_path = key_path,
+                                                .role = CS_ROLE_GATEWAY,
+                                                .pool = ""};
     assert_ok(cs_reloader_open(&options, &fixture.gateway.live, &err), &err);
     fixture.gateway.view = view_new();
     fixture.call.g = &fixture.gateway;
