@@ -58,7 +58,6 @@ endfunction()
 cs_installation(e2e-s3 --no-job --s3)
 set_tests_properties(e2e-s3_up e2e-s3_down PROPERTIES LABELS "e2e;long")
 cs_scenarios(e2e-s3 ops/s3_store.py LONG signs_after_an_approval_on_s3)
-cs_scenarios(e2e-s3 ops/scaling.py adds_signers_and_partitions_under_load)
 cs_scenarios(e2e-s3 ops/s3_store.py LONG waits_for_s3 uses_a_key_once_across_an_s3_outage resumes_uploads_on_s3 purges_artifacts_on_s3)
 
 # What people and programs do.
@@ -366,6 +365,7 @@ cs_scenarios(e2e-outages notices/mails.py
   mails_about_requests_held_by_a_freeze
   status_names_what_does_not_run)
 cs_scenarios(e2e-outages notices/mails.py LONG mails_advice_after_a_revocation sends_no_mail_for_old_freezes sends_no_mail_for_a_forged_thaw mails_once_while_kafka_is_away mails_in_time_while_hashes_are_signed)
+cs_scenarios(e2e-outages ops/scaling.py adds_signers_and_partitions_under_load)
 cs_scenarios(e2e-outages ops/trust_publish.py publishes_a_registry_to_every_daemon)
 cs_scenarios(e2e-outages ops/trust_publish.py LONG starts_every_daemon_with_an_old_registry_file)
 cs_scenarios(e2e-outages ops/operating.py LONG works_as_the_manual_says)

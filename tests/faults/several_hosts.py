@@ -15,20 +15,29 @@ from pathlib import Path
 
 from installation import DAEMONS, ENV, ROOT, RUN, STACK, end, wait_until
 from links import port
-from private_hosts import Balancer, Host, create_network
+from private_hosts import NETWORK, Balancer, Host, create_network
 from scenarios import Failed, canary, carried
-from world import cli
+from world import cli, sql
 
 sys.path.insert(0, f"{ROOT}/tests/harness")
 from minio_server import Minio
 
 MOST_SIGNERS = 8
+S3_PORT = 9000  # not an ephemeral port, which a client could take while the server is stopped
 SESSION_TIMEOUT = "6s"
 
 
 def read_options(daemon):
     lines = Path(f"{RUN}/config/{daemon}.yaml").read_text().splitlines()
     return dict(line.split(": ", 1) for line in lines if not line.startswith("#"))
+
+
+def admit_other_hosts():
+    """The development servers accept only clients on their own machine."""
+    for daemon in ("gateway", "scheduler", "notifier"):
+        account = f"{daemon}@'{NETWORK}.%'"
+        sql(f"CREATE USER {account}; GRANT countersign_{daemon} TO {account}; SET DEFAULT ROLE countersign_{daemon} FOR {account}")
+    subprocess.run(["redis-cli", "-p", str(port("redis")), "CONFIG", "SET", "protected-mode", "no"], check=True, capture_output=True)
 
 
 class Cluster:
@@ -41,6 +50,7 @@ class Cluster:
         for daemon in DAEMONS:
             end(daemon)
         create_network()
+        admit_other_hosts()
         self.fronts = [self.add_host(f"front-{number}") for number in (1, 2)]
         self.back = self.add_host("back")
         shutil.move(f"{RUN}/log", self.back.path(f"{RUN}/log"))
@@ -192,7 +202,7 @@ def assert_all_completed(cluster):
 def several_hosts(context):
     outage_s = 60 if context.full else 20
     with contextlib.ExitStack() as cleanup:
-        cluster = Cluster(cleanup.enter_context(Minio(f"{RUN}/s3")), cleanup)
+        cluster = Cluster(cleanup.enter_context(Minio(f"{RUN}/s3", port=S3_PORT)), cleanup)
 
         def step(name, action, *arguments):
             def inject():

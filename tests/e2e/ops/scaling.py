@@ -41,10 +41,11 @@ def job_partitions():
 
 
 def assert_each_signed_once(since_ms):
+    """Write-ahead records are not counted: after a late lease, keyd writes a second one without having used the key."""
     calls = [json.loads(line) for path in Path(f"{RUN}/faults").glob("history*.jsonl") for line in path.read_text().splitlines()]
     requests = {call["request"] for call in calls if call["begin_ms"] >= since_ms and call["op"] in ("submit", "hash") and call["request"]}
     results = {record["event"]["header"]["event_id"]: record for record in events("cs.results")}.values()
-    uses = collections.Counter(job["request_id"] for r in results if r["type"] == "cs.results.SigningStarted" for job in r["event"].get("jobs") or [r["event"]])
+    uses = collections.Counter(job["request_id"] for r in results if r["type"] == "cs.results.SignatureMade" for job in r["event"].get("jobs") or [r["event"]])
     for request in requests:
         wait_final(request, expect="Completed")
         check(uses[request] == 1, f"{request} used the key {uses[request]} times")
