@@ -14,6 +14,15 @@ int64_t sched_owned(const struct sched *s)
     return (int64_t)mask;
 }
 
+void sched_renew_trust(struct sched *s)
+{
+    cs_reloader_poll_now(s->live); /* a revision may need an administrator who was just added */
+    cs_trust_free(s->txn.trust);
+    cs_signing_key_free(s->txn.key);
+    s->txn.trust = cs_reloader_trust(s->live);
+    s->txn.key = cs_reloader_key(s->live);
+}
+
 enum cs_rc sched_open_database(const struct sched *s, struct cs_db **out, struct cs_err *err)
 {
     const struct cs_db_options d = cs_connection_mariadb(s->options);

@@ -72,6 +72,10 @@ struct sched {
 /* Bit p: partition p is ours. Another scheduler's requests are its own to send. */
 int64_t sched_owned(const struct sched *s);
 
+/* Makes the reloader's current trust registry and service key those of the next batches. Call it
+ * only between batches, because each batch uses one registry and one key. */
+void sched_renew_trust(struct sched *s);
+
 /* A connection of the scheduler's; the caller's to close. */
 enum cs_rc sched_open_database(const struct sched *s, struct cs_db **out,
                                struct cs_err *err) CS_MUST_CHECK;

@@ -72,17 +72,6 @@ static void say_well(struct sched *s)
     }
 }
 
-/* Between batches: one batch goes by one registry and is signed with one key. */
-static void renew_trust(struct sched *s)
-{
-    cs_reloader_poll_now(
-        s->live); /* a revision may need an administrator who was added a moment ago */
-    cs_trust_free(s->txn.trust);
-    cs_signing_key_free(s->txn.key);
-    s->txn.trust = cs_reloader_trust(s->live);
-    s->txn.key = cs_reloader_key(s->live);
-}
-
 /* The batch stays in hand until it is applied: nothing is skipped. */
 static void apply(struct sched *s, const struct cs_record *records, size_t n)
 {
@@ -91,7 +80,7 @@ static void apply(struct sched *s, const struct cs_record *records, size_t n)
         struct cs_err err = {0};
         const int64_t began = cs_monotonic_us();
         const enum cs_rc rc = apply_records(s, records, n, &err);
-        renew_trust(s);
+        sched_renew_trust(s);
         if (rc == CS_OK) {
             cs_metric_add(&scheduler_metrics[SCHEDULER_RECORDS], CS_NO_LABEL, (int64_t)n);
             cs_metric_since(&scheduler_metrics[SCHEDULER_BATCHES], CS_NO_LABEL, began);
@@ -170,7 +159,7 @@ static enum cs_rc open_trust(struct sched *s, struct cs_err *err)
                                              .role = CS_ROLE_SCHEDULER,
                                              .pool = ""};
     CS_TRY(cs_registry_feed_open(o, &live, &s->live, err));
-    renew_trust(s);
+    sched_renew_trust(s);
     CS_TRY(cs_connection_blobs(o, CS_BLOBS_WRITE, &s->blobs, err));
     if (cs_blobs_remote(s->blobs))
         CS_TRY(evidence_writer_start(s->blobs, EVIDENCE_WAIT_MS, &s->evidence_writer, err));
@@ -311,7 +300,7 @@ static void *run(void *arg)
         const enum cs_rc rc =
             c->poll(c->self, records, SCHED_RECORDS - RESULT_BUFFER_RECORDS, ms, &n, &err);
         cs_app_check(s->app, "kafka", rc == CS_OK, rc == CS_OK ? "" : err.msg);
-        renew_trust(s);
+        sched_renew_trust(s);
         if (rc == CS_FATAL) {
             cs_app_fail(s->app, &err);
             break;

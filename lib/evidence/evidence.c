@@ -14,6 +14,8 @@ enum { EVIDENCE_ARENA = 256 << 20, EVIDENCE_MAX_BUNDLE = 8 << 20 };
 
 struct cs_authorized {
     struct cs_arena *arena;
+    struct cs_bytes bundle; /* this and the manifest are the copies that were verified */
+    struct cs_bytes manifest;
     struct chain c;
     struct cs_bytes *certificates;
     struct chain_items items;
@@ -85,6 +87,8 @@ enum cs_rc cs_evidence_verify(struct cs_opener *opener, const struct cs_trust *t
                            "the evidence is too large (%zu bytes)", q->bundle.len);
     CS_TRY(copy_bytes(a->arena, &mine.bundle, err));
     CS_TRY(copy_bytes(a->arena, &mine.manifest, err));
+    a->bundle = mine.bundle;
+    a->manifest = mine.manifest;
     a->c = (struct chain){.opener = opener, .trust = trust, .q = &mine, .arena = a->arena};
     CS_TRY(run_chain(&a->c, err));
     CS_TRY(chain_fill_items(&a->c, &a->items, err));
@@ -94,6 +98,19 @@ enum cs_rc cs_evidence_verify(struct cs_opener *opener, const struct cs_trust *t
     a->c.opener = NULL;
     *out = CS_STEAL(a);
     return CS_OK;
+}
+
+enum cs_rc cs_evidence_verify_again(struct cs_opener *opener, const struct cs_trust *trust,
+                                    const struct cs_authorized *a, int64_t now_ms,
+                                    struct cs_err *err)
+{
+    const struct cs_evidence_question q = {.bundle = a->bundle,
+                                           .manifest = a->manifest,
+                                           .pool = cs_authorized_pool(a),
+                                           .request_id = cs_authorized_request_id(a),
+                                           .now_ms = now_ms};
+    CS_AUTO(cs_authorized) again = NULL;
+    return cs_evidence_verify(opener, trust, &q, &again, err);
 }
 
 const char *cs_authorized_request_id(const struct cs_authorized *a)

@@ -75,6 +75,11 @@ struct cs_authorized;
 enum cs_rc cs_evidence_verify(struct cs_opener *opener, const struct cs_trust *trust,
                               const struct cs_evidence_question *q, struct cs_authorized **out,
                               struct cs_err *err) CS_MUST_CHECK;
+/* Verifies the evidence of 'a' again for a signer of its pool, under another trust registry and at
+ * the time 'now_ms'. Returns the errors of cs_evidence_verify. */
+enum cs_rc cs_evidence_verify_again(struct cs_opener *opener, const struct cs_trust *trust,
+                                    const struct cs_authorized *a, int64_t now_ms,
+                                    struct cs_err *err) CS_MUST_CHECK;
 void cs_authorized_free(struct cs_authorized *a);
 void cs_authorized_freep(struct cs_authorized **a);
 

@@ -14,7 +14,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-enum { POLL_MS = 1000, HISTORY = CS_RELOADER_HISTORY };
+enum { POLL_MS = 1000 };
 
 struct cs_metric cs_trust_metrics[] = {{"cs_trust_registry_version",
                                         CS_GAUGE,
@@ -44,7 +44,8 @@ struct cs_reloader {
     atomic_llong next_look_ms; /* monotonic */
     pthread_mutex_t lock;      /* guards everything below */
     struct cs_trust *trust;
-    struct cs_trust *history[HISTORY]; /* a ring that ends with 'trust' */
+    /* Every accepted registry, oldest first. Only the root key can make this list grow. */
+    struct cs_trust **history;
     size_t n_accepted;
     struct file_stamp registry_stamp; /* the file last accepted or permanently rejected */
     struct cs_signing_key *key;
@@ -101,16 +102,19 @@ static enum cs_rc check_newer(const struct cs_reloader *l, const struct cs_trust
     return CS_OK;
 }
 
-static void use_registry(struct cs_reloader *l, struct cs_trust *fresh)
+static enum cs_rc use_registry(struct cs_reloader *l, struct cs_trust *fresh, struct cs_err *err)
 {
-    struct cs_trust **slot = &l->history[l->n_accepted++ % HISTORY];
-    cs_trust_free(*slot);
-    *slot = cs_trust_ref(fresh);
+    struct cs_trust **longer = cs_realloc(l->history, l->n_accepted + 1, sizeof(struct cs_trust *));
+    if (longer == NULL)
+        return cs_err_set(err, CS_NOMEM, "out of memory for a trust registry");
+    l->history = longer;
+    l->history[l->n_accepted++] = cs_trust_ref(fresh);
     cs_trust_free(l->trust);
     l->trust = cs_trust_ref(fresh);
     l->told_invalid = false;
     atomic_fetch_add(&l->generation, 1);
     cs_metric_set(&cs_trust_metrics[0], CS_NO_LABEL, (int64_t)cs_trust_version(fresh));
+    return CS_OK;
 }
 
 /* Replaces the current registry if 'fresh' is a valid successor. */
@@ -121,7 +125,7 @@ static enum cs_rc accept_registry(struct cs_reloader *l, struct cs_trust *fresh,
     if (cs_trust_version(fresh) == cs_trust_version(l->trust))
         return CS_OK;
     CS_TRY(cs_trust_follows(l->trust, fresh, err));
-    use_registry(l, fresh);
+    CS_TRY(use_registry(l, fresh, err));
     cs_log_info("trust.changed", CS_KI("version", cs_trust_version(fresh)), CS_KS("from", origin));
     return CS_OK;
 }
@@ -244,10 +248,9 @@ struct cs_trust *cs_reloader_successor(struct cs_reloader *l, uint64_t version)
 {
     struct cs_trust *found = NULL;
     pthread_mutex_lock(&l->lock);
-    for (size_t i = l->n_accepted > HISTORY ? l->n_accepted - HISTORY : 0;
-         found == NULL && i < l->n_accepted; i++) {
-        if (cs_trust_version(l->history[i % HISTORY]) > version)
-            found = cs_trust_ref(l->history[i % HISTORY]);
+    for (size_t i = 0; found == NULL && i < l->n_accepted; i++) {
+        if (cs_trust_version(l->history[i]) > version)
+            found = cs_trust_ref(l->history[i]);
     }
     pthread_mutex_unlock(&l->lock);
     return found;
@@ -330,10 +333,10 @@ static void load_saved(struct cs_reloader *l)
     struct cs_err err = {0};
     if (l->saved_path == NULL || !CS_GUARD("trust-saved-registry"))
         return;
-    const enum cs_rc rc = load_registry(l, l->saved_path, &saved, &err);
+    enum cs_rc rc = load_registry(l, l->saved_path, &saved, &err);
     if (rc == CS_OK && cs_trust_version(saved) > cs_trust_version(l->trust))
-        use_registry(l, saved);
-    else if (rc != CS_OK && rc != CS_NOT_FOUND)
+        rc = use_registry(l, saved, &err);
+    if (rc != CS_OK && rc != CS_NOT_FOUND)
         cs_log_error("trust.refused", CS_KS("code", err.code), CS_KERR(&err));
 }
 
@@ -344,7 +347,7 @@ static enum cs_rc load_first(struct cs_reloader *l, const struct cs_reloader_opt
     CS_TRY(cs_file_read(o->root_path, &l->root_text, err));
     stamp_of(l->registry_path, &l->registry_stamp);
     CS_TRY(load_registry(l, l->registry_path, &first, err));
-    use_registry(l, first);
+    CS_TRY(use_registry(l, first, err));
     load_saved(l);
     stamp_of(l->key_path, &l->key_stamp);
     CS_TRY(cs_signing_key_load(l->key_path, NULL, &l->key, err));
@@ -384,8 +387,9 @@ void cs_reloader_close(struct cs_reloader *l)
         return;
     if (l->source.close != NULL)
         l->source.close(l->source.self);
-    for (size_t i = 0; i < HISTORY; i++)
+    for (size_t i = 0; i < l->n_accepted; i++)
         cs_trust_free(l->history[i]);
+    cs_free(l->history);
     cs_trust_free(l->trust);
     cs_signing_key_free(l->key);
     cs_buf_done(&l->root_text);

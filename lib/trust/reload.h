@@ -9,9 +9,6 @@
 
 struct cs_reloader;
 
-/* The number of registries that a reloader keeps for cs_reloader_successor(). */
-enum { CS_RELOADER_HISTORY = 16 };
-
 /* The settings for cs_reloader_open(), which copies them. */
 struct cs_reloader_options {
     const char *root_path; /* read once; the root never changes while the process runs */

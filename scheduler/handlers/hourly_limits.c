@@ -163,6 +163,7 @@ enum cs_rc hourly_limits_charge(struct batch *b, struct request *q, Cs__Common__
 }
 
 /* After a cancellation or an expiry, a signer may still be using the key, so nothing is refunded.
+ * Neither is a failed hash request, because results.c does not record whether its key was used.
  * keyd paces an archive that exceeds a limit, so its debt is for signatures not yet made. */
 enum cs_rc hourly_limits_settle(struct batch *b, struct request *q, enum machine_event event,
                                 struct cs_err *err)
@@ -173,7 +174,7 @@ enum cs_rc hourly_limits_settle(struct batch *b, struct request *q, enum machine
     struct limits l;
     if (!q->r->limits_charged || (!ends && event != EV_RETURN) || !has_table(b))
         return CS_OK;
-    if (event == EV_RETURN || event == EV_FAIL) {
+    if (event == EV_RETURN || (event == EV_FAIL && !q->r->is_hash)) {
         CS_TRY(store_keys_used(b, err));
         CS_TRY(cs_request_key_used(b->s->db, q->r->request_id, b->a, &used, err));
     }

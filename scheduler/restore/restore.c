@@ -587,6 +587,8 @@ enum cs_rc restore_run(struct sched *s, int partition, struct cs_err *err)
     struct restore *r = NULL;
     if (!CS_GUARD("scheduler-restore") || s->kafka.bootstrap == NULL)
         return CS_OK;
+    if (s->live != NULL) /* the previous attempt may have failed with "trust.superseded" */
+        sched_renew_trust(s);
     r = cs_calloc(1, sizeof(*r));
     if (r == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");

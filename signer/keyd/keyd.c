@@ -216,15 +216,17 @@ static enum cs_rc check_job(const struct keyd_part *p, const struct cs_authorize
 }
 
 /* What is refused while clocks differ may be in order: to a clock that is ahead everything has
- * expired. So it is refused for now, and not for good. */
+ * expired. The same holds while keyd lacks the scheduler's trust registry. So it is refused for
+ * now, and not for good. */
 static enum cs_rc refused(struct keyd *k, const Cs__Signer__KeydRequest *q, enum cs_rc rc,
                           struct cs_err *err)
 {
-    struct cs_err clock = {0};
+    struct cs_err why = {0};
     const struct cs_bytes lease = cs_bytes(q->lease.data, q->lease.len);
-    if (lease.len == 0 || keyd_lease_time(k->opener, lease, cs_now_ms(), &clock) != CS_RETRY)
+    if (lease.len == 0 ||
+        keyd_lease_check_host(&k->lease, k->opener, lease, cs_now_ms(), &why) != CS_RETRY)
         return rc;
-    *err = clock;
+    *err = why;
     return CS_RETRY;
 }
 
@@ -292,6 +294,7 @@ static enum cs_rc begin_use(struct keyd *k, const Cs__Signer__KeydRequest *q, co
                             Cs__Signer__KeydAnswer *answer, struct cs_err *err)
 {
     renew_trust(k);
+    p->registry_version = cs_trust_version(k->trust);
     CS_TRY(begin_parts(k, q, fds, p, err));
     for (size_t i = 0; i < p->n; i++) {
         struct keyd_part *part = &p->parts[i];
@@ -387,11 +390,26 @@ static bool may_release(const struct keyd *k, struct keyd_pending *p, int64_t de
            (!CS_GUARD("keyd-lease-release") || lease_is_valid(k, deadline_ms, p->released_at_ms));
 }
 
-/* A lease that is late says nothing against the signatures that were already made. */
+/* A late lease or trust registry does not invalidate the signatures that were already made. */
 static bool waits_for_lease(const struct keyd_pending *p, const struct cs_err *err)
 {
     return CS_GUARD("keyd-lease-wait") && p->n_signed > 0 &&
-           (strcmp(err->code, "keys.no_lease") == 0 || cs_str_starts(err->code, "keys.lease_"));
+           (strcmp(err->code, "keys.no_lease") == 0 || cs_str_starts(err->code, "keys.lease_") ||
+            strcmp(err->code, "trust.older") == 0);
+}
+
+/* A registry that arrived after SIGN may revoke a key on which the evidence depends. */
+static enum cs_rc may_continue(struct keyd *k, const Cs__Signer__KeydRequest *q,
+                               struct keyd_pending *p, struct cs_err *err)
+{
+    renew_trust(k);
+    CS_TRY(may_sign_all(k, q, p, err));
+    if (p->registry_version == cs_trust_version(k->trust))
+        return CS_OK;
+    for (size_t i = 0; i < p->n; i++)
+        CS_TRY(keyd_use_check_again(k, p->parts[i].use, err));
+    p->registry_version = cs_trust_version(k->trust);
+    return CS_OK;
 }
 
 /* Under a freeze or a revocation, keyd discards the signatures that it has not released. */
@@ -403,7 +421,7 @@ static enum cs_rc continue_request(struct keyd *k, const Cs__Signer__KeydRequest
     if (p == NULL)
         return cs_err_code(err, CS_RETRY, "keyd.not_started",
                            "this signing operation has no write-ahead record");
-    enum cs_rc rc = may_sign_all(k, q, p, err);
+    enum cs_rc rc = may_continue(k, q, p, err);
     const int64_t deadline_ms = cs_monotonic_ms() + k->lease.expires_at_ms - cs_now_ms();
     CS_FAILPOINT("signer.keyd.before_use");
     if (rc == CS_OK)

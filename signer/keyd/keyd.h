@@ -51,6 +51,7 @@ struct keyd_pending {
     struct keyd_part *parts; /* owned; the first one names them all */
     size_t n;                /* 0: the slot is free */
     int partition;
+    uint64_t registry_version;     /* under which the evidence was last verified */
     struct cs_arena *signed_arena; /* owned; NULL: nothing is signed yet */
     ProtobufCBinaryData *signatures;
     size_t n_signed;
@@ -228,6 +229,10 @@ bool keyd_refresh_keys(const struct keyd *k);
 enum cs_rc keyd_use_new(struct keyd *k, struct cs_authorized **authorized, const char *item_id,
                         const struct keyd_files *files, struct keyd_use **out,
                         struct cs_err *err) CS_MUST_CHECK;
+/* Checks the operation's evidence and the owner of its key against keyd's current trust registry.
+ * Returns the errors of cs_evidence_verify and cs_key_check. */
+enum cs_rc keyd_use_check_again(const struct keyd *k, const struct keyd_use *u,
+                                struct cs_err *err) CS_MUST_CHECK;
 void keyd_use_free(struct keyd_use *u);
 void keyd_use_freep(struct keyd_use **u);
 /* Borrowed from the use (the key: from the token). */

@@ -241,13 +241,14 @@ enum cs_rc keyd_lease_check(struct keyd_lease *l, struct cs_opener *opener,
     return CS_OK;
 }
 
-enum cs_rc keyd_lease_time(struct cs_opener *opener, struct cs_bytes envelope, int64_t now_ms,
-                           struct cs_err *err)
+enum cs_rc keyd_lease_check_host(const struct keyd_lease *l, struct cs_opener *opener,
+                                 struct cs_bytes envelope, int64_t now_ms, struct cs_err *err)
 {
     struct cs_event e;
     CS_AUTO(cs_arena) a = cs_arena_new(ARENA);
     CS_TRY(open_lease(opener, envelope, a, &e, err));
     if (strcmp(e.type->name, "cs.leases.Lease") != 0)
         return CS_OK;
-    return check_time((const Cs__Leases__Lease *)e.message, now_ms, err);
+    CS_TRY(check_time((const Cs__Leases__Lease *)e.message, now_ms, err));
+    return check_registry(l, (const Cs__Leases__Lease *)e.message, err);
 }

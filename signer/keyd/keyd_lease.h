@@ -44,7 +44,9 @@ enum cs_rc keyd_lease_check(struct keyd_lease *l, struct cs_opener *opener,
 enum cs_rc keyd_lease_check_scope(const struct Cs__Leases__Lease *lease,
                                   const struct cs_scope *scope, struct cs_err *err) CS_MUST_CHECK;
 
-/* Checks only that the lease in 'envelope' is current by this host's clock. Returns CS_RETRY
- * "keys.lease_clock" or "keys.no_lease" if it is not, and passes on errors of cs_open. */
-enum cs_rc keyd_lease_time(struct cs_opener *opener, struct cs_bytes envelope, int64_t now_ms,
-                           struct cs_err *err) CS_MUST_CHECK;
+/* Checks only that this host's clock and trust registry agree with the lease in 'envelope'. Returns
+ * CS_RETRY "keys.lease_clock", "keys.no_lease" or "trust.older" if they do not, and passes on
+ * errors of cs_open. */
+enum cs_rc keyd_lease_check_host(const struct keyd_lease *l, struct cs_opener *opener,
+                                 struct cs_bytes envelope, int64_t now_ms,
+                                 struct cs_err *err) CS_MUST_CHECK;

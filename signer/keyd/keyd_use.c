@@ -171,20 +171,33 @@ enum cs_rc keyd_look(struct keyd *k, const Cs__Signer__KeydRequest *q, struct cs
 
 /* keyd knows only the owners that the registry names. The gateway and the scheduler check the
  * other keys. */
-static enum cs_rc find_owned_key(const struct keyd *k, struct keyd_use *use, struct cs_err *err)
+static enum cs_rc check_owner(const struct keyd *k, const struct cs_authorized *a,
+                              struct cs_err *err)
 {
-    const struct cs_authorized *a = use->authorized;
     const struct cs_key_records none = {0};
     const struct cs_key_access access = {.organization_id = cs_authorized_organization_id(a),
                                          .pool = k->o.pool,
                                          .spki_sha256 = cs_authorized_key_spki_sha256(a),
                                          .certificate_id = cs_authorized_certificate_id(a)};
-    const struct keyd_label label = {.organization_id = access.organization_id,
-                                     .label = cs_authorized_key_label(a)};
     struct cs_key_status status;
     if (CS_GUARD("keyd-key-owner"))
         CS_TRY(cs_key_check(cs_trust_registry(k->trust), &none, &access, &status, err));
-    return keyd_label_find(k, &label, access.spki_sha256, &use->key, err);
+    return CS_OK;
+}
+
+static enum cs_rc find_owned_key(const struct keyd *k, struct keyd_use *use, struct cs_err *err)
+{
+    const struct cs_authorized *a = use->authorized;
+    const struct keyd_label label = {.organization_id = cs_authorized_organization_id(a),
+                                     .label = cs_authorized_key_label(a)};
+    CS_TRY(check_owner(k, a, err));
+    return keyd_label_find(k, &label, cs_authorized_key_spki_sha256(a), &use->key, err);
+}
+
+enum cs_rc keyd_use_check_again(const struct keyd *k, const struct keyd_use *u, struct cs_err *err)
+{
+    CS_TRY(cs_evidence_verify_again(k->opener, k->trust, u->authorized, cs_now_ms(), err));
+    return check_owner(k, u->authorized, err);
 }
 
 /* Not the verifier's question: it judges what was signed long ago, too. */

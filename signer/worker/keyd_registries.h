@@ -7,7 +7,8 @@
 #include "proto/signer_internal.pb-c.h"
 
 /* Adds to 'request' the registries of 'live' that are newer than version *sent, oldest first, and
- * sets *sent to the newest of them. The copies are in 'a'. Does nothing if 'live' is NULL. */
+ * sets *sent to the newest of them. The copies are in 'a'. If there are too many for one request,
+ * the next call adds the rest. Does nothing if 'live' is NULL. */
 enum cs_rc keyd_registries_attach(struct cs_reloader *live, uint64_t *sent,
                                   Cs__Signer__KeydRequest *request, struct cs_arena *a,
                                   struct cs_err *err) CS_MUST_CHECK;

@@ -70,6 +70,21 @@ static const struct {
                   [SANDBOX] = {"sandbox", 300000, test_sandbox},
                   [KEYD] = {"keyd", 2000, test_keyd}};
 
+/* An installation that configures neither option may keep its PIN in a read-only directory. */
+static bool affects_readiness(const struct self_test *t, enum part part)
+{
+    return part != KEYD || uses_keyd_service(t) ||
+           cs_option_text(t->w->options, "keyd.state_directory")[0] != '\0';
+}
+
+static void report(const struct self_test *t, enum part part, bool passed, const char *reason)
+{
+    if (affects_readiness(t, part))
+        cs_app_check(t->w->app, parts[part].check, passed, reason);
+    else
+        cs_app_tell(t->w->app, parts[part].check, passed, reason);
+}
+
 /* Runs one test, publishes the result and returns it. Only changes are logged. */
 static struct result run_test(struct self_test *t, enum part part)
 {
@@ -89,7 +104,7 @@ static struct result run_test(struct self_test *t, enum part part)
         r->failing_ms = r->tested_ms;
     if (!passed)
         r->why = why;
-    cs_app_check(t->w->app, parts[part].check, passed, passed ? "" : why.msg);
+    report(t, part, passed, passed ? "" : why.msg);
     const struct result copy = *r;
     pthread_cond_broadcast(&t->changed);
     pthread_mutex_unlock(&t->lock);
@@ -186,8 +201,8 @@ enum cs_rc self_test_start(struct worker *w, struct self_test **out, struct cs_e
     pthread_mutex_init(&t->lock, NULL);
     cs_cond_init(&t->changed);
     CS_TRY(cs_installation_id(cs_option_text(w->options, "trust.root"), t->installation, err));
-    for (size_t i = 0; i < PARTS; i++)
-        cs_app_check(w->app, parts[i].check, false, "the self-test has not finished yet");
+    for (enum part part = STORE; part < PARTS; part++)
+        report(t, part, false, "the self-test has not finished yet");
     const int rc = pthread_create(&t->thread, NULL, test_thread, t);
     if (rc != 0)
         return cs_err_set(err, CS_FATAL, "cannot start a thread: %s", strerror(rc));

@@ -320,6 +320,71 @@ static void keeps_the_registry_from_its_worker_after_a_restart(void **state)
     assert_ok(use_key(w, &err), &err);
 }
 
+/* The worker receives the story's newest registry between SIGN and CONTINUE. */
+static struct cs_bytes lease_with_registry(void *ctx, struct cs_arena *a)
+{
+    struct world *w = ctx;
+    Cs__Leases__Lease m = w->leases[0];
+    (void)a;
+    if (w->brought++ == 1)
+        cs_reloader_offer(w->live, w->s->registry, "test");
+    return story_lease(w->s, w->lessor, &m, cs_now_ms());
+}
+
+static void applies_revocation_that_arrives_after_the_write_ahead_record(void **state)
+{
+    struct world *w = *state;
+    prepare_request(w);
+    w->lease_source = lease_with_registry;
+    world_start_keyd_with_feed(w);
+    w->s->now_ms = cs_now_ms();
+    story_rotate(w->s, STORY_SIGNER, true);
+    assert_not_signed(w, CS_DENIED, "trust.revoked_key");
+    assert_int_equal(w->bus.n, 1);
+}
+
+static void applies_key_assignment_that_arrives_after_the_write_ahead_record(void **state)
+{
+    struct world *w = *state;
+    prepare_request(w);
+    w->lease_source = lease_with_registry;
+    world_start_keyd_with_feed(w);
+    story_assign_key(w->s, OTHER_ORGANIZATION, NULL);
+    assert_not_signed(w, CS_DENIED, "keys.not_owned");
+    assert_int_equal(w->bus.n, 1);
+}
+
+static void waits_for_the_registry_that_allows_the_request(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    w->s->floor_quorum = 2;
+    story_new_registry(w->s);
+    prepare_request(w);
+    world_start_keyd_with_feed(w);
+    assert_refused(w, "evidence.floor");
+    w->s->floor_quorum = 0;
+    story_new_registry(w->s);
+    w->leases[0].registry_version = w->leases[1].registry_version = w->s->registry_version;
+    assert_not_signed(w, CS_RETRY, "trust.older");
+    cs_reloader_offer(w->live, w->s->registry, "test");
+    assert_ok(use_key(w, &err), &err);
+}
+
+static void receives_many_registries_with_one_request(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    prepare_request(w);
+    world_start_keyd_with_feed(w);
+    for (int i = 0; i < 40; i++) {
+        story_new_registry(w->s);
+        cs_reloader_offer(w->live, w->s->registry, "test");
+    }
+    w->leases[0].registry_version = w->leases[1].registry_version = w->s->registry_version;
+    assert_ok(use_key(w, &err), &err);
+}
+
 /* Only a scheduler may sign a lease. */
 static void rejects_lease_from_other_roles(void **state)
 {
@@ -953,6 +1018,10 @@ int main(void)
         TEST(signs_nothing_without_a_fresh_lease),
         TEST(waits_while_trust_registry_is_outdated),
         TEST(keeps_the_registry_from_its_worker_after_a_restart),
+        TEST(applies_revocation_that_arrives_after_the_write_ahead_record),
+        TEST(applies_key_assignment_that_arrives_after_the_write_ahead_record),
+        TEST(waits_for_the_registry_that_allows_the_request),
+        TEST(receives_many_registries_with_one_request),
         TEST(rejects_lease_from_other_roles),
         TEST(rejects_older_lease),
         TEST(signs_nothing_that_is_frozen),

@@ -346,6 +346,33 @@ static void does_not_restart_while_signatures_are_unreleased(void **state)
     assert_int_equal(counted(w, "calls.starts"), 2); /* the resume was only postponed */
 }
 
+/* The second CONTINUE has a lease that names a newer registry, and the third delivers it. */
+static struct cs_bytes lease_before_registry(void *ctx, struct cs_arena *a)
+{
+    struct world *w = ctx;
+    Cs__Leases__Lease m = w->leases[0];
+    (void)a;
+    if (w->brought >= 2)
+        m.registry_version = w->s->registry_version;
+    if (w->brought++ == 3)
+        cs_reloader_offer(w->live, w->s->registry, "test");
+    return story_lease(w->s, w->lessor, &m, cs_now_ms());
+}
+
+static void keeps_unreleased_signatures_when_the_registry_changes(void **state)
+{
+    struct world *w = *state;
+    struct cs_err err = {0};
+    w->lease_source = lease_before_registry;
+    write_text(w, "fault", "slow:2100");
+    world_start_keyd_with_feed(w);
+    assert_ok(find(w, "story", &err), &err);
+    story_new_registry(w->s);
+    assert_ok(sign(w, &err), &err);
+    assert_true(w->brought > 3);
+    assert_int_equal(counted(w, "calls"), 1);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_with_token, world_close)
@@ -358,6 +385,7 @@ int main(void)
         TEST(both_resume_commands_restart_the_module),
         TEST(tries_wrong_pin_once_across_key_daemons),
         TEST(does_not_restart_while_signatures_are_unreleased),
+        TEST(keeps_unreleased_signatures_when_the_registry_changes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -205,6 +205,20 @@ void world_start_keyd(struct world *w)
     assert_ok(keyd_client_open(&o, &w->keyd, &err), &err);
 }
 
+void world_start_keyd_with_feed(struct world *w)
+{
+    struct cs_err err = {0};
+    world_start_keyd(w); /* writes the trust files */
+    keyd_client_freep(&w->keyd);
+    const struct cs_reloader_options files = {.root_path = w->paths[1],
+                                              .registry_path = w->paths[2],
+                                              .key_path = w->paths[3],
+                                              .role = CS_ROLE_KEYD,
+                                              .pool = "default"};
+    assert_ok(cs_reloader_open(&files, &w->live, &err), &err);
+    world_start_keyd(w);
+}
+
 int world_open(void **state)
 {
     static struct world w;

@@ -60,5 +60,8 @@ void world_certify(struct world *w, const struct world_certificate *c);
 void world_build_evidence(struct world *w, const struct story_request *r);
 /* Writes the trust files and connects w->keyd to a new keyd. */
 void world_start_keyd(struct world *w);
+/* Connects w->keyd to a new keyd as world_start_keyd does, for a worker that passes on the trust
+ * registries that the test offers to w->live. */
+void world_start_keyd_with_feed(struct world *w);
 /* Stores the path of 'name' in the fixture's directory in w->paths[i], and returns it. */
 const char *world_path(struct world *w, size_t i, const char *name);

@@ -8,6 +8,7 @@
 #include "unit/audit/story.h"
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/str.h"
@@ -1629,6 +1630,45 @@ static void returned_job_counts_only_if_its_key_was_used(void **state)
     assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_SIGNING);
 }
 
+/* keyd's write-ahead record for a hash embeds the evidence, and then the job fails. */
+static void fail_after_key_use(struct world *w)
+{
+    Cs__Common__Header h[2] = {CS__COMMON__HEADER__INIT, CS__COMMON__HEADER__INIT};
+    Cs__Results__SigningStarted started = CS__RESULTS__SIGNING_STARTED__INIT;
+    Cs__Results__JobUses job = CS__RESULTS__JOB_USES__INIT;
+    Cs__Results__JobUses *jobs[] = {&job};
+    Cs__Results__ItemUse item = CS__RESULTS__ITEM_USE__INIT;
+    Cs__Results__ItemUse *items[] = {&item};
+    Cs__Results__SigningFailed failed = CS__RESULTS__SIGNING_FAILED__INIT;
+    started.header = &h[0];
+    failed.header = &h[1];
+    job.request_id = failed.request_id = w->request;
+    job.job_id = failed.job_id = record(w)->job_id;
+    job.evidence = cs_field_data(cs_bytes_str("evidence"));
+    job.items = items;
+    job.n_items = 1;
+    started.jobs = jobs;
+    started.n_jobs = 1;
+    story_emit(w->s, STORY_KEYD, "cs.results", &started.base, &h[0], w->request);
+    apply_last(w, &w->a);
+    story_emit(w->s, STORY_SIGNER, "cs.results", &failed.base, &h[1], w->request);
+    apply_last(w, &w->a);
+}
+
+static void hash_that_fails_after_key_use_counts(void **state)
+{
+    struct world *w = *state;
+    w->signatures_per_hour = 1;
+    set_policy(w, 0, 3600);
+    submit_another(w);
+    fail_after_key_use(w);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_FAILED);
+    submit_another(w);
+    assert_held_by_limit(w, "its limit of 1 signatures");
+    canceled(w);
+    apply_last(w, &w->a);
+}
+
 static void canceled_archive_above_the_limit_leaves_no_debt(void **state)
 {
     struct world *w = *state;
@@ -1929,6 +1969,43 @@ static void adopts_failure_from_earlier_restore(void **state)
     assert_int_equal(count(w, "SELECT COUNT(*) FROM final_states WHERE request_id=?"), 1);
 }
 
+/* Gives the first scheduler a reloader, and a registry and key that it may replace. */
+static void open_reloader(struct world *w)
+{
+    struct cs_err err = {0};
+    const struct story *s = w->s;
+    const struct cs_reloader_options o = {
+        .root_path = cs_arena_printf(s->a, "%s/root.pub", directory),
+        .registry_path = cs_arena_printf(s->a, "%s/registry.bin", directory),
+        .key_path = cs_arena_printf(s->a, "%s/scheduler.key", directory),
+        .role = CS_ROLE_SCHEDULER,
+        .pool = ""};
+    assert_ok(cs_file_write_atomic(o.root_path, s->root_text, strlen(s->root_text), 0644, &err),
+              &err);
+    assert_ok(cs_file_write_atomic(o.registry_path, s->registry.ptr, s->registry.len, 0644, &err),
+              &err);
+    assert_ok(cs_signing_key_save(s->keys[STORY_SCHEDULER], o.key_path, NULL, &err), &err);
+    assert_ok(cs_reloader_open(&o, &w->a.live, &err), &err);
+    w->a.txn.trust = cs_reloader_trust(w->a.live);
+    w->a.txn.key = cs_reloader_key(w->a.live);
+}
+
+/* Under the older registry, each attempt could fail with "trust.superseded". */
+static void restore_uses_the_newest_trust_registry(void **state)
+{
+    struct world *w = *state;
+    restore_before_failure(w);
+    open_reloader(w);
+    story_new_registry(w->s);
+    cs_reloader_offer(w->a.live, w->s->registry, "test");
+    catch_up(w);
+    assert_int_equal(state_of(w), CS__EVENTS__STATE__STATE_FAILED);
+    assert_int_equal(cs_trust_version(w->a.txn.trust), w->s->registry_version);
+    cs_trust_free(w->a.txn.trust);
+    cs_signing_key_free(w->a.txn.key);
+    cs_reloader_close(w->a.live);
+}
+
 /* The offset in cs.events can be missing, because an older version did not record it. It can
  * also be too low, because after partitions were added another partition's owner may have sent
  * the events. */
@@ -2218,6 +2295,7 @@ int main(int argc, char **argv)
         TEST(schedulers_share_an_hourly_limit),
         TEST(policies_share_the_hourly_limit_of_their_key),
         TEST(returned_job_counts_only_if_its_key_was_used),
+        TEST(hash_that_fails_after_key_use_counts),
         TEST(canceled_archive_above_the_limit_leaves_no_debt),
         TEST(job_can_be_canceled_until_its_key_is_used),
         TEST(failing_timer_fails_only_its_request),
@@ -2230,6 +2308,7 @@ int main(int argc, char **argv)
         TEST(rebuilds_requests_from_kafka),
         TEST(restore_repeats_the_wait_for_an_hourly_limit),
         TEST(adopts_failure_from_earlier_restore),
+        TEST(restore_uses_the_newest_trust_registry),
         TEST(current_database_is_not_treated_as_restored),
         TEST(skips_events_older_than_the_inbox),
         TEST(keeps_inbox_rows_while_records_are_unread),

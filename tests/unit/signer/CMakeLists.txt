@@ -8,6 +8,9 @@ endforeach()
 
 cs_test(test_fork_server SOURCES test_fork_server.c DEPS cs_children cs_sandbox cs_codec cs_harness cs_base)
 cs_test(test_pinned_programs SOURCES test_pinned_programs.c DEPS cs_sandbox cs_harness cs_base)
+cs_test(test_self_test SOURCES test_self_test.c DEPS cs_signer cs_harness)
+target_link_options(test_self_test PRIVATE
+  LINKER:--wrap=cs_app_check,--wrap=cs_app_tell,--wrap=cs_blobs_check,--wrap=sandbox_test)
 cs_test(test_parser_suggest SOURCES test_parser_suggest.c DEPS cs_children cs_sandbox cs_codec cs_harness cs_base)
 add_dependencies(test_parser_suggest countersign-parser)
 

@@ -155,12 +155,12 @@ static void accepts_a_registry_that_it_cannot_save(void **state)
 static void lists_successors_oldest_first(void **state)
 {
     struct service *s = *state;
-    for (int i = 0; i < CS_RELOADER_HISTORY + 2; i++)
+    for (int i = 0; i < 40; i++)
         cs_reloader_offer(s->live, next_version(s), "test");
     const uint64_t newest = current_version(s);
     CS_AUTO(cs_trust) oldest = cs_reloader_successor(s->live, 0);
     CS_AUTO(cs_trust) next = cs_reloader_successor(s->live, newest - 2);
-    assert_int_equal(cs_trust_version(oldest), newest - CS_RELOADER_HISTORY + 1);
+    assert_int_equal(cs_trust_version(oldest), 1);
     assert_int_equal(cs_trust_version(next), newest - 1);
     assert_null(cs_reloader_successor(s->live, newest));
 }
