@@ -2075,6 +2075,10 @@ static void restore_repeats_the_wait_for_an_hourly_limit(void **state)
     set_policy(w, 0, 3600);
     submit_another(w);
     w->s->n = 0; /* only the second request reaches Kafka */
+    /* The first request's offset would make the restore skip the second in the same partition. */
+    assert_ok(
+        cs_db_exec_once(w->b.db, "DELETE FROM consumed_offsets WHERE topic='cs.commands'", &err),
+        &err);
     cs_uuid_random(w->request);
     join_kafka(w);
     copy_tables(w, "", "kept_");
