@@ -162,7 +162,7 @@ def sign_with_pkcs11(machine, browser, approver):
         SOFTHSM2_CONF={state}/softhsm2.conf runuser -u countersign-keyd -- softhsm2-util --init-token --free --label countersign --so-pin 73519046 --pin 73519046""")
     pool = f"  hsm:\n    pkcs11: {{module: /usr/lib/softhsm/libsofthsm2.so, token: countersign, pin_file: hsm.pin, environment: SOFTHSM2_CONF={state}/softhsm2.conf}}\n"
     site = HOME / "site.yaml"
-    site.write_text(site.read_text().replace("\npools:\n", f"\npools:\n{pool}"))
+    site.write_text(site.read_text() + pool)
     machine.shell("countersign setup --single-host site.yaml --root-key offline-root.key")
     (HOME / "hsm-chain.pem").write_text(browser.create_certificate("hsm", pool="hsm"))
     browser.create_policy("hsm-signing", "hsm")
