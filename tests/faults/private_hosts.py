@@ -92,7 +92,7 @@ mount --bind '{self.directory}' '{RUN}'""",
         environment = {name: value for name, value in os.environ.items() if not name.startswith("COUNTERSIGN_")}
         with Path(f"{RUN}/logs/{daemon}-{self.name}.log").open("a") as log:
             command = [*self.enter, f"{ENV['COUNTERSIGN_BIN']}/countersign-{daemon}", "--config", config]
-            self.daemons[daemon] = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment)
+            self.daemons[daemon] = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment, start_new_session=True)
 
     def get(self, daemon, path):
         """Returns the body of a successful response from the daemon's health port, or an empty string."""

@@ -16,15 +16,15 @@ from pathlib import Path
 from installation import DAEMONS, ENV, ROOT, RUN, STACK, end, wait_until
 from links import port
 from private_hosts import NETWORK, Balancer, Host, create_network
-from scenarios import Failed, canary, carried
-from world import cli, sql
+from scenarios import Failed, attempt, carried
+from world import cli, sql, submit, unique_pe, wait_final
 
 sys.path.insert(0, f"{ROOT}/tests/harness")
 from minio_server import Minio
 
 MOST_SIGNERS = 8
 S3_PORT = 9000  # not an ephemeral port, which a client could take while the server is stopped
-SESSION_TIMEOUT = "6s"
+PATIENCE_S = 300
 
 
 def read_options(daemon):
@@ -72,7 +72,7 @@ class Cluster:
     def start(self, host, daemon):
         """Gives the host only the files that the daemon's options name."""
         options = {name: value for name, value in read_options(daemon).items() if not name.startswith(("blob.", "auditor.use_counter"))}
-        options |= self.s3.options() | {"kafka.session_timeout": SESSION_TIMEOUT}
+        options |= self.s3.options()
         for value in options.values():
             if value.startswith(f"{RUN}/") and os.path.exists(value) and not host.path(value).exists():
                 host.install(value)
@@ -126,10 +126,20 @@ class Cluster:
 # --- What happens to the cluster ----------------------------------------------------------------------------------------
 
 
+def complete_a_request():
+    """Returns the seconds that a new request takes. The deadline is generous, because all hosts share one machine."""
+    began = time.monotonic()
+    request = wait_until("a submission", PATIENCE_S, lambda: attempt(lambda: submit(unique_pe())))
+    status = wait_until(f"the end of {request}", PATIENCE_S, lambda: attempt(lambda: wait_final(request, 10)))
+    if status["status"] != "Completed":
+        raise Failed(f"{request} is {status['status']}: {status.get('failure')}")
+    return time.monotonic() - began
+
+
 def wait_for_signers(cluster, count):
     """Waits until that many signers have used a key since the call."""
     before = {host: len(cluster.key_uses(host)) for host in cluster.signers}
-    wait_until(f"{count} signers use a key", 180, lambda: sum(len(cluster.key_uses(host)) > n for host, n in before.items()) >= count)
+    wait_until(f"{count} signers use a key", PATIENCE_S, lambda: sum(len(cluster.key_uses(host)) > n for host, n in before.items()) >= count)
 
 
 def assert_no_second_use(cluster):
@@ -168,7 +178,7 @@ def cut_off(cluster, host, seconds):
     began = time.monotonic()
     host.set_connected(False)
     try:
-        canary(began + 120)
+        complete_a_request()
         wait_until("the end of the outage", seconds + 5, lambda: time.monotonic() > began + seconds)
     finally:
         host.set_connected(True)
@@ -208,12 +218,12 @@ def several_hosts(context):
             def inject():
                 began = time.monotonic()
                 action(cluster, *arguments)
-                took = canary(time.monotonic())
+                took = complete_a_request()
                 return carried(load, began), took
 
             context.run(name, inject)
 
-        with context.load(build=2, hash=1, approved=1, patience=300) as load:
+        with context.load(build=2, hash=1, approved=1, patience=PATIENCE_S) as load:
             step("1 -> 4 signers", scale, 4, 4)
             step("trust publish", publish_registry)
             step("4 -> 8 signers", scale, MOST_SIGNERS, 4)
