@@ -98,7 +98,8 @@ def keda_query_measures_the_backlog():
         schedulers.pop(owner).terminate()
         wait_until("Prometheus has lost the first scheduler", 120, lambda: not evaluate(f'{METRIC}{{pod=~"{owner}.*"}}'))
         expect("the other scheduler reports the backlog", [23], [0])
-        check(evaluate(f"max_over_time(({queries['default']})[30m:1s])") == [23], "the query counted a request twice")
+        highest = evaluate(f"max_over_time(({queries['default']})[30m:1s])")
+        check(highest == [23], f"the query counted a request twice: it reached {highest}")
 
         schedulers.popitem()[1].terminate()
         expect("the query has no value without a scheduler", [], [])

@@ -15,7 +15,7 @@ from tutorial import BLOCKS, Tutorial
 
 APPS = "/apis/apps/v1/namespaces/countersign"
 STRICT = ("--dry-run=server", "--validate=strict", "--warnings-as-errors")
-NOT_RUN_HERE = {"build": "the package tests run it", "push": "it needs a registry", "strimzi": "it needs Strimzi's operator",
+NOT_RUN_HERE = {"build": "it installs packages on this machine", "push": "it needs a registry", "strimzi": "it needs Strimzi's operator",
                 "doctor": "it needs a node", "link": "it needs a node", "sign": "it needs a node"}
 
 

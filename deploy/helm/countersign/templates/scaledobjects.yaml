@@ -1,6 +1,7 @@
 {{- /*
 Kafka lag cannot measure the backlog, because the scheduler holds most waiting requests back.
-One scheduler reports the backlog. During a handover two may report it, so the query uses the maximum for each lane.
+One scheduler reports the backlog. During a handover two may report it, so the query uses the larger total.
+A maximum for each lane would count a request twice if it left inspection between the two reports.
 An empty result means that Prometheus sees no reporting scheduler. KEDA treats it as an error and keeps the signers.
 */}}
 {{- range $role := include "countersign.daemons" . | fromYaml }}
@@ -15,7 +16,7 @@ An empty result means that Prometheus sees no reporting scheduler. KEDA treats i
 {{- fail (printf "the pool %s has minReplicas %d, which is above its maximum of %d; lower minReplicas" .pool (int $scaling.minReplicas) $most) }}
 {{- end }}
 {{- $series := printf `cs_scheduler_unbegun_requests{namespace="%s",pod=~"%s-scheduler-.+",pool="%s"}` $.Release.Namespace (include "countersign.fullname" $) .pool }}
-{{- $trigger := dict "query" (printf "sum(max by (lane) (%s))" $series) "threshold" (toJson $scaling.backlogPerSigner) "ignoreNullValues" "false" }}
+{{- $trigger := dict "query" (printf "max(sum by (pod) (%s))" $series) "threshold" (toJson $scaling.backlogPerSigner) "ignoreNullValues" "false" }}
 {{- $_ := set $trigger "serverAddress" (required "autoscaling requires keda.prometheusUrl, the URL of the Prometheus that scrapes the schedulers" $.Values.keda.prometheusUrl) }}
 ---
 apiVersion: keda.sh/v1alpha1
