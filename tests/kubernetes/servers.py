@@ -26,10 +26,11 @@ def start_stack(cleanup, stack, site):
     cleanup.callback(run, script, "down", stack, env=environment)
     run(script, "up", stack, "--tls", "kafka", "mariadb", "redis", "mail", "tsa", env=environment)
     shutil.copy(stack / "tsa/ca.pem", site / "timestamp-roots.pem")
-    # The setup Job must create the database and the accounts itself.
+    # The setup Job must create the database, the roles and the accounts itself.
     socket = re.search(r"STACK_MARIADB_SOCKET=(\S+)", (stack / "stack.env").read_text())[1]
     run("mariadb", "--no-defaults", "-uroot", f"--socket={socket}", input=f"""
         DROP DATABASE countersign; DROP USER gateway@'%', scheduler@'%', notifier@'%';
+        DROP ROLE countersign_gateway, countersign_scheduler, countersign_notifier;
         CREATE USER root@'%' IDENTIFIED BY '{(site / "mariadb-root.password").read_text().strip()}'; GRANT ALL ON *.* TO root@'%' WITH GRANT OPTION;""")
     run("redis-cli", "--tls", "--cacert", stack / "tls/ca.pem", "--cert", stack / "tls/gateway.pem", "--key", stack / "tls/gateway.key",
         "CONFIG", "SET", "tls-auth-clients", "no", "requirepass", (site / "redis.password").read_text().strip())
