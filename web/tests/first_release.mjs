@@ -197,7 +197,7 @@ async function freezeAndUnfreeze(page, build, approver) {
   await assert.rejects(build(), /Suspicious build/);
   await press(page, 'Unfreeze');
   await press(page, 'Unfreeze key');
-  await page.getByText('The freeze is lifted').waitFor();
+  await page.getByRole('status').filter({ hasText: 'The freeze is lifted' }).waitFor();
   await release(build, approver, 'unfrozen.exe');
 }
 

@@ -37,7 +37,7 @@ const steps = {
     await button(page, 'Freeze key').click();
     await button(page, 'Unfreeze').click();
     await button(page, 'Unfreeze key').click();
-    await page.getByText('The freeze is lifted').waitFor();
+    await page.getByRole('status').filter({ hasText: 'The freeze is lifted' }).waitFor();
 
     const reader = cardOf(await open('rita', given.page));
     await reader.getByText('Standard', { exact: true }).waitFor();
