@@ -1,7 +1,7 @@
 <!-- Shows a group's members and where it is referenced, and lets administrators delete it.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { onDestroy, untrack } from 'svelte';
   import { api, got, type Me } from '../../lib/client.ts';
   import { visible } from '../../lib/text.js';
   import { fill, t } from '../../texts/index.ts';
@@ -32,6 +32,8 @@
 
   const words = (of: Group) => ({ name: of.name, members: of.members });
   const draft = new Edited(untrack(() => words(group)));
+  let closed = false; // The user may leave during a reload, and the props are then undefined.
+  onDestroy(() => (closed = true));
   const saving = new Attempt();
   const removing = new Attempt();
   let box = $state<HTMLDialogElement>();
@@ -39,7 +41,7 @@
   /** After a save or a conflict, reloads the group and reapplies the user's edits. */
   async function look() {
     await onchange();
-    draft.meet(words(group));
+    if (!closed) draft.meet(words(group));
   }
   async function save(event: SubmitEvent) {
     event.preventDefault();

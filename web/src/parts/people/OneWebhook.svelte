@@ -1,7 +1,7 @@
 <!-- Creates or edits a webhook: its URL and events.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { onDestroy, untrack } from 'svelte';
   import { api, got, type Me, type Project, type Schemas } from '../../lib/client.ts';
   import { visible } from '../../lib/text.js';
   import { fill, t } from '../../texts/index.ts';
@@ -37,6 +37,8 @@
     disabled: w?.disabled ?? false,
   });
   const draft = new Edited(untrack(() => words(webhook)));
+  let closed = false; // The user may leave during a reload, and the props are then undefined.
+  onDestroy(() => (closed = true));
   /** Secrets are write-only and never shown. */
   let authorization = $state('');
   let secret = $state('');
@@ -53,7 +55,7 @@
   const secrets = () => ({ ...(authorization && { authorization }), ...(secret && { secret }) });
   async function look() {
     await onchange();
-    draft.meet(words(webhook));
+    if (!closed) draft.meet(words(webhook));
   }
   async function save(event: SubmitEvent) {
     event.preventDefault();

@@ -1,7 +1,7 @@
 <!-- Shows a person or CI user: permissions, what depends on the user, and credentials.
      SPDX-License-Identifier: Apache-2.0 -->
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { onDestroy, untrack } from 'svelte';
   import { api, got, type Me, type Schemas } from '../../lib/client.ts';
   import { atTime, when } from '../../lib/format.ts';
   import { visible } from '../../lib/text.js';
@@ -39,6 +39,8 @@
   const people = $derived(all.users.filter((u) => !u.isCi && !u.disabled));
   const sendsFor = $derived((all.policies ?? []).filter((p) => p.submitters.some((s) => s.userId === user.userId)));
   const draft = new Edited(untrack(() => words(user)));
+  let closed = false; // The user may leave during a reload, and the props are then undefined.
+  onDestroy(() => (closed = true));
   const saving = new Attempt();
   async function save(event: SubmitEvent) {
     event.preventDefault();
@@ -46,7 +48,7 @@
     const taken = await saving.make(() => got(api.PUT('/Api/v1/{organizationId}/Users/{userId}', { params: { path, header: seen }, body })), ['name', 'email', 'responsible']);
     if (!taken && saving.missed.length === 0) return;
     await onchange();
-    draft.meet(words(user));
+    if (!closed) draft.meet(words(user));
   }
 
   let resets = $state(false);
