@@ -237,7 +237,8 @@ static enum cs_rc review_hour(struct run *run, struct progress *p, bool *changed
 
 /* --- new requests ----------------------------------------------------------------------------- */
 
-/* A hash request that needs no approval finishes at once, so it is left to index_finished. */
+/* A hash request that needs no approval finishes at once, so it is left to index_finished.
+ * The query avoids NOT EXISTS, for which MariaDB copies all of search_texts on every run. */
 static enum cs_rc index_open(struct run *run, struct cs_err *err)
 {
     struct cs_rows rows;
@@ -247,9 +248,9 @@ static enum cs_rc index_open(struct run *run, struct cs_err *err)
         CS_QUERY(
             "SELECT " RECORD_COLUMNS " FROM (SELECT organization_id, submitted_at_ms, "
             "request_id FROM requests FORCE INDEX (by_state) WHERE state<? ORDER BY state "
-            "LIMIT ?) o STRAIGHT_JOIN requests r ON r.request_id=o.request_id WHERE NOT EXISTS "
+            "LIMIT ?) o STRAIGHT_JOIN requests r ON r.request_id=o.request_id WHERE "
             "(SELECT 1 FROM search_texts WHERE organization=o.organization_id AND "
-            "at_ms=o.submitted_at_ms AND request=o.request_id LIMIT 1) AND (r.state=? OR "
+            "at_ms=o.submitted_at_ms AND request=o.request_id LIMIT 1) IS NULL AND (r.state=? OR "
             "r.artifact_sha256 IS NOT NULL) LIMIT ?",
             CS_VI(CS__EVENTS__STATE__STATE_COMPLETED), CS_VI(OPEN_REQUESTS),
             CS_VI(CS__EVENTS__STATE__STATE_AWAITING_APPROVAL), CS_VI(BATCH)),
