@@ -117,6 +117,7 @@ class Cluster:
     def collect_evidence(self):
         """Puts the hosts' signing operations and a copy of the bucket where the invariant checker reads them."""
         Path(f"{RUN}/faults/uses.jsonl").write_text("".join(line for host in self.hosts for line in self.key_uses(host)))
+        shutil.rmtree(f"{RUN}/blobs")  # the file store of the first start, which no host has used
         for key in self.s3.keys(prefix=""):
             path = Path(f"{RUN}/blobs/{key}")
             path.parent.mkdir(parents=True, exist_ok=True)
