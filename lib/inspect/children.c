@@ -133,7 +133,6 @@ enum cs_rc child_ask(const struct child_question *q, struct cs_arena *a,
 enum cs_rc child_path(const char *name, char *out, size_t size, struct cs_err *err)
 {
     CS_TRY(cs_install_program_path(name, out, size, err));
-    if (strstr(out, "/libexec/countersign/") != NULL) /* installed, so a package may replace it */
-        cs_program_pin(out);
+    cs_program_pin(out);
     return CS_OK;
 }

@@ -30,6 +30,8 @@ static int find_descriptor(const char *path)
 
 void cs_program_pin(const char *path)
 {
+    if (path == NULL || strstr(path, "/libexec/countersign/") == NULL)
+        return;
     pthread_mutex_lock(&lock);
     if (find_descriptor(path) < 0 && n_programs < MAX_PROGRAMS &&
         cs_str_cut(programs[n_programs].path, PATH_MAX, path)) {

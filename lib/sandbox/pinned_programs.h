@@ -4,7 +4,8 @@
 #pragma once
 
 /* Opens the program at 'path' for the life of the process. A second call with the same path does
- * nothing. A program that cannot be opened is not pinned, and is later started by its path. */
+ * nothing. The function ignores NULL, a program that it cannot open, and a program outside
+ * libexec/countersign, which no package replaces. Those are later started by their path. */
 void cs_program_pin(const char *path);
 
 /* Returns the descriptor of the program that was pinned at 'path' if another file has that path

@@ -14,6 +14,7 @@
 #include "keyd_listener.h"
 #include "keyd_service.h"
 #include "module_environment.h"
+#include "sandbox/pinned_programs.h"
 #include "sandbox/sandbox.h"
 
 #include <errno.h>
@@ -283,6 +284,7 @@ static int serve_connection(int argc, char **argv)
                                    .digest_path = v[F_DIGEST],
                                    .limits_file = v[F_LIMITS] != NULL ? v[F_LIMITS] : limits,
                                    .room = v[F_ROOM] != NULL ? v[F_ROOM] : "/var/tmp"};
+    cs_program_pin(o.digest_path);
     if (open_and_serve(&o, v, &err) == CS_OK)
         return 0;
     cs_log_error("keyd.failed", CS_KERR(&err));

@@ -37,11 +37,14 @@ static void starts_the_pinned_version_after_an_upgrade(void **state)
     char other[PATH_MAX];
     (void)state;
     harness_tmpdir(directory, sizeof(directory));
-    snprintf(pinned, sizeof(pinned), "%s/pinned", directory);
+    snprintf(pinned, sizeof(pinned), "%s/libexec/countersign", directory);
+    assert_int_equal(cs_mkdir_p(pinned, 0755, NULL), CS_OK);
+    snprintf(pinned, sizeof(pinned), "%s/libexec/countersign/pinned", directory);
     snprintf(other, sizeof(other), "%s/other", directory);
     install_program("/bin/true", pinned);
     install_program("/bin/true", other);
     cs_program_pin(pinned);
+    cs_program_pin(other);
     assert_int_equal(cs_program_replaced(pinned), -1);
     assert_true(exits_with_zero(pinned));
 
