@@ -32,7 +32,7 @@ const struct cli_command cli_doctor[] = {
          "token, timestamps and mail for every daemon that has a configuration file. Prints one "
          "line for each result, with the remedy. The daemons may be running. Exits with status 1 "
          "if a check fails.",
-     .examples = "sudo countersign doctor\n"
+     .examples = "countersign doctor\n"
                  "# Also sign a sample file\n"
                  "countersign doctor --sign --project hello --policy test-signing\n",
      .words = "",
