@@ -136,14 +136,16 @@ static enum cs_rc send_registry(struct publication *p, struct cs_err *err)
                                      .key = cs_bytes_str("registry"),
                                      .value = cs_trust_registry_envelope(p->local)};
     atomic_store(&p->delivery, CS_RETRY);
-    CS_TRY(bus->send(bus->self, &record, on_delivery, p, err));
-    CS_TRY(bus->flush(bus->self, ACK_MS, err));
-    if (atomic_load(&p->delivery) == CS_OK)
+    struct cs_err why = {0};
+    const bool answered = bus->send(bus->self, &record, on_delivery, p, &why) == CS_OK &&
+                          bus->flush(bus->self, ACK_MS, &why) == CS_OK;
+    if (answered && atomic_load(&p->delivery) == CS_OK)
         return CS_OK;
-    return cs_err_code(err, CS_RETRY, "trust.not_published",
-                       "Kafka did not acknowledge the trust registry (%s); check that this client "
-                       "may write to cs.config ('countersign-topics acl check'), and try again",
-                       p->delivery_error);
+    return cs_err_code(
+        err, CS_RETRY, "trust.not_published",
+        "Kafka did not acknowledge the trust registry (%.200s); check that this client "
+        "may write to cs.config ('countersign-topics acl check'), and try again",
+        answered ? p->delivery_error : why.msg);
 }
 
 static bool is_recorded(const struct publication *p)
