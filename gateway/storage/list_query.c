@@ -382,13 +382,16 @@ static enum cs_rc add_text_matches(struct sql_builder *w, struct cs_err *err)
                      "AND submitted_at_ms=at_ms AND request_id=request WHERE organization=?",
                      CS_VT(w->q->organization), err));
     CS_TRY(add_value(w, " AND at_ms>=?", CS_VI(w->q->since_ms), err));
-    CS_TRY(add_value(w, " AND at_ms<=? AND (FALSE", CS_VI(w->q->before.at_ms), err));
+    CS_TRY(add_value(w, " AND at_ms<=?", CS_VI(w->q->before.at_ms), err));
+    /* MariaDB tests each row against the conditions in order. The terms reject most rows, and cost
+     * less than hundreds of periods. */
+    CS_TRY(contains_terms(w, err));
+    CS_TRY(add_sql(w, " AND (FALSE", err));
     for (size_t i = 0; i < w->periods->n; i++) {
         CS_TRY(add_value(w, " OR (at_ms>=?", CS_VI(w->periods->of[i].from_ms), err));
         CS_TRY(add_value(w, " AND at_ms<?)", CS_VI(w->periods->of[i].to_ms), err));
     }
     CS_TRY(add_sql(w, ")", err));
-    CS_TRY(contains_terms(w, err));
     CS_TRY(has_other_filters(w, err));
     return add_value(w, " ORDER BY at_ms DESC, request DESC LIMIT ?)", CS_VI(w->q->limit), err);
 }
