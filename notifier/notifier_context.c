@@ -52,19 +52,24 @@ bool notifier_is_transient(enum cs_rc rc)
     return rc == CS_RETRY || rc == CS_NOMEM || rc == CS_CONFLICT || rc == CS_UNSUPPORTED;
 }
 
-bool notifier_registry(struct notifier *n)
+/* Opens *db if it is NULL. */
+static enum cs_rc load_registry(struct notifier *n, struct cs_db **db, struct cs_err *err)
 {
     const struct cs_kafka_options k = cs_connection_kafka(n->options, "countersign-notifier");
+    if (*db == NULL)
+        CS_TRY(notifier_open_db(n, db, err));
+    if (CS_GUARD("notifier-registry-no-way-back"))
+        CS_TRY(cs_registry_catch_up(*db, n->live, err));
+    CS_TRY(cs_cluster_same(*db, &k, err));
+    return cs_reloader_sync(n->live, err);
+}
+
+bool notifier_registry(struct notifier *n)
+{
     CS_AUTO(cs_db) db = NULL;
     while (!atomic_load(&n->stop)) {
         struct cs_err err = {0};
-        enum cs_rc rc = db == NULL ? notifier_open_db(n, &db, &err) : CS_OK;
-        if (CS_GUARD("notifier-registry-no-way-back") && rc == CS_OK)
-            rc = cs_registry_catch_up(db, n->live, &err);
-        if (rc == CS_OK)
-            rc = cs_cluster_same(db, &k, &err);
-        if (rc == CS_OK)
-            rc = cs_reloader_sync(n->live, &err);
+        const enum cs_rc rc = load_registry(n, &db, &err);
         cs_app_check(n->app, "registry", rc == CS_OK, rc == CS_OK ? "" : err.msg);
         if (rc == CS_OK)
             return true;

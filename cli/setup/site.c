@@ -374,26 +374,33 @@ static const char *without_spaces(struct setup *s, const char *text)
     return text;
 }
 
+static const char *convert_number(struct setup *s, const char *text, int max, const char **expected)
+{
+    int64_t number = 0;
+    *expected = setup_text(s, "a number from 1 to %d", max);
+    if (text == NULL || !cs_yaml_integer(text, &number) || number < 1 || number > max)
+        return NULL;
+    return setup_text(s, "%lld", (long long)number);
+}
+
+static const char *convert_boolean(const char *text, const char **expected)
+{
+    bool yes = false;
+    *expected = "true or false";
+    if (text == NULL || !cs_yaml_boolean(text, &yes))
+        return NULL;
+    return yes ? "true" : "false";
+}
+
 /* Returns the value's text, or NULL and what was expected. */
 static const char *convert(struct setup *s, enum field_type type, const struct cs_yaml *value,
                            const char **expected)
 {
     const char *text = value->kind == CS_YAML_TEXT ? value->text : NULL;
-    bool yes = false;
-    int64_t number = 0;
-    if (type == BOOLEAN) {
-        *expected = "true or false";
-        if (text == NULL || !cs_yaml_boolean(text, &yes))
-            return NULL;
-        return yes ? "true" : "false";
-    }
-    if (type == PORT || type == PARTITIONS) {
-        const int max = type == PORT ? MAX_PORT : MAX_PARTITIONS;
-        *expected = setup_text(s, "a number from 1 to %d", max);
-        if (text == NULL || !cs_yaml_integer(text, &number) || number < 1 || number > max)
-            return NULL;
-        return setup_text(s, "%lld", (long long)number);
-    }
+    if (type == BOOLEAN)
+        return convert_boolean(text, expected);
+    if (type == PORT || type == PARTITIONS)
+        return convert_number(s, text, type == PORT ? MAX_PORT : MAX_PARTITIONS, expected);
     *expected = type == TEXT ? "one line of text" : "one line of text, or a list of such lines";
     if (type != TEXT && value->kind == CS_YAML_LIST)
         text = join(s, value, type == COMMA_LIST ? "," : " ");

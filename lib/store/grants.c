@@ -46,17 +46,23 @@ static void visit_list(char *list, struct privilege *p, privilege_visitor *visit
     }
 }
 
+/* Copies one line without its quotes and semicolon, and returns the start of the next line. */
+static const char *read_line(const char *text, char line[LINE_SIZE])
+{
+    size_t n = 0;
+    for (; *text != '\0' && *text != '\n'; text++) {
+        if (*text != '`' && *text != ';' && *text != '\r' && n + 1 < LINE_SIZE)
+            line[n++] = *text;
+    }
+    line[n] = '\0';
+    return text + (*text != '\0');
+}
+
 static void visit_statements(const char *text, privilege_visitor *visit, void *ctx)
 {
     while (*text != '\0') {
         char line[LINE_SIZE];
-        size_t n = 0;
-        for (; *text != '\0' && *text != '\n'; text++) {
-            if (*text != '`' && *text != ';' && *text != '\r' && n + 1 < sizeof(line))
-                line[n++] = *text;
-        }
-        text += *text != '\0';
-        line[n] = '\0';
+        text = read_line(text, line);
         char *object = cs_str_starts(line, "GRANT ") ? split(line, " ON ") : NULL;
         const char *grantee = split(object, " TO ");
         if (grantee == NULL)

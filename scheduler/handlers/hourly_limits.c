@@ -113,11 +113,11 @@ static enum cs_rc check_buckets(struct batch *b, const struct limits *l, uint32_
         const int64_t wait_ms = token_bucket_wait_ms(&l->of[i].bucket, n);
         if (wait_ms == 0 || !CS_GUARD("scheduler-hourly-limit"))
             continue;
-        char *message = cs_arena_printf(b->a,
-                                        "the %s has reached its limit of %u signatures per hour; "
-                                        "the next signature is allowed in %lld s",
-                                        l->of[i].what, l->of[i].bucket.per_hour,
-                                        (long long)(wait_ms / 1000 + 1));
+        char *message =
+            cs_arena_printf(b->a,
+                            "the %s has reached its limit of %u signatures per hour; "
+                            "the next signature is allowed in %lld s",
+                            l->of[i].what, l->of[i].bucket.per_hour, (long long)wait_ms / 1000 + 1);
         return make_reason(b, message, wait, err);
     }
     return CS_OK;

@@ -242,11 +242,9 @@ static enum cs_rc open_and_serve(const struct keyd_options *o, const char *const
     return serve(&k, o, cs_pkcs11_port(token), err);
 }
 
-static int serve_connection(int argc, char **argv)
+/* Returns false if a flag is unknown or a required one is missing. */
+static bool read_flags(int argc, char **argv, const char *v[F_COUNT])
 {
-    const char *v[F_COUNT] = {NULL};
-    char limits[1024];
-    struct cs_err err = {0};
     int c = 0;
     while ((c = getopt_long(argc, argv, "", flags, NULL)) >= 0 && c < F_COUNT) {
         v[c] = optarg;
@@ -254,11 +252,21 @@ static int serve_connection(int argc, char **argv)
             set_environment(optarg);
     }
     for (int i = 0; i <= F_PIN; i++) {
-        if (v[i] == NULL || c >= 0) {
-            fprintf(stderr, "countersign-keyd: --resume_file is for internal use; start the "
-                            "service with --config FILE\n");
-            return 2;
-        }
+        if (v[i] == NULL)
+            return false;
+    }
+    return c < 0;
+}
+
+static int serve_connection(int argc, char **argv)
+{
+    const char *v[F_COUNT] = {NULL};
+    char limits[1024];
+    struct cs_err err = {0};
+    if (!read_flags(argc, argv, v)) {
+        fprintf(stderr, "countersign-keyd: --resume_file is for internal use; start the "
+                        "service with --config FILE\n");
+        return 2;
     }
     cs_log_init("keyd", CS_LOG_INFO);
     if (v[F_LOG_FORMAT] != NULL)
