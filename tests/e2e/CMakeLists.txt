@@ -56,8 +56,7 @@ endfunction()
 
 # An installation whose artifact store is an S3 server.
 cs_installation(e2e-s3 --no-job --s3)
-set_tests_properties(e2e-s3_up e2e-s3_down PROPERTIES LABELS "e2e;long")
-cs_scenarios(e2e-s3 ops/s3_store.py LONG signs_after_an_approval_on_s3)
+cs_scenarios(e2e-s3 ops/s3_store.py signs_after_an_approval_on_s3)
 cs_scenarios(e2e-s3 ops/s3_store.py LONG waits_for_s3 uses_a_key_once_across_an_s3_outage resumes_uploads_on_s3 purges_artifacts_on_s3)
 
 # What people and programs do.
