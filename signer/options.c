@@ -3,6 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "options.h"
 
+#include "key_store_options.h"
+
 static const struct cs_option own[] = {
     {"pool", CS_OPTION_TEXT, "default", 0, 0, 0, "Signer pool whose jobs this signer processes."},
     {"lanes", CS_OPTION_TEXT, "fast,normal,bulk", 0, 0, 0,
@@ -73,25 +75,12 @@ static const struct cs_option key_store[] = {
     {"keyd.state_directory", CS_OPTION_PATH, NULL, 0, 0, 0,
      "Writable directory in which the key daemon counts signatures for hourly limits and records a "
      "rejected PIN. Default: the directory of the PIN file."},
-    {"pkcs11.module", CS_OPTION_PATH, NULL, 0, 0, 0, "Path of the HSM's PKCS #11 module."},
-    {"pkcs11.token", CS_OPTION_TEXT, NULL, 0, 0, 0, "Label of the HSM token."},
-    {"softkeys.directory", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "Directory of encrypted key files (LABEL.pem), for evaluation without an HSM."},
-    {"softkeys.passphrase_file", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "File that contains the passphrase of the key files."},
-    {"pkcs11.pin_file", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "File that contains the HSM token's PIN. After an incorrect PIN, the signer does not try "
-     "again until you run 'countersign keys resume' (or 'countersign-keys resume' on the signer's "
-     "machine)."},
-    {"pkcs11.init_args", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_MASKED,
-     "Parameter string for modules that expect one in C_Initialize (pReserved), such as "
-     "configdir='sql:/etc/countersign/nss' for NSS."},
-    {"pkcs11.environment", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_MASKED,
-     "Environment variables for the module, as NAME=VALUE separated by spaces, such as "
-     "SOFTHSM2_CONF=/etc/softhsm2.conf. Put secrets into pkcs11.environment_file."},
-    {"pkcs11.environment_file", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "File with environment variables for the module, one NAME=VALUE per line. Values may contain "
-     "blanks and override those of pkcs11.environment. Only the key daemon reads the file."},
+    PKCS11_TOKEN_OPTIONS,
+    SOFTKEYS_OPTIONS(" (LABEL.pem)"),
+    PKCS11_ACCESS_OPTIONS(" After an incorrect PIN, the signer does not try again until you run "
+                          "'countersign keys resume' (or 'countersign-keys resume' on the "
+                          "signer's machine).",
+                          " Only the key daemon reads the file."),
     {NULL, CS_OPTION_TEXT, NULL, 0, 0, 0, NULL}};
 
 static const struct cs_option service[] = {

@@ -11,6 +11,7 @@
 #include "crypto/chain.h"
 #include "crypto/request.h"
 #include "detached/detached.h"
+#include "key_store_options.h"
 #include "keyd_state.h"
 #include "keys_import.h"
 #include "module_environment.h"
@@ -33,22 +34,9 @@ enum {
 #define WORDS "list, generate, import, csr, openpgp or resume"
 
 static const struct cs_option own[] = {
-    {"pkcs11.module", CS_OPTION_PATH, NULL, 0, 0, 0, "Path of the HSM's PKCS #11 module."},
-    {"pkcs11.token", CS_OPTION_TEXT, NULL, 0, 0, 0, "Label of the HSM token."},
-    {"pkcs11.pin_file", CS_OPTION_PATH, NULL, 0, 0, 0, "File that contains the HSM token's PIN."},
-    {"pkcs11.init_args", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_MASKED,
-     "Parameter string for modules that expect one in C_Initialize (pReserved), such as "
-     "configdir='sql:/etc/countersign/nss' for NSS."},
-    {"pkcs11.environment", CS_OPTION_TEXT, NULL, 0, 0, CS_OPTION_MASKED,
-     "Environment variables for the module, as NAME=VALUE separated by spaces, such as "
-     "SOFTHSM2_CONF=/etc/softhsm2.conf. Put secrets into pkcs11.environment_file."},
-    {"pkcs11.environment_file", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "File with environment variables for the module, one NAME=VALUE per line. Values may contain "
-     "blanks and override those of pkcs11.environment."},
-    {"softkeys.directory", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "Directory of encrypted key files, for evaluation without an HSM."},
-    {"softkeys.passphrase_file", CS_OPTION_PATH, NULL, 0, 0, 0,
-     "File that contains the passphrase of the key files."},
+    PKCS11_TOKEN_OPTIONS,
+    PKCS11_ACCESS_OPTIONS("", ""),
+    SOFTKEYS_OPTIONS(""),
     {"keyd.state_directory", CS_OPTION_PATH, NULL, 0, 0, 0,
      "resume: the key daemon's state directory. Default: the directory of the PIN file."},
     {"label", CS_OPTION_TEXT, NULL, 0, 0, 0, "Label of the key in the HSM token."},
