@@ -66,33 +66,14 @@ static bool read_query(struct call *c, struct change_diff_query *q)
     return read_author(c, q) && read_kind(c, q);
 }
 
-/* Selects one entity or the whole organization. On failure it answers the call and returns
- * false. */
-static bool read_subject(struct call *c, struct view_entity *e, struct change_diff_query *q)
+/* Lists the changes of one entity, or of all entities if 'entity_id' is NULL. */
+static void answer_changes(struct call *c, const char *entity_id)
 {
-    const struct subject nothing = {0};
-    if (c->route.id == ROUTE_CHANGES) {
-        if (authorize(c->who.user, ACTION_READ_CONFIGURATION, &nothing))
-            return true;
-        answer_problem(c, 403, "not_allowed", NULL,
-                       "viewing configuration changes requires an administrator role or the Global "
-                       "reader role");
-        return false;
-    }
-    if (!entity_find(c, e))
-        return false;
-    q->entity_id = e->id;
-    return true;
-}
-
-void handle_activity(struct call *c)
-{
-    struct view_entity e;
     struct cs_err err = {0};
-    struct change_diff_query q = {.limit = PAGE};
+    struct change_diff_query q = {.entity_id = entity_id, .limit = PAGE};
     json_t *changes = NULL;
     const char *next = NULL;
-    if (!read_subject(c, &e, &q) || !read_query(c, &q))
+    if (!read_query(c, &q))
         return;
     err.rc = change_diff_list(c, &q, &changes, &next, &err);
     if (err.rc != CS_OK) {
@@ -102,4 +83,22 @@ void handle_activity(struct call *c)
     json_t *j = json_pack("{s:o}", "changes", changes);
     answer_set(j, "next", next);
     answer_json(c, 200, j);
+}
+
+void handle_activity(struct call *c)
+{
+    const struct subject nothing = {0};
+    if (authorize(c->who.user, ACTION_READ_CONFIGURATION, &nothing))
+        answer_changes(c, NULL);
+    else
+        answer_problem(c, 403, "not_allowed", NULL,
+                       "viewing configuration changes requires an administrator role or the Global "
+                       "reader role");
+}
+
+void handle_entity_activity(struct call *c)
+{
+    struct view_entity e;
+    if (entity_find(c, &e))
+        answer_changes(c, e.id);
 }

@@ -29,8 +29,10 @@ void handle_entity_delete(struct call *c);
 
 /* --- activity.c ------------------------------------------------------------------------------- */
 
-/* Lists the changes of one entity, or of all entities. */
+/* Lists the changes of all entities. */
 void handle_activity(struct call *c);
+/* Lists the changes of one entity, which may be deleted. */
+void handle_entity_activity(struct call *c);
 
 /* --- projects.c ------------------------------------------------------------------------------- */
 

@@ -23,12 +23,6 @@ static const char *comment_of(json_t *body)
     return text == NULL ? "" : text;
 }
 
-static Cs__Commands__Decision decision_of(const struct call *c)
-{
-    return c->route.id == ROUTE_APPROVE ? CS__COMMANDS__DECISION__DECISION_APPROVE
-                                        : CS__COMMANDS__DECISION__DECISION_DENY;
-}
-
 /* How the caller is known, and by what: the gateway vouches for it. */
 static void session_factor(const struct call *c, Cs__Commands__SessionFactor *f,
                            Cs__Commands__Factor *out)
@@ -72,7 +66,7 @@ static bool read_code(struct call *c, struct code *k)
     return false;
 }
 
-static bool judge_code(struct call *c, struct code *k)
+static bool judge_code(struct call *c, Cs__Commands__Decision decision, struct code *k)
 {
     if (!k->sent)
         return true;
@@ -81,7 +75,7 @@ static bool judge_code(struct call *c, struct code *k)
     const Cs__Commands__Decision meaning = invitation_meaning(&k->i, k->proof);
     k->wrong = meaning == CS__COMMANDS__DECISION__DECISION_UNSPECIFIED;
     invitation_factor(&k->i, k->proof, &k->f, &k->factor);
-    if (k->wrong || meaning == decision_of(c))
+    if (k->wrong || meaning == decision)
         return true;
     answer_problem(c, 400, "decision.other_code", "code",
                    "you entered the other code from the e-mail, which is the code to %s",
@@ -89,15 +83,15 @@ static bool judge_code(struct call *c, struct code *k)
     return false;
 }
 
-static void decide(struct call *c, const struct found_request *f, struct code *k,
-                   Cs__Common__SealedText *comment)
+static void decide(struct call *c, const struct found_request *f, Cs__Commands__Decision decision,
+                   struct code *k, Cs__Common__SealedText *comment)
 {
     Cs__Commands__SessionFactor session;
     Cs__Commands__Factor factor;
     struct passkey_factor passkey;
     Cs__Commands__Factor *factors[3];
     Cs__Commands__DecisionSubmitted m = CS__COMMANDS__DECISION_SUBMITTED__INIT;
-    if (!judge_code(c, k))
+    if (!judge_code(c, decision, k))
         return;
     session_factor(c, &session, &factor);
     m.organization_id = c->route.organization;
@@ -105,14 +99,14 @@ static void decide(struct call *c, const struct found_request *f, struct code *k
     if (!k->wrong) {
         factors[m.n_factors++] = &factor;
         m.approver_id = c->who.user->id;
-        m.decision = decision_of(c);
+        m.decision = decision;
     }
     if (k->sent)
         factors[m.n_factors++] = &k->factor;
     m.factors = factors;
     m.comment = comment;
     m.authorization_sha256 = f->r->authorization_sha256;
-    if (k->sent && !k->wrong && c->route.id == ROUTE_APPROVE &&
+    if (k->sent && !k->wrong && decision == CS__COMMANDS__DECISION__DECISION_APPROVE &&
         !passkey_factor_add(c, &k->i, &passkey, &m))
         return;
     verdict_decide(c, c->route.request, &m);
@@ -172,13 +166,7 @@ static void cancel(struct call *c, const char *too_late, Cs__Common__SealedText 
     send_command(c, &m.base);
 }
 
-/* Approvers may have their own e-mail resent, but not those of the other approvers. */
-static bool resends_own_mail(const struct call *c)
-{
-    return c->route.id == ROUTE_RESEND && json_is_true(json_object_get(c->json, "onlyMine"));
-}
-
-static void resend(struct call *c)
+static void resend(struct call *c, bool only_mine)
 {
     Cs__Common__Header h = CS__COMMON__HEADER__INIT;
     Cs__Commands__ResendRequested m = CS__COMMANDS__RESEND_REQUESTED__INIT;
@@ -186,35 +174,23 @@ static void resend(struct call *c)
     m.organization_id = c->route.organization;
     m.request_id = c->route.request;
     m.principal = &c->who.id;
-    if (resends_own_mail(c))
+    if (only_mine)
         m.approver_id = c->who.user->id;
     send_command(c, &m.base);
 }
 
-static enum action action_of(const struct call *c)
-{
-    switch ((int)c->route.id) {
-    case ROUTE_CANCEL:
-        return ACTION_CANCEL;
-    case ROUTE_RESEND:
-        return ACTION_RESEND;
-    default:
-        return ACTION_DECIDE;
-    }
-}
-
 /* A decision of somebody who may not decide is on record, too. */
-static bool refuse(struct call *c, const char *code)
+static bool refuse(struct call *c, Cs__Commands__Decision decision, const char *code)
 {
     const struct refused r = {.organization_id = c->route.organization,
                               .request_id = c->route.request,
                               .approver_id = c->who.user->id,
-                              .decision = decision_of(c),
+                              .decision = decision,
                               .code = code};
     return verdict_record(c, &r);
 }
 
-static bool is_allowed(struct call *c, const struct found_request *f)
+static bool is_allowed(struct call *c, const struct found_request *f, enum action action)
 {
     struct view_entity policy;
     struct subject s = {0};
@@ -223,16 +199,16 @@ static bool is_allowed(struct call *c, const struct found_request *f)
         s.policy = (const Cs__Config__SigningPolicy *)policy.message;
     s.submitter_id = f->request->submitter->user_id;
     authenticate_for_policy(c, f->r->policy_id);
-    return authenticate_covers_policy(c, f->r->policy_id) &&
-           authorize(c->who.user, resends_own_mail(c) ? ACTION_DECIDE : action_of(c), &s);
+    return authenticate_covers_policy(c, f->r->policy_id) && authorize(c->who.user, action, &s);
 }
 
 /* To one who may see the request, why; to anybody else, nothing of it. */
-static void answer_not_allowed(struct call *c, const struct found_request *f, bool decides)
+static void answer_not_allowed(struct call *c, const struct found_request *f,
+                               Cs__Commands__Decision decision)
 {
-    if (decides && !refuse(c, "decision.not_an_approver"))
+    if (!refuse(c, decision, "decision.not_an_approver"))
         return;
-    if (decides && request_readable(c, f))
+    if (request_readable(c, f))
         answer_problem(
             c, 403, "decision.not_an_approver", NULL,
             c->who.user->is_ci
@@ -247,7 +223,7 @@ static bool cancel_awaited(struct call *c)
 {
     struct cs_err err = {0};
     Cs__Commands__RequestSubmitted *m = NULL;
-    if (c->route.id != ROUTE_CANCEL || deferred_upload_get(c, c->route.request, &m, NULL) != CS_OK)
+    if (deferred_upload_get(c, c->route.request, &m, NULL) != CS_OK)
         return false;
     const struct subject s = {.submitter_id = m->submitter == NULL ? "" : m->submitter->user_id};
     authenticate_for_policy(c, m->policy_id);
@@ -264,27 +240,71 @@ static bool cancel_awaited(struct call *c)
     return true;
 }
 
-/* The connection goes back before anybody waits for Kafka or the scheduler. */
-void handle_request_action(struct call *c)
+/* Releases the connection before the handler waits for Kafka or the scheduler. Returns false if the
+ * call is already answered. */
+static bool finish_reading(struct call *c)
+{
+    call_release_db(c);
+    return !http_replied(c->http);
+}
+
+static Cs__Common__SealedText *seal_comment(struct call *c)
+{
+    return verdict_seal(c, c->db, c->who.user->id, comment_of(c->json));
+}
+
+static void approve_or_deny(struct call *c, Cs__Commands__Decision decision)
 {
     struct found_request f;
     struct code k = {.sent = false};
-    if (cancel_awaited(c) || !request_find(c, &f) ||
-        (action_of(c) == ACTION_DECIDE && !read_code(c, &k)))
+    if (!request_find(c, &f) || !read_code(c, &k))
         return;
-    Cs__Common__SealedText *text = verdict_seal(c, c->db, c->who.user->id, comment_of(c->json));
-    const char *too_late = c->route.id == ROUTE_CANCEL ? late(c, c->db, &f) : NULL;
-    call_release_db(c);
-    if (http_replied(c->http))
+    Cs__Common__SealedText *comment = seal_comment(c);
+    if (!finish_reading(c))
         return;
-    const bool decides = action_of(c) == ACTION_DECIDE;
-    if (!is_allowed(c, &f)) {
-        answer_not_allowed(c, &f, decides);
-    } else if (c->route.id == ROUTE_CANCEL) {
-        cancel(c, too_late, text);
-    } else if (c->route.id == ROUTE_RESEND) {
-        resend(c);
-    } else {
-        decide(c, &f, &k, text);
-    }
+    if (is_allowed(c, &f, ACTION_DECIDE))
+        decide(c, &f, decision, &k, comment);
+    else
+        answer_not_allowed(c, &f, decision);
+}
+
+void handle_request_approve(struct call *c)
+{
+    approve_or_deny(c, CS__COMMANDS__DECISION__DECISION_APPROVE);
+}
+
+void handle_request_deny(struct call *c)
+{
+    approve_or_deny(c, CS__COMMANDS__DECISION__DECISION_DENY);
+}
+
+void handle_request_cancel(struct call *c)
+{
+    struct found_request f;
+    if (cancel_awaited(c) || !request_find(c, &f))
+        return;
+    Cs__Common__SealedText *reason = seal_comment(c);
+    const char *too_late = late(c, c->db, &f);
+    if (!finish_reading(c))
+        return;
+    if (is_allowed(c, &f, ACTION_CANCEL))
+        cancel(c, too_late, reason);
+    else
+        answer_forbidden(c);
+}
+
+void handle_request_resend(struct call *c)
+{
+    struct found_request f;
+    if (!request_find(c, &f))
+        return;
+    seal_comment(c); /* The command has no comment, but the API rejects an invalid one. */
+    if (!finish_reading(c))
+        return;
+    /* Approvers may have their own e-mail resent, but not those of the other approvers. */
+    const bool only_mine = json_is_true(json_object_get(c->json, "onlyMine"));
+    if (is_allowed(c, &f, only_mine ? ACTION_DECIDE : ACTION_RESEND))
+        resend(c, only_mine);
+    else
+        answer_forbidden(c);
 }

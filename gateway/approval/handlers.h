@@ -7,8 +7,14 @@ struct call;
 
 /* --- action.c --------------------------------------------------------------------------------- */
 
-/* Approves, denies or cancels a request, or resends its approval mail, as the route id says. */
-void handle_request_action(struct call *c);
+/* Approves a request as the caller. */
+void handle_request_approve(struct call *c);
+/* Denies a request as the caller. */
+void handle_request_deny(struct call *c);
+/* Cancels a request, or a submission that still waits for its artifact. */
+void handle_request_cancel(struct call *c);
+/* Resends a request's approval mails. */
+void handle_request_resend(struct call *c);
 
 /* --- decide.c --------------------------------------------------------------------------------- */
 

@@ -35,7 +35,7 @@ ROUTE("POST", "api/github/@/signingrequests", ROUTE_GITHUB_SUBMIT,
 ROUTE("GET", "api/github/@/signingrequests/#/status", ROUTE_STATUS,
     "status", CALLER, NULL, handle_status)
 ROUTE("GET", "api/github/@/signingrequests/#/signedartifact", ROUTE_SIGNED,
-    "signed_artifact", CALLER | DATABASE, NULL, handle_artifact_download)
+    "signed_artifact", CALLER | DATABASE, NULL, handle_signed_download)
 ROUTE("POST", "api/v1/decisions", ROUTE_DECIDE,
     "decide", VIEW | JSON | DATABASE, NULL, handle_decision)
 ROUTE("POST", "api/v1/decisions/preview", ROUTE_PREVIEW,
@@ -123,15 +123,15 @@ ROUTE("POST", "api/v1/@/signingrequests/signhash", ROUTE_SIGN_HASH,
 ROUTE("GET", "api/v1/@/signingrequests/repeat", ROUTE_REPEAT,
     "repeat", CALLER, NULL, handle_idempotency_lookup)
 ROUTE("GET", "api/v1/@/signingrequests/#", ROUTE_REQUEST,
-    "request", CALLER, NULL, handle_status)
+    "request", CALLER, NULL, handle_request_get)
 ROUTE_ALSO("GET", "api/v1/@/signingrequests/#/status", ROUTE_STATUS,
     "status", CALLER, NULL, handle_status)
 ROUTE_ALSO("GET", "api/v1/@/signingrequests/#/signedartifact", ROUTE_SIGNED,
-    "signed_artifact", CALLER | DATABASE, NULL, handle_artifact_download)
+    "signed_artifact", CALLER | DATABASE, NULL, handle_signed_download)
 ROUTE("GET", "api/v1/@/signingrequests/#/unsignedartifact", ROUTE_UNSIGNED,
-    "unsigned_artifact", CALLER | DATABASE, NULL, handle_artifact_download)
+    "unsigned_artifact", CALLER | DATABASE, NULL, handle_unsigned_download)
 ROUTE("GET", "api/v1/@/signingrequests/#/buildsettingsfile", ROUTE_SETTINGS,
-    "build_settings", CALLER | DATABASE, NULL, handle_artifact_download)
+    "build_settings", CALLER | DATABASE, NULL, handle_build_settings_download)
 ROUTE("GET", "api/v1/@/signingrequests/#/receipt", ROUTE_RECEIPT,
     "receipt", CALLER | DATABASE, NULL, handle_receipt)
 ROUTE("GET", "api/v1/@/signingrequests/#/proof", ROUTE_PROOF,
@@ -147,17 +147,17 @@ ROUTE("GET", "api/v1/@/signingrequests/#/timeline", ROUTE_TIMELINE,
 ROUTE("GET", "api/v1/@/events", ROUTE_EVENTS,
     "events", CALLER, NULL, handle_event_stream)
 ROUTE("GET", "api/v1/@/signingrequests/#/uploadunsignedartifact", ROUTE_UPLOAD,
-    "upload", CALLER, begin_upload, handle_upload)
+    "upload", CALLER, begin_upload_status, handle_upload_status)
 ROUTE_ALSO("POST", "api/v1/@/signingrequests/#/uploadunsignedartifact", ROUTE_UPLOAD,
     "upload", CALLER, begin_upload, handle_upload)
 ROUTE("POST", "api/v1/@/signingrequests/#/approve", ROUTE_APPROVE,
-    "approve", CALLER | JSON | DATABASE, NULL, handle_request_action)
+    "approve", CALLER | JSON | DATABASE, NULL, handle_request_approve)
 ROUTE("POST", "api/v1/@/signingrequests/#/deny", ROUTE_DENY,
-    "deny", CALLER | JSON | DATABASE, NULL, handle_request_action)
+    "deny", CALLER | JSON | DATABASE, NULL, handle_request_deny)
 ROUTE("POST", "api/v1/@/signingrequests/#/cancel", ROUTE_CANCEL,
-    "cancel", CALLER | JSON | DATABASE, NULL, handle_request_action)
+    "cancel", CALLER | JSON | DATABASE, NULL, handle_request_cancel)
 ROUTE("POST", "api/v1/@/signingrequests/#/resend", ROUTE_RESEND,
-    "resend", CALLER | JSON | DATABASE, NULL, handle_request_action)
+    "resend", CALLER | JSON | DATABASE, NULL, handle_request_resend)
 ROUTE("POST", "api/v1/@/keys/$/resume", ROUTE_KEYS_RESUME,
     "keys_resume", CALLER, NULL, handle_pin_resume)
 ROUTE("GET", "api/v1/@/cryptoki/mysigningpolicies", ROUTE_POLICIES,
@@ -239,7 +239,7 @@ ROUTE("GET", "api/v1/@/organization", ROUTE_ENTITY,
 ROUTE_ALSO("PUT", "api/v1/@/organization", ROUTE_ENTITY,
     "entities", CALLER | JSON, NULL, handle_entity_update)
 ROUTE("GET", "api/v1/@/organization/activity", ROUTE_ACTIVITY,
-    "activity", CALLER | DATABASE, NULL, handle_activity)
+    "activity", CALLER | DATABASE, NULL, handle_entity_activity)
 /* These match any kind of entity, so they come after the kinds that have their own rows. */
 ROUTE("GET", "api/v1/@/%", ROUTE_ENTITIES,
     "entities", CALLER | JSON, NULL, handle_entity_list)
@@ -252,7 +252,7 @@ ROUTE_ALSO("PUT", "api/v1/@/%/#", ROUTE_ENTITY,
 ROUTE_ALSO("DELETE", "api/v1/@/%/#", ROUTE_ENTITY,
     "entities", CALLER | JSON, NULL, handle_entity_delete)
 ROUTE_ALSO("GET", "api/v1/@/%/#/activity", ROUTE_ACTIVITY,
-    "activity", CALLER | DATABASE, NULL, handle_activity)
+    "activity", CALLER | DATABASE, NULL, handle_entity_activity)
 /* clang-format on */
 
 #undef ROUTE

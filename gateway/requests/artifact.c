@@ -11,15 +11,6 @@
 #include <stdio.h>
 #include <string.h>
 
-static void record_download(struct call *c, const Cs__Store__RequestRecord *r)
-{
-    const char *file = c->route.id == ROUTE_SIGNED     ? "signed"
-                       : c->route.id == ROUTE_SETTINGS ? "build-settings"
-                                                       : "unsigned";
-    if (strcmp(http_method(c->http), "HEAD") != 0)
-        activity_record_download(c, r, file);
-}
-
 static void answer_unreadable(struct call *c, enum cs_rc rc, const struct cs_err *err)
 {
     if (rc == CS_NOT_FOUND)
@@ -31,7 +22,7 @@ static void answer_unreadable(struct call *c, enum cs_rc rc, const struct cs_err
 }
 
 static void send_range(struct call *c, const Cs__Store__RequestRecord *record,
-                       const Cs__Common__Artifact *artifact, uint64_t size)
+                       const Cs__Common__Artifact *artifact, const char *kind, uint64_t size)
 {
     struct cs_err err = {0};
     struct cs_blob_stream *stream = NULL;
@@ -61,7 +52,8 @@ static void send_range(struct call *c, const Cs__Store__RequestRecord *record,
         answer_unreadable(c, rc, &err);
         return;
     }
-    record_download(c, record);
+    if (strcmp(http_method(c->http), "HEAD") != 0)
+        activity_record_download(c, record, kind);
     answer_file_name(c, artifact->file_name);
     http_reply_header(c->http, "ETag", etag);
     http_reply_header(c->http, "Cache-Control", "private");
@@ -74,54 +66,77 @@ static void send_range(struct call *c, const Cs__Store__RequestRecord *record,
     blob_reply(c->http, r == RANGE_PART ? 206 : 200, stream, first, length);
 }
 
+/* 'kind' names the file in the audit log. */
 static void send_artifact(struct call *c, const Cs__Store__RequestRecord *record,
-                          const Cs__Common__Artifact *artifact)
+                          const Cs__Common__Artifact *artifact, const char *kind)
 {
     struct cs_err err = {0};
     struct cs_blob_info info;
     const enum cs_rc rc = cs_blob_stat(c->g->blobs, artifact->blob, &info, &err);
     if (rc == CS_OK)
-        send_range(c, record, artifact, info.size);
+        send_range(c, record, artifact, kind, info.size);
     else
         answer_unreadable(c, rc, &err);
 }
 
-static const Cs__Common__Artifact *artifact_of(enum route_id route, const struct found_request *f)
+static void answer_not_ready(struct call *c, const struct found_request *f, const char *advice)
 {
-    if (route == ROUTE_SIGNED)
-        return f->r->signed_artifact;
-    return route == ROUTE_SETTINGS ? f->request->build_settings : f->request->artifact;
+    answer_problem(c, 400, "artifact.not_ready", NULL,
+                   "the artifact is not available; the request status is %s%s",
+                   request_status(request_state(f)), advice);
 }
 
 /* Jenkins asks for the file however the request ended: this is all that its log shows. */
-static void answer_none(struct call *c, const struct found_request *f)
+static void answer_not_signed(struct call *c, const struct found_request *f)
 {
     const Cs__Events__State state = request_state(f);
     const char *page = request_page(c, NULL, c->route.request);
     const char *why = f->r == NULL || f->r->failure == NULL ? "" : f->r->failure->message;
-    if (c->route.id == ROUTE_SIGNED && request_final(state))
+    if (request_final(state))
         answer_problem(c, 400, "artifact.not_ready", NULL,
                        "nothing was signed; see %s for the cause, fix it and submit the file "
                        "again; the request status is %s%s%s",
                        page, request_status(state), why[0] == '\0' ? "" : ": ", why);
     else
-        answer_problem(c, 400, "artifact.not_ready", NULL,
-                       "the artifact is not available; the request status is %s%s",
-                       request_status(state),
-                       c->route.id == ROUTE_SIGNED ? "; try again when it is Completed" : "");
+        answer_not_ready(c, f, "; try again when it is Completed");
 }
 
-void handle_artifact_download(struct call *c)
+void handle_signed_download(struct call *c)
 {
     struct found_request f;
     if (!request_load(c, &f))
         return;
     call_release_db(c);
-    const Cs__Common__Artifact *artifact = f.r == NULL ? NULL : artifact_of(c->route.id, &f);
-    if (artifact != NULL)
-        send_artifact(c, f.r, artifact);
-    else if (c->route.id != ROUTE_SETTINGS && hash_payload_has(&f, c->route.id == ROUTE_SIGNED))
-        hash_payload_send(c, &f, c->route.id == ROUTE_SIGNED);
+    if (f.r != NULL && f.r->signed_artifact != NULL)
+        send_artifact(c, f.r, f.r->signed_artifact, "signed");
+    else if (hash_payload_has(&f, true))
+        hash_payload_send(c, &f, true);
     else
-        answer_none(c, &f);
+        answer_not_signed(c, &f);
+}
+
+void handle_unsigned_download(struct call *c)
+{
+    struct found_request f;
+    if (!request_load(c, &f))
+        return;
+    call_release_db(c);
+    if (f.r != NULL && f.request->artifact != NULL)
+        send_artifact(c, f.r, f.request->artifact, "unsigned");
+    else if (hash_payload_has(&f, false))
+        hash_payload_send(c, &f, false);
+    else
+        answer_not_ready(c, &f, "");
+}
+
+void handle_build_settings_download(struct call *c)
+{
+    struct found_request f;
+    if (!request_load(c, &f))
+        return;
+    call_release_db(c);
+    if (f.r != NULL && f.request->build_settings != NULL)
+        send_artifact(c, f.r, f.request->build_settings, "build-settings");
+    else
+        answer_not_ready(c, &f, "");
 }

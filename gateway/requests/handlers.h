@@ -17,7 +17,9 @@ void handle_dashboard(struct call *c);
 
 /* --- status.c --------------------------------------------------------------------------------- */
 
-/* Returns a request in full, or only its status, as the route id says. */
+/* Returns a request in full. */
+void handle_request_get(struct call *c);
+/* Returns only the status of a request. */
 void handle_status(struct call *c);
 
 /* --- contents.c ------------------------------------------------------------------------------- */
@@ -37,9 +39,12 @@ void handle_receipt(struct call *c);
 
 /* --- artifact.c ------------------------------------------------------------------------------- */
 
-/* Sends the signed artifact, the unsigned artifact or the build settings file, as the route id
- * says. */
-void handle_artifact_download(struct call *c);
+/* Sends the signed artifact. */
+void handle_signed_download(struct call *c);
+/* Sends the artifact as it was submitted. */
+void handle_unsigned_download(struct call *c);
+/* Sends the build settings file. */
+void handle_build_settings_download(struct call *c);
 
 /* --- event_stream.c --------------------------------------------------------------------------- */
 

@@ -370,7 +370,7 @@ static json_t *full_status(struct call *c, struct cs_db *db, const struct found_
 }
 
 /* One look; the connection is given back before anybody waits. */
-static json_t *look(struct call *c, bool *final)
+static json_t *look(struct call *c, bool full, bool *final)
 {
     struct cs_err err = {0};
     struct found_request f;
@@ -382,7 +382,7 @@ static json_t *look(struct call *c, bool *final)
     }
     if (request_load(c, &f)) {
         *final = request_final(request_state(&f));
-        j = c->route.id == ROUTE_REQUEST ? full_status(c, c->db, &f) : short_status(c, &f);
+        j = full ? full_status(c, c->db, &f) : short_status(c, &f);
     }
     call_release_db(c);
     return j;
@@ -396,20 +396,20 @@ static bool is_news(const struct call *c, const json_t *j)
     return known != NULL && now != NULL && strcasecmp(known, now) != 0;
 }
 
-void handle_status(struct call *c)
+static void answer_status(struct call *c, bool full)
 {
     const int64_t wait_s = query_wait(http_query(c->http, "waitSeconds"), MAX_WAIT_S);
     const int64_t until = cs_monotonic_ms() + wait_s * 1000;
     c->waits = wait_s > 0;
     struct waiter *me = waiter_new(c->g->requests.waiters, c->route.request);
     bool final = false;
-    json_t *j = look(c, &final);
+    json_t *j = look(c, full, &final);
     json_t *first = json_deep_copy(j);
     while (j != NULL && !final && me != NULL && !is_news(c, j) && cs_monotonic_ms() < until) {
         const bool woken =
             waiter_wait(c->g->requests.waiters, me, (int)(until - cs_monotonic_ms()));
         json_decref(j);
-        j = look(c, &final);
+        j = look(c, full, &final);
         if (!woken || (j != NULL && !json_equal(j, first)))
             break;
     }
@@ -417,6 +417,16 @@ void handle_status(struct call *c)
     waiter_free(c->g->requests.waiters, me);
     if (j != NULL)
         answer_json(c, 200, j);
+}
+
+void handle_request_get(struct call *c)
+{
+    answer_status(c, true);
+}
+
+void handle_status(struct call *c)
+{
+    answer_status(c, false);
 }
 
 const char *status_assurance(const Cs__Config__SigningPolicy *p)

@@ -16,8 +16,12 @@ void handle_submit(struct call *c);
 
 /* Prepares to receive the body for handle_upload. */
 void begin_upload(struct call *c);
-/* Completes one part of a deferred upload, or reports how much has arrived. */
+/* Completes one part of a deferred upload. */
 void handle_upload(struct call *c);
+/* Opens the deferred upload for handle_upload_status. */
+void begin_upload_status(struct call *c);
+/* Reports how much of a deferred upload has arrived. */
+void handle_upload_status(struct call *c);
 
 /* --- hash.c ----------------------------------------------------------------------------------- */
 

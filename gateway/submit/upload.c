@@ -116,14 +116,16 @@ static void check_repeated_upload(struct call *c)
         answer_forbidden(c);
 }
 
-void begin_upload(struct call *c)
+/* Returns whether the upload is open. It is not after an error, which this function answers, or if
+ * the artifact has already arrived. */
+static bool open_upload(struct call *c)
 {
     static const struct body_sink sink = {.body = upload_write, .gone = upload_cleanup};
     struct upload_state *u = cs_arena_alloc(c->a, sizeof(*u));
     struct cs_err err = {0};
     if (u == NULL) {
         answer_later(c, "out of memory");
-        return;
+        return false;
     }
     u->file.draft.fd = -1;
     u->limit = quota_max_file_size(c);
@@ -136,15 +138,25 @@ void begin_upload(struct call *c)
         check_repeated_upload(c);
     call_release_db(c); /* an upload can take a long time */
     if (err.rc == CS_NOT_FOUND)
-        return; /* a repeated upload is read and discarded */
+        return false; /* a repeated upload is read and discarded */
     if (err.rc == CS_OK)
         err.rc = cs_blob_upload_open(c->g->blobs, c->route.request, &u->file, &u->size, &err);
     if (err.rc == CS_DENIED && cs_str_starts(err.code, "upload."))
         answer_problem(c, 410, err.code, NULL, "%s", err.msg);
     else if (err.rc != CS_OK)
         answer_error(c, &err);
-    else if (strcmp(http_method(c->http), "POST") == 0)
-        seek_to_part(c, u);
+    return err.rc == CS_OK;
+}
+
+void begin_upload_status(struct call *c)
+{
+    open_upload(c);
+}
+
+void begin_upload(struct call *c)
+{
+    if (open_upload(c))
+        seek_to_part(c, c->upload);
 }
 
 static enum cs_rc check_digest(const struct upload_state *u, struct cs_err *err)
@@ -202,13 +214,18 @@ static void answer_received(struct call *c, const struct upload_state *u, unsign
                 json_pack("{s:I,s:b}", "received", (json_int_t)u->size, "complete", complete));
 }
 
+void handle_upload_status(struct call *c)
+{
+    const struct upload_state *u = c->upload;
+    answer_received(c, u, 200, u->m == NULL);
+}
+
 void handle_upload(struct call *c)
 {
     struct upload_state *u = c->upload;
     struct cs_err err = u->err;
-    const bool is_query = strcmp(http_method(c->http), "POST") != 0;
-    if (u->m == NULL || is_query) {
-        answer_received(c, u, is_query ? 200 : 202, u->m == NULL);
+    if (u->m == NULL) {
+        answer_received(c, u, 202, true);
         return;
     }
     if (err.rc == CS_OK && u->total != CONTENT_RANGE_UNKNOWN && u->size < u->total) {
