@@ -6,7 +6,8 @@ cs_library(auditor_log
           restore/fork_check.c restore/rebuild.c restore/topic_leaves.c
           usage/key_usage.c
   DEPS cs_base cs_codec cs_tlog cs_crypto cs_trust cs_proof)
-cs_library(auditor_reconcile SOURCES alarm.c usage/hsm_counter.c usage/reconcile.c DEPS auditor_log cs_service PACKAGES Threads::Threads)
+cs_library(auditor_reconcile SOURCES alarm.c usage/hsm_counter.c usage/reconcile.c
+  DEPS auditor_log cs_service cs_threads PACKAGES Threads::Threads)
 cs_library(auditor_serve SOURCES serve.c DEPS auditor_log cs_http PACKAGES PkgConfig::MICROHTTPD)
 cs_library(auditor_blobs SOURCES log/blobs.c DEPS auditor_log cs_blobs)
 cs_library(auditor_witness SOURCES witness.c

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/periodic.h"
 #include "base/str.h"
 
 #include <errno.h>
@@ -19,15 +20,13 @@
 #include <unistd.h>
 
 enum { ARGS = 16, TIMEOUT_MS = 10000, TEXT = 8192 };
+enum { IDLE_MS = 3600 * 1000 }; /* any long time will do, because a request wakes the thread */
 
 struct hsm_counter {
     char *words; /* the command line, split in place into argv */
     char *argv[ARGS + 1];
-    pthread_t thread;
-    bool started;
+    struct cs_periodic *thread;
     pthread_mutex_t lock; /* guards all members below */
-    pthread_cond_t changed;
-    bool stop;
     enum hsm_counter_state state;
     struct hsm_counter_line lines[COUNTER_LINES];
     size_t n;
@@ -122,32 +121,29 @@ static enum cs_rc run_program(struct hsm_counter *c, struct cs_buf *out, struct 
     return rc;
 }
 
-static void *counter_run(void *arg)
+static int64_t read_if_requested(void *arg)
 {
     struct hsm_counter *c = arg;
+    struct cs_err err = {0};
+    struct hsm_counter_line lines[COUNTER_LINES];
+    size_t n = 0;
+    CS_AUTO_BUF text = CS_BUF_INIT(TEXT);
     pthread_mutex_lock(&c->lock);
-    for (;;) {
-        struct cs_err err = {0};
-        struct hsm_counter_line lines[COUNTER_LINES];
-        size_t n = 0;
-        CS_AUTO_BUF text = CS_BUF_INIT(TEXT);
-        while (!c->stop && c->state != COUNTER_BUSY)
-            pthread_cond_wait(&c->changed, &c->lock);
-        if (c->stop)
-            break;
-        pthread_mutex_unlock(&c->lock);
-        enum cs_rc rc = run_program(c, &text, &err);
-        const char *printed = cs_buf_cstr(&text);
-        if (rc == CS_OK)
-            rc = hsm_counter_parse(printed == NULL ? "" : printed, lines, &n, &err);
-        pthread_mutex_lock(&c->lock);
-        memcpy(c->lines, lines, n * sizeof(lines[0]));
-        c->n = n;
-        cs_str_cut(c->why, sizeof(c->why), err.msg);
-        c->state = rc == CS_OK ? COUNTER_READ : COUNTER_FAILED;
-    }
+    const bool requested = c->state == COUNTER_BUSY;
     pthread_mutex_unlock(&c->lock);
-    return NULL;
+    if (!requested)
+        return IDLE_MS;
+    enum cs_rc rc = run_program(c, &text, &err);
+    const char *printed = cs_buf_cstr(&text);
+    if (rc == CS_OK)
+        rc = hsm_counter_parse(printed == NULL ? "" : printed, lines, &n, &err);
+    pthread_mutex_lock(&c->lock);
+    memcpy(c->lines, lines, n * sizeof(lines[0]));
+    c->n = n;
+    cs_str_cut(c->why, sizeof(c->why), err.msg);
+    c->state = rc == CS_OK ? COUNTER_READ : COUNTER_FAILED;
+    pthread_mutex_unlock(&c->lock);
+    return IDLE_MS;
 }
 
 enum cs_rc hsm_counter_start(const char *program, struct hsm_counter **out, struct cs_err *err)
@@ -166,12 +162,11 @@ enum cs_rc hsm_counter_start(const char *program, struct hsm_counter **out, stru
          w = strtok_r(NULL, " \t", &rest))
         c->argv[n++] = w;
     pthread_mutex_init(&c->lock, NULL);
-    pthread_cond_init(&c->changed, NULL);
-    if (pthread_create(&c->thread, NULL, counter_run, c) != 0) {
+    const enum cs_rc rc = cs_periodic_start(read_if_requested, c, &c->thread, err);
+    if (rc != CS_OK) {
         hsm_counter_stop(c);
-        return cs_err_set(err, CS_FATAL, "cannot start a thread: %s", strerror(errno));
+        return rc;
     }
-    c->started = true;
     *out = c;
     return CS_OK;
 }
@@ -180,13 +175,7 @@ void hsm_counter_stop(struct hsm_counter *c)
 {
     if (c == NULL)
         return;
-    pthread_mutex_lock(&c->lock);
-    c->stop = true;
-    pthread_cond_broadcast(&c->changed);
-    pthread_mutex_unlock(&c->lock);
-    if (c->started)
-        pthread_join(c->thread, NULL);
-    pthread_cond_destroy(&c->changed);
+    cs_periodic_stop(c->thread);
     pthread_mutex_destroy(&c->lock);
     cs_free(c->words);
     cs_free(c);
@@ -196,8 +185,8 @@ void hsm_counter_request(struct hsm_counter *c)
 {
     pthread_mutex_lock(&c->lock);
     c->state = COUNTER_BUSY;
-    pthread_cond_broadcast(&c->changed);
     pthread_mutex_unlock(&c->lock);
+    cs_periodic_wake(c->thread);
 }
 
 enum hsm_counter_state hsm_counter_result(struct hsm_counter *c,

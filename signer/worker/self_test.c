@@ -7,6 +7,7 @@
 #include "base/guard.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "base/periodic.h"
 #include "base/str.h"
 #include "base/wait.h"
 #include "keyd_socket.h"
@@ -29,12 +30,10 @@ struct result {
 struct self_test {
     struct worker *w;
     char installation[CS_INSTALLATION_ID_TEXT];
-    pthread_mutex_t lock; /* guards results and stop */
+    pthread_mutex_t lock; /* guards results */
     pthread_cond_t changed;
     struct result results[PARTS];
-    bool stop;
-    pthread_t thread;
-    bool running;
+    struct cs_periodic *thread;
 };
 
 static enum cs_rc test_store(const struct self_test *t, struct cs_err *err)
@@ -120,24 +119,20 @@ static int64_t due_ms(const struct self_test *t, enum part part)
     return r->tested_ms == 0 ? 0 : r->tested_ms + (r->passed ? parts[part].every_ms : RETRY_MS);
 }
 
-static void *test_thread(void *arg)
+/* Runs the test that is due first, or returns the time until it is due. */
+static int64_t run_due_test(void *arg)
 {
     struct self_test *t = arg;
+    enum part next = STORE;
     pthread_mutex_lock(&t->lock);
-    while (!t->stop) {
-        enum part next = STORE;
-        for (enum part part = SANDBOX; part < PARTS; part++)
-            next = due_ms(t, part) < due_ms(t, next) ? part : next;
-        if (cs_monotonic_ms() < due_ms(t, next)) {
-            cs_cond_wait(&t->changed, &t->lock, due_ms(t, next));
-            continue;
-        }
-        pthread_mutex_unlock(&t->lock);
-        run_test(t, next);
-        pthread_mutex_lock(&t->lock);
-    }
+    for (enum part part = SANDBOX; part < PARTS; part++)
+        next = due_ms(t, part) < due_ms(t, next) ? part : next;
+    const int64_t wait_ms = due_ms(t, next) - cs_monotonic_ms();
     pthread_mutex_unlock(&t->lock);
-    return NULL;
+    if (wait_ms > 0)
+        return wait_ms;
+    run_test(t, next);
+    return 0;
 }
 
 /* A worker's own key daemon can sign without its state directory, except under hourly limits. */
@@ -163,6 +158,7 @@ static bool part_explains(struct self_test *t, enum part part, int64_t started_m
                           struct cs_err *err)
 {
     const struct result r = run_test(t, part);
+    cs_periodic_wake(t->thread); /* a failed part is due again sooner */
     if (r.passed && r.failing_ms < started_ms)
         return false;
     *err = r.why;
@@ -203,23 +199,14 @@ enum cs_rc self_test_start(struct worker *w, struct self_test **out, struct cs_e
     CS_TRY(cs_installation_id(cs_option_text(w->options, "trust.root"), t->installation, err));
     for (enum part part = STORE; part < PARTS; part++)
         report(t, part, false, "the self-test has not finished yet");
-    const int rc = pthread_create(&t->thread, NULL, test_thread, t);
-    if (rc != 0)
-        return cs_err_set(err, CS_FATAL, "cannot start a thread: %s", strerror(rc));
-    t->running = true;
-    return CS_OK;
+    return cs_periodic_start(run_due_test, t, &t->thread, err);
 }
 
 void self_test_stop(struct self_test *t)
 {
     if (t == NULL)
         return;
-    pthread_mutex_lock(&t->lock);
-    t->stop = true;
-    pthread_cond_broadcast(&t->changed);
-    pthread_mutex_unlock(&t->lock);
-    if (t->running)
-        pthread_join(t->thread, NULL);
+    cs_periodic_stop(t->thread);
     pthread_cond_destroy(&t->changed);
     pthread_mutex_destroy(&t->lock);
     cs_free(t);
