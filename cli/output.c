@@ -5,6 +5,7 @@
 #include "base/atomic_output.h"
 #include "base/str.h"
 #include "cli.h"
+#include "codec/json_members.h"
 
 #include <ctype.h>
 #include <stdarg.h>
@@ -157,9 +158,8 @@ const char *cli_user_text(const json_t *user, char out[CLI_USER_TEXT])
     cli_escape(cli_member(user, "slug"), slug, sizeof(slug));
     cli_escape(cli_member(user, "name"), name, sizeof(name));
     const bool both = slug[0] != '\0' && name[0] != '\0'; /* an older gateway sends no slug */
-    snprintf(out, CLI_USER_TEXT, "%s%s%s%s%s",
-             json_is_true(json_object_get(user, "isCi")) ? "[CI] " : "", slug, both ? " (" : "",
-             name, both ? ")" : "");
+    snprintf(out, CLI_USER_TEXT, "%s%s%s%s%s", cs_json_is_true(user, "isCi") ? "[CI] " : "", slug,
+             both ? " (" : "", name, both ? ")" : "");
     return out;
 }
 
@@ -175,6 +175,5 @@ void cli_printf(const struct cli_args *args, const char *fmt, ...)
 
 const char *cli_member(const json_t *j, const char *name)
 {
-    const char *v = json_string_value(json_object_get(j, name));
-    return v == NULL ? "" : v;
+    return cs_json_text(j, name);
 }

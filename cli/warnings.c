@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "warnings.h"
 
+#include "codec/json_members.h"
 #include "output.h"
 
 #include <stdio.h>
@@ -9,7 +10,7 @@
 void cli_print_warnings(const json_t *document)
 {
     const json_t *list = json_object_get(document, "warnings");
-    const long long omitted = json_integer_value(json_object_get(document, "warningsOmitted"));
+    const long long omitted = cs_json_integer(document, "warningsOmitted");
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *w = json_array_get(list, i);
         char path[1024];

@@ -6,6 +6,7 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/uuid.h"
+#include "codec/json_members.h"
 
 #include "proto/config.pb-c.h"
 
@@ -25,13 +26,12 @@ static enum cs_rc malformed(const char *what, size_t i, struct cs_err *err)
 
 static enum cs_rc check_change(const json_t *c, size_t i, struct cs_err *err)
 {
-    const char *id = json_string_value(json_object_get(c, "id"));
+    const char *id = cs_json_string(c, "id");
     const json_t *signatures = json_object_get(c, "signatures");
     const json_t *s = NULL;
     size_t k = 0;
     if (id == NULL || !cs_uuid_valid(id) || !json_is_integer(json_object_get(c, "kind")) ||
-        json_integer_value(json_object_get(c, "revision")) < 1 ||
-        json_string_value(json_object_get(c, "body")) == NULL ||
+        cs_json_integer(c, "revision") < 1 || cs_json_string(c, "body") == NULL ||
         (signatures != NULL && !json_is_array(signatures)))
         return malformed("change", i, err);
     if (json_array_size(signatures) > CHANGES_MAX_SIGNATURES)
@@ -39,9 +39,8 @@ static enum cs_rc check_change(const json_t *c, size_t i, struct cs_err *err)
                            "change %zu has more than %d signatures", i, CHANGES_MAX_SIGNATURES);
     json_array_foreach(signatures, k, s)
     {
-        const char *key_id = json_string_value(json_object_get(s, "keyId"));
-        if (key_id == NULL || strlen(key_id) != CS_KEY_ID - 1 ||
-            json_string_value(json_object_get(s, "sig")) == NULL)
+        const char *key_id = cs_json_string(s, "keyId");
+        if (key_id == NULL || strlen(key_id) != CS_KEY_ID - 1 || cs_json_string(s, "sig") == NULL)
             return malformed("signature of change", i, err);
     }
     return CS_OK;
@@ -49,14 +48,14 @@ static enum cs_rc check_change(const json_t *c, size_t i, struct cs_err *err)
 
 static enum cs_rc check(const json_t *j, struct cs_err *err)
 {
-    const char *format = json_string_value(json_object_get(j, "format"));
+    const char *format = cs_json_string(j, "format");
     const json_t *changes = json_object_get(j, "changes");
     const json_t *people = json_object_get(j, "people");
     const json_t *c = NULL;
     size_t i = 0;
     if (format == NULL || strcmp(format, format_name) != 0 ||
-        json_string_value(json_object_get(j, "organizationId")) == NULL ||
-        !json_is_array(changes) || !json_is_array(people))
+        cs_json_string(j, "organizationId") == NULL || !json_is_array(changes) ||
+        !json_is_array(people))
         return malformed("format", 0, err);
     if (json_array_size(changes) > CHANGES_MAX || json_array_size(people) > CHANGES_MAX)
         return cs_err_code(err, CS_LIMIT, "changes.malformed",
@@ -64,9 +63,8 @@ static enum cs_rc check(const json_t *j, struct cs_err *err)
     json_array_foreach(changes, i, c) CS_TRY(check_change(c, i, err));
     json_array_foreach(people, i, c)
     {
-        if (json_string_value(json_object_get(c, "userId")) == NULL ||
-            json_string_value(json_object_get(c, "name")) == NULL ||
-            json_string_value(json_object_get(c, "email")) == NULL)
+        if (cs_json_string(c, "userId") == NULL || cs_json_string(c, "name") == NULL ||
+            cs_json_string(c, "email") == NULL)
             return malformed("person", i, err);
     }
     return CS_OK;
@@ -116,7 +114,7 @@ enum cs_rc change_file_body(const json_t *change, struct cs_arena *a, struct cs_
                             struct cs_err *err)
 {
     CS_AUTO_BUF body = CS_BUF_INIT(MAX_BODY);
-    const char *text = json_string_value(json_object_get(change, "body"));
+    const char *text = cs_json_string(change, "body");
     CS_TRY(cs_base64_decode(text, strlen(text), &body, err));
     const void *copy = cs_arena_memdup(a, body.ptr, body.len);
     if (copy == NULL)
@@ -127,9 +125,8 @@ enum cs_rc change_file_body(const json_t *change, struct cs_arena *a, struct cs_
 
 bool change_file_is_policy(const json_t *change)
 {
-    return json_integer_value(json_object_get(change, "kind")) ==
-               CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY &&
-           !json_is_true(json_object_get(change, "deleted"));
+    return cs_json_integer(change, "kind") == CS__CONFIG__ENTITY_KIND__ENTITY_SIGNING_POLICY &&
+           !cs_json_is_true(change, "deleted");
 }
 
 enum cs_rc change_file_add_signature(json_t *change, const char *key_id,
@@ -143,7 +140,7 @@ enum cs_rc change_file_add_signature(json_t *change, const char *key_id,
     }
     for (size_t i = json_array_size(list); i > 0; i--) {
         const json_t *s = json_array_get(list, i - 1);
-        if (strcmp(json_string_value(json_object_get(s, "keyId")), key_id) == 0)
+        if (strcmp(cs_json_string(s, "keyId"), key_id) == 0)
             json_array_remove(list, i - 1);
     }
     if (json_array_size(list) >= CHANGES_MAX_SIGNATURES)

@@ -9,6 +9,7 @@
 #include "change_file.h"
 #include "client/http.h"
 #include "codec/envelope.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "config/entity.h"
 #include "crypto/hash.h"
@@ -210,7 +211,7 @@ static enum cs_rc read_signed(struct cs_build *b, const json_t *e, struct cs_bui
 {
     CS_AUTO_BUF body = CS_BUF_INIT(MAX_BODY);
     const char *text = cli_member(e, "signedBody");
-    h->signed_revision = (uint64_t)json_integer_value(json_object_get(e, "signedRevision"));
+    h->signed_revision = (uint64_t)cs_json_integer(e, "signedRevision");
     h->signed_body = h->signed_revision == h->revision ? h->body : (struct cs_bytes){0};
     if (*text == '\0')
         return CS_OK;
@@ -223,19 +224,19 @@ static enum cs_rc read_head(struct cs_build *b, const json_t *e, struct cs_err *
 {
     CS_AUTO_BUF body = CS_BUF_INIT(MAX_BODY);
     struct cs_build_head *h = &b->heads[b->n_heads];
-    const char *text = json_string_value(json_object_get(e, "body"));
-    const char *id = json_string_value(json_object_get(e, "id"));
-    const char *slug = json_string_value(json_object_get(e, "slug"));
+    const char *text = cs_json_string(e, "body");
+    const char *id = cs_json_string(e, "id");
+    const char *slug = cs_json_string(e, "slug");
     if (text == NULL || id == NULL || slug == NULL)
         return cs_err_set(err, CS_INVALID,
                           "the configuration that the gateway returned cannot be parsed");
     CS_TRY(cs_base64_decode(text, strlen(text), &body, err));
-    h->kind = (int)json_integer_value(json_object_get(e, "kind"));
+    h->kind = (int)cs_json_integer(e, "kind");
     h->id = cs_arena_strdup(b->a, id);
     h->slug = cs_arena_strdup(b->a, slug);
-    h->revision = (uint64_t)json_integer_value(json_object_get(e, "revision"));
-    h->deleted = json_is_true(json_object_get(e, "deleted"));
-    h->unbound = json_integer_value(json_object_get(e, "signaturesMissing")) > 0;
+    h->revision = (uint64_t)cs_json_integer(e, "revision");
+    h->deleted = cs_json_is_true(e, "deleted");
+    h->unbound = cs_json_integer(e, "signaturesMissing") > 0;
     h->body = cs_bytes(cs_arena_memdup(b->a, body.ptr, body.len), body.len);
     if (h->id == NULL || h->slug == NULL)
         return nomem(err);
@@ -266,11 +267,10 @@ enum cs_rc config_read_heads(struct cs_build *b, struct cli_http *h, struct cs_e
 static enum cs_rc add_head(struct cs_build *b, const json_t *change, struct cs_err *err)
 {
     ProtobufCMessage *m = NULL;
-    struct cs_build_head h = {
-        .kind = (int)json_integer_value(json_object_get(change, "kind")),
-        .id = cli_member(change, "id"),
-        .deleted = json_is_true(json_object_get(change, "deleted")),
-        .revision = (uint64_t)json_integer_value(json_object_get(change, "revision"))};
+    struct cs_build_head h = {.kind = (int)cs_json_integer(change, "kind"),
+                              .id = cli_member(change, "id"),
+                              .deleted = cs_json_is_true(change, "deleted"),
+                              .revision = (uint64_t)cs_json_integer(change, "revision")};
     const ProtobufCMessageDescriptor *d = cs_entity_body(h.kind);
     size_t at = 0;
     if (d == NULL || change_file_is_policy(change))

@@ -3,6 +3,7 @@
 #include "config_pending.h"
 
 #include "base/clock.h"
+#include "codec/json_members.h"
 #include "output.h"
 
 #include <stdio.h>
@@ -26,8 +27,7 @@ static enum cs_rc count_missing(struct cli_http *h, const json_t *changes, size_
     *out = 0;
     json_array_foreach(changes, i, e)
     {
-        *out += json_integer_value(json_object_get(revisions, cli_member(e, "id"))) <
-                json_integer_value(json_object_get(e, "revision"));
+        *out += cs_json_integer(revisions, cli_member(e, "id")) < cs_json_integer(e, "revision");
     }
     return CS_OK;
 }
@@ -39,7 +39,7 @@ enum cs_rc config_pending_wait(struct cli_http *h, const json_t *answer, long se
     const int64_t until = cs_monotonic_ms() + (int64_t)seconds * 1000;
     const json_t *changes = json_object_get(answer, "applied");
     size_t missing = json_array_size(changes);
-    if (!json_is_true(json_object_get(answer, "pending")))
+    if (!cs_json_is_true(answer, "pending"))
         return CS_OK;
     fprintf(stderr,
             "countersign: the gateway accepted %zu changes and is waiting for Kafka to acknowledge "

@@ -11,6 +11,7 @@
 #include "client/http.h"
 #include "codec/envelope.h"
 #include "codec/field.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "output.h"
 #include "tables/admin.h"
@@ -29,7 +30,7 @@ enum { ARENA = 1 << 20, MAX_BODY = 4096, MAX_FILE = 64 * 1024, PATH = 160 };
 static void print_one(const json_t *f)
 {
     printf("%-12s %s  %s by %s: %s\n", cli_member(f, "kind"), cli_member(f, "name"),
-           json_is_true(json_object_get(f, "frozen")) ? "frozen" : "thawed", cli_member(f, "by"),
+           cs_json_is_true(f, "frozen") ? "frozen" : "thawed", cli_member(f, "by"),
            cli_member(f, "reason"));
 }
 
@@ -174,7 +175,7 @@ static enum cs_rc make_thaw(const struct cli_args *args, const json_t *all, cons
     struct cs_bytes bytes;
     CS_TRY(body_of(f, a, &m, &bytes, err));
     m->thawed = true;
-    m->revision = (uint64_t)json_integer_value(json_object_get(f, "revision")) + 1;
+    m->revision = (uint64_t)cs_json_integer(f, "revision") + 1;
     m->by = cs_field_text(cli_member(all, "you"));
     m->reason = cs_field_text(cli_value(args, "reason"));
     CS_TRY(cs_message_pack(&m->base, a, &bytes, err));
@@ -264,7 +265,7 @@ static enum cs_rc export_thaw(const struct cli_args *args, const char *path, jso
                               const json_t *f, struct cs_err *err)
 {
     const size_t have = json_array_size(json_object_get(thaw, "signatures"));
-    const int need = (int)json_integer_value(json_object_get(f, "signaturesToThaw"));
+    const int need = (int)cs_json_integer(f, "signaturesToThaw");
     CS_TRY(write_file(path, thaw, err));
     if (cli_wants_json(args))
         cli_print_json(json_pack("{s:s,s:I,s:i}", "file", path, "signatures", (json_int_t)have,

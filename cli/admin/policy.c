@@ -9,6 +9,7 @@
 #include "cli.h"
 #include "client/http.h"
 #include "codec/envelope.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "config_changes.h"
 #include "output.h"
@@ -239,11 +240,11 @@ static enum cs_rc send_signatures(struct signing *s, const char *id, const char 
     CS_TRY(path_of_draft(id, path, err));
     const struct cli_request q = {.method = "PUT", .path = path, .json = body, .out_fd = -1};
     CS_TRY(cli_http_json(s->h, &q, &answer, err));
-    const json_int_t missing = json_integer_value(json_object_get(answer, "signaturesMissing"));
+    const json_int_t missing = cs_json_integer(answer, "signaturesMissing");
     if (missing > 0)
         printf("signed with key %s; administrator signatures still required: %lld\n", key_id,
                (long long)missing);
-    else if (json_is_true(json_object_get(answer, "pending")))
+    else if (cs_json_is_true(answer, "pending"))
         printf("signed with key %s; the change takes effect when Kafka acknowledges it\n", key_id);
     else
         printf("signed with key %s; the change is now in effect\n", key_id);
@@ -257,11 +258,10 @@ static void print_draft(const json_t *d)
     printf("%s  %s  ", cli_member(d, "draftId"), cli_member(d, "preparedAt"));
     char user[CLI_USER_TEXT];
     fputs(cli_user_text(json_object_get(d, "preparedBy"), user), stdout);
-    if (json_is_true(json_object_get(d, "outdated")))
+    if (cs_json_is_true(d, "outdated"))
         fputs(", outdated", stdout);
     else
-        printf(", %lld signatures missing",
-               (long long)json_integer_value(json_object_get(d, "signaturesMissing")));
+        printf(", %lld signatures missing", (long long)cs_json_integer(d, "signaturesMissing"));
     json_array_foreach(json_object_get(d, "entities"), i, e)
         printf("%s %s/%s", i == 0 ? ":" : ",", cli_member(e, "kind"), cli_member(e, "slug"));
     putchar('\n');

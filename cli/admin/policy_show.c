@@ -7,6 +7,7 @@
 #include "base/hex.h"
 #include "base/str.h"
 #include "codec/json.h"
+#include "codec/json_members.h"
 #include "crypto/hash.h"
 #include "webauthn/webauthn.h"
 
@@ -18,7 +19,7 @@ enum { MAX_SALT = 64, MAX_ADDRESS = 256 };
 
 static const char *name_of(const struct policy_context *c, const char *id)
 {
-    const char *name = json_string_value(json_object_get(c->names, id));
+    const char *name = cs_json_string(c->names, id);
     return name != NULL ? name : id;
 }
 
@@ -29,8 +30,8 @@ static bool address_matches(const char *email, const json_t *approver)
     char lower[MAX_ADDRESS];
     char hex[2 * CS_SHA256_SIZE + 1];
     uint8_t hash[CS_SHA256_SIZE];
-    const char *salt_hex = json_string_value(json_object_get(approver, "address_salt"));
-    const char *want = json_string_value(json_object_get(approver, "address_hash"));
+    const char *salt_hex = cs_json_string(approver, "address_salt");
+    const char *want = cs_json_string(approver, "address_hash");
     const size_t n = strlen(email);
     const size_t n_salt = salt_hex == NULL ? 0 : strlen(salt_hex) / 2;
     if (n_salt == 0 || n_salt > sizeof(salt) || want == NULL || n >= sizeof(lower) ||
@@ -47,15 +48,15 @@ static bool address_matches(const char *email, const json_t *approver)
 static enum cs_rc add_approver(const struct policy_context *c, const json_t *approver,
                                struct cs_buf *out, struct cs_err *err)
 {
-    const char *id = json_string_value(json_object_get(approver, "user_id"));
-    const char *hash = json_string_value(json_object_get(approver, "address_hash"));
+    const char *id = cs_json_string(approver, "user_id");
+    const char *hash = cs_json_string(approver, "address_hash");
     const json_t *p = NULL;
     size_t i = 0;
     id = id == NULL ? "" : id;
     json_array_foreach(c->people, i, p)
     {
-        const char *email = json_string_value(json_object_get(p, "email"));
-        if (strcmp(json_string_value(json_object_get(p, "userId")), id) == 0 &&
+        const char *email = cs_json_string(p, "email");
+        if (strcmp(cs_json_string(p, "userId"), id) == 0 &&
             (!CS_GUARD("policy-shown-address") || address_matches(email, approver)))
             return cs_buf_addf(out, err, "%s <%s>", name_of(c, id), email);
     }
@@ -86,9 +87,9 @@ static enum cs_rc add_passkeys(const json_t *approver, struct cs_buf *out, struc
     json_array_foreach(json_object_get(approver, "passkeys"), i, passkey)
     {
         char fingerprint[CS_WEBAUTHN_FINGERPRINT] = "invalid";
-        const char *key = json_string_value(json_object_get(passkey, "public_key"));
-        const char *origin = json_string_value(json_object_get(passkey, "origin"));
-        const char *party = json_string_value(json_object_get(passkey, "relying_party"));
+        const char *key = cs_json_string(passkey, "public_key");
+        const char *origin = cs_json_string(passkey, "origin");
+        const char *party = cs_json_string(passkey, "relying_party");
         if (key != NULL)
             fingerprint_of(key, fingerprint);
         CS_TRY(cs_buf_addf(out, err, " [passkey %s for %s at %s]", fingerprint,
@@ -104,7 +105,7 @@ static enum cs_rc add_trusted_build(const struct policy_context *c, const json_t
     const ProtobufCMessageDescriptor *d = &cs__config__trusted_build__descriptor;
     for (unsigned i = 0; i < d->n_fields; i++) {
         const char *name = d->fields[i].name;
-        const char *value = json_string_value(json_object_get(rule, name));
+        const char *value = cs_json_string(rule, name);
         if (strcmp(name, "restricted_repository") == 0)
             name = "repository";
         if (strcmp(name, "user_id") == 0)

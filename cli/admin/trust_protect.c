@@ -9,6 +9,7 @@
 #include "change_file.h"
 #include "client/http.h"
 #include "codec/field.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
 #include "evidence/freeze.h"
@@ -59,8 +60,7 @@ static const void *parse_entity(const struct target *t, const json_t *entity,
 {
     struct cs_bytes body;
     ProtobufCMessage *m = NULL;
-    if (json_integer_value(json_object_get(entity, "kind")) != kind ||
-        json_is_true(json_object_get(entity, "deleted")) ||
+    if (cs_json_integer(entity, "kind") != kind || cs_json_is_true(entity, "deleted") ||
         change_file_body(entity, t->a, &body, NULL) != CS_OK ||
         cs_message_unpack(type, body, t->a, &m, NULL) != CS_OK)
         return NULL;

@@ -4,6 +4,7 @@
 #include "base/str.h"
 #include "browser_login.h"
 #include "cli.h"
+#include "codec/json_members.h"
 #include "connection_options.h"
 #include "http.h"
 #include "output.h"
@@ -42,7 +43,7 @@ static void print_me(const json_t *me)
     } else {
         printf("\n  API token: %s", cli_member(json_object_get(me, "token"), "name"));
     }
-    if (session != NULL && !json_is_true(json_object_get(account, "secondFactor")))
+    if (session != NULL && !cs_json_is_true(account, "secondFactor"))
         printf("\n  two-factor authentication is off; to turn it on, run: countersign "
                "authenticator add");
     putchar('\n');

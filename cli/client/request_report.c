@@ -3,6 +3,7 @@
 #include "request_report.h"
 
 #include "base/str.h"
+#include "codec/json_members.h"
 #include "output.h"
 #include "warnings.h"
 
@@ -67,7 +68,7 @@ static void describe_approval(const json_t *status, char line[REPORT_LINE])
 {
     const json_t *approvals = json_object_get(status, "approvals");
     const json_t *asked = json_object_get(approvals, "asked");
-    const json_int_t required = json_integer_value(json_object_get(approvals, "required"));
+    const json_int_t required = cs_json_integer(approvals, "required");
     const size_t n = json_array_size(asked);
     append(line, "Waiting for approval");
     if (required > 1)
@@ -114,8 +115,7 @@ static void report_phase(struct request_report *r, const json_t *status)
         json_object_get(status, "frozen") != NULL || json_object_get(status, "waiting") != NULL;
     memcpy(r->phase, line, sizeof(line));
     if (queue != NULL)
-        append(line, "; position %lld in the queue",
-               (long long)json_integer_value(json_object_get(queue, "position")));
+        append(line, "; position %lld in the queue", (long long)cs_json_integer(queue, "position"));
     if (json_is_integer(eta))
         append(line, ", about %lld s", (long long)json_integer_value(eta));
     /* The reason for a block can be wider than the terminal, and could then not be overwritten. */
@@ -156,7 +156,7 @@ void request_report_update(struct request_report *r, const json_t *status)
         r->warned = true;
     }
     report_decisions(r, status);
-    if (json_is_true(json_object_get(status, "isFinalStatus")))
+    if (cs_json_is_true(status, "isFinalStatus"))
         report_result(r, status);
     else
         report_phase(r, status);

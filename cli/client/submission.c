@@ -11,6 +11,7 @@
 #include "base/uuid.h"
 #include "ci/idempotency_key.h"
 #include "ci/origin.h"
+#include "codec/json_members.h"
 #include "crypto/hash.h"
 #include "output.h"
 #include "preflight.h"
@@ -238,13 +239,13 @@ static enum cs_rc look_up(const struct submission *s, const char *key, json_t **
     CS_AUTO(json_t) j = json_loadb((const char *)answer.body.ptr, answer.body.len, 0, NULL);
     cs_buf_done(&answer.body);
     if (CS_GUARD("cli-submit-without-lookup") &&
-        (answer.status == 503 || json_is_true(json_object_get(j, "unknown"))))
+        (answer.status == 503 || cs_json_is_true(j, "unknown")))
         return CS_NOT_FOUND;
     if (rc == CS_RETRY || rc == CS_NOMEM)
         return rc;
     /* Ignore other errors: the submission will report them, and an older gateway lacks this
      * route. */
-    if (rc == CS_OK && json_is_true(json_object_get(j, "found")))
+    if (rc == CS_OK && cs_json_is_true(j, "found"))
         *out = CS_STEAL(j);
     return CS_OK;
 }
@@ -318,7 +319,7 @@ static enum cs_rc find_or_send(const struct submission *s, const struct ci_build
         return rc == CS_INVALID && strcmp(err->code, "idempotency.other_body") == 0 ? CS_EXISTS
                                                                                     : rc;
     }
-    if (!json_is_true(json_object_get(found, "current")))
+    if (!cs_json_is_true(found, "current"))
         return CS_EXISTS;
     if (!cli_wants_json(s->a))
         fprintf(stderr, "%s: this build (%s) has submitted it before; using the existing request\n",

@@ -3,6 +3,7 @@
 #include "base/file.h"
 #include "base/str.h"
 #include "cli.h"
+#include "codec/json_members.h"
 #include "connection_options.h"
 #include "http.h"
 #include "output.h"
@@ -43,11 +44,9 @@ static void print_user(const json_t *u)
     const json_t *role = NULL;
     size_t i = 0;
     /* The CI column precedes the name, so that no name can imitate it. */
-    printf("%-20s %-6s  ", cli_member(u, "slug"),
-           json_is_true(json_object_get(u, "isCi")) ? "CI" : "person");
+    printf("%-20s %-6s  ", cli_member(u, "slug"), cs_json_is_true(u, "isCi") ? "CI" : "person");
     cli_print_escaped(cli_member(u, "name"));
-    printf("  %s%s", cli_member(u, "email"),
-           json_is_true(json_object_get(u, "disabled")) ? "  disabled" : "");
+    printf("  %s%s", cli_member(u, "email"), cs_json_is_true(u, "disabled") ? "  disabled" : "");
     json_array_foreach(json_object_get(u, "roles"), i, role)
         printf("  %s", json_string_value(role));
     putchar('\n');
@@ -199,10 +198,10 @@ static void print_tokens(const json_t *j)
     size_t i = 0;
     json_array_foreach(json_object_get(j, "tokens"), i, t)
         printf("%s  %-20s %s%s\n", cli_member(t, "tokenId"), cli_member(t, "name"),
-               json_is_true(json_object_get(t, "revoked")) ? "revoked"
-               : cli_member(t, "expiresAt")[0] == '\0'     ? "never expires"
-                                                           : "until ",
-               json_is_true(json_object_get(t, "revoked")) ? "" : cli_member(t, "expiresAt"));
+               cs_json_is_true(t, "revoked")           ? "revoked"
+               : cli_member(t, "expiresAt")[0] == '\0' ? "never expires"
+                                                       : "until ",
+               cs_json_is_true(t, "revoked") ? "" : cli_member(t, "expiresAt"));
 }
 
 static int run_tokens(const struct cli_args *a)

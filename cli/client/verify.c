@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hex.h"
 #include "cli.h"
+#include "codec/json_members.h"
 #include "connection_options.h"
 #include "http.h"
 #include "identity.h"
@@ -104,7 +105,7 @@ static void print_request(const json_t *result)
     print_fact("ID", cli_member(request, "signingRequestId"));
     print_fact("Status", cli_member(request, "status"));
     print_fact("Artifact", cli_member(request, "fileName"));
-    if (json_is_true(json_object_get(file, "inner")))
+    if (cs_json_is_true(file, "inner"))
         print_fact("File inside it", cli_member(file, "path"));
     print_fact(certificate != NULL ? "Signed at" : "Finished at",
                cli_member(request, "finishedAt"));
@@ -112,7 +113,7 @@ static void print_request(const json_t *result)
     print_fact("Subject", cli_member(certificate, "subject"));
     print_fact("Thumbprint", cli_member(certificate, "sha1"));
     print_fact("Revoked at", cli_member(certificate, "revokedAt"));
-    if (certificate != NULL && json_is_true(json_object_get(request, "afterRevocation")))
+    if (certificate != NULL && cs_json_is_true(request, "afterRevocation"))
         print_fact("Warning", "the file was signed after the certificate was revoked");
     print_fact("Project", cli_member(request, "projectSlug"));
     print_fact("Policy", cli_member(request, "signingPolicySlug"));

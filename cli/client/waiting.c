@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/str.h"
+#include "codec/json_members.h"
 #include "output.h"
 #include "request_report.h"
 
@@ -57,7 +58,7 @@ enum cs_rc waiting_final(struct cli_http *h, const char *id, long seconds, bool 
     const int64_t until = cs_monotonic_ms() + (int64_t)seconds * 1000;
     cli_http_wait_until(h, until);
     request_report_init(&report, quiet);
-    while (!json_is_true(json_object_get(last, "isFinalStatus"))) {
+    while (!cs_json_is_true(last, "isFinalStatus")) {
         json_t *j = NULL;
         const int64_t left = (until - cs_monotonic_ms() + 999) / 1000;
         if (left <= 0)

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "codec/envelope.h"
 #include "codec/field.h"
+#include "codec/json_members.h"
 #include "model/activity.h"
 
 #include "proto/activity.pb-c.h"
@@ -250,13 +251,12 @@ void audit_activity_print(const json_t *events)
         puts("\nActivity");
     json_array_foreach(events, i, e)
     {
-        const char *text = json_string_value(json_object_get(e, "text"));
-        printf("%s  ", json_string_value(json_object_get(e, "at")));
+        const char *text = cs_json_string(e, "text");
+        printf("%s  ", cs_json_string(e, "at"));
         audit_print(audit_print_untrusted_label(text == NULL ? "" : text));
-        printf("\n%26sleaf %lld, ", "", (long long)json_integer_value(json_object_get(e, "leaf")));
-        audit_print(json_string_value(json_object_get(e, "topic")));
-        printf("/%lld offset %lld\n",
-               (long long)json_integer_value(json_object_get(e, "partition")),
-               (long long)json_integer_value(json_object_get(e, "offset")));
+        printf("\n%26sleaf %lld, ", "", (long long)cs_json_integer(e, "leaf"));
+        audit_print(cs_json_string(e, "topic"));
+        printf("/%lld offset %lld\n", (long long)cs_json_integer(e, "partition"),
+               (long long)cs_json_integer(e, "offset"));
     }
 }

@@ -14,6 +14,7 @@
 #include "codec/envelope.h"
 #include "codec/field.h"
 #include "codec/json.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "crypto/certificate.h"
 #include "evidence/evidence.h"
@@ -396,12 +397,6 @@ static json_t *change_json(const struct audit_config *c, const struct audit_revi
 
 /* --- printing --------------------------------------------------------------------------------- */
 
-static const char *text_of(const json_t *j, const char *name)
-{
-    const char *s = json_string_value(json_object_get(j, name));
-    return s == NULL ? "" : s;
-}
-
 static void join(const json_t *list, const char *between, struct cs_buf *out)
 {
     const json_t *e = NULL;
@@ -429,7 +424,7 @@ static void print_field(const json_t *f)
 {
     const char *before = "";
     printf("%26s", "");
-    audit_print(text_of(f, "field"));
+    audit_print(cs_json_text(f, "field"));
     fputs(": ", stdout);
     if (json_object_get(f, "added") != NULL) {
         show_list(json_object_get(f, "removed"), '-', &before);
@@ -438,10 +433,10 @@ static void print_field(const json_t *f)
         return;
     }
     if (json_object_get(f, "old") != NULL) {
-        audit_print(text_of(f, "old"));
+        audit_print(cs_json_text(f, "old"));
         fputs(" -> ", stdout);
     }
-    audit_print(json_object_get(f, "new") == NULL ? "(none)" : text_of(f, "new"));
+    audit_print(json_object_get(f, "new") == NULL ? "(none)" : cs_json_text(f, "new"));
     putchar('\n');
 }
 
@@ -459,17 +454,17 @@ static void print_text(const json_t *ch)
     const json_t *f = NULL;
     size_t i = 0;
     join(json_object_get(ch, "signedBy"), " and ", &signed_by);
-    printf("%s  %s ", text_of(ch, "at"), text_of(ch, "kind"));
-    if (strcmp(text_of(ch, "kind"), text_of(ch, "name")) != 0) {
-        audit_print(text_of(ch, "name"));
+    printf("%s  %s ", cs_json_text(ch, "at"), cs_json_text(ch, "kind"));
+    if (strcmp(cs_json_text(ch, "kind"), cs_json_text(ch, "name")) != 0) {
+        audit_print(cs_json_text(ch, "name"));
         putchar(' ');
     }
-    audit_print(audit_print_untrusted_label(text_of(ch, "change")));
+    audit_print(audit_print_untrusted_label(cs_json_text(ch, "change")));
     if (json_object_get(ch, "revision") != NULL)
-        printf(", revision %lld", (long long)json_integer_value(json_object_get(ch, "revision")));
-    if (*text_of(ch, "by") != '\0') {
+        printf(", revision %lld", (long long)cs_json_integer(ch, "revision"));
+    if (*cs_json_text(ch, "by") != '\0') {
         fputs(", by ", stdout);
-        audit_print(text_of(ch, "by"));
+        audit_print(cs_json_text(ch, "by"));
     }
     if (signed_by.len > 0) {
         fputs(", signed by ", stdout);
@@ -477,10 +472,9 @@ static void print_text(const json_t *ch)
     }
     putchar('\n');
     json_array_foreach(json_object_get(ch, "fields"), i, f) print_field(f);
-    printf("%26sleaf %lld, %s/%lld offset %lld\n", "",
-           (long long)json_integer_value(json_object_get(ch, "leaf")), text_of(ch, "topic"),
-           (long long)json_integer_value(json_object_get(ch, "partition")),
-           (long long)json_integer_value(json_object_get(ch, "offset")));
+    printf("%26sleaf %lld, %s/%lld offset %lld\n", "", (long long)cs_json_integer(ch, "leaf"),
+           cs_json_text(ch, "topic"), (long long)cs_json_integer(ch, "partition"),
+           (long long)cs_json_integer(ch, "offset"));
 }
 
 /* Prints one line per field, so that a spreadsheet can filter by column. For a list, "old" holds
@@ -495,23 +489,21 @@ static void print_csv_line(const json_t *ch, const json_t *f)
     join(json_object_get(ch, "signedBy"), "; ", &signed_by);
     join(json_object_get(f, "removed"), "; ", &old);
     join(json_object_get(f, "added"), "; ", &fresh);
-    cs_ignore(cs_buf_add_str(&old, text_of(f, "old"), NULL), "the buffer is still empty");
-    cs_ignore(cs_buf_add_str(&fresh, text_of(f, "new"), NULL), "the buffer is still empty");
-    snprintf(revision, sizeof(revision), "%lld",
-             (long long)json_integer_value(json_object_get(ch, "revision")));
-    snprintf(leaf, sizeof(leaf), "%lld",
-             (long long)json_integer_value(json_object_get(ch, "leaf")));
-    audit_csv_plain(text_of(ch, "at"), false);
-    audit_csv_plain(text_of(ch, "kind"), false);
-    audit_csv_text(text_of(ch, "name"), false);
-    audit_csv_text(text_of(ch, "change"), false);
+    cs_ignore(cs_buf_add_str(&old, cs_json_text(f, "old"), NULL), "the buffer is still empty");
+    cs_ignore(cs_buf_add_str(&fresh, cs_json_text(f, "new"), NULL), "the buffer is still empty");
+    snprintf(revision, sizeof(revision), "%lld", (long long)cs_json_integer(ch, "revision"));
+    snprintf(leaf, sizeof(leaf), "%lld", (long long)cs_json_integer(ch, "leaf"));
+    audit_csv_plain(cs_json_text(ch, "at"), false);
+    audit_csv_plain(cs_json_text(ch, "kind"), false);
+    audit_csv_text(cs_json_text(ch, "name"), false);
+    audit_csv_text(cs_json_text(ch, "change"), false);
     audit_csv_plain(revision, false);
-    audit_csv_text(text_of(ch, "by"), false);
+    audit_csv_text(cs_json_text(ch, "by"), false);
     audit_csv_text(cs_buf_cstr(&signed_by), false);
-    audit_csv_text(text_of(f, "field"), false);
+    audit_csv_text(cs_json_text(f, "field"), false);
     audit_csv_text(cs_buf_cstr(&old), false);
     audit_csv_text(cs_buf_cstr(&fresh), false);
-    audit_csv_plain(text_of(ch, "id"), false);
+    audit_csv_plain(cs_json_text(ch, "id"), false);
     audit_csv_plain(leaf, true);
 }
 

@@ -5,6 +5,7 @@
 #include "base/guard.h"
 #include "base/str.h"
 #include "cli.h"
+#include "codec/json_members.h"
 #include "crypto/hash.h"
 #include "output.h"
 #include "reports/audit_filter.h"
@@ -208,8 +209,7 @@ static enum cs_rc print_targets(const struct run *r, FILE *to, struct cs_err *er
             continue;
         CS_TRY(cs_strf(text, sizeof(text), err, "%s/%s", cli_member(item, "project"),
                        cli_member(item, "policy")));
-        json_object_set_new(files, text,
-                            json_integer(json_integer_value(json_object_get(files, text)) + 1));
+        json_object_set_new(files, text, json_integer(cs_json_integer(files, text) + 1));
     }
     json_object_foreach(files, id, item)
     {

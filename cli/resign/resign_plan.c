@@ -6,6 +6,7 @@
 #include "base/guard.h"
 #include "base/hex.h"
 #include "base/str.h"
+#include "codec/json_members.h"
 #include "crypto/hash.h"
 #include "output.h"
 
@@ -72,8 +73,7 @@ static void name_files(json_t *items)
         safe_name(cli_member(item, "fileName"), name);
         json_object_set_new(item, "name", json_string(name));
         lower(name);
-        json_object_set_new(seen, name,
-                            json_integer(json_integer_value(json_object_get(seen, name)) + 1));
+        json_object_set_new(seen, name, json_integer(cs_json_integer(seen, name) + 1));
     }
     json_object_foreach(items, id, item)
     {
@@ -81,7 +81,7 @@ static void name_files(json_t *items)
         safe_name(cli_member(item, "fileName"), name);
         distinct_name(name, id, other);
         lower(name);
-        if (json_integer_value(json_object_get(seen, name)) > 1)
+        if (cs_json_integer(seen, name) > 1)
             json_object_set_new(item, "name", json_string(other));
     }
 }
@@ -174,7 +174,7 @@ static enum cs_rc format_users(const json_t *list, const char *last, char *out, 
 
 enum cs_rc resign_approvals(const json_t *policy, char *out, size_t size, struct cs_err *err)
 {
-    const json_int_t n = json_integer_value(json_object_get(policy, "quorum"));
+    const json_int_t n = cs_json_integer(policy, "quorum");
     if (n == 0)
         return cs_strf(out, size, err, "no approval required");
     CS_TRY(cs_strf(out, size, err, "%lld approval%s, by ", (long long)n, n == 1 ? "" : "s"));
@@ -211,7 +211,7 @@ static enum cs_rc check_policy(const json_t *p, const char *former, struct cs_er
             "nothing was submitted: %s/%s is frozen by %.60s: %.200s. Run this again "
             "after the thaw",
             project, policy, cli_member(frozen, "by"), cli_member(frozen, "reason"));
-    if (json_is_true(json_object_get(p, "maySubmit")))
+    if (cs_json_is_true(p, "maySubmit"))
         return CS_OK;
     if (format_users(json_object_get(p, "submitters"), " or ", who, sizeof(who), NULL) != CS_OK)
         cs_utf8_mend(who);

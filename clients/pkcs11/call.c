@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/str.h"
+#include "codec/json_members.h"
 
 #include <string.h>
 #include <time.h>
@@ -41,12 +42,6 @@ static void exchange_done(struct exchange *x)
 {
     cs_curl_client_free(x->client);
     cs_buf_done(&x->answer);
-}
-
-const char *call_text(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
 }
 
 enum cs_rc call_refusal(enum cs_rc rc, const char *code, const char *words, struct cs_err *err)
@@ -117,7 +112,7 @@ static enum cs_rc check_response(const struct exchange *x, const struct call *c,
     char words[sizeof(err->msg)];
     const long status = x->result.status;
     const struct cs_api_problem problem = cs_api_read_problem(answer);
-    const bool goes_on = status == 503 && call_text(answer, "signingRequestId")[0] != '\0';
+    const bool goes_on = status == 503 && cs_json_text(answer, "signingRequestId")[0] != '\0';
     const bool later = status == 429 || cs_api_unavailable(status);
     const char *detail = problem.detail;
     if (goes_on || (status / 100 == 2 && json_is_object(answer)))

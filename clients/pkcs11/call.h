@@ -19,8 +19,6 @@ struct call {
  * unavailable until the deadline. Returns CS_DENIED if it refused, with its error code and
  * message and a remedy. Each call has its own connection, so a forked child never shares one. */
 enum cs_rc call_gateway(const struct call *c, json_t **out, struct cs_err *err) CS_MUST_CHECK;
-/* Returns a string member of 'object' (borrowed), or "" if there is none. */
-const char *call_text(const json_t *object, const char *name);
 /* Sets *err to the gateway's error code and message, appends a remedy if one is known for the
  * code, and returns 'rc' (CS_RETRY or CS_DENIED). */
 enum cs_rc call_refusal(enum cs_rc rc, const char *code, const char *words, struct cs_err *err);

@@ -6,6 +6,7 @@
 #include "base/hex.h"
 #include "base/str.h"
 #include "call.h"
+#include "codec/json_members.h"
 
 #include <openssl/core_names.h>
 #include <openssl/err.h>
@@ -208,14 +209,14 @@ static enum cs_rc add_policy(struct objects *all, const json_t *policy, struct c
 {
     unsigned char *der = NULL;
     CS_CLEANUP(source_done) struct source s = {0};
-    CS_TRY(source_init(all, call_text(policy, "certificateBytes"), &s, err));
+    CS_TRY(source_init(all, cs_json_text(policy, "certificateBytes"), &s, err));
     const EVP_PKEY *key = X509_get0_pubkey(s.x);
     if (!EVP_PKEY_is_a(key, "RSA") && !EVP_PKEY_is_a(key, "EC"))
         return CS_OK; /* other key types cannot sign hashes */
     const struct key k = {
-        .label = cs_arena_printf(all->arena, "%s/%s", call_text(policy, "projectSlug"),
-                                 call_text(policy, "signingPolicySlug")),
-        .policy_id = cs_arena_strdup(all->arena, call_text(policy, "signingPolicyId")),
+        .label = cs_arena_printf(all->arena, "%s/%s", cs_json_text(policy, "projectSlug"),
+                                 cs_json_text(policy, "signingPolicySlug")),
+        .policy_id = cs_arena_strdup(all->arena, cs_json_text(policy, "signingPolicyId")),
         .type = EVP_PKEY_is_a(key, "RSA") ? CKK_RSA : CKK_EC,
         .public_key = copy_der(all, i2d_X509_PUBKEY(X509_get_X509_PUBKEY(s.x), &der), &der)};
     if (k.label == NULL || k.policy_id == NULL)

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "call.h"
+#include "codec/json_members.h"
 #include "diag.h"
 
 #include <limits.h>
@@ -124,12 +125,12 @@ static enum cs_rc give_up(const struct call *c, const char *id, const struct cs_
 static void report_cause(const json_t *status, const char *id, struct cs_err *why)
 {
     const json_t *waiting = json_object_get(status, "waiting");
-    const char *code = call_text(waiting, "code");
+    const char *code = cs_json_text(waiting, "code");
     if (code[0] == '\0')
         return;
     if (strcmp(code, why->code) != 0)
-        diag_print("request %s is waiting: %s", id, call_text(waiting, "message"));
-    call_refusal(CS_RETRY, code, call_text(waiting, "message"), why);
+        diag_print("request %s is waiting: %s", id, cs_json_text(waiting, "message"));
+    call_refusal(CS_RETRY, code, cs_json_text(waiting, "message"), why);
 }
 
 /* Polls until the request is finished, and returns its status document in *out. */
@@ -143,7 +144,7 @@ static enum cs_rc wait_for_end(const struct call *c, const char *id, json_t **ou
         json_auto_t *status = NULL;
         CS_TRY(cs_strf(query, sizeof(query), err, "?waitSeconds=%lld", (long long)wait_s));
         CS_TRY(call_about(*c, id, query, &status, err));
-        if (json_is_true(json_object_get(status, "isFinalStatus"))) {
+        if (cs_json_is_true(status, "isFinalStatus")) {
             *out = CS_STEAL(status);
             return CS_OK;
         }
@@ -162,17 +163,17 @@ static enum cs_rc submit_and_wait(const struct call *c, json_t **out, struct cs_
     json_auto_t *status = NULL;
     const struct call get = {.link = c->link, .until_ms = c->until_ms};
     CS_TRY(call_gateway(c, &answer, err));
-    const char *id = call_text(answer, "signingRequestId");
+    const char *id = cs_json_text(answer, "signingRequestId");
     if (json_object_get(answer, "Signature") != NULL || !settings_is_id(cs_bytes_str(id))) {
         *out = CS_STEAL(answer);
         return CS_OK;
     }
     CS_TRY(wait_for_end(&get, id, &status, err));
-    if (strcmp(call_text(status, "status"), "Completed") == 0)
+    if (strcmp(cs_json_text(status, "status"), "Completed") == 0)
         return call_about(get, id, "/SignedArtifact", out, err);
-    const char *cause = call_text(json_object_get(status, "failure"), "message");
+    const char *cause = cs_json_text(json_object_get(status, "failure"), "message");
     return cs_err_set(err, CS_DENIED, "request %s ended with status %s: %s", id,
-                      call_text(status, "status"),
+                      cs_json_text(status, "status"),
                       cause[0] != '\0' ? cause : "run the tool again to submit a new request");
 }
 
@@ -214,7 +215,7 @@ enum cs_rc request_signature(const struct gateway_settings *l, const struct hash
     const struct call c = {
         .link = l, .path = "SigningRequests/SignHash?waitSeconds=1", .body = body};
     CS_TRY(call_unless_just_failed(submit_and_wait, &c, &answer, err));
-    const char *text = call_text(answer, "Signature");
+    const char *text = cs_json_text(answer, "Signature");
     if (text[0] == '\0' || cs_base64_decode(text, strlen(text), out, NULL) != CS_OK)
         return cs_err_set(err, CS_DENIED,
                           "the response contains no signature; check COUNTERSIGN_URL");

@@ -3,6 +3,7 @@
 #include "admin_signatures.h"
 
 #include "base/hex.h"
+#include "codec/json_members.h"
 
 #include <string.h>
 
@@ -26,14 +27,13 @@ void admin_signatures_read(struct call *c, json_t *from, Cs__Config__ConfigChang
     json_array_foreach(json_object_get(from, "signatures"), i, s)
     {
         Cs__Config__AdministratorSignature *sig = cs_arena_alloc(c->a, sizeof(*sig));
-        const char *key_id = json_string_value(json_object_get(s, "keyId"));
+        const char *key_id = cs_json_string(s, "keyId");
         if (m->signatures == NULL || sig == NULL || key_id == NULL ||
             m->n_signatures == MAX_SIGNATURES)
             return;
         cs__config__administrator_signature__init(sig);
         sig->key_id = cs_arena_strdup(c->a, key_id);
-        if (sig->key_id != NULL &&
-            decode(c, json_string_value(json_object_get(s, "sig")), &sig->sig))
+        if (sig->key_id != NULL && decode(c, cs_json_string(s, "sig"), &sig->sig))
             m->signatures[m->n_signatures++] = sig;
     }
 }

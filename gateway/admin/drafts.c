@@ -4,6 +4,7 @@
 #include "base/log.h"
 #include "change_apply.h"
 #include "change_diff.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "config/fields.h"
 #include "configuration.h"
@@ -131,9 +132,9 @@ static void list(struct call *c, const struct cs_rows *rows)
  * key. */
 static bool add_signature(json_t *document, const json_t *s)
 {
-    const char *id = json_string_value(json_object_get(s, "id"));
-    const char *key = json_string_value(json_object_get(s, "keyId"));
-    const char *sig = json_string_value(json_object_get(s, "sig"));
+    const char *id = cs_json_string(s, "id");
+    const char *key = cs_json_string(s, "keyId");
+    const char *sig = cs_json_string(s, "sig");
     json_t *change = NULL;
     size_t i = 0;
     if (id == NULL || key == NULL || sig == NULL)
@@ -141,11 +142,11 @@ static bool add_signature(json_t *document, const json_t *s)
     json_array_foreach(json_object_get(document, "changes"), i, change)
     {
         json_t *list = json_object_get(change, "signatures");
-        if (strcmp(json_string_value(json_object_get(change, "id")), id) != 0)
+        if (strcmp(cs_json_string(change, "id"), id) != 0)
             continue;
         for (size_t k = json_array_size(list); k > 0; k--) {
             const json_t *have = json_array_get(list, k - 1);
-            if (strcmp(json_string_value(json_object_get(have, "keyId")), key) == 0)
+            if (strcmp(cs_json_string(have, "keyId"), key) == 0)
                 json_array_remove(list, k - 1);
         }
         return json_array_size(list) < SIGNATURES &&

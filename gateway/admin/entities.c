@@ -6,6 +6,7 @@
 #include "base/hex.h"
 #include "change_apply.h"
 #include "change_diff.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "config/certificate.h"
 #include "crypto/certificate.h"
@@ -260,7 +261,7 @@ static const char *extract_project(struct entity *e)
 {
     struct view_entity project;
     struct call *c = e->c;
-    const char *slug = json_string_value(json_object_get(c->json, "project"));
+    const char *slug = cs_json_string(c->json, "project");
     const bool there =
         slug != NULL && view_find(c->g->view, CS__CONFIG__ENTITY_KIND__ENTITY_PROJECT,
                                   c->route.organization, slug, c->a, &project, NULL) == CS_OK;
@@ -298,8 +299,8 @@ static void create_entity(struct entity *e)
 static bool keeps_name(struct entity *e, const struct view_entity *is)
 {
     const char *project = entity_project(e->c, is);
-    const char *slug = json_string_value(json_object_get(e->c->json, "slug"));
-    const char *in = json_string_value(json_object_get(e->c->json, "project"));
+    const char *slug = cs_json_string(e->c->json, "slug");
+    const char *in = cs_json_string(e->c->json, "project");
     const bool other = in != NULL && (project == NULL || strcmp(in, project) != 0);
     if (!other && (slug == NULL || strcmp(slug, is->slug) == 0)) {
         json_object_del(e->c->json, "project");

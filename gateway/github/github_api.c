@@ -1,5 +1,6 @@
 /* Calls GitHub's REST API and maps its errors to ours; see github.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "codec/json_members.h"
 #include "github.h"
 
 #include "base/str.h"
@@ -47,7 +48,7 @@ static bool error_message_of(const struct api_call *q, const struct cs_retrieved
                              char out[MAX_REASON])
 {
     json_auto_t *j = json_loads(got->text, 0, NULL);
-    const char *message = json_string_value(json_object_get(j, "message"));
+    const char *message = cs_json_string(j, "message");
     cs_str_cut(out, MAX_REASON,
                message == NULL || strstr(message, q->order->token) != NULL ? "no reason given"
                                                                            : message);

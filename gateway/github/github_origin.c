@@ -1,5 +1,6 @@
 /* Verifies an artifact's origin from GitHub's API responses; see github.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "codec/json_members.h"
 #include "github.h"
 
 #include "base/guard.h"
@@ -9,21 +10,10 @@
 
 #include <string.h>
 
-static const char *text_of(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
-}
-
-static int64_t number_of(const json_t *object, const char *name)
-{
-    return json_integer_value(json_object_get(object, name));
-}
-
 static enum cs_rc copy_member(struct call *c, const json_t *object, const char *name,
                               const char **out, struct cs_err *err)
 {
-    *out = cs_arena_strdup(c->a, text_of(object, name));
+    *out = cs_arena_strdup(c->a, cs_json_text(object, name));
     return *out != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "out of memory");
 }
 
@@ -37,7 +27,7 @@ static enum cs_rc read_run(struct call *c, const struct github_request *o, const
     CS_TRY(copy_member(c, run, "html_url", &b->run, err));
     CS_TRY(copy_member(c, run, "event", &b->event, err));
     CS_TRY(copy_member(c, run, "path", &b->workflow, err));
-    if (number_of(run, "id") != o->run_id || number_of(repository, "id") == 0 ||
+    if (cs_json_integer(run, "id") != o->run_id || cs_json_integer(repository, "id") == 0 ||
         b->repository[0] == '\0' || b->commit[0] == '\0' || b->run[0] == '\0')
         return cs_err_code(
             err, CS_INVALID, "github.unexpected",
@@ -58,9 +48,9 @@ static enum cs_rc check_run(const json_t *run, const char *repository, const str
                            "this workflow run belongs to %s, which is not the project's repository",
                            b->repository);
     if (CS_GUARD("gateway-github-fork") &&
-        number_of(head, "id") != number_of(json_object_get(run, "repository"), "id"))
+        cs_json_integer(head, "id") != cs_json_integer(json_object_get(run, "repository"), "id"))
         return cs_err_code(err, CS_DENIED, "github.fork", "this run builds a fork (%s), not %s",
-                           json_is_object(head) ? text_of(head, "full_name") : "since deleted",
+                           json_is_object(head) ? cs_json_text(head, "full_name") : "since deleted",
                            b->repository);
     return CS_OK;
 }
@@ -68,10 +58,11 @@ static enum cs_rc check_run(const json_t *run, const char *repository, const str
 static bool is_of_run(const json_t *artifact, const json_t *run)
 {
     const json_t *its = json_object_get(artifact, "workflow_run");
-    return number_of(its, "id") == number_of(run, "id") &&
-           number_of(its, "repository_id") == number_of(json_object_get(run, "repository"), "id") &&
-           strcmp(text_of(its, "head_sha"), text_of(run, "head_sha")) == 0 &&
-           strcmp(text_of(its, "head_branch"), text_of(run, "head_branch")) == 0;
+    return cs_json_integer(its, "id") == cs_json_integer(run, "id") &&
+           cs_json_integer(its, "repository_id") ==
+               cs_json_integer(json_object_get(run, "repository"), "id") &&
+           strcmp(cs_json_text(its, "head_sha"), cs_json_text(run, "head_sha")) == 0 &&
+           strcmp(cs_json_text(its, "head_branch"), cs_json_text(run, "head_branch")) == 0;
 }
 
 /* The name becomes a file name that the action may write to. */
@@ -91,15 +82,15 @@ static enum cs_rc read_artifact(struct call *c, const json_t *artifact, const js
                                 struct github_build *b, struct cs_err *err)
 {
     static const char sha256[] = "sha256:";
-    const char *digest = text_of(artifact, "digest");
-    const long long id = number_of(artifact, "id");
-    const int64_t size = number_of(artifact, "size_in_bytes");
+    const char *digest = cs_json_text(artifact, "digest");
+    const long long id = cs_json_integer(artifact, "id");
+    const int64_t size = cs_json_integer(artifact, "size_in_bytes");
     if (CS_GUARD("gateway-github-run") && !is_of_run(artifact, run))
         return cs_err_code(err, CS_DENIED, "github.other_run",
                            "GitHub does not confirm that artifact %lld belongs to this run, branch "
                            "and commit (%s)",
                            id, b->run);
-    if (json_is_true(json_object_get(artifact, "expired")))
+    if (cs_json_is_true(artifact, "expired"))
         return cs_err_code(err, CS_INVALID, "github.expired", "artifact %lld has expired", id);
     CS_TRY(copy_member(c, artifact, "name", &b->artifact, err));
     if (!is_file_name(b->artifact))

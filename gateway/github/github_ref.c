@@ -1,6 +1,7 @@
 /* Determines whether a run's ref is a branch or a tag; see github.h. GitHub reports both as
  * head_branch, and a user who may push tags can name one "main".
  * SPDX-License-Identifier: Apache-2.0 */
+#include "codec/json_members.h"
 #include "github.h"
 
 #include "base/guard.h"
@@ -44,8 +45,8 @@ static const char *ref_path(struct call *c, const char *kind, const char *name)
 static const char *target(const json_t *j, const char *type)
 {
     const json_t *object = json_object_get(j, "object");
-    const char *is = json_string_value(json_object_get(object, "type"));
-    const char *sha = json_string_value(json_object_get(object, "sha"));
+    const char *is = cs_json_string(object, "type");
+    const char *sha = cs_json_string(object, "sha");
     return is != NULL && sha != NULL && strcmp(is, type) == 0 ? sha : "";
 }
 
@@ -64,7 +65,7 @@ static enum cs_rc is_on_branch(struct call *c, const struct github_request *o,
     CS_TRY(get_optional(c, o,
                         cs_arena_printf(c->a, "compare/%s...%s?per_page=1&page=2", head, b->commit),
                         &compared, err));
-    const char *status = json_string_value(json_object_get(compared, "status"));
+    const char *status = cs_json_string(compared, "status");
     *out = status != NULL && strcmp(status, "behind") == 0;
     return CS_OK;
 }

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/str.h"
 #include "base/uuid.h"
+#include "codec/json_members.h"
 #include "core/disposition.h"
 #include "core/github_fixes.h"
 #include "core/log_redact.h"
@@ -233,8 +234,7 @@ json_t *answer_hex(const ProtobufCBinaryData *d)
 
 void answer_set(json_t *object, const char *name, const char *text)
 {
-    if (text != NULL && text[0] != '\0')
-        json_object_set_new(object, name, json_string(text));
+    cs_json_set_text(object, name, text);
 }
 
 json_t *answer_body(struct call *c)

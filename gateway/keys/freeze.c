@@ -10,6 +10,7 @@
 #include "base/guard.h"
 #include "base/hex.h"
 #include "base/mem.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "core/authorize.h"
 #include "crypto/hash.h"
@@ -208,7 +209,7 @@ static void freeze(struct call *c, json_t *body)
     char id[CS_UUID_TEXT];
     struct cs_bytes bytes;
     struct cs_err err = {0};
-    const char *reason = json_string_value(json_object_get(body, "reason"));
+    const char *reason = cs_json_string(body, "reason");
     if (!freeze_target_read(c, body, &t))
         return;
     if (reason == NULL || reason[0] == '\0' || strlen(reason) > MAX_REASON) {
@@ -279,8 +280,8 @@ static bool thaw_body(struct call *c, json_t *body, const struct view_entity *he
                       Cs__Config__Freeze **out, ProtobufCBinaryData *bytes)
 {
     const Cs__Config__Freeze *old = (const Cs__Config__Freeze *)head->message;
-    const char *encoded = json_string_value(json_object_get(body, "body"));
-    const char *reason = json_string_value(json_object_get(body, "reason"));
+    const char *encoded = cs_json_string(body, "body");
+    const char *reason = cs_json_string(body, "reason");
     CS_AUTO_BUF raw = CS_BUF_INIT(MAX_BODY);
     ProtobufCMessage *m = NULL;
     struct cs_bytes packed;

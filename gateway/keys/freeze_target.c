@@ -4,6 +4,7 @@
 
 #include "base/hex.h"
 #include "base/str.h"
+#include "codec/json_members.h"
 #include "crypto/hash.h"
 #include "http/answer.h"
 
@@ -91,8 +92,8 @@ static bool target_of_entity(const struct view_entity *e, char out[65])
 bool freeze_target_read(struct call *c, json_t *body, struct freeze_target *out)
 {
     struct view_entity e;
-    const char *name = json_string_value(json_object_get(body, "target"));
-    const struct target_kind *k = find_kind(json_string_value(json_object_get(body, "kind")));
+    const char *name = cs_json_string(body, "target");
+    const struct target_kind *k = find_kind(cs_json_string(body, "kind"));
     if (k == NULL) {
         answer_problem(c, 400, "freeze.kind", "kind",
                        "the kind of freeze must be key, policy, project, organization or token");

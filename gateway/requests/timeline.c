@@ -6,6 +6,7 @@
 #include "base/hex.h"
 #include "base/log.h"
 #include "codec/envelope.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "crypto/hash.h"
 #include "handlers.h"
@@ -169,8 +170,7 @@ static void sort(json_t *lines)
         for (size_t k = i; k > 0; k--) {
             json_t *a = json_array_get(lines, k - 1);
             json_t *b = json_array_get(lines, k);
-            if (strcmp(json_string_value(json_object_get(a, "at")),
-                       json_string_value(json_object_get(b, "at"))) <= 0)
+            if (strcmp(cs_json_string(a, "at"), cs_json_string(b, "at")) <= 0)
                 break;
             json_incref(a);
             json_array_set(lines, k - 1, b);

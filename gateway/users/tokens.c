@@ -6,6 +6,7 @@
 #include "auth/token_usage.h"
 #include "base/clock.h"
 #include "base/str.h"
+#include "codec/json_members.h"
 #include "core/authorize.h"
 #include "handlers.h"
 #include "http/answer.h"
@@ -42,7 +43,7 @@ static json_t *policies_of(struct call *c, const Cs__Config__Token *t)
 
 static json_t *describe(struct call *c, const Cs__Config__Token *t, const json_t *last_uses)
 {
-    const int64_t used = json_integer_value(json_object_get(last_uses, t->id));
+    const int64_t used = cs_json_integer(last_uses, t->id);
     json_t *j = json_pack("{s:s,s:s,s:s,s:b}", "tokenId", t->id, "name", t->name, "userId",
                           t->user_id, "revoked", t->revoked);
     if (t->expires_at_ms != 0)

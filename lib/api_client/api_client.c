@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/str.h"
+#include "codec/json_members.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -77,17 +78,11 @@ enum cs_rc cs_api_send(struct cs_curl_client *client, const struct cs_api_reques
     return CS_OK;
 }
 
-static const char *string_member(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
-}
-
 struct cs_api_problem cs_api_read_problem(const json_t *body)
 {
     const json_t *errors = json_object_get(body, "errors");
-    return (struct cs_api_problem){.code = string_member(body, "code"),
-                                   .detail = string_member(body, "detail"),
+    return (struct cs_api_problem){.code = cs_json_text(body, "code"),
+                                   .detail = cs_json_text(body, "detail"),
                                    .errors = json_is_object(errors) ? errors : NULL};
 }
 

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "codec/field.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "config/entity.h"
 #include "port/bus.h"
@@ -58,7 +59,7 @@ const char *audit_config_text(const struct audit_revision *r, const char *field)
 
 const char *audit_config_slug(const struct audit_config *c, const char *id)
 {
-    const char *name = json_string_value(json_object_get(c->names, id));
+    const char *name = cs_json_string(c->names, id);
     return name != NULL ? name : id;
 }
 

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/str.h"
 #include "codec/field.h"
+#include "codec/json_members.h"
 #include "codec/message.h"
 #include "crypto/certificate.h"
 
@@ -71,30 +72,18 @@ static const void *unpack(const struct audit_summary *s, const ProtobufCMessageD
                : NULL;
 }
 
-static void set_text(json_t *j, const char *name, const char *text)
-{
-    if (text[0] != '\0')
-        json_object_set_new(j, name, json_string(text));
-}
-
 static void set_hex(json_t *j, const char *name, struct cs_bytes bytes)
 {
     char hex[2 * HEX_BYTES + 1];
     cs_hex_encode(bytes.ptr, bytes.len <= HEX_BYTES ? bytes.len : 0, hex);
-    set_text(j, name, hex);
+    cs_json_set_text(j, name, hex);
 }
 
 static void set_time(json_t *j, const char *name, const Cs__Common__Header *of)
 {
     char text[CS_TIME_TEXT];
     cs_time_format(of->occurred_at_ms, text);
-    set_text(j, name, text);
-}
-
-static const char *member(const json_t *j, const char *name)
-{
-    const char *text = json_string_value(json_object_get(j, name));
-    return text == NULL ? "" : text;
+    cs_json_set_text(j, name, text);
 }
 
 static void add_certificate(const struct audit_summary *s, const Cs__Config__ConfigChanged *change,
@@ -111,12 +100,12 @@ static void add_certificate(const struct audit_summary *s, const Cs__Config__Con
         cs_certificate_describe(cs_field_bytes(&c->chain[0]), &facts, NULL) != CS_OK)
         return;
     json_t *j = json_object();
-    set_text(j, "subject", facts.subject);
-    set_text(j, "issuer", facts.issuer);
-    set_text(j, "serialNumber", facts.serial);
+    cs_json_set_text(j, "subject", facts.subject);
+    cs_json_set_text(j, "issuer", facts.issuer);
+    cs_json_set_text(j, "serialNumber", facts.serial);
     set_hex(j, "sha256", cs_bytes(facts.sha256, sizeof(facts.sha256)));
     set_hex(j, "sha1", cs_bytes(facts.sha1, sizeof(facts.sha1)));
-    json_object_set_new(s->certificates, member(j, "sha256"), j);
+    json_object_set_new(s->certificates, cs_json_text(j, "sha256"), j);
 }
 
 void audit_summary_add(struct audit_summary *s, const struct cs_event *e, struct cs_arena *a)
@@ -164,12 +153,12 @@ static json_t *inner_files(const struct audit_summary *s, struct cs_log_source *
         set_hex(hashes, after->files[i]->item_id, cs_field_bytes(&after->files[i]->sha256));
     for (size_t i = 1; m != NULL && i < m->n_items; i++) {
         const Cs__Evidence__ManifestItem *it = m->items[i];
-        if (it->signing == NULL && member(hashes, it->item_id)[0] == '\0')
+        if (it->signing == NULL && cs_json_text(hashes, it->item_id)[0] == '\0')
             continue;
         json_t *j = json_object();
-        set_text(j, "path", it->path);
+        cs_json_set_text(j, "path", it->path);
         set_hex(j, "sha256", cs_field_bytes(&it->sha256));
-        set_text(j, "signedSha256", member(hashes, it->item_id));
+        cs_json_set_text(j, "signedSha256", cs_json_text(hashes, it->item_id));
         json_array_append_new(list, j);
     }
     json_decref(hashes);
@@ -181,22 +170,22 @@ static void put_submission(json_t *j, const Cs__Commands__RequestSubmitted *m,
 {
     json_t *origin = json_object();
     if (m->artifact != NULL) {
-        set_text(j, "fileName", m->artifact->file_name);
+        cs_json_set_text(j, "fileName", m->artifact->file_name);
         set_hex(j, "sha256", cs_field_bytes(&m->artifact->sha256));
     } else if (m->hash != NULL) {
         set_hex(j, "hash", cs_field_bytes(&m->hash->hash));
     }
     set_time(j, "submittedAt", m->header);
     if (m->submitter != NULL) {
-        set_text(j, "submitter", audit_name(names, m->submitter->user_id));
+        cs_json_set_text(j, "submitter", audit_name(names, m->submitter->user_id));
         json_object_set_new(j, "submitterIsCi", json_boolean(m->submitter->is_ci));
     }
-    set_text(j, "project", audit_name(names, m->project_id));
-    set_text(j, "policy", audit_name(names, m->policy_id));
+    cs_json_set_text(j, "project", audit_name(names, m->project_id));
+    cs_json_set_text(j, "policy", audit_name(names, m->policy_id));
     for (size_t i = 0; i < m->n_origin; i++)
-        set_text(origin, m->origin[i]->key, m->origin[i]->value);
+        cs_json_set_text(origin, m->origin[i]->key, m->origin[i]->value);
     json_object_set_new(j, "origin", origin);
-    set_text(j, "originVerifiedBy", m->origin_verified_by);
+    cs_json_set_text(j, "originVerifiedBy", m->origin_verified_by);
 }
 
 static void put_authorization(json_t *j, const struct audit_summary *s,
@@ -210,10 +199,10 @@ static void put_authorization(json_t *j, const struct audit_summary *s,
                               json_string(audit_name(names, s->authorized->approver_ids[i])));
     json_object_set_new(j, "approvers", approvers);
     json_object_set_new(j, "policyRevision", json_integer((json_int_t)body->policy_revision));
-    set_text(certificate, "slug", audit_name(names, body->certificate_id));
+    cs_json_set_text(certificate, "slug", audit_name(names, body->certificate_id));
     set_hex(certificate, "sha256", cs_field_bytes(&body->certificate_sha256));
     json_object_update(certificate,
-                       json_object_get(s->certificates, member(certificate, "sha256")));
+                       json_object_get(s->certificates, cs_json_text(certificate, "sha256")));
     json_object_set_new(j, "certificate", certificate);
 }
 
@@ -221,7 +210,7 @@ static void put_state(json_t *j, const Cs__Events__RequestStateChanged *m)
 {
     const ProtobufCEnumValue *v =
         protobuf_c_enum_descriptor_get_value(&cs__events__state__descriptor, (int)m->state);
-    set_text(j, "state", v == NULL ? "UNKNOWN" : v->name + strlen("STATE_"));
+    cs_json_set_text(j, "state", v == NULL ? "UNKNOWN" : v->name + strlen("STATE_"));
     if (m->state >= CS__EVENTS__STATE__STATE_COMPLETED)
         set_time(j, "finishedAt", m->header);
     if (m->state == CS__EVENTS__STATE__STATE_COMPLETED && m->signed_artifact != NULL)
@@ -247,7 +236,7 @@ json_t *audit_summary_json(struct audit_summary *s, const struct audit_names *na
         json_object_del(j, "signedSha256");
         json_object_del(j, "certificate");
         json_object_set_new(j, "verifiedOnly", json_true());
-    } else if (body != NULL && member(j, "signedSha256")[0] != '\0') {
+    } else if (body != NULL && cs_json_text(j, "signedSha256")[0] != '\0') {
         json_object_set_new(j, "files", inner_files(s, source, body));
     }
     return j;
@@ -271,16 +260,16 @@ static void print_line(FILE *to, const char *label, const char *fmt, ...)
 
 static void print_hashes(FILE *to, const json_t *file)
 {
-    print_line(to, "  Submitted:", "%s", member(file, "sha256"));
-    print_line(to, "  Signed:", "%s", member(file, "signedSha256"));
+    print_line(to, "  Submitted:", "%s", cs_json_text(file, "sha256"));
+    print_line(to, "  Signed:", "%s", cs_json_text(file, "signedSha256"));
 }
 
 static void print_people(FILE *to, const json_t *summary)
 {
     const json_t *approvers = json_object_get(summary, "approvers");
     print_line(to, "Submitter:", "%s%s at %s",
-               json_is_true(json_object_get(summary, "submitterIsCi")) ? "[CI] " : "",
-               member(summary, "submitter"), member(summary, "submittedAt"));
+               cs_json_is_true(summary, "submitterIsCi") ? "[CI] " : "",
+               cs_json_text(summary, "submitter"), cs_json_text(summary, "submittedAt"));
     for (size_t i = 0; i < json_array_size(approvers); i++)
         print_line(to, "Approver:", "%s", json_string_value(json_array_get(approvers, i)));
     if (approvers != NULL && json_array_size(approvers) == 0)
@@ -290,7 +279,7 @@ static void print_people(FILE *to, const json_t *summary)
 static void print_origin(FILE *to, const json_t *summary)
 {
     json_t *origin = json_object_get(summary, "origin");
-    const char *by = member(summary, "originVerifiedBy");
+    const char *by = cs_json_text(summary, "originVerifiedBy");
     const char *key = NULL;
     const json_t *value = NULL;
     print_line(to, "Build:", "%s%s",
@@ -306,24 +295,25 @@ void audit_summary_print(FILE *to, const json_t *summary, size_t max_files)
 {
     const json_t *certificate = json_object_get(summary, "certificate");
     const json_t *files = json_object_get(summary, "files");
-    const char *finished = member(summary, "finishedAt");
-    print_line(to, "Artifact:", "%s", member(summary, "fileName"));
-    print_line(to, "Hash:", "%s", member(summary, "hash"));
+    const char *finished = cs_json_text(summary, "finishedAt");
+    print_line(to, "Artifact:", "%s", cs_json_text(summary, "fileName"));
+    print_line(to, "Hash:", "%s", cs_json_text(summary, "hash"));
     print_hashes(to, summary);
     for (size_t i = 0; i < json_array_size(files) && i < max_files; i++) {
-        print_line(to, "Inner file:", "%s", member(json_array_get(files, i), "path"));
+        print_line(to, "Inner file:", "%s", cs_json_text(json_array_get(files, i), "path"));
         print_hashes(to, json_array_get(files, i));
     }
     if (json_array_size(files) > max_files)
         print_line(to, "Inner files:", "%zu more; add --json to list all",
                    json_array_size(files) - max_files);
-    print_line(to, "State:", "%s%s%s%s", member(summary, "state"), *finished == '\0' ? "" : " at ",
-               finished,
+    print_line(to, "State:", "%s%s%s%s", cs_json_text(summary, "state"),
+               *finished == '\0' ? "" : " at ", finished,
                json_object_get(summary, "verifiedOnly") != NULL ? "; nothing was signed" : "");
-    print_line(to, "Certificate:", "%s", member(certificate, "slug"));
-    print_line(to, "  Subject:", "%s", member(certificate, "subject"));
-    print_line(to, "  Thumbprint:", "%s", member(certificate, "sha1"));
-    print_line(to, "Policy:", "%s/%s", member(summary, "project"), member(summary, "policy"));
+    print_line(to, "Certificate:", "%s", cs_json_text(certificate, "slug"));
+    print_line(to, "  Subject:", "%s", cs_json_text(certificate, "subject"));
+    print_line(to, "  Thumbprint:", "%s", cs_json_text(certificate, "sha1"));
+    print_line(to, "Policy:", "%s/%s", cs_json_text(summary, "project"),
+               cs_json_text(summary, "policy"));
     print_people(to, summary);
     print_origin(to, summary);
 }

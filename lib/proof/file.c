@@ -1,5 +1,6 @@
 /* Writes and parses the JSON format of proof files; see proof.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "codec/json_members.h"
 #include "proof/proof.h"
 
 #include "base/hex.h"
@@ -146,9 +147,9 @@ static enum cs_rc parse_leaves(const json_t *j, struct cs_arena *a, struct cs_pr
 static enum cs_rc parse_header(const json_t *o, struct cs_arena *a, struct cs_proof *out,
                                struct cs_err *err)
 {
-    const char *format = json_string_value(json_object_get(o, "format"));
-    const char *kind = json_string_value(json_object_get(o, "kind"));
-    const char *request = json_string_value(json_object_get(o, "request"));
+    const char *format = cs_json_string(o, "format");
+    const char *kind = cs_json_string(o, "kind");
+    const char *request = cs_json_string(o, "request");
     const json_t *note = json_object_get(o, "checkpoint");
     if (format == NULL || strcmp(format, format_name) != 0)
         return malformed(err, "its format is not countersign-proof/v1");

@@ -105,6 +105,8 @@ for daemon in ("auditor", "gateway", "notifier", "scheduler", "signer"):
     MAY_USE[daemon] += " doctor"
 # The recovery tool reads the auditor's configuration file.
 EXCEPTIONS = {("deploy", "auditor/options.h")}
+# This header has only inline functions over jansson. These parts may include it, but nothing else of lib/codec.
+EXCEPTIONS |= {(part, "lib/codec/json_members.h") for part in ("adapter/openid", "adapter/smtp", "api_client", "clients")}
 GENERATED = ("proto/", "openapi_yaml.h", "artifact_xsd.h", "option_names.h")
 
 # The files that may include a third party's header.

@@ -4,6 +4,7 @@
 
 #include "base/guard.h"
 #include "base/str.h"
+#include "codec/json_members.h"
 
 #include <string.h>
 
@@ -34,8 +35,8 @@ enum cs_openid_email_status email_claims_status(const json_t *claims)
 enum cs_openid_email_status email_claims_status_of(const json_t *claims, const char *name)
 {
     const enum cs_openid_email_status status = email_claims_status(claims);
-    const char *address = json_string_value(json_object_get(claims, name));
-    const char *email = json_string_value(json_object_get(claims, "email"));
+    const char *address = cs_json_string(claims, name);
+    const char *email = cs_json_string(claims, "email");
     const bool same = address != NULL && email != NULL && cs_str_eq_nocase(address, email);
     return status == CS_OPENID_EMAIL_VERIFIED && !same && CS_GUARD("openid-other-claim")
                ? CS_OPENID_EMAIL_UNSTATED

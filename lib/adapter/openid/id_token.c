@@ -1,5 +1,6 @@
 /* Validates ID tokens as in OpenID Connect Core, section 3.1.3.7; see internal.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "codec/json_members.h"
 #include "internal.h"
 
 #include "base/guard.h"
@@ -40,18 +41,12 @@ static bool is_allowed_algorithm(const char *alg)
     return false;
 }
 
-static const char *string_member(const json_t *o, const char *name)
-{
-    const char *s = json_string_value(json_object_get(o, name));
-    return s == NULL ? "" : s;
-}
-
 static bool may_verify(const json_t *key, const char *kid, const char *alg)
 {
     const char *type = alg[0] == 'E' ? "EC" : "RSA";
-    return strcmp(string_member(key, "kty"), type) == 0 &&
-           strcmp(string_member(key, "use"), "enc") != 0 &&
-           (kid[0] == '\0' || strcmp(string_member(key, "kid"), kid) == 0);
+    return strcmp(cs_json_text(key, "kty"), type) == 0 &&
+           strcmp(cs_json_text(key, "use"), "enc") != 0 &&
+           (kid[0] == '\0' || strcmp(cs_json_text(key, "kid"), kid) == 0);
 }
 
 static enum cs_rc check_signature(const json_t *jws, const json_t *keys, struct cs_err *err)
@@ -60,8 +55,8 @@ static enum cs_rc check_signature(const json_t *jws, const json_t *keys, struct 
     size_t i = 0;
     bool tried = false;
     json_t *header = jose_b64_dec_load(json_object_get(jws, "protected"));
-    const char *alg = string_member(header, "alg");
-    const char *kid = string_member(header, "kid");
+    const char *alg = cs_json_text(header, "alg");
+    const char *kid = cs_json_text(header, "kid");
     if (!is_allowed_algorithm(alg) && CS_GUARD("openid-algorithm")) {
         json_decref(header);
         return refuse(err, "its signature algorithm is not allowed");
@@ -99,7 +94,7 @@ static bool audience_matches(const json_t *claims, const char *client_id)
         if (json_is_string(one) && strcmp(json_string_value(one), client_id) == 0)
             found = true;
     }
-    const char *azp = string_member(claims, "azp");
+    const char *azp = cs_json_text(claims, "azp");
     return found && (azp[0] == '\0' ? json_array_size(aud) <= 1 : strcmp(azp, client_id) == 0);
 }
 
@@ -108,18 +103,17 @@ static enum cs_rc check_claims(const json_t *claims, const struct token_rules *r
 {
     if (!json_is_object(claims))
         return refuse(err, "it contains no claims");
-    if (strcmp(string_member(claims, "iss"), r->issuer) != 0)
+    if (strcmp(cs_json_text(claims, "iss"), r->issuer) != 0)
         return refuse(err, "it was issued by another provider");
     if (!audience_matches(claims, r->client_id) && CS_GUARD("openid-audience"))
         return refuse(err, "it was issued for another application");
-    if (strcmp(string_member(claims, "nonce"), r->nonce) != 0 && CS_GUARD("openid-nonce"))
+    if (strcmp(cs_json_text(claims, "nonce"), r->nonce) != 0 && CS_GUARD("openid-nonce"))
         return refuse(err, "it belongs to another sign-in attempt");
-    if (json_integer_value(json_object_get(claims, "exp")) < r->now_s - LEEWAY_S &&
-        CS_GUARD("openid-expiry"))
+    if (cs_json_integer(claims, "exp") < r->now_s - LEEWAY_S && CS_GUARD("openid-expiry"))
         return refuse(
             err,
             "it has expired or is not valid yet; check the clocks of the gateway and the provider");
-    if (string_member(claims, "sub")[0] == '\0')
+    if (cs_json_text(claims, "sub")[0] == '\0')
         return refuse(err, "it has no subject (sub)");
     return CS_OK;
 }

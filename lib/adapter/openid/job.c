@@ -1,5 +1,6 @@
 /* Reads the issuer of a CI job's identity token and validates its claims; see openid.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "codec/json_members.h"
 #include "internal.h"
 
 #include "base/clock.h"
@@ -13,7 +14,7 @@ enum { LEEWAY_S = 60 };
 const char *cs_openid_issuer_of(const char *token, struct cs_arena *a)
 {
     json_t *claims = id_token_unverified(token);
-    const char *issuer = json_string_value(json_object_get(claims, "iss"));
+    const char *issuer = cs_json_string(claims, "iss");
     const char *copy = issuer == NULL ? NULL : cs_arena_strdup(a, issuer);
     json_decref(claims);
     return copy == NULL ? "" : copy;
@@ -88,7 +89,7 @@ static enum cs_rc copy_claims(json_t *claims, struct cs_arena *a, struct cs_open
 enum cs_rc job_validate_claims(json_t *claims, const struct token_rules *r, struct cs_arena *a,
                                struct cs_openid_claims *out, struct cs_err *err)
 {
-    const char *issuer = json_string_value(json_object_get(claims, "iss"));
+    const char *issuer = cs_json_string(claims, "iss");
     if (issuer == NULL || strcmp(issuer, r->issuer) != 0)
         return cs_err_code(err, CS_DENIED, "identity.token",
                            "this identity token is from another issuer");

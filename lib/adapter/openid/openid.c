@@ -1,6 +1,7 @@
 /* Caches a provider's discovery document and keys for an hour, and implements both steps of a
  * sign-in; see openid.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "codec/json_members.h"
 #include "email_claims.h"
 #include "internal.h"
 
@@ -49,7 +50,7 @@ static const char lacks_address[] =
 
 static const char *endpoint(const json_t *discovery, const char *name)
 {
-    const char *url = json_string_value(json_object_get(discovery, name));
+    const char *url = cs_json_string(discovery, name);
     return url != NULL && fetch_allowed(url) ? url : NULL;
 }
 
@@ -66,7 +67,7 @@ static enum cs_rc discover(struct cs_openid *p, struct cs_err *err)
                    p->issuer[len - 1] == '/' ? "" : "/"));
     const struct fetch f = {.tls = &p->tls.tls, .url = url};
     CS_TRY(fetch_json(&f, &status, &discovery, err));
-    const char *issuer = json_string_value(json_object_get(discovery, "issuer"));
+    const char *issuer = cs_json_string(discovery, "issuer");
     if (status != 200 || issuer == NULL || strcmp(issuer, p->issuer) != 0) {
         json_decref(discovery);
         return provider_unavailable(
@@ -222,8 +223,8 @@ static enum cs_rc exchange_code(const struct cs_openid *p, const json_t *discove
     CS_TRY(fetch_json(&f, &status, out, err));
     if (status == 200 && json_is_string(json_object_get(*out, "id_token")))
         return CS_OK;
-    const char *why = json_string_value(json_object_get(*out, "error_description"));
-    const char *name = json_string_value(json_object_get(*out, "error"));
+    const char *why = cs_json_string(*out, "error_description");
+    const char *name = cs_json_string(*out, "error");
     cs_ignore(cs_err_code(err, status / 100 == 5 ? CS_RETRY : CS_DENIED, "provider.refused",
                           "the identity provider rejected the sign-in: %.200s",
                           why != NULL    ? why
@@ -237,7 +238,7 @@ static enum cs_rc exchange_code(const struct cs_openid *p, const json_t *discove
 
 static const char *claim(const json_t *claims, const char *name, struct cs_arena *a)
 {
-    const char *s = json_string_value(json_object_get(claims, name));
+    const char *s = cs_json_string(claims, name);
     const char *copy = s == NULL ? NULL : cs_arena_strdup(a, s);
     return copy == NULL ? "" : copy;
 }
@@ -267,7 +268,7 @@ static bool merge_userinfo(const struct cs_openid *p, const json_t *discovery,
                            const json_t *response, json_t *claims)
 {
     const char *url = endpoint(discovery, "userinfo_endpoint");
-    const char *token = json_string_value(json_object_get(response, "access_token"));
+    const char *token = cs_json_string(response, "access_token");
     json_auto_t *more = NULL;
     struct cs_err err = {0};
     long status = 0;
@@ -294,8 +295,7 @@ enum cs_rc cs_openid_redeem(struct cs_openid *p, const struct cs_openid_login *j
     CS_TRY(get_metadata(p, false, &discovery, NULL, err));
     enum cs_rc rc = exchange_code(p, discovery, j, code, &response, err);
     if (rc == CS_OK)
-        rc = read_token(p, json_string_value(json_object_get(response, "id_token")), j->nonce,
-                        &claims, err);
+        rc = read_token(p, cs_json_string(response, "id_token"), j->nonce, &claims, err);
     const bool unavailable = rc == CS_OK && !merge_userinfo(p, discovery, response, claims);
     json_decref(discovery);
     json_decref(response);

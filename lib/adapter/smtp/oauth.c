@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/secret_file.h"
 #include "base/str.h"
+#include "codec/json_members.h"
 #include "service_account.h"
 
 #include <jansson.h>
@@ -174,19 +175,13 @@ static enum cs_rc build_form(const struct smtp_oauth *oauth, struct cs_buf *form
     return add_field(form, "scope", t[SCOPE], err);
 }
 
-static const char *member(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
-}
-
 static enum cs_rc request_failed(long status, const json_t *response, struct cs_err *err)
 {
-    const char *description = member(response, "error_description");
+    const char *description = cs_json_text(response, "error_description");
     const size_t line = strcspn(description, "\r\n");
     const bool temporary = status >= 500 || status == 429 || status == 408;
     char reason[280];
-    cs_ignore(cs_strf(reason, sizeof(reason), NULL, "%.40s%s%.*s", member(response, "error"),
+    cs_ignore(cs_strf(reason, sizeof(reason), NULL, "%.40s%s%.*s", cs_json_text(response, "error"),
                       line == 0 ? "" : ": ", (int)line, description),
               "a long description is truncated");
     cs_utf8_mend(reason);
@@ -203,7 +198,7 @@ static int64_t lifetime_ms(const json_t *response)
     const json_t *value = json_object_get(response, "expires_in");
     const int64_t seconds = json_is_integer(value)
                                 ? json_integer_value(value)
-                                : strtoll(member(response, "expires_in"), NULL, 10);
+                                : strtoll(cs_json_text(response, "expires_in"), NULL, 10);
     if (seconds <= 0)
         return DEFAULT_LIFETIME_S * INT64_C(1000);
     return (seconds > MAX_LIFETIME_S ? MAX_LIFETIME_S : seconds) * 1000;
@@ -223,12 +218,12 @@ static enum cs_rc store_token(struct smtp_oauth *oauth, const json_t *response, 
                               struct cs_err *err)
 {
     const int64_t lifetime = lifetime_ms(response);
-    CS_TRY(replace(&oauth->token, member(response, "access_token"), err));
+    CS_TRY(replace(&oauth->token, cs_json_text(response, "access_token"), err));
     oauth->expires_ms = asked_ms + lifetime;
     oauth->renew_ms = oauth->expires_ms - (lifetime / 2 < MARGIN_MS ? lifetime / 2 : MARGIN_MS);
-    if (!is_set(oauth->texts[REFRESH_TOKEN]) || !is_set(member(response, "refresh_token")))
+    if (!is_set(oauth->texts[REFRESH_TOKEN]) || !is_set(cs_json_text(response, "refresh_token")))
         return CS_OK;
-    return replace(&oauth->texts[REFRESH_TOKEN], member(response, "refresh_token"), err);
+    return replace(&oauth->texts[REFRESH_TOKEN], cs_json_text(response, "refresh_token"), err);
 }
 
 static void wipe_buffer(struct cs_buf *b)
@@ -267,7 +262,7 @@ static enum cs_rc request_token(struct smtp_oauth *oauth, struct cs_err *err)
                            result.detail);
     }
     json_t *response = json_loadb((const char *)body.ptr, body.len, 0, NULL);
-    const enum cs_rc rc = result.status == 200 && is_set(member(response, "access_token"))
+    const enum cs_rc rc = result.status == 200 && is_set(cs_json_text(response, "access_token"))
                               ? store_token(oauth, response, asked_ms, err)
                               : request_failed(result.status, response, err);
     json_decref(response);

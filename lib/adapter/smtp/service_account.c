@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/mem.h"
+#include "codec/json_members.h"
 
 #include <jansson.h>
 #include <openssl/err.h>
@@ -19,12 +20,6 @@ struct smtp_service_account {
     EVP_PKEY *key;
 };
 
-static const char *member(const struct smtp_service_account *account, const char *name)
-{
-    const char *text = json_string_value(json_object_get(account->file, name));
-    return text == NULL ? "" : text;
-}
-
 static enum cs_rc load(struct smtp_service_account *account, const char *path, struct cs_err *err)
 {
     static char no_passphrase[] = "";
@@ -37,13 +32,14 @@ static enum cs_rc load(struct smtp_service_account *account, const char *path, s
                            json_error_code(&problem) == json_error_cannot_open_file
                                ? "cannot be opened; check that it exists and is readable"
                                : "is not valid JSON");
-    BIO *pem = BIO_new_mem_buf(member(account, "private_key"), -1);
+    BIO *pem = BIO_new_mem_buf(cs_json_text(account->file, "private_key"), -1);
     account->key = pem == NULL ? NULL : PEM_read_bio_PrivateKey(pem, NULL, NULL, no_passphrase);
     BIO_free(pem);
     ERR_clear_error();
     json_object_del(account->file, "private_key");
     if (account->key == NULL || !EVP_PKEY_is_a(account->key, "RSA") ||
-        member(account, "client_email")[0] == '\0' || member(account, "token_uri")[0] == '\0')
+        cs_json_text(account->file, "client_email")[0] == '\0' ||
+        cs_json_text(account->file, "token_uri")[0] == '\0')
         return cs_err_code(err, CS_INVALID, "mail.oauth",
                            "smtp.oauth_service_account_file: '%s' is not the key file of a service "
                            "account; it needs client_email, token_uri and an RSA private_key",
@@ -76,7 +72,7 @@ void smtp_service_account_free(struct smtp_service_account *account)
 
 const char *smtp_service_account_token_url(const struct smtp_service_account *account)
 {
-    return member(account, "token_uri");
+    return cs_json_text(account->file, "token_uri");
 }
 
 static enum cs_rc add_part(struct cs_buf *out, const void *bytes, size_t n, const char *after,
@@ -111,9 +107,10 @@ enum cs_rc smtp_service_account_assertion(const struct smtp_service_account *acc
     const json_int_t now_s = cs_now_ms() / 1000;
     CS_TRY(add_json(out, json_pack("{s:s,s:s}", "alg", "RS256", "typ", "JWT"), ".", err));
     CS_TRY(add_json(out,
-                    json_pack("{s:s,s:s,s:s,s:s,s:I,s:I}", "iss", member(account, "client_email"),
-                              "sub", mailbox, "scope", scope, "aud", member(account, "token_uri"),
-                              "iat", now_s, "exp", now_s + LIFETIME_S),
+                    json_pack("{s:s,s:s,s:s,s:s,s:I,s:I}", "iss",
+                              cs_json_text(account->file, "client_email"), "sub", mailbox, "scope",
+                              scope, "aud", cs_json_text(account->file, "token_uri"), "iat", now_s,
+                              "exp", now_s + LIFETIME_S),
                     "", err));
     EVP_MD_CTX *ctx = EVP_MD_CTX_new();
     const bool ok = ctx != NULL &&
