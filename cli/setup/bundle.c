@@ -6,6 +6,7 @@
 #include "base/secret_file.h"
 #include "base/str.h"
 #include "base/tls.h"
+#include "health_ports.h"
 
 #include <openssl/sha.h>
 #include <string.h>
@@ -14,13 +15,12 @@
 #define SYSTEM_CAS "/etc/ssl/certs/ca-certificates.crt"
 #define DEFAULT_AUDIT_LOG_URL "http://127.0.0.1:8090"
 
-enum { FIRST_EXTRA_SIGNER_PORT = 9110 };
-
 struct builder {
     struct site *site;
     struct setup *setup;
     const char *directory;
     struct bundles *all;
+    struct settings health_ports; /* by role */
     struct bundle *bundle; /* the one that is being built */
     const char *role;      /* its name */
 };
@@ -516,21 +516,6 @@ static enum cs_rc build_operator(struct builder *b, struct cs_err *err)
     return add_kafka_administration(b, err);
 }
 
-/* Every daemon gets its own port, because they may share a host. */
-static int health_port(const struct builder *b)
-{
-    static const int ports[ROLE_KINDS] = {[ROLE_GATEWAY] = 9101,
-                                          [ROLE_SCHEDULER] = 9102,
-                                          [ROLE_SIGNER] = 9103,
-                                          [ROLE_NOTIFIER] = 9104,
-                                          [ROLE_AUDITOR] = 9105};
-    const struct role *role = b->bundle->role;
-    int earlier = 0;
-    for (const struct role *other = b->site->roles.items; other != role; other++)
-        earlier += other->kind == role->kind;
-    return earlier == 0 ? ports[role->kind] : FIRST_EXTRA_SIGNER_PORT + earlier;
-}
-
 static enum cs_rc build_generated(struct builder *b, struct cs_err *err)
 {
     static enum cs_rc (*const build[ROLE_KINDS])(struct builder *, struct cs_err *) = {
@@ -543,7 +528,7 @@ static enum cs_rc build_generated(struct builder *b, struct cs_err *err)
                               "service.key", setup_text(b->setup, "services/%s.key", role->name),
                               err));
     if (role->kind != ROLE_OPERATOR && role->kind != ROLE_KEYD)
-        set(b, "health.listen", setup_text(b->setup, "127.0.0.1:%d", health_port(b)));
+        set(b, "health.listen", setup_text(b->setup, "127.0.0.1:%s", settings_get(&b->health_ports, role->name)));
     if (role->kind != ROLE_KEYD) {
         CS_TRY(add_kafka(b, err));
         CS_TRY(add_store(b, err));
@@ -598,6 +583,7 @@ enum cs_rc bundles_build(struct site *site, const char *directory, struct bundle
         return cs_err_set(err, CS_NOMEM, "out of memory");
     CS_TRY(read_trust_file(&b, "root.pub", &out->root, err));
     CS_TRY(read_trust_file(&b, "registry.bin", &out->registry, err));
+    CS_TRY(health_ports_assign(site, directory, &b.health_ports, err));
     CS_TRY(open_ca(&b, err));
     CS_TRY(build_common(&b, err));
     for (size_t i = 0; i < out->n; i++) {

@@ -34,7 +34,8 @@ struct bundles {
 };
 
 /* Builds all bundles in the arena from a checked site and the trust directory DIRECTORY/trust. It
- * creates the missing certificates in DIRECTORY/tls and passwords in DIRECTORY/passwords. */
+ * creates the missing certificates in DIRECTORY/tls and passwords in DIRECTORY/passwords, and
+ * records the signers' health ports. */
 enum cs_rc bundles_build(struct site *site, const char *directory, struct bundles *out,
                          struct cs_err *err) CS_MUST_CHECK;
 /* Writes each bundle to DIRECTORY/bundles/ROLE, and deletes secrets that it no longer has. */

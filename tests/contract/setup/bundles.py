@@ -135,6 +135,26 @@ class Bundles(SetupTest):
         self.assertEqual(len(set(ports)), 6)
         self.assertRegex(self.countersign("trust", "show", "--directory", "state/trust").stdout, r"(?s)version 2.*keyd of pool release.*minimum +release")
 
+    def health_ports(self, *pools, more=""):
+        """Runs `setup init` with these pools in this order, and returns their signers' ports."""
+        self.init(SITE.split("  default:")[0] + "".join(f"  {pool}: {{software_keys: true}}\n" for pool in pools) + more)
+        return [int(self.role_options(f"signer-{pool}")["health.listen"].split(":")[1]) for pool in pools]
+
+    def test_keeps_health_ports_when_pools_change(self):
+        self.assertEqual(self.health_ports("default", "release"), [9103, 9111])
+        self.assertEqual(self.health_ports("added", "release", "default"), [9112, 9111, 9103])
+        shutil.rmtree(self.state / "bundles/signer-release")
+        self.assertEqual(self.health_ports("later", "default"), [9113, 9103])
+        self.assertEqual(self.health_ports("release", "default"), [9111, 9103])
+
+    def test_skips_a_health_port_that_an_option_uses(self):
+        self.assertEqual(self.health_ports("default", "release", more="options:\n  gateway: {health.listen: '0.0.0.0:9111'}\n"), [9103, 9112])
+
+    def test_rejects_an_invalid_recorded_health_port(self):
+        self.init(SITE)
+        (self.state / "health-ports.yaml").write_text("signer-default: 91o3\n")
+        self.assertIn("health-ports.yaml: the port of signer-default is '91o3'", self.init(SITE, status=2).stderr)
+
     def test_uses_an_offline_root_key(self):
         passphrase = {"COUNTERSIGN_ROOT_PASSPHRASE": "correct horse battery"}
         self.countersign("trust", "init", "--directory", "state/trust", "--environment", "ceremony", "--root-key", "offline.key", **passphrase)
