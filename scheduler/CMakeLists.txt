@@ -13,7 +13,7 @@ cs_library(cs_scheduler
           handlers/key_ownership.c handlers/keygen_jobs.c handlers/notices.c handlers/results.c
           handlers/revision_order.c handlers/revoked_certificate.c handlers/revoked_policy.c handlers/revoked_scan.c
           handlers/timers.c handlers/transition.c
-          lease/lease.c lease/lease_issue.c lease/lease_scopes.c
+          lease/forged_registry.c lease/lease.c lease/lease_issue.c lease/lease_scopes.c
           restore/config_lag.c restore/published.c restore/restore.c restore/restore_finish.c
           storage/gauge_queries.c storage/queue_queries.c storage/request_queries.c storage/revision_queries.c
           txn/apply.c txn/batch.c txn/relay.c txn/retention.c txn/store.c
@@ -21,4 +21,4 @@ cs_library(cs_scheduler
        cs_cluster cs_kafka cs_mariadb cs_blob_store cs_threads cs_certificate cs_succession cs_registry cs_store
        cs_doctor_database
   PACKAGES Threads::Threads)
-cs_program(countersign-scheduler SOURCES main.c doctor.c DEPS cs_scheduler cs_doctor cs_doctor_kafka cs_doctor_store)
+cs_program(countersign-scheduler SOURCES main.c doctor.c doctor_certificates.c DEPS cs_scheduler cs_doctor cs_doctor_kafka cs_doctor_store)

@@ -67,10 +67,12 @@ enum cs_rc audit_trust_add(struct audit_trust *t, struct cs_bytes registry_envel
 enum cs_rc audit_trust_learn(struct audit_trust *t, struct cs_bytes envelope, struct cs_arena *a,
                              struct cs_err *err)
 {
+    CS_AUTO(cs_trust) trust = NULL;
     struct cs_bytes registry;
-    return cs_registry_record_read(envelope, a, &registry) == CS_REGISTRY_RECORD_NONE
-               ? CS_OK
-               : audit_trust_add(t, registry, err);
+    if (cs_registry_record_read(envelope, a, &registry) == CS_REGISTRY_RECORD_NONE ||
+        cs_trust_parse(cs_buf_view(&t->root_text), registry, &trust, err) != CS_OK)
+        return CS_OK;
+    return insert(t, &trust, err);
 }
 
 const struct audit_version *audit_trust_newest(const struct audit_trust *t)

@@ -17,7 +17,7 @@ struct audit_trust {
     struct cs_signature_cache *seen;               /* signatures, for all openers */
     struct audit_version versions[AUDIT_VERSIONS]; /* oldest first */
     size_t n;
-    size_t refused; /* published, but not signed by the root key */
+    size_t refused; /* passed to audit_trust_add, but not signed by the root key */
 };
 
 /* Reads the root file. */
@@ -28,7 +28,8 @@ void audit_trust_done(struct audit_trust *t);
 /* Takes the registry of an envelope that the root key signed; others are counted and left. */
 enum cs_rc audit_trust_add(struct audit_trust *t, struct cs_bytes registry_envelope,
                            struct cs_err *err) CS_MUST_CHECK;
-/* Adds the registry that a record of cs.config carries, if any (trust/registry_record.h). */
+/* Adds the registry that a record of cs.config carries, if any (trust/registry_record.h). It skips
+ * a registry that the root key did not sign; audit_verify reports that record. */
 enum cs_rc audit_trust_learn(struct audit_trust *t, struct cs_bytes envelope, struct cs_arena *a,
                              struct cs_err *err) CS_MUST_CHECK;
 

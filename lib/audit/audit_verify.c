@@ -74,6 +74,23 @@ static enum cs_rc judge_event(struct judge *j, const struct audit_place *where,
     return CS_OK;
 }
 
+/* Returns false if the leaf is a record of cs.config with a registry that the root key did not
+ * sign, and then fills 'why'. */
+static bool verify_registry(const struct judge *j, const struct audit_leaf *l, struct cs_err *why)
+{
+    CS_AUTO(cs_trust) trust = NULL;
+    struct cs_bytes registry;
+    const struct cs_bytes value = cs_bytes(l->entry->value.data, l->entry->value.len);
+    if (strcmp(l->entry->topic, "cs.config") != 0 ||
+        cs_registry_record_read(value, l->arena, &registry) == CS_REGISTRY_RECORD_NONE ||
+        cs_trust_parse_other(j->newest->trust, registry, &trust, why) == CS_OK ||
+        !CS_GUARD("audit-registry"))
+        return true;
+    cs_err_fill(why, CS_DENIED, "audit.registry_refused",
+                "a published trust registry is not signed by the root key");
+    return false;
+}
+
 static enum cs_rc judge_leaf(void *self, const struct audit_leaf *l, struct cs_err *err)
 {
     struct judge *j = self;
@@ -94,11 +111,16 @@ static enum cs_rc judge_leaf(void *self, const struct audit_leaf *l, struct cs_e
     }
     if (o == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
+    const bool forged = !verify_registry(j, l, &why);
     if (cs_registry_record_is_bare(entry->topic, cs_bytes(entry->value.data, entry->value.len),
                                    l->arena))
-        return CS_OK; /* the first reading verified the root key's signature */
+        return forged ? audit_refused_add(&j->refused, l, &why, err) : CS_OK;
     if (o->why != NULL)
         return audit_refused_add(&j->refused, l, o->why, err);
+    /* A gateway signs only registries that it has accepted, so no quarantine entry excuses this. */
+    if (forged)
+        audit_finding(j->report, AUDIT_UNAUTHORIZED, &l->place, "audit.registry_refused",
+                      "a gateway accepted a trust registry that is not signed by the root key");
     if (o->carried.type != NULL) {
         CS_TRY(judge_event(j, &l->place, &o->carried, err));
         CS_TRY(audit_chain_take(&j->chain, &l->place, &o->carried, NULL, err));
@@ -272,14 +294,10 @@ static enum cs_rc second_reading(struct judge *j, struct audit_opened *o,
         return CS_OK;
     }
     CS_TRY(rc);
-    const struct audit_place refused = {.has_leaf = true,
-                                        .leaf = o->refused_leaf,
-                                        .topic = "cs.config",
-                                        .partition = o->refused_partition,
-                                        .offset = o->refused_offset};
-    if (CS_GUARD("audit-registry") && o->trust.refused > 0)
-        audit_finding(report, AUDIT_UNAUTHORIZED, &refused, "audit.registry_refused",
-                      "a published trust registry is not signed by the root key");
+    if (o->trust.refused > 0)
+        audit_finding(report, AUDIT_UNAUTHORIZED, NULL, "audit.registry_refused",
+                      "the trust registry from --registry, or registry.bin next to the trust root, "
+                      "is not signed by the root key");
     judge_floors(&o->trust, report);
     CS_TRY(judge_end(j, q->request, err));
     note_read(o, q->memory, below == NULL, report);

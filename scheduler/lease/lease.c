@@ -9,6 +9,7 @@
 #include "base/str.h"
 #include "connections/connections.h"
 #include "deny_list.h"
+#include "forged_registry.h"
 #include "lease_contents.h"
 #include "lease_issue.h"
 #include "lease_scopes.h"
@@ -82,6 +83,9 @@ static void apply_record(struct leases *l, const struct cs_record *r)
     if (rc != CS_OK)
         cs_log_error("config.ignored", CS_KS("topic", r->topic), CS_KI("offset", r->offset),
                      CS_KS("code", err.code), CS_KERR(&err));
+    if (forged_registry_quarantine(l->s->bus, l->trust, r, l->issuer.arena, &err) != CS_OK)
+        cs_log_error("record.not_quarantined", CS_KS("topic", r->topic), CS_KI("offset", r->offset),
+                     CS_KERR(&err));
     atomic_store(&l->s->lease.config_changed, true); /* the record may unblock waiting requests */
     l->issuer.head = r->offset + 1;
     cs_arena_reset(l->issuer.arena);

@@ -36,15 +36,8 @@ static enum cs_rc learn(void *self, const struct audit_leaf *l, struct cs_err *e
         o->evidence_lost = o->evidence_lost || audit_declares_evidence(l);
     if (strcmp(l->entry->topic, "cs.config") != 0)
         return CS_OK;
-    const size_t refused = o->trust.refused;
-    CS_TRY(audit_trust_learn(&o->trust, cs_bytes(l->entry->value.data, l->entry->value.len),
-                             l->arena, err));
-    if (o->trust.refused > refused) {
-        o->refused_leaf = l->index;
-        o->refused_partition = l->place.partition;
-        o->refused_offset = l->place.offset;
-    }
-    return CS_OK;
+    return audit_trust_learn(&o->trust, cs_bytes(l->entry->value.data, l->entry->value.len),
+                             l->arena, err);
 }
 
 enum cs_rc audit_registry(struct audit_opened *o, const struct audit_question *q,

@@ -15,10 +15,6 @@ struct audit_opened {
     bool has_earlier;
     struct audit_witnessed cosigned; /* with witnesses */
     bool evidence_lost;              /* some was declared lost in what was read */
-    /* Of cs.config, the last one whose registry the root key did not sign */
-    uint64_t refused_leaf;
-    int refused_partition;
-    int64_t refused_offset;
 };
 
 /* Reads the log once: integrity findings go to the report, registries into opened->trust. CS_DENIED

@@ -74,7 +74,7 @@ def doctor_passes_a_healthy_installation():
     checks = parse(run("countersign", "doctor", "--directory", directory, "--current-user", "--json", "--sign", "--policy", "test-signing"), 0)
     passed = {(c["role"], c["name"]) for c in checks if c["status"] == "ok"}
     shared, database = "configuration files registry kafka topics acls store", " mariadb schema grants clock cluster"
-    expected = {"gateway": f"{shared}{database} redis pages accounts audit_log public_url readiness", "scheduler": shared + database,
+    expected = {"gateway": f"{shared}{database} redis pages accounts audit_log public_url readiness", "scheduler": f"{shared}{database} signing_certs",
                 "notifier": f"{shared}{database} mail public_url", "auditor": shared,
                 "signer": f"{shared} keyd_key keyd_state token timestamp clock", "client": "sign"}
     missing = {(role, name) for role, names in expected.items() for name in names.split()} - passed

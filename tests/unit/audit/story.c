@@ -892,6 +892,11 @@ void story_garbage(struct story *s, bool quarantined)
         append(s, "cs.quarantine", 0, "x", pack(s, &m.base));
 }
 
+void story_quarantine(struct story *s, struct cs_bytes entry)
+{
+    append(s, "cs.quarantine", 0, "scheduler", entry);
+}
+
 void story_alarm(struct story *s)
 {
     Cs__Audit__Quarantined m = CS__AUDIT__QUARANTINED__INIT;

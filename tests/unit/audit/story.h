@@ -149,6 +149,8 @@ void story_rotate_unpublished(struct story *s, enum story_role role, bool revoke
 void story_publish_bare_registry(struct story *s, struct cs_bytes envelope);
 /* Publishes a registry that somebody else signed. */
 void story_publish_false_registry(struct story *s);
+/* Appends a serialized cs.audit.Quarantined to cs.quarantine. The bytes are borrowed. */
+void story_quarantine(struct story *s, struct cs_bytes entry);
 /* From submission to COMPLETED, 20 records or so. */
 void story_sign(struct story *s, const struct story_request *r);
 /* Several archives, or a list of hashes, at once: each of keyd's events tells of uses for all of
