@@ -12,10 +12,9 @@
 #define ROOT_KEY_FLAG                                                                              \
     {                                                                                              \
         "root-key", CLI_VALUE, "COUNTERSIGN_ROOT_KEY", NULL,                                       \
-            "The private root key: a file, or pkcs11:token=LABEL;object=LABEL. By default, "       \
-            "trust/root.key in the setup directory. It is needed only to add keys. A file's "      \
-            "passphrase is read from COUNTERSIGN_ROOT_PASSPHRASE, "                                \
-            "COUNTERSIGN_ROOT_PASSPHRASE_FILE or the terminal."                                    \
+            "The root key, needed only to add keys: a file (default: trust/root.key in "           \
+            "--directory) or pkcs11:token=LABEL;object=LABEL. Passphrase: "                        \
+            "COUNTERSIGN_ROOT_PASSPHRASE[_FILE] or the terminal."                                  \
     }
 #define DRY_RUN_FLAG                                                                               \
     {                                                                                              \

@@ -13,9 +13,9 @@
 #define TRUST_ROOT_FLAG                                                                            \
     {                                                                                              \
         "root-key", CLI_VALUE, "COUNTERSIGN_ROOT_KEY", NULL,                                       \
-            "The private root key: a file, or pkcs11:token=LABEL;object=LABEL. By default, "       \
-            "root.key in the trust directory. A file's passphrase is read from "                   \
-            "COUNTERSIGN_ROOT_PASSPHRASE, COUNTERSIGN_ROOT_PASSPHRASE_FILE or the terminal."       \
+            "The private root key: a file (default: root.key in the trust directory) or "          \
+            "pkcs11:token=LABEL;object=LABEL. The passphrase comes from "                          \
+            "COUNTERSIGN_ROOT_PASSPHRASE[_FILE] or the terminal."                                  \
     }
 
 #define TRUST_JSON_FLAG                                                                            \
