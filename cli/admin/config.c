@@ -132,6 +132,17 @@ static enum cs_rc directory_of(struct config_apply *a, const char *path, struct 
     return a->directory != NULL ? CS_OK : cs_err_set(err, CS_NOMEM, "out of memory");
 }
 
+/* The secrets are written first, so that a token never exists without its file. */
+static enum cs_rc send_built(const struct cli_args *args, const struct config_apply *a,
+                             struct cli_http *h, struct cs_err *err)
+{
+    const enum cs_rc rc = send_changes(args, a->changes, a->people, a->webhooks, h, err);
+    if (rc != CS_OK && json_object_size(a->written) > 0)
+        fprintf(stderr, "Note: the new secrets in %s are not valid unless the changes are applied\n",
+                a->tokens_directory);
+    return rc;
+}
+
 static enum cs_rc finish(const struct cli_args *args, struct config_apply *a, struct cli_http *h,
                          struct cs_err *err)
 {
@@ -139,7 +150,7 @@ static enum cs_rc finish(const struct cli_args *args, struct config_apply *a, st
     if (a->dry_run) /* an export sends nothing, and its changes may still lack signatures */
         return export == NULL ? check_changes(a, h, err) : CS_OK;
     if (export == NULL)
-        return send_changes(args, a->changes, a->people, a->webhooks, h, err);
+        return send_built(args, a, h, err);
     CS_AUTO(json_t) file =
         change_file_new(a->b.environment, a->b.organization_id, a->changes, a->people);
     return file == NULL ? cs_err_set(err, CS_NOMEM, "out of memory")

@@ -135,7 +135,10 @@ enum cs_rc cs_evidence_binds(const struct cs_trust *trust, const Cs__Config__Con
         err, CS_DENIED, "evidence.administrator_signatures",
         "revision %llu of signing policy '%.100s' cannot take effect: the minimum key policy of "
         "its key (%s...) requires %u administrator signatures, but it has %u%s%s%s; collect the "
-        "missing signatures with 'countersign policy sign'",
+        "missing signatures with 'countersign policy sign'%s",
         (unsigned long long)cc->revision, p->slug, key, wanted, have, have > 0 ? " (" : "", names,
-        have > 0 ? ")" : "");
+        have > 0 ? ")" : "",
+        cc->n_signatures > have
+            ? ". If an administrator's key is new, run 'countersign trust publish' instead"
+            : "");
 }

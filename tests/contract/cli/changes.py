@@ -53,3 +53,13 @@ for until, status in ((3, 0), (99, 4)):
     check(p.returncode == status and "is waiting for Kafka to acknowledge" in p.stderr and "do not need to send them again" in p.stderr, f"pending: {p.returncode} {p.stdout}{p.stderr}")
     check(("1 changes made" in p.stdout) == (status == 0) and sum(method == "POST" for method, *_ in late.calls) == 1, f"pending: {p.stdout} {late.calls}")
     late.close()
+
+# The secret of a new API token is written before the gateway accepts or rejects the changes.
+with open(f"{TMP.name}/organization.yaml", "w") as f:
+    f.write("organization:\n  slug: acme\n  name: Acme\n  users:\n    - {slug: ada, name: Ada, email: ada@example.com}\n  tokens:\n    - {user: ada, name: build}\n")
+for status in (200, 400):
+    gateway = Gateway(lambda h, status=status: h.send(status, dict(code="invalid", message="rejected") if status == 400 else dict(applied=[])) if h.command == "POST"
+                      else h.send(200, dict(environment="test", entities=[])))
+    p = cli(gateway.url, "config", "apply", f"{TMP.name}/organization.yaml", "--tokens-directory", f"{TMP.name}/tokens-{status}")
+    check("secret of token build" in p.stdout and (p.returncode == 0) == (status == 200) and ("are not valid unless" in p.stderr) == (status == 400), f"{status}: {p.stdout}{p.stderr}")
+    gateway.close()

@@ -166,6 +166,10 @@ static void revision_needs_enough_signatures(void **state)
     assert_non_null(strstr(err.msg, "revision 4 of signing policy 'release-signing'"));
     assert_non_null(strstr(err.msg, "abcd010203040506"));
     assert_non_null(strstr(err.msg, "requires 2 administrator signatures, but it has 1 (ada)"));
+    assert_null(strstr(err.msg, "trust publish"));
+    sign_as(s, STRANGER, "SigningPolicy"); /* the daemon's registry may be outdated */
+    assert_rc(CS_DENIED, cs_evidence_binds(trust(s), &s->cc, &s->policy, cs_now_ms(), &err));
+    assert_non_null(strstr(err.msg, "run 'countersign trust publish'"));
     sign_as(s, GRACE, "SigningPolicy");
     assert_ok(cs_evidence_binds(trust(s), &s->cc, &s->policy, cs_now_ms(), &err), &err);
     end(s);
