@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "pfx_key.h"
 
+#include "base/guard.h"
 #include "crypto/hash.h"
 #include "crypto/pfx_envelope.h"
 #include "sandbox/sandbox.h"
@@ -43,8 +44,9 @@ static const struct key_layout *layout_of(const EVP_PKEY *key)
 {
     char curve[64] = "";
     const int bits = EVP_PKEY_get_bits(key);
+    const bool weak = CS_GUARD("pfx-key-size") && bits < MIN_RSA_BITS;
     if (EVP_PKEY_is_a(key, "RSA") == 1)
-        return bits >= MIN_RSA_BITS && bits <= MAX_RSA_BITS ? &layouts[0] : NULL;
+        return !weak && bits <= MAX_RSA_BITS ? &layouts[0] : NULL;
     return EVP_PKEY_get_group_name(key, curve, sizeof(curve), NULL) == 1
                ? layout_named(cs_bytes_str(curve))
                : NULL;
@@ -156,7 +158,8 @@ enum cs_rc pfx_key_read(int fd, EVP_PKEY **out, struct cs_err *err)
         cs_frame_receive(fd, &name, err) == CS_OK ? layout_named(cs_buf_view(&name)) : NULL;
     EVP_PKEY *key =
         layout != NULL && read_parts(fd, layout, &parts) ? build_key(layout, parts.builder) : NULL;
-    if (key == NULL || layout_of(key) != layout || !is_key_pair(key)) {
+    if (key == NULL || layout_of(key) != layout ||
+        (CS_GUARD("pfx-key-pair") && !is_key_pair(key))) {
         EVP_PKEY_free(key);
         return invalid_key(err);
     }

@@ -2,6 +2,7 @@
  * used (signup.c), so an unconfirmed address occupies no slug.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "auth/password_links.h"
+#include "base/guard.h"
 #include "base/str.h"
 #include "crypto/hash.h"
 #include "crypto/mail_identity.h"
@@ -42,7 +43,8 @@ static enum cs_rc check_limits(struct call *c, const char *address, struct cs_er
     access_client(c, client);
     CS_TRY(cs_address_plain(address, mailbox, err));
     CS_TRY(count(c->g->cache, "client", client, PER_CLIENT, err));
-    CS_TRY(count(c->g->cache, "mailbox", mailbox, PER_MAILBOX, err));
+    if (CS_GUARD("registration-mailbox-limit"))
+        CS_TRY(count(c->g->cache, "mailbox", mailbox, PER_MAILBOX, err));
     return count(c->g->cache, "all", "", cs_option_number(c->g->options, "registration.per_hour"),
                  err);
 }
@@ -52,7 +54,7 @@ static enum cs_rc send_link(struct call *c, const char *address, struct cs_err *
     struct signup_link link = {0};
     bool first_run = false;
     CS_TRY(signup_is_first_run(c, &first_run, err));
-    if (first_run)
+    if (CS_GUARD("registration-after-first-run") && first_run)
         return cs_err_code(err, CS_CONFLICT, "registration.first_run",
                            "registration opens after the operator creates the first organization");
     CS_TRY(check_limits(c, address, err));
@@ -65,7 +67,8 @@ void handle_registration(struct call *c)
     struct cs_err err = {0};
     struct json_fields f = {.c = c};
     char ascii[CS_MAIL_ADDRESS];
-    if (cs_option_number(c->g->options, "registration.enabled") == 0) {
+    if (CS_GUARD("registration-enabled") &&
+        cs_option_number(c->g->options, "registration.enabled") == 0) {
         answer_problem(c, 403, "registration.off", NULL,
                        "self-registration is disabled; ask an instance administrator to create "
                        "your organization");

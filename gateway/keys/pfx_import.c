@@ -3,6 +3,7 @@
 #include "pfx_import.h"
 
 #include "base/clock.h"
+#include "base/guard.h"
 #include "base/hex.h"
 #include "crypto/pfx_envelope.h"
 #include "model/key_import.h"
@@ -17,8 +18,9 @@ struct cs_bytes pfx_import_parse(struct json_fields *f)
     const char *text = json_fields_text(f, "encryptedPfx", CS_PFX_ENVELOPE_MAX / 3 * 4, false);
     if (text == NULL)
         return cs_bytes(NULL, 0);
-    const bool valid = cs_base64_decode(text, strlen(text), &raw, NULL) == CS_OK &&
-                       cs_pfx_is_envelope(cs_buf_view(&raw));
+    const bool valid =
+        cs_base64_decode(text, strlen(text), &raw, NULL) == CS_OK &&
+        (!CS_GUARD("gateway-pfx-encrypted") || cs_pfx_is_envelope(cs_buf_view(&raw)));
     const void *copy = valid ? cs_arena_memdup(f->c->a, raw.ptr, raw.len) : NULL;
     if (copy == NULL)
         json_fields_error(f, "encryptedPfx",
@@ -30,6 +32,7 @@ struct cs_bytes pfx_import_parse(struct json_fields *f)
 int64_t pfx_import_sweep_tick(void *gateway)
 {
     const struct gateway *g = gateway;
-    cs_pfx_uploads_sweep(g->blobs, cs_now_ms() - CS_PFX_IMPORT_MS);
+    if (CS_GUARD("gateway-pfx-expiry"))
+        cs_pfx_uploads_sweep(g->blobs, cs_now_ms() - CS_PFX_IMPORT_MS);
     return SWEEP_EVERY_MS;
 }

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "crypto/pfx_envelope.h"
 
+#include "base/guard.h"
 #include "crypto/hash.h"
 
 #include <openssl/err.h>
@@ -87,6 +88,8 @@ static void derive_wrapping_key(struct secrets *s, const uint8_t *ephemeral,
 static enum cs_rc format_context(const struct cs_pfx_target *t, struct cs_buf *out,
                                  struct cs_err *err)
 {
+    if (!CS_GUARD("pfx-target"))
+        return CS_OK;
     return cs_buf_addf(out, err, "%s\n%s\n%s", t->organization_id, t->pool, t->label);
 }
 

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "trust/import_keys.h"
 
+#include "base/guard.h"
 #include "codec/field.h"
 #include "crypto/pfx_envelope.h"
 
@@ -19,8 +20,11 @@ enum cs_rc cs_pool_import_keys(const Cs__Trust__Registry *registry, const char *
 {
     for (size_t i = 0; i < registry->n_service_keys; i++) {
         const Cs__Trust__ServiceKey *k = registry->service_keys[i];
-        if (strcmp(k->role, "keyd") == 0 && strcmp(k->pool, pool) == 0 &&
-            !has_ended(k->not_after_ms, now_ms) && !has_ended(k->revoked_at_ms, now_ms))
+        if (CS_GUARD("pfx-recipient-pool") && strcmp(k->pool, pool) != 0)
+            continue;
+        if (CS_GUARD("pfx-recipient-revoked") && has_ended(k->revoked_at_ms, now_ms))
+            continue;
+        if (strcmp(k->role, "keyd") == 0 && !has_ended(k->not_after_ms, now_ms))
             CS_TRY(cs_pfx_add_recipient(cs_field_bytes(&k->public_key), out, err));
     }
     return CS_OK;

@@ -4,6 +4,7 @@
 #include "pfx.h"
 
 #include "base/file.h"
+#include "base/guard.h"
 #include "child_io.h"
 #include "codec/failure.h"
 #include "crypto/pfx_envelope.h"
@@ -60,7 +61,7 @@ static enum cs_rc count_rounds(struct reader *r, const ASN1_INTEGER *count, stru
     int64_t rounds = 1;
     if (count != NULL && (ASN1_INTEGER_get_int64(&rounds, count) != 1 || rounds < 1))
         return malformed(err);
-    if (rounds > r->max_rounds - r->rounds)
+    if (CS_GUARD("pfx-rounds") && rounds > r->max_rounds - r->rounds)
         return cs_err_code(err, CS_INVALID, "pfx.rounds",
                            "the PFX file needs more than %u key derivation rounds; export it "
                            "again with a lower iteration count",

@@ -3,6 +3,7 @@
 #include "keyd_import.h"
 
 #include "base/file.h"
+#include "base/guard.h"
 #include "base/mem.h"
 #include "base/str.h"
 #include "codec/field.h"
@@ -41,7 +42,8 @@ static enum cs_rc decrypt_to(int fd, const struct keyd *k, const Cs__Commands__K
     uint8_t sha256[CS_SHA256_SIZE];
     const struct cs_pfx_target target = {m->organization_id, k->o.pool, m->label};
     cs_sha256(envelope.ptr, envelope.len, sha256);
-    if (!cs_bytes_eq(cs_bytes(sha256, sizeof(sha256)), cs_field_bytes(&m->pfx_sha256)))
+    if (CS_GUARD("keyd-import-upload-digest") &&
+        !cs_bytes_eq(cs_bytes(sha256, sizeof(sha256)), cs_field_bytes(&m->pfx_sha256)))
         return cs_err_code(err, CS_INVALID, "pfx.replaced",
                            "the file in the artifact store is not the one that was uploaded; "
                            "import the PFX file again");
@@ -102,7 +104,8 @@ static enum cs_rc check_registry(const struct keyd *k, const char *organization_
         return cs_err_set(err, CS_NOMEM, "out of memory");
     cs_sha256(der, (size_t)n, sha256);
     OPENSSL_free(der);
-    if (cs_key_registered(cs_trust_registry(k->trust), cs_bytes(sha256, sizeof(sha256)),
+    if (!CS_GUARD("keyd-import-owner") ||
+        cs_key_registered(cs_trust_registry(k->trust), cs_bytes(sha256, sizeof(sha256)),
                           organization_id) != CS_KEY_REGISTERED_FOREIGN)
         return CS_OK;
     return cs_err_code(err, CS_INVALID, CS_KEY_NOT_OWNED,

@@ -21,6 +21,7 @@
 #include <cmocka.h>
 #include <openssl/core_names.h>
 #include <openssl/pkcs12.h>
+#include <openssl/rsa.h>
 #include <string.h>
 
 #define KEY "99999999-9999-8999-8999-999999999999"
@@ -29,8 +30,9 @@
 
 static const struct cs_pfx_target target = {STORY_ORGANIZATION, "default", LABEL};
 
-/* Returns a PFX file in the story's arena, with a self-signed certificate for 'key'. */
-static struct cs_bytes create_pfx(struct world *w, EVP_PKEY *key)
+/* Returns a PFX file in the story's arena, with a self-signed certificate for 'key'. 'rounds' is
+ * the iteration count of the key derivation. */
+static struct cs_bytes create_pfx_with_rounds(struct world *w, EVP_PKEY *key, int rounds)
 {
     unsigned char *der = NULL;
     X509 *x = X509_new();
@@ -38,7 +40,7 @@ static struct cs_bytes create_pfx(struct world *w, EVP_PKEY *key)
     X509_gmtime_adj(X509_getm_notAfter(x), 3600);
     X509_set_pubkey(x, key);
     assert_true(X509_sign(x, key, EVP_sha256()) > 0);
-    PKCS12 *p12 = PKCS12_create(PASSWORD, NULL, key, x, NULL, 0, 0, 0, 0, 0);
+    PKCS12 *p12 = PKCS12_create(PASSWORD, NULL, key, x, NULL, 0, 0, rounds, 0, 0);
     const int n = i2d_PKCS12(p12, &der);
     assert_true(n > 0);
     const struct cs_bytes file = cs_bytes(cs_arena_memdup(w->s->a, der, (size_t)n), (size_t)n);
@@ -47,6 +49,20 @@ static struct cs_bytes create_pfx(struct world *w, EVP_PKEY *key)
     X509_free(x);
     EVP_PKEY_free(key);
     return file;
+}
+
+static struct cs_bytes create_pfx(struct world *w, EVP_PKEY *key)
+{
+    return create_pfx_with_rounds(w, key, PKCS12_DEFAULT_ITER);
+}
+
+static void hash_public_key(const EVP_PKEY *key, uint8_t sha256[CS_SHA256_SIZE])
+{
+    unsigned char *spki = NULL;
+    const int n = i2d_PUBKEY(key, &spki);
+    assert_true(n > 0);
+    cs_sha256(spki, (size_t)n, sha256);
+    OPENSSL_free(spki);
 }
 
 /* Encrypts to an unrelated key, as a second signer has one, and then to the pool's keys. */
@@ -111,12 +127,9 @@ static void imports_key_once_and_records_its_owner(void **state)
     struct world *w = *state;
     struct cs_err err = {0};
     ProtobufCMessage *event = NULL;
-    unsigned char *spki = NULL;
     uint8_t sha256[CS_SHA256_SIZE];
     EVP_PKEY *key = EVP_EC_gen("P-256");
-    const int n = i2d_PUBKEY(key, &spki);
-    cs_sha256(spki, (size_t)n, sha256);
-    OPENSSL_free(spki);
+    hash_public_key(key, sha256);
     world_start_keyd(w);
     const struct cs_bytes envelope = encrypt_pfx(w, &target, create_pfx(w, key));
     const struct cs_bytes request = request_import(w, envelope);
@@ -176,6 +189,36 @@ static void rejects_private_key_of_another_public_key(void **state)
     assert_rejected(w, request_import(w, envelope), envelope, "pfx.key_invalid");
 }
 
+static void rejects_key_of_another_organization(void **state)
+{
+    struct world *w = *state;
+    EVP_PKEY *key = EVP_EC_gen("P-256");
+    hash_public_key(key, w->s->spki_sha256);
+    w->s->owner = "22222222-1111-8111-8111-111111111111";
+    story_new_registry(w->s);
+    world_start_keyd(w);
+    const struct cs_bytes envelope = encrypt_pfx(w, &target, create_pfx(w, key));
+    assert_rejected(w, request_import(w, envelope), envelope, "keys.not_owned");
+}
+
+static void rejects_short_rsa_key(void **state)
+{
+    struct world *w = *state;
+    world_start_keyd(w);
+    const struct cs_bytes envelope = encrypt_pfx(w, &target, create_pfx(w, EVP_RSA_gen(1024)));
+    assert_rejected(w, request_import(w, envelope), envelope, "pfx.key_type");
+}
+
+/* The key and the certificate each need one derivation, and the limit applies to their sum. */
+static void rejects_too_many_derivation_rounds(void **state)
+{
+    struct world *w = *state;
+    const struct cs_bytes file = create_pfx_with_rounds(w, EVP_EC_gen("P-256"), 1000001);
+    world_start_keyd(w);
+    const struct cs_bytes envelope = encrypt_pfx(w, &target, file);
+    assert_rejected(w, request_import(w, envelope), envelope, "pfx.rounds");
+}
+
 static void offers_only_current_key_daemon_keys(void **state)
 {
     struct world *w = *state;
@@ -197,9 +240,13 @@ static void offers_only_current_key_daemon_keys(void **state)
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_open, world_close)
-    const struct CMUnitTest tests[] = {
-        TEST(imports_key_once_and_records_its_owner), TEST(rejects_upload_for_another_target),
-        TEST(rejects_replaced_or_truncated_upload), TEST(rejects_private_key_of_another_public_key),
-        TEST(offers_only_current_key_daemon_keys)};
+    const struct CMUnitTest tests[] = {TEST(imports_key_once_and_records_its_owner),
+                                       TEST(rejects_upload_for_another_target),
+                                       TEST(rejects_replaced_or_truncated_upload),
+                                       TEST(rejects_private_key_of_another_public_key),
+                                       TEST(rejects_key_of_another_organization),
+                                       TEST(rejects_short_rsa_key),
+                                       TEST(rejects_too_many_derivation_rounds),
+                                       TEST(offers_only_current_key_daemon_keys)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
