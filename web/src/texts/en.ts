@@ -699,6 +699,7 @@ export const en = {
     tokensText: 'API tokens let programs such as the CLI authenticate as you.',
     newToken: 'New token',
     noTokens: 'No API tokens',
+    inactiveTokens: 'Revoked and expired tokens',
     tokenName: 'Name',
     tokenNameHint: 'Lowercase letters, digits, dots, dashes and underscores. Example: laptop',
     tokenUntil: 'Expiration',

@@ -15,7 +15,11 @@
 
   let { me }: { me: Me } = $props();
   const path = $derived({ organizationId: me.organizationId });
-  let tokens = $state.raw<Token[]>([]);
+  /** The user's API tokens, or null until they have loaded. */
+  let own = $state.raw<Token[] | null>(null);
+  const isActive = (one: Token) => !one.revoked && !(one.expiresAt && new Date(one.expiresAt) < new Date());
+  const tokens = $derived(own?.filter(isActive) ?? []);
+  const inactive = $derived(own?.filter((one) => !isActive(one)) ?? []);
   let stopped = $state.raw<Freeze[]>([]);
   let making = $state(false);
   let name = $state('');
@@ -29,7 +33,7 @@
 
   async function load() {
     const all = (await got(api.GET('/Api/v1/{organizationId}/Tokens', { params: { path } }))).tokens;
-    tokens = all.filter((one) => one.userId === me.userId && !one.revoked && !(one.expiresAt && new Date(one.expiresAt) < new Date()));
+    own = all.filter((one) => one.userId === me.userId);
   }
   async function attempt(what: () => Promise<void>) {
     trouble = '';
@@ -114,8 +118,20 @@
         {#if stop}<Stopped {me} frozen={stop} page={stopPage('token', target)} what={one.name} />{/if}
         <p class="small soft">{one.expiresAt ? t.profile.tokenFor(date(one.expiresAt)) : t.profile.tokenForever} {one.lastUsedAt ? t.profile.tokenUsed(atTime(one.lastUsedAt)) : t.profile.tokenUnused}</p>
       </li>
-    {:else}<li class="small soft">{t.profile.noTokens}</li>{/each}
+    {:else}
+      {#if own}<li class="small soft">{t.profile.noTokens}</li>{:else if !trouble}<li class="small soft" aria-busy="true">{t.states.moment}</li>{/if}
+    {/each}
   </ul>
+  {#if inactive.length > 0}
+    <details>
+      <summary>{t.profile.inactiveTokens}</summary>
+      <ul class="rows">
+        {#each inactive as one (one.tokenId)}
+          <li><div class="split"><bdi class="name">{visible(one.name)}</bdi> <span class="tag plain">{one.revoked ? t.activity.tokens.revoked : t.activity.tokens.expired}</span></div></li>
+        {/each}
+      </ul>
+    </details>
+  {/if}
 </section>
 
 <dialog class="confirm against" bind:this={box} aria-labelledby="end-token">
