@@ -8,6 +8,7 @@
   import { onSwitch, rememberOrganization } from './lib/memberships.ts';
   import { menuOf } from './lib/menu.ts';
   import { place } from './lib/router.svelte.ts';
+  import { checkSubmitter, maySubmit } from './lib/submitter.svelte.ts';
   import { visible } from './lib/text.js';
   import { who } from './lib/who.svelte.ts';
   import Icon from './parts/Icon.svelte';
@@ -76,6 +77,12 @@
   }
   onNews(count);
 
+  // No event reports that a policy gained a submitter, so each page change checks for that.
+  const signedInPath = $derived(at.gate || asks || mustEnroll ? null : at.path);
+  $effect(() => {
+    if (me && signedInPath !== null) untrack(() => void checkSubmitter(me.organizationId));
+  });
+
   /** A detail page, such as a request, belongs to its list's menu item but is not the list itself. */
   const belongs: Record<string, string> = { '/requests': 'requestId', '/projects': 'project', '/certificates': 'certificate', '/people': 'user' };
   const current = (to: string) => (at.path.replace(/^\/organization$/, '/settings') === to ? 'page' : at.parts[belongs[to] ?? ''] || at.path.startsWith(`${to}/`) ? 'true' : undefined);
@@ -114,7 +121,7 @@
       <a class="brand" href="/"><Mark organization={me.organizationName ?? ''} /></a>
       <button class="menu" popovertarget="nav"><Icon name="menu" /> {t.frame.menu}</button>
       <nav class="nav" id="nav" popover aria-label={t.frame.main} bind:this={nav}>
-        <a class="button" href="/new" aria-current={current('/new')}><Icon name="plus" /> {t.frame.newRequest}</a>
+        {#if maySubmit()}<a class="button" href="/new" aria-current={current('/new')}><Icon name="plus" /> {t.frame.newRequest}</a>{/if}
         <ul>
           {#each menuOf(me) as link (link.to)}
             <li>

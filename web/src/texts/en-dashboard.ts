@@ -12,6 +12,7 @@ export const dashboard = {
     open: 'To do',
     manual: 'Manual',
     needsRole: (role: string) => `Requires the ${role} role`,
+    needsSubmitter: 'Only submitters of a signing policy can submit a request',
     steps: {
       certificate: { title: 'Certificate', text: 'Create a self-signed test certificate, request one from a CA, or import a PFX file.', action: 'Add certificate', role: 'Certificate administrator' },
       users: { title: 'Users', text: 'Invite the people who submit and approve signing requests.', action: 'Invite users', role: 'User administrator' },

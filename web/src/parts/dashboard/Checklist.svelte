@@ -5,6 +5,7 @@
   import type { Me, Schemas } from '../../lib/client.ts';
   import { manual } from '../../lib/manual.ts';
   import { changesPeople, changesPolicies, changesProjects } from '../../lib/may.ts';
+  import { maySubmit } from '../../lib/submitter.svelte.ts';
   import { t } from '../../texts/index.ts';
   import Icon from '../Icon.svelte';
 
@@ -18,7 +19,7 @@
     { key: 'project', href: '/projects', page: 'explanation/concepts', allowed: changesProjects },
     { key: 'signingPolicy', href: '/projects', page: 'how-to/admin/approvers', allowed: changesPolicies },
     { key: 'ci', href: '/projects', page: 'how-to/ci/ci-integration', allowed: changesPolicies },
-    { key: 'signature', href: '/new', page: 'tutorial/getting-started', allowed: () => true },
+    { key: 'signature', href: '/new', page: 'tutorial/getting-started', allowed: maySubmit },
   ];
   const done = $derived(steps.filter((step) => setup[step.key]).length);
   const next = $derived(steps.find((step) => !setup[step.key] && step.allowed(me)));
@@ -70,7 +71,7 @@
               {#if !setup[step.key]}<p class="small soft">{text.text} <a href={manual(step.page)}>{texts.manual}<span class="visually-hidden">: {text.title}</span></a></p>{/if}
             </div>
             {#if !setup[step.key]}
-              {#if step.allowed(me)}<a class={['button', step === next && 'primary']} href={step.href}>{text.action}</a>{:else}<p class="small soft">{texts.needsRole(text.role)}</p>{/if}
+              {#if step.allowed(me)}<a class={['button', step === next && 'primary']} href={step.href}>{text.action}</a>{:else}<p class="small soft">{step.key === 'signature' ? texts.needsSubmitter : texts.needsRole(text.role)}</p>{/if}
             {/if}
           </li>
         {/each}
