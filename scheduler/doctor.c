@@ -42,5 +42,6 @@ static const struct cs_doctor_check certificates = {
     DOCTOR_SIGNING_CERTIFICATES, "Check that MariaDB responds.", check_certificates};
 
 const struct cs_doctor_check *const scheduler_doctor[] = {
-    &cs_check_files, &cs_check_registry, &cs_check_kafka,     &cs_check_acls, &cs_check_database,
-    &certificates,   &cs_check_store,    &cs_check_readiness, NULL};
+    &cs_check_files, &cs_check_registry,  &cs_check_kafka,
+    &cs_check_acls,  &cs_check_database,  &certificates,
+    &cs_check_store, &cs_check_readiness, NULL};

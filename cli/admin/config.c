@@ -138,7 +138,8 @@ static enum cs_rc send_built(const struct cli_args *args, const struct config_ap
 {
     const enum cs_rc rc = send_changes(args, a->changes, a->people, a->webhooks, h, err);
     if (rc != CS_OK && json_object_size(a->written) > 0)
-        fprintf(stderr, "Note: the new secrets in %s are not valid unless the changes are applied\n",
+        fprintf(stderr,
+                "Note: the new secrets in %s are not valid unless the changes are applied\n",
                 a->tokens_directory);
     return rc;
 }

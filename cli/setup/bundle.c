@@ -21,8 +21,8 @@ struct builder {
     const char *directory;
     struct bundles *all;
     struct settings health_ports; /* by role */
-    struct bundle *bundle; /* the one that is being built */
-    const char *role;      /* its name */
+    struct bundle *bundle;        /* the one that is being built */
+    const char *role;             /* its name */
 };
 
 /* --- options and secrets ---------------------------------------------------------------------- */
@@ -528,7 +528,8 @@ static enum cs_rc build_generated(struct builder *b, struct cs_err *err)
                               "service.key", setup_text(b->setup, "services/%s.key", role->name),
                               err));
     if (role->kind != ROLE_OPERATOR && role->kind != ROLE_KEYD)
-        set(b, "health.listen", setup_text(b->setup, "127.0.0.1:%s", settings_get(&b->health_ports, role->name)));
+        set(b, "health.listen",
+            setup_text(b->setup, "127.0.0.1:%s", settings_get(&b->health_ports, role->name)));
     if (role->kind != ROLE_KEYD) {
         CS_TRY(add_kafka(b, err));
         CS_TRY(add_store(b, err));
