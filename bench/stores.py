@@ -39,6 +39,8 @@ def on_s3(at: Installation) -> Iterator[int]:
             raise RuntimeError("MinIO did not start")
         options = {"COUNTERSIGN_BLOB_S3_URL": url, "COUNTERSIGN_BLOB_S3_BUCKET": "artifacts", "COUNTERSIGN_BLOB_S3_CREDENTIALS_FILE": f"{directory}/credentials"}
         try:
+            subprocess.run([f"{at.env['COUNTERSIGN_BIN']}/countersign-store", "mark"], check=True, capture_output=True,
+                           env=at.stack | at.env | options | {"COUNTERSIGN_TRUST_ROOT": f"{at.run}/trust/root.pub", "COUNTERSIGN_BLOB_SPOOL": f"{at.run}/spool-mark"})
             for daemon in costs.DAEMONS:
                 quickstart("stop", daemon)
                 quickstart("start", daemon, env=options | {"COUNTERSIGN_BLOB_SPOOL": f"{at.run}/spool-{daemon}"})
