@@ -8,5 +8,6 @@
  * web.directory passes, because the operator then chose to serve only the API. */
 enum cs_rc pages_check(const struct cs_options *o, struct cs_err *err) CS_MUST_CHECK;
 
-/* Updates the /readyz check "pages". This is the function for cs_periodic_start(). */
+/* Updates the /readyz check "pages", which requires only the decision page. This is the function
+ * for cs_periodic_start(). */
 int64_t pages_check_tick(void *gateway);
