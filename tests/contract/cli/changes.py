@@ -56,7 +56,8 @@ for until, status in ((3, 0), (99, 4)):
 
 # The secret of a new API token is written before the gateway accepts or rejects the changes.
 with open(f"{TMP.name}/organization.yaml", "w") as f:
-    f.write("organization:\n  slug: acme\n  name: Acme\n  users:\n    - {slug: ada, name: Ada, email: ada@example.com}\n  tokens:\n    - {user: ada, name: build}\n")
+    f.write("organization:\n  slug: acme\n  name: Acme\n  users:\n    - {slug: ada, name: Ada, email: ada@example.com}\n  tokens:\n    - {user: ada, name: build}\n"
+            "  certificates: []\n  projects: []\n")
 for status in (200, 400):
     gateway = Gateway(lambda h, status=status: h.send(status, dict(code="invalid", message="rejected") if status == 400 else dict(applied=[])) if h.command == "POST"
                       else h.send(200, dict(environment="test", entities=[])))
