@@ -97,6 +97,8 @@ def retried(content, **kw):
 
 def keeps_every_description():
     """A description that was accepted is there: while MariaDB is away, while its connections are few, and when it is long."""
+    stop("gateway")  # a running gateway may take a minute to load the keys of new users
+    start("gateway")
     stack("down", "mariadb")
     try:
         away = {submit(unique_pe(), extra=[("Description", text)]): text for text in ("Nightly", TEXT)}
@@ -429,14 +431,15 @@ def keeps_uploads_of_possible_requests():
     stop("scheduler")
     try:
         waiting = [submit(unique_pe()) for _ in range(2)]
+        ids = ",".join(repr(r) for r in waiting)
+        wait_until("the gateway records Kafka's acknowledgment", 30, lambda: not sql(f"SELECT 1 FROM submissions WHERE request_id IN ({ids}) AND NOT acknowledged"))
         for r in waiting:  # as if no gateway had noted the acknowledgement
             open(f"{RUN}/blobs/unclaimed/{ORG}_{r}", "w").close()
             make_old(f"{ORG}/{r}")
-        ids = ",".join(repr(r) for r in waiting)
         sql(f"UPDATE submissions SET acknowledged=FALSE WHERE request_id IN ({ids})")
         purge()
         check(all(files_of(f"{ORG}/{r}") for r in waiting), "files went although the scheduler had not read their events")
-        check({f"{ORG}/{r}" for r in waiting} <= marks(), "nobody will look again")
+        check({f"{ORG}/{r}" for r in waiting} <= marks(), "the marks are gone, so no later purge will check these folders")
         stack("down", "mariadb")
         try:
             purge(code=1)

@@ -42,7 +42,7 @@ from made import archive, small_dll
 
 ADMIN = ENV["COUNTERSIGN_ADMIN_TOKEN"]
 LIBRARIES = ("        - {slug: libraries, name: Libraries, xml: '<artifact-configuration xmlns=\"http://signpath.io/artifact-configuration/v1\"><zip-file><pe-file-set>"
-             "<include path=\"*.dll\" max-matches=\"unbounded\"/><for-each><authenticode-sign/></for-each></pe-file-set></zip-file></artifact-configuration>'}\n")
+             "<include path=\"*.dll\" max-matches=\"unbounded\"/><for-each><authenticode-sign description=\"Library\"/></for-each></pe-file-set></zip-file></artifact-configuration>'}\n")
 # This client ignores the greeting and sends START. It prints the number of responses.
 RAW_CLIENT = """
 import socket, sys
@@ -63,7 +63,7 @@ def configure(policy=""):
 
 
 def submit_archive(distinct, policy="test-signing"):
-    """The archive also holds a copy of its first library, which needs no signature of its own."""
+    """The archive also holds a copy of its first library, which has the same description and so needs no signature of its own."""
     files = {f"{i}.dll": small_dll(uuid.uuid4().hex) for i in range(distinct)}
     return submit(archive({**files, "copy.dll": files["0.dll"]}), policy, name="libraries.zip", extra=[("ArtifactConfigurationSlug", "libraries")])
 
@@ -192,11 +192,11 @@ def key_daemon_service_reports_and_survives_faults():
         workers[0].wait_readyz(200, "ok keyd")
 
         registry = HOME / "trust.registry"
-        older = registry.read_bytes()
+        older, versions = registry.read_bytes(), keyd.log.read_text().count("event=keyd.registry")
         subprocess.run([f"{ENV['COUNTERSIGN_BIN']}/countersign", "trust", "add", "--directory", f"{RUN}/trust", "--role", "signer", "--pool", "default", "--key", HOME / "spare.key"],
                        check=True, capture_output=True, env=dict(ENV, COUNTERSIGN_ROOT_PASSPHRASE_FILE=f"{RUN}/trust/root.passphrase"))
         registry.write_bytes(Path(option("trust.registry")).read_bytes())
-        wait_until("the service sees the new registry", 60, lambda: "keyd.registry" in keyd.log.read_text())
+        wait_until("the service sees the new registry", 60, lambda: keyd.log.read_text().count("event=keyd.registry") > versions)
         wait_final(submit(unique_pe()), 120, expect="Completed")
         registry.write_bytes(older)
         keyd.wait_ping(1, "went back from version")
