@@ -1716,6 +1716,24 @@ paths:
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/TryLater"}
 
+  /Api/v1/{organizationId}/AuditLog:
+    parameters:
+      - {$ref: "#/components/parameters/organizationId"}
+    get:
+      tags: [Administration]
+      operationId: getAuditLogStatus
+      summary: "Get the status of the audit log"
+      description: >-
+        The gateway fetches the newest checkpoint, verifies the auditor's signature on it, and verifies that it covers the newest
+        entry. All organizations of an installation share one log. Requires an administrator role or the Global reader role.
+      responses:
+        "200": {description: "The status.", content: {application/json: {schema: {$ref: "#/components/schemas/AuditLogStatus"}}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/TryLater"}
+
   /Api/v1/{organizationId}/AuditEvents:
     parameters:
       - {$ref: "#/components/parameters/organizationId"}
@@ -3534,6 +3552,15 @@ components:
           before: {type: string}
           after: {type: string}
         additionalProperties: false
+    AuditLogStatus:
+      type: object
+      required: [status]
+      properties:
+        status: {enum: [Verified, Invalid, Unavailable, NotConfigured], description: "The other fields are present only for `Verified`."}
+        entries: {type: integer, description: "The number of entries that the checkpoint covers."}
+        newestEntryAt: {type: string, format: date-time, description: "The time of the newest entry. It is absent if the log is empty."}
+        checkpoint: {type: string, description: "The signed checkpoint, as the auditor serves it."}
+      additionalProperties: false
     AuditEvents:
       type: object
       required: [events]

@@ -23,9 +23,9 @@ add_custom_command(
 add_custom_target(cs_openapi DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/openapi_yaml.h)
 cs_library(cs_gateway
   SOURCES bootstrap.c clock_check.c doctor.c invite_command.c metrics.c options.c pages_check.c permissions_doc.c wiring.c
-          activity/entry_json.c activity/follow.c activity/list.c activity/log_positions.c activity/page.c
-          activity/publish.c activity/record.c activity/rows.c activity/source_actions.c activity/source_changes.c
-          activity/source_keys.c activity/source_submissions.c
+          activity/entry_json.c activity/follow.c activity/list.c activity/log_positions.c activity/log_status.c
+          activity/page.c activity/publish.c activity/record.c activity/rows.c activity/source_actions.c
+          activity/source_changes.c activity/source_keys.c activity/source_submissions.c
           admin/activity.c admin/admin_signatures.c admin/artifact_dry_run.c admin/certificate_rollover.c
           admin/change_apply.c admin/change_diff.c admin/change_permissions.c admin/changes.c
           admin/config_restore.c admin/config_view.c admin/config_writer.c admin/configuration.c admin/draft_store.c

@@ -5,7 +5,8 @@ cs_library(cs_scheduler_core
           txn/result_buffer.c
   DEPS cs_base cs_codec cs_trust cs_evidence cs_crypto cs_model cs_proto)
 cs_library(cs_scheduler
-  SOURCES clock_check.c gauges.c job_partitions.c metrics.c options.c owners.c sched_context.c scheduler.c
+  SOURCES clock_check.c gauges.c job_partitions.c metrics.c options.c owners.c quarantine_entry.c sched_context.c
+          scheduler.c
           handlers/approval.c handlers/certificate.c handlers/commands.c handlers/deadline.c handlers/decisions.c
           handlers/deferred_jobs.c handlers/deferred_retry.c handlers/dispatch.c handlers/evidence.c
           handlers/evidence_writer.c

@@ -7,3 +7,5 @@ struct call;
 
 /* Lists one page of the activity of the organization, of one entity or of one request. */
 void handle_audit_events(struct call *c);
+/* Reports whether the audit log is available and has a checkpoint that an auditor signed. */
+void handle_audit_log_status(struct call *c);

@@ -261,6 +261,8 @@ bool changes_commit(struct call *c, struct changes *ch, bool *sent)
     struct cs_err err = {0};
     err.rc = write_all(c, ch, &err);
     call_release_db(c);
+    if (err.rc == CS_OK && !ch->dry_run)
+        changes_log_notes(c, ch);
     if (err.rc == CS_OK)
         *sent = !ch->dry_run && wait_until_sent(c, ch);
     else

@@ -2,8 +2,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "entity_build.h"
 
-#include "base/log.h"
-
 static enum cs_rc add_revision(void *self, const struct cs_build_revision *r, struct cs_err *err)
 {
     struct entity_build *b = self;
@@ -78,13 +76,16 @@ static enum cs_rc no_files(void *self, const char *name, struct cs_buf *out, con
         name);
 }
 
-static void log_change(void *self, const char *change, const char *what, uint64_t revision,
-                       const char *detail)
+static void note_change(void *self, const char *change, const char *what, uint64_t revision,
+                        const char *detail)
 {
     const struct entity_build *b = self;
-    cs_log_info("config.changed", CS_KS("by", b->c->who.user->slug), CS_KS("change", change),
-                CS_KS("what", what), CS_KI("revision", revision),
-                CS_KS("detail", detail == NULL ? "" : detail));
+    const struct change_note note = {.change = change,
+                                     .what = what,
+                                     .revision = revision,
+                                     .detail = detail == NULL ? "" : detail};
+    if (b->changes != NULL)
+        changes_add_note(b->c, b->changes, &note);
 }
 
 enum cs_rc entity_build_begin(struct call *c, struct changes *ch, struct entity_build *out,
@@ -107,7 +108,7 @@ enum cs_rc entity_build_begin(struct call *c, struct changes *ch, struct entity_
                                        .webhook = add_webhook,
                                        .secret = store_secret,
                                        .read = no_files,
-                                       .tell = log_change}};
+                                       .tell = note_change}};
     out->b.port = &out->port;
     if (out->b.heads == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");

@@ -228,6 +228,8 @@ ROUTE("GET", "api/v1/@/activity", ROUTE_CHANGES,
     "activity", CALLER | DATABASE, NULL, handle_activity)
 ROUTE("GET", "api/v1/@/auditevents", ROUTE_AUDIT_EVENTS,
     "activity", CALLER | DATABASE, NULL, handle_audit_events)
+ROUTE("GET", "api/v1/@/auditlog", ROUTE_AUDIT_LOG,
+    "activity", CALLER, NULL, handle_audit_log_status)
 ROUTE("GET", "api/v1/@/freezes", ROUTE_FREEZES,
     "freezes", CALLER | JSON, NULL, handle_freeze_list)
 ROUTE_ALSO("POST", "api/v1/@/freezes", ROUTE_FREEZES,

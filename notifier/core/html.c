@@ -33,6 +33,12 @@ static enum cs_rc around(struct cs_buf *out, const char *before, const char *tex
 
 #define ROW "<tr><td colspan=\"2\" class=\"ink\" style=\"word-break:break-word;" FONT INK
 
+/* The logo is text, because mail programs block remote images and many do not display SVG. */
+#define WORDMARK                                                                                   \
+    ROW "font-size:15px;line-height:24px;font-weight:700;padding:0 0 16px\"><span aria-hidden="    \
+        "\"true\" style=\"padding:3px 7px;border-radius:6px;background:#2456c8;color:#ffffff\">"   \
+        "C</span>&nbsp; Countersign</td></tr>\n"
+
 static enum cs_rc fact(struct cs_buf *out, const struct block *b, struct cs_err *err)
 {
     const char *value =
@@ -198,6 +204,7 @@ enum cs_rc document_html(const struct document *d, struct cs_buf *out, struct cs
     if (d->overflow)
         return cs_err_set(err, CS_LIMIT, "the mail's content is too large");
     CS_TRY(head(d, out, err));
+    CS_TRY(cs_buf_add_str(out, WORDMARK, err));
     CS_TRY(around(out,
                   ROW "padding:0 0 8px\"><h1 style=\"margin:0;font-size:22px;line-height:30px\">",
                   d->title, "</h1></td></tr>\n", err));

@@ -3,33 +3,16 @@
 #include "forged_registry.h"
 
 #include "base/clock.h"
-#include "base/log.h"
-#include "codec/field.h"
-#include "codec/message.h"
-#include "crypto/hash.h"
+#include "quarantine_entry.h"
 #include "trust/registry_record.h"
-
-#include "proto/audit.pb-c.h"
 
 /* The entry has only the record's hash, so that `quarantine retry` cannot send the record again. */
 static enum cs_rc send_entry(const struct cs_bus_producer *bus, const struct cs_record *r,
                              const struct cs_err *why, struct cs_arena *a, struct cs_err *err)
 {
-    Cs__Audit__Quarantined m = CS__AUDIT__QUARANTINED__INIT;
+    const struct quarantine_entry e = {.record = r, .why = why, .at_ms = cs_now_ms()};
     struct cs_record entry = {.topic = "cs.quarantine", .key = cs_bytes_str("scheduler")};
-    uint8_t sha256[CS_SHA256_SIZE];
-    cs_log_error("record.quarantined", CS_KS("topic", r->topic), CS_KI("partition", r->partition),
-                 CS_KI("offset", r->offset), CS_KS("code", why->code), CS_KERR(why));
-    cs_sha256(r->value.ptr, r->value.len, sha256);
-    m.topic = cs_field_text(r->topic);
-    m.partition = r->partition;
-    m.offset = r->offset;
-    m.reader = cs_field_text("scheduler");
-    m.code = cs_field_text(why->code);
-    m.reason = cs_field_text(why->msg);
-    m.at_ms = cs_now_ms();
-    m.value_sha256 = cs_field_data(cs_bytes(sha256, sizeof(sha256)));
-    CS_TRY(cs_message_pack(&m.base, a, &entry.value, err));
+    CS_TRY(quarantine_entry_report(&e, a, &entry.value, err));
     return bus->send(bus->self, &entry, NULL, NULL, err);
 }
 

@@ -8,12 +8,10 @@
 #include "base/str.h"
 #include "codec/envelope.h"
 #include "codec/message.h"
-#include "crypto/hash.h"
 #include "evidence/evidence.h"
+#include "quarantine_entry.h"
 #include "restore/published.h"
 #include "store/revisions.h"
-
-#include "proto/audit.pb-c.h"
 
 #include <string.h>
 
@@ -552,31 +550,17 @@ enum cs_rc store_config(struct batch *b, const char *entity_id, Cs__Config__Enti
 enum cs_rc store_quarantine(struct batch *b, const struct cs_record *r, const struct cs_err *why,
                             struct cs_err *err)
 {
-    Cs__Audit__Quarantined m = CS__AUDIT__QUARANTINED__INIT;
+    const struct quarantine_entry e = {
+        .record = r, .why = why, .at_ms = b->now_ms, .with_value = r->value.len <= MAX_QUARANTINED};
     struct cs_bytes bytes;
-    uint8_t sha256[CS_SHA256_SIZE];
-    const bool fits = r->value.len <= MAX_QUARANTINED;
     const struct cs_value v[] = {CS_VT(r->topic),    CS_VI(r->partition), CS_VI(r->offset),
                                  CS_VT("scheduler"), CS_VT(why->code),    CS_VT(why->msg),
                                  CS_VI(b->now_ms),   CS_VB(r->key),       CS_VB(r->value)};
-    cs_log_error("record.quarantined", CS_KS("topic", r->topic), CS_KI("partition", r->partition),
-                 CS_KI("offset", r->offset), CS_KS("code", why->code), CS_KERR(why));
+    CS_TRY(quarantine_entry_report(&e, b->a, &bytes, err));
     CS_TRY(cs_db_exec(b->s->db,
                       "INSERT IGNORE INTO quarantine(topic, partition_no, record_offset, reader, "
                       "code, reason, at_ms, record_key, value) VALUES(?,?,?,?,?,?,?,?,?)",
                       v, 9, NULL, err));
-    cs_sha256(r->value.ptr, r->value.len, sha256);
-    m.topic = cs_field_text(r->topic);
-    m.partition = r->partition;
-    m.offset = r->offset;
-    m.reader = cs_field_text("scheduler");
-    m.code = cs_field_text(why->code);
-    m.reason = cs_field_text(why->msg);
-    m.at_ms = b->now_ms;
-    m.value_sha256 = cs_field_data(cs_bytes(sha256, sizeof(sha256)));
-    if (fits)
-        m.value = cs_field_data(r->value);
-    CS_TRY(cs_message_pack(&m.base, b->a, &bytes, err));
     return batch_emit_raw(b, r->partition, "cs.quarantine", "scheduler", bytes, err);
 }
 

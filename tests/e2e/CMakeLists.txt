@@ -195,7 +195,7 @@ cs_scenarios(e2e browser/administration.py LONG WEB
   freeze_pages_are_accessible
   organization_pages_are_accessible)
 cs_scenarios(e2e notices/preferences.py honors_notification_preferences compares_with_the_last_release shows_what_is_stuck)
-cs_scenarios(e2e api/activity.py records_account_activity records_request_activity)
+cs_scenarios(e2e api/activity.py records_account_activity records_request_activity reports_audit_log_status)
 cs_scenarios(e2e api/activity.py LONG bounds_floods_in_the_audit_log holds_activity_for_an_old_scheduler mails_administrators_about_changes)
 cs_scenarios(e2e api/activity.py LONG WEB exports_activity_in_a_browser)
 cs_scenarios(e2e api/renames.py logs_every_rename shows_slug_beside_name)

@@ -46,11 +46,16 @@ await visits.during(async () => {
 
   await page.goto(`${given.url}/activity?user=${given.slug}`);
   await page.getByRole('link', { name: 'hello.exe' }).waitFor();
+  await page.getByRole('region', { name: 'Audit log status' }).getByText('Checkpoint verified').waitFor();
   await visits.looked(page, 'audit-log', WIDTHS);
   await page.getByLabel('Type', { exact: true }).selectOption('Downloads');
   await page.getByRole('heading', { name: 'No matching entries' }).waitFor();
   await page.getByLabel('From', { exact: true }).fill('2020-01-01');
   await page.waitForURL(/type=downloads&from=2020-01-01/);
+
+  await page.goto(`${given.url}/organization`);
+  await page.getByRole('region', { name: 'Single sign-on' }).getByText('No identity provider is configured.').waitFor();
+  await visits.looked(page, 'settings', WIDTHS);
 
   await page.goto(`${given.url}${given.request}`);
   await page.getByText('Downloads and full activity').click();

@@ -17,7 +17,7 @@ from api.entities import call, policy, project, send, tag
 from api.two_organizations import forget_failed_sign_ins
 from browser.pages import people
 from support.organization import Organization
-from world import API, ORG, ROOT, RUN, TMP, URL, approve, check, cli, findings, http, mails, multipart, run_scenario, session, sql, unique_pe, wait_final, wait_until
+from world import API, ORG, ROOT, RUN, TMP, URL, approve, check, cli, extra_gateway, findings, http, mails, multipart, run_scenario, session, sql, unique_pe, wait_final, wait_until
 
 WINDOW_MS = 600_000
 
@@ -291,6 +291,22 @@ def exports_activity_in_a_browser():
     group = next(g for g in call("GET", "Groups")["groups"] if g["slug"] == f"of-{slug}")
     check(group["members"] == ["alice"], f"a member who was selected but not added is missing: {group}")
     call("PUT", f"Users/{user_id}", {"disabled": True})
+
+
+def reports_audit_log_status():
+    status = call("GET", "AuditLog")
+    check(status["status"] == "Verified" and status["entries"] == int(status["checkpoint"].split("\n")[1]) > 0, f"{status}")
+    check(datetime.datetime.fromisoformat(status["newestEntryAt"]) <= datetime.datetime.now(datetime.UTC), f"{status}")
+    call("GET", "AuditLog", code=403, token=user_with_token()[1])
+
+    copy = Path(f"{TMP}/log-copy")
+    copy.mkdir()
+    with extra_gateway(f"log.url: {copy}") as gateway:
+        def status_of_copy():
+            return Browser(f"http://127.0.0.1:{gateway.port}").call("GET", f"{ORG}/AuditLog", headers={"Authorization": f"Bearer {ADMIN}"})
+        check(status_of_copy() == {"status": "Unavailable"}, "a log without a checkpoint")
+        (copy / "checkpoint").write_text(status["checkpoint"].replace(f"\n{status['entries']}\n", "\n0\n", 1))
+        check(status_of_copy() == {"status": "Invalid"}, "a checkpoint with a changed size")
 
 
 if __name__ == "__main__":

@@ -33,7 +33,7 @@ def touch_organization_routes():
 
 def touch_every_console_route(signed_request):
     """'signed_request' is the id of a completed request for a single program."""
-    for path in ("Dashboard", "AuditEvents", "FailingWebhooks", "SignerPools"):
+    for path in ("Dashboard", "AuditEvents", "AuditLog", "FailingWebhooks", "SignerPools"):
         as_administrator("GET", path)
     as_administrator("POST", "CertificatePreview", {"chain": Path(f"{ENV['COUNTERSIGN_CERTIFICATES']}/test-rsa.pem").read_text()})
     with webhooks.Receiver(lambda _request, _number: (200, {}, "")) as receiver:

@@ -102,7 +102,9 @@ def enforces_minimum_approvals():
     organization.call("PUT", path, {"takesOver": None}, expect=(200,))
     inherited = protection_of(organization, successor)
     check((inherited["minimumApprovals"], inherited["inheritedFrom"]) == (2, "signing"), f"the renewal dropped the minimum: {inherited}")
-    check_rejected(add_policy(organization, "new", 400, certificate="next", quorum=1), "quorum", "at least 2 approvals")
+    check_rejected(add_policy(organization, "too-weak", 400, certificate="next", quorum=1), "quorum", "at least 2 approvals")
+    logged = Path(f"{RUN}/logs/gateway.log").read_text()
+    check('what="signing policy hashes"' in logged and 'what="signing policy too-weak"' not in logged, "the service log must list saved changes only")
 
 
 def protects_a_key_as_the_manual_says():
@@ -141,7 +143,7 @@ def protects_a_key_as_the_manual_says():
     manual.run("countersign config export")
     file = Path(f"{manual.place}/organization.yaml")
     file.write_text(file.read_text().replace("quorum: 0", "quorum: 1").replace("assurance: none", "assurance: email-token").replace("hashes: true", "hashes: false"))
-    manual.run("countersign config apply", put={"ada.key": first})
+    manual.run("countersign config apply", put={"grace.key": second})
     manual.end()
     wait_until("the old freeze takes effect again", 60, lambda: organization.call("GET", "Freezes")["freezes"][0]["frozen"])
     organization.cli("unfreeze", "key", "signing", "--key", first, code=5)

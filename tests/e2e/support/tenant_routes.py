@@ -55,6 +55,7 @@ def reads(shared):
                                                         "getBuildSettingsFile", "contents", "timeline", "receipt")),
         ("proof", Call("signed")),
         ("getDashboard", Call()),
+        ("getAuditLogStatus", Call()),
         ("listRequests", Call(query="waitsFor=me", as_approver=True)),
         ("listChanges", Call(query="user=ada&kind=Users")),
         *(("listAuditEvents", Call(query=query)) for query in ("limit=200", "user=ada&log=true")),

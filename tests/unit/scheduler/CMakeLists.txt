@@ -4,7 +4,8 @@ cs_test(test_scheduler_deny_list SOURCES test_deny_list.c DEPS cs_scheduler_core
 target_include_directories(test_scheduler_deny_list PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
 cs_test(test_scheduler_doctor_certificates SOURCES test_doctor_certificates.c ${CMAKE_SOURCE_DIR}/scheduler/doctor_certificates.c DEPS audit_story cs_certificate)
 target_include_directories(test_scheduler_doctor_certificates PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
-cs_test(test_scheduler_forged_registry SOURCES test_forged_registry.c ${CMAKE_SOURCE_DIR}/scheduler/lease/forged_registry.c DEPS audit_story cs_audit)
+cs_test(test_scheduler_forged_registry SOURCES test_forged_registry.c ${CMAKE_SOURCE_DIR}/scheduler/lease/forged_registry.c
+        ${CMAKE_SOURCE_DIR}/scheduler/quarantine_entry.c DEPS audit_story cs_audit)
 target_include_directories(test_scheduler_forged_registry PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)
 cs_test(test_scheduler_evidence_writer SOURCES test_evidence_writer.c ${CMAKE_SOURCE_DIR}/scheduler/handlers/evidence_writer.c DEPS cs_blobs cs_threads cs_harness)
 target_include_directories(test_scheduler_evidence_writer PRIVATE ${CMAKE_SOURCE_DIR}/scheduler)

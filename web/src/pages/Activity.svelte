@@ -16,6 +16,7 @@
   import DateField from '../parts/activity/DateField.svelte';
   import Entry from '../parts/activity/Entry.svelte';
   import ExportButtons from '../parts/activity/ExportButtons.svelte';
+  import LogStatus from '../parts/activity/LogStatus.svelte';
   import { addressWith } from '../parts/people/address.ts';
   import Drafts from '../parts/people/Drafts.svelte';
   import NoPermission from '../parts/people/NoPermission.svelte';
@@ -129,6 +130,7 @@
     <ExportButtons organizationId={me.organizationId} {selection} />
   </div>
 
+  <LogStatus organizationId={me.organizationId} />
   <Drafts {me} />
   <form class="filters plain" role="search" onsubmit={(e) => e.preventDefault()}>
     <details class="fold" open={innerWidth >= 768}>

@@ -8,6 +8,7 @@
   import Say from '../parts/Say.svelte';
   import Stopped from '../parts/Stopped.svelte';
   import Trouble from '../parts/Trouble.svelte';
+  import SingleSignOn from '../parts/organizations/SingleSignOn.svelte';
   import type { User } from '../parts/people/directory.ts';
   import NoPermission from '../parts/people/NoPermission.svelte';
   import { seesConfiguration, stops } from '../lib/may.ts';
@@ -64,6 +65,7 @@
     <Command line={me.organizationId} />
   </section>
   <Settings {me} bind:organization {users} />
+  <SingleSignOn />
   <Webhooks {me} named={place.path === '' ? '' : location.hash.slice(1)} />
   <History {me} kind="Organization" id={organization.id} />
 {:else if trouble}

@@ -22,6 +22,19 @@ export const activity = {
   none: 'No activity',
   times: (n: number, last: string) => `${number(n)} times, last ${last}`,
 
+  status: {
+    title: 'Audit log status',
+    checking: 'Not checked yet',
+    badges: { Verified: 'Checkpoint verified', Invalid: 'Checkpoint invalid', Unavailable: 'Audit log unavailable', NotConfigured: 'Status unknown' },
+    summary: (entries: number, newest: string) => `The installation's log has ${number(entries)} ${entries === 1 ? 'entry' : 'entries'}.${newest && ` Newest entry: ${newest}.`}`,
+    causes: {
+      Invalid: 'The log does not match a checkpoint signed by a trusted auditor. Tell your operator now.',
+      Unavailable: 'The gateway cannot read the log. Ask your operator to check the auditor.',
+      NotConfigured: 'The gateway has no address for the log. Your operator can set the option log.url.',
+    },
+    verify: 'Verify the whole log',
+  },
+
   exportCsv: 'Export CSV',
   exportJson: 'Export JSON',
   exporting: (n: number) => `Exporting… ${number(n)} entries so far`,

@@ -17,6 +17,14 @@ export const organizations = {
   idHint: 'CI systems and the command line need this ID.',
   manual: 'Learn more',
 
+  singleSignOn: {
+    title: 'Single sign-on',
+    hint: 'Your operator configures identity providers for the whole installation.',
+    manual: 'Set up single sign-on',
+    none: 'No identity provider is configured.',
+    providers: (names: string[]) => `Users can sign in with ${new Intl.ListFormat('en', { type: 'disjunction' }).format(names)}.`,
+  },
+
   form: {
     organization: 'Organization',
     organizationName: 'Organization name',
