@@ -1,9 +1,9 @@
 /* Handles GET AuditLog, which reports the newest checkpoint of the audit log.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "adapter/logsource/tiles.h"
-#include "auth/authenticate.h"
 #include "base/log.h"
 #include "codec/message.h"
+#include "core/authorize.h"
 #include "handlers.h"
 #include "http/answer.h"
 #include "proof/proof.h"

@@ -17,6 +17,7 @@ from api.accounts import apply_policies, person
 from world import (
     API,
     ENV,
+    ORG,
     ROOT,
     RUN,
     STACK,
@@ -361,9 +362,21 @@ def sends_no_mail_for_old_freezes():
     check(not about("Frozen: ", "ada", old), "she is told of what was frozen before")
 
 
+def protect(spki_sha256):
+    """Makes the key with this digest a Protected key, and waits until the notifier has the new trust registry."""
+    def reloads():
+        with open(f"{RUN}/logs/notifier.log") as log:
+            return log.read().count("event=trust.changed")
+    before = reloads()
+    subprocess.run([f"{ENV['COUNTERSIGN_BIN']}/countersign", "trust", "protect", f"key-{spki_sha256[:8]}", "--directory", f"{RUN}/trust", "--spki-sha256", spki_sha256, "--pool", "default",
+                    "--organization-id", ORG], env={"COUNTERSIGN_ROOT_PASSPHRASE_FILE": ENV["COUNTERSIGN_ROOT_PASSPHRASE_FILE"]}, check=True, capture_output=True)
+    wait_until("the notifier loads the new trust registry", 60, lambda: reloads() > before)
+
+
 def sends_no_mail_for_a_forged_thaw():
     """Whoever writes the database and has a gateway's key invents the thaw of a protected key, without administrators' signatures: nobody is told that it was thawed."""
-    drill, key = f"drill {uuid.uuid4().hex[:8]}", os.urandom(32).hex()  # one that the registry does not know is protected
+    drill, key = f"drill {uuid.uuid4().hex[:8]}", os.urandom(32).hex()
+    protect(key)
     cli("freeze", "key", key, "--reason", drill, token=ENV["COUNTERSIGN_ADMIN_TOKEN"])
     said = wait_until("ada hears of the freeze", 30, lambda: about("Frozen: ", "ada", drill))[0]["text"]
     check("2 administrators must each sign" in said and f"countersign thaw key {key} --export" in said, said)

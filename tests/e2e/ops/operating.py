@@ -25,6 +25,8 @@ ELSEWHERE = {
     "export COUNTERSIGN_TRUST_DIRECTORY=/var/lib/countersign-setup/trust": "this installation's environment sets it",
     "countersign-topics --kafka.bootstrap=... acl apply": "its brokers have no authorizer: tests/attack/transport.py",
     "countersign-topics acl check": "the same",
+    "sudo countersign doctor": "it reads /etc/countersign: doctor.py and tests/packages/tutorial.py",
+    "countersign-gateway --config /etc/countersign/gateway.yaml doctor": "the same",
     "countersign unfreeze": "an alias of thaw: tests/contract/cli/usage.py",
     "countersign-topics --add_partitions=true ... apply": "it changes the installation for good: topics.py",
 }
