@@ -86,7 +86,7 @@ def only_modules(*names):
 
 def builds_without_the_servers():
     """The last commit, by the commands of docs/how-to/ci/build-agents.md, where the servers' libraries are not found."""
-    env = only_modules("libcrypto", "libcurl", "jansson", "p11-kit-1", "libsodium", "uuid")
+    env = only_modules("libcrypto", "libcurl", "jansson", "p11-kit-1", "libsodium", "uuid", "zlib")
     run("git", "clone", f"file://{ROOT}", f"{TMP}/countersign")
     check("-DCS_CLI_ONLY=ON" in run("cmake", "-B", "whole", cwd=f"{TMP}/countersign", env=env, code=1), "a whole build does not say what else there is")
     commands = re.findall(r"^cmake .*?(?= +#|$)", pathlib.Path(ROOT, "docs/how-to/ci/build-agents.md").read_text(), re.MULTILINE)
