@@ -20,7 +20,11 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-enum { MAX_CHECKS = 32, ALIVE_MS = 10000, MAX_PAGE = 8 << 20 };
+enum { MAX_CHECKS = 32, MAX_PAGE = 8 << 20 };
+
+/* How long /livez succeeds after a tick, and after the start. The first tick comes only when the
+ * daemon has connected to its servers, and a restart would not make a slow server faster. */
+enum { ALIVE_MS = 10000, STARTING_MS = 300000 };
 
 struct check {
     char name[32];
@@ -34,7 +38,7 @@ struct cs_health {
     pthread_mutex_t lock; /* guards checks */
     struct check checks[MAX_CHECKS];
     size_t n;
-    atomic_llong ticked_ms;
+    atomic_llong alive_until_ms;
     struct cs_metric *const *metrics; /* NULL: none */
     int64_t started_s;
 };
@@ -150,9 +154,8 @@ static enum MHD_Result respond(void *cls, struct MHD_Connection *c, const char *
     (void)data_size;
     (void)con;
     if (strcmp(url, "/livez") == 0)
-        status = cs_monotonic_ms() - atomic_load(&h->ticked_ms) < ALIVE_MS
-                     ? MHD_HTTP_OK
-                     : MHD_HTTP_SERVICE_UNAVAILABLE;
+        status = cs_monotonic_ms() < atomic_load(&h->alive_until_ms) ? MHD_HTTP_OK
+                                                                     : MHD_HTTP_SERVICE_UNAVAILABLE;
     else if (strcmp(url, "/readyz") == 0)
         status = write_ready(h, &out);
     else if (strcmp(url, "/metrics") == 0)
@@ -174,7 +177,7 @@ enum cs_rc cs_health_start(const char *listen, struct cs_metric *const *metrics,
     if (h == NULL)
         return cs_err_set(err, CS_NOMEM, "out of memory");
     pthread_mutex_init(&h->lock, NULL);
-    atomic_store(&h->ticked_ms, cs_monotonic_ms());
+    atomic_store(&h->alive_until_ms, cs_monotonic_ms() + STARTING_MS);
     h->metrics = metrics;
     h->started_s = cs_now_ms() / 1000;
     *out = h;
@@ -207,7 +210,7 @@ void cs_health_stop(struct cs_health *h)
 
 void cs_health_tick(struct cs_health *h)
 {
-    atomic_store(&h->ticked_ms, cs_monotonic_ms());
+    atomic_store(&h->alive_until_ms, cs_monotonic_ms() + ALIVE_MS);
 }
 
 static void set_check(struct cs_health *h, const char *name, bool ok, bool told, const char *reason)

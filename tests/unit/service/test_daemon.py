@@ -141,6 +141,19 @@ def health_and_a_drain():
     check("service.stopped" in d.ends(0), "a drain that ended")
 
 
+def stays_alive_during_a_slow_start():
+    busy = f"{TMP}/starting"
+    open(busy, "w").close()
+    d = Daemon("--needed=slow", f"--busy_file={busy}")
+    time.sleep(12)  # the duration is what is tested: a running daemon must tick every 10 s
+    statuses = d.get("/livez")[0], d.get("/readyz")[0]
+    os.remove(busy)
+    check(d.told() == "READY=1", "the daemon did not finish its start")
+    d.p.send_signal(signal.SIGTERM)
+    d.ends(0)
+    check(statuses == (200, 503), f"/livez and /readyz returned {statuses} during the start")
+
+
 def not_ready_says_why():
     d = Daemon("--needed=broken")
     check(d.told() == "READY=1", "started")
@@ -187,7 +200,7 @@ def spans_leave_the_machine_by_tls():
 
 
 try:
-    for test in (help_tells_everything, later_sources_win, secrets_stay_secret, all_errors_at_once, health_and_a_drain, not_ready_says_why, a_second_signal_ends_it_at_once, a_failed_start_is_told, spans_leave_the_machine_by_tls):
+    for test in (help_tells_everything, later_sources_win, secrets_stay_secret, all_errors_at_once, health_and_a_drain, stays_alive_during_a_slow_start, not_ready_says_why, a_second_signal_ends_it_at_once, a_failed_start_is_told, spans_leave_the_machine_by_tls):
         try:
             test()
         except AssertionError as e:

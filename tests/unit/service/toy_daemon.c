@@ -28,25 +28,27 @@ static struct cs_metric metrics[] = {
 static struct cs_metric *const metric_tables[] = {metrics, NULL};
 static const struct cs_option *const tables[] = {own, cs_options_common, NULL};
 
-static enum cs_rc start(struct cs_app *app, void **state, struct cs_err *err)
-{
-    const struct cs_options *o = cs_app_options(app);
-    if (strcmp(cs_option_text(o, "needed"), "refuse") == 0)
-        return cs_err_code(err, CS_INVALID, "toy.refused", "it does not want to");
-    *state = app;
-    cs_app_check(app, "thing", strcmp(cs_option_text(o, "needed"), "broken") != 0, "it is broken");
-    cs_metric_set(&metrics[ANSWER], CS_NO_LABEL, 42);
-    cs_metric_add(&metrics[CALLS], CS_LABEL("a"), 2);
-    cs_metric_add(&metrics[CALLS], CS_LABEL("a"), 3);
-    return CS_OK;
-}
-
 static void drain(void *state)
 {
     const struct timespec t = {.tv_nsec = 20000000L};
     const char *busy = cs_option_text(cs_app_options(state), "busy_file");
     while (busy[0] != '\0' && access(busy, F_OK) == 0)
         nanosleep(&t, NULL);
+}
+
+static enum cs_rc start(struct cs_app *app, void **state, struct cs_err *err)
+{
+    const struct cs_options *o = cs_app_options(app);
+    if (strcmp(cs_option_text(o, "needed"), "refuse") == 0)
+        return cs_err_code(err, CS_INVALID, "toy.refused", "it does not want to");
+    if (strcmp(cs_option_text(o, "needed"), "slow") == 0)
+        drain(app); /* the start lasts as long as busy_file exists */
+    *state = app;
+    cs_app_check(app, "thing", strcmp(cs_option_text(o, "needed"), "broken") != 0, "it is broken");
+    cs_metric_set(&metrics[ANSWER], CS_NO_LABEL, 42);
+    cs_metric_add(&metrics[CALLS], CS_LABEL("a"), 2);
+    cs_metric_add(&metrics[CALLS], CS_LABEL("a"), 3);
+    return CS_OK;
 }
 
 static void stop(void *state)
