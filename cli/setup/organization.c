@@ -4,6 +4,7 @@
 
 #include "base/str.h"
 #include "child.h"
+#include "model/ids.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -126,12 +127,20 @@ static enum cs_rc add_quoted(struct cs_buf *out, const char *before, const char 
 static enum cs_rc write_starter(const struct site *site, const char *path, struct cs_err *err)
 {
     CS_AUTO_BUF text = CS_BUF_INIT(MAX_TEXT);
-    CS_TRY(add_quoted(&text,
-                      "# Add users, certificates and projects, and then run: countersign config "
-                      "apply organization.yaml\n"
-                      "# docs/how-to/admin/organization.md has an example.\n"
-                      "organization:\n  slug: ",
-                      site_text(site, "organization.slug", ""), err));
+    char id[CS_UUID_TEXT];
+    const char *slug = site_text(site, "organization.slug", "");
+    cs_entity_id(site_text(site, "environment", "production"), "organization", "", slug, id);
+    const char *heading = setup_text(site->setup,
+                                     "# Add users, certificates and projects; "
+                                     "docs/how-to/admin/organization.md has an example.\n"
+                                     "# Then run:\n"
+                                     "#   export COUNTERSIGN_URL=%s\n"
+                                     "#   export COUNTERSIGN_ORGANIZATION_ID=%s\n"
+                                     "#   export COUNTERSIGN_TOKEN=\"$(cat administrator.token)\"\n"
+                                     "#   countersign config apply organization.yaml\n",
+                                     site_text(site, "public_url", ""), id);
+    CS_TRY(cs_buf_add_str(&text, heading, err));
+    CS_TRY(add_quoted(&text, "organization:\n  slug: ", slug, err));
     CS_TRY(add_quoted(&text, "\n  name: ", site_text(site, "organization.name", ""), err));
     CS_TRY(add_quoted(&text, "\n  users:\n    - slug: ", user_slug(site), err));
     CS_TRY(add_quoted(

@@ -146,8 +146,9 @@ class Installs(SetupTest):
       signing-policies:
         - {{slug: test, name: Test, certificate: {pool}, quorum: 0, submitters: [ada]}}
 """)
-        client = {"COUNTERSIGN_URL": site["public_url"], "COUNTERSIGN_TLS_CA_FILE": str(self.etc / "tls/ca.pem"),
-                  "COUNTERSIGN_TOKEN": (folder / "administrator.token").read_text().strip()}
+        client = dict(re.findall(r"^#   export (\w+)=(.*)", (folder / "organization.yaml").read_text(), re.M))
+        self.assertEqual(client["COUNTERSIGN_URL"], site["public_url"])
+        client |= {"COUNTERSIGN_TLS_CA_FILE": str(self.etc / "tls/ca.pem"), "COUNTERSIGN_TOKEN": (folder / "administrator.token").read_text().strip()}
         self.countersign("config", "apply", "organization.yaml", **client)
         self.countersign("submit", EXECUTABLES[0], "--project", pool, "--policy", "test", "-o", f"{pool}.exe", **client)
         self.run_program("osslsigncode", "verify", "-CAfile", "issuer.pem", "-TSA-CAfile", "stack/tsa/ca.pem", "-in", f"{pool}.exe")
