@@ -202,7 +202,7 @@ static void print_summary(const struct rebuild_context *t, const struct rebuild_
     if (b->signed_size > 0)
         printf("the entries match a checkpoint of %" PRIu64 " entries that an auditor signed\n",
                b->signed_size);
-    else
+    else if (b->size > 0)
         printf("cs.audit has no checkpoint to verify the entries against, because an older version "
                "wrote it; compare them with a saved checkpoint by running 'countersign audit "
                "verify --since'\n");
