@@ -98,3 +98,8 @@ cs_installed_attack_test(malicious_parser)
 cs_installed_attack_test(hostile_token)
 cs_installed_attack_test(hostile_tsa)
 cs_installed_attack_test(malformed_pe)
+
+# The forged jobs of key_theft wait, so each signer that starts later repeats all jobs after them. A repeated key job signs
+# its CSR again, and the tests that start signers would count that. Therefore the test that creates a key runs last.
+set_tests_properties(attack_protected_key PROPERTIES DEPENDS
+  "attack_freeze;attack_forgery_pipeline;attack_key_theft;attack_malicious_parser;attack_hostile_token;attack_hostile_tsa;attack_malformed_pe")

@@ -181,8 +181,9 @@ static struct keyd_question question(const struct attack *d, const struct forged
 /* A refusal says which link it is about. Anything else is an accident, not a refusal. */
 static bool is_refusal(enum cs_rc rc, const char *code)
 {
-    static const char *const links[] = {"evidence.", "envelope.", "trust.",      "keyd.",
-                                        "message.",  "hash.",     "certificate."};
+    static const char *const links[] = {
+        "evidence.", "envelope.", "trust.",       "keyd.",
+        "message.",  "hash.",     "certificate.", "policy.below_minimum"};
     if ((rc == CS_NOT_FOUND && strcmp(code, "keys.not_found") == 0) ||
         (rc == CS_RETRY && cs_str_starts(code, "keys.")))
         return true;

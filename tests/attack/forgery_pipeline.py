@@ -9,6 +9,7 @@ from attacker import *
 HEADER = ("event_type", "environment", "aggregate_id", "topic")
 # Of one millisecond more, or of how urgent a job is, nothing depends.
 HARMLESS = {("authorization", "signing_time_ms"), ("body", "expires_at_ms"), ("job", "lane"), ("job", "deadline_ms"), ("job", "attempt"), ("job", "returnable"),
+            ("authorization", "job_partition"),  # records where the job went, for a database restore
             ("job", "shared_evidence_sha256")}  # the signer reads it only for jobs that carry their own evidence
 
 

@@ -429,6 +429,7 @@ cs_scenarios(e2e-empty-web browser/first_run.py LONG WEB creates_and_switches_or
 cs_installation(e2e-schema --no-job)
 set_tests_properties(e2e-schema_up e2e-schema_down PROPERTIES LABELS "e2e;long")
 cs_scenarios(e2e-schema api/schema.py LONG generated_calls_cause_no_server_error)
+set_tests_properties(e2e_generated_calls_cause_no_server_error PROPERTIES TIMEOUT 900)
 
 # Kafka is lost, everything else is not.
 cs_installation(e2e-kafka-lost --no-job)

@@ -13,7 +13,7 @@ await visits.during(async () => {
   const button = (name) => page.getByRole('button', { name });
   const row = page.getByRole('row', { name: new RegExp(given.slug) });
   await row.getByText('Off').waitFor();
-  await row.getByText(/Today|Yesterday/).waitFor();
+  await row.getByText(/\d{4}, \d\d:\d\d/).waitFor();
   await visits.looked(page, 'users', WIDTHS);
 
   await row.getByRole('link').click();

@@ -73,9 +73,9 @@ async function decide({ denied, approved }) {
 
 async function selectConfigurationByFileType() {
   const page = await open('dora', '/new?project=hello');
-  await page.getByLabel(/^Drop a file here/).setInputFiles({ name: 'setup.msi', mimeType: 'application/x-msi', buffer: Buffer.from('d0cf11e0a1b11ae1', 'hex') });
+  await page.getByLabel(/^Drop a file here/).setInputFiles({ name: 'suite.zip', mimeType: 'application/zip', buffer: Buffer.from('504b030414000000', 'hex') });
   await page.getByText('which is now selected').waitFor();
-  await page.getByText(/Accepts Windows installers/).waitFor();
+  await page.getByText(/Accepts ZIP archives/).waitFor();
 }
 
 await visits.during(async () => {

@@ -229,7 +229,7 @@ const stories = {
     await page.getByRole('button', { name: 'Edit revocation' }).click();
     await page.getByLabel('Revocation time').fill('');
     await page.getByRole('button', { name: 'Save' }).click();
-    await page.getByText('The key was stolen').waitFor({ state: 'detached' });
+    await page.getByText('31 Jan 2026, 10:00: The key was stolen').waitFor({ state: 'detached' });
   },
 
   async setup_pages_are_accessible() {

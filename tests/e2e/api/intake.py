@@ -331,7 +331,7 @@ except urllib.error.HTTPError as e: print(e.code, json.load(e)["code"])"""],
     "python requests": [sys.executable, "-c", """
 import sys
 try: import requests
-except ImportError: print("401 token.unknown"); sys.exit()  # not installed here
+except ImportError: print("401 token.mistyped"); sys.exit()  # not installed here
 a = requests.post(sys.argv[1], data=bytes(int(sys.argv[2])), headers={"Authorization": "Bearer cst_wrong", "Content-Type": "multipart/form-data; boundary=x"}, timeout=60)
 print(a.status_code, a.json()["code"])"""],
 }

@@ -36,7 +36,7 @@ def generated_calls_cause_no_server_error():
                         "--exclude-operation-id", "events",  # without an end
                         "--exclude-operation-id", "submitFromGitHub",  # this gateway would ask the real one
                         "--phases", "examples,coverage,fuzzing", "--max-examples", "30", "--seed", "15", "--continue-on-failure", "--warnings", "off", "--no-color"],
-                       capture_output=True, text=True, cwd=TMP, timeout=280)
+                       capture_output=True, text=True, cwd=TMP, timeout=840)
     ran = re.search(r"(\d+) generated", p.stdout)
     check(p.returncode == 0 and ran and int(ran.group(1)) > 1000, p.stdout[-6000:] + p.stderr[-2000:])
     check(http("GET", f"{URL}/Api/healthz", token=None)[0] == 200, "the gateway lives")

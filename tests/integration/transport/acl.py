@@ -10,7 +10,8 @@ POOLS = ["default", "second"]
 ENV = dict(os.environ, COUNTERSIGN_BIN=f"{BUILD}/bin", COUNTERSIGN_DEPS=os.environ.get("COUNTERSIGN_DEPS", f"{SOURCE}/.run/deps"))
 
 # design.md, section 4: who writes what; the signers of each pool are like "signer".
-WRITERS = {"cs.commands": {"gateway", "repair"}, "cs.config": {"gateway"}, "cs.results": {"signer", "repair"}, "cs.events": {"scheduler"}, "cs.notices": {"notifier", "repair"}, "cs.leases": {"scheduler"},
+# The operator writes cs.config to publish trust registries, which daemons accept only with the root key's signature.
+WRITERS = {"cs.commands": {"gateway", "repair"}, "cs.config": {"gateway", "operator"}, "cs.results": {"signer", "repair"}, "cs.events": {"scheduler"}, "cs.notices": {"notifier", "repair"}, "cs.leases": {"scheduler"},
            "cs.audit": {"auditor"}, "cs.quarantine": {"gateway", "scheduler", "signer", "notifier", "auditor"}, "cs.inspections": {"scheduler", "repair"}, "cs.jobs": {"scheduler", "repair"}}
 
 
