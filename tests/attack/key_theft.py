@@ -333,8 +333,8 @@ def lifts(who, key, kinds):
             if kind != "key" and key != STRANGER:
                 attempt(who, f"a {kind} thawed after its signing policy was led to another key and project", lambda: moved(f, key))
             if kind == "policy":
-                i = invitation(held, "alice@example.com")
-                check(decide(i.token, i.approve)[0] == 200, "approval")
+                # The changes of the policy made the earlier mails invalid, and the newest one may still be on its way.
+                wait_until("the approval is accepted", 60, lambda: (i := invitation(held, "alice@example.com")) and decide(i.token, i.approve)[0] == 200)
                 signed()
                 attempt(who, "an approved request is signed meanwhile", lambda: wait_until("what it waits for", 30, lambda: status_of(held).get("waiting", {}).get("code")))
     tally.expected_uses += 1

@@ -112,7 +112,7 @@ def protects_a_key_as_the_manual_says():
     policy = add_policy(organization, "release", hashes=True)
     organization.cli("freeze", "key", "signing", "--reason", "While it was Standard")
     organization.cli("unfreeze", "key", "signing")
-    manual = Manual("docs/how-to/admin/protection.md")
+    manual = Manual("docs/how-to/admin/protection.md", elsewhere=("countersign login",))  # this test has a token instead
     manual.env |= {"COUNTERSIGN_TOKEN": organization.token, "COUNTERSIGN_ORGANIZATION_ID": organization.id}
     del manual.env["COUNTERSIGN_ADMIN_KEY"]
     os.symlink(f"{RUN}/trust", f"{manual.place}/trust")
@@ -144,8 +144,9 @@ def protects_a_key_as_the_manual_says():
     file = Path(f"{manual.place}/organization.yaml")
     file.write_text(file.read_text().replace("quorum: 0", "quorum: 1").replace("assurance: none", "assurance: email-token").replace("hashes: true", "hashes: false"))
     manual.run("countersign config apply", put={"grace.key": second})
-    manual.end()
     wait_until("the old freeze takes effect again", 60, lambda: organization.call("GET", "Freezes")["freezes"][0]["frozen"])
+    check("While it was Standard" in manual.run("countersign freezes"), "the list lacks the old freeze")
+    manual.end()
     organization.cli("unfreeze", "key", "signing", "--key", first, code=5)
     organization.cli("unfreeze", "key", "signing", "--key", first, "--key", second)
     request = organization.submit(unique_pe(), "release")
