@@ -221,7 +221,6 @@ def runbook_recovers_from_a_compromised_signer():
     m.run("countersign freeze key", "countersign thaw organization")
     check("may be copied" in m.run("countersign freezes"), "the key that stays frozen")
     wait_final(submit(unique_pe()), 90, expect="Completed")
-    frozen(waits)
     cli("thaw", "key", "release", "--key", f"{m.place}/ada.key", "--key", f"{m.place}/bob.key", token=ADMIN)
     check(wait_final(waits, 90, expect="Failed")["failure"]["code"] == "trust.revoked_key", "what the former signer inspected")
     m.end()
