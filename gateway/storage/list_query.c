@@ -241,12 +241,11 @@ static enum cs_rc add_range(struct sql_builder *w, const struct access_path *by,
     CS_TRY(add_sql(w, w->begun ? by->with : "", err));
     w->begun = true;
     CS_TRY(add_sql(w, "(SELECT submitted_at_ms, request_id FROM ", err));
-    if (by->among != 0)
-        CS_TRY(
-            add_sql(w,
-                    "(SELECT submitted_at_ms, request_id, policy_id, policy_revision, submitter_id "
-                    "FROM ",
-                    err));
+    if (by->among != 0) {
+        CS_TRY(add_sql(w, "(SELECT submitted_at_ms, request_id, policy_id, submitter_id", err));
+        /* The index lacks policy_revision, so selecting it makes the database read every row. */
+        CS_TRY(add_sql(w, w->q->revisions != NULL ? ", policy_revision FROM " : " FROM ", err));
+    }
     CS_TRY(add_sql(w, "requests", err));
     if (index != NULL) {
         CS_TRY(add_sql(w, " FORCE INDEX (", err));
