@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { ARENA = 4 << 20, MAX_FILE = 1 << 20, PING_MS = 10000, PROBE_MS = 10000, LIST_SIZE = 700 };
+enum { ARENA = 4 << 20, MAX_FILE = 1 << 20, MIN_WAIT_MS = 10000, LIST_SIZE = 700 };
 
 static const char client_id[] = "countersign-doctor";
 static const char broker_remedy[] =
@@ -33,11 +33,19 @@ static const char *pool_of(const struct cs_doctor *d, const struct cs_options *o
     return strcmp(cs_doctor_daemon(d), "signer") == 0 ? cs_option_text(o, "pool") : "";
 }
 
-static enum cs_rc ping(const struct cs_kafka_options *kafka, struct cs_err *err)
+/* Returns how long to wait for one response. A longer doctor.timeout helps on a slow machine only
+ * if this grows with it. A check sends several requests, so each gets a part. */
+static int wait_ms(const struct cs_options *o)
+{
+    const int part_ms = (int)(cs_option_number(o, "doctor.timeout") / 6);
+    return part_ms > MIN_WAIT_MS ? part_ms : MIN_WAIT_MS;
+}
+
+static enum cs_rc ping(const struct cs_kafka_options *kafka, int timeout_ms, struct cs_err *err)
 {
     CS_AUTO(cs_kafka_pulse) pulse = NULL;
     CS_TRY(cs_kafka_pulse_open(kafka, &pulse, err));
-    return cs_kafka_pulse_ask(pulse, PING_MS, err);
+    return cs_kafka_pulse_ask(pulse, timeout_ms, err);
 }
 
 /* Without topics.file, a daemon accepts weaker topics than the default file describes. */
@@ -77,7 +85,7 @@ static void check_brokers(struct cs_doctor *d, const struct cs_options *o)
 {
     const struct cs_kafka_options kafka = cs_connection_kafka(o, client_id);
     struct cs_err err = {0};
-    if (ping(&kafka, &err) != CS_OK) {
+    if (ping(&kafka, wait_ms(o), &err) != CS_OK) {
         cs_doctor_report(d, "kafka", CS_DOCTOR_FAILED, broker_remedy, "%s: %s", kafka.bootstrap,
                          err.msg);
         cs_doctor_report(d, "topics", CS_DOCTOR_SKIPPED, NULL, "Kafka is unavailable");
@@ -100,18 +108,18 @@ static enum cs_rc read_acls(const char *pools, struct cs_arena *a, struct cs_acl
 }
 
 static enum cs_rc probe_rule(const struct cs_kafka_options *kafka, const struct cs_kafka_acl *rule,
-                             struct cs_err *err)
+                             int timeout_ms, struct cs_err *err)
 {
     if (strcmp(rule->resource, "GROUP") == 0)
-        return cs_kafka_may_use_group(kafka, rule->name, "cs.config", PROBE_MS, err);
+        return cs_kafka_may_use_group(kafka, rule->name, "cs.config", timeout_ms, err);
     return strcmp(rule->operation, "READ") == 0
-               ? cs_kafka_may_read(kafka, rule->name, PROBE_MS, err)
-               : cs_kafka_may_write(kafka, rule->name, PROBE_MS, err);
+               ? cs_kafka_may_read(kafka, rule->name, timeout_ms, err)
+               : cs_kafka_may_write(kafka, rule->name, timeout_ms, err);
 }
 
 /* Daemons may not list the ACLs, so each permission is tried. */
 static void probe_rules(struct cs_doctor *d, const struct cs_kafka_options *kafka,
-                        const struct cs_acls *acls, const char *principal)
+                        const struct cs_acls *acls, const char *principal, int timeout_ms)
 {
     char denied[LIST_SIZE] = "";
     size_t probed = 0;
@@ -121,7 +129,7 @@ static void probe_rules(struct cs_doctor *d, const struct cs_kafka_options *kafk
         if (strcmp(rule->principal, principal) != 0 ||
             (strcmp(rule->operation, "READ") != 0 && strcmp(rule->operation, "WRITE") != 0))
             continue;
-        const enum cs_rc rc = probe_rule(kafka, rule, &err);
+        const enum cs_rc rc = probe_rule(kafka, rule, timeout_ms, &err);
         if (rc != CS_OK && rc != CS_DENIED) {
             cs_doctor_report(d, "acls", CS_DOCTOR_FAILED, topics_remedy, "cannot test %s on %s",
                              rule->operation, err.msg);
@@ -153,10 +161,10 @@ static void check_acls(struct cs_doctor *d, const struct cs_options *o)
     if (a == NULL || read_acls(*pool == '\0' ? cs_option_text(o, "topics.pools") : pool, a, &acls,
                                &err) != CS_OK)
         cs_doctor_report(d, "acls", CS_DOCTOR_SKIPPED, "Install share/countersign.", "%s", err.msg);
-    else if (ping(&kafka, &err) != CS_OK)
+    else if (ping(&kafka, wait_ms(o), &err) != CS_OK)
         cs_doctor_report(d, "acls", CS_DOCTOR_SKIPPED, NULL, "Kafka is unavailable");
     else
-        probe_rules(d, &kafka, &acls, principal);
+        probe_rules(d, &kafka, &acls, principal, wait_ms(o));
 }
 
 const struct cs_doctor_check cs_check_acls = {"acls", broker_remedy, check_acls};

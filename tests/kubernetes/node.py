@@ -89,7 +89,7 @@ class Node:
         disk = self.directory / "disk"
         run("mkfs.ext4", "-q", "-d", self.root, disk, "6G")
         arguments = f"root=/dev/nvme0n1 rootwait rw init=/init console=ttyS0 quiet panic=-1 {FASTER_EMULATION} NODE_ADDRESS={NODE} HOST_ADDRESS={HOST}"
-        qemu = start(cleanup, self.directory / "console.log", "qemu-system-x86_64", "-accel", "tcg", "-cpu", "Westmere,+rdrand", "-m", "4G",
+        qemu = start(cleanup, self.directory / "console.log", "qemu-system-x86_64", "-accel", "tcg", "-cpu", "Westmere,+rdrand", "-m", "4G", "-smp", "2",
                      "-nodefaults", "-display", "none", "-serial", "stdio", "-no-reboot", "-kernel", next(self.root.glob("boot/vmlinuz-*")), "-append", arguments,
                      "-drive", f"file={disk},format=raw,if=none,id=disk,cache=unsafe", "-device", "nvme,drive=disk,serial=node",
                      "-netdev", f"tap,id=network,ifname={TAP},script=no,downscript=no", "-device", "virtio-net-pci,netdev=network,romfile=")

@@ -73,7 +73,7 @@ def adapt_to_test_servers(tutorial, ca_file):
         "kafka": {"single_broker": True},
         "mail": {"ca_file": str(ca_file)},
         "artifacts": {"s3": {"url": f"https://s3.example.com:{servers.S3_PORT}", "path_style": True, "ca_file": str(ca_file)}},
-        "options": {"common": {"kafka.session_timeout": "60s", "kafka.message_timeout": "60s", "doctor.timeout": "3m"},
+        "options": {"common": {"kafka.session_timeout": "60s", "kafka.message_timeout": "60s", "doctor.timeout": "10m"},
                     "gateway": {"redis.timeout": "5s"}, "signer": {"tsa.tls_ca_file": ca, "tsa.intervals": "", "tsa.timeout": "60s"},
                     "keyd": {"pkcs11.environment": "SOFTHSM2_CONF=/usr/lib/hsm/softhsm2.conf"}}})
     tutorial.edit("production.yaml", {
