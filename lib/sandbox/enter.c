@@ -29,6 +29,8 @@ const char *__asan_default_options(void)
 {
     return "detect_leaks=0";
 }
+#endif
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 static rlim_t address_space(uint64_t memory_bytes)
 {
     (void)memory_bytes;
