@@ -102,7 +102,7 @@ static void append(struct story *s, const char *topic, int partition, const char
                                             .partition = partition,
                                             .offset = count(s, where) - 1,
                                             .timestamp_ms = s->now_ms,
-                                            .key = cs_bytes_str(key),
+                                            .key = cs_bytes_str(cs_arena_printf(s->a, "%s", key)),
                                             .value = value};
 }
 
