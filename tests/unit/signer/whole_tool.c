@@ -17,6 +17,7 @@
 #include "base/str.h"
 
 #include <fcntl.h>
+#include <openssl/evp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -154,6 +155,11 @@ static enum cs_rc sign_level(struct work *w, unsigned level, const struct cs_fil
     return cs_second_verify(CS_WHOLE(out), submitted, &claim, CS_SPOOL(unpacked), NULL, err);
 }
 
+static void free_key(EVP_PKEY **key)
+{
+    EVP_PKEY_free(*key);
+}
+
 static enum cs_rc run(int argc, char **argv, struct cs_err *err)
 {
     CS_AUTO(cs_arena) a = cs_arena_new(64 << 20);
@@ -166,6 +172,7 @@ static enum cs_rc run(int argc, char **argv, struct cs_err *err)
     CS_TRY(cs_file_read(argv[5], &leaf, err));
     w.maker.leaf = cs_buf_view(&leaf);
     CS_TRY(signature_maker_key(argv[4], &w.maker, err));
+    __attribute__((cleanup(free_key), unused)) EVP_PKEY *key = w.maker.key;
     CS_TRY(plan(argc, argv, &w, err));
     CS_TRY(choose_items(&w, err));
     for (size_t i = 0; i < w.m->n_items; i++) {
