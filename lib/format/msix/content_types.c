@@ -16,7 +16,7 @@ static const char root_end[] = "</Types>";
 
 bool msix_types_have_signature(struct cs_bytes text)
 {
-    return memmem(text.ptr, text.len, SIGNATURE, sizeof(SIGNATURE) - 1) != NULL;
+    return text.len > 0 && memmem(text.ptr, text.len, SIGNATURE, sizeof(SIGNATURE) - 1) != NULL;
 }
 
 /* Returns whether the text has only white space, comments and processing instructions. */

@@ -47,6 +47,14 @@ static void read_request(int fd, char text[TEXT])
     }
 }
 
+static size_t count_requests(void)
+{
+    pthread_mutex_lock(&server.lock);
+    const size_t n = server.n_requests;
+    pthread_mutex_unlock(&server.lock);
+    return n;
+}
+
 static void *serve(void *unused)
 {
     for (int fd; (fd = accept(server.socket, NULL, NULL)) >= 0; close(fd)) {
@@ -189,7 +197,7 @@ static void rejects_invalid_settings_and_keys(void **state)
     const char *keys[] = {"", "/a", "a/", "a//b", "../a", "a/."};
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
         assert_error(cs_s3_delete(s3, keys[i], &err), CS_INVALID, "s3.key", "");
-    assert_int_equal(server.n_requests, 0);
+    assert_int_equal(count_requests(), 0);
 }
 
 static void derives_the_hosts_of_aws(void **state)
@@ -234,7 +242,7 @@ static void repeats_a_request_a_limited_number_of_times(void **state)
     assert_request(2, "if-none-match: *");
     assert_request(2, "\r\n\r\nbody");
     assert_error(put(s3), CS_RETRY, "s3.unavailable", server.url);
-    assert_int_equal(server.n_requests, 6);
+    assert_int_equal(count_requests(), 6);
 }
 
 static void classifies_refusals_without_repeating(void **state)
